@@ -5,13 +5,12 @@
 use quorate_chain::codec::{List, Text};
 use quorate_chain::crypto::SecretKey;
 use quorate_chain::instruction::Instruction;
-use quorate_chain::ledger::fixture::{commit, next_block};
+use quorate_chain::ledger::fixture::{block_by, commit, next_block};
 use quorate_chain::ledger::{GenesisState, Ledger, Reader};
 use quorate_chain::parameters::Parameters;
 use quorate_chain::proof::*;
 use quorate_chain::state::{Account, AssetRules, BALANCES_MAX, StateKey, StateReader, StateValue, balances};
-use quorate_chain::validator::fixture::{consensus_key, validator_set};
-use quorate_chain::validator::{SetChange, ValidatorSet};
+use quorate_chain::validator::fixture::{change_seat, consensus_key, validator_set};
 use quorate_chain::{
     AccountId, Amount, AssetId, CertifiedHeader, ChainId, Digest, Epoch, Height, Nonce, TimestampMs,
     Transaction, TransactionBody, ValidatorIndex,
@@ -145,12 +144,11 @@ fn transactions_and_receipts_are_proven_one_by_one_and_together() {
 #[test]
 fn a_light_client_follows_the_validators_and_nobody_else() {
     let (mut ledger, reader, _folder) = ledger();
-    let mut seats = validator_set(4).validators().to_vec();
-    seats[0].recovering = true;
-    let next = ValidatorSet::new(seats).unwrap();
-    ledger.schedule_set_change(Height(2), SetChange { set: next.clone(), ready: List::default() });
-    let block = next_block(&ledger, Vec::new());
+    let at = ledger.tip().timestamp_ms.next();
+    let change = change_seat(CHAIN, &validator_set(4), Some(3), Some((3, 10)), at);
+    let block = block_by(&ledger, &key(), change);
     commit(&mut ledger, &block, &[0, 1, 2]).unwrap();
+    let next = (*ledger.tip().validators).clone();
     let block = next_block(&ledger, Vec::new());
     commit(&mut ledger, &block, &[0, 1, 2]).unwrap();
     let last = reader.epoch_end(Epoch(0)).unwrap().unwrap().certified();

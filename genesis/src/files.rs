@@ -50,6 +50,32 @@ pub(crate) fn make_folder(path: &Path, mode: u32) -> Result<(), GenesisError> {
     }
 }
 
+/// Overwrites a secret, and removes its file; nothing where there is none.
+pub(crate) fn erase(path: &Path) -> Result<(), GenesisError> {
+    let erase = || {
+        let mut file = OpenOptions::new().write(true).open(path)?;
+        let length = usize::try_from(file.metadata()?.len()).unwrap_or(0);
+        file.write_all(&vec![b' '; length])?;
+        file.sync_all()?;
+        std::fs::remove_file(path)
+    };
+    match erase() {
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
+        Err(error) => Err(GenesisError::file("erase", path)(error)),
+        Ok(()) => path.parent().map_or(Ok(()), sync_folder),
+    }
+}
+
+/// Removes a folder with all that is in it; nothing where there is none.
+pub(crate) fn remove_folder(path: &Path) -> Result<(), GenesisError> {
+    match std::fs::remove_dir_all(path) {
+        Err(error) if error.kind() != ErrorKind::NotFound => {
+            Err(GenesisError::file("remove the folder", path)(error))
+        }
+        _ => path.parent().map_or(Ok(()), sync_folder),
+    }
+}
+
 fn sync_folder(path: &Path) -> Result<(), GenesisError> {
     let path = if path.as_os_str().is_empty() { Path::new(".") } else { path };
     File::open(path).and_then(|folder| folder.sync_all()).map_err(GenesisError::file("sync the folder", path))

@@ -3,6 +3,7 @@
 //! | file | what |
 //! | --- | --- |
 //! | `key_file.rs` `key_kind.rs` | secret keys on disk: 0600, each kind for its one use |
+//! | `hot_keys.rs` | the keys that a node uses, and those that take their place |
 //! | `vote_record.rs` `record_id.rs` | the mark that a consensus key's votes are recorded in this folder (R47) |
 //! | `member.rs` | a member's three keys, vote record and signed card, made together |
 //! | `document.rs` | the genesis document: JSON, its checks, its hash (the chain id) |
@@ -28,6 +29,8 @@ mod exact;
 #[cfg(feature = "files")]
 mod files;
 #[cfg(feature = "files")]
+mod hot_keys;
+#[cfg(feature = "files")]
 mod key_error;
 #[cfg(feature = "files")]
 mod key_file;
@@ -46,6 +49,8 @@ pub mod vote_record;
 pub use document::{ACCOUNTS_MAX, DOCUMENT_BYTES_MAX, Genesis, GenesisAccount, VERSION, is_host_port};
 pub use error::GenesisError;
 pub use exact::unknown_field;
+#[cfg(feature = "files")]
+pub use hot_keys::{HotKeys, OwnKeys};
 #[cfg(feature = "files")]
 pub use key_error::KeyFileError;
 #[cfg(feature = "files")]

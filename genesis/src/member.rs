@@ -3,13 +3,14 @@
 use crate::document::{check_dialled, is_host_port};
 use crate::error::GenesisError;
 use crate::files;
+use crate::hot_keys::HotKeys;
 use crate::key_error::KeyFileError;
 use crate::key_file::KeyFile;
 use crate::key_kind::KeyKind;
 use crate::names;
 use crate::vote_record;
 use quorate_types::codec::Text;
-use quorate_types::validator::{Card, Validator};
+use quorate_types::validator::{ADDRESS_BYTES_MAX, Card, NAME_BYTES_MAX, Validator};
 use quorate_types::{OrganisationId, PublicKey};
 use std::fs::File;
 use std::path::{Path, PathBuf};
@@ -46,11 +47,28 @@ pub fn create(
     refuse_existing(
         kinds.iter().map(|kind| kind.path(home)).chain([card_path(home), vote_record::path(home)]),
     )?;
-    let keys = kinds.map(KeyFile::generate);
-    let [identity, consensus, network] = &keys;
+    let identity = KeyFile::generate(KeyKind::Identity);
+    identity.write_new(&KeyKind::Identity.path(home))?;
+    let organisation = organisation.unwrap_or(OrganisationId(identity.public().0));
+    let card = sign_card(&identity, &HotKeys::make(home)?, (name, organisation), address)?;
+    files::write_new(&card_path(home), 0o644, &card_json(&card)?)?;
+    Ok(card)
+}
+
+/// The card of a member with these hot keys, by its name and organisation, and where its node listens.
+///
+/// # Errors
+/// When a key cannot be read.
+pub fn sign_card(
+    identity: &KeyFile,
+    keys: &HotKeys,
+    (name, organisation): (Text<NAME_BYTES_MAX>, OrganisationId),
+    address: Text<ADDRESS_BYTES_MAX>,
+) -> Result<Card, GenesisError> {
+    let (consensus, network) = (keys.consensus(), keys.network()?);
     let validator = Validator {
         name,
-        organisation: organisation.unwrap_or(OrganisationId(identity.public().0)),
+        organisation,
         identity: identity.public(),
         consensus: consensus.public(),
         network: network.public(),
@@ -58,17 +76,17 @@ pub fn create(
     };
     let card = Card::sign(validator, address, identity.secret(), consensus.secret(), network.secret());
     card.verify()?;
-    // The record is there before its key: a key without its record would be refused for ever.
-    if let Some(id) = consensus.vote_record() {
-        vote_record::create(home, id)?;
-    }
-    for key in &keys {
-        key.write_new(&key.kind().path(home))?;
-    }
-    let mut json = serde_json::to_vec_pretty(&card)?;
-    json.push(b'\n');
-    files::write_new(&card_path(home), 0o644, &json)?;
     Ok(card)
+}
+
+/// A card as its file has it.
+///
+/// # Errors
+/// Never, for a card that was made.
+pub fn card_json(card: &Card) -> Result<Vec<u8>, GenesisError> {
+    let mut json = serde_json::to_vec_pretty(card)?;
+    json.push(b'\n');
+    Ok(json)
 }
 
 /// Makes the one key of a node that follows the chain without voting; peers admit it by that key.

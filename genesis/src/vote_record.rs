@@ -21,62 +21,72 @@ use std::sync::Arc;
 /// Longest record file, bytes: 32 hex digits and the end of the line.
 const RECORD_BYTES_MAX: usize = 64;
 
-fn folder(home: &Path) -> PathBuf {
-    home.join("data").join("journal").join("votes")
+/// Where the record of a key is: the first one of a folder has no id in its name.
+pub(crate) fn folder(home: &Path, id: Option<VoteRecordId>) -> PathBuf {
+    let name = id.map_or_else(|| "votes".to_owned(), |id| format!("votes-{id}"));
+    home.join("data").join("journal").join(name)
 }
 
-/// Where a node's record is marked.
+fn mark(folder: &Path) -> PathBuf {
+    folder.join("RECORD")
+}
+
+/// Where a node's first record is marked.
 #[must_use]
 pub fn path(home: &Path) -> PathBuf {
-    folder(home).join("RECORD")
+    mark(&folder(home, None))
 }
 
 /// Makes the empty record of a new consensus key and marks it; synced. What an earlier key signed is refused.
-pub(crate) fn create(home: &Path, id: VoteRecordId) -> Result<(), GenesisError> {
-    let (folder, path) = (folder(home), path(home));
-    files::make_folder(&folder, 0o755)?;
-    match Journal::open(Arc::new(FsDisk), &folder, Owner::Votes(id.bytes()), Options::votes()) {
+pub(crate) fn create(folder: &Path, id: VoteRecordId) -> Result<(), GenesisError> {
+    files::make_folder(folder, 0o755)?;
+    match Journal::open(Arc::new(FsDisk), folder, Owner::Votes(id.bytes()), Options::votes()) {
         Ok((_journal, found)) if found.records == 0 => {}
         Ok(_) | Err(quorate_journal::Error::Foreign { .. }) => {
-            return Err(GenesisError::Key(KeyFileError::VoteRecordOther { path: folder }));
+            return Err(GenesisError::Key(KeyFileError::VoteRecordOther { path: folder.to_owned() }));
         }
         Err(error) => return Err(KeyFileError::from(error).into()),
     }
-    files::write_new(&path, 0o644, format!("{id}\n").as_bytes())
+    files::write_new(&mark(folder), 0o644, format!("{id}\n").as_bytes())
 }
 
-/// Whether the record beside which this consensus key may vote is in `home`.
+/// Whether the record beside which the first consensus key of `home` may vote is there.
 ///
 /// # Errors
 /// When there is none, it is another key's, or it cannot be read.
 pub fn check(home: &Path, key: &KeyFile) -> Result<(), GenesisError> {
-    match read(home)? {
-        None => return Err(GenesisError::Key(KeyFileError::VoteRecordMissing { path: path(home) })),
+    check_in(&folder(home, None), key)
+}
+
+/// The same of any key, in its record's folder.
+pub(crate) fn check_in(folder: &Path, key: &KeyFile) -> Result<(), GenesisError> {
+    let path = mark(folder);
+    match read(folder)? {
+        None => return Err(GenesisError::Key(KeyFileError::VoteRecordMissing { path })),
         found if found != key.vote_record() => {
-            return Err(GenesisError::Key(KeyFileError::VoteRecordOther { path: path(home) }));
+            return Err(GenesisError::Key(KeyFileError::VoteRecordOther { path }));
         }
         Some(_) => {}
     }
-    let folder = folder(home);
-    if has_journal(&folder).map_err(GenesisError::file("look into", &folder))? {
+    if has_journal(folder).map_err(GenesisError::file("look into", folder))? {
         Ok(())
     } else {
         Err(GenesisError::Key(KeyFileError::VoteRecordMissing { path: folder.join("*.journal") }))
     }
 }
 
-/// Whose the vote journal in `home` is: the marked record's, also when the key is gone and the node only
+/// Whose the first vote journal in `home` is: the marked record's, also when the key is gone and the node only
 /// follows; nobody's where none was ever made.
 ///
 /// # Errors
 /// When the mark cannot be read.
 pub fn owner(home: &Path) -> Result<Owner, GenesisError> {
-    Ok(Owner::Votes(read(home)?.map_or([0; 16], VoteRecordId::bytes)))
+    Ok(Owner::Votes(read(&folder(home, None))?.map_or([0; 16], VoteRecordId::bytes)))
 }
 
 /// The mark, if there is one.
-fn read(home: &Path) -> Result<Option<VoteRecordId>, GenesisError> {
-    let path = path(home);
+fn read(folder: &Path) -> Result<Option<VoteRecordId>, GenesisError> {
+    let path = mark(folder);
     let mut file = match File::open(&path) {
         Ok(file) => file,
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
@@ -117,7 +127,7 @@ mod tests {
             check(home.path(), &key),
             Err(GenesisError::Key(KeyFileError::VoteRecordMissing { .. }))
         ));
-        create(home.path(), id).unwrap();
+        create(&folder(home.path(), None), id).unwrap();
         assert!(check(home.path(), &key).is_ok());
         let other = KeyFile::generate(KeyKind::Consensus);
         assert!(matches!(
@@ -129,7 +139,7 @@ mod tests {
             check(home.path(), &account),
             Err(GenesisError::Key(KeyFileError::VoteRecordOther { .. }))
         ));
-        assert!(create(home.path(), id).is_err(), "never overwritten");
+        assert!(create(&folder(home.path(), None), id).is_err(), "never overwritten");
         std::fs::write(path(home.path()), "").unwrap();
         assert!(matches!(
             check(home.path(), &key),
@@ -139,15 +149,15 @@ mod tests {
 
     fn written() -> (tempfile::TempDir, KeyFile, PathBuf) {
         let (home, key) = (tempfile::tempdir().unwrap(), KeyFile::generate(KeyKind::Consensus));
-        create(home.path(), key.vote_record().unwrap()).unwrap();
-        let segment = folder(home.path()).join("0000000001.journal");
+        create(&folder(home.path(), None), key.vote_record().unwrap()).unwrap();
+        let segment = folder(home.path(), None).join("0000000001.journal");
         (home, key, segment)
     }
 
     fn vote(home: &Path) {
         let owner = owner(home).unwrap();
         let (mut journal, _) =
-            Journal::open(Arc::new(FsDisk), &folder(home), owner, Options::votes()).unwrap();
+            Journal::open(Arc::new(FsDisk), &folder(home, None), owner, Options::votes()).unwrap();
         journal.append(1, b"a vote").unwrap();
         journal.sync().unwrap();
     }
@@ -160,7 +170,7 @@ mod tests {
         let bytes = std::fs::read(&segment).unwrap();
         let lost = |key: &KeyFile| {
             matches!(check(home.path(), key), Err(GenesisError::Key(KeyFileError::VoteRecordMissing { path }))
-                if path.starts_with(folder(home.path())))
+                if path.starts_with(folder(home.path(), None)))
         };
         // The journal takes the last two for a segment that a crash kept from being made, and begins anew.
         for content in [None, Some(vec![]), Some(vec![0; bytes.len()])] {
@@ -181,7 +191,7 @@ mod tests {
         std::fs::remove_file(path(home.path())).unwrap();
         let id = VoteRecordId::generate();
         assert!(matches!(
-            create(home.path(), id),
+            create(&folder(home.path(), None), id),
             Err(GenesisError::Key(KeyFileError::VoteRecordOther { .. }))
         ));
         assert!(!path(home.path()).exists());

@@ -5,7 +5,7 @@
 //! | `config.toml` | optional; the keys of [`ConfigFile`] |
 //! | `genesis.json` | the genesis document, the same for all |
 //! | `keys/network.json` | opens connections |
-//! | `keys/consensus.json` | signs votes; without it the node is an observer |
+//! | `keys/consensus.json` | signs votes; without it, or a seat, the node is an observer |
 //! | `tokens.toml` | optional; the tokens that clients need, made by `quorate token` |
 //! | `admin.token` | what the operator's door wants, made by the node |
 //! | `data/` | everything that the node writes |
@@ -13,11 +13,10 @@
 use crate::error::NodeError;
 use crate::files::read_if_there;
 use crate::tokens;
-use quorate_genesis::{Genesis, GenesisError, KeyFile, KeyKind, is_host_port, vote_record};
+use quorate_genesis::{Genesis, GenesisError, KeyFile, KeyKind, OwnKeys, is_host_port, member};
 use quorate_ledger::{LedgerOptions, RETAIN_STATES_MAX};
 use quorate_rpc::{DemoAccount, ServerConfig, TlsFiles, Token, Tokens};
 use quorate_types::PublicKey;
-use quorate_types::crypto::SecretKey;
 use serde::Deserialize;
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
@@ -50,10 +49,8 @@ pub(crate) struct NodeConfig {
     pub(crate) genesis: Genesis,
     /// The document as it is in the file, for `genesis` over RPC.
     pub(crate) genesis_json: Arc<str>,
-    /// Signs votes; `None` is an observer.
-    pub(crate) consensus_key: Option<SecretKey>,
-    /// Opens connections.
-    pub(crate) network_key: SecretKey,
+    /// What signs votes and opens connections: the keys that the validators' set names, and those of changes to come.
+    pub(crate) keys: OwnKeys,
     /// How clients are served.
     pub(crate) rpc: ServerConfig,
     /// Where the operator is served.
@@ -68,8 +65,8 @@ pub(crate) struct NodeConfig {
     pub(crate) disk_reserve_bytes: u64,
     /// Whether what waits in the pool is kept over a restart.
     pub(crate) keep_pool: bool,
-    /// Who may connect, and where they are: the genesis cards' and the configured ones, the node itself not.
-    pub(crate) peers: Vec<PeerConfig>,
+    /// Who may connect beside the validators, and where peers are whose cards say otherwise.
+    pub(crate) configured: Vec<PeerConfig>,
 }
 
 /// A peer that is admitted.
@@ -273,25 +270,23 @@ impl NodeConfig {
         })?;
         let genesis =
             Genesis::from_json(&json).map_err(|e| GenesisError::InFile { path, source: Box::new(e) })?;
-        let network_key = KeyFile::load(&KeyKind::Network.path(home), KeyKind::Network)?.into_secret();
-        let consensus_key = load_consensus_key(home)?;
-        let card = consensus_key
-            .as_ref()
-            .and_then(|key| genesis.members().iter().find(|c| c.validator.consensus == key.public()));
-        if let Some(card) = card.filter(|card| card.validator.network != network_key.public()) {
+        let keys = OwnKeys::load(home)?;
+        let seat = keys.seated(genesis.validator_set()).map(|(index, _)| usize::from(index.0));
+        let card = seat.and_then(|seat| genesis.members().get(seat));
+        if let Some(card) = card.filter(|card| !keys.has_network(card.validator.network)) {
             return Err(NodeError::NetworkKey { seat: card.validator.name.to_string() });
         }
-        let card_name = card.map(|card| card.validator.name.to_string());
+        let own_card = || member::load_card(&member::card_path(home)).ok();
+        let card_name = card.cloned().or_else(own_card).map(|card| card.validator.name.to_string());
         Ok(Self {
             home: home.to_owned(),
             name: settings.name.clone().or(card_name).unwrap_or_else(|| "observer".to_owned()),
             ledger: settings.ledger()?,
             disk_reserve_bytes: settings.disk_reserve_bytes.unwrap_or(DISK_RESERVE_BYTES),
             keep_pool: settings.keep_pool.unwrap_or(true),
-            peers: peers(&genesis, settings, network_key.public())?,
+            configured: configured(settings)?,
             genesis_json: json.into(),
-            consensus_key,
-            network_key,
+            keys,
             rpc: settings.rpc(home)?,
             admin_listen: settings.admin_listen,
             probe_listen: settings.probe_listen,
@@ -336,19 +331,7 @@ fn demo_account(path: &Path) -> Result<DemoAccount, NodeError> {
     Ok(DemoAccount { name, key: KeyFile::load(path, KeyKind::Account)?.into_secret() })
 }
 
-/// The consensus key, if there is one, once its vote record has been checked.
-fn load_consensus_key(home: &Path) -> Result<Option<SecretKey>, NodeError> {
-    let path = KeyKind::Consensus.path(home);
-    if !path.try_exists().map_err(NodeError::file("look for", &path))? {
-        return Ok(None);
-    }
-    let file = KeyFile::load(&path, KeyKind::Consensus)?;
-    vote_record::check(home, &file)?;
-    Ok(Some(file.into_secret()))
-}
-
-/// A configured address goes before the one on a card: it is newer.
-fn peers(genesis: &Genesis, settings: &ConfigFile, own: PublicKey) -> Result<Vec<PeerConfig>, NodeError> {
+fn configured(settings: &ConfigFile) -> Result<Vec<PeerConfig>, NodeError> {
     let texts = settings.peers.as_deref().unwrap_or_default();
     if texts.len() > CONFIGURED_PEERS_MAX {
         return Err(NodeError::Usage(format!(
@@ -361,15 +344,11 @@ fn peers(genesis: &Genesis, settings: &ConfigFile, own: PublicKey) -> Result<Vec
         let peer: PeerConfig = text.parse().map_err(NodeError::Usage)?;
         add(&mut peers, peer);
     }
-    for card in genesis.members() {
-        let (network, address) = (card.validator.network, Some(card.address.to_string()));
-        add(&mut peers, PeerConfig { network, address });
-    }
-    peers.retain(|peer| peer.network != own);
     Ok(peers)
 }
 
-fn add(peers: &mut Vec<PeerConfig>, new: PeerConfig) {
+/// Adds a peer, or where it is if that was not known: what is configured goes before cards, as it is newer.
+pub(crate) fn add(peers: &mut Vec<PeerConfig>, new: PeerConfig) {
     match peers.iter_mut().find(|peer| peer.network == new.network) {
         Some(known) if known.address.is_none() => known.address = new.address,
         Some(_) => {}
@@ -380,6 +359,7 @@ fn add(peers: &mut Vec<PeerConfig>, new: PeerConfig) {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use quorate_types::crypto::SecretKey;
 
     #[test]
     fn flags_go_before_the_file_and_unknown_keys_are_named() {
@@ -460,22 +440,11 @@ mod tests {
 
     #[test]
     fn peers_are_configured_up_to_a_number() {
-        let home = tempfile::tempdir().unwrap();
-        let card = quorate_genesis::member::create(home.path(), "bank", "bank.example:26601", None).unwrap();
-        let own = card.validator.network;
-        let genesis = Genesis::merge(
-            vec![card],
-            Vec::new(),
-            quorate_types::parameters::Parameters::default(),
-            "banks",
-            quorate_types::TimestampMs(1),
-        )
-        .unwrap();
         let configured = |count: usize| {
             let key =
                 |i: usize| SecretKey::from_seed(&[(i / 256) as u8, i as u8].repeat(16).try_into().unwrap());
             let texts = (0..count).map(|i| key(i).public().to_string()).collect();
-            peers(&genesis, &ConfigFile { peers: Some(texts), ..ConfigFile::default() }, own)
+            configured(&ConfigFile { peers: Some(texts), ..ConfigFile::default() })
         };
         assert_eq!(configured(CONFIGURED_PEERS_MAX).unwrap().len(), CONFIGURED_PEERS_MAX);
         assert!(matches!(configured(CONFIGURED_PEERS_MAX + 1), Err(NodeError::Usage(_))));

@@ -89,15 +89,6 @@ pub(crate) enum NodeError {
         /// The chain of the genesis document.
         expected: ChainId,
     },
-    /// The consensus key has no seat.
-    #[error(
-        "the consensus key in {} has no seat in the genesis document: that was made of another card. Compare them \
-         (quorate genesis check genesis.json CARD...); to follow without voting, take the key away", path.display()
-    )]
-    NoSeat {
-        /// The key's file.
-        path: PathBuf,
-    },
     /// The network key is not the one on the validator's card.
     #[error(
         "the consensus key has seat {seat:?} of the genesis document, but the network key is another than on \

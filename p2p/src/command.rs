@@ -7,6 +7,7 @@ use libp2p::gossipsub::{MessageAcceptance, MessageId};
 use libp2p::request_response::ResponseChannel;
 use libp2p::{Multiaddr, PeerId};
 use tokio::sync::oneshot;
+use zeroize::Zeroizing;
 
 /// A thing to do.
 pub(crate) enum Command {
@@ -33,6 +34,10 @@ pub(crate) enum Command {
     Ready {
         key: NetworkKey,
         session: u64,
+    },
+    ChangeKey {
+        secret: Zeroizing<[u8; 32]>,
+        answer: oneshot::Sender<Result<(), Error>>,
     },
     Refuse {
         peer: NetworkKey,

@@ -24,6 +24,7 @@
 //! | `codec.rs` | requests and responses on the wire |
 //! | `session.rs` | which connections a peer has, which of two is kept |
 //! | `peers.rs` | the allow-list and the queues, shared by all tasks |
+//! | `setup.rs` | the swarm of a key, over a transport with limits |
 //! | `dial.rs` | who dials whom, and when |
 //! | `standing.rs` | who is not heard in gossip for a while |
 //! | `key.rs` | network keys and peer ids |
@@ -54,6 +55,7 @@ mod peers;
 mod queue;
 mod refusal;
 mod session;
+mod setup;
 mod standing;
 mod stats;
 mod swarm;

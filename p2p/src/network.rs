@@ -1,51 +1,35 @@
 //! The handle, and starting.
 
 use crate::backlog::Backlog;
-use crate::behaviour::{Behaviour, GOSSIP_BATCH_BYTES_MAX, Names, REQUEST_TIMEOUT};
-use crate::closing::Closing;
+use crate::behaviour::{GOSSIP_BATCH_BYTES_MAX, Names, REQUEST_TIMEOUT};
 use crate::codec::REQUEST_BYTES_MAX;
 use crate::command::Command;
-use crate::dial::{Dialer, multiaddr};
-use crate::direct::Acceptor;
+use crate::dial::Dialer;
 use crate::error::Error;
 use crate::event::Event;
 use crate::key::{NetworkKey, PeerAddress};
 use crate::peers::Peers;
 use crate::refusal::Refusals;
 use crate::session::Sessions;
+use crate::setup::{MakeSwarm, keypair, listen, swarm, tcp};
 use crate::standing::Standing;
 use crate::stats::{Counters, Stats, add, count};
 use crate::swarm::{COMMANDS_WAITING_MAX, ELSEWHERE_FOR, Elsewhere, Task};
 use bytes::Bytes;
-use futures::{AsyncRead, AsyncWrite, StreamExt};
-use libp2p::core::upgrade::Version;
+use futures::{AsyncRead, AsyncWrite};
+use libp2p::Transport;
 use libp2p::identity::Keypair;
-use libp2p::multiaddr::Protocol;
-use libp2p::swarm::SwarmEvent;
-use libp2p::tcp::tokio::TcpStream;
-use libp2p::{Multiaddr, Swarm, SwarmBuilder, Transport, noise, tcp, yamux};
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::time::Duration;
 use tokio::net::TcpListener;
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{mpsc, oneshot, watch};
+use zeroize::Zeroizing;
 
 /// Events that wait to be read. A frame among them may have [`crate::FRAME_BYTES_MAX`] bytes.
 const EVENTS_WAITING_MAX: usize = 64;
-/// How long a peer may leave unconfirmed what it is sent. After an outage the system's pauses between two attempts are as long
-/// as the outage was, so a connection that was cut off is given up for a new one. A slow one confirms, little by little.
-const UNCONFIRMED_TIMEOUT: Duration = Duration::from_secs(4);
-/// How long a dial may take. The system's attempts are further and further apart: better to begin anew.
-const DIAL_TIMEOUT: Duration = Duration::from_secs(5);
-/// Connections stay open while nothing is said; pings notice dead ones.
-const IDLE_TIMEOUT: Duration = Duration::from_secs(365 * 24 * 3600);
-/// Streams of one connection: a few long-lived ones, and the requests under way.
-pub(crate) const STREAMS_PER_CONNECTION_MAX: usize = 64;
-/// How long listening may take.
-const LISTEN_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// What a network is started with.
 #[derive(Clone)]
@@ -64,7 +48,7 @@ pub struct Config {
 /// or when the events' receiver is dropped.
 #[derive(Clone, Debug)]
 pub struct Network {
-    local: NetworkKey,
+    local: watch::Receiver<NetworkKey>,
     address: SocketAddr,
     pub(crate) peers: Peers,
     commands: mpsc::Sender<Command>,
@@ -86,17 +70,17 @@ pub async fn start(config: Config) -> Result<(Network, mpsc::Receiver<Event>), E
     // would start, and each get some of the connections.
     let free = TcpListener::bind(address).await;
     drop(free.map_err(|error| Error::Listen { address, reason: error.to_string() })?);
-    let tcp = tcp::tokio::Transport::new(tcp::Config::default().nodelay(true));
-    start_on(config, tcp.map(|stream, _| limit(stream))).await
+    start_with(config, Box::new(|key, names| swarm(key, names, tcp()))).await
 }
 
 /// [`start`] over another raw transport than TCP: whatever gives connections that can be read and written.
 /// Noise and Yamux are put on top of it as they are on TCP. It is told addresses like `/ip4/10.0.0.1/tcp/7`,
-/// from [`Config::listen`] and [`PeerAddress::address`], and must report where it listens in the same form.
+/// from [`Config::listen`] and [`PeerAddress::address`], and must report where it listens in the same form. On such a
+/// network [`Network::change_key`] fails: there is one transport.
 ///
 /// # Errors
 /// Those of [`start`].
-pub async fn start_on<T>(mut config: Config, raw: T) -> Result<(Network, mpsc::Receiver<Event>), Error>
+pub async fn start_on<T>(config: Config, raw: T) -> Result<(Network, mpsc::Receiver<Event>), Error>
 where
     T: Transport + Send + Unpin + 'static,
     T::Output: AsyncRead + AsyncWrite + Send + Unpin + 'static,
@@ -104,36 +88,41 @@ where
     T::Dial: Send,
     T::ListenerUpgrade: Send,
 {
-    // Overwrites the seed; the key overwrites its own copy when it is dropped.
-    let key =
-        Keypair::ed25519_from_bytes(&mut config.network_secret).map_err(|e| Error::Setup(e.to_string()))?;
-    let local = key.public().try_into_ed25519().map_err(|e| Error::Setup(e.to_string()))?;
-    let local = NetworkKey(local.to_bytes());
+    let mut raw = Some(raw);
+    let make = move |key: Keypair, names: &Names| {
+        let raw = raw.take().ok_or_else(|| Error::Setup("the transport is in use".to_owned()))?;
+        swarm(key, names, raw)
+    };
+    start_with(config, Box::new(make)).await
+}
+
+async fn start_with(
+    mut config: Config,
+    mut make: MakeSwarm,
+) -> Result<(Network, mpsc::Receiver<Event>), Error> {
+    let (key, local) = keypair(&mut config.network_secret)?;
     for peer in &config.peers {
         peer.key.peer_id().map_err(Error::Setup)?;
     }
     let names = Names::of(&config.chain)?;
-    let mut swarm = swarm(key, &names, raw)?;
+    let mut swarm = make(key, &names)?;
     let address = listen(&mut swarm, config.listen).await?;
-    let mut control = swarm.behaviour().streams.new_control();
-    let incoming = control.accept(names.direct.clone()).map_err(|e| Error::Setup(e.to_string()))?;
+    let control = swarm.behaviour().streams.new_control();
     let (command_tx, commands) = mpsc::channel(COMMANDS_WAITING_MAX);
     let (event_tx, events) = mpsc::channel(EVENTS_WAITING_MAX);
     let (connected_tx, connected) = watch::channel(Vec::new());
     let (elsewhere_tx, elsewhere) = watch::channel(BTreeMap::new());
     let (unreached_tx, unreached) = watch::channel(BTreeMap::new());
     let (wanted_tx, wanted) = watch::channel(config.peers);
+    let (local_tx, shown_local) = watch::channel(local);
     let (peers, counters) = (Peers::default(), Arc::new(Counters::default()));
-    let acceptor = Acceptor {
-        peers: peers.clone(),
-        events: event_tx.clone(),
-        commands: command_tx.clone(),
-        counters: Arc::clone(&counters),
-    };
     let mut task = Task {
         swarm,
+        make,
         names,
+        address,
         local,
+        shown_local: local_tx,
         peers: peers.clone(),
         sessions: Sessions::default(),
         control,
@@ -152,91 +141,33 @@ where
         requests: HashMap::new(),
     };
     task.set_peers();
-    tokio::spawn(acceptor.run(incoming));
+    task.accept()?;
     tokio::spawn(task.run(commands));
     let wanted = Arc::new(wanted_tx);
     let commands = command_tx;
+    let local = shown_local;
     let network =
         Network { local, address, peers, commands, wanted, connected, elsewhere, unreached, counters };
     Ok((network, events))
 }
 
-fn swarm<T>(key: Keypair, names: &Names, raw: T) -> Result<Swarm<Behaviour>, Error>
-where
-    T: Transport + Send + Unpin + 'static,
-    T::Output: AsyncRead + AsyncWrite + Send + Unpin + 'static,
-    T::Error: Send + Sync + 'static,
-    T::Dial: Send,
-    T::ListenerUpgrade: Send,
-{
-    let setup = |error: &dyn std::fmt::Display| Error::Setup(error.to_string());
-    let transport = |key: &Keypair| {
-        let transport =
-            raw.upgrade(Version::V1Lazy).authenticate(noise::Config::new(key)?).multiplex(multiplexer());
-        Ok(transport.map(|(peer, muxer), _| (peer, Closing::new(muxer))))
-    };
-    let builder = SwarmBuilder::with_existing_identity(key)
-        .with_tokio()
-        .with_other_transport(transport)
-        .map_err(|error| setup(&error))?
-        .with_behaviour(|key| Behaviour::new(key, names).map_err(Into::into))
-        .map_err(|error| setup(&error))?;
-    let builder = builder.with_swarm_config(|config| config.with_idle_connection_timeout(IDLE_TIMEOUT));
-    Ok(builder.with_connection_timeout(DIAL_TIMEOUT).build())
-}
-
-/// Only Linux can do it. Elsewhere, pings notice dead connections later.
-fn limit(stream: TcpStream) -> TcpStream {
-    #[cfg(target_os = "linux")]
-    {
-        let milliseconds = u32::try_from(UNCONFIRMED_TIMEOUT.as_millis()).unwrap_or(u32::MAX);
-        if let Err(error) = rustix::net::sockopt::set_tcp_user_timeout(&stream.0, milliseconds) {
-            tracing::debug!(%error, "dead connections are noticed later, by pings");
-        }
-    }
-    stream
-}
-
-pub(crate) fn multiplexer() -> yamux::Config {
-    let mut config = yamux::Config::default();
-    config.set_max_num_streams(STREAMS_PER_CONNECTION_MAX);
-    config
-}
-
-async fn listen(swarm: &mut Swarm<Behaviour>, address: SocketAddr) -> Result<SocketAddr, Error> {
-    let failed = |reason: String| Error::Listen { address, reason };
-    swarm.listen_on(multiaddr(&address)).map_err(|error| failed(error.to_string()))?;
-    let listening = async {
-        loop {
-            match swarm.select_next_some().await {
-                SwarmEvent::NewListenAddr { address: found, .. } => {
-                    let port = port(&found).ok_or_else(|| failed(format!("no port in {found}")))?;
-                    return Ok(SocketAddr::new(address.ip(), port));
-                }
-                SwarmEvent::ListenerError { error, .. } => return Err(failed(error.to_string())),
-                SwarmEvent::ListenerClosed { reason: Err(error), .. } => {
-                    return Err(failed(error.to_string()));
-                }
-                _ => {}
-            }
-        }
-    };
-    let listened = tokio::time::timeout(LISTEN_TIMEOUT, listening).await;
-    listened.map_err(|_| failed("it takes too long".into()))?
-}
-
-fn port(address: &Multiaddr) -> Option<u16> {
-    address.iter().find_map(|part| match part {
-        Protocol::Tcp(port) => Some(port),
-        _ => None,
-    })
-}
-
 impl Network {
     /// The own key.
     #[must_use]
-    pub const fn local_key(&self) -> NetworkKey {
-        self.local
+    pub fn local_key(&self) -> NetworkKey {
+        *self.local.borrow()
+    }
+
+    /// Goes on with another key, at the same address: all connections end, and peers that admit the new key come back.
+    ///
+    /// # Errors
+    /// [`Error::Setup`] when the key is unsound, and nothing has changed; [`Error::Listen`] when its own port was taken
+    /// meanwhile: nobody can connect to it any more; [`Error::Stopped`].
+    pub async fn change_key(&self, secret: [u8; 32]) -> Result<(), Error> {
+        let (answer, answered) = oneshot::channel();
+        let command = Command::ChangeKey { secret: Zeroizing::new(secret), answer };
+        self.commands.send(command).await.map_err(|_| Error::Stopped)?;
+        answered.await.map_err(|_| Error::Stopped)?
     }
 
     /// Where it listens, with the port that was found if 0 was asked for.

@@ -95,6 +95,11 @@ impl Sessions {
         self.by_key.remove(&key)
     }
 
+    /// Everybody who has one.
+    pub(crate) fn peers(&self) -> Vec<NetworkKey> {
+        self.by_key.keys().copied().collect()
+    }
+
     pub(crate) fn clear(&mut self) {
         self.by_key.clear();
     }

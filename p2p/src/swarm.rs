@@ -5,13 +5,14 @@ use crate::behaviour::{Behaviour, BehaviourEvent, Names};
 use crate::budget::{KEPT_OVERHEAD_BYTES, WITH_GOSSIP_BYTES_MAX, WITH_REQUEST_BYTES_MAX};
 use crate::command::Command;
 use crate::dial::{Dialer, LOOK_EVERY, reason};
-use crate::direct::Sender;
+use crate::direct::{Acceptor, Sender};
 use crate::error::Error;
 use crate::event::{Event, GossipVerdict, Responder};
 use crate::key::{NetworkKey, PeerAddress};
 use crate::peers::{Member, Peers};
 use crate::refusal::Refusals;
 use crate::session::{Arrival, Connection, Sessions};
+use crate::setup::{MakeSwarm, keypair, listen};
 use crate::standing::Standing;
 use crate::stats::{Counters, add, count};
 use bytes::Bytes;
@@ -23,9 +24,11 @@ use libp2p::swarm::{ConnectionId, SwarmEvent};
 use libp2p::{PeerId, Swarm, identify, ping};
 use libp2p_stream::Control;
 use std::collections::{BTreeMap, HashMap, HashSet};
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio::sync::{mpsc, oneshot, watch};
+use zeroize::Zeroizing;
 
 /// Commands that wait for the task.
 pub(crate) const COMMANDS_WAITING_MAX: usize = 512;
@@ -43,8 +46,11 @@ pub(crate) type Elsewhere = BTreeMap<NetworkKey, (String, Instant)>;
 
 pub(crate) struct Task {
     pub(crate) swarm: Swarm<Behaviour>,
+    pub(crate) make: MakeSwarm,
     pub(crate) names: Names,
+    pub(crate) address: SocketAddr,
     pub(crate) local: NetworkKey,
+    pub(crate) shown_local: watch::Sender<NetworkKey>,
     pub(crate) peers: Peers,
     pub(crate) sessions: Sessions,
     pub(crate) control: Control,
@@ -93,6 +99,9 @@ impl Task {
                 event = self.swarm.select_next_some() => self.on_swarm(event),
                 command = commands.recv() => match command {
                     Some(Command::Stop(done)) => return Some(done),
+                    Some(Command::ChangeKey { secret, answer }) => {
+                        let _ = answer.send(self.change_key(secret).await);
+                    }
                     Some(command) => self.on_command(command),
                     None => return None,
                 },
@@ -108,6 +117,42 @@ impl Task {
                 }
             }
         }
+    }
+
+    /// Takes streams in from now on, as long as there is this swarm.
+    pub(crate) fn accept(&mut self) -> Result<(), Error> {
+        let incoming = self.control.accept(self.names.direct.clone());
+        let incoming = incoming.map_err(|error| Error::Setup(error.to_string()))?;
+        let acceptor = Acceptor {
+            peers: self.peers.clone(),
+            events: self.events.clone(),
+            commands: self.commands.clone(),
+            counters: Arc::clone(&self.counters),
+        };
+        tokio::spawn(acceptor.run(incoming));
+        Ok(())
+    }
+
+    /// A new swarm takes the place of the old one, with which all connections end.
+    async fn change_key(&mut self, mut secret: Zeroizing<[u8; 32]>) -> Result<(), Error> {
+        let (key, local) = keypair(&mut secret)?;
+        let swarm = (self.make)(key, &self.names)?;
+        for peer in self.sessions.peers() {
+            self.end_session(peer);
+        }
+        for (_, (peer, answer)) in self.requests.drain() {
+            let _ = answer.send(Err(Error::NoAnswer { peer, reason: "the own key has changed".into() }));
+        }
+        // Its listener goes first.
+        drop(std::mem::replace(&mut self.swarm, swarm));
+        self.control = self.swarm.behaviour().streams.new_control();
+        self.accept()?;
+        (self.local, self.dialer) = (local, Dialer::new(local));
+        self.shown_local.send_replace(local);
+        listen(&mut self.swarm, self.address).await?;
+        self.set_peers();
+        tracing::info!(key = %local, "this node has another network key");
+        Ok(())
     }
 
     fn on_command(&mut self, command: Command) {
@@ -150,7 +195,7 @@ impl Task {
             }
             Command::Ready { key, session } => self.on_ready(key, session),
             Command::Refuse { peer, why } => self.refuse(peer, why),
-            Command::Stop(_) => unreachable!("ends the loop before"),
+            Command::Stop(_) | Command::ChangeKey { .. } => unreachable!("seen to by the loop"),
         }
     }
 

@@ -10,7 +10,7 @@ use quorate_rpc_types::node::{
 };
 use quorate_rpc_types::search::{BlockSearch, Blockchain, TxSearch};
 use quorate_rpc_types::state::{
-    Account, Asset, ConsensusParams, Data, Document, Organisation, QueryState, Rules, Validators,
+    Account, Asset, ConsensusParams, Data, Document, Organisation, QueryState, Rules, SeatOf, Validators,
 };
 use quorate_rpc_types::submit::{
     BroadcastEvidence, BroadcastTxAsync, BroadcastTxCommit, BroadcastTxSync, CheckTx, SimulateTx,
@@ -171,6 +171,7 @@ impl Calls {
         calls.read("/consensus_params", Never, |api, call: ConsensusParams| api.state(call));
         calls.read("/rules", Never, |api, call: Rules| api.state(call));
         calls.read("/validators", Never, |api, call: Validators| api.state(call));
+        calls.read("/seats/{identity}", Never, |api, call: SeatOf| api.state(call));
         calls.read("/accounts/{address}", Never, |api, call: Account| api.state(call));
         calls.read("/assets/{id}", Never, |api, call: Asset| api.state(call));
         calls.read("/organisations/{id}", Never, |api, call: Organisation| api.state(call));

@@ -27,7 +27,6 @@ fn moved_aside(data: &Path) -> bool {
 /// Tells the ledger what it does not know yet, until it fails or has heard all; the height that it came to.
 fn tell(opened: &mut Opened, story: &Story, until: u64) -> Result<(), LedgerError> {
     let height = opened.ledger.tip().height;
-    story.prepare(&mut opened.ledger);
     let steps = story.steps.iter().filter(|step| step.height() > height && step.height().0 <= until);
     for step in steps {
         story.tell(&mut opened.ledger, step).map_err(|error| opened.ledger.cause(error))?;

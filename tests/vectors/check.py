@@ -159,12 +159,20 @@ def certificates(file):
     for one in file["cards"]:
         both_ways(formats.CARD, one["fields"], unhex(one), f"card: {one['name']}")
         same(rules.card_holds(one["fields"]), one["holds"], f"card: {one['name']}")
-    change = file["set_change"]
-    message = rules.signed_bytes("Ready", chain, formats.READY.write(change["ready"]))
-    ready = {"ready": change["ready"], "signature": change["signature"]}
-    both_ways(formats.SET_CHANGE, {"set": change["set"], "ready": [ready]}, unhex(change), "set change")
-    same(message.hex(), change["signed_bytes"], "signed bytes of a ready")
-    same(verify_strict(unhex(change, "consensus"), message, unhex(change, "signature")), True, "ready")
+    present = file["present"]
+    for one in file["seat_changes"]:
+        name, change = f"change of a seat: {one['name']}", one["instruction"]
+        both_ways(formats.INSTRUCTION, change, unhex(one), name)
+        signatures = [(present[by["seat"]]["identity"], by) for by in change["approvals"]]
+        if change["card"]:
+            signatures.append((change["card"]["validator"]["consensus"], change["presence"]))
+        for key, by in signatures:
+            what = {"leaves": change["leaves"], "card": change["card"]}
+            payload = formats.SEAT_CHANGE.write(what) + formats.U64.write(by["time_ms"])
+            message = rules.signed_bytes("Seat", chain, payload)
+            same(message.hex(), one["signed_bytes"], name)
+            same(verify_strict(bytes.fromhex(key), message, unhex(by, "signature")), True, name)
+        same(rules.next_set(present, change), one["next"], name)
 
 
 def state(file):

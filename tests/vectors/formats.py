@@ -19,6 +19,18 @@ PARAMETERS = Struct(
 ACCOUNT_KEYS = List(Struct(key=HASH, weight=U16), 0, 16)
 QUOTA = Struct(spent=U64, at=U64, state_bytes=U64)
 
+VALIDATOR = Struct(
+    name=NAME, organisation=HASH, identity=HASH, consensus=HASH, network=HASH, recovering=BOOL
+)
+VALIDATOR_SET = List(VALIDATOR, 1, 128)
+ADDRESS = Text(256)
+CARD = Struct(
+    validator=VALIDATOR, address=ADDRESS, identity_signature=SIGNATURE, consensus_signature=SIGNATURE,
+    network_signature=SIGNATURE,
+)
+SEAT_CHANGE = Struct(leaves=Option(HASH), card=Option(CARD))
+PRESENCE = Struct(time_ms=U64, signature=SIGNATURE)
+
 INSTRUCTION = Variant(
     register_organisation=(8, Struct(organisation=HASH, name=NAME)),
     set_organisation_status=(9, Struct(organisation=HASH, status=STATUS)),
@@ -41,6 +53,7 @@ INSTRUCTION = Variant(
     set_account_organisation=(20, Struct(account=HASH, organisation=HASH)),
     set_parameters=(81, Struct(parameters=PARAMETERS, rules=U16, approvals=APPROVALS)),
     name_admin=(82, Struct(account=HASH, approvals=APPROVALS)),
+    change_seat=(80, Struct(leaves=Option(HASH), card=Option(CARD), approvals=APPROVALS, presence=Option(PRESENCE))),
 )
 
 
@@ -84,6 +97,7 @@ EVENT = Variant(
     account_organisation_set=(20, Struct(account=HASH, organisation=HASH)),
     parameters_set=(81, Struct(rules=U16)),
     admin_named=(82, Struct(account=HASH)),
+    seat_changed=(80, Struct(left=Option(HASH), joined=Option(HASH))),
 )
 ERRORS = (
     "insufficient_balance zero_amount balance_overflow not_data_owner unknown_receiver unauthorised not_permitted "
@@ -102,18 +116,6 @@ HEADER = Struct(
 )
 RESULT = Struct(state_root=HASH, receipts_root=HASH, next_set_hash=HASH)
 BLOCK = Struct(header=HEADER, transactions=List(Bytes(TRANSACTION_BYTES_MAX), 0, 20_000))
-
-VALIDATOR = Struct(
-    name=NAME, organisation=HASH, identity=HASH, consensus=HASH, network=HASH, recovering=BOOL
-)
-VALIDATOR_SET = List(VALIDATOR, 1, 128)
-ADDRESS = Text(256)
-CARD = Struct(
-    validator=VALIDATOR, address=ADDRESS, identity_signature=SIGNATURE, consensus_signature=SIGNATURE,
-    network_signature=SIGNATURE,
-)
-READY = Struct(seat=HASH, height=U64, result=HASH)
-SET_CHANGE = Struct(set=VALIDATOR_SET, ready=List(Struct(ready=READY, signature=SIGNATURE), 0, 128))
 
 PREPARE_VOTE = Struct(epoch=U64, view=U64, height=U64, block=HASH)
 COMMIT_VOTE = Struct(epoch=U64, view=U64, height=U64, block=HASH, result=HASH)
@@ -136,6 +138,7 @@ STATE_KEY = Variant(
     admins=(6, Struct()),
     standing=(18, Struct(account=HASH)),
     holding_note=(34, Struct(account=HASH, asset=HASH)),
+    seat=(4, Struct(identity=HASH)),
     data_value=(51, Struct(namespace=HASH, key=DATA_KEY)),
 )
 STATE_VALUE = Variant(
@@ -157,6 +160,7 @@ STATE_VALUE = Variant(
     admins=(6, Struct(admins=List(HASH, 0, 8))),
     standing=(18, Struct(agreed=BOOL, frozen_by_chain=BOOL)),
     holding_note=(34, Struct(payer=HASH, frozen=BOOL)),
+    seat=(4, Struct(address=ADDRESS, taken_ms=U64, changed_ms=U64)),
     data_value=(51, Struct(value=DATA_VALUE)),
     data_head=(50, Struct(owner=HASH, payer=HASH, height=U64, digest=HASH, length=U32)),
 )

@@ -10,7 +10,7 @@ TAGS = {name: f"quorate/{tag}/1\0".encode() for name, tag in {
     "Genesis": "genesis", "StateKey": "state-key", "StateValue": "state-value", "Asset": "asset",
     "Transaction": "transaction", "Proposal": "proposal", "Prepare": "prepare", "Commit": "commit", "Ask": "ask",
     "ViewChange": "view-change", "NewView": "new-view", "Suspect": "suspect", "Status": "status", "Recall": "recall",
-    "Newest": "newest", "Card": "card", "CardPossession": "card-possession", "Ready": "ready",
+    "Newest": "newest", "Card": "card", "CardPossession": "card-possession", "Seat": "seat",
     "Attest": "attest", "Parameters": "parameters", "Admin": "admin",
 }.items()}
 NO_CHAIN = bytes(32)
@@ -53,6 +53,15 @@ def check_transaction(data, chain):
 def _split(count):
     """The largest power of two below `count`."""
     return 1 << (count - 1).bit_length() - 1
+
+
+def next_set(present, change):
+    """The validators after a change of a seat: in place, or at the end; a removed seat closes up."""
+    new = [change["card"]["validator"]] if change["card"] else []
+    if change["leaves"] is None:
+        return present + new
+    at = [seat["identity"] for seat in present].index(change["leaves"])
+    return present[:at] + new + present[at + 1:]
 
 
 def list_root(items):

@@ -8,9 +8,11 @@ use quorate_types::block::{Block, transactions_root};
 use quorate_types::certificate::CommitVote;
 use quorate_types::certificate::fixture::commit_certificate;
 use quorate_types::codec::List;
+use quorate_types::crypto::SecretKey;
 use quorate_types::ids::{TimestampMs, ValidatorIndex, View};
-use quorate_types::transaction::Transaction;
-use quorate_types::{Header, ResultHash};
+use quorate_types::state::StateReader;
+use quorate_types::transaction::{Transaction, TransactionBody};
+use quorate_types::{AccountId, Header, Instruction, ResultHash};
 use std::sync::Arc;
 
 /// A block of these transactions on the tip, made by validator 0 a millisecond after it.
@@ -33,6 +35,20 @@ pub fn next_block(ledger: &Ledger, transactions: Vec<Transaction>) -> Block {
         proposer: ValidatorIndex(0),
     };
     Block { header, transactions: List::new(transactions).expect("a block's transactions") }
+}
+
+/// A block on the tip in which `by` sends this, a millisecond after it.
+///
+/// # Panics
+/// As [`next_block`]; when there is no such account.
+#[must_use]
+#[allow(clippy::expect_used)]
+pub fn block_by(ledger: &Ledger, by: &SecretKey, instruction: Instruction) -> Block {
+    let account = AccountId::from(by.public());
+    let found = ledger.reader().account_entry(account).ok().flatten();
+    let nonce = found.expect("an account that is there").nonce;
+    let body = TransactionBody::new(ledger.chain, account, nonce, vec![instruction]).expect("one step");
+    next_block(ledger, vec![Transaction::sign(body, ledger.chain, &[by]).expect("one signer")])
 }
 
 /// What these validators sign to make the block and its result final, in view 0.

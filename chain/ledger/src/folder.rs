@@ -4,22 +4,23 @@ use crate::error::LedgerError;
 use quorate_types::ids::ChainId;
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Read};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
-/// Version of what is in the data folder.
+/// Version of what is in a new data folder.
 const FORMAT: u32 = 5;
+/// Version of what is in it once a block changes a seat, which programs before 0.3.0 cannot read.
+const FORMAT_WITH_CHANGES: u32 = 6;
+/// Transactions that such programs can read; see [`quorate_types::Transaction::readable_since`].
+pub(super) const READABLE_BEFORE: u16 = 2;
 /// Bytes of the file that are looked at: more than it ever has.
 const FILE_BYTES: u64 = 128;
 
-fn text(chain: ChainId) -> String {
-    format!("{chain} format {FORMAT}\n")
+fn text(chain: ChainId, format: u32) -> String {
+    format!("{chain} format {format}\n")
 }
 
-/// Whether the folder says that it is of this chain and format; not if it says nothing.
-///
-/// # Errors
-/// [`LedgerError::OtherChain`], [`LedgerError::OtherFormat`], [`LedgerError::ChainFile`].
-pub(super) fn is_of(data: &Path, chain: ChainId) -> Result<bool, LedgerError> {
+/// What the file says: the version, if it is there and of this chain.
+fn format_of(data: &Path, chain: ChainId) -> Result<Option<u32>, LedgerError> {
     let path = data.join("chain");
     let read = || -> io::Result<Vec<u8>> {
         let mut found = Vec::new();
@@ -27,9 +28,8 @@ pub(super) fn is_of(data: &Path, chain: ChainId) -> Result<bool, LedgerError> {
         Ok(found)
     };
     let found = match read() {
-        Ok(found) if found == text(chain).as_bytes() => return Ok(true),
         Ok(found) => found,
-        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(false),
+        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
         Err(source) => return Err(LedgerError::Io { path, source }),
     };
     let parsed = std::str::from_utf8(&found).ok().and_then(|found| {
@@ -37,23 +37,63 @@ pub(super) fn is_of(data: &Path, chain: ChainId) -> Result<bool, LedgerError> {
         Some((id.parse::<ChainId>().ok()?, format.parse::<u32>().ok()?))
     });
     let data = data.to_path_buf();
-    Err(match parsed {
-        Some((id, format)) if id == chain => {
-            LedgerError::OtherFormat { path: data, found: format.to_string(), expected: FORMAT }
+    match parsed {
+        Some((id, format)) if id == chain && (FORMAT..=FORMAT_WITH_CHANGES).contains(&format) => {
+            Ok(Some(format))
         }
-        Some((id, _)) => LedgerError::OtherChain { path: data, expected: chain, found: id.to_string() },
-        None => LedgerError::ChainFile(path),
-    })
+        Some((id, format)) if id == chain => {
+            let (found, expected) = (format.to_string(), FORMAT_WITH_CHANGES);
+            Err(LedgerError::OtherFormat { path: data, found, expected })
+        }
+        Some((id, _)) => Err(LedgerError::OtherChain { path: data, expected: chain, found: id.to_string() }),
+        None => Err(LedgerError::ChainFile(path)),
+    }
+}
+
+/// Whether the folder says that it is of this chain and of a format that this program knows; not if it says nothing.
+///
+/// # Errors
+/// [`LedgerError::OtherChain`], [`LedgerError::OtherFormat`], [`LedgerError::ChainFile`].
+pub(super) fn is_of(data: &Path, chain: ChainId) -> Result<bool, LedgerError> {
+    Ok(format_of(data, chain)?.is_some())
 }
 
 /// Makes the file, durably, whole or not at all.
 pub(super) fn claim(data: &Path, chain: ChainId) -> Result<(), LedgerError> {
+    write(data, chain, FORMAT)
+}
+
+fn write(data: &Path, chain: ChainId, format: u32) -> Result<(), LedgerError> {
     let (path, new) = (data.join("chain"), data.join("chain.new"));
     let write = || -> io::Result<()> {
-        fs::write(&new, text(chain))?;
+        fs::write(&new, text(chain, format))?;
         File::open(&new)?.sync_all()?;
         fs::rename(&new, &path)?;
         File::open(data)?.sync_all()
     };
     write().map_err(|source| LedgerError::Io { path: path.clone(), source })
+}
+
+/// Raises the version when it is time; a ledger that is in no folder has none.
+#[derive(Debug, Default)]
+pub(super) struct FolderFormat {
+    /// The folder, until its version is the highest.
+    lower: Option<(PathBuf, ChainId)>,
+}
+
+impl FolderFormat {
+    /// That of a folder that [`is_of`] this chain.
+    pub(super) fn of(data: &Path, chain: ChainId) -> Result<Self, LedgerError> {
+        let lower = format_of(data, chain)?.is_some_and(|format| format < FORMAT_WITH_CHANGES);
+        Ok(Self { lower: lower.then(|| (data.to_path_buf(), chain)) })
+    }
+
+    /// From now on older programs do not open the folder.
+    pub(super) fn raise(&mut self) -> Result<(), LedgerError> {
+        if let Some((data, chain)) = &self.lower {
+            write(data, *chain, FORMAT_WITH_CHANGES)?;
+            self.lower = None;
+        }
+        Ok(())
+    }
 }

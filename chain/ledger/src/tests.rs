@@ -25,10 +25,9 @@ use quorate_types::ids::{
 use quorate_types::instruction::Instruction;
 use quorate_types::parameters::Parameters;
 use quorate_types::state::BALANCES_MAX;
-use quorate_types::state::{Account, Holding, StateKey, StateValue, value_hash};
+use quorate_types::state::{Account, Holding, StateKey, StateReader, StateValue, value_hash};
 use quorate_types::transaction::{Transaction, TransactionBody};
-use quorate_types::validator::ValidatorSet;
-use quorate_types::validator::fixture::validator_set;
+use quorate_types::validator::fixture::{change_seat, validator_set};
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::{Arc, LazyLock};
@@ -62,15 +61,60 @@ fn transfer(from: u8, nonce: u64, to: u8) -> Transaction {
     Transaction::sign(body, CHAIN, &[&key(from)]).unwrap()
 }
 
-/// The block at `height` on a parent: three transfers, one of them to a new account.
-fn block(height: u64, parent: BlockHash, parent_result: &BlockResult) -> Block {
-    let nonce = height - 1;
+/// Three transfers, one of them to a new account.
+fn transfers(height: u64, nonce: u64) -> Vec<Transaction> {
     let new = 100 + u8::try_from(height % 100).unwrap();
-    let transactions = vec![
+    vec![
         transfer(1, nonce, 2),
         transfer(2, nonce, u8::try_from(3 + height % 30).unwrap()),
         transfer(3, nonce, new),
-    ];
+    ]
+}
+
+/// The block at `height` on a parent, where all before it were such blocks.
+fn block(height: u64, parent: BlockHash, parent_result: &BlockResult) -> Block {
+    block_of(height, parent, parent_result, transfers(height, height - 1))
+}
+
+fn next_nonce(ledger: &Ledger, account: u8) -> u64 {
+    ledger.reader().account_entry(id(account)).unwrap().unwrap().nonce.0
+}
+
+/// The block at `height` on a parent, with a change of a seat.
+fn changing(
+    ledger: &Ledger,
+    height: u64,
+    parent: (BlockHash, &BlockResult),
+    leaves: Option<u16>,
+    joins: Option<(u16, u16)>,
+) -> Block {
+    let nonce = Nonce(next_nonce(ledger, ACCOUNTS));
+    let change = change_seat(CHAIN, &ledger.tip().validators, leaves, joins, TimestampMs(1 + height));
+    let body = TransactionBody::new(CHAIN, id(ACCOUNTS), nonce, vec![change]).unwrap();
+    let transaction = Transaction::sign(body, CHAIN, &[&key(ACCOUNTS)]).unwrap();
+    block_of(height, parent.0, parent.1, vec![transaction])
+}
+
+/// Commits a change of a seat on the tip.
+fn commit_change(
+    ledger: &mut Ledger,
+    leaves: Option<u16>,
+    joins: Option<(u16, u16)>,
+) -> Result<Arc<CommittedBlock>, LedgerError> {
+    let tip = ledger.tip().clone();
+    let mut block = changing(ledger, tip.height.0 + 1, (tip.block, &tip.result), leaves, joins);
+    block.header.epoch = tip.epoch;
+    assert_eq!(ledger.validate(&block, |_| false), Ok(()));
+    let result = ledger.execute(&block)?.result;
+    ledger.commit(block.hash(), List::default(), certify(&block, &result))
+}
+
+fn block_of(
+    height: u64,
+    parent: BlockHash,
+    parent_result: &BlockResult,
+    transactions: Vec<Transaction>,
+) -> Block {
     let header = Header {
         version: PROTOCOL_VERSION,
         height: Height(height),
@@ -78,7 +122,7 @@ fn block(height: u64, parent: BlockHash, parent_result: &BlockResult) -> Block {
         parent,
         timestamp_ms: TimestampMs(1 + height),
         transactions_root: transactions_root(&transactions),
-        transaction_count: 3,
+        transaction_count: transactions.len() as u32,
         parent_result: parent_result.hash(),
         proposer: ValidatorIndex(0),
     };
@@ -98,7 +142,9 @@ fn certify(block: &Block, result: &BlockResult) -> CommitCertificate {
 
 fn commit_next(ledger: &mut Ledger) -> Result<Arc<CommittedBlock>, LedgerError> {
     let tip = ledger.tip().clone();
-    let mut block = block(tip.height.0 + 1, tip.block, &tip.result);
+    let height = tip.height.0 + 1;
+    let transactions = transfers(height, next_nonce(ledger, 1));
+    let mut block = block_of(height, tip.block, &tip.result, transactions);
     block.header.epoch = tip.epoch;
     assert_eq!(ledger.validate(&block, |_| false), Ok(()));
     ledger.append_body(&block)?;

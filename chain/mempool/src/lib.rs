@@ -324,7 +324,8 @@ impl Mempool {
         }
     }
 
-    fn remove(&mut self, id: TransactionId) -> Option<Transaction> {
+    /// Takes one out that can be committed no more.
+    pub fn remove(&mut self, id: TransactionId) -> Option<Transaction> {
         let (account, nonce) = *self.ids.get(&id)?;
         let waiting = self.change(account, |queue| queue.remove(nonce))??;
         let transaction = waiting.transaction.clone();

@@ -1,4 +1,4 @@
-//! Validator sets, cards, readies, votes, certificates.
+//! Validator sets, cards, changes of seats, votes, certificates.
 
 use crate::blocks::{Made, chain};
 use crate::{CHAIN, OTHER_CHAIN, bytes, file, key};
@@ -6,11 +6,11 @@ use quorate_chain::certificate::fixture::commit_certificate;
 use quorate_chain::certificate::{CommitVote, PrepareVote, ValidatorSignature};
 use quorate_chain::codec::{List, Text};
 use quorate_chain::crypto::{Domain, signed_bytes};
-use quorate_chain::validator::fixture::{consensus_key, validator_set};
-use quorate_chain::validator::{Card, Ready, SetChange, SignedReady, Validator};
+use quorate_chain::validator::fixture::{change_seat, consensus_key, validator_set};
+use quorate_chain::validator::{Card, SeatChange, Validator};
 use quorate_chain::{
-    CertifiedHeader, ChainId, CommitCertificate, Epoch, Header, OrganisationId, PreparedCertificate,
-    ResultHash, ValidatorIndex, View,
+    CertifiedHeader, ChainId, CommitCertificate, Epoch, Header, Instruction, OrganisationId,
+    PreparedCertificate, ResultHash, TimestampMs, ValidatorIndex, View,
 };
 use serde_json::{Value, json};
 
@@ -188,23 +188,30 @@ fn cards() -> Vec<Value> {
     vec![shown("a card", &card), shown("another address", &moved), shown("a key that did not sign", &swapped)]
 }
 
-fn change() -> Value {
-    let seat = validator_set(5).validators()[4].clone();
-    let ready = Ready {
-        seat: seat.identity,
-        height: chain()[1].block.header.height,
-        result: chain()[1].result.hash(),
+/// Changes of a seat, by whom they are signed, and whether a block of that time may hold them.
+fn seat_changes() -> Vec<Value> {
+    let (at, present) = (TimestampMs(1_700_000_000_000), validator_set(4));
+    let shown = |name: &str, leaves: Option<u16>, joins: Option<(u16, u16)>| {
+        let instruction = change_seat(CHAIN, &present, leaves, joins, at);
+        let Instruction::ChangeSeat { leaves, card, .. } = &instruction else {
+            unreachable!("one of a seat")
+        };
+        let payload = (leaves, card, at);
+        let next = SeatChange { leaves: *leaves, card: card.as_deref() }.apply(&present).unwrap();
+        json!({
+            "name": name,
+            "instruction": instruction,
+            "bytes": bytes(&instruction),
+            "signed_bytes": hex::encode(signed_bytes(Domain::Seat, CHAIN, &payload)),
+            "next": next,
+        })
     };
-    let signed = SignedReady::sign(ready.clone(), CHAIN, &consensus_key(4));
-    let change = SetChange { set: validator_set(5), ready: List::new(vec![signed.clone()]).unwrap() };
-    json!({
-        "ready": { "seat": ready.seat, "height": ready.height, "result": ready.result },
-        "consensus": seat.consensus,
-        "signed_bytes": hex::encode(signed_bytes(Domain::Ready, CHAIN, &ready)),
-        "signature": signed.signature,
-        "set": change.set,
-        "bytes": bytes(&change),
-    })
+    vec![
+        shown("a fifth", None, Some((4, 4))),
+        shown("one leaves", Some(1), None),
+        shown("another in its place", Some(1), Some((5, 5))),
+        shown("new keys", Some(2), Some((2, 7))),
+    ]
 }
 
 #[test]
@@ -220,7 +227,8 @@ fn certificates() {
         "prepares": prepares,
         "headers": headers(),
         "cards": cards(),
-        "set_change": change(),
+        "present": validator_set(4),
+        "seat_changes": seat_changes(),
     });
     file::check("certificates", &made);
 }

@@ -6,6 +6,7 @@ use crate::{account, bytes, file};
 use quorate_chain::codec::{Bytes, List, encode};
 use quorate_chain::receipt::{Event, ExecutionError, Receipt, ReceiptStatus, receipts_root};
 use quorate_chain::state::{AccountStatus, Roles};
+use quorate_chain::validator::fixture::identity_key;
 use quorate_chain::{Amount, AssetId, Digest, TransactionId};
 use serde_json::{Value, json};
 
@@ -47,6 +48,7 @@ every! {
         AccountOrganisationSet { account: account(5), organisation: organisation(4) }
         ParametersSet { rules: 2 }
         AdminNamed { account: account(5) }
+        SeatChanged { left: None, joined: Some(identity_key(4).public()) }
     }
 }
 

@@ -8,9 +8,10 @@ use quorate_chain::parameters::Parameters;
 use quorate_chain::state::tree::{Pair, Tree};
 use quorate_chain::state::{
     Account, AccountKey, AccountStatus, Asset, AssetRules, DataEntry, DataHead, Document, Holding,
-    HoldingNote, Organisation, Quota, Roles, RulesEntry, Standing, StateKey, StateValue, value_hash,
+    HoldingNote, Organisation, Quota, Roles, RulesEntry, SeatEntry, Standing, StateKey, StateValue,
+    value_hash,
 };
-use quorate_chain::validator::fixture::{consensus_key, validator_set};
+use quorate_chain::validator::fixture::{consensus_key, identity_key, validator_set};
 use quorate_chain::{Amount, Digest, Epoch, Height, Nonce, StateRoot, TimestampMs};
 use serde_json::{Value, json};
 
@@ -30,6 +31,7 @@ every! {
         Admins {}
         Standing { 0: account(5) }
         HoldingNote { 0: account(2), 1: euro() }
+        Seat { 0: identity_key(0).public() }
         DataValue { 0: account(1), 1: long_key() }
     }
 }
@@ -92,6 +94,11 @@ every! {
         Admins { 0: List::new(vec![account(1), account(5)]).unwrap() }
         Standing { 0: Standing { agreed: true, frozen_by_chain: false } }
         HoldingNote { 0: HoldingNote { payer: account(1), frozen: true } }
+        Seat { 0: SeatEntry {
+            address: Text::new("bank.example:26601").unwrap(),
+            taken_ms: TimestampMs(1_700_000_000_010),
+            changed_ms: TimestampMs(1_700_000_000_011),
+        } }
         DataValue { 0: Bytes::new(vec![9; 2_000]).unwrap() }
         DataHead { 0: DataHead {
             owner: account(2),
@@ -152,6 +159,7 @@ fn shown_key(key: &StateKey) -> Value {
         StateKey::HoldingNote(account, asset) => {
             json!({ "type": "holding_note", "account": account, "asset": asset })
         }
+        StateKey::Seat(identity) => json!({ "type": "seat", "identity": identity }),
         StateKey::DataValue(namespace, key) => {
             json!({ "type": "data_value", "namespace": namespace, "key": key })
         }
@@ -209,6 +217,9 @@ fn shown_value(value: &StateValue) -> Value {
         }
         StateValue::HoldingNote(HoldingNote { payer, frozen }) => {
             json!({ "type": "holding_note", "payer": payer, "frozen": frozen })
+        }
+        StateValue::Seat(SeatEntry { address, taken_ms, changed_ms }) => {
+            json!({ "type": "seat", "address": address, "taken_ms": taken_ms, "changed_ms": changed_ms })
         }
         StateValue::DataHead(DataHead { owner, payer, height, digest, length }) => json!({
             "type": "data_head", "owner": owner, "payer": payer, "height": height, "digest": digest, "length": length,

@@ -1,6 +1,6 @@
 //! What a node stores: the chain's journal, the store made from it, an archive of it.
 //!
-//! Five blocks on a simulated disk, so that the journal's identity is always the same; the store is sled's, read
+//! Six blocks on a simulated disk, so that the journal's identity is always the same; the store is sled's, read
 //! without the ledger.
 
 use crate::transactions::organisation;
@@ -13,7 +13,7 @@ use quorate_chain::parameters::Parameters;
 use quorate_chain::state::{Account, AssetRules, Organisation, Roles, StateKey, StateValue, asset_id};
 use quorate_chain::state::{AccountStatus, Quota};
 use quorate_chain::transaction::{ChainTag, Transaction, TransactionBody};
-use quorate_chain::validator::{SetChange, ValidatorSet, fixture::validator_set};
+use quorate_chain::validator::fixture::{change_seat, validator_set};
 use quorate_chain::{AccountId, Amount, AssetId, Digest, Height, Instruction, Nonce, Step, TimestampMs};
 use serde_json::{Value, json};
 use std::path::Path;
@@ -24,8 +24,8 @@ const FOLDER: &str = "/journal";
 const SEGMENT_BYTES: u64 = 8 * 1024;
 /// More than fit into one leaf of the tree, with all that blocks add.
 const ACCOUNTS: u8 = 40;
-/// The block that changes the validators.
-const EPOCH_END: Height = Height(4);
+/// The height of the block that changes the validators, and has nothing else.
+const EPOCH_END: Height = Height(5);
 /// Tables whose rows are written down.
 const TABLES: [&str; 5] = ["state", "holdings", "blocks", "epochs", "runs"];
 
@@ -85,12 +85,6 @@ fn blocks() -> [Vec<Transaction>; 5] {
     ]
 }
 
-fn change() -> SetChange {
-    let mut seats = validator_set(4).validators().to_vec();
-    seats[2].recovering = true;
-    SetChange { set: ValidatorSet::new(seats).unwrap(), ready: List::default() }
-}
-
 /// A ledger with the blocks, one body more that waits, and everything in the store.
 fn made(disk: &MemDisk, folder: &Path) -> Opened {
     let options = LedgerOptions {
@@ -100,10 +94,16 @@ fn made(disk: &MemDisk, folder: &Path) -> Opened {
     };
     let store = Box::new(SledStore::open(folder, options.cache_bytes).unwrap());
     let mut opened = options.open_with(Arc::new(disk.clone()), Path::new(FOLDER), store, &genesis()).unwrap();
-    opened.ledger.schedule_set_change(EPOCH_END, change());
     for transactions in blocks() {
-        let block = fixture::next_block(&opened.ledger, transactions);
-        fixture::commit(&mut opened.ledger, &block, &[0, 1, 3]).unwrap();
+        let ledger = &mut opened.ledger;
+        if ledger.tip().height.next() == EPOCH_END {
+            let at = ledger.tip().timestamp_ms.next();
+            let change = change_seat(CHAIN, &ledger.tip().validators, Some(2), Some((2, 10)), at);
+            let block = fixture::block_by(ledger, &key(7), change);
+            fixture::commit(ledger, &block, &[0, 1, 3]).unwrap();
+        }
+        let block = fixture::next_block(ledger, transactions);
+        fixture::commit(ledger, &block, &[0, 1, 3]).unwrap();
     }
     let pending = signed(1, 2, vec![pay(account(2), AssetId::NATIVE, 1).into()], &[]);
     let waiting = fixture::next_block(&opened.ledger, vec![pending]);
@@ -145,7 +145,7 @@ fn rows(database: &sled::Db, table: &str) -> Vec<Value> {
 fn stored() {
     let (disk, home) = (MemDisk::new(4_711), tempfile::tempdir().unwrap());
     let opened = made(&disk, home.path());
-    let blocks: Vec<_> = (1..=5).map(|h| opened.reader.block(Height(h)).unwrap().unwrap()).collect();
+    let blocks: Vec<_> = (1..=6).map(|h| opened.reader.block(Height(h)).unwrap().unwrap()).collect();
     drop(opened);
     let file = |name: &str| hex::encode(std::fs::read(home.path().join(name)).unwrap());
     let database = sled::open(home.path().join("sled")).unwrap();

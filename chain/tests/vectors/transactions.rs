@@ -8,7 +8,8 @@ use quorate_chain::decision::{Approval, Decision};
 use quorate_chain::parameters::Parameters;
 use quorate_chain::state::{AccountKey, AccountStatus, AssetRules, Roles, asset_id};
 use quorate_chain::transaction::{ChainTag, Transaction, TransactionBody};
-use quorate_chain::validator::fixture::identity_key;
+use quorate_chain::validator::fixture::{card, consensus_key, identity_key};
+use quorate_chain::validator::{Card, SeatChange};
 use quorate_chain::{
     Amount, AssetId, ChainId, Digest, Height, Instruction, Nonce, OrganisationId, PublicKey, Step,
     TimestampMs, ValidatorIndex,
@@ -74,7 +75,22 @@ every! {
             approvals: List::new(vec![approval(0), approval(2), approval(3)]).unwrap(),
         }
         NameAdmin { account: account(5), approvals: List::new(vec![admitted()]).unwrap() }
+        ChangeSeat {
+            leaves: Some(identity_key(2).public()),
+            card: Some(Box::new(card(2, 7))),
+            approvals: List::new(vec![renewed()]).unwrap(),
+            presence: Some(renewal(&card(2, 7)).attend(CHAIN, TIME, &consensus_key(7))),
+        }
     }
+}
+
+/// Member 2 gets the keys of number 7.
+fn renewal(card: &Card) -> SeatChange<'_> {
+    SeatChange { leaves: Some(identity_key(2).public()), card: Some(card) }
+}
+
+fn renewed() -> Approval {
+    Decision::Seat(renewal(&card(2, 7))).approve(CHAIN, ValidatorIndex(2), TIME, &identity_key(2))
 }
 
 const TIME: TimestampMs = TimestampMs(1_700_000_000_000);
@@ -158,6 +174,7 @@ fn approvals() -> Vec<Value> {
         let (domain, payload) = match decision {
             Decision::Parameters(parameters, rules) => ("Parameters", encode(&(parameters, rules))),
             Decision::Admin(account) => ("Admin", encode(&account)),
+            Decision::Seat(SeatChange { leaves, card }) => ("Seat", encode(&(leaves, card))),
         };
         let one = |approval: &Approval| {
             let identity = identity_key(approval.seat.0).public();

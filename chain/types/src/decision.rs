@@ -1,13 +1,14 @@
-//! What the members of the validators decide together: the chain's parameters and rules, and who is an admin.
+//! What the members of the validators decide together: who has a seat, the chain's parameters and rules, and who is an admin.
 //!
-//! No account has a say in it: a quorum of the validators' identity keys signs (R52). Each signature names the whole decision
-//! and a time, from which it counts for 30 days, and only until the next decision (R53).
+//! No account has a say in it: a quorum of the validators' identity keys signs, and for new keys of a seat its own (R52). Each
+//! signature names the whole decision and a time, from which it counts for 30 days, and only until the next decision, or that
+//! of a seat until its next change (R53).
 
 use crate::codec::List;
 use crate::crypto::{Domain, SecretKey, verify_strict};
 use crate::ids::{AccountId, ChainId, Signature, TimestampMs, ValidatorIndex};
 use crate::parameters::{ParameterError, Parameters};
-use crate::validator::{VALIDATORS_MAX, ValidatorSet};
+use crate::validator::{SeatChange, SeatError, VALIDATORS_MAX, ValidatorSet};
 use borsh::{BorshDeserialize, BorshSerialize};
 use serde::{Deserialize, Serialize};
 
@@ -58,6 +59,8 @@ pub enum Decision<'a> {
     Parameters(&'a Parameters, u16),
     /// An admin of the chain.
     Admin(AccountId),
+    /// A seat of the validators.
+    Seat(SeatChange<'a>),
 }
 
 /// Why approvals do not carry a decision.
@@ -71,8 +74,8 @@ pub enum DecisionError {
     Seats,
     /// Too old, too early, or from before the last decision.
     #[error(
-        "the approval of validator {seat} does not count: it is older than 30 days or than the last decision, or dated \
-         ahead of the chain; ask for a new one"
+        "the approval of validator {seat} does not count: it is older than 30 days or than the last decision or change of the \
+         seat, or dated ahead of the chain; ask for a new one"
     )]
     Time {
         /// Whose.
@@ -84,6 +87,12 @@ pub enum DecisionError {
         /// Whose.
         seat: ValidatorIndex,
     },
+    /// New keys are for the seat itself to decide.
+    #[error("new keys of a seat are approved by its own identity key, and by no other")]
+    NotOwn,
+    /// The validators cannot change so.
+    #[error("{0}")]
+    Seat(#[from] SeatError),
     /// Fewer than a quorum.
     #[error("{found} validators have approved, {needed} must")]
     TooFew {
@@ -120,8 +129,23 @@ impl Decision<'_> {
                 identity.sign(Domain::Parameters, chain, &(parameters, rules, time_ms))
             }
             Self::Admin(account) => identity.sign(Domain::Admin, chain, &(account, time_ms)),
+            Self::Seat(change) => identity.sign(Domain::Seat, chain, &change.payload(time_ms)),
         };
         Approval { seat, time_ms, signature }
+    }
+
+    /// How many of these validators must approve it.
+    #[must_use]
+    pub fn approvers(&self, set: &ValidatorSet) -> usize {
+        if self.own_seat(set).is_some() { 1 } else { set.quorum().q() }
+    }
+
+    /// The only seat that has a say in it, if it is about that one's keys.
+    #[must_use]
+    pub fn own_seat(&self, set: &ValidatorSet) -> Option<ValidatorIndex> {
+        let Self::Seat(change) = self else { return None };
+        let identity = change.leaves.filter(|_| change.is_renewal(set))?;
+        set.seat_of(identity).map(|(index, _)| index)
     }
 
     /// Whether the identity key of a seat signed this.
@@ -134,10 +158,14 @@ impl Decision<'_> {
                 verify_strict(key, Domain::Parameters, chain, &(parameters, rules, time_ms), signature)
             }
             Self::Admin(account) => verify_strict(key, Domain::Admin, chain, &(account, time_ms), signature),
+            Self::Seat(change) => {
+                verify_strict(key, Domain::Seat, chain, &change.payload(*time_ms), signature)
+            }
         }
     }
 
-    /// Whether a quorum of `set` has approved it for a block of time `at`, since the last decision.
+    /// Whether those of `set` who must have approved it for a block of time `at`, after `last`: the last decision, or change of
+    /// the seat.
     ///
     /// # Errors
     /// Says whose approval does not count, or how many are missing.
@@ -153,7 +181,10 @@ impl Decision<'_> {
         if !known || !approvals.is_sorted_by(|one, other| one.seat < other.seat) {
             return Err(DecisionError::Seats);
         }
-        let needed = set.quorum().q();
+        if self.own_seat(set).is_some_and(|own| approvals.iter().any(|approval| approval.seat != own)) {
+            return Err(DecisionError::NotOwn);
+        }
+        let needed = self.approvers(set);
         if approvals.len() < needed {
             return Err(DecisionError::TooFew { found: approvals.len(), needed });
         }

@@ -10,10 +10,10 @@ pub use crate::limits::{
 
 use crate::codec::{Bytes, List, Text};
 use crate::decision::{Approvals, Decision};
-use crate::ids::{AccountId, Amount, AssetId, Digest, Height, OrganisationId};
+use crate::ids::{AccountId, Amount, AssetId, Digest, Height, OrganisationId, PublicKey};
 use crate::parameters::Parameters;
 use crate::state::{ACCOUNT_KEYS_MAX, AccountKey, AccountStatus, AssetRules, Roles};
-use crate::validator::NAME_BYTES_MAX;
+use crate::validator::{Card, NAME_BYTES_MAX, Presence, SeatChange};
 use borsh::{BorshDeserialize, BorshSerialize};
 use serde::{Deserialize, Serialize};
 
@@ -213,6 +213,18 @@ pub enum Instruction {
         /// The first height at which it fails.
         height: Height,
     } = 66,
+    /// Gives a seat among the validators, takes one away, or gives it to another validator or new keys, from the next block on.
+    /// Of a quorum of the validators' identity keys, or for new keys of the seat's own; alone in its block.
+    ChangeSeat {
+        /// The identity that loses its seat. Whoever is on the card takes its place, and may be the same with new keys.
+        leaves: Option<PublicKey>,
+        /// Who gets a seat, and with which keys.
+        card: Option<Box<Card>>,
+        /// Who has agreed.
+        approvals: Approvals,
+        /// With a card: that somebody holds its consensus key, and is there.
+        presence: Option<Presence>,
+    } = 80,
     /// Sets the chain's parameters and the version of its rules, from the next block on. Of a quorum of the validators'
     /// identity keys; alone in its block.
     SetParameters {
@@ -241,14 +253,18 @@ impl Instruction {
                 Some((Decision::Parameters(parameters, *rules), approvals))
             }
             Self::NameAdmin { account, approvals } => Some((Decision::Admin(*account), approvals)),
+            Self::ChangeSeat { leaves, card, approvals, .. } => {
+                Some((Decision::Seat(SeatChange { leaves: *leaves, card: card.as_deref() }), approvals))
+            }
             _ => None,
         }
     }
 
-    /// The first version of the rules whose programs can read it. Programs of earlier ones take its bytes for damaged.
+    /// Which programs can read it: 1 is all, 2 those since 0.2.0, 3 those since 0.3.0. Others take its bytes for damaged.
     #[must_use]
     pub const fn readable_since(&self) -> u16 {
         match self {
+            Self::ChangeSeat { .. } => 3,
             Self::SetAccountOrganisation { .. } | Self::SetParameters { .. } | Self::NameAdmin { .. } => 2,
             _ => 1,
         }

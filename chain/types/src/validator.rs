@@ -4,9 +4,9 @@
 //! the *consensus* key signs votes and is replaced by governance or recovery; the *network* key opens
 //! connections. The set binds all three, so whoever knows the set knows whom to talk to.
 
-mod set_change;
+mod seat_change;
 
-pub use set_change::{READY_HEIGHTS_MAX, Ready, SetChange, SetChangeError, SignedReady};
+pub use seat_change::{KEYS_KEPT_MS, PRESENCE_MS, Presence, SeatChange, SeatError};
 
 use crate::codec::{DecodeError, List, Text};
 use crate::crypto::{Domain, KeyError, SecretKey, check_registrable, hash, verify_strict};
@@ -22,6 +22,8 @@ use std::collections::BTreeSet;
 pub const VALIDATORS_MAX: usize = 128;
 /// Longest name of a validator, bytes.
 pub const NAME_BYTES_MAX: usize = 64;
+/// Longest address of a node, bytes.
+pub const ADDRESS_BYTES_MAX: usize = 256;
 
 /// One seat of the set.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize, Serialize, Deserialize)]
@@ -37,7 +39,7 @@ pub struct Validator {
     pub consensus: PublicKey,
     /// Opens connections.
     pub network: PublicKey,
-    /// Whether it is catching up after a recovery: it then comes last in the order of primaries (R46b).
+    /// Always false: a mark that nothing sets. Who has it comes last in the order of primaries.
     pub recovering: bool,
 }
 
@@ -49,7 +51,7 @@ pub struct Card {
     /// The seat it wants.
     pub validator: Validator,
     /// Where its node listens for peers, `host:port`.
-    pub address: Text<256>,
+    pub address: Text<ADDRESS_BYTES_MAX>,
     /// By the identity key, over validator and address.
     pub identity_signature: Signature,
     /// By the consensus key, over the same (proof of possession).
@@ -85,7 +87,7 @@ impl Card {
     #[must_use]
     pub fn sign(
         validator: Validator,
-        address: Text<256>,
+        address: Text<ADDRESS_BYTES_MAX>,
         identity: &SecretKey,
         consensus: &SecretKey,
         network: &SecretKey,
@@ -131,10 +133,19 @@ impl ValidatorSet {
     /// # Errors
     /// When it is empty or too large, a key is unsound, or a key occurs twice.
     pub fn new(validators: Vec<Validator>) -> Result<Self, ValidatorError> {
-        let mut keys = BTreeSet::new();
         for validator in &validators {
             for key in [validator.identity, validator.consensus, validator.network] {
                 check_registrable(key)?;
+            }
+        }
+        Self::distinct(validators)
+    }
+
+    /// Of validators whose keys are known to be sound.
+    fn distinct(validators: Vec<Validator>) -> Result<Self, ValidatorError> {
+        let mut keys = BTreeSet::new();
+        for validator in &validators {
+            for key in [validator.identity, validator.consensus, validator.network] {
                 if !keys.insert(key) {
                     return Err(ValidatorError::Repeated(key));
                 }
@@ -171,6 +182,12 @@ impl ValidatorSet {
         self.seats().find(|(_, seat)| seat.consensus == consensus).map(|(index, _)| index)
     }
 
+    /// The seat of the member with this identity key.
+    #[must_use]
+    pub fn seat_of(&self, identity: PublicKey) -> Option<(ValidatorIndex, &Validator)> {
+        self.seats().find(|(_, seat)| seat.identity == identity)
+    }
+
     /// n, f and q of this set.
     #[must_use]
     pub fn quorum(&self) -> Quorum {
@@ -198,8 +215,11 @@ impl ValidatorSet {
 
 /// Fixed sets for tests of this and other crates.
 pub mod fixture {
-    use super::{SecretKey, Text, Validator, ValidatorSet};
-    use crate::ids::OrganisationId;
+    use super::{Card, SeatChange, SecretKey, Text, Validator, ValidatorSet};
+    use crate::codec::List;
+    use crate::decision::Decision;
+    use crate::ids::{ChainId, OrganisationId, TimestampMs};
+    use crate::instruction::Instruction;
 
     /// The consensus key of validator `index` in [`validator_set`]; known to all, for tests only.
     #[must_use]
@@ -211,6 +231,12 @@ pub mod fixture {
     #[must_use]
     pub fn identity_key(index: u16) -> SecretKey {
         key(2, index)
+    }
+
+    /// Its network key.
+    #[must_use]
+    pub fn network_key(index: u16) -> SecretKey {
+        key(3, index)
     }
 
     fn key(kind: u8, index: u16) -> SecretKey {
@@ -226,15 +252,78 @@ pub mod fixture {
     #[must_use]
     #[allow(clippy::expect_used)]
     pub fn validator_set(n: u16) -> ValidatorSet {
-        let seats = (0..n).map(|i| Validator {
-            name: Text::new(format!("validator-{i}")).expect("a short name"),
-            organisation: OrganisationId(key(2, i).public().0),
-            identity: key(2, i).public(),
-            consensus: key(1, i).public(),
-            network: key(3, i).public(),
+        ValidatorSet::new((0..n).map(|i| validator(i, i)).collect()).expect("distinct, sound keys")
+    }
+
+    #[allow(clippy::expect_used)]
+    fn validator(identity: u16, keys: u16) -> Validator {
+        Validator {
+            name: Text::new(format!("validator-{identity}")).expect("a short name"),
+            organisation: OrganisationId(identity_key(identity).public().0),
+            identity: identity_key(identity).public(),
+            consensus: consensus_key(keys).public(),
+            network: network_key(keys).public(),
             recovering: false,
-        });
-        ValidatorSet::new(seats.collect()).expect("distinct, sound keys")
+        }
+    }
+
+    /// The card of member `identity` with the consensus and network keys of that other number.
+    #[must_use]
+    pub fn card(identity: u16, keys: u16) -> Card {
+        let (validator, address) = (validator(identity, keys), Text::literal("localhost:1"));
+        let (consensus, network) = (consensus_key(keys), network_key(keys));
+        Card::sign(validator, address, &identity_key(identity), &consensus, &network)
+    }
+
+    /// Takes a member's seat away, gives one to the card of another (member, keys), or both; signed by all who must, and by
+    /// the new key, at this time.
+    ///
+    /// # Panics
+    /// When a member of `present` is none of those that [`validator_set`] and [`card`] make.
+    #[must_use]
+    #[allow(clippy::expect_used)]
+    pub fn change_seat(
+        chain: ChainId,
+        present: &ValidatorSet,
+        leaves: Option<u16>,
+        joins: Option<(u16, u16)>,
+        at: TimestampMs,
+    ) -> Instruction {
+        let card = joins.map(|(identity, keys)| card(identity, keys));
+        let change =
+            SeatChange { leaves: leaves.map(|number| identity_key(number).public()), card: card.as_ref() };
+        let identity = |seat: &Validator| {
+            let number = seat.name.strip_prefix("validator-").and_then(|number| number.parse().ok());
+            identity_key(number.expect("a member of the fixture"))
+        };
+        agreed(chain, present, change, at, identity, joins.map(|(_, keys)| consensus_key(keys)).as_ref())
+    }
+
+    /// A change with the approvals that it needs, and the new consensus key's signature.
+    ///
+    /// # Panics
+    /// When `present` is empty.
+    #[must_use]
+    #[allow(clippy::expect_used)]
+    pub fn agreed(
+        chain: ChainId,
+        present: &ValidatorSet,
+        change: SeatChange<'_>,
+        at: TimestampMs,
+        identity: impl Fn(&Validator) -> SecretKey,
+        consensus: Option<&SecretKey>,
+    ) -> Instruction {
+        let decision = Decision::Seat(change);
+        let own = decision.own_seat(present);
+        let approvers = present.seats().filter(|(index, _)| own.is_none_or(|own| own == *index));
+        let approvers = approvers.take(decision.approvers(present));
+        let approvals = approvers.map(|(index, seat)| decision.approve(chain, index, at, &identity(seat)));
+        Instruction::ChangeSeat {
+            leaves: change.leaves,
+            card: change.card.cloned().map(Box::new),
+            approvals: List::new(approvals.collect()).expect("one at least"),
+            presence: consensus.map(|key| change.attend(chain, at, key)),
+        }
     }
 }
 

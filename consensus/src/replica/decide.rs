@@ -130,7 +130,7 @@ impl Replica {
             certificate: certificate.clone(),
             path: headers,
         });
-        let timestamp_ms = block.header().timestamp_ms;
+        let (timestamp_ms, opens) = (block.header().timestamp_ms, self.is_opening());
         self.epoch.tip =
             CommittedTip { height, block: hash, result, timestamp_ms, certificate: Some(certificate) };
         self.epoch.tip_at = self.now.time;
@@ -154,6 +154,9 @@ impl Replica {
         // R32: each commit above the own tip restarts the timer.
         self.view.timer.stop();
         self.withdraw_ask();
+        if opens {
+            self.release_old_epoch();
+        }
         if ends_epoch {
             self.end_epoch(height);
         }

@@ -2,7 +2,7 @@
 
 use crate::evidence::Evidence;
 use crate::message::{EpochContext, Message, Outgoing, SealedBlock, Signed, Unsigned, Verified};
-use crate::record::{PersistId, Record};
+use crate::record::{DurableState, PersistId, Record};
 use quorate_types::certificate::CommitVote;
 use quorate_types::parameters::Parameters;
 use quorate_types::{
@@ -113,6 +113,15 @@ pub enum Input {
         /// The own seat in it.
         me: Option<ValidatorIndex>,
     },
+    /// [`Self::EpochStarted`] for a validator that votes with another key from then on, by that key's own record (R47).
+    KeyChanged {
+        /// As there.
+        context: EpochContext,
+        /// The seat that the key has.
+        me: ValidatorIndex,
+        /// What the key's record adds up to. From now on [`Effect::Persist`] is for that one.
+        record: Box<DurableState>,
+    },
     /// The wire to a validator is new: what was sent to it before may be lost (R33). A hint; its absence costs
     /// time and nothing else.
     Connected(ValidatorIndex),
@@ -193,7 +202,7 @@ pub enum Effect {
         /// Who.
         peer: Peer,
     },
-    /// Enough others have reached this epoch: what was kept of the one before may go (R46).
+    /// The epoch has its first certificate: what was kept of the one before may go (R46).
     ReleaseOldEpoch(OldEpoch),
     /// Others showed something newer than the own vote record: it is not whole. Nothing is signed with this
     /// key any more; the replica follows as an observer (R47).
@@ -210,9 +219,9 @@ pub enum Effect {
 /// What was kept of the epoch before (R46).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum OldEpoch {
-    /// f+1 others are in this epoch: its blocks and certificates can be had from an honest one.
+    /// Told by no replica any more: it has no data that only the old epoch needs.
     Data,
-    /// q are in this epoch: the old consensus key may be erased.
+    /// Each consensus key that had a seat and has none now is to be erased.
     Key,
 }
 

@@ -31,8 +31,6 @@ pub(super) struct EpochState {
     pub(super) tip_at: Time,
     /// R45: the height whose execution ended the epoch, once committed.
     pub(super) ended_at: Option<Height>,
-    /// R46: who has shown a Status of this epoch.
-    pub(super) in_epoch: BTreeSet<ValidatorIndex>,
 
     /// R47: the question to the others, until q have answered; nothing that counts is signed before.
     pub(super) recalling: Option<Recalling>,
@@ -93,7 +91,6 @@ impl EpochState {
             me,
             tip_at: now,
             ended_at: None,
-            in_epoch: BTreeSet::new(),
             recalling: None,
             recorded: Recorded::default(),
             seen: Seen::default(),

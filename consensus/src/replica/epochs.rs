@@ -12,13 +12,22 @@ use quorate_types::{Epoch, Height, ValidatorIndex, View};
 pub(super) const PEERS_MAX: usize = 1024;
 
 impl Replica {
-    /// R45: the C of the last block of the epoch is durable; view, asks, P and timers start anew.
-    pub(super) fn on_epoch_started(&mut self, context: EpochContext, me: Option<ValidatorIndex>) {
+    /// R45: the C of the last block of the epoch is durable; view, asks, P and timers start anew. With another key the replica
+    /// goes on by that one's record, and a loss that the last one had is none of it (R47).
+    pub(super) fn on_epoch_started(
+        &mut self,
+        context: EpochContext,
+        me: Option<ValidatorIndex>,
+        of_new_key: Option<DurableState>,
+    ) {
         if context.epoch.0 != self.epoch.context.epoch.0 + 1 || context.start_block != self.epoch.tip.block {
             return;
         }
         let is_recorded = self.later.as_ref().is_some_and(|durable| durable.epoch >= context.epoch);
-        if !is_recorded {
+        if of_new_key.is_some() {
+            self.later = None;
+            self.has_lost_record &= mistaken!(self, LossFollowsNode);
+        } else if !is_recorded {
             self.persist(Record::Epoch(context.epoch));
         }
         let (now, last) = (self.now.time, self.epoch.tip.clone());
@@ -26,7 +35,10 @@ impl Replica {
         self.epoch = EpochState::new(now, &self.settings, context, me, last.clone());
         self.view = ViewState::new(View::ZERO, self.epoch.first_anchor(), now, self.pending.is_full());
         self.go_on_mistaken(last);
-        self.resume_later_epoch();
+        match of_new_key {
+            Some(record) => self.take_up(record, Vec::new()),
+            None => self.resume_later_epoch(),
+        }
         // R47: an answer in one epoch says nothing of what was signed in the next, perhaps before a restart.
         self.begin_recall();
         self.send_status();
@@ -35,7 +47,7 @@ impl Replica {
     /// R14, R46: the record is ahead of the ledger, whose chain was lost. In the epoch before its own it goes on
     /// by what it kept of that; in any other nothing is signed.
     pub(super) fn start_before_record(&mut self, mut durable: DurableState, bodies: Vec<SealedBlock>) {
-        self.starts = durable.starts.saturating_add(1);
+        self.starts = self.starts.max(durable.starts.saturating_add(1));
         let epoch = self.epoch.context.epoch;
         match durable.previous.take().filter(|previous| previous.epoch == epoch) {
             // R47: a loss is one of the key, whichever epoch it was found in.
@@ -77,26 +89,21 @@ impl Replica {
         }
     }
 
-    /// R46: counts who has shown itself in this epoch; the old data and the old key are needed until then.
-    pub(super) fn note_in_epoch(&mut self, signer: ValidatorIndex) {
+    /// R46: whether the epoch is not the first one and has no block yet. It opens with an empty one if nothing waits.
+    #[must_use]
+    pub fn is_opening(&self) -> bool {
+        let context = &self.epoch.context;
+        context.epoch > Epoch::ZERO && self.epoch.tip.height == context.start_height
+    }
+
+    /// R46: whoever signed the first C of this epoch holds the end of the one before durably (R45). Nobody needs a vote there
+    /// any more, so the keys that have no seat now may go, and what was signed there with those that have one.
+    pub(super) fn release_old_epoch(&mut self) {
         // While the record is of a later epoch, what it keeps of this one is still voted by.
-        if self.epoch.context.epoch == Epoch::ZERO || Some(signer) == self.epoch.me || self.later.is_some() {
-            return;
-        }
-        let before = self.epoch.in_epoch.len();
-        self.epoch.in_epoch.insert(signer);
-        let others = self.epoch.in_epoch.len();
-        if others == before {
-            return;
-        }
-        let own = usize::from(self.epoch.me.is_some());
-        if others == self.epoch.quorum().one_honest() {
-            self.out.push(Effect::ReleaseOldEpoch(OldEpoch::Data));
-        }
-        if others + own == self.epoch.quorum().q().max(self.epoch.quorum().one_honest() + own) {
+        if self.later.is_none() {
             self.persist(Record::Released);
-            self.out.push(Effect::ReleaseOldEpoch(OldEpoch::Key));
         }
+        self.out.push(Effect::ReleaseOldEpoch(OldEpoch::Key));
     }
 
     /// R45: the block at the tip changed the set.

@@ -79,6 +79,8 @@ pub enum Mistake {
     QuorumOf2fPlus1,
     /// R8: a height counts as voted only while the record has the vote.
     VotesWhereForgotten,
+    /// R47: who has lost the record of one key never votes with the next one either.
+    LossFollowsNode,
     /// R6: a primary dates blocks as far back as their parents.
     NoOldestTime,
     /// R6: a block's time may be behind the own clock by no more than it may be ahead.

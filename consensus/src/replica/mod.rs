@@ -249,10 +249,13 @@ impl Replica {
             Input::Room(height) => self.on_room(height),                                  // R38
             Input::Block(block) => self.on_block(block),                                  // R20
             Input::Certified { block, certificate } => self.on_certified(block, certificate.into_inner()), // R22
-            Input::EpochStarted { context, me } => self.on_epoch_started(context, me), // R45
-            Input::Connected(peer) => self.on_connected(peer),                         // R33
-            Input::Disconnected(peer) => self.on_disconnected(peer),                   // R33
-            Input::OtherEpoch { peer, epoch } => self.on_other_epoch(peer, epoch),     // R46
+            Input::EpochStarted { context, me } => self.on_epoch_started(context, me, None), // R45
+            Input::KeyChanged { context, me, record } => {
+                self.on_epoch_started(context, Some(me), Some(*record)); // R45, R47
+            }
+            Input::Connected(peer) => self.on_connected(peer), // R33
+            Input::Disconnected(peer) => self.on_disconnected(peer), // R33
+            Input::OtherEpoch { peer, epoch } => self.on_other_epoch(peer, epoch), // R46
         }
         self.advance();
         std::mem::take(&mut self.out)

@@ -83,14 +83,15 @@ impl Replica {
         self.settings.batch_wait_ms.max(paced)
     }
 
-    /// When an empty block is due: if the chain asks for heartbeats, and once for a view that has no
-    /// certificate yet, so that asks for other views are withdrawn (R26) and the window opens (R7).
+    /// When an empty block is due: at once where an epoch has none (R46), if the chain asks for heartbeats, and once for a view
+    /// that has no certificate yet, so that asks for other views are withdrawn (R26) and the window opens (R7).
     fn heartbeat_at(&self) -> Option<Time> {
         let untried = self.view.number > View::ZERO && self.epoch.commit_view < Some(self.view.number);
         let tail = untried.then(|| self.view.entered_at + IDLE_STATUS_FACTOR * self.settings.status_ms);
         let idle_since = self.epoch.tip_at.max(self.view.entered_at);
         let idle = (self.settings.max_idle_ms > 0).then(|| idle_since + self.settings.max_idle_ms);
-        [tail, idle].into_iter().flatten().min()
+        let opening = self.is_opening().then_some(self.view.entered_at);
+        [opening, tail, idle].into_iter().flatten().min()
     }
 
     /// R10: before the first proposal in a view, and again ahead of need, a durable lease.

@@ -75,23 +75,28 @@ impl Replica {
             #[cfg(feature = "mistakes")]
             mistakes: BTreeSet::new(),
         };
-        let epoch = replica.epoch();
-        if durable.epoch > epoch {
-            replica.start_before_record(durable, bodies);
-        } else if durable.epoch < epoch {
-            // R45: the epoch began, and nothing was signed in it.
-            let kept = durable.next_epoch(epoch);
-            replica.persist(Record::Epoch(epoch));
-            replica.restore(kept, bodies);
-        } else {
-            replica.restore(durable, bodies);
-        }
-        replica.start_record = replica.persist(Record::Start(replica.starts));
+        replica.take_up(durable, bodies);
         replica.begin_recall();
         // R33: also at start.
         replica.send_status();
         let effects = replica.step(now, super::Input::Tick);
         (replica, effects)
+    }
+
+    /// Goes on from the record of the key that it votes with now.
+    pub(super) fn take_up(&mut self, durable: DurableState, bodies: Vec<SealedBlock>) {
+        let epoch = self.epoch();
+        if durable.epoch > epoch {
+            self.start_before_record(durable, bodies);
+        } else if durable.epoch < epoch {
+            // R45: the epoch began, and nothing was signed in it.
+            let kept = durable.next_epoch(epoch);
+            self.persist(Record::Epoch(epoch));
+            self.restore(kept, bodies);
+        } else {
+            self.restore(durable, bodies);
+        }
+        self.start_record = self.persist(Record::Start(self.starts));
     }
 
     /// Goes on from a record of this epoch.

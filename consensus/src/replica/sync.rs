@@ -46,7 +46,7 @@ pub(super) struct Sent {
 /// What the timer of a view runs for (R28, R32).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Wait {
-    /// An accepted block, or the anchor, is not committed.
+    /// An accepted block, the anchor, or the epoch's first block is not committed.
     Block,
     /// Transactions wait that the next block could hold.
     Transactions,
@@ -91,7 +91,7 @@ impl Replica {
                 let anchor = self.view.anchor.kind == AnchorKind::Prepared
                     && self.view.anchor.height > self.epoch.tip.height;
                 let transactions = self.pending.oldest().is_some();
-                if uncommitted || anchor {
+                if uncommitted || anchor || self.is_opening() {
                     Some(Wait::Block)
                 } else {
                     transactions.then_some(Wait::Transactions)
@@ -227,7 +227,6 @@ impl Replica {
             return;
         }
         let before = self.epoch.asks.status(signer, &status.payload, self.now.time);
-        self.note_in_epoch(signer);
         if view == self.view.number && (before == Some(status.payload) || self.has_new_wire(signer)) {
             self.help_with_proposals(signer, prepared);
         }

@@ -152,7 +152,7 @@ pub(crate) fn run(args: NodeArgs) -> Result<(), NodeError> {
     let settings = ConfigFile::load(&args.home)?.overridden_by(flags);
     let (log, _written) = Log::start(&settings)?;
     let mut config = NodeConfig::load(&args.home, &settings)?;
-    let share = clients_share(files, config.genesis.members().len() + config.peers.len());
+    let share = clients_share(files, config.genesis.members().len() + config.configured.len());
     config.rpc.connections_max = config.rpc.connections_max.min(share);
     let start = |builder: &mut Builder| {
         builder.enable_all().build().map_err(NodeError::system("cannot start the threads"))

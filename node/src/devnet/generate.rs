@@ -91,9 +91,8 @@ mod tests {
                 config.rpc.demo_accounts.iter().map(|one| &one.name).collect::<Vec<_>>(),
                 ACCOUNTS.each_ref()
             );
-            assert_eq!((config.name, config.peers.len()), (Plan::name(index), 3));
-            let key = config.consensus_key.unwrap().public();
-            assert_eq!(config.genesis.validator_set().index_of(key).map(|i| i.0), Some(index));
+            let seat = config.keys.seated(config.genesis.validator_set()).map(|(seat, _)| seat.0);
+            assert_eq!((config.name, seat), (Plan::name(index), Some(index)));
         }
     }
 

@@ -1,5 +1,7 @@
 //! The task that owns the consensus core: it turns what happens into inputs and carries out the effects.
 
+mod own_keys;
+
 use super::compact;
 use super::disk::DiskLow;
 use super::evidence;
@@ -9,13 +11,13 @@ use super::outlet::Outlet;
 use super::seats::Seats;
 use super::sync::SyncJob;
 use super::verifier::PeerNews;
+use super::votes::VoteJob;
 use super::wire::Frame;
 use crate::clock;
 use bytes::Bytes;
 use quorate_consensus::message::EpochContext;
 use quorate_consensus::{
-    Effect, InFlight, Input, Message, Now, Outgoing, Peer, PersistId, Phase, Record, Replica, Time, Unsigned,
-    Verified,
+    Effect, InFlight, Input, Message, Now, Outgoing, Peer, Phase, Replica, Time, Unsigned, Verified,
 };
 use quorate_ledger::Reader;
 use quorate_p2p::NetworkKey;
@@ -46,8 +48,8 @@ impl CoreStatus {
     pub(super) fn of(replica: &Replica, seats: Seats, disk_low: DiskLow) -> Self {
         let halted = replica.halted().map(|halt| halt.to_string()).or(disk_low);
         let record_lost = replica.has_lost_record().then(|| {
-            "others hold signatures of this validator that its vote record does not know of; make a new \
-             consensus key"
+            "others hold signatures of this validator that its vote record does not know of; give it new keys: \
+             quorate validator renew"
                 .to_owned()
         });
         Self {
@@ -64,6 +66,7 @@ impl CoreStatus {
 }
 
 /// The key that signs; the core knows whose it is in its epoch.
+#[derive(Clone)]
 pub(super) struct Signer {
     pub(super) chain: ChainId,
     pub(super) key: SecretKey,
@@ -95,7 +98,10 @@ impl Clock {
 pub(super) struct Core {
     pub(super) replica: Replica,
     pub(super) clock: Clock,
-    pub(super) signer: Option<Signer>,
+    /// Of the last seat that this node had; nothing is signed with it while the core has none.
+    pub(super) signer: watch::Sender<Option<Signer>>,
+    /// The node's folder, where its keys are.
+    pub(super) home: PathBuf,
     pub(super) seats: Seats,
     /// The epoch, for whoever verifies.
     pub(super) context: watch::Sender<Arc<EpochContext>>,
@@ -107,7 +113,7 @@ pub(super) struct Core {
     pub(super) evidence: PathBuf,
     pub(super) outlet: Outlet,
     pub(super) known: VerifiedTransactions,
-    pub(super) votes: mpsc::UnboundedSender<(PersistId, Record)>,
+    pub(super) votes: mpsc::UnboundedSender<VoteJob>,
     pub(super) executor: std::sync::mpsc::Sender<Job>,
     pub(super) sync: mpsc::Sender<SyncJob>,
     pub(super) status: watch::Sender<CoreStatus>,
@@ -148,6 +154,9 @@ impl Core {
         stop: oneshot::Receiver<()>,
     ) {
         self.carry_out(first);
+        if !self.replica.is_opening() {
+            self.erase_old_keys();
+        }
         let mut stop = std::pin::pin!(stop);
         loop {
             if self.disk_low.borrow_and_update().is_some() {
@@ -209,9 +218,12 @@ impl Core {
     }
 
     fn step(&mut self, input: Input) {
-        let started = match &input {
-            Input::EpochStarted { context, .. } => Some(Arc::new(context.clone())),
-            _ => None,
+        let (input, started) = match input {
+            Input::EpochStarted { context, .. } => {
+                let started = Arc::new(context.clone());
+                (self.enter(context), Some(started))
+            }
+            other => (other, None),
         };
         let effects = self.replica.step(self.clock.now(), input);
         if let Some(context) = started.filter(|context| context.epoch == self.replica.epoch()) {
@@ -225,7 +237,7 @@ impl Core {
     fn carry_out(&mut self, effects: Vec<Effect>) {
         for effect in effects {
             match effect {
-                Effect::Persist(id, record) => drop(self.votes.send((id, record))),
+                Effect::Persist(id, record) => drop(self.votes.send(VoteJob::Record(id, record))),
                 Effect::StoreBody(block) => drop(self.executor.send(Job::Store(block))),
                 Effect::Validate(block) => drop(self.executor.send(Job::Validate(block))),
                 Effect::Execute(block) => drop(self.executor.send(Job::Execute(block))),
@@ -267,8 +279,7 @@ impl Core {
                 Effect::ShowEpochEnd { peer: Peer(number), epoch } => self.show_epoch_end(number, epoch),
                 Effect::RelayTransactions { first } => self.relay_transactions(first),
                 Effect::Excuse(id) => drop(self.executor.send(Job::Excuse(id))),
-                // Keys are replaced, and old ones erased, by governance.
-                Effect::ReleaseOldEpoch(what) => tracing::debug!(?what, "not needed any more"),
+                Effect::ReleaseOldEpoch(_) => self.erase_old_keys(),
                 Effect::Evidence(evidence) => {
                     tracing::warn!(validator = evidence.accused().0, kind = ?evidence.kind(),
                         "a validator contradicts itself");
@@ -303,8 +314,9 @@ impl Core {
 
     /// Signs; a copy goes back into the core.
     fn sign(&mut self, unsigned: Unsigned) -> Option<Message> {
-        let (signer, me) = (self.signer.as_ref()?, self.replica.seat()?);
-        let message = unsigned.sign(signer.chain, me, &signer.key);
+        let me = self.replica.seat()?;
+        let message =
+            self.signer.borrow().as_ref().map(|signer| unsigned.sign(signer.chain, me, &signer.key))?;
         self.own.push_back(Input::Message(Verified::vouched(message.clone())));
         Some(message)
     }

@@ -17,15 +17,14 @@ use quorate_consensus::message::EpochContext;
 use quorate_consensus::{Input, SealedBlock};
 use quorate_ledger::{Ledger, LedgerError};
 use quorate_mempool::{Limits, Mempool};
-use quorate_p2p::NetworkKey;
 use quorate_rpc::Rejection;
 use quorate_types::certificate::PATH_HEADERS_MAX;
 use quorate_types::codec::List;
 use quorate_types::execution::Admission;
 use quorate_types::state::StateReader;
 use quorate_types::{
-    AccountId, Block, BlockHash, CommitCertificate, Header, Height, Nonce, PublicKey, TimestampMs,
-    Transaction, TransactionId,
+    AccountId, Block, BlockHash, CommitCertificate, Header, Height, Nonce, TimestampMs, Transaction,
+    TransactionId,
 };
 use std::collections::HashSet;
 use std::path::PathBuf;
@@ -167,8 +166,6 @@ impl Links {
 
 pub(super) struct Executor {
     ledger: Ledger,
-    /// The own consensus key: where it has a seat, this node votes.
-    seat: Option<PublicKey>,
     pool: Mempool,
     /// Those in the pool that say what the validators have decided.
     decisions: Vec<TransactionId>,
@@ -181,10 +178,9 @@ pub(super) struct Executor {
 }
 
 impl Executor {
-    pub(super) fn new(ledger: Ledger, seat: Option<PublicKey>, links: Links) -> Self {
+    pub(super) fn new(ledger: Ledger, links: Links) -> Self {
         Self {
             ledger,
-            seat,
             pool: Mempool::new(pool_limits()),
             decisions: Vec::new(),
             pace: Pace::new(),
@@ -408,8 +404,8 @@ impl Executor {
     fn begin_epoch(&self) {
         let context = epoch_at_tip(&self.ledger);
         tracing::info!(epoch = context.epoch.0, validators = context.set.quorum().n(), "a new epoch");
-        let me = self.seat.and_then(|key| context.set.index_of(key));
-        self.answer(Input::EpochStarted { context, me });
+        // The core's task knows which key has a seat.
+        self.answer(Input::EpochStarted { context, me: None });
     }
 
     fn batch(&mut self, parent: BlockHash, height: Height) {
@@ -462,12 +458,10 @@ impl Executor {
         ready.next().cloned()
     }
 
-    /// Whether a quorum of the validators can read it.
+    /// Whether a quorum of the validators can read it, this one among them, which leads.
     fn is_readable(&self, transaction: &Transaction) -> bool {
-        let (since, validators) = (transaction.readable_since(), &self.ledger.tip().validators);
-        let own = self.seat.and_then(|key| validators.index_of(key)).and_then(|seat| validators.get(seat));
-        let own = own.map(|seat| NetworkKey(seat.network.0));
-        since <= 1 || self.links.readers.are_quorum(validators, own, since)
+        let since = transaction.readable_since();
+        since <= 1 || self.links.readers.make_quorum(&self.ledger.tip().validators, since)
     }
 
     fn admission<'a, R: StateReader>(&'a self, state: &'a R) -> Admission<'a, R> {

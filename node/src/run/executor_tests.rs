@@ -7,7 +7,7 @@ use quorate_types::codec::encode;
 
 /// One that nobody listens to.
 fn executor(ledger: Ledger) -> Executor {
-    Executor::new(ledger, None, links(mpsc::unbounded_channel().0))
+    Executor::new(ledger, links(mpsc::unbounded_channel().0))
 }
 
 /// With so long transactions fifteen fill a batch to the last byte.

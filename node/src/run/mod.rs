@@ -28,6 +28,7 @@
 //! | `probe.rs` | a look at a store that a crash left, in another process |
 //! | `fatal.rs` | what ends the node, a thread or task that ends unasked too |
 //! | `notify.rs` | what systemd is told: ready, how it is, stopping |
+//! | `admission.rs` | who is let into the network |
 //! | `start.rs` | opening, and the core that follows from what is on disk |
 //! | `neighbours.rs` | who of the peers is there, and where it is |
 //! | `questions.rs` | what clients ask of the node itself |
@@ -38,6 +39,7 @@
 //! hold no more than the core has in flight: each answer belongs to an effect, and the core bounds those.
 //! A thread that fails or ends stops the node: a ledger or vote journal that can't be written must not go on.
 
+mod admission;
 mod again;
 mod compact;
 mod core;
@@ -73,6 +75,7 @@ mod wire;
 #[cfg(test)]
 mod world;
 
+pub(crate) use admission::folder as newcomers;
 pub(crate) use probe::{COMMAND as PROBE_COMMAND, look as look_at_store};
 pub(crate) use questions::SetLog;
 
@@ -80,6 +83,7 @@ use self::core::{Clock, Core, CoreStatus, Look, Signer};
 use crate::config::NodeConfig;
 use crate::error::NodeError;
 use crate::signals::end_soon;
+use admission::Admission;
 use compact::{Filler, Sources};
 use courier::Courier;
 use disk::{FolderDisk, watch_disk};
@@ -91,13 +95,11 @@ use known::VerifiedTransactions;
 use metrics::Metrics;
 use outlet::{Outlet, Readers};
 use questions::Questions;
-use quorate_consensus::Input;
 use quorate_consensus::message::EpochContext;
 use quorate_ledger::Reader;
-use quorate_p2p::{Event, Network, NetworkKey, PeerAddress};
+use quorate_p2p::{Event, Network};
 use quorate_rpc::{MoreMetrics, NodeStatus, NodeView, Server as RpcServer, Submission};
-use quorate_types::crypto::SecretKey;
-use quorate_types::{Height, PublicKey};
+use quorate_types::Height;
 use sd_notify::NotifyState;
 use seats::Seats;
 use serve::Server;
@@ -107,10 +109,12 @@ use std::collections::VecDeque;
 use std::future::Future;
 use std::sync::Arc;
 use std::thread::JoinHandle;
-use sync::{Fetcher, SyncJob};
+use std::time::Instant;
+use sync::Fetcher;
 use tokio::runtime::Handle;
 use tokio::sync::{mpsc, oneshot, watch};
 use verifier::{Judge, PeerNews, Verifier};
+use votes::Votes;
 
 /// Where evidence is kept, in the node's folder.
 const EVIDENCE: &str = "data/evidence";
@@ -139,12 +143,17 @@ pub(crate) async fn run_node(
         () = &mut shutdown => return Ok(()),
     };
     let stored = stored.map_err(|error| NodeError::Stopped(error.to_string()))??;
-    let (network, events) = start_network(&config).await?;
+    let mut admission = Admission::new(&config, stored.opened.reader.clone(), Instant::now());
+    let (network, events) = start_network(&config, &mut admission).await?;
     let (fatal, mut failed) = Fatal::new();
     let node = Node::wire(&config, stored, network, events, &fatal)?;
+    let admission = admission.run(node.network.clone(), node.context.clone());
+    tokio::spawn(fatal.task("admission", admission));
     let view = node.view(&config, set_log, &fatal);
     let served = serve_clients(&config, view.clone(), clients, &fatal).await;
-    let served = served.and_then(|served| start::check_files(config.peers.len()).map(|()| served));
+    let served = served.and_then(|served| {
+        start::check_files(config.genesis.members().len() + config.configured.len()).map(|()| served)
+    });
     // What has begun ends with an error that it had nothing to do with.
     let (rpc, stop_rpc) = served.inspect_err(|_| fatal.stopping())?;
     let reason = tokio::select! {
@@ -196,22 +205,20 @@ async fn serve_clients(
     Ok((servers.into_iter().map(run).collect(), stop))
 }
 
-async fn start_network(config: &NodeConfig) -> Result<(Network, mpsc::Receiver<Event>), NodeError> {
-    let peers = config
-        .peers
-        .iter()
-        .map(|peer| PeerAddress { key: NetworkKey(peer.network.0), address: peer.address.clone() })
-        .collect();
+async fn start_network(
+    config: &NodeConfig,
+    admission: &mut Admission,
+) -> Result<(Network, mpsc::Receiver<Event>), NodeError> {
+    let (peers, key) = (admission.admitted(Instant::now()), config.keys.network(&admission.validators()));
+    let own = peers.iter().find(|peer| peer.key.0 == key.public().0).and_then(|peer| peer.address.clone());
     let network = quorate_p2p::Config {
-        network_secret: *config.network_key.seed(),
+        network_secret: *key.secret().seed(),
         chain: config.genesis.chain_id().to_string(),
         listen: config.p2p_listen,
         peers,
     };
     let (network, events) = quorate_p2p::start(network).await?;
-    let key = config.network_key.public();
-    let card = config.genesis.members().iter().find(|card| card.validator.network == key);
-    let dialled = card.map_or("nothing", |card| &*card.address);
+    let dialled = own.unwrap_or_else(|| "nothing".to_owned());
     tracing::info!(p2p = %network.local_address(), %dialled, "listening for peers");
     Ok((network, events))
 }
@@ -222,6 +229,9 @@ struct Node {
     reader: Reader,
     committed: watch::Receiver<Height>,
     status: watch::Receiver<NodeStatus>,
+    /// The core's epoch.
+    context: watch::Receiver<Arc<EpochContext>>,
+    signer: watch::Receiver<Option<Signer>>,
     submit: mpsc::Sender<Submission>,
     core_status: watch::Receiver<CoreStatus>,
     looks: mpsc::Sender<Look>,
@@ -242,7 +252,7 @@ impl Node {
     ) -> Result<Self, NodeError> {
         let (clock, known, metrics) = (Clock::start(), VerifiedTransactions::default(), Metrics::new());
         let (replica, first, context) = start::replica(config, &stored, clock)?;
-        let Stored { opened, votes, kept } = stored;
+        let Stored { opened, voter, kept } = stored;
         let (reader, chain) = (opened.reader.clone(), context.chain);
         let seats = Seats::of(&context.set);
         let (context_tx, context) = watch::channel(Arc::new(context));
@@ -253,8 +263,10 @@ impl Node {
         let height = reader.tip().height;
         let (links, ends) = Links::new(answer.clone(), height, known.clone(), readers, metrics.clone());
         let Ends { committed, progress, inserting } = ends;
-        let (jobs, executor_thread) = Executor::new(opened.ledger, seat(config), links).start(fatal)?;
-        let records = votes.start(answer.clone(), fatal, metrics.clone())?;
+        let (jobs, executor_thread) = Executor::new(opened.ledger, links).start(fatal)?;
+        let (signer, votes) = voter.map(|voter| (Signer { chain, key: voter.key }, voter.votes)).unzip();
+        let votes = Votes(votes).start(answer.clone(), fatal, metrics.clone())?;
+        let (signer, shown_signer) = watch::channel(signer);
         let disk = FolderDisk(config.home.join("data"));
         let disk_low = watch_disk(disk, config.disk_reserve_bytes, &metrics, fatal);
         let shown = CoreStatus::of(&replica, seats.clone(), None);
@@ -270,14 +282,23 @@ impl Node {
             metrics: metrics.clone(),
         };
         let (submit, message_queue) = start_intake(ingest, kept, context.clone(), &outlet, events, fatal)?;
-        let (observer, (looking, looks)) = (replica.seat().is_none(), mpsc::channel(1));
-        let (sync_jobs, catching_up) =
-            start_sync(context, network.clone(), answer, committed.clone(), observer, fatal);
+        let (looking, looks) = mpsc::channel(1);
+        let fetcher = Fetcher {
+            context: context.clone(),
+            network: network.clone(),
+            core: answer,
+            committed: committed.clone(),
+            catching_up: Arc::new(watch::channel(false).0),
+            status: core_status.clone(),
+        };
+        let catching_up = fetcher.catching_up.subscribe();
+        let sync_jobs = fetcher.start(fatal);
         let core = Core {
             looks,
             replica,
             clock,
-            signer: config.consensus_key.clone().map(|key| Signer { chain, key }),
+            signer,
+            home: config.home.clone(),
             seats,
             context: context_tx,
             peers: Vec::new(),
@@ -285,7 +306,7 @@ impl Node {
             evidence: config.home.join(EVIDENCE),
             outlet,
             known,
-            votes: records,
+            votes,
             executor: jobs.clone(),
             sync: sync_jobs,
             status: core_status_tx,
@@ -301,6 +322,8 @@ impl Node {
             reader,
             committed,
             status,
+            context,
+            signer: shown_signer,
             submit,
             core_status: shown,
             looks: looking,
@@ -316,7 +339,7 @@ impl Node {
     fn view(&self, config: &NodeConfig, set_log: SetLog, fatal: &Fatal) -> NodeView {
         let questions = Questions {
             reader: self.reader.clone(),
-            key: config.consensus_key.clone(),
+            signer: self.signer.clone(),
             status: self.core_status.clone(),
             executor: self.executor.clone(),
             looks: self.looks.clone(),
@@ -351,25 +374,6 @@ impl Node {
         let _ = tokio::task::spawn_blocking(move || executor.join()).await;
         self.network.shutdown().await;
     }
-}
-
-/// The own consensus key: where it has a seat, this node votes.
-fn seat(config: &NodeConfig) -> Option<PublicKey> {
-    config.consensus_key.as_ref().map(SecretKey::public)
-}
-
-/// Starts what fetches blocks; gives where it is told which, and whether it knows of some that are lacking.
-fn start_sync(
-    context: watch::Receiver<Arc<EpochContext>>,
-    network: Network,
-    core: mpsc::UnboundedSender<Input>,
-    committed: watch::Receiver<Height>,
-    observer: bool,
-    fatal: &Fatal,
-) -> (mpsc::Sender<SyncJob>, watch::Receiver<bool>) {
-    let (catching_up, shown) = watch::channel(false);
-    let fetcher = Fetcher { context, network, core, committed, catching_up: Arc::new(catching_up), observer };
-    (fetcher.start(fatal), shown)
 }
 
 /// Starts everything that takes in what comes from clients and from the network; gives where clients submit, and what

@@ -10,13 +10,15 @@ use quorate_types::codec::encode;
 use quorate_types::{Transaction, ValidatorSet};
 use tokio::sync::watch;
 
-/// The first program whose instructions are those of version 2 of the rules.
-const SECOND_SINCE: [u64; 3] = [0, 2, 0];
-
-/// Whether a program that calls itself so reads what is readable since this version of the rules.
+/// Whether a program that calls itself so can read something; see [`quorate_types::Instruction::readable_since`].
 fn reads(program: &str, since: u16) -> bool {
+    let first: [u64; 3] = match since {
+        0 | 1 => return true,
+        2 => [0, 2, 0],
+        _ => [0, 3, 0],
+    };
     let numbers = program.split('.').map(|part| part.parse::<u64>().ok());
-    since <= 1 || numbers.collect::<Option<Vec<_>>>().is_some_and(|version| *version >= SECOND_SINCE[..])
+    numbers.collect::<Option<Vec<_>>>().is_some_and(|version| *version >= first[..])
 }
 
 /// What the programs of the peers can read, by what they say themselves.
@@ -32,11 +34,10 @@ impl Readers {
         self.0.borrow().get(&peer).is_some_and(|said| reads(&said.version, since))
     }
 
-    /// Whether a quorum of these validators can read it, the one with this network key among them.
-    pub(super) fn are_quorum(&self, set: &ValidatorSet, own: Option<NetworkKey>, since: u16) -> bool {
-        let keys = set.validators().iter().map(|seat| NetworkKey(seat.network.0));
-        let able = keys.filter(|key| Some(*key) == own || self.can(*key, since)).count();
-        able >= set.quorum().q()
+    /// Whether those of these validators who can read it make a quorum with this node, which is one of them.
+    pub(super) fn make_quorum(&self, set: &ValidatorSet, since: u16) -> bool {
+        let others = set.validators().iter().map(|seat| NetworkKey(seat.network.0));
+        1 + others.filter(|key| self.can(*key, since)).count() >= set.quorum().q()
     }
 }
 
@@ -131,7 +132,8 @@ mod tests {
         assert!(["0.2.0", "0.2.1", "0.10.0", "1.0.0"].into_iter().all(|program| reads(program, 2)));
         assert!(!["0.1.0", "0.1.9", "", "new", "0.2.0-rc1"].into_iter().any(|program| reads(program, 2)));
         assert!(reads("0.1.0", 1) && reads("anything", 1));
-        assert!(reads(env!("CARGO_PKG_VERSION"), quorate_types::execution::RULES_LATEST), "this one");
+        assert!(reads("0.3.0", 3) && !reads("0.2.9", 3));
+        assert!(reads(env!("CARGO_PKG_VERSION"), 3), "this one");
     }
 
     #[tokio::test]
@@ -147,7 +149,7 @@ mod tests {
         };
         let (sender, neighbours) = watch::channel(Neighbours::new());
         let readers = Readers::new(neighbours);
-        let able = || readers.are_quorum(&set, Some(key(0)), 2);
+        let able = || readers.make_quorum(&set, 2);
         sender.send_modify(|all| {
             all.insert(key(1), said("0.2.0"));
             all.insert(key(2), said("0.1.0"));
@@ -156,7 +158,6 @@ mod tests {
         assert!(!readers.can(key(2), 2) && readers.can(key(2), 1));
         sender.send_modify(|all| drop(all.insert(key(2), said("0.2.0"))));
         assert!(able());
-        assert!(!readers.are_quorum(&set, None, 2), "two others, and the own seat is none");
         // Without a word from anybody it is kept back, not gossiped.
         let network = lone().await.0;
         assert_eq!(outlet(&network).send_late(transactions(0..2, 200), &[]).len(), 2);

@@ -2,7 +2,7 @@
 
 mod pages;
 
-use super::core::{CoreStatus, Look};
+use super::core::{CoreStatus, Look, Signer};
 use super::evidence;
 use super::executor::Job;
 use super::fatal::Fatal;
@@ -12,7 +12,7 @@ use quorate_consensus::{Evidence, InFlight};
 use quorate_ledger::Reader;
 use quorate_rpc::{EvidenceView, InFlightView, Question};
 use quorate_types::codec::decode;
-use quorate_types::crypto::{Domain, SecretKey};
+use quorate_types::crypto::Domain;
 use quorate_types::proof::{Attestation, SignedAttestation};
 use quorate_types::{BlockHash, Digest, Height};
 use std::path::PathBuf;
@@ -29,7 +29,7 @@ pub(crate) type SetLog = Arc<dyn Fn(&str) -> Result<(), String> + Send + Sync>;
 pub(super) struct Questions {
     pub(super) reader: Reader,
     /// Signs attestations; an observer has none.
-    pub(super) key: Option<SecretKey>,
+    pub(super) signer: watch::Receiver<Option<Signer>>,
     pub(super) status: watch::Receiver<CoreStatus>,
     pub(super) executor: std::sync::mpsc::Sender<Job>,
     pub(super) looks: mpsc::Sender<Look>,
@@ -94,10 +94,10 @@ impl Questions {
 
     /// Only a validator whose record is whole signs anything (R47).
     fn attest(&self, challenge: Digest) -> Option<SignedAttestation> {
-        let (key, validator) = {
+        let validator = {
             let status = self.status.borrow();
             let may = status.halted.is_none() && status.record_lost.is_none();
-            (self.key.as_ref()?, status.me.filter(|_| may)?)
+            status.me.filter(|_| may)?
         };
         let tip = self.reader.tip();
         let block_hash =
@@ -110,7 +110,8 @@ impl Questions {
             block_hash,
             result_hash: tip.result.hash(),
         };
-        let signature = key.sign(Domain::Attest, self.reader.chain(), &attestation);
+        let signature =
+            self.signer.borrow().as_ref()?.key.sign(Domain::Attest, self.reader.chain(), &attestation);
         Some(SignedAttestation { attestation, validator, signature })
     }
 }

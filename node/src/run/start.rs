@@ -14,10 +14,9 @@ use crate::config::NodeConfig;
 use crate::error::NodeError;
 use quorate_consensus::message::EpochContext;
 use quorate_consensus::{Config, Replica, SealedBlock, Tip};
-use quorate_genesis::{KeyKind, vote_record};
 use quorate_ledger::{Lack, LedgerError, LedgerOptions, Opened};
 use quorate_types::crypto::SecretKey;
-use quorate_types::{Epoch, Height, TimestampMs, Transaction};
+use quorate_types::{Epoch, Height, TimestampMs, Transaction, ValidatorSet};
 use sd_notify::NotifyState;
 use std::fs::File;
 use std::path::Path;
@@ -64,9 +63,16 @@ pub(super) fn check_files(peers: usize) -> Result<(), NodeError> {
 /// What is opened before the network is.
 pub(super) struct Stored {
     pub(super) opened: Opened,
-    pub(super) votes: VoteJournal,
+    /// The key that has a seat in the ledger's epoch, and its record.
+    pub(super) voter: Option<Voter>,
     /// What waited in the pool at the last stop.
     pub(super) kept: Vec<Transaction>,
+}
+
+/// A consensus key that votes.
+pub(super) struct Voter {
+    pub(super) key: SecretKey,
+    pub(super) votes: VoteJournal,
 }
 
 /// Opens what is on disk. Without space for that it waits for some, and then the process begins anew: what a store left
@@ -87,38 +93,36 @@ pub(super) fn open_when_possible(config: &NodeConfig) -> Result<Stored, NodeErro
 pub(super) fn open(config: &NodeConfig) -> Result<Stored, NodeError> {
     let data = config.home.join("data");
     let genesis = config.genesis.to_state();
-    // A new folder is bound to a chain only if this validator can vote there.
     let new = !data.join("chain").exists();
-    let seat = |key: &SecretKey| config.genesis.validator_set().index_of(key.public());
-    if new && config.consensus_key.as_ref().is_some_and(|key| seat(key).is_none()) {
-        return Err(no_seat(config));
-    }
-    let votes = new.then(|| open_votes(config, new)).transpose()?;
+    let voter = |set: &ValidatorSet| {
+        let Some((_, keys)) = config.keys.seated(set) else { return Ok(None) };
+        let votes = VoteJournal::of(keys, config.genesis.chain_id(), new)?;
+        Ok::<_, NodeError>(Some(Voter { key: keys.consensus().secret().clone(), votes }))
+    };
+    // A new folder is bound to a chain only if its validator can vote there.
+    let first = if new { voter(config.genesis.validator_set())? } else { None };
     let options = LedgerOptions { probe: Some(Arc::new(probe)), ..config.ledger.clone() };
     let opened = options.open(&data, &genesis)?;
     // A chain that goes on by rules of a later program is for that one.
     opened.ledger.rules().map_err(LedgerError::from)?;
-    let votes = votes.map_or_else(|| open_votes(config, new), Ok)?;
     let tip = opened.ledger.tip();
+    let voter = match first {
+        Some(voter) => Some(voter),
+        None => voter(&tip.validators)?,
+    };
+    if voter.is_none() && !config.keys.hot().is_empty() {
+        tracing::warn!(
+            epoch = tip.epoch.0,
+            "this node's consensus key has no seat here: it follows until it is given one (quorate validator join). \
+             If it had one at genesis, compare: quorate genesis check genesis.json card.json"
+        );
+    }
     tracing::info!(
         height = tip.height.0, block = %tip.block, replayed = opened.report.replayed,
         from_kept_tree = opened.report.from_kept_tree,
         uncommitted = opened.uncommitted.len(), "opened the ledger"
     );
-    Ok(Stored { opened, votes, kept: keep::read(config) })
-}
-
-fn open_votes(config: &NodeConfig, new: bool) -> Result<VoteJournal, NodeError> {
-    let folder = config.home.join("data/journal/votes");
-    let votes = VoteJournal::open(&folder, vote_record::owner(&config.home)?)?;
-    if config.consensus_key.is_some() {
-        votes.belong_to(&folder, config.genesis.chain_id(), new)?;
-    }
-    Ok(votes)
-}
-
-fn no_seat(config: &NodeConfig) -> NodeError {
-    NodeError::NoSeat { path: KeyKind::Consensus.path(&config.home) }
+    Ok(Stored { opened, voter, kept: keep::read(config) })
 }
 
 /// The epoch in which the next height is, and the own seat in it.
@@ -149,13 +153,9 @@ pub(super) fn replica(
     stored: &Stored,
     clock: Clock,
 ) -> Result<(Replica, Vec<quorate_consensus::Effect>, EpochContext), NodeError> {
-    let Stored { opened, votes, .. } = stored;
+    let Stored { opened, voter, .. } = stored;
     let context = epoch_at_tip(config, opened)?;
-    let me = config.consensus_key.as_ref().and_then(|key| context.set.index_of(key.public()));
-    // Later, a set may have left this validator out.
-    if me.is_none() && config.consensus_key.is_some() && context.epoch == Epoch::ZERO {
-        return Err(no_seat(config));
-    }
+    let me = voter.as_ref().and_then(|voter| context.set.index_of(voter.key.public()));
     let consensus = Config::new(context.clone(), me, opened.ledger.parameters());
     let tip = opened.ledger.tip();
     let start = Tip {
@@ -171,7 +171,7 @@ pub(super) fn replica(
         Some((height, committed.block.hash(), committed.result.hash()))
     });
     let bodies = opened.uncommitted.iter().cloned().filter_map(SealedBlock::new).collect();
-    let state = votes.state();
+    let state = voter.as_ref().map(|voter| voter.votes.state()).unwrap_or_default();
     #[cfg(test)]
     let state = if makes(Mistake::VotesForgotten) { Default::default() } else { state };
     let rules = opened.ledger.version_at(tip.block);

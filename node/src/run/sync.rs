@@ -11,6 +11,7 @@ mod plan_tests;
 
 pub(super) use ask::body;
 
+use super::core::CoreStatus;
 use super::fatal::Fatal;
 use super::neighbours::{self, Neighbours, SILENT_AFTER_MS};
 use super::seats::Seats;
@@ -55,7 +56,7 @@ pub(super) struct Fetcher {
     pub(super) committed: watch::Receiver<Height>,
     pub(super) catching_up: Arc<watch::Sender<bool>>,
     /// Nobody tells an observer how far the others are.
-    pub(super) observer: bool,
+    pub(super) status: watch::Receiver<CoreStatus>,
 }
 
 /// Bodies that are fetched.
@@ -122,8 +123,7 @@ impl Fetcher {
 
     /// Whether this node is told of blocks by nobody: validators tell each other.
     fn follows(&self) -> bool {
-        let own = self.network.local_key().0;
-        self.observer || !self.context.borrow().set.validators().iter().any(|seat| seat.network.0 == own)
+        self.status.borrow().me.is_none()
     }
 
     /// Asks whoever can be asked, and hands the core what it has room for.
@@ -157,7 +157,7 @@ fn peers(network: &Network, first: Option<NetworkKey>) -> Vec<NetworkKey> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::fixture::{Chain, PATIENCE, Wire, context, request, star, transaction};
+    use super::super::fixture::{Chain, PATIENCE, Wire, context, primary, request, star, transaction};
     use super::super::known::VerifiedTransactions;
     use super::super::serve::Server;
     use super::super::wire::{Blocks, Body, Request};
@@ -189,7 +189,7 @@ mod tests {
                 core: core_tx,
                 committed: seen,
                 catching_up: Arc::new(catching_up_tx),
-                observer: false,
+                status: watch::channel(primary(own.0.local_key())).1,
             };
             // No validator by its key, but nobody is asked where it is while it has not been told of any.
             Self { jobs: sync.start(&Fatal::new().0), core, committed, catching_up, peers, _own: own }

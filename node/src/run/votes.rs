@@ -7,6 +7,7 @@ use super::world::{Mistake, makes};
 use crate::error::NodeError;
 use crate::files;
 use quorate_consensus::{DurableState, Input, PersistId, Record};
+use quorate_genesis::HotKeys;
 use quorate_journal::{Disk, FsDisk, Journal, Options, Owner, Position};
 use quorate_ledger::LedgerError;
 use quorate_types::codec::{decode, encode};
@@ -24,14 +25,36 @@ const SNAPSHOT_RECORDS: usize = 50_000;
 /// Most records of one sync.
 const GROUP_MAX: usize = 256;
 
+/// What the thread does, in this order.
+pub(super) enum VoteJob {
+    /// Make a record of the key that votes durable.
+    Record(PersistId, Record),
+    /// From now on records are of this journal: another key votes.
+    Journal(VoteJournal),
+    /// Erase keys with their record.
+    Erase(HotKeys),
+}
+
 /// The journal with the state that its records add up to.
 pub(super) struct VoteJournal {
+    owner: Owner,
     journal: Journal,
     state: DurableState,
     records: usize,
 }
 
 impl VoteJournal {
+    /// That of a consensus key, which votes on this chain and no other; `new`: there was none in its folder before.
+    ///
+    /// # Errors
+    /// As [`Self::open`] and [`Self::belong_to`].
+    pub(super) fn of(keys: &HotKeys, chain: ChainId, new: bool) -> Result<Self, NodeError> {
+        let folder = keys.record();
+        let votes = Self::open(&folder, keys.owner())?;
+        votes.belong_to(&folder, chain, new)?;
+        Ok(votes)
+    }
+
     /// Opens or makes the journal of a vote record and reads it.
     pub(super) fn open(folder: &Path, owner: Owner) -> Result<Self, LedgerError> {
         Self::open_on(Arc::new(FsDisk), folder, owner)
@@ -54,7 +77,7 @@ impl VoteJournal {
             state.apply(record);
             records += 1;
         }
-        Ok(Self { journal, state, records })
+        Ok(Self { owner, journal, state, records })
     }
 
     /// Binds the record to a chain. A key votes on one: what it has signed on another would hold it back here. A record
@@ -105,58 +128,109 @@ impl VoteJournal {
         Ok(())
     }
 
-    /// Starts its thread; gives where records go.
+    fn write(&mut self, records: impl Iterator<Item = Record>) -> Result<(), LedgerError> {
+        for record in records {
+            self.append(record)?;
+        }
+        #[cfg(test)]
+        if makes(Mistake::VotesNotDurable) {
+            return Ok(());
+        }
+        self.journal.sync()?;
+        if self.records >= SNAPSHOT_RECORDS { self.snapshot() } else { Ok(()) }
+    }
+}
+
+/// The thread's own: the journal of the key that votes. Without one nothing is signed, and nothing has to last.
+pub(super) struct Votes(pub(super) Option<VoteJournal>);
+
+impl Votes {
+    /// Starts the thread; gives where its jobs go.
     pub(super) fn start(
         self,
         core: mpsc::UnboundedSender<Input>,
         fatal: &Fatal,
         metrics: Metrics,
-    ) -> Result<mpsc::UnboundedSender<(PersistId, Record)>, NodeError> {
-        let ((records, queue), failed) = (mpsc::unbounded_channel(), fatal.clone());
+    ) -> Result<mpsc::UnboundedSender<VoteJob>, NodeError> {
+        let ((jobs, queue), failed) = (mpsc::unbounded_channel(), fatal.clone());
         fatal.thread("votes", move || self.run(queue, &core, &failed, &metrics))?;
-        Ok(records)
+        Ok(jobs)
     }
 
     /// Makes what comes in durable, as many records with one sync as are there, until the core is gone.
     pub(super) fn run(
         mut self,
-        mut records: mpsc::UnboundedReceiver<(PersistId, Record)>,
+        mut jobs: mpsc::UnboundedReceiver<VoteJob>,
         core: &mpsc::UnboundedSender<Input>,
         fatal: &Fatal,
         metrics: &Metrics,
     ) {
-        let mut group = Vec::with_capacity(GROUP_MAX);
-        while records.blocking_recv_many(&mut group, GROUP_MAX) > 0 {
-            let began = Instant::now();
-            #[cfg(test)]
-            let asked = group.last().map_or(PersistId(0), |(id, _)| *id);
-            match self.write(&mut group) {
-                Ok(last) => {
-                    metrics.stage(Stage::Persist, began);
-                    let _ = core.send(Input::Persisted(last));
+        let (mut group, mut records) = (Vec::with_capacity(GROUP_MAX), Vec::with_capacity(GROUP_MAX));
+        while jobs.blocking_recv_many(&mut group, GROUP_MAX) > 0 {
+            for job in group.drain(..) {
+                let other = match job {
+                    VoteJob::Record(id, record) => {
+                        records.push((id, record));
+                        continue;
+                    }
+                    other => other,
+                };
+                // What came before is the last key's.
+                if !self.write(&mut records, core, fatal, metrics) {
+                    return;
                 }
-                #[cfg(test)]
-                Err(_) if makes(Mistake::FailedDiskIgnored) => drop(core.send(Input::Persisted(asked))),
-                Err(error) => return fatal.failed("the vote journal", &error),
+                match other {
+                    VoteJob::Journal(journal) => self.0 = Some(journal),
+                    VoteJob::Erase(keys) => self.erase(&keys),
+                    VoteJob::Record(..) => {}
+                }
+            }
+            if !self.write(&mut records, core, fatal, metrics) {
+                return;
             }
         }
     }
 
-    fn write(&mut self, group: &mut Vec<(PersistId, Record)>) -> Result<PersistId, LedgerError> {
-        let mut last = PersistId(0);
-        for (id, record) in group.drain(..) {
-            self.append(record)?;
-            last = id;
+    /// Whether it can go on.
+    fn write(
+        &mut self,
+        records: &mut Vec<(PersistId, Record)>,
+        core: &mpsc::UnboundedSender<Input>,
+        fatal: &Fatal,
+        metrics: &Metrics,
+    ) -> bool {
+        let Some(last) = records.last().map(|(id, _)| *id) else { return true };
+        let (began, records) = (Instant::now(), records.drain(..).map(|(_, record)| record));
+        let written = match &mut self.0 {
+            Some(journal) => journal.write(records),
+            None => Ok(drop(records)),
+        };
+        match written {
+            Ok(()) => {
+                metrics.stage(Stage::Persist, began);
+                let _ = core.send(Input::Persisted(last));
+            }
+            #[cfg(test)]
+            Err(_) if makes(Mistake::FailedDiskIgnored) => drop(core.send(Input::Persisted(last))),
+            Err(error) => {
+                fatal.failed("the vote journal", &error);
+                return false;
+            }
         }
-        #[cfg(test)]
-        if makes(Mistake::VotesNotDurable) {
-            return Ok(last);
+        true
+    }
+
+    /// A key that is not erased is tried again with the next start, and with the next epoch.
+    fn erase(&mut self, keys: &HotKeys) {
+        if self.0.as_ref().is_some_and(|journal| journal.owner == keys.owner()) {
+            self.0 = None;
         }
-        self.journal.sync()?;
-        if self.records >= SNAPSHOT_RECORDS {
-            self.snapshot()?;
+        match keys.erase() {
+            Ok(()) => {
+                tracing::info!(key = %keys.consensus().public(), "erased a consensus key whose time is over")
+            }
+            Err(error) => tracing::error!(%error, "a consensus key whose time is over is still there"),
         }
-        Ok(last)
     }
 }
 
@@ -175,11 +249,11 @@ mod tests {
         let votes = VoteJournal::open(folder.path(), OWNER).unwrap();
         let (records, queue) = mpsc::unbounded_channel();
         for number in 1..=GROUP_MAX as u64 + 1 {
-            records.send((PersistId(number), Record::Start(number))).unwrap();
+            records.send(VoteJob::Record(PersistId(number), Record::Start(number))).unwrap();
         }
         drop(records);
         let ((core, mut told), (fatal, mut failed)) = (mpsc::unbounded_channel(), Fatal::new());
-        votes.run(queue, &core, &fatal, &Metrics::new());
+        Votes(Some(votes)).run(queue, &core, &fatal, &Metrics::new());
         for number in [GROUP_MAX as u64, GROUP_MAX as u64 + 1] {
             assert!(matches!(told.try_recv(), Ok(Input::Persisted(PersistId(last))) if last == number));
         }
@@ -195,10 +269,10 @@ mod tests {
         let votes = VoteJournal::open_on(Arc::new(disk.clone()), Path::new("votes"), OWNER).unwrap();
         disk.fail_writes_after(Some(0));
         let (records, queue) = mpsc::unbounded_channel();
-        records.send((PersistId(1), Record::Start(1))).unwrap();
+        records.send(VoteJob::Record(PersistId(1), Record::Start(1))).unwrap();
         drop(records);
         let ((core, mut told), (fatal, mut failed)) = (mpsc::unbounded_channel(), Fatal::new());
-        votes.run(queue, &core, &fatal, &Metrics::new());
+        Votes(Some(votes)).run(queue, &core, &fatal, &Metrics::new());
         assert!(told.try_recv().is_err() && failed.try_recv().is_err());
         assert!(
             fatal.shortage().borrow().as_ref().is_some_and(|shortage| shortage.why.contains("vote journal"))
@@ -210,12 +284,12 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let mut votes = VoteJournal::open(folder.path(), OWNER).unwrap();
         let [wrong, right] = [ChainId([1; 32]), ChainId([2; 32])];
-        votes.write(&mut vec![(PersistId(1), Record::Start(1))]).unwrap();
+        votes.write([Record::Start(1)].into_iter()).unwrap();
         votes.belong_to(folder.path(), wrong, true).unwrap();
         votes.belong_to(folder.path(), right, true).unwrap();
         let vote =
             PrepareVote { epoch: Epoch(0), view: View(0), height: Height(1), block: BlockHash([1; 32]) };
-        votes.write(&mut vec![(PersistId(2), Record::Prepare(vote))]).unwrap();
+        votes.write([Record::Prepare(vote)].into_iter()).unwrap();
         votes.belong_to(folder.path(), right, true).unwrap();
         let refused =
             |new| matches!(votes.belong_to(folder.path(), wrong, new), Err(NodeError::VotedElsewhere { .. }));
@@ -237,10 +311,9 @@ mod tests {
             height: Height(height),
             block: BlockHash([u8::try_from(height).unwrap(); 32]),
         };
-        let mut group = vec![(PersistId(1), Record::Start(1)), (PersistId(2), Record::Prepare(vote(1)))];
-        assert_eq!(votes.write(&mut group).unwrap(), PersistId(2));
+        votes.write([Record::Start(1), Record::Prepare(vote(1))].into_iter()).unwrap();
         votes.snapshot().unwrap();
-        votes.write(&mut vec![(PersistId(3), Record::Prepare(vote(2)))]).unwrap();
+        votes.write([Record::Prepare(vote(2))].into_iter()).unwrap();
         let state = votes.state();
         drop(votes);
         let again = VoteJournal::open(folder.path(), OWNER).unwrap();

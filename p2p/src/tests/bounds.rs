@@ -5,7 +5,7 @@ use crate::Error;
 use crate::behaviour::{
     Behaviour, CONNECTIONS_MAX, CONNECTIONS_PER_PEER_MAX, Names, PENDING_CONNECTIONS_MAX,
 };
-use crate::network::{STREAMS_PER_CONNECTION_MAX, multiplexer};
+use crate::setup::{STREAMS_PER_CONNECTION_MAX, multiplexer};
 use crate::swarm::COMMANDS_WAITING_MAX;
 use futures::AsyncWriteExt;
 use libp2p::connection_limits::Exceeded;

@@ -1,6 +1,6 @@
 //! Who is let in, and what happens when somebody goes.
 
-use super::{CHAIN, at, config, key, mesh, node, seeds, until};
+use super::{CHAIN, Node, at, config, key, mesh, node, seeds, until};
 use crate::{Error, Event, start};
 use bytes::Bytes;
 use std::net::SocketAddr;
@@ -53,6 +53,30 @@ async fn who_is_taken_off_the_list_is_disconnected() {
     first.connected(third.key()).await;
     first.network.send(third.key(), Bytes::from_static(b"again"));
     assert_eq!(third.frame(from).await, "again");
+}
+
+/// A validator whose keys are renewed goes on in the same process.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_that_changes_its_key_is_known_by_the_new_one_only() {
+    let mut nodes = mesh(3).await;
+    let (old, new, address) = (nodes[0].key(), key(9), nodes[0].network.local_address());
+    let peers: Vec<_> = nodes.iter().map(Node::address).collect();
+    nodes[0].network.change_key(super::secret(9)).await.unwrap();
+    assert_eq!((nodes[0].key(), nodes[0].network.local_address()), (new, address));
+    for other in &mut nodes[1..] {
+        other.disconnected(old).await;
+        let renewed = peers[1..].iter().cloned().chain([at(9, Some(address))]);
+        other.network.set_peers(renewed.collect());
+        other.connected(new).await;
+    }
+    let [first, second, third] = &mut nodes[..] else { panic!("three") };
+    until("both are back", || first.network.connected().len() == 2).await;
+    first.network.send(second.key(), Bytes::from_static(b"with the new key"));
+    assert_eq!(second.frame(new).await, "with the new key");
+    third.network.send(new, Bytes::from_static(b"to the new key"));
+    let from = third.key();
+    assert_eq!(first.frame(from).await, "to the new key");
+    assert_eq!(second.network.connected().len(), 2);
 }
 
 /// Whichever of the two restarts: the one that dials, or the one that is dialled.

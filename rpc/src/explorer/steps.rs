@@ -9,7 +9,8 @@ use quorate_types::instruction::Instruction;
 use quorate_types::receipt::Event;
 use quorate_types::state::{AccountStatus, AssetRules, Roles};
 use quorate_types::text::shown;
-use quorate_types::{AccountId, Digest, OrganisationId};
+use quorate_types::validator::Card;
+use quorate_types::{AccountId, Digest, OrganisationId, PublicKey};
 
 /// What a transaction asks for, in two words.
 pub(super) const fn kind(instruction: &Instruction) -> &'static str {
@@ -23,6 +24,7 @@ pub(super) const fn kind(instruction: &Instruction) -> &'static str {
         Instruction::SetAccountOrganisation { .. } => "Account's organisation",
         Instruction::SetParameters { .. } => "Parameters and rules",
         Instruction::NameAdmin { .. } => "Admin by vote",
+        Instruction::ChangeSeat { .. } => "Validator's seat",
         Instruction::Transfer { .. } => "Transfer",
         Instruction::CreateAsset { .. } => "New asset",
         Instruction::Mint { .. } => "Mint",
@@ -72,6 +74,9 @@ pub(super) fn instruction(reader: &Reader, actor: AccountId, instruction: &Instr
         Instruction::NameAdmin { account, approvals } => html! {
             "Make " (account_link(*account)) " an admin of the chain" (approved(approvals.len()))
         },
+        Instruction::ChangeSeat { leaves, card, approvals, presence: _ } => html! {
+            (seat_change(*leaves, card.as_deref())) (approved(approvals.len()))
+        },
         Instruction::Transfer { to, asset: of, amount, memo } => html! {
             "Transfer " (sum(reader, *amount, *of)) " from " (account_link(actor)) " to " (account_link(*to))
             @if !memo.is_empty() { ", memo " q.bytes { (readable(memo)) } }
@@ -109,6 +114,23 @@ pub(super) fn instruction(reader: &Reader, actor: AccountId, instruction: &Instr
             html! { "Only if " (has_digest(data_link(*namespace, key), digest.as_ref())) }
         }
         Instruction::RequireHeightBelow { height } => html! { "Only below height " (height) },
+    }
+}
+
+fn seat_change(leaves: Option<PublicKey>, card: Option<&Card>) -> Markup {
+    let name = |card: &Card| shown(&card.validator.name).to_string();
+    match (leaves, card) {
+        (Some(leaves), Some(card)) if leaves == card.validator.identity => html! {
+            "Give the validator " strong { (name(card)) } " new keys"
+        },
+        (Some(leaves), Some(card)) => html! {
+            "Give the seat of the validator with the identity key " (full(&leaves.to_string())) " to " strong { (name(card)) }
+        },
+        (Some(leaves), None) => html! {
+            "Take the seat of the validator with the identity key " (full(&leaves.to_string()))
+        },
+        (None, Some(card)) => html! { "Give a seat among the validators to " strong { (name(card)) } },
+        (None, None) => html! { "Change no seat" },
     }
 }
 
@@ -173,6 +195,21 @@ pub(super) fn event(reader: &Reader, event: &Event) -> Markup {
         },
         Event::ParametersSet { rules } => html! {
             a href="/explorer/parameters" { "The chain's parameters" } " were set; it goes by version " (rules) " of its rules"
+        },
+        Event::SeatChanged { left, joined } => html! {
+            @match (left, joined) {
+                (Some(left), Some(joined)) if left == joined => {
+                    "The validator with the identity key " (full(&joined.to_string())) " has new keys"
+                }
+                _ => {
+                    @if let Some(left) = left {
+                        "The validator with the identity key " (full(&left.to_string())) " has lost its seat. "
+                    }
+                    @if let Some(joined) = joined {
+                        "The one with the identity key " (full(&joined.to_string())) " has got a seat."
+                    }
+                }
+            }
         },
         Event::AdminNamed { account } => html! {
             "The validators made " (account_link(*account)) " an admin of the chain"

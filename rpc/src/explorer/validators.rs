@@ -118,7 +118,6 @@ fn seats(api: &Api, tip: &Tip, spans: &[Span]) -> Markup {
             html! {
                 @if index == status.primary { "primary" }
                 @if status.me == Some(index) { " (this node)" }
-                @if seat.recovering { " recovering" }
             },
         ]
     };
@@ -161,25 +160,19 @@ fn history(spans: &[Span]) -> Markup {
     table("Each epoch has one set of validators", columns, spans.iter().enumerate().map(row))
 }
 
-/// Who came, went, or has another key.
+/// Who came, went, or has other keys.
 fn changes(before: &ValidatorSet, after: &ValidatorSet) -> String {
-    let of =
-        |set: &ValidatorSet, network| set.validators().iter().find(|seat| seat.network == network).cloned();
     let mut changes = Vec::new();
     for seat in after.validators() {
-        match of(before, seat.network) {
+        match before.seat_of(seat.identity) {
             None => changes.push(format!("{} came", shown(&seat.name))),
-            Some(old) if old.consensus != seat.consensus => {
-                changes.push(format!("{} has a new key", shown(&seat.name)))
-            }
-            Some(old) if old.recovering != seat.recovering => {
-                let word = if seat.recovering { "recovers" } else { "has recovered" };
-                changes.push(format!("{} {word}", shown(&seat.name)));
+            Some((_, old)) if old.consensus != seat.consensus => {
+                changes.push(format!("{} has new keys", shown(&seat.name)))
             }
             Some(_) => {}
         }
     }
-    let gone = before.validators().iter().filter(|seat| of(after, seat.network).is_none());
+    let gone = before.validators().iter().filter(|seat| after.seat_of(seat.identity).is_none());
     changes.extend(gone.map(|seat| format!("{} went", shown(&seat.name))));
     if changes.is_empty() { "none".to_owned() } else { changes.join(", ") }
 }

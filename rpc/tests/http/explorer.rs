@@ -233,7 +233,7 @@ fn a_proof_can_be_kept() {
         let answer = get(&node, &format!("/explorer/proofs/{question}"));
         assert!(answer.header("content-disposition").starts_with("attachment"), "{question}");
         let verified = SavedProof::from_json(&answer.text).unwrap().verify(trusted.clone()).unwrap();
-        assert_eq!(verified.height.0, LAST_OF_EPOCH + 1, "{question}");
+        assert_eq!(verified.height.0, LAST_OF_EPOCH + 2, "{question}");
         assert_eq!(verified.value.is_null(), question.ends_with(&nobody));
     }
     page(&node, "/explorer/proofs/status", 400);

@@ -1,22 +1,21 @@
 //! A node of one thread behind a real server.
 
-use quorate_ledger::fixture::{commit, next_block};
+use quorate_ledger::fixture::{block_by, commit, next_block};
 use quorate_ledger::{GenesisState, Ledger, Reader};
 use quorate_rpc::{
     MoreMetrics, NodeStatus, NodeView, Presence, Question, Rejection, Server, ServerConfig, Submission,
 };
-use quorate_types::codec::{Bytes, List, Text};
+use quorate_types::codec::{Bytes, Text};
 use quorate_types::crypto::SecretKey;
 use quorate_types::execution::{Admission, InvalidTransaction, check_form};
 use quorate_types::instruction::Instruction;
 use quorate_types::parameters::Parameters;
 use quorate_types::state::{Account, AccountStatus, StateKey, StateValue};
 use quorate_types::transaction::TransactionBody;
-use quorate_types::validator::SetChange;
-use quorate_types::validator::fixture::validator_set;
+use quorate_types::validator::fixture::{card, change_seat, validator_set};
 use quorate_types::{
-    AccountId, Amount, AssetId, ChainId, Epoch, Height, Nonce, TimestampMs, Transaction, TransactionId,
-    ValidatorSet,
+    AccountId, Amount, AssetId, Block, ChainId, Epoch, Height, Nonce, TimestampMs, Transaction,
+    TransactionId, ValidatorSet,
 };
 use std::collections::BTreeMap;
 use std::net::{Ipv4Addr, SocketAddr};
@@ -83,12 +82,12 @@ pub(crate) fn healthy() -> NodeStatus {
     NodeStatus { voting: true, validators, ..NodeStatus::default() }
 }
 
-/// The set of epoch 1, which begins after this height.
+/// The height at which seat 2 gets new keys, in a block of its own; epoch 1 begins after it.
 pub(crate) const LAST_OF_EPOCH: u64 = 20;
 
 pub(crate) fn next_validators() -> ValidatorSet {
     let mut seats = validators().validators().to_vec();
-    seats[0].recovering = true;
+    seats[2] = card(2, 9).validator;
     ValidatorSet::new(seats).unwrap()
 }
 
@@ -106,6 +105,7 @@ fn genesis() -> GenesisState {
         (StateKey::Validators, StateValue::Validators(Epoch(0), validators())),
         (StateKey::Account(alice()), StateValue::Account(rich)),
         (StateKey::Account(carol()), StateValue::Account(frozen)),
+        (StateKey::Account(key(9).public().into()), StateValue::Account(Account::default())),
     ]);
     GenesisState { chain: CHAIN, timestamp_ms: TimestampMs(START_MS), validators: validators(), entries }
 }
@@ -178,8 +178,6 @@ impl Node {
         }));
         let mut worker =
             Worker { ledger: opened.ledger, committed, conduct: Arc::clone(&conduct), seen: Vec::new() };
-        let change = SetChange { set: next_validators(), ready: List::default() };
-        worker.ledger.schedule_set_change(Height(LAST_OF_EPOCH), change);
         if !first.is_empty() {
             worker.commit(first);
         }
@@ -260,7 +258,15 @@ impl Worker {
     }
 
     fn commit(&mut self, transactions: Vec<Transaction>) {
-        let mut block = next_block(&self.ledger, transactions);
+        let tip = self.ledger.tip();
+        if tip.height.next() == Height(LAST_OF_EPOCH) {
+            let change = change_seat(CHAIN, &tip.validators, Some(2), Some((2, 9)), tip.timestamp_ms.next());
+            self.commit_block(block_by(&self.ledger, &key(9), change));
+        }
+        self.commit_block(next_block(&self.ledger, transactions));
+    }
+
+    fn commit_block(&mut self, mut block: Block) {
         block.header.timestamp_ms.0 += 999;
         // Validator 2 does not sign.
         commit(&mut self.ledger, &block, &[0, 1, 3]).unwrap();

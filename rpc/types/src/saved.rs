@@ -7,7 +7,8 @@ use crate::error::{RpcError, Unproven};
 use crate::json;
 use crate::proven::{Verified, agreed, nothing, replay_state};
 use crate::state::{
-    Account, Asset, ConsensusParams, Data, Document, Organisation, QueryState, Rules, StateCall, Validators,
+    Account, Asset, ConsensusParams, Data, Document, Organisation, QueryState, Rules, SeatOf, StateCall,
+    Validators,
 };
 use quorate_types::Epoch;
 use quorate_types::proof::{EpochEnd, LightClient, Proof};
@@ -108,6 +109,7 @@ impl SavedProof {
             ConsensusParams::METHOD => (Self::state::<ConsensusParams>, true),
             Rules::METHOD => (Self::state::<Rules>, true),
             Validators::METHOD => (Self::state::<Validators>, true),
+            SeatOf::METHOD => (Self::state::<SeatOf>, true),
             Block::METHOD => (Self::block::<Block>, false),
             BlockByHash::METHOD => (Self::block::<BlockByHash>, false),
             BlockResults::METHOD => (Self::block::<BlockResults>, false),

@@ -16,9 +16,10 @@ use quorate_types::state::{
     AccountKey, AccountStatus, AssetRules, Holdings, Roles, StateError, StateKey, StateReader, StateValue,
     balances,
 };
-use quorate_types::validator::{NAME_BYTES_MAX, Validator};
+use quorate_types::validator::{ADDRESS_BYTES_MAX, NAME_BYTES_MAX, Validator};
 use quorate_types::{
-    AccountId, Amount, AssetId, Digest, Epoch, Height, Nonce, OrganisationId, TimestampMs, ValidatorIndex,
+    AccountId, Amount, AssetId, Digest, Epoch, Height, Nonce, OrganisationId, PublicKey, TimestampMs,
+    ValidatorIndex,
 };
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer, Serialize};
@@ -250,6 +251,16 @@ state_call! {
 }
 
 state_call! {
+    /// A member's seat among the validators: since when it has that, and its keys.
+    SeatOf = "seat" -> SeatView {
+        /// Its identity key.
+        identity: PublicKey,
+    }
+    named |this| format!("seat of {}", this.identity);
+    read seat
+}
+
+state_call! {
     /// The validators that certify the next height, a page of them.
     Validators = "validators" -> ValidatorsView {
         /// Which page, from 1.
@@ -463,6 +474,21 @@ pub struct Seat {
     pub validator: Validator,
 }
 
+/// Of `seat`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct SeatView {
+    /// Its index, and who has it.
+    #[serde(flatten)]
+    pub seat: Seat,
+    /// Where its node listens for peers; `null`: where the genesis document says.
+    pub address: Option<Text<ADDRESS_BYTES_MAX>>,
+    /// When it got the seat: the time of that block. 0 is genesis.
+    pub taken_ms: TimestampMs,
+    /// When it got the keys that it has. 0 is genesis.
+    pub changed_ms: TimestampMs,
+}
+
 fn account<S: Holdings>(call: &Account, state: &S, after: After) -> Result<Option<AccountView>, StateError> {
     let address = call.address;
     let Some(account) = state.account_entry(address)? else { return Ok(None) };
@@ -563,6 +589,16 @@ fn validators<S: StateReader>(
         total: count(set.validators().len()),
         validators: on_page(seats, call.page, call.per_page),
     }))
+}
+
+fn seat<S: StateReader>(call: &SeatOf, state: &S, _: After) -> Result<Option<SeatView>, StateError> {
+    let (_, set) = state.validators_entry()?;
+    let Some((index, validator)) = set.seat_of(call.identity) else { return Ok(None) };
+    let entry = state.seat_entry(call.identity)?;
+    let (taken_ms, changed_ms) =
+        entry.as_ref().map(|entry| (entry.taken_ms, entry.changed_ms)).unwrap_or_default();
+    let seat = Seat { index, validator: validator.clone() };
+    Ok(Some(SeatView { seat, address: entry.map(|entry| entry.address), taken_ms, changed_ms }))
 }
 
 fn entry<S: StateReader>(call: &QueryState, state: &S, _: After) -> Result<Option<EntryView>, StateError> {

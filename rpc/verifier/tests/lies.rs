@@ -4,7 +4,7 @@
 #![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic, reason = "a test program")]
 
 use quorate_genesis::{Genesis, GenesisAccount};
-use quorate_ledger::fixture::{commit, next_block};
+use quorate_ledger::fixture::{block_by, commit, next_block};
 use quorate_ledger::{Ledger, Reader};
 use quorate_rpc_types::block::{Block, BlockAnswer, BlockByHash, BlockCall, BlockResults, HeaderAt, Tx};
 use quorate_rpc_types::proven::{check_block, check_state};
@@ -20,11 +20,10 @@ use quorate_types::parameters::Parameters;
 use quorate_types::proof::{Content, EntryProof, EpochEnd, Hexed, LightClient, Proof};
 use quorate_types::state::{AssetRules, BALANCES_MAX, Roles, StateKey, asset_id};
 use quorate_types::transaction::TransactionBody;
-use quorate_types::validator::fixture::consensus_key;
-use quorate_types::validator::{Card, SetChange, Validator};
+use quorate_types::validator::fixture::{agreed, consensus_key};
+use quorate_types::validator::{Card, SeatChange, Validator};
 use quorate_types::{
     AccountId, Amount, AssetId, Digest, Epoch, Height, Nonce, OrganisationId, TimestampMs, Transaction,
-    ValidatorSet,
 };
 use quorate_verifier::verify;
 use rand::rngs::StdRng;
@@ -37,7 +36,7 @@ use tempfile::TempDir;
 /// Lies that are told unless `QUORATE_LIES` names another number: 10,000 take a minute.
 const LIES: usize = 1_500;
 /// The tip, and where the first epoch ends.
-const TIP: u64 = 7;
+const TIP: u64 = 8;
 const EPOCH_END: u64 = 4;
 
 fn key(seed: u8) -> SecretKey {
@@ -65,21 +64,26 @@ struct Chain {
 }
 
 fn card(index: u8) -> Card {
+    card_with(index, index)
+}
+
+/// The same with another one's consensus key.
+fn card_with(index: u8, keys: u8) -> Card {
     let [identity, network] = [10, 20].map(|kind| key(kind + index));
     let validator = Validator {
         name: Text::new(format!("bank-{index}")).unwrap(),
         organisation: OrganisationId(identity.public().0),
         identity: identity.public(),
-        consensus: consensus_key(index.into()).public(),
+        consensus: consensus_key(keys.into()).public(),
         network: network.public(),
         recovering: false,
     };
     let address = Text::new(format!("bank-{index}.example:1")).unwrap();
-    Card::sign(validator, address, &identity, &consensus_key(index.into()), &network)
+    Card::sign(validator, address, &identity, &consensus_key(keys.into()), &network)
 }
 
-/// What each block does.
-fn steps(height: u64) -> Vec<Instruction> {
+/// What each block does, but for the one that ends the epoch.
+fn steps(number: u64) -> Vec<Instruction> {
     let create = |symbol: &str| Instruction::CreateAsset {
         symbol: Text::new(symbol).unwrap(),
         decimals: 2,
@@ -93,7 +97,7 @@ fn steps(height: u64) -> Vec<Instruction> {
         amount: Amount(amount),
         memo: Bytes::default(),
     };
-    match height {
+    match number {
         1 => vec![create("EUR"), create("USD"), create("GOLD"), pay(2, AssetId::NATIVE, 5)],
         2 => vec![pay(2, asset("EUR"), 10), pay(2, asset("USD"), 20)],
         3 => vec![Instruction::PutData { namespace: account(1), key: data("a"), value: data("first") }],
@@ -112,21 +116,29 @@ impl Chain {
         let folder = tempfile::tempdir().unwrap();
         let opened = Ledger::open(folder.path(), &genesis.to_state()).unwrap();
         let (mut ledger, reader, chain) = (opened.ledger, opened.reader, genesis.chain_id());
-        let mut seats = genesis.validator_set().validators().to_vec();
-        seats[0].recovering = true;
-        let set = ValidatorSet::new(seats).unwrap();
-        ledger.schedule_set_change(Height(EPOCH_END), SetChange { set: set.clone(), ready: List::default() });
+        let mut told = 0;
         for height in 1..=TIP {
+            if height == EPOCH_END {
+                // Seat 2 has new keys.
+                let (card, at) = (card_with(2, 9), ledger.tip().timestamp_ms.next());
+                let change = SeatChange { leaves: Some(card.validator.identity), card: Some(&card) };
+                let set = genesis.validator_set();
+                let change = agreed(chain, set, change, at, |_| key(12), Some(&consensus_key(9)));
+                let block = block_by(&ledger, &key(2), change);
+                commit(&mut ledger, &block, &[0, 1, 3]).unwrap();
+                continue;
+            }
             let one = |(nonce, step)| {
                 let body = TransactionBody::new(chain, account(1), Nonce(nonce), vec![step]).unwrap();
                 Transaction::sign(body, chain, &[&key(1)]).unwrap()
             };
-            let first = (1..height).map(|height| steps(height).len() as u64).sum::<u64>();
-            let block = next_block(&ledger, (first..).zip(steps(height)).map(one).collect());
+            let first = (1..=told).map(|number| steps(number).len() as u64).sum::<u64>();
+            told += 1;
+            let block = next_block(&ledger, (first..).zip(steps(told)).map(one).collect());
             commit(&mut ledger, &block, &[0, 1, 3]).unwrap();
         }
         let last = reader.epoch_end(Epoch(0)).unwrap().unwrap().certified();
-        let ends = vec![EpochEnd { last, validators: set }];
+        let ends = vec![EpochEnd { last, validators: (*ledger.tip().validators).clone() }];
         Self { genesis, reader, ends, _ledger: ledger, _folder: folder }
     }
 

@@ -3,22 +3,22 @@
 #![allow(clippy::unwrap_used, reason = "a test program")]
 
 use quorate_genesis::{Genesis, GenesisAccount};
-use quorate_ledger::fixture::{commit, next_block};
+use quorate_ledger::fixture::{block_by, commit, next_block};
 use quorate_ledger::{Ledger, Reader};
 use quorate_rpc_types::block::{BlockAnswer, BlockCall, HeaderAt, Tx};
 use quorate_rpc_types::state::{Account, StateAnswer, StateCall};
 use quorate_rpc_types::{At, RpcError, SavedProof};
-use quorate_types::codec::{Bytes, List, Text};
+use quorate_types::codec::{Bytes, Text};
 use quorate_types::crypto::SecretKey;
 use quorate_types::instruction::Instruction;
 use quorate_types::parameters::Parameters;
 use quorate_types::proof::{Content, EpochEnd, Proof};
 use quorate_types::state::Roles;
 use quorate_types::transaction::TransactionBody;
-use quorate_types::validator::fixture::consensus_key;
-use quorate_types::validator::{Card, SetChange, Validator};
+use quorate_types::validator::fixture::{agreed, consensus_key};
+use quorate_types::validator::{Card, SeatChange, Validator};
 use quorate_types::{
-    AccountId, Amount, AssetId, Epoch, Height, Nonce, OrganisationId, TimestampMs, Transaction, ValidatorSet,
+    AccountId, Amount, AssetId, Epoch, Height, Nonce, OrganisationId, TimestampMs, Transaction,
 };
 use quorate_verifier::verify;
 use serde_json::{Value, json};
@@ -35,17 +35,22 @@ fn bob() -> AccountId {
 
 /// The card of seat `index`, whose consensus key is that of chain's fixtures.
 fn card(index: u16) -> Card {
+    card_with(index, index)
+}
+
+/// The same with another one's consensus key.
+fn card_with(index: u16, keys: u16) -> Card {
     let [identity, network] = [10, 20].map(|kind| SecretKey::from_seed(&[kind + index as u8; 32]));
     let validator = Validator {
         name: Text::new(format!("bank-{index}")).unwrap(),
         organisation: OrganisationId(identity.public().0),
         identity: identity.public(),
-        consensus: consensus_key(index).public(),
+        consensus: consensus_key(keys).public(),
         network: network.public(),
         recovering: false,
     };
     let address = Text::new(format!("bank-{index}.example:26601")).unwrap();
-    Card::sign(validator, address, &identity, &consensus_key(index), &network)
+    Card::sign(validator, address, &identity, &consensus_key(keys), &network)
 }
 
 fn genesis(name: &str) -> Genesis {
@@ -84,23 +89,26 @@ impl Chain {
         let chain = genesis.chain_id();
         let body = TransactionBody::new(chain, alice().public().into(), Nonce(0), vec![pay]).unwrap();
         let payment = Transaction::sign(body, chain, &[&alice()]).unwrap();
-        let mut seats = genesis.validator_set().validators().to_vec();
-        seats[0].recovering = true;
-        let set = ValidatorSet::new(seats).unwrap();
-        ledger.schedule_set_change(Height(2), SetChange { set, ready: List::default() });
-        for transactions in [vec![payment.clone()], vec![], vec![]] {
-            let block = next_block(&ledger, transactions);
-            commit(&mut ledger, &block, &[0, 1, 3]).unwrap();
-        }
+        let block = next_block(&ledger, vec![payment.clone()]);
+        commit(&mut ledger, &block, &[0, 1, 3]).unwrap();
+        // Seat 2 has new keys.
+        let (card, at) = (card_with(2, 9), ledger.tip().timestamp_ms.next());
+        let change = SeatChange { leaves: Some(card.validator.identity), card: Some(&card) };
+        let identity = SecretKey::from_seed(&[12; 32]);
+        let set = genesis.validator_set();
+        let change = agreed(chain, set, change, at, |_| identity.clone(), Some(&consensus_key(9)));
+        let block = block_by(&ledger, &alice(), change);
+        commit(&mut ledger, &block, &[0, 1, 3]).unwrap();
+        let block = next_block(&ledger, Vec::new());
+        commit(&mut ledger, &block, &[0, 1, 3]).unwrap();
         Self { genesis, payment, reader, _ledger: ledger, _folder: folder }
     }
 
     /// All that a light client needs for the tip.
     fn light(&self) -> Vec<EpochEnd> {
         let last = self.reader.epoch_end(Epoch(0)).unwrap().unwrap().certified();
-        let mut seats = self.genesis.validator_set().validators().to_vec();
-        seats[0].recovering = true;
-        vec![EpochEnd { last, validators: ValidatorSet::new(seats).unwrap() }]
+        let (_, validators) = self.reader.validators_at(Height(3)).unwrap().unwrap();
+        vec![EpochEnd { last, validators }]
     }
 
     fn state<C: StateCall>(&self, call: C) -> String {

@@ -1,12 +1,12 @@
 //! Who and what a story is about: accounts, assets, entries, and the ends of epochs.
 
-use quorate_ledger::GenesisState;
-use quorate_types::codec::{Bytes, DecodeError, List, Text};
+use quorate_ledger::{GenesisState, Ledger};
+use quorate_types::codec::{Bytes, DecodeError, Text};
 use quorate_types::crypto::SecretKey;
 use quorate_types::parameters::Parameters;
 use quorate_types::state::{Account, Asset, AssetRules, Holding, Roles, StateKey, StateValue};
-use quorate_types::validator::{SetChange, ValidatorSet, fixture::validator_set};
-use quorate_types::{AccountId, Amount, AssetId, ChainId, TimestampMs};
+use quorate_types::validator::fixture::{change_seat, identity_key, validator_set};
+use quorate_types::{AccountId, Amount, AssetId, ChainId, Height, Instruction, TimestampMs};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
@@ -68,18 +68,20 @@ pub(super) fn genesis() -> Result<GenesisState, DecodeError> {
     Ok(GenesisState::new(CHAIN, TimestampMs(1), set, Parameters::default(), entries))
 }
 
-/// The n-th change: the same seats, one's mark set or taken away, so that nobody needs to be ready.
-pub(super) fn change(number: usize) -> SetChange {
-    let mut seats = validator_set(VALIDATORS).validators().to_vec();
-    let seat = number / 2 % seats.len();
-    seats[seat].recovering = number.is_multiple_of(2);
-    let set = ValidatorSet::new(seats).unwrap_or_else(|_| validator_set(VALIDATORS));
-    SetChange { set, ready: List::default() }
+/// The member whose seat gets new keys with each epoch; certificates do without it.
+const RENEWED: u16 = VALIDATORS - 1;
+
+/// What ends the epoch of a ledger's tip.
+pub(super) fn change(ledger: &Ledger, height: Height) -> Instruction {
+    let tip = ledger.tip();
+    let keys = VALIDATORS + tip.epoch.0 as u16;
+    change_seat(CHAIN, &tip.validators, Some(RENEWED), Some((RENEWED, keys)), TimestampMs(height.0))
 }
 
-/// Every entry that the chain may ever have, but the seats of validators.
+/// Every entry that the chain may ever have, but the keys that have had a seat.
 pub(super) fn keys() -> BTreeSet<StateKey> {
-    let mut keys = BTreeSet::from([StateKey::Parameters, StateKey::Validators]);
+    let renewed = StateKey::Seat(identity_key(RENEWED).public());
+    let mut keys = BTreeSet::from([StateKey::Parameters, StateKey::Validators, renewed]);
     keys.extend([AssetId::NATIVE, COUPON].map(StateKey::Asset));
     for account in accounts() {
         keys.insert(StateKey::Account(*account));

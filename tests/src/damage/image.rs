@@ -226,7 +226,6 @@ impl Run<'_> {
             }
         };
         let (ledger, story) = (&mut opened.ledger, &self.told.story);
-        story.prepare(ledger);
         let from = ledger.tip().height;
         for step in story.steps.iter().filter(|step| step.height() > from) {
             match story.tell(ledger, step) {

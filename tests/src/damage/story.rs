@@ -2,9 +2,7 @@
 
 use super::truth::Truth;
 use quorate_ledger::{GenesisState, Ledger, LedgerError};
-use quorate_types::validator::SetChange;
 use quorate_types::{Block, Height};
-use std::collections::BTreeMap;
 
 /// Why a story could not be written.
 pub type Failure = Box<dyn std::error::Error + Send + Sync>;
@@ -58,8 +56,6 @@ impl Step {
 pub struct Story {
     /// What the chain starts from.
     pub genesis: GenesisState,
-    /// Set changes by the height that executes them.
-    pub changes: BTreeMap<Height, SetChange>,
     /// Everything that is done, in order.
     pub steps: Vec<Step>,
     /// What a reader must find at each height.
@@ -67,14 +63,6 @@ pub struct Story {
 }
 
 impl Story {
-    /// Opens a ledger's eyes for what is to come: the set changes above its tip.
-    pub fn prepare(&self, ledger: &mut Ledger) {
-        let tip = ledger.tip().height;
-        for (height, change) in self.changes.iter().filter(|(height, _)| **height > tip) {
-            ledger.schedule_set_change(*height, change.clone());
-        }
-    }
-
     /// Commits the block of a height as the story has it; it must have been executed.
     ///
     /// # Errors
@@ -107,7 +95,6 @@ impl Story {
     /// # Errors
     /// The ledger's.
     pub fn tell_rest(&self, ledger: &mut Ledger) -> Result<(), LedgerError> {
-        self.prepare(ledger);
         let from = ledger.tip().height;
         self.steps.iter().filter(|step| step.height() > from).try_for_each(|step| self.tell(ledger, step))
     }

@@ -14,7 +14,7 @@ use quorate_types::certificate::fixture::commit_certificate;
 use quorate_types::codec::{Bytes, List};
 use quorate_types::state::{StateKey, StateReader, StateValue};
 use quorate_types::{
-    AccountId, Amount, AssetId, Block, BlockHash, BlockResult, Epoch, Header, Height, Instruction, Nonce,
+    AccountId, Amount, AssetId, Block, BlockHash, BlockResult, Header, Height, Instruction, Nonce,
     TimestampMs, Transaction, TransactionBody, ValidatorIndex,
 };
 use std::path::Path;
@@ -38,18 +38,15 @@ impl Story {
     /// When the ledger refuses what the plan makes; that is a mistake here or there.
     pub fn write(plan: Plan) -> Result<Self, Failure> {
         let genesis = genesis()?;
-        let ends = (1..=plan.heights).filter(|height| height.is_multiple_of(plan.epoch_heights));
-        let changes = ends.enumerate().map(|(number, height)| (Height(height), change(number))).collect();
         let (disk, store) = (Arc::new(MemDisk::new(plan.seed)), Box::new(MemoryStore::default()));
         let opened = Ledger::open_with(disk, Path::new("/reference"), store, &genesis)?;
-        let story = Self { genesis, changes, steps: Vec::new(), truth: Truth::new(&opened)? };
+        let story = Self { genesis, steps: Vec::new(), truth: Truth::new(&opened)? };
         let mut writer = Writer {
             ledger: opened.ledger,
             random: Random::new(plan.seed),
             nonces: [Nonce::ZERO; SENDERS as usize],
             story,
         };
-        writer.story.prepare(&mut writer.ledger);
         while writer.ledger.tip().height.0 < plan.heights {
             writer.burst(&plan)?;
         }
@@ -74,7 +71,7 @@ impl Writer {
         let (mut parent, mut result) = (tip.block, tip.result);
         for _ in 0..count {
             let height = Height(tip.height.0 + 1 + blocks.len() as u64);
-            let block = self.block(height, tip.epoch, parent, &result)?;
+            let block = self.block(height, (parent, &result), plan)?;
             self.rival(&block)?;
             self.step(Step::Body(block.clone()))?;
             if self.random.chance(70) {
@@ -148,16 +145,19 @@ impl Writer {
     fn block(
         &mut self,
         height: Height,
-        epoch: Epoch,
-        parent: BlockHash,
-        parent_result: &BlockResult,
+        (parent, parent_result): (BlockHash, &BlockResult),
+        plan: &Plan,
     ) -> Result<Block, Failure> {
-        let count = self.random.below(BATCH_MAX + 1);
-        let transactions: Vec<_> = (0..count).map(|_| self.transaction(parent)).collect::<Result<_, _>>()?;
+        let transactions: Vec<_> = if height.0.is_multiple_of(plan.epoch_heights) {
+            vec![self.signed(0, vec![change(&self.ledger, height)])?]
+        } else {
+            let count = self.random.below(BATCH_MAX + 1);
+            (0..count).map(|_| self.transaction(parent)).collect::<Result<_, _>>()?
+        };
         let header = Header {
             version: PROTOCOL_VERSION,
             height,
-            epoch,
+            epoch: self.ledger.tip().epoch,
             parent,
             timestamp_ms: TimestampMs(10 * height.0),
             transactions_root: transactions_root(&transactions),
@@ -172,8 +172,12 @@ impl Writer {
         let number = self.random.below(SENDERS.into()) as u8;
         let count = if self.random.chance(15) { 3 } else { 1 };
         let instructions: Result<Vec<_>, _> = (0..count).map(|_| self.instruction(number, parent)).collect();
+        self.signed(number, instructions?)
+    }
+
+    fn signed(&mut self, number: u8, instructions: Vec<Instruction>) -> Result<Transaction, Failure> {
         let nonce = self.nonces[usize::from(number)];
-        let body = TransactionBody::new(CHAIN, sender(number), nonce, instructions?)?;
+        let body = TransactionBody::new(CHAIN, sender(number), nonce, instructions)?;
         let nonce = &mut self.nonces[usize::from(number)];
         *nonce = nonce.next();
         Ok(Transaction::sign(body, CHAIN, &[&key(number)])?)

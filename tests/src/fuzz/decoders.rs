@@ -18,7 +18,7 @@ use quorate_types::receipt::{Event, Receipt};
 use quorate_types::state::tree::{Prefix, Proof, Summary};
 use quorate_types::state::{StateKey, StateValue, value_hash};
 use quorate_types::transaction::TransactionBody;
-use quorate_types::validator::{Card, SetChange};
+use quorate_types::validator::{Card, Presence};
 use quorate_types::{
     Block, CommitCertificate, Header, Height, PreparedCertificate, TimestampMs, Transaction, ValidatorIndex,
     ValidatorSet,
@@ -138,7 +138,7 @@ pub fn chain_value(data: &[u8]) {
             canonical::<Prefix>(data).map(|prefix| (prefix.range(), prefix.child(1), format!("{prefix}"))),
         ),
         13 => drop(canonical::<Summary>(data).map(|summary| (summary.digest(), summary.count()))),
-        14 => drop(canonical::<SetChange>(data)),
+        14 => drop(canonical::<Presence>(data)),
         15 => drop(canonical::<Card>(data).map(|card| card.verify())),
         16 => drop(canonical::<BlockResult>(data).map(|result| result.hash())),
         17 => drop(canonical::<Event>(data)),

@@ -5,7 +5,6 @@ use crate::tools::{
     ARCHIVE_RECORD_BYTES_MAX, ArchiveFault, ArchiveReader, ArchiveWriter, ArchivedBlock, Range, Stage,
     ToolError, export, import, resume_export,
 };
-use quorate_types::validator::SetChange;
 use std::io::{Read, Seek};
 use std::ops::ControlFlow;
 
@@ -16,23 +15,12 @@ fn go_on(_: Stage, _: u64, _: u64) -> ControlFlow<()> {
     ControlFlow::Continue(())
 }
 
-/// A change that nobody joins by.
-fn change() -> SetChange {
-    let mut seats = validator_set(4).validators().to_vec();
-    seats[0].recovering = true;
-    SetChange { set: ValidatorSet::new(seats).unwrap(), ready: List::default() }
-}
-
-/// An empty ledger that knows of the change.
 fn empty(seed: u64) -> Opened {
-    let mut opened = memory(&MemDisk::new(seed), &MemoryStore::default()).unwrap();
-    opened.ledger.schedule_set_change(CHANGE, change());
-    opened
+    memory(&MemDisk::new(seed), &MemoryStore::default()).unwrap()
 }
 
 /// Eight blocks, two epochs; the second block is proven by its child's certificate (R22).
 pub(super) fn chain(ledger: &mut Ledger) {
-    ledger.schedule_set_change(CHANGE, change());
     commit_next(ledger).unwrap();
     let tip = ledger.tip().clone();
     let second = block(2, tip.block, &tip.result);
@@ -42,7 +30,9 @@ pub(super) fn chain(ledger: &mut Ledger) {
     let path = List::new(vec![third.header.clone()]).unwrap();
     ledger.commit(second.hash(), path, certify(&third, &third_result)).unwrap();
     ledger.commit(third.hash(), List::default(), certify(&third, &third_result)).unwrap();
-    for _ in 4..=8 {
+    assert_eq!(ledger.tip().height.next(), CHANGE);
+    commit_change(ledger, None, Some((4, 4))).unwrap();
+    for _ in 5..=8 {
         commit_next(ledger).unwrap();
     }
     assert_eq!((ledger.tip().height, ledger.tip().epoch), (Height(8), Epoch(1)));
@@ -83,7 +73,7 @@ fn an_imported_ledger_is_the_exported_one() {
     assert_eq!(written(1, &blocks(&archive)), archive);
     let mut copy = empty(61);
     let done = import(&mut copy.ledger, archive.as_slice(), 0, &mut go_on).unwrap();
-    assert_eq!((done.committed, done.skipped, done.transactions, done.tip), (8, 0, 24, Height(8)));
+    assert_eq!((done.committed, done.skipped, done.transactions, done.tip), (8, 0, 22, Height(8)));
     assert_eq!(summary(&copy), summary(&source));
     let again = import(&mut copy.ledger, archive.as_slice(), 0, &mut go_on).unwrap();
     assert_eq!((again.committed, again.skipped), (0, 8));

@@ -1,25 +1,10 @@
 //! Changes of the validators: where an epoch ends, who may join, and reading it back (R45, R46, R46b).
 
 use super::*;
-use quorate_types::execution::BlockError;
+use quorate_types::decision::DecisionError;
+use quorate_types::execution::{BlockError, InvalidTransaction};
+use quorate_types::validator::SeatError;
 use quorate_types::validator::fixture::consensus_key;
-use quorate_types::validator::{READY_HEIGHTS_MAX, Ready, SetChange, SignedReady};
-
-/// To the first `n` validators of the fixture, whose seat `joiner` is ready by the result of `height`.
-fn joining(n: u16, joiner: u16, height: u64, result: &BlockResult) -> SetChange {
-    let set = validator_set(n);
-    let seat = set.validators()[usize::from(joiner)].identity;
-    let ready = Ready { seat, height: Height(height), result: result.hash() };
-    let signed = SignedReady::sign(ready, CHAIN, &consensus_key(joiner));
-    SetChange { set, ready: List::new(vec![signed]).unwrap() }
-}
-
-/// The same `n` validators, the first one's mark set or not: a change that nobody joins by.
-fn marked(n: u16, recovering: bool) -> SetChange {
-    let mut seats = validator_set(n).validators().to_vec();
-    seats[0].recovering = recovering;
-    SetChange { set: ValidatorSet::new(seats).unwrap(), ready: List::default() }
-}
 
 fn in_epoch(epoch: u64, mut block: Block) -> Block {
     block.header.epoch = Epoch(epoch);
@@ -34,16 +19,14 @@ fn r45_the_block_that_changes_the_set_is_the_last_of_its_epoch() {
     let first = block(1, tip.block, &tip.result);
     let first_result = ledger.execute(&first).unwrap();
     assert!(!first_result.ends_epoch);
-    // The joiner knows the result of a block that is not committed yet.
-    ledger.schedule_set_change(Height(2), joining(5, 4, 1, &first_result.result));
-    let second = block(2, first.hash(), &first_result.result);
+    let second = changing(ledger, 2, (first.hash(), &first_result.result), None, Some((4, 4)));
     let ending = ledger.execute(&second).unwrap();
     assert!(ending.ends_epoch);
     assert_eq!(ending.result.next_set_hash, validator_set(5).hash());
     assert_eq!(ledger.execute(&second).unwrap(), ending, "a look-up says the same");
     assert_eq!(ledger.executed(second.hash()), Some(ending));
 
-    let old = block(3, second.hash(), &ending.result);
+    let old = block_of(3, second.hash(), &ending.result, transfers(3, 1));
     let new = in_epoch(1, old.clone());
     let early = BlockError::EpochEnd(second.hash());
     assert!(!early.is_peer_fault());
@@ -76,69 +59,52 @@ fn r45_the_block_that_changes_the_set_is_the_last_of_its_epoch() {
     assert_eq!(opened.reader.get(&seated).unwrap(), Some(StateValue::Seated(Epoch(1))));
 }
 
-#[test]
-fn r46b_a_change_that_fails_its_check_changes_nothing() {
-    let mut opened = memory(&MemDisk::new(41), &MemoryStore::default()).unwrap();
-    let mut plain = memory(&MemDisk::new(41), &MemoryStore::default()).unwrap();
-    let genesis_result = opened.ledger.tip().result;
-    let unready = SetChange { set: validator_set(5), ready: List::default() };
-    let early = joining(5, 4, 3, &genesis_result);
-    let wrong = joining(5, 4, 1, &genesis_result);
-    for (height, change) in [(1, unready), (2, early), (3, wrong)] {
-        opened.ledger.schedule_set_change(Height(height), change);
+/// Why a block with this change is refused on the tip.
+fn refusal(ledger: &Ledger, leaves: Option<u16>, joins: Option<(u16, u16)>) -> Option<DecisionError> {
+    let tip = ledger.tip();
+    let parent = (tip.block, &tip.result);
+    let block = in_epoch(tip.epoch.0, changing(ledger, tip.height.0 + 1, parent, leaves, joins));
+    match ledger.validate(&block, |_| true) {
+        Err(BlockError::Transaction { error: InvalidTransaction::Undecided(error), .. }) => Some(error),
+        Ok(()) => None,
+        Err(error) => panic!("{error}"),
     }
-    for _ in 0..3 {
-        commit_next(&mut opened.ledger).unwrap();
-        commit_next(&mut plain.ledger).unwrap();
-        assert_eq!(opened.ledger.tip(), plain.ledger.tip());
-    }
-    assert_eq!(opened.ledger.tip().epoch, Epoch(0));
 }
 
 #[test]
-fn r46b_who_left_never_comes_back_with_its_old_key() {
+fn r46b_a_change_that_fails_makes_its_block_invalid() {
+    let opened = memory(&MemDisk::new(41), &MemoryStore::default()).unwrap();
+    let refused = |leaves, joins| refusal(&opened.ledger, leaves, joins);
+    assert_eq!(refused(None, Some((4, 4))), None);
+    assert!(
+        matches!(refused(None, Some((3, 9))), Some(DecisionError::Seat(SeatError::Set(_)))),
+        "a second seat"
+    );
+    assert!(matches!(refused(Some(7), None), Some(DecisionError::Seat(SeatError::NoSeat(_)))));
+    let tip = opened.ledger.tip();
+    let mut two = changing(&opened.ledger, 1, (tip.block, &tip.result), None, Some((4, 4)));
+    two.transactions = List::new(vec![two.transactions[0].clone(), transfer(1, 0, 2)]).unwrap();
+    two.header.transactions_root = transactions_root(&two.transactions);
+    two.header.transaction_count = 2;
+    let alone = opened.ledger.validate(&two, |_| true).unwrap_err();
+    assert!(alone.to_string().contains("only step"), "{alone}");
+}
+
+#[test]
+fn r46b_a_consensus_key_is_seated_once() {
     let (disk, store) = (MemDisk::new(42), MemoryStore::default());
     let mut opened = memory(&disk, &store).unwrap();
-    let genesis_result = opened.ledger.tip().result;
-    let join = joining(5, 4, 0, &genesis_result);
-    let leave = SetChange { set: validator_set(4), ready: List::default() };
-    opened.ledger.schedule_set_change(Height(1), join.clone());
-    opened.ledger.schedule_set_change(Height(2), leave);
-    commit_next(&mut opened.ledger).unwrap();
+    commit_change(&mut opened.ledger, None, Some((4, 4))).unwrap();
     assert_eq!(*opened.ledger.tip().validators, validator_set(5));
-    commit_next(&mut opened.ledger).unwrap();
+    commit_change(&mut opened.ledger, Some(4), None).unwrap();
     assert_eq!((opened.ledger.tip().epoch, &*opened.ledger.tip().validators), (Epoch(2), &validator_set(4)));
     drop(opened);
-    let mut opened = memory(&disk, &store).unwrap();
-    opened.ledger.schedule_set_change(Height(3), join);
-    commit_next(&mut opened.ledger).unwrap();
-    assert_eq!((opened.ledger.tip().epoch, &*opened.ledger.tip().validators), (Epoch(2), &validator_set(4)));
-    // Nor does one of genesis.
-    let leave = SetChange { set: validator_set(3), ready: List::default() };
-    opened.ledger.schedule_set_change(Height(4), leave);
-    opened.ledger.schedule_set_change(Height(5), joining(4, 3, 0, &genesis_result));
-    commit_next(&mut opened.ledger).unwrap();
-    commit_next(&mut opened.ledger).unwrap();
-    assert_eq!((opened.ledger.tip().epoch, &*opened.ledger.tip().validators), (Epoch(3), &validator_set(3)));
-}
-
-#[test]
-fn r46b_a_ready_is_known_by_committed_results_of_the_last_hundred_heights() {
-    let mut opened = memory(&MemDisk::new(43), &MemoryStore::default()).unwrap();
-    let ledger = &mut opened.ledger;
-    let results: Vec<_> = std::iter::once(ledger.tip().result)
-        .chain((1..=READY_HEIGHTS_MAX).map(|_| commit_next(ledger).unwrap().result))
-        .collect();
-    let tip = ledger.tip().clone();
-    let executing = READY_HEIGHTS_MAX + 1;
-    assert_eq!(tip.height.next(), Height(executing));
-    let next = block(executing, tip.block, &tip.result);
-    for (height, ends_epoch) in [(0, false), (1, true), (57, true), (100, true), (101, false)] {
-        let result = results.get(height).unwrap_or(&tip.result);
-        ledger.schedule_set_change(Height(executing), joining(5, 4, height as u64, result));
-        assert_eq!(ledger.execute(&next).unwrap().ends_epoch, ends_epoch, "ready at {height}");
-        ledger.discard(next.hash());
-    }
+    let opened = memory(&disk, &store).unwrap();
+    let used = |number: u16| Some(DecisionError::Seat(SeatError::KeyUsed(consensus_key(number).public())));
+    assert_eq!(refusal(&opened.ledger, None, Some((4, 4))), used(4), "who left comes back with new keys");
+    assert_eq!(refusal(&opened.ledger, None, Some((4, 5))), None);
+    assert_eq!(refusal(&opened.ledger, Some(3), Some((6, 3))), used(3), "nor does one of genesis move");
+    assert_eq!(refusal(&opened.ledger, Some(3), Some((3, 3))), used(3));
 }
 
 /// What anyone can ask about epochs, of every height that there is and the ones around.
@@ -153,14 +119,17 @@ fn epochs(reader: &Reader) -> Vec<String> {
 fn epochs_are_read_back_after_any_loss_of_the_store() {
     let (disk, store) = (MemDisk::new(44), MemoryStore::default());
     let mut opened = memory(&disk, &store).unwrap();
-    let genesis_result = opened.ledger.tip().result;
     let ends = [3, 4, 9, 12];
-    opened.ledger.schedule_set_change(Height(3), joining(5, 4, 0, &genesis_result));
-    opened.ledger.schedule_set_change(Height(4), marked(5, true));
-    opened.ledger.schedule_set_change(Height(9), marked(5, false));
-    opened.ledger.schedule_set_change(Height(12), marked(4, false));
     for height in 1..=14 {
-        commit_next(&mut opened.ledger).unwrap();
+        let ledger = &mut opened.ledger;
+        match height {
+            3 => commit_change(ledger, None, Some((4, 4))),
+            4 => commit_change(ledger, Some(4), Some((6, 6))),
+            9 => commit_change(ledger, Some(6), Some((5, 5))),
+            12 => commit_change(ledger, Some(5), None),
+            _ => commit_next(ledger),
+        }
+        .unwrap();
         if height == 6 {
             opened.ledger.checkpoint().unwrap();
         }
@@ -206,9 +175,8 @@ fn epochs_are_read_back_after_any_loss_of_the_store() {
 fn a_tip_that_ended_its_epoch_is_found_again() {
     let (disk, store) = (MemDisk::new(45), MemoryStore::default());
     let mut opened = memory(&disk, &store).unwrap();
-    opened.ledger.schedule_set_change(Height(2), marked(4, true));
     commit_next(&mut opened.ledger).unwrap();
-    commit_next(&mut opened.ledger).unwrap();
+    commit_change(&mut opened.ledger, None, Some((4, 4))).unwrap();
     opened.ledger.checkpoint().unwrap();
     let tip = opened.ledger.tip().clone();
     assert!(tip.ends_epoch);

@@ -59,7 +59,7 @@ fn a_whole_ledger_is_whole_and_stays_as_it_is() {
         }
         let verified = all(&disk, &store);
         assert_eq!(verified.findings.count(), 0, "{}", said(&verified.findings));
-        assert_eq!((verified.tip, verified.proven, verified.transactions), (Height(11), 11, 33));
+        assert_eq!((verified.tip, verified.proven, verified.transactions), (Height(11), 11, 31));
         assert_eq!((verified.epochs, verified.uncommitted, verified.torn_tail), (1, 1, None));
         let StateVerdict::Whole { entries, applied } = verified.state else { panic!("{verified:?}") };
         assert!(entries > 50 && applied == Height(8), "{entries} {applied}");
@@ -218,7 +218,7 @@ fn whatever_is_wrong_in_the_store_is_found() {
             let page = &pages(store, Index::Transactions)[0];
             assert!(store.damage(Table::Runs, page, |bytes| bytes[40] ^= 1));
         }),
-        ("transactions of heights 1 to 8 has 25 entries, not 24", |store| {
+        ("transactions of heights 1 to 8 has 23 entries, not 22", |store| {
             let page = &pages(store, Index::Transactions)[0];
             let mut bytes = store.get(Table::Runs, page).unwrap().unwrap();
             bytes.extend([0xff; 44]);

@@ -75,7 +75,6 @@ impl Ledger {
         self.context = overlay.context.clone();
         self.tip = self.tip.after(&block.header, &record);
         self.bodies.retain(|_, (at, _)| *at > record.height);
-        self.scheduled.retain(|at, _| *at > record.height);
         self.shared.keep_leaves(self.version.tree(), version);
         self.version = version.evicted();
         self.rebase_overlays(version);

@@ -3,7 +3,6 @@
 //! | file | what |
 //! | --- | --- |
 //! | `overlay.rs` | execution beside the tip, by the parent's state |
-//! | `set_change.rs` | the end of an epoch |
 //! | `commit.rs` | what makes an executed block final |
 //! | `threads.rs` | the ledger's own threads, for what is written behind and for the scrub |
 //! | `open.rs` | opening: journal and store |
@@ -13,7 +12,6 @@ mod commit;
 mod mistakes;
 mod open;
 mod overlay;
-mod set_change;
 mod threads;
 
 pub(super) use open::open_watched;
@@ -21,6 +19,7 @@ pub use open::{OpenReport, Opened};
 pub use overlay::{ExecutedBlock, OVERLAYS_MAX, VersionReader};
 
 use crate::error::LedgerError;
+use crate::folder::{self, FolderFormat};
 use crate::reader::Reader;
 use crate::record;
 use crate::scrub::Scrub;
@@ -36,7 +35,6 @@ use quorate_types::execution::Rules;
 use quorate_types::ids::{BlockHash, ChainId, Height, StateRoot};
 use quorate_types::parameters::{Parameters, WINDOW_MAX};
 use quorate_types::state::{StateError, Version};
-use quorate_types::validator::SetChange;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use threads::Threads;
@@ -54,6 +52,8 @@ pub struct Ledger {
     pub(super) context: Context,
     pub(super) journal: Journal,
     pub(super) shared: Arc<Shared>,
+    /// What older programs see of the folder.
+    format: FolderFormat,
     write_behind: Arc<WriteBehind>,
     scrub: Arc<Scrub>,
     reader: Reader,
@@ -68,8 +68,6 @@ pub struct Ledger {
     journal_bytes: u64,
     #[cfg(feature = "mistakes")]
     skips_bucket: bool,
-    /// Set changes by the height that executes them.
-    scheduled: BTreeMap<Height, SetChange>,
     /// Durable or appended bodies above the tip.
     pub(super) bodies: BTreeMap<BlockHash, (Height, Position)>,
 }
@@ -126,6 +124,11 @@ impl Ledger {
     pub(super) fn write_body(&mut self, hash: BlockHash, block: &Block) -> Result<Position, LedgerError> {
         if let Some((_, position)) = self.bodies.get(&hash) {
             return Ok(*position);
+        }
+        // Before anything is in the folder that an older program would take for damage.
+        if block.transactions.iter().any(|transaction| transaction.readable_since() > folder::READABLE_BEFORE)
+        {
+            self.format.raise()?;
         }
         let position = self.journal.append(record::BODY, &encode(block))?;
         self.bodies.insert(hash, (block.header.height, position));

@@ -4,7 +4,7 @@ use super::Ledger;
 use super::overlay::Context;
 use super::threads::Threads;
 use crate::error::{LedgerError, StoreError};
-use crate::folder;
+use crate::folder::{self, FolderFormat};
 use crate::options::{IndexLevel, LedgerOptions};
 use crate::reader::Reader;
 use crate::record::read_body;
@@ -137,7 +137,8 @@ pub(crate) fn open_watched(
         });
         Ok(Box::new(new_store(&folder, cache_bytes)?))
     };
-    let mut opened = start(journal, Box::new(store), remake, genesis, options, watch)?;
+    let format = FolderFormat::of(data, genesis.chain)?;
+    let mut opened = start(journal, Box::new(store), remake, (genesis, format), options, watch)?;
     opened.report.torn_tail = recovered.torn_tail;
     opened.report.rebuilt = rebuilt.or(opened.report.rebuilt);
     Ok(opened)
@@ -169,7 +170,8 @@ fn open_with(
         store.clear()?;
         Ok(store)
     };
-    let mut opened = start(journal, store, remake, genesis, options, &mut |_| ControlFlow::Continue(()))?;
+    let from = (genesis, FolderFormat::default());
+    let mut opened = start(journal, store, remake, from, options, &mut |_| ControlFlow::Continue(()))?;
     opened.report.torn_tail = recovered.torn_tail;
     Ok(opened)
 }
@@ -178,7 +180,7 @@ fn start(
     journal: Journal,
     store: Box<dyn Store>,
     remake: impl FnOnce(Box<dyn Store>) -> Result<Box<dyn Store>, LedgerError>,
-    genesis: &GenesisState,
+    (genesis, format): (&GenesisState, FolderFormat),
     options: &LedgerOptions,
     watch: Watch<'_>,
 ) -> Result<Opened, LedgerError> {
@@ -221,7 +223,7 @@ fn start(
         journal_bytes: 0,
         #[cfg(feature = "mistakes")]
         skips_bucket: false,
-        scheduled: BTreeMap::new(),
+        format,
         bodies,
         _threads: Threads::start(options, &write_behind, &scrub)?,
         shared,

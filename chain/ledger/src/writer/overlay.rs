@@ -185,11 +185,7 @@ impl Ledger {
         let displaced = self.displaced(parent)?;
         let reader = VersionReader { version: base.version, shared: &self.shared };
         let execution = execute_block(&reader, &base.context.parameters, block)?;
-        let mut changes = execution.changes;
-        for (key, value) in self.set_changes(block, &base)? {
-            changes.set(key, value);
-        }
-        let version = self.child(base.version, changes)?;
+        let version = self.child(base.version, execution.changes)?;
         let context = base.context.after(version.changes());
         let result = BlockResult {
             state_root: version.root(),

@@ -49,8 +49,8 @@ pub enum Domain {
     Card,
     /// Signature: proof of possession of the keys on a card.
     CardPossession,
-    /// Signature: readiness of a new consensus key to take its seat (R46b).
-    Ready,
+    /// Signature: change of a seat, by identity keys and by the new consensus key (R46b, R52).
+    Seat,
     /// Signature: where a validator is, for a client that asks.
     Attest,
     /// Signature: approval of parameters and rules, by an identity key (R52).
@@ -85,7 +85,7 @@ impl Domain {
             Self::Newest => b"quorate/newest/1\0",
             Self::Card => b"quorate/card/1\0",
             Self::CardPossession => b"quorate/card-possession/1\0",
-            Self::Ready => b"quorate/ready/1\0",
+            Self::Seat => b"quorate/seat/1\0",
             Self::Attest => b"quorate/attest/1\0",
             Self::Parameters => b"quorate/parameters/1\0",
             Self::Admin => b"quorate/admin/1\0",
@@ -115,7 +115,7 @@ impl Domain {
         Self::Newest,
         Self::Card,
         Self::CardPossession,
-        Self::Ready,
+        Self::Seat,
         Self::Attest,
         Self::Parameters,
         Self::Admin,

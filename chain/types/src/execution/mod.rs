@@ -47,6 +47,7 @@ use crate::parameters::Parameters;
 use crate::receipt::{Event, ExecutionError, Receipt, ReceiptStatus};
 use crate::state::{Changes, StateError, StateKey, StateReader, StateValue};
 use crate::transaction::Transaction;
+use crate::validator::SeatChange;
 use draft::{Draft, Outcome, Stop};
 
 /// What execution of a block gave.
@@ -232,6 +233,9 @@ fn execute_step<R: StateReader>(
             Ok(())
         }
         Instruction::NameAdmin { account, approvals: _ } => accounts::name_admin(draft, actor, *account),
+        Instruction::ChangeSeat { leaves, card, approvals: _, presence: _ } => {
+            decisions::change_seat(draft, SeatChange { leaves: *leaves, card: card.as_deref() })
+        }
     }
 }
 

@@ -6,7 +6,7 @@
 
 pub use crate::limits::TRANSACTION_WORK_MAX;
 
-use super::rules::decision_work;
+use super::rules::{CARD_SIGNATURES, decision_work};
 
 use crate::ids::TimestampMs;
 use crate::instruction::{INSTRUCTIONS_MAX, Instruction};
@@ -56,6 +56,7 @@ pub fn instruction_work(instruction: &Instruction) -> u64 {
         Instruction::SetParameters { approvals, .. } | Instruction::NameAdmin { approvals, .. } => {
             decision_work(approvals.len())
         }
+        Instruction::ChangeSeat { approvals, .. } => decision_work(approvals.len() + CARD_SIGNATURES),
     }
 }
 

@@ -76,8 +76,12 @@ fn second_instruction_work(instruction: &Instruction) -> u64 {
         Instruction::SetParameters { approvals, .. } | Instruction::NameAdmin { approvals, .. } => {
             decision_work(approvals.len())
         }
+        Instruction::ChangeSeat { approvals, .. } => decision_work(approvals.len() + CARD_SIGNATURES),
     }
 }
+
+/// Signatures of whoever gets a seat: of three keys on the card, and one under the change.
+pub(super) const CARD_SIGNATURES: usize = 4;
 
 /// Of an instruction that carries so many approvals.
 pub(super) const fn decision_work(approvals: usize) -> u64 {
@@ -93,7 +97,7 @@ const _: () = assert!(
         <= TRANSACTION_WORK_MAX
 );
 const _: () = assert!(
-    5 + 15 * WITNESSES_MAX as u64 + 30 + decision_work(crate::validator::VALIDATORS_MAX)
+    5 + 15 * WITNESSES_MAX as u64 + 30 + decision_work(crate::validator::VALIDATORS_MAX + CARD_SIGNATURES)
         <= TRANSACTION_WORK_MAX
 );
 
@@ -150,10 +154,9 @@ impl Rules {
     }
 
     /// Whether blocks of this version may hold an instruction.
-    pub(super) const fn know(&self, instruction: &Instruction) -> bool {
-        // What leads from one version to the next is known to both.
-        self.version >= instruction.readable_since()
-            || matches!(instruction, Instruction::SetParameters { .. } | Instruction::NameAdmin { .. })
+    pub(super) fn know(&self, instruction: &Instruction) -> bool {
+        // What the validators decide is known to all versions: it leads from one to the next.
+        self.version >= instruction.readable_since() || instruction.decision().is_some()
     }
 
     /// Work units of a transaction: fixed by its bytes.

@@ -12,6 +12,7 @@ use crate::ids::{AccountId, AssetId};
 use crate::instruction::{DATA_KEY_BYTES_MAX, DATA_VALUE_BYTES_MAX, Instruction};
 use crate::state::{ACCOUNT_KEYS_MAX, StateError, StateKey, StateReader, StateValue};
 use crate::transaction::Transaction;
+use crate::validator::{NAME_BYTES_MAX, VALIDATORS_MAX};
 use std::collections::BTreeSet;
 
 /// Bytes that a transaction may make a node write for each of its own, journal and store together, like any other.
@@ -40,6 +41,9 @@ const HOLDING: u64 = entry(65 + 18) + entry(65 + 34) + 72;
 const STANDING: u64 = entry(33 + 3);
 /// A document without its metadata.
 const DOCUMENT: u64 = 65 + 29;
+/// All seats of the validators, as many as can be, and what is noted of one.
+const SEATS: u64 =
+    entry(14 + VALIDATORS_MAX as u64 * (4 + NAME_BYTES_MAX as u64 + 129)) + entry(340) + entry(42);
 /// A data entry without name and value.
 const DATA: u64 = 37 + 77;
 
@@ -191,6 +195,7 @@ fn by_step<E: Entries>(
             entries.account(*account)? + ORGANISATION + STANDING
         }
         Instruction::SetParameters { .. } => entry(200),
+        Instruction::ChangeSeat { .. } => SEATS,
         Instruction::NameAdmin { account, .. } => entries.account(*account)? + entry(300),
         Instruction::Transfer { to, asset, .. } => {
             let holdings = if *asset == AssetId::NATIVE { 0 } else { 2 * HOLDING };

@@ -1,7 +1,7 @@
 //! What instructions did, for whoever follows the chain.
 
 use crate::codec::Bytes;
-use crate::ids::{AccountId, Amount, AssetId, Digest, OrganisationId};
+use crate::ids::{AccountId, Amount, AssetId, Digest, OrganisationId, PublicKey};
 use crate::limits::DATA_KEY_BYTES_MAX;
 use crate::state::{AccountStatus, Roles};
 use arrayvec::ArrayVec;
@@ -139,6 +139,13 @@ pub enum Event {
         /// Its hash.
         digest: Digest,
     } = 51,
+    /// The validators are others, or one has new keys, from the next block on.
+    SeatChanged {
+        /// The identity that has lost its seat.
+        left: Option<PublicKey>,
+        /// The identity that has got one; the same one has new keys.
+        joined: Option<PublicKey>,
+    } = 80,
     /// The chain has other parameters, or other rules, from the next block on.
     ParametersSet {
         /// The version of its rules.
@@ -153,7 +160,7 @@ pub enum Event {
 
 impl Event {
     /// The names of all, as in JSON.
-    pub const NAMES: [&'static str; 18] = [
+    pub const NAMES: [&'static str; 19] = [
         "organisation_registered",
         "organisation_status_set",
         "account_registered",
@@ -172,6 +179,7 @@ impl Event {
         "account_organisation_set",
         "parameters_set",
         "admin_named",
+        "seat_changed",
     ];
 
     /// Its name, as in JSON.
@@ -196,6 +204,7 @@ impl Event {
             Self::AccountOrganisationSet { .. } => 15,
             Self::ParametersSet { .. } => 16,
             Self::AdminNamed { .. } => 17,
+            Self::SeatChanged { .. } => 18,
         };
         Self::NAMES[place]
     }
@@ -206,6 +215,7 @@ impl Event {
         match self {
             Self::OrganisationRegistered { .. }
             | Self::OrganisationStatusSet { .. }
+            | Self::SeatChanged { .. }
             | Self::ParametersSet { .. } => ArrayVec::new(),
             Self::AccountRegistered { account, .. }
             | Self::AccountKeysSet { account }

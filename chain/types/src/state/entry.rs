@@ -3,12 +3,12 @@
 use super::account::{Account, Organisation};
 use super::asset::{Asset, Holding};
 use super::tree::{KeyHash, ValueHash};
-use crate::codec::{Bytes, List};
+use crate::codec::{Bytes, List, Text};
 use crate::crypto::{Domain, hash};
 use crate::ids::{AccountId, AssetId, Digest, Epoch, Height, OrganisationId, PublicKey, TimestampMs};
 use crate::limits::{DATA_KEY_BYTES_MAX, DATA_VALUE_BYTES_MAX, METADATA_BYTES_MAX};
 use crate::parameters::Parameters;
-use crate::validator::ValidatorSet;
+use crate::validator::{ADDRESS_BYTES_MAX, ValidatorSet};
 use borsh::{BorshDeserialize, BorshSerialize};
 
 /// Most of the chain's admins that the state lists.
@@ -25,6 +25,8 @@ pub enum StateKey {
     Validators = 2,
     /// A consensus key that is or was a validator's (R46b).
     Seated(PublicKey) = 3,
+    /// What is to be known of a member's seat, by its identity key. Without this entry it has the seat since genesis.
+    Seat(PublicKey) = 4,
     /// The version of the chain's rules. Without this entry it is 1.
     Rules = 5,
     /// Some admins of the chain.
@@ -68,6 +70,8 @@ pub enum StateValue {
     Validators(Epoch, ValidatorSet) = 2,
     /// Of [`StateKey::Seated`]: the first epoch in which the key votes.
     Seated(Epoch) = 3,
+    /// Of [`StateKey::Seat`].
+    Seat(SeatEntry) = 4,
     /// Of [`StateKey::Rules`].
     Rules(RulesEntry) = 5,
     /// Of [`StateKey::Admins`].
@@ -137,6 +141,17 @@ pub struct RulesEntry {
     pub decided: TimestampMs,
 }
 
+/// A member's seat, beside what the set says of it.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub struct SeatEntry {
+    /// Where its node listens for peers, `host:port`.
+    pub address: Text<ADDRESS_BYTES_MAX>,
+    /// The time of the block that gave it the seat; 0 is genesis.
+    pub taken_ms: TimestampMs,
+    /// The time of the block that gave it its keys.
+    pub changed_ms: TimestampMs,
+}
+
 /// What an account's own entry has no place for.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Standing {
@@ -180,10 +195,15 @@ mod tests {
         assert_eq!(encode(&key), [&[32][..], &[1; 32], &[2; 32]].concat());
         assert_eq!(encode(&StateKey::Account(AccountId([3; 32]))), [&[17][..], &[3; 32]].concat());
         assert_eq!(encode(&StateKey::Seated(PublicKey([4; 32]))), [&[3][..], &[4; 32]].concat());
+        assert_eq!(encode(&StateKey::Seat(PublicKey([4; 32]))), [&[4][..], &[4; 32]].concat());
         assert_eq!(encode(&StateKey::Asset(AssetId([5; 32]))), [&[33][..], &[5; 32]].concat());
         let document = StateKey::Document(AccountId([6; 32]), Digest([7; 32]));
         assert_eq!(encode(&document), [&[49][..], &[6; 32], &[7; 32]].concat());
         assert_eq!(encode(&StateValue::Seated(Epoch(5))), [&[3][..], &5u64.to_le_bytes()].concat());
+        let (taken_ms, changed_ms) = (TimestampMs(6), TimestampMs(7));
+        let seat = SeatEntry { address: Text::new("a:1").unwrap(), taken_ms, changed_ms };
+        let expected = [&[4, 3, 0, 0, 0][..], b"a:1", &6u64.to_le_bytes(), &7u64.to_le_bytes()].concat();
+        assert_eq!(encode(&StateValue::Seat(seat)), expected);
         let holding = Holding { amount: Amount(7), frozen: true };
         assert_eq!(encode(&StateValue::Balance(holding)), [&[32][..], &7u128.to_le_bytes(), &[1]].concat());
         let document = Document {

@@ -25,8 +25,8 @@ pub use account::{
 pub use asset::{Asset, AssetRules, Holding, asset_id};
 pub use changes::{Changes, Entry};
 pub use entry::{
-    ADMINS_MAX, DataEntry, DataHead, Document, HoldingNote, RulesEntry, Standing, StateKey, StateValue,
-    value_hash,
+    ADMINS_MAX, DataEntry, DataHead, Document, HoldingNote, RulesEntry, SeatEntry, Standing, StateKey,
+    StateValue, value_hash,
 };
 pub use holdings::{BALANCES_MAX, Holdings, balances};
 pub use version::{StateError, StateReader, Version};

@@ -2,12 +2,13 @@
 
 use super::account::{Account, Organisation};
 use super::changes::{Changes, Entry, Indexed};
-use super::entry::{DataEntry, RulesEntry, StateKey, StateValue, value_hash};
+use super::entry::{DataEntry, RulesEntry, SeatEntry, StateKey, StateValue, value_hash};
 use super::tree::{KeyHash, LeafSource, Tree};
 use crate::codec::Bytes;
-use crate::ids::{AccountId, Height, OrganisationId, StateRoot, TimestampMs};
+use crate::ids::{AccountId, Epoch, Height, OrganisationId, PublicKey, StateRoot, TimestampMs};
 use crate::limits::DATA_KEY_BYTES_MAX;
 use crate::parameters::Parameters;
+use crate::validator::ValidatorSet;
 use std::sync::Arc;
 
 /// An entry or digest that could not be read.
@@ -70,6 +71,28 @@ pub trait StateReader {
         match self.get(&StateKey::Rules)? {
             Some(StateValue::Rules(rules)) => Ok(rules),
             _ => Ok(RulesEntry { version: 1, decided: TimestampMs::default() }),
+        }
+    }
+
+    /// What is to be known of a member's seat; `None` if it has had that since genesis, or has none.
+    ///
+    /// # Errors
+    /// When the store fails.
+    fn seat_entry(&self, identity: PublicKey) -> Result<Option<SeatEntry>, StateError> {
+        match self.get(&StateKey::Seat(identity))? {
+            Some(StateValue::Seat(seat)) => Ok(Some(seat)),
+            _ => Ok(None),
+        }
+    }
+
+    /// The validators of the next block, and their epoch.
+    ///
+    /// # Errors
+    /// When the store fails, or has none.
+    fn validators_entry(&self) -> Result<(Epoch, ValidatorSet), StateError> {
+        match self.get(&StateKey::Validators)? {
+            Some(StateValue::Validators(epoch, set)) => Ok((epoch, set)),
+            _ => Err(StateError::Missing("no validators".into())),
         }
     }
 

@@ -165,41 +165,96 @@ fn r46_who_is_behind_is_shown_the_end_of_its_epoch_and_who_is_ahead_is_asked() {
     assert_eq!(rig.step(from(7, 0)).first(), Some(&shown));
 }
 
-#[test]
-fn r46_what_was_kept_goes_when_enough_others_are_in_the_epoch() {
-    let (mut rig, last) = at_the_end();
-    rig.step(started(next_context(&last)));
-    let mut shows = |from: u16| {
-        let Unsigned::Status(mut status) = status(0, Some(&last), 1) else { panic!("not a Status") };
-        status.epoch = Epoch(1);
-        let message = crate::Verified::vouched(signed(from, Unsigned::Status(status)));
-        rig.step(Input::Message(message))
-    };
-    assert_eq!(shows(0), []);
-    assert_eq!(shows(0), [], "the same one");
-    let [data, key] = [OldEpoch::Data, OldEpoch::Key].map(Effect::ReleaseOldEpoch);
-    let effects = shows(2);
-    assert!(matches!(effects[1], Effect::Persist(_, Record::Released)), "{effects:?}");
-    assert_eq!([&effects[0], &effects[2]], [&data, &key], "f + 1 others, which are q with itself");
-    assert_eq!(shows(3), []);
+fn of_next_epoch(block: &SealedBlock) -> SealedBlock {
+    changed(block, |header| header.epoch = Epoch(1))
+}
+
+fn certificate_of_next_epoch(block: &SealedBlock) -> quorate_types::CommitCertificate {
+    quorate_types::CommitCertificate { epoch: Epoch(1), ..c(0, block) }
+}
+
+fn released(effects: &[Effect]) -> Vec<Effect> {
+    effects.iter().filter(|e| matches!(e, Effect::ReleaseOldEpoch(_))).cloned().collect()
 }
 
 #[test]
-fn r46_a_leaver_counts_others_only() {
+fn r46_an_epoch_opens_with_an_empty_block_at_once() {
     let (mut rig, last) = at_the_end();
-    rig.step(Input::EpochStarted { context: next_context(&last), me: None });
-    let mut released = Vec::new();
-    for from in [0, 2, 3] {
-        let Unsigned::Status(mut status) = status(0, Some(&last), 1) else { panic!("not a Status") };
-        status.epoch = Epoch(1);
-        let message: Message = signed(from, Unsigned::Status(status));
-        released.push(rig.step(Input::Message(crate::Verified::vouched(message))));
+    rig.step(started(next_context(&last)));
+    assert!(rig.replica.view.timer.progress.is_some(), "everybody waits for it");
+    rig.settle_recall_of(Epoch(1));
+    // Validator 1 leads view 0 of epoch 1.
+    let effects = rig.persisted(100);
+    let proposed = effects.iter().find_map(|effect| match effect {
+        Effect::Broadcast(crate::Outgoing::Own(Unsigned::Proposal(Epoch(1), View(0), block))) => Some(block),
+        _ => None,
+    });
+    let block = proposed.unwrap_or_else(|| panic!("no proposal: {effects:?}"));
+    assert_eq!((block.height(), block.block().transactions.len()), (Height(2), 0));
+}
+
+/// Nobody needs a vote of the old epoch once there is a certificate of the next one: its signers know how it ended.
+#[test]
+fn r46_the_old_keys_go_with_the_first_certificate_of_the_epoch() {
+    for me in [Some(ValidatorIndex(1)), None] {
+        let (mut rig, last) = at_the_end();
+        let effects = rig.step(Input::EpochStarted { context: next_context(&last), me });
+        assert_eq!(released(&effects), []);
+        for from in [0, 2, 3] {
+            let Unsigned::Status(mut status) = status(0, Some(&last), 1) else { panic!("not a Status") };
+            status.epoch = Epoch(1);
+            let message: Message = signed(from, Unsigned::Status(status));
+            assert_eq!(released(&rig.step(Input::Message(crate::Verified::vouched(message)))), []);
+        }
+        let first = of_next_epoch(&child(&last, 1, 1));
+        let mut effects = rig.certified(&first, &certificate_of_next_epoch(&first));
+        effects.extend(rig.executed(&first));
+        assert_eq!(released(&effects), [Effect::ReleaseOldEpoch(OldEpoch::Key)], "seat {me:?}");
+        let at = effects.iter().position(|e| matches!(e, Effect::Persist(_, Record::Released)));
+        assert!(at < effects.iter().position(|e| matches!(e, Effect::ReleaseOldEpoch(_))) && at.is_some());
+        let second = of_next_epoch(&child(&first, 1, 2));
+        let mut effects = rig.certified(&second, &certificate_of_next_epoch(&second));
+        effects.extend(rig.executed(&second));
+        assert_eq!(released(&effects), [], "once");
     }
-    let what = |effects: &[Effect]| {
-        effects.iter().filter(|e| matches!(e, Effect::ReleaseOldEpoch(_))).cloned().collect::<Vec<_>>()
+}
+
+/// The seat's new key votes in the epoch that it begins with, by its own record.
+#[test]
+fn r47_a_new_key_has_a_record_of_its_own() {
+    let (mut rig, last) = at_the_end();
+    rig.replica.has_lost_record = true;
+    let key_changed = |last: &SealedBlock, record| Input::KeyChanged {
+        context: next_context(last),
+        me: ValidatorIndex(1),
+        record: Box::new(record),
     };
-    let [data, key] = [OldEpoch::Data, OldEpoch::Key].map(|what| vec![Effect::ReleaseOldEpoch(what)]);
-    assert_eq!([0, 1, 2].map(|i| what(&released[i])), [vec![], data, key]);
+    let effects = rig.step(key_changed(&last, DurableState::default()));
+    assert!(!rig.replica.has_lost_record(), "the loss was the old key's");
+    assert_eq!(rig.replica.seat(), Some(ValidatorIndex(1)));
+    let records: Vec<_> = effects
+        .iter()
+        .filter_map(|effect| match effect {
+            Effect::Persist(_, record) => Some(record.clone()),
+            _ => None,
+        })
+        .collect();
+    let starts = rig.replica.starts;
+    assert_eq!(records, [Record::Epoch(Epoch(1)), Record::Start(starts)], "nothing of the old key's");
+    // One that has voted in this epoch already goes on by that.
+    let (mut rig, last) = at_the_end();
+    let vote =
+        quorate_types::certificate::PrepareVote { epoch: Epoch(1), ..prepare_vote(0, &child(&last, 1, 5)) };
+    let mut record = DurableState { epoch: Epoch(1), starts: 9, ..DurableState::default() };
+    record.apply(Record::Prepare(vote));
+    rig.step(key_changed(&last, record));
+    assert_eq!(rig.replica.view.own_prepares[&Height(2)].vote, vote);
+    assert!(rig.replica.starts >= 10, "asks carry a number that this key never used");
+    // And one whose loss was found does not vote.
+    let (mut rig, last) = at_the_end();
+    let record = DurableState { epoch: Epoch(1), lost: true, ..DurableState::default() };
+    rig.step(key_changed(&last, record));
+    assert_eq!((rig.replica.seat(), rig.replica.has_lost_record()), (None, true));
 }
 
 /// Going through epoch 1 again, the record of epoch 2 is told that epoch 1 can be forgotten.
@@ -211,11 +266,10 @@ fn r46_what_is_kept_of_the_epoch_it_goes_through_again_is_not_released() {
     rig.config.context = EpochContext { epoch: Epoch(1), ..context(4) };
     let (mut rig, effects) = rig.boot_again(durable, BTreeMap::new());
     let mut all = effects;
-    for from in [0, 2, 3] {
-        let Unsigned::Status(mut status) = status(0, None, 0) else { panic!() };
-        status.epoch = Epoch(1);
-        all.extend(rig.say(from, Unsigned::Status(status)));
-    }
+    let block = of_next_epoch(&first(0, 1));
+    all.extend(rig.certified(&block, &certificate_of_next_epoch(&block)));
+    all.extend(rig.executed(&block));
+    assert_eq!(released(&all), [Effect::ReleaseOldEpoch(OldEpoch::Key)]);
     assert_eq!(rig.replica.seat(), Some(ValidatorIndex(1)), "it votes in epoch 1");
     assert!(!all.iter().any(|e| matches!(e, Effect::Persist(_, Record::Released))), "{all:?}");
 }

@@ -16,9 +16,10 @@ use clap::{Args, Subcommand};
 use commands::InstructionCommand;
 use quorate_genesis::{KeyFile, KeyKind};
 use quorate_rpc_client::Client;
+use quorate_rpc_client::types::block::CommittedView;
 use quorate_types::codec::{DecodeError, List};
 use quorate_types::transaction::ChainTag;
-use quorate_types::{AccountId, ChainId, Height, Instruction, Nonce, Step, TransactionBody};
+use quorate_types::{AccountId, ChainId, Height, Instruction, Nonce, Step, Transaction, TransactionBody};
 use send::Signed;
 use std::path::PathBuf;
 
@@ -175,15 +176,25 @@ pub(super) fn send_alone(
     instruction: &Instruction,
     output: Output,
 ) -> Result<(), NodeError> {
+    send::anew(node, || alone(node, key, instruction.clone()), true, output)
+}
+
+/// The same, for who has more to say than what became of it.
+pub(super) fn commit_alone(
+    node: &Client,
+    key: &KeyFile,
+    instruction: &Instruction,
+    output: Output,
+) -> Result<CommittedView, NodeError> {
+    send::commit(node, || alone(node, key, instruction.clone()), output)
+}
+
+fn alone(node: &Client, key: &KeyFile, instruction: Instruction) -> Result<Transaction, NodeError> {
     let (account, chain) = (AccountId::from(key.public()), node.status()?.chain_id);
-    let make = || {
-        let nonce = node.account(account)?.nonce;
-        let body = TransactionBody::new(chain, account, nonce, vec![instruction.clone()]);
-        let mut draft = file::Draft::new(chain, body.map_err(bad("the step"))?);
-        draft.sign(key);
-        draft.signed()
-    };
-    send::anew(node, make, true, output)
+    let body = TransactionBody::new(chain, account, node.account(account)?.nonce, vec![instruction]);
+    let mut draft = file::Draft::new(chain, body.map_err(bad("the step"))?);
+    draft.sign(key);
+    draft.signed()
 }
 
 /// What a step is about to move, if it moves something.

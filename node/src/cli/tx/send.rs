@@ -44,7 +44,25 @@ pub(super) enum Signed {
     Before,
 }
 
-/// Sends it; waits for its commit if asked to.
+/// Makes a transaction and has it committed, as [`anew`] does; gives its place in the chain.
+pub(super) fn commit(
+    node: &Client,
+    make: impl Fn() -> Result<Transaction, NodeError>,
+    output: Output,
+) -> Result<CommittedView, NodeError> {
+    let deadline = Instant::now() + TRY_FOR;
+    loop {
+        let transaction = make()?;
+        match deliver(node, &transaction, Signed::Now, true, output) {
+            Ok(Some(committed)) => return Ok(committed),
+            Ok(None) => return Ok(node.tx(transaction.id())?.committed),
+            Err(NodeError::Client(error)) if is_of_nonce(&error) && Instant::now() < deadline => sleep(PAUSE),
+            Err(error) => return Err(error),
+        }
+    }
+}
+
+/// Sends it; waits for its commit if asked to, and says what became of it.
 pub(super) fn send(
     node: &Client,
     transaction: &Transaction,
@@ -53,20 +71,7 @@ pub(super) fn send(
     output: Output,
 ) -> Result<(), NodeError> {
     let id = transaction.id();
-    let nowhere = || is_nowhere(node, id);
-    let done = if wait {
-        let _told = tell_later(
-            format!("waiting for the commit of {id}; Ctrl-C ends the waiting, not the transaction"),
-            output,
-        )?;
-        until_known(id, nowhere, || node.broadcast_tx_commit(transaction).map(Some))
-    } else {
-        until_known(id, nowhere, || match node.broadcast_tx_sync(transaction) {
-            Err(error) if signed == Signed::Now && is_there(&error) => Ok(None),
-            sent => sent.map(|_| None),
-        })
-    };
-    match done {
+    match deliver(node, transaction, signed, wait, output) {
         Ok(None) => output.answer(&id.to_string(), &json!({ "id": id })),
         Ok(Some(committed)) => {
             output.text(&id.to_string())?;
@@ -78,6 +83,30 @@ pub(super) fn send(
             }
             Err(error)
         }
+    }
+}
+
+/// Hands it over; gives its place in the chain, if that is to be waited for.
+fn deliver(
+    node: &Client,
+    transaction: &Transaction,
+    signed: Signed,
+    wait: bool,
+    output: Output,
+) -> Result<Option<CommittedView>, NodeError> {
+    let id = transaction.id();
+    let nowhere = || is_nowhere(node, id);
+    if wait {
+        let _told = tell_later(
+            format!("waiting for the commit of {id}; Ctrl-C ends the waiting, not the transaction"),
+            output,
+        )?;
+        until_known(id, nowhere, || node.broadcast_tx_commit(transaction).map(Some))
+    } else {
+        until_known(id, nowhere, || match node.broadcast_tx_sync(transaction) {
+            Err(error) if signed == Signed::Now && is_there(&error) => Ok(None),
+            sent => sent.map(|_| None),
+        })
     }
 }
 

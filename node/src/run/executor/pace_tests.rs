@@ -70,7 +70,7 @@ impl Node {
         let (disk, store) = (Arc::new(MemDisk::new(1)), Box::new(MemoryStore::default()));
         let ledger = Ledger::open_with(disk, Path::new("/journal"), store, genesis).unwrap().ledger;
         let (to_core, core) = mpsc::unbounded_channel();
-        Self { executor: Executor::new(ledger, None, links(to_core)), core }
+        Self { executor: Executor::new(ledger, links(to_core)), core }
     }
 
     fn insert(&mut self, transactions: &[Transaction]) {

@@ -128,6 +128,7 @@ impl Executor {
         check_form(&transaction, reader.chain(), self.ledger.tip().height.next())?;
         let next = self.admission(&reader).check(&transaction)?;
         let before = self.pool.displaced();
+        self.drop_overdue();
         let decision = transaction.is_decision().then(|| transaction.id());
         let displaced = self.pool.take_in(transaction, next, pool_time())?;
         self.decisions.extend(decision);
@@ -144,6 +145,19 @@ impl Executor {
             );
         }
         Ok(())
+    }
+
+    /// Changes of seats that the new key's holder signed too long ago: another one with the same nonce may come.
+    fn drop_overdue(&mut self) {
+        let at = self.quota_time(self.ledger.tip().block);
+        let pool = &mut self.pool;
+        self.decisions.retain(|id| {
+            let overdue = pool.get(*id).is_none_or(|transaction| transaction.is_overdue(at));
+            if overdue {
+                pool.remove(*id);
+            }
+            !overdue
+        });
     }
 
     pub(super) fn oldest(&self, first: Option<TransactionId>, age: Duration) -> Vec<Transaction> {

@@ -4,16 +4,15 @@
 use super::super::Node;
 use super::super::fatal::Fatal;
 
-use super::super::start::{self, Stored};
+use super::super::start::{self, Stored, Voter};
 use super::super::votes::VoteJournal;
+use super::members::others;
 use super::patience;
 use super::wires::Wires;
 use crate::config::{ConfigFile, NodeConfig};
 use crate::error::NodeError;
-use quorate_genesis::vote_record;
 use quorate_journal::{Disk, MemDisk, PowerLoss};
 use quorate_ledger::MemoryStore;
-use quorate_p2p::{NetworkKey, PeerAddress};
 use quorate_rpc::NodeView;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -152,8 +151,10 @@ impl Disks {
         let (folder, store) = (Path::new("chain"), Box::new(self.store));
         let opened =
             config.ledger.open_with(Arc::clone(&journals), folder, store, &config.genesis.to_state())?;
-        let votes = VoteJournal::open_on(journals, Path::new("votes"), vote_record::owner(&config.home)?)?;
-        Ok(Stored { opened, votes, kept: Vec::new() })
+        let keys = &config.keys.hot()[0];
+        let votes = VoteJournal::open_on(journals, Path::new("votes"), keys.owner())?;
+        let voter = Some(Voter { key: keys.consensus().secret().clone(), votes });
+        Ok(Stored { opened, voter, kept: Vec::new() })
     }
 }
 
@@ -177,10 +178,8 @@ async fn open(
     });
     let stored = stored.await.unwrap()?;
     assert_eq!(stored.opened.report.rebuilt, None, "the store was not left whole");
-    let peers = config.peers.iter();
-    let peers = peers.map(|p| PeerAddress { key: NetworkKey(p.network.0), address: p.address.clone() });
-    let chain = config.genesis.chain_id();
-    let (network, events) = wires.plug_in(seat, &config.network_key, chain, peers.collect()).await;
+    let (chain, key) = (config.genesis.chain_id(), config.keys.network(config.genesis.validator_set()));
+    let (network, events) = wires.plug_in(seat, key.secret(), chain, others(&config.genesis, key)).await;
     let (fatal, reasons) = Fatal::new();
     let node = Node::wire(&config, stored, network, events, &fatal)?;
     let view = node.view(&config, Arc::new(|_| Ok(())), &fatal);

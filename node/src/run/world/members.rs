@@ -3,9 +3,11 @@
 use super::machine::Machine;
 use super::plan::{Plan, VALIDATORS};
 use super::wires::{Wires, address};
-use quorate_genesis::{Genesis, GenesisAccount, member};
+use quorate_genesis::{Genesis, GenesisAccount, KeyFile, member};
+use quorate_p2p::{NetworkKey, PeerAddress};
 use quorate_types::crypto::SecretKey;
 use quorate_types::parameters::Parameters;
+use quorate_types::validator::Card;
 use quorate_types::{Amount, ChainId};
 use tempfile::TempDir;
 
@@ -15,6 +17,16 @@ const BALANCE: Amount = Amount(1_000_000);
 /// A short time-out: a run takes seconds. It grows as far as a busy machine needs it.
 fn parameters() -> Parameters {
     Parameters { timeout_base_ms: 250, timeout_max_ms: 30_000, status_ms: 50, ..Parameters::default() }
+}
+
+/// All members but the one with this key, where genesis says that they are.
+pub(super) fn others(genesis: &Genesis, own: &KeyFile) -> Vec<PeerAddress> {
+    let others = genesis.members().iter().filter(|card| card.validator.network != own.public());
+    let address = |card: &Card| PeerAddress {
+        key: NetworkKey(card.validator.network.0),
+        address: Some(card.address.to_string()),
+    };
+    others.map(address).collect()
 }
 
 /// The key of a client's account.

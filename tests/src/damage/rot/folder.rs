@@ -46,7 +46,6 @@ impl Folder {
             small,
         )?);
         let mut opened = options().open(dir, &story.genesis)?;
-        story.prepare(&mut opened.ledger);
         for step in story.steps.iter().filter(|step| step.height() <= height) {
             story.tell(&mut opened.ledger, step)?;
         }

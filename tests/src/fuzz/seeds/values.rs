@@ -1,7 +1,7 @@
 //! Values of the chain, documents, cards and key files.
 
-use super::votes::{EPOCH, HEIGHT, RESULT, VIEW, block, committed, prepared};
-use crate::fuzz::genuine::{self, CHAIN};
+use super::votes::{EPOCH, HEIGHT, VIEW, block, committed, prepared};
+use crate::fuzz::genuine::CHAIN;
 use quorate_genesis::{Genesis, GenesisAccount};
 use quorate_ledger::{Applied, IndexLevel, journal::Position};
 use quorate_types::block::BlockResult;
@@ -15,10 +15,10 @@ use quorate_types::receipt::{Event, ExecutionError, Receipt, ReceiptStatus};
 use quorate_types::state::tree::{KeyHash, Prefix, Tree, ValueHash};
 use quorate_types::state::{Account, DataEntry, StateKey, StateValue};
 use quorate_types::transaction::TransactionBody;
-use quorate_types::validator::fixture::validator_set;
-use quorate_types::validator::{Card, Ready, SetChange, SignedReady, Validator, ValidatorSet};
+use quorate_types::validator::fixture::{change_seat, validator_set};
+use quorate_types::validator::{Card, Presence, Validator};
 use quorate_types::{
-    AccountId, Amount, AssetId, Height, Nonce, OrganisationId, PublicKey, StateRoot, TimestampMs,
+    AccountId, Amount, AssetId, Height, Nonce, OrganisationId, Signature, StateRoot, TimestampMs,
     Transaction, TransactionId, merkle,
 };
 
@@ -112,13 +112,6 @@ pub(super) fn receipts() -> [Receipt; 2] {
     ]
 }
 
-pub(super) fn set_change() -> SetChange {
-    let ready = Ready { seat: PublicKey([1; 32]), height: HEIGHT, result: RESULT };
-    let ready = SignedReady::sign(ready, CHAIN, genuine::key(1));
-    let set: ValidatorSet = validator_set(2);
-    SetChange { set, ready: List::new(vec![ready]).expect("one joiner") }
-}
-
 /// One of each kind, the kind's number before it.
 pub(super) fn chain_values() -> Vec<Vec<u8>> {
     let account = AccountId([1; 32]);
@@ -148,11 +141,12 @@ pub(super) fn chain_values() -> Vec<Vec<u8>> {
         (10, encode(&merkle::prove(&list, 3))[1..].to_vec()),
         (12, encode(&Prefix::of(&KeyHash([0xab; 32]), 5))),
         (13, encode(&root)),
-        (14, encode(&set_change())),
+        (14, encode(&Presence { time_ms: TimestampMs(1), signature: Signature([2; 64]) })),
         (15, encode(&card(0))),
         (16, encode(&certified.result)),
         (17, encode(&success.events[0])),
         (18, encode(&body.instructions[0])),
+        (18, encode(&change_seat(CHAIN, &validator_set(4), Some(1), Some((5, 5)), TimestampMs(1)))),
         (19, encode(&body)),
         (20, encode(&position)),
         (21, encode(&Applied { height: HEIGHT, scan_from: position, index: IndexLevel::Full })),

@@ -11,10 +11,11 @@ mod deeds;
 
 use super::super::wire::{Frame, Request};
 use super::doors::Doors;
+use super::members::others;
 use super::wires::Wires;
 use crate::config::NodeConfig;
 use bytes::Bytes;
-use quorate_p2p::{Event, Network, NetworkKey, PeerAddress};
+use quorate_p2p::{Event, Network, NetworkKey};
 use quorate_types::codec::decode;
 use quorate_types::crypto::SecretKey;
 use quorate_types::{ChainId, ValidatorIndex, ValidatorSet};
@@ -145,15 +146,13 @@ impl Traitor {
         let (wires, doors, misdeeds) = (wires.clone(), doors.clone(), misdeeds.to_vec());
         runtime.spawn(async move {
             let chain = config.genesis.chain_id();
-            let peers = config.peers.iter();
-            let peers =
-                peers.map(|p| PeerAddress { key: NetworkKey(p.network.0), address: p.address.clone() });
-            let peers: Vec<_> = peers.collect();
-            let others = peers.iter().map(|peer| peer.key).collect();
-            let (network, events) = wires.plug_in(seat, &config.network_key, chain, peers).await;
-            let key = config.consensus_key.clone().unwrap();
             let set = config.genesis.validator_set().clone();
-            let index = set.index_of(key.public()).unwrap();
+            let own = config.keys.network(&set);
+            let peers = others(&config.genesis, own);
+            let others = peers.iter().map(|peer| peer.key).collect();
+            let (network, events) = wires.plug_in(seat, own.secret(), chain, peers).await;
+            let (index, keys) = config.keys.seated(&set).unwrap();
+            let key = keys.consensus().secret().clone();
             let means =
                 Means { network, chain, seat: index, key, set, others, doors, heard: Arc::default(), seed };
             // Or nobody would ask it.

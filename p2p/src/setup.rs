@@ -1,0 +1,118 @@
+//! The swarm of a key: its transport with all limits, and where it listens.
+
+use crate::behaviour::{Behaviour, Names};
+use crate::closing::Closing;
+use crate::dial::multiaddr;
+use crate::error::Error;
+use crate::key::NetworkKey;
+use futures::{AsyncRead, AsyncWrite, StreamExt};
+use libp2p::core::upgrade::Version;
+use libp2p::identity::Keypair;
+use libp2p::multiaddr::Protocol;
+use libp2p::swarm::SwarmEvent;
+use libp2p::tcp::tokio::TcpStream;
+use libp2p::{Multiaddr, Swarm, SwarmBuilder, Transport, noise, tcp, yamux};
+use std::net::SocketAddr;
+use std::time::Duration;
+
+/// How long a peer may leave unconfirmed what it is sent. After an outage the system's pauses between two attempts are as long
+/// as the outage was, so a connection that was cut off is given up for a new one. A slow one confirms, little by little.
+const UNCONFIRMED_TIMEOUT: Duration = Duration::from_secs(4);
+/// How long a dial may take. The system's attempts are further and further apart: better to begin anew.
+const DIAL_TIMEOUT: Duration = Duration::from_secs(5);
+/// Connections stay open while nothing is said; pings notice dead ones.
+const IDLE_TIMEOUT: Duration = Duration::from_secs(365 * 24 * 3600);
+/// Streams of one connection: a few long-lived ones, and the requests under way.
+pub(crate) const STREAMS_PER_CONNECTION_MAX: usize = 64;
+/// How long listening may take.
+const LISTEN_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Makes a swarm with a key.
+pub(crate) type MakeSwarm = Box<dyn FnMut(Keypair, &Names) -> Result<Swarm<Behaviour>, Error> + Send>;
+
+/// A key from its seed, which is overwritten; the key overwrites its own copy when it is dropped.
+pub(crate) fn keypair(seed: &mut [u8; 32]) -> Result<(Keypair, NetworkKey), Error> {
+    let key = Keypair::ed25519_from_bytes(seed).map_err(|error| Error::Setup(error.to_string()))?;
+    let local = key.public().try_into_ed25519().map_err(|error| Error::Setup(error.to_string()))?;
+    Ok((key, NetworkKey(local.to_bytes())))
+}
+
+/// A transport over TCP.
+pub(crate) fn tcp()
+-> impl Transport<Output = TcpStream, Error: Send + Sync + 'static, Dial: Send, ListenerUpgrade: Send>
++ Send
++ Unpin
++ 'static {
+    tcp::tokio::Transport::new(tcp::Config::default().nodelay(true)).map(|stream, _| limit(stream))
+}
+
+pub(crate) fn swarm<T>(key: Keypair, names: &Names, raw: T) -> Result<Swarm<Behaviour>, Error>
+where
+    T: Transport + Send + Unpin + 'static,
+    T::Output: AsyncRead + AsyncWrite + Send + Unpin + 'static,
+    T::Error: Send + Sync + 'static,
+    T::Dial: Send,
+    T::ListenerUpgrade: Send,
+{
+    let setup = |error: &dyn std::fmt::Display| Error::Setup(error.to_string());
+    let transport = |key: &Keypair| {
+        let transport =
+            raw.upgrade(Version::V1Lazy).authenticate(noise::Config::new(key)?).multiplex(multiplexer());
+        Ok(transport.map(|(peer, muxer), _| (peer, Closing::new(muxer))))
+    };
+    let builder = SwarmBuilder::with_existing_identity(key)
+        .with_tokio()
+        .with_other_transport(transport)
+        .map_err(|error| setup(&error))?
+        .with_behaviour(|key| Behaviour::new(key, names).map_err(Into::into))
+        .map_err(|error| setup(&error))?;
+    let builder = builder.with_swarm_config(|config| config.with_idle_connection_timeout(IDLE_TIMEOUT));
+    Ok(builder.with_connection_timeout(DIAL_TIMEOUT).build())
+}
+
+/// Only Linux can do it. Elsewhere, pings notice dead connections later.
+fn limit(stream: TcpStream) -> TcpStream {
+    #[cfg(target_os = "linux")]
+    {
+        let milliseconds = u32::try_from(UNCONFIRMED_TIMEOUT.as_millis()).unwrap_or(u32::MAX);
+        if let Err(error) = rustix::net::sockopt::set_tcp_user_timeout(&stream.0, milliseconds) {
+            tracing::debug!(%error, "dead connections are noticed later, by pings");
+        }
+    }
+    stream
+}
+
+pub(crate) fn multiplexer() -> yamux::Config {
+    let mut config = yamux::Config::default();
+    config.set_max_num_streams(STREAMS_PER_CONNECTION_MAX);
+    config
+}
+
+pub(crate) async fn listen(swarm: &mut Swarm<Behaviour>, address: SocketAddr) -> Result<SocketAddr, Error> {
+    let failed = |reason: String| Error::Listen { address, reason };
+    swarm.listen_on(multiaddr(&address)).map_err(|error| failed(error.to_string()))?;
+    let listening = async {
+        loop {
+            match swarm.select_next_some().await {
+                SwarmEvent::NewListenAddr { address: found, .. } => {
+                    let port = port(&found).ok_or_else(|| failed(format!("no port in {found}")))?;
+                    return Ok(SocketAddr::new(address.ip(), port));
+                }
+                SwarmEvent::ListenerError { error, .. } => return Err(failed(error.to_string())),
+                SwarmEvent::ListenerClosed { reason: Err(error), .. } => {
+                    return Err(failed(error.to_string()));
+                }
+                _ => {}
+            }
+        }
+    };
+    let listened = tokio::time::timeout(LISTEN_TIMEOUT, listening).await;
+    listened.map_err(|_| failed("it takes too long".into()))?
+}
+
+fn port(address: &Multiaddr) -> Option<u16> {
+    address.iter().find_map(|part| match part {
+        Protocol::Tcp(port) => Some(port),
+        _ => None,
+    })
+}
