@@ -15,7 +15,6 @@ use quorate_consensus::{Config, Effect, Now, PersistId, Record, Replica, SealedB
 use quorate_journal::PowerLoss;
 use quorate_ledger::{GenesisState, LedgerError};
 use quorate_types::execution::RULES_LATEST;
-use quorate_types::validator::SetChange;
 use quorate_types::{Epoch, Height, ResultHash, TimestampMs};
 
 /// How often things are sent again in the simulator.
@@ -206,9 +205,6 @@ impl SimNode {
     ) -> Result<Option<(Process, Vec<Effect>)>, LedgerError> {
         let (mut opened, journal) = self.storage.open(&start.genesis)?;
         let tip = opened.ledger.tip().clone();
-        for (height, change) in start.changes.iter().filter(|(height, _)| *height > tip.height) {
-            opened.ledger.schedule_set_change(*height, change.clone());
-        }
         let Some(config) = config(tip.epoch) else { return Ok(None) };
         let start_tip = Tip {
             height: tip.height,
@@ -299,11 +295,10 @@ pub(super) fn config(
     }
 }
 
-/// What every node of a run starts from, and the changes of the validators that all have agreed on.
+/// What every node of a run starts from.
 pub(super) struct Start {
     pub(super) genesis: GenesisState,
     pub(super) result: ResultHash,
-    changes: Vec<(Height, SetChange)>,
 }
 
 impl Start {
@@ -314,7 +309,6 @@ impl Start {
         let genesis = GenesisState::new(clients::CHAIN, time, set, parameters, clients::entries(time));
         let result = genesis.result().map(|result| result.hash());
         let result = result.unwrap_or(ResultHash([0; 32]));
-        let changes = roster.changes(result);
-        Self { genesis, result, changes }
+        Self { genesis, result }
     }
 }

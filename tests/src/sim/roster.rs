@@ -1,10 +1,8 @@
 //! Who sits where in which epoch, and with which key.
 
-use super::clients::CHAIN;
-use quorate_types::codec::List;
 use quorate_types::validator::fixture::{consensus_key, validator_set};
-use quorate_types::validator::{Ready, SetChange, SignedReady, VALIDATORS_MAX, Validator, ValidatorSet};
-use quorate_types::{Epoch, Height, PublicKey, ResultHash, ValidatorIndex};
+use quorate_types::validator::{VALIDATORS_MAX, Validator, ValidatorSet};
+use quorate_types::{Epoch, PublicKey, ValidatorIndex};
 use serde::{Deserialize, Serialize};
 use std::sync::{Arc, OnceLock};
 
@@ -109,25 +107,6 @@ impl Roster {
     /// The nodes with a seat.
     pub(super) fn nodes(&self, epoch: Epoch) -> impl Iterator<Item = usize> {
         self.seats(epoch).iter().map(|(node, _)| *node)
-    }
-
-    /// The changes as the ledgers execute them. Who joins shows the result of genesis: all changes are at
-    /// low heights.
-    pub(super) fn changes(&self, genesis: ResultHash) -> Vec<(Height, SetChange)> {
-        let ends = self.ends.iter().enumerate();
-        ends.map(|(index, height)| {
-            let (present, next) = (&self.epochs[index].1, &self.epochs[index + 1]);
-            let mut change = SetChange { set: (*next.1).clone(), ready: List::default() };
-            let joiners: Vec<_> = change.joiners(present).map(|joiner| joiner.identity).collect();
-            let seats = next.0.iter().zip(next.1.validators());
-            let ready = seats.filter(|(_, seat)| joiners.contains(&seat.identity)).map(|((_, key), seat)| {
-                let ready = Ready { seat: seat.identity, height: Height::ZERO, result: genesis };
-                SignedReady::sign(ready, CHAIN, &consensus_key(*key))
-            });
-            change.ready = List::new(ready.collect()).unwrap_or_default();
-            (Height(*height), change)
-        })
-        .collect()
     }
 
     /// The height of the block that ends an epoch, if one does.
