@@ -66,7 +66,7 @@ pub(super) fn input_kind(input: &Input) -> u8 {
         Input::Pending(_) => 19,
         Input::Block(_) => 20,
         Input::Certified { .. } => 21,
-        Input::EpochStarted { .. } => 22,
+        Input::EpochStarted { .. } | Input::KeyChanged { .. } => 22,
         Input::OtherEpoch { .. } => 23,
         Input::Connected(_) => 24,
         Input::Disconnected(_) => 25,
