@@ -23,6 +23,7 @@
 //! | [`fetched`] | whether what was fetched proves itself |
 //! | [`evidence`] | proof of what no honest validator signs |
 //! | [`replica`] | the state machine |
+//! | [`seal`] | the end of a chain that has lost its quorum for good |
 //! | [`service`] | the simple interface: one's own service, replicated |
 //!
 //! To replicate a service of one's own, none of this need be known: implement the three functions of
@@ -37,6 +38,7 @@ pub mod fetched;
 pub mod message;
 pub mod record;
 pub mod replica;
+pub mod seal;
 pub mod service;
 mod time;
 

@@ -14,6 +14,7 @@ mod recall;
 mod restart;
 mod rig;
 mod rules;
+mod seal;
 mod suspect;
 mod sync;
 mod view_change;
