@@ -7,6 +7,7 @@
 use crate::codec::List;
 use crate::crypto::{Domain, SecretKey, verify_strict};
 use crate::ids::{AccountId, ChainId, Signature, TimestampMs, ValidatorIndex};
+use crate::mistakes::Mistake;
 use crate::parameters::{ParameterError, Parameters};
 use crate::validator::{SeatChange, SeatError, VALIDATORS_MAX, ValidatorSet};
 use borsh::{BorshDeserialize, BorshSerialize};
@@ -137,7 +138,11 @@ impl Decision<'_> {
     /// How many of these validators must approve it.
     #[must_use]
     pub fn approvers(&self, set: &ValidatorSet) -> usize {
-        if self.own_seat(set).is_some() { 1 } else { set.quorum().q() }
+        match self.own_seat(set) {
+            Some(_) => 1,
+            None if Mistake::FewApprovals.is_made() => set.quorum().one_honest(),
+            None => set.quorum().q(),
+        }
     }
 
     /// The only seat that has a say in it, if it is about that one's keys.

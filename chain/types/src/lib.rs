@@ -23,6 +23,8 @@ pub mod ids;
 pub mod instruction;
 pub mod limits;
 pub mod merkle;
+#[doc(hidden)]
+pub mod mistakes;
 pub mod parameters;
 pub mod proof;
 pub mod quorum;

@@ -31,6 +31,9 @@ pub(super) struct EpochState {
     pub(super) tip_at: Time,
     /// R45: the height whose execution ended the epoch, once committed.
     pub(super) ended_at: Option<Height>,
+    /// Whether the own key came with this epoch.
+    #[cfg(feature = "mistakes")]
+    pub(super) has_new_key: bool,
 
     /// R47: the question to the others, until q have answered; nothing that counts is signed before.
     pub(super) recalling: Option<Recalling>,
@@ -91,6 +94,8 @@ impl EpochState {
             me,
             tip_at: now,
             ended_at: None,
+            #[cfg(feature = "mistakes")]
+            has_new_key: false,
             recalling: None,
             recorded: Recorded::default(),
             seen: Seen::default(),

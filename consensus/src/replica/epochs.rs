@@ -6,7 +6,7 @@ use super::epoch_state::EpochState;
 use super::view_state::ViewState;
 use crate::message::{EpochContext, SealedBlock};
 use crate::record::{DurableState, Record};
-use quorate_types::{Epoch, Height, ValidatorIndex, View};
+use quorate_types::{Epoch, Height, PublicKey, ValidatorIndex, View};
 
 /// Peers whose messages of another epoch are remembered as answered (R30).
 pub(super) const PEERS_MAX: usize = 1024;
@@ -32,13 +32,15 @@ impl Replica {
         }
         let (now, last) = (self.now.time, self.epoch.tip.clone());
         let me = me.filter(|_| !self.has_lost_record);
-        self.epoch = EpochState::new(now, &self.settings, context, me, last.clone());
+        let before =
+            std::mem::replace(&mut self.epoch, EpochState::new(now, &self.settings, context, me, last));
         self.view = ViewState::new(View::ZERO, self.epoch.first_anchor(), now, self.pending.is_full());
-        self.go_on_mistaken(last);
+        let has_new_key = of_new_key.is_some();
         match of_new_key {
             Some(record) => self.take_up(record, Vec::new()),
             None => self.resume_later_epoch(),
         }
+        self.go_on_mistaken(before, has_new_key);
         // R47: an answer in one epoch says nothing of what was signed in the next, perhaps before a restart.
         self.begin_recall();
         self.send_status();
@@ -94,6 +96,17 @@ impl Replica {
     pub fn is_opening(&self) -> bool {
         let context = &self.epoch.context;
         context.epoch > Epoch::ZERO && self.epoch.tip.height == context.start_height
+    }
+
+    /// R46: whether an own consensus key is to be erased: it had a seat, has none in this epoch, and the epoch has a C.
+    /// `seated_in` is the epoch in which it got its seat, if the ledger knows of one; the ledger may be an epoch ahead.
+    /// To be asked at start and at [`Effect::ReleaseOldEpoch`].
+    #[must_use]
+    pub fn is_retired(&self, key: PublicKey, seated_in: Option<Epoch>) -> bool {
+        let had_seat =
+            seated_in.is_some_and(|epoch| epoch <= self.epoch()) || mistaken!(self, ErasesUnseatedKey);
+        let is_needed = self.is_opening() || self.epoch.context.set.index_of(key).is_some();
+        had_seat && !is_needed && !mistaken!(self, KeepsOldKeys)
     }
 
     /// R46: whoever signed the first C of this epoch holds the end of the one before durably (R45). Nobody needs a vote there

@@ -1,7 +1,6 @@
 //! Known mistakes, made on purpose in test builds, so that tests show that they would be found. Without the
 //! feature `mistakes`, which only the tests' crate turns on, none of this is compiled.
 
-use super::CommittedTip;
 #[cfg(feature = "mistakes")]
 use super::blocks::Asked;
 use super::outbox::Withheld;
@@ -85,6 +84,16 @@ pub enum Mistake {
     NoOldestTime,
     /// R6: a block's time may be behind the own clock by no more than it may be ahead.
     OldestTimeTooLate,
+    /// R45: the last block of an epoch has a child in it.
+    ChildOfLastBlock,
+    /// R45: the highest P goes on into the next epoch.
+    CarriesPrepared,
+    /// R46: no key is ever erased.
+    KeepsOldKeys,
+    /// R46: a key is erased whose seat is yet to come.
+    ErasesUnseatedKey,
+    /// R46: a new key votes only once its epoch has a C.
+    NewKeyWaits,
 }
 
 /// Whether a test build makes this mistake; `false` in every other build.
@@ -114,7 +123,12 @@ impl super::Replica {
     pub(super) fn accept_without_parent(&mut self) {}
 
     /// Nothing goes on into an epoch.
-    pub(super) fn go_on_mistaken(&mut self, _: CommittedTip) {}
+    pub(super) fn go_on_mistaken(&mut self, _: super::EpochState, _: bool) {}
+
+    /// R46: a new key votes from its epoch's first block on.
+    pub(super) fn waits_with_new_key(&self) -> bool {
+        false
+    }
 }
 
 #[cfg(feature = "mistakes")]
@@ -130,12 +144,21 @@ impl super::Replica {
         }
     }
 
-    /// Goes on making its mistakes in an epoch that has begun after `last`.
-    pub(super) fn go_on_mistaken(&mut self, last: CommittedTip) {
+    /// Goes on making its mistakes in an epoch that has begun after `last`, perhaps with a new key.
+    pub(super) fn go_on_mistaken(&mut self, last: super::EpochState, has_new_key: bool) {
         self.mistakes.iter().for_each(|mistake| self.epoch.make(*mistake));
         if mistaken!(self, OldEpochViewCounts) {
-            self.epoch.highest_commit = last.certificate;
+            self.epoch.highest_commit = last.tip.certificate;
         }
+        if mistaken!(self, CarriesPrepared) {
+            self.epoch.highest_prepared = last.highest_prepared;
+        }
+        self.epoch.has_new_key = has_new_key;
+    }
+
+    /// Whether a new key leaves the first C of its epoch to the others.
+    pub(super) fn waits_with_new_key(&self) -> bool {
+        self.epoch.has_new_key && self.is_opening() && self.mistakes.contains(&Mistake::NewKeyWaits)
     }
 
     /// Whether a ViewChange leaves out this P: any, or one whose own Commit still waits for the disk.

@@ -323,7 +323,7 @@ impl Replica {
     /// Whether it votes: it may sign, is Normal in its view, and its epoch goes on (R45).
     fn votes_now(&self) -> bool {
         let normal = self.view.phase == Phase::Normal || mistaken!(self, VotesAfterViewChange);
-        self.may_sign() && normal && !self.epoch.has_ended()
+        self.may_sign() && normal && !self.epoch.has_ended() && !self.waits_with_new_key()
     }
 
     /// q of the epoch's set.

@@ -115,7 +115,7 @@ impl Replica {
                 let entry = self.epoch.blocks.get(*hash)?;
                 let Asked::Answer(Execution { result, ends_epoch }) = entry.executed else { return None };
                 // R45: no child is accepted in this epoch.
-                if ends_epoch {
+                if ends_epoch && !mistaken!(self, ChildOfLastBlock) {
                     return None;
                 }
                 let header = entry.block.header();

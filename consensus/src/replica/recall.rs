@@ -134,7 +134,7 @@ impl Replica {
     /// R47: the question goes out with the start, again every `status_ms`, and until q have answered nothing
     /// that counts is signed. The own answer is the record.
     pub(super) fn begin_recall(&mut self) {
-        if self.epoch.me.is_none() {
+        if self.epoch.me.is_none() || mistaken!(self, VotesUnasked) {
             return;
         }
         let question = Recall { epoch: self.epoch.context.epoch, start: self.starts, clock: self.now.clock };

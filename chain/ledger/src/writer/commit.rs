@@ -14,6 +14,7 @@ use quorate_types::block::Header;
 use quorate_types::certificate::{CommitCertificate, PATH_HEADERS_MAX, check_path};
 use quorate_types::codec::List;
 use quorate_types::ids::{BlockHash, Height, ResultHash};
+use quorate_types::mistakes::Mistake;
 use std::sync::Arc;
 
 impl Ledger {
@@ -92,7 +93,7 @@ impl Ledger {
             journal_bytes: self.journal_bytes,
         };
         self.shared.publish(publication);
-        if self.tip.ends_epoch {
+        if self.tip.ends_epoch && !Mistake::EndNotDurable.is_made() {
             self.sync()?;
         }
         let Overlay { block, receipts, executed, .. } = overlay;

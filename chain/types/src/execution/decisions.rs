@@ -6,6 +6,7 @@ use super::rules::{Rules, check_parameters};
 use crate::decision::{Decision, DecisionError};
 use crate::ids::{ChainId, TimestampMs};
 use crate::instruction::Instruction;
+use crate::mistakes::Mistake;
 use crate::receipt::{Event, ExecutionError};
 use crate::state::{SeatEntry, StateKey, StateReader, StateValue};
 use crate::transaction::Transaction;
@@ -58,11 +59,15 @@ fn check_seat<R: StateReader>(
     }
     let Some(identity) = change.leaves else { return Ok(TimestampMs::default()) };
     let Some(seat) = state.seat_entry(identity)? else { return Ok(TimestampMs::default()) };
+    let forgets = if change.keeps_seat() { Mistake::OlderRenewalCounts } else { Mistake::OldRemovalCounts };
+    if forgets.is_made() {
+        return Ok(TimestampMs::default());
+    }
     let keys_until = seat.changed_ms.0.saturating_add(KEYS_KEPT_MS).saturating_sub(1);
     Ok(if change.keeps_seat() { TimestampMs(keys_until) } else { seat.taken_ms })
 }
 
-/// Changes a seat: the block before was valid, so it can be changed.
+/// Changes a seat: the block is valid, so it can be changed.
 pub(super) fn change_seat<R: StateReader>(draft: &mut Draft<'_, R>, change: SeatChange<'_>) -> Outcome {
     let (epoch, present) = draft.validators_entry()?;
     let next = change.apply(&present).map_err(|_| ExecutionError::NotPermitted)?;

@@ -3,6 +3,7 @@
 use super::{Card, Validator, ValidatorError, ValidatorSet};
 use crate::crypto::{Domain, SecretKey, verify_strict};
 use crate::ids::{ChainId, PublicKey, Signature, TimestampMs};
+use crate::mistakes::Mistake;
 use borsh::{BorshDeserialize, BorshSerialize};
 use serde::{Deserialize, Serialize};
 
@@ -121,6 +122,9 @@ impl SeatChange<'_> {
         if card.validator.recovering {
             return Err(SeatError::Marked(card.validator.name.to_string()));
         }
+        if Mistake::NoPresence.is_made() {
+            return Ok(card.verify()?);
+        }
         let recent = presence.filter(|presence| presence.time_ms.0.abs_diff(at.0) <= PRESENCE_MS);
         let Presence { time_ms, signature } = recent.ok_or(SeatError::Absent)?;
         card.verify()?;
@@ -196,14 +200,14 @@ mod tests {
         assert_eq!(check(None), Err(SeatError::Absent));
         let identity = change.attend(CHAIN, at, &identity_key(7));
         assert_eq!(check(Some(&identity)), Err(SeatError::Absent), "another key");
-        let other = SeatChange { leaves: identity_of(2), card: Some(&new) };
+        let other = SeatChange { leaves: identity(2), card: Some(&new) };
         assert_eq!(
             other.check_card(Some(&signed(at.0)), CHAIN, at),
             Err(SeatError::Absent),
             "another change"
         );
         assert_eq!(change.check_card(Some(&signed(at.0)), ChainId([8; 32]), at), Err(SeatError::Absent));
-        let removal = SeatChange { leaves: identity_of(2), card: None };
+        let removal = SeatChange { leaves: identity(2), card: None };
         assert_eq!(removal.check_card(None, CHAIN, at), Ok(()));
         assert!(removal.check_card(Some(&signed(at.0)), CHAIN, at).is_err(), "one encoding of each change");
         let mut forged = new.clone();
@@ -215,9 +219,5 @@ mod tests {
         marked.validator.recovering = true;
         let change = SeatChange { leaves: None, card: Some(&marked) };
         assert!(matches!(change.check_card(Some(&presence), CHAIN, at), Err(SeatError::Marked(_))));
-    }
-
-    fn identity_of(number: u16) -> Option<PublicKey> {
-        identity(number)
     }
 }

@@ -219,6 +219,21 @@ fn r46_the_old_keys_go_with_the_first_certificate_of_the_epoch() {
     }
 }
 
+#[test]
+fn r46_a_key_is_retired_once_its_seat_is_over_and_never_before_it_had_one() {
+    let key = |number| quorate_types::validator::fixture::consensus_key(number).public();
+    let (mut rig, last) = at_the_end();
+    rig.step(started(next_context(&last)));
+    assert!(!rig.replica.is_retired(key(9), Some(Epoch(0))), "the epoch has no C yet");
+    let first = of_next_epoch(&child(&last, 1, 1));
+    rig.certified(&first, &certificate_of_next_epoch(&first));
+    rig.step(ending(&first));
+    assert!(rig.replica.is_retired(key(9), Some(Epoch(0))));
+    assert!(!rig.replica.is_retired(key(1), Some(Epoch(0))), "it has a seat, whatever this block does to it");
+    assert!(!rig.replica.is_retired(key(9), Some(Epoch(2))), "this block gives it its seat");
+    assert!(!rig.replica.is_retired(key(9), None));
+}
+
 /// The seat's new key votes in the epoch that it begins with, by its own record.
 #[test]
 fn r47_a_new_key_has_a_record_of_its_own() {
