@@ -173,7 +173,11 @@ fn a_light_client_follows_the_validators_and_nobody_else() {
         let commit = quorate_chain::certificate::fixture::commit_certificate(CHAIN, vote, &[0, 1, 2]);
         let block = CertifiedHeader { header, commit, ..tip.block.clone() };
         assert!(block.verify(epoch, client.validators(epoch).unwrap(), CHAIN).is_ok(), "the signatures hold");
-        assert!(matches!(client.verify(&block), Err(ProofError::SetChange { .. })), "{epoch} {height}");
+        let refused = (epoch, client.verify(&block).unwrap_err());
+        assert!(
+            matches!(refused, (Epoch(0), ProofError::Fork(_)) | (Epoch(1), ProofError::SetChange { .. })),
+            "{refused:?}"
+        );
     }
     let kept = serde_json::to_string(&client).unwrap();
     let kept: LightClient = serde_json::from_str(&kept).unwrap();

@@ -24,6 +24,11 @@ pub(crate) fn of(error: &Unproven) -> String {
             ProofError::Entry(_) | ProofError::List(_) => {
                 "The file says something else than the block that the validators signed"
             }
+            ProofError::NotPinned { .. } => "These are not the validators that you pinned",
+            ProofError::BeforePin { .. } | ProofError::Outdated { .. } => {
+                "The keys that signed this are too old"
+            }
+            ProofError::Fork(_) => "The file contradicts another block that the same validators signed",
             ProofError::Incomplete(_) => "The file lacks a part of what would prove its answer",
             ProofError::Other(_) => "The file proves something else than what it answers",
         },

@@ -10,6 +10,9 @@
 //! | --- | --- |
 //! | `mod.rs` | [`Proof`]: a certified header, and what hangs on it |
 //! | `light.rs` | [`LightClient`]: follows the changes of the validators |
+//! | `epoch_end.rs` | [`EpochEnd`]: one such change |
+//! | `pin.rs` | [`Pin`]: an epoch's validators, known from outside the chain |
+//! | `fork.rs` | [`Fork`]: evidence that validators certified two chains |
 //! | `state.rs` | [`ProvenState`]: the proven entries, to be read like any other state |
 //! | `attestation.rs` | [`Attestation`]: where one validator is now |
 //! | `hexed.rs` | canonical bytes as hex in JSON |
@@ -18,19 +21,25 @@
 //! that height is recent, the header's time and an [`Attestation`] say.
 
 mod attestation;
+mod epoch_end;
+mod fork;
 mod hexed;
 mod light;
+mod pin;
 mod state;
 
 pub use attestation::{Attestation, SignedAttestation};
+pub use epoch_end::EpochEnd;
+pub use fork::{Fork, Forked};
 pub use hexed::Hexed;
-pub use light::{EpochEnd, LightClient};
+pub use light::LightClient;
+pub use pin::{ParsePinError, Pin};
 pub use state::ProvenState;
 
 use crate::block::{BLOCK_TRANSACTIONS_MAX, transactions_root};
 use crate::certificate::{CertificateError, CertifiedHeader};
 use crate::codec::List;
-use crate::ids::{Epoch, Height};
+use crate::ids::{Epoch, Height, ValidatorSetHash};
 use crate::merkle::MerkleProof;
 use crate::receipt::{Receipt, receipts_root};
 use crate::state::{StateKey, StateValue, tree, value_hash};
@@ -125,6 +134,37 @@ pub enum ProofError {
     /// The proof holds, but for something else than was asked for or answered.
     #[error("the proof is for {0}")]
     Other(String),
+    /// Another set than the pinned one.
+    #[error("the validators of epoch {} have the hash {found}, not the pinned {}: check the pin with a member; if it is right, this is a false chain", pin.epoch, pin.set)]
+    NotPinned {
+        /// What was pinned.
+        pin: Pin,
+        /// The hash of the other set.
+        found: ValidatorSetHash,
+    },
+    /// A block from before the epoch at which trust begins.
+    #[error(
+        "it is signed in epoch {epoch}, and no keys from before the pinned epoch {pinned} are believed: get a newer answer, or check an old one by the genesis document alone"
+    )]
+    BeforePin {
+        /// The block's epoch.
+        epoch: Epoch,
+        /// The first one that is believed.
+        pinned: Epoch,
+    },
+    /// What should be the latest is of an epoch that is over.
+    #[error(
+        "it is signed in epoch {epoch}, but the chain is known to have reached epoch {known}: the node is behind or lies; ask another"
+    )]
+    Outdated {
+        /// The block's epoch.
+        epoch: Epoch,
+        /// The last known one.
+        known: Epoch,
+    },
+    /// A certified block that contradicts another.
+    #[error("a fork: keys of epoch {} have certified blocks at heights {} and {} that no one chain can have", .0.one.header.epoch, .0.one.header.height, .0.other.header.height)]
+    Fork(Box<Fork>),
 }
 
 impl Proof {

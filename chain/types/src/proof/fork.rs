@@ -1,0 +1,83 @@
+//! Evidence of a fork: two blocks that the validators of one epoch have certified, and that no one chain can have.
+
+use super::epoch_end::EpochEnd;
+use crate::certificate::CertifiedHeader;
+use crate::ids::{BlockHash, Epoch, Height, ResultHash};
+use crate::validator::{Validator, ValidatorSet};
+use serde::{Deserialize, Serialize};
+
+/// What shows a fork to anybody, without a node. It does not say which side is the true one.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Fork {
+    /// The block that was known first.
+    pub one: CertifiedHeader,
+    /// The block that contradicts it.
+    pub other: CertifiedHeader,
+    /// The validators of [`Self::first_epoch`].
+    pub validators: ValidatorSet,
+    /// The ends of the epochs from there up to that of the blocks.
+    pub light: Vec<EpochEnd>,
+}
+
+impl Fork {
+    /// Where its chain of sets begins: 0, or the epoch that its maker had pinned.
+    #[must_use]
+    pub fn first_epoch(&self) -> Epoch {
+        self.light.first().map_or(&self.one, |end| &end.last).header.epoch
+    }
+}
+
+/// What a [`Fork`] proves.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Forked {
+    /// Whose validators certified both sides.
+    pub epoch: Epoch,
+    /// Why no chain has both, in words.
+    pub conflict: String,
+    /// Whose consensus keys signed both certificates.
+    pub signed_both: Vec<Validator>,
+    /// Whether both are for one view and height, for which no honest validator signs twice. Otherwise more than f keys
+    /// were misused too, but they can have led an honest validator to sign both.
+    pub equivocated: bool,
+}
+
+impl Forked {
+    /// Of two blocks that `set` has certified in one epoch; `None`: one chain can have both.
+    pub(super) fn of(one: &CertifiedHeader, other: &CertifiedHeader, set: &ValidatorSet) -> Option<Self> {
+        let conflict = conflict(one, other, set).or_else(|| conflict(other, one, set))?;
+        let (one, other) = (&one.commit, &other.commit);
+        let signers = one.signatures.iter().map(|signed| signed.validator);
+        let both = signers.filter(|seat| other.signatures.iter().any(|signed| signed.validator == *seat));
+        Some(Self {
+            epoch: one.epoch,
+            conflict,
+            signed_both: both.filter_map(|seat| set.get(seat).cloned()).collect(),
+            equivocated: (one.view, one.height) == (other.view, other.height) && one.vote() != other.vote(),
+        })
+    }
+}
+
+fn conflict(low: &CertifiedHeader, high: &CertifiedHeader, set: &ValidatorSet) -> Option<String> {
+    if let Some((height, ..)) =
+        bound(low).find(|one| bound(high).any(|other| one.0 == other.0 && *one != other))
+    {
+        return Some(format!("two different blocks or results at height {height}"));
+    }
+    let (below, above) = (low.header.height, high.header.height);
+    if below < high.commit.height && low.result.next_set_hash != set.hash() {
+        let later = high.commit.height;
+        return Some(format!(
+            "the end of the epoch at height {below}, and block {later}, when they had no say any more"
+        ));
+    }
+    (below < above && low.header.timestamp_ms > high.header.timestamp_ms)
+        .then(|| format!("block {above}, and a block {below} with a later time"))
+}
+
+/// Every block and result that a certificate vouches for by these headers.
+fn bound(block: &CertifiedHeader) -> impl Iterator<Item = (Height, BlockHash, ResultHash)> {
+    let headers = std::iter::once(&block.header).chain(block.path.iter());
+    let parents = headers.map(|header| (header.height.previous(), header.parent, header.parent_result));
+    parents.chain([(block.commit.height, block.commit.block_hash, block.commit.result_hash)])
+}

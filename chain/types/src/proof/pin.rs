@@ -1,0 +1,69 @@
+//! An epoch and its validators, as a member reads them out (R50).
+
+use crate::ids::{Epoch, ValidatorSetHash};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use std::fmt;
+use std::str::FromStr;
+
+/// Who the validators of an epoch are, known from outside the chain. `EPOCH:HASH` as text and in JSON.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Pin {
+    /// The epoch.
+    pub epoch: Epoch,
+    /// The hash of its validators.
+    pub set: ValidatorSetHash,
+}
+
+/// A text that is no [`Pin`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{0}: expected EPOCH:HASH, as `quorate validator status` prints it")]
+pub struct ParsePinError(&'static str);
+
+impl fmt::Display for Pin {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}:{}", self.epoch, self.set)
+    }
+}
+
+impl FromStr for Pin {
+    type Err = ParsePinError;
+
+    /// People type what was read out to them: the hash may have capitals and spaces.
+    fn from_str(text: &str) -> Result<Self, ParsePinError> {
+        let (epoch, set) = text.split_once(':').ok_or(ParsePinError("the colon is missing"))?;
+        let epoch = epoch.trim().parse().map_err(|_| ParsePinError("the epoch is not a number"))?;
+        let set: String =
+            set.chars().filter(|c| !c.is_whitespace()).map(|c| c.to_ascii_lowercase()).collect();
+        let set = set.parse().map_err(|_| ParsePinError("the hash is not 64 hex digits"))?;
+        Ok(Self { epoch: Epoch(epoch), set })
+    }
+}
+
+impl Serialize for Pin {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(self)
+    }
+}
+
+impl<'de> Deserialize<'de> for Pin {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        String::deserialize(deserializer)?.parse().map_err(serde::de::Error::custom)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_pin_is_read_as_it_is_printed_and_as_people_type_it() {
+        let pin = Pin { epoch: Epoch(12), set: ValidatorSetHash([0xab; 32]) };
+        let text = format!("12:{}", "ab".repeat(32));
+        assert_eq!(serde_json::json!(pin), text);
+        assert_eq!(serde_json::from_value::<Pin>(text.clone().into()).unwrap(), pin);
+        assert_eq!(format!(" 12: {}\n", "ABab ".repeat(16)).parse(), Ok(pin));
+        for (wrong, cause) in [(&text[3..], "colon"), (&text[2..], "number"), (&text[..66], "64 hex")] {
+            assert!(wrong.parse::<Pin>().unwrap_err().to_string().contains(cause), "{wrong}");
+        }
+    }
+}
