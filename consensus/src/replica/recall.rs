@@ -149,6 +149,18 @@ impl Replica {
         }
     }
 
+    /// An epoch's first block waits for the answers, and a question is lost on whoever is still in the epoch before, or is
+    /// changing its network key. So it goes again as soon as that one shows up.
+    pub(super) fn repeat_recall(&mut self, peer: ValidatorIndex, why: Help) {
+        let open = self.epoch.recalling.as_ref().filter(|recalling| !recalling.answered.contains(&peer));
+        if let Some(question) = open.map(|recalling| recalling.question)
+            && self.is_opening()
+            && self.may_help(peer, why)
+        {
+            self.out.push(Effect::Send(peer, Outgoing::Own(Unsigned::Recall(question))));
+        }
+    }
+
     fn settle_recall(&mut self) {
         let answers = self.epoch.recalling.as_ref().map(|recalling| recalling.answered.len());
         if answers.is_some_and(|answers| answers + 1 >= self.q()) {
@@ -213,6 +225,7 @@ impl Replica {
             let newest = Box::new(Newest { asker, recall: recall.payload, seen });
             self.out.push(Effect::Send(asker, Outgoing::Own(Unsigned::Newest(newest))));
         }
+        self.repeat_recall(asker, Help::Recall);
     }
 
     pub(super) fn on_newest(&mut self, newest: &Signed<Newest>) {

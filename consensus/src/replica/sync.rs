@@ -28,6 +28,10 @@ pub(super) enum Help {
     Newest,
     /// The same, for a question that is not the latest heard.
     EarlierNewest,
+    /// The own question, for one whose question shows that it has come into the epoch.
+    Recall,
+    /// The own question, because the wire is new.
+    RecallOnNewWire,
 }
 
 /// When something was last sent that is not to be repeated at once.

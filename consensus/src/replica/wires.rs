@@ -21,6 +21,7 @@ impl Replica {
         if self.epoch.me.is_some() && !mute && self.may_help(peer, Help::NewWire) {
             self.look_up_to(peer);
         }
+        self.repeat_recall(peer, Help::RecallOnNewWire);
     }
 
     /// Without the primary: all say where they are.

@@ -234,6 +234,19 @@ fn r46_a_key_is_retired_once_its_seat_is_over_and_never_before_it_had_one() {
     assert!(!rig.replica.is_retired(key(9), None));
 }
 
+#[test]
+fn r47_who_comes_into_the_epoch_late_is_asked_again_at_once() {
+    let (mut rig, last) = at_the_end();
+    rig.step(started(next_context(&last)));
+    let question = Unsigned::Recall(rig.replica.epoch.recalling.as_ref().unwrap().question);
+    let again = Effect::Send(ValidatorIndex(2), crate::Outgoing::Own(question.clone()));
+    let theirs = Input::Message(crate::Verified::vouched(signed(2, question)));
+    for sign in [theirs, Input::Connected(ValidatorIndex(2))] {
+        assert!(rig.step(sign.clone()).contains(&again));
+        assert!(!rig.step(sign).contains(&again), "once in `status_ms`");
+    }
+}
+
 /// The seat's new key votes in the epoch that it begins with, by its own record.
 #[test]
 fn r47_a_new_key_has_a_record_of_its_own() {
