@@ -6,6 +6,7 @@ use crate::record::DurableState;
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::codec::{List, decode, encode};
 use quorate_types::crypto::{Domain, SecretKey};
+use quorate_types::mistakes::Mistake;
 use quorate_types::{ChainId, CommitCertificate, PublicKey, Signature, ValidatorIndex, View};
 
 /// What a seal's bytes begin with.
@@ -63,6 +64,7 @@ impl LastWord {
         }
         let committed = tip.filter(|certificate| certificate.epoch == context.epoch);
         let prepared = record.highest_prepared.as_ref().filter(|p| p.vote.epoch == context.epoch);
+        let prepared = prepared.filter(|_| !Mistake::SealWithoutPrepared.is_made());
         let payload = ViewChangeClaims::of(context, SEAL_VIEW, committed, prepared);
         let signer = context.set.index_of(key).unwrap_or(NO_SEAT);
         let claims = Signed { payload, signer, signature: sign(&payload) };

@@ -5,6 +5,7 @@ use super::format::{LastWord, NO_SEAT, SEAL_VIEW, Seal};
 use crate::message::{Anchor, EpochContext, Highest, Message, SealedBlock, ViewChangeClaims, verify_by};
 use crate::replica::CommittedTip;
 use quorate_types::crypto::{Domain, SignatureCheck, signed_bytes, strict};
+use quorate_types::mistakes::Mistake;
 use quorate_types::{BlockHash, Epoch, Height, PublicKey, ResultHash, ValidatorIndex, ValidatorSet};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -126,8 +127,10 @@ impl Survivors {
         let count = |epoch, set: &ValidatorSet| {
             let sealed = set.seats().filter(|(_, seat)| self.keys.contains(&seat.consensus));
             let needed = (set.quorum().n() - set.quorum().q() + 1).saturating_add(liars);
+            let needed = needed - usize::from(Mistake::SealTooFew.is_made());
             Count { epoch, sealed: sealed.map(|(index, _)| index).collect(), needed }
         };
+        let next = next.filter(|_| !Mistake::NextSetNotCounted.is_made());
         let own = count(self.context.epoch, &self.context.set);
         [own].into_iter().chain(next.map(|set| count(self.context.epoch.next(), set))).collect()
     }

@@ -276,8 +276,11 @@ mod tests {
             assert_eq!(serde_json::to_value(&event).unwrap()["type"], event.name());
         }
         for name in Event::NAMES {
-            let error = serde_json::from_value::<Event>(serde_json::json!({ "type": name })).unwrap_err();
-            assert!(error.to_string().contains("missing field"), "{name}: {error}");
+            match serde_json::from_value::<Event>(serde_json::json!({ "type": name })) {
+                // All its fields may be left out.
+                Ok(event) => assert_eq!(event.name(), name),
+                Err(error) => assert!(error.to_string().contains("missing field"), "{name}: {error}"),
+            }
         }
     }
 }

@@ -198,8 +198,8 @@ mod tests {
             assert_eq!(check(Some(&signed(wrong))), Err(SeatError::Absent));
         }
         assert_eq!(check(None), Err(SeatError::Absent));
-        let identity = change.attend(CHAIN, at, &identity_key(7));
-        assert_eq!(check(Some(&identity)), Err(SeatError::Absent), "another key");
+        let by_identity = change.attend(CHAIN, at, &identity_key(7));
+        assert_eq!(check(Some(&by_identity)), Err(SeatError::Absent), "another key");
         let other = SeatChange { leaves: identity(2), card: Some(&new) };
         assert_eq!(
             other.check_card(Some(&signed(at.0)), CHAIN, at),
