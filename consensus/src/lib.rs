@@ -22,6 +22,7 @@
 //! | [`record`] | what must survive a crash, and the state that follows from it |
 //! | [`fetched`] | whether what was fetched proves itself |
 //! | [`evidence`] | proof of what no honest validator signs |
+//! | [`roll_call`] | whether the next set will commit, before a seat changes |
 //! | [`replica`] | the state machine |
 //! | [`seal`] | the end of a chain that has lost its quorum for good |
 //! | [`service`] | the simple interface: one's own service, replicated |
@@ -39,6 +40,7 @@ pub mod message;
 pub mod record;
 pub mod replica;
 pub mod seal;
+pub mod roll_call;
 pub mod service;
 mod time;
 

@@ -50,6 +50,12 @@ pub(crate) fn make_folder(path: &Path, mode: u32) -> Result<(), GenesisError> {
     }
 }
 
+/// Gives a file another name in its folder, durably.
+pub(crate) fn rename(from: &Path, to: &Path) -> Result<(), GenesisError> {
+    std::fs::rename(from, to).map_err(GenesisError::file("rename", from))?;
+    to.parent().map_or(Ok(()), sync_folder)
+}
+
 /// Overwrites a secret, and removes its file; nothing where there is none.
 pub(crate) fn erase(path: &Path) -> Result<(), GenesisError> {
     let erase = || {
@@ -69,10 +75,9 @@ pub(crate) fn erase(path: &Path) -> Result<(), GenesisError> {
 /// Removes a folder with all that is in it; nothing where there is none.
 pub(crate) fn remove_folder(path: &Path) -> Result<(), GenesisError> {
     match std::fs::remove_dir_all(path) {
-        Err(error) if error.kind() != ErrorKind::NotFound => {
-            Err(GenesisError::file("remove the folder", path)(error))
-        }
-        _ => path.parent().map_or(Ok(()), sync_folder),
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
+        Err(error) => Err(GenesisError::file("remove the folder", path)(error)),
+        Ok(()) => path.parent().map_or(Ok(()), sync_folder),
     }
 }
 

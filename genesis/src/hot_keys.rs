@@ -17,11 +17,16 @@ use crate::record_id::VoteRecordId;
 use crate::vote_record;
 use quorate_journal::Owner;
 use quorate_types::validator::ValidatorSet;
-use quorate_types::{PublicKey, ValidatorIndex};
+use quorate_types::ValidatorIndex;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-/// A consensus key whose vote record is whole, and where both are.
+/// How the name of a key's file ends.
+const KEY: &str = "json";
+/// The same while it is erased: nobody takes a file that is half overwritten for a key.
+const ERASED: &str = "erased";
+
+/// A consensus key, and where its vote record and network key are.
 #[derive(Clone, Debug)]
 pub struct HotKeys {
     home: PathBuf,
@@ -31,23 +36,33 @@ pub struct HotKeys {
 }
 
 impl HotKeys {
-    /// Makes new ones: the first of the folder, if there were none.
+    /// Makes new ones beside those that the folder has or had.
     ///
     /// # Errors
-    /// When one of the files is there already, or cannot be written.
+    /// When a file cannot be written.
     pub fn make(home: &Path) -> Result<Self, GenesisError> {
         let consensus = KeyFile::generate(KeyKind::Consensus);
-        let taken =
-            [KeyKind::Consensus.path(home), KeyKind::Network.path(home), vote_record::folder(home, None)];
-        let id = consensus.vote_record().filter(|_| taken.iter().any(|path| path.exists()));
-        let made = Self { home: home.to_owned(), id, consensus };
+        Self { home: home.to_owned(), id: consensus.vote_record(), consensus }.write()
+    }
+
+    pub(crate) fn make_first(home: &Path) -> Result<Self, GenesisError> {
+        Self { home: home.to_owned(), id: None, consensus: KeyFile::generate(KeyKind::Consensus) }.write()
+    }
+
+    fn write(self) -> Result<Self, GenesisError> {
         // The record is there before its key: a key without its record would be refused for ever.
-        if let Some(record) = made.consensus.vote_record() {
-            vote_record::create(&made.record(), record)?;
+        if let Some(record) = self.consensus.vote_record() {
+            vote_record::create(&self.record(), record)?;
         }
-        KeyFile::generate(KeyKind::Network).write_new(&made.path(KeyKind::Network))?;
-        made.consensus.write_new(&made.path(KeyKind::Consensus))?;
-        Ok(made)
+        // A running node reads the folder: it sees a key whole or not at all.
+        for key in [&KeyFile::generate(KeyKind::Network), &self.consensus] {
+            let path = self.path(key.kind());
+            let unfinished = path.with_extension("new");
+            files::erase(&unfinished)?;
+            key.write_new(&unfinished)?;
+            files::rename(&unfinished, &path)?;
+        }
+        Ok(self)
     }
 
     /// All of a node's folder, the first ones first.
@@ -55,14 +70,26 @@ impl HotKeys {
     /// # Errors
     /// When a key file is unsound, or a key lacks its vote record: it may have voted elsewhere.
     pub fn all(home: &Path) -> Result<Vec<Self>, GenesisError> {
-        let mut all = Vec::new();
-        for id in ids(home, KeyKind::Consensus)? {
-            let consensus = KeyFile::load(&path(home, KeyKind::Consensus, id), KeyKind::Consensus)?;
-            let found = Self { home: home.to_owned(), id, consensus };
-            vote_record::check_in(&found.record(), &found.consensus)?;
-            all.push(found);
-        }
+        let all = Self::found(home)?;
+        all.iter().try_for_each(Self::check_record)?;
         Ok(all)
+    }
+
+    /// The same with those that lack their records, and must never vote again (R47).
+    ///
+    /// # Errors
+    /// When a key file is unsound.
+    pub fn found(home: &Path) -> Result<Vec<Self>, GenesisError> {
+        let found = load(home, KeyKind::Consensus)?.into_iter();
+        Ok(found.map(|(id, consensus)| Self { home: home.to_owned(), id, consensus }).collect())
+    }
+
+    /// Whether the vote record is there.
+    ///
+    /// # Errors
+    /// When there is none, it is another key's, or it cannot be read.
+    pub fn check_record(&self) -> Result<(), GenesisError> {
+        vote_record::check_in(&self.record(), &self.consensus)
     }
 
     /// The consensus key.
@@ -100,12 +127,38 @@ impl HotKeys {
     /// # Errors
     /// When a file cannot be overwritten or removed; the consensus key goes first.
     pub fn erase(&self) -> Result<(), GenesisError> {
-        files::erase(&self.path(KeyKind::Consensus))?;
-        if ids(&self.home, KeyKind::Network)?.iter().any(|id| *id != self.id) {
-            files::erase(&self.path(KeyKind::Network))?;
-        }
-        files::remove_folder(&self.record())
+        let key = self.path(KeyKind::Consensus);
+        files::rename(&key, &key.with_extension(ERASED))?;
+        Self::finish_erasing(&self.home)
     }
+
+    /// Goes on where a crash has interrupted [`Self::erase`].
+    ///
+    /// # Errors
+    /// As there.
+    pub fn finish_erasing(home: &Path) -> Result<(), GenesisError> {
+        for id in ids(home, KeyKind::Consensus, ERASED)? {
+            let network = path(home, KeyKind::Network, id);
+            let networks = ids(home, KeyKind::Network, KEY)?;
+            if networks.contains(&id) && networks.len() > 1 {
+                files::rename(&network, &network.with_extension(ERASED))?;
+            }
+            files::erase(&network.with_extension(ERASED))?;
+            files::remove_folder(&vote_record::folder(home, id))?;
+            files::erase(&path(home, KeyKind::Consensus, id).with_extension(ERASED))?;
+        }
+        Ok(())
+    }
+}
+
+/// The keys of a kind, but for one that another process erases meanwhile.
+fn load(home: &Path, kind: KeyKind) -> Result<Vec<(Option<VoteRecordId>, KeyFile)>, GenesisError> {
+    let one = |id| {
+        let path = path(home, kind, id);
+        let loaded = KeyFile::load(&path, kind).map(|key| (id, key));
+        (loaded.is_ok() || path.symlink_metadata().is_ok()).then_some(loaded)
+    };
+    ids(home, kind, KEY)?.into_iter().filter_map(one).collect()
 }
 
 fn path(home: &Path, kind: KeyKind, id: Option<VoteRecordId>) -> PathBuf {
@@ -116,7 +169,7 @@ fn path(home: &Path, kind: KeyKind, id: Option<VoteRecordId>) -> PathBuf {
 }
 
 /// Which keys of a kind there are.
-fn ids(home: &Path, kind: KeyKind) -> Result<Vec<Option<VoteRecordId>>, GenesisError> {
+fn ids(home: &Path, kind: KeyKind, ending: &str) -> Result<Vec<Option<VoteRecordId>>, GenesisError> {
     let folder = home.join("keys");
     let entries = match std::fs::read_dir(&folder) {
         Ok(entries) => entries,
@@ -126,7 +179,7 @@ fn ids(home: &Path, kind: KeyKind) -> Result<Vec<Option<VoteRecordId>>, GenesisE
     let mut ids = Vec::new();
     for entry in entries {
         let name = entry.map_err(GenesisError::file("list", &folder))?.file_name();
-        let rest = name.to_str().and_then(|name| name.strip_prefix(&kind.to_string())?.strip_suffix(".json"));
+        let rest = name.to_str().and_then(|name| name.strip_prefix(&kind.to_string())?.strip_suffix(ending)?.strip_suffix('.'));
         match rest {
             Some("") => ids.push(None),
             Some(rest) => ids.extend(rest.strip_prefix('-').and_then(VoteRecordId::parse).map(Some)),
@@ -151,13 +204,12 @@ impl OwnKeys {
     /// # Errors
     /// As [`HotKeys::all`]; when there is no network key.
     pub fn load(home: &Path) -> Result<Self, GenesisError> {
-        let hot = HotKeys::all(home)?;
-        let mut ids = ids(home, KeyKind::Network)?;
-        if ids.is_empty() {
-            ids.push(None);
+        let mut network: Vec<_> = load(home, KeyKind::Network)?.into_iter().map(|(_, key)| key).collect();
+        if network.is_empty() {
+            // Its error names the file that is missing.
+            network.push(KeyFile::load(&KeyKind::Network.path(home), KeyKind::Network)?);
         }
-        let load = |id: &_| KeyFile::load(&path(home, KeyKind::Network, *id), KeyKind::Network);
-        Ok(Self { hot, network: ids.iter().map(load).collect::<Result<_, _>>()? })
+        Ok(Self { hot: HotKeys::all(home)?, network })
     }
 
     /// All that can vote, or could.
@@ -172,17 +224,10 @@ impl OwnKeys {
         self.hot.iter().find_map(|keys| Some((set.index_of(keys.consensus().public())?, keys)))
     }
 
-    /// The network key by which a set knows this node; if it does not, the first one.
+    /// The network keys, the folder's first one first; one at least.
     #[must_use]
-    pub fn network(&self, set: &ValidatorSet) -> &KeyFile {
-        let known = |key: PublicKey| set.validators().iter().any(|seat| seat.network == key);
-        self.network.iter().find(|file| known(file.public())).unwrap_or(&self.network[0])
-    }
-
-    /// Whether this network key is among them.
-    #[must_use]
-    pub fn has_network(&self, key: PublicKey) -> bool {
-        self.network.iter().any(|file| file.public() == key)
+    pub fn network(&self) -> &[KeyFile] {
+        &self.network
     }
 }
 
@@ -198,7 +243,7 @@ mod tests {
     #[test]
     fn r47_each_consensus_key_has_its_own_record_and_goes_with_it() {
         let home = tempfile::tempdir().unwrap();
-        let (first, second) = (HotKeys::make(home.path()).unwrap(), HotKeys::make(home.path()).unwrap());
+        let (first, second) = (HotKeys::make_first(home.path()).unwrap(), HotKeys::make(home.path()).unwrap());
         assert_eq!(first.record(), home.path().join("data/journal/votes"));
         assert_ne!(first.record(), second.record());
         let publics = |all: &[HotKeys]| all.iter().map(|keys| keys.consensus().public()).collect::<Vec<_>>();
@@ -213,6 +258,17 @@ mod tests {
         second.erase().unwrap();
         let left = OwnKeys::load(home.path()).unwrap();
         assert!(left.hot().is_empty() && files(home.path()) == 1);
+    }
+
+    #[test]
+    fn r46_erasing_goes_on_after_a_crash() {
+        let home = tempfile::tempdir().unwrap();
+        let [old, _] = [(); 2].map(|()| HotKeys::make(home.path()).unwrap());
+        let key = old.path(KeyKind::Consensus);
+        std::fs::rename(&key, key.with_extension(ERASED)).unwrap();
+        assert_eq!(OwnKeys::load(home.path()).unwrap().hot().len(), 1, "it is no key any more");
+        HotKeys::finish_erasing(home.path()).unwrap();
+        assert_eq!((files(home.path()), old.record().exists()), (2, false));
     }
 
     #[test]

@@ -54,8 +54,8 @@ pub enum KeyFileError {
     /// The consensus key has no vote record in this folder, or only a part of one (R47).
     #[error(
         "the vote record {} is missing: this consensus key may have voted in a folder that is lost, and must \
-         never vote again (R47). Put the folder back as it was; to follow the chain without voting, move \
-         keys/consensus.json away", path.display()
+         never vote again (R47). Put the folder back as it was, or give the seat new keys: quorate validator \
+         renew", path.display()
     )]
     VoteRecordMissing {
         /// Where it should be.

@@ -10,7 +10,7 @@ use crate::key_kind::KeyKind;
 use crate::names;
 use crate::vote_record;
 use quorate_types::codec::Text;
-use quorate_types::validator::{ADDRESS_BYTES_MAX, Card, NAME_BYTES_MAX, Validator};
+use quorate_types::validator::{ADDRESS_BYTES_MAX, Card, NAME_BYTES_MAX, Validator, ValidatorSet};
 use quorate_types::{OrganisationId, PublicKey};
 use std::fs::File;
 use std::path::{Path, PathBuf};
@@ -38,11 +38,7 @@ pub fn create(
 ) -> Result<Card, GenesisError> {
     names::check("the name", name)?;
     let name = Text::new(name).map_err(|source| GenesisError::Text { what: "the name", source })?;
-    if !is_host_port(address) {
-        return Err(GenesisError::HostPort { name: name.to_string(), address: address.to_owned() });
-    }
-    check_dialled(address)?;
-    let address = Text::new(address).map_err(|source| GenesisError::Text { what: "the address", source })?;
+    let address = dialled(&name, address)?;
     let kinds = [KeyKind::Identity, KeyKind::Consensus, KeyKind::Network];
     refuse_existing(
         kinds.iter().map(|kind| kind.path(home)).chain([card_path(home), vote_record::path(home)]),
@@ -50,9 +46,33 @@ pub fn create(
     let identity = KeyFile::generate(KeyKind::Identity);
     identity.write_new(&KeyKind::Identity.path(home))?;
     let organisation = organisation.unwrap_or(OrganisationId(identity.public().0));
-    let card = sign_card(&identity, &HotKeys::make(home)?, (name, organisation), address)?;
+    let card = sign_card(&identity, &HotKeys::make_first(home)?, (name, organisation), address)?;
     files::write_new(&card_path(home), 0o644, &card_json(&card)?)?;
     Ok(card)
+}
+
+/// An address for the card of the member with this name.
+///
+/// # Errors
+/// When nobody could dial it.
+pub fn dialled(name: &str, address: &str) -> Result<Text<ADDRESS_BYTES_MAX>, GenesisError> {
+    if !is_host_port(address) {
+        return Err(GenesisError::HostPort { name: name.to_owned(), address: address.to_owned() });
+    }
+    check_dialled(address)?;
+    Text::new(address).map_err(|source| GenesisError::Text { what: "the address", source })
+}
+
+/// Whether a newcomer can be dialled, and people can tell it from the others of the set that it is to be in.
+///
+/// # Errors
+/// When name or address are not usable, or deceive.
+pub fn check_newcomer(card: &Card, next: &ValidatorSet) -> Result<(), GenesisError> {
+    let new = &card.validator;
+    names::check("the name", &new.name)?;
+    dialled(&new.name, &card.address)?;
+    let mut others = next.validators().iter().filter(|seat| seat.identity != new.identity);
+    others.try_for_each(|seat| names::check_apart([&*seat.name, &*new.name]))
 }
 
 /// The card of a member with these hot keys, by its name and organisation, and where its node listens.

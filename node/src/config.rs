@@ -6,13 +6,18 @@
 //! | `genesis.json` | the genesis document, the same for all |
 //! | `keys/network.json` | opens connections |
 //! | `keys/consensus.json` | signs votes; without it, or a seat, the node is an observer |
+//! | `keys/…-ID.json` | the same two, once they were renewed; with a signer all keys are in its folder |
+//! | `peers/` | cards of newcomers that are admitted |
 //! | `tokens.toml` | optional; the tokens that clients need, made by `quorate token` |
 //! | `admin.token` | what the operator's door wants, made by the node |
 //! | `data/` | everything that the node writes |
 
 use crate::error::NodeError;
 use crate::files::read_if_there;
+use crate::signer::Link;
 use crate::tokens;
+use quorate_types::proof::Pin;
+use quorate_types::validator::Card;
 use quorate_genesis::{Genesis, GenesisError, KeyFile, KeyKind, OwnKeys, is_host_port, member};
 use quorate_ledger::{LedgerOptions, RETAIN_STATES_MAX};
 use quorate_rpc::{DemoAccount, ServerConfig, TlsFiles, Token, Tokens};
@@ -49,8 +54,10 @@ pub(crate) struct NodeConfig {
     pub(crate) genesis: Genesis,
     /// The document as it is in the file, for `genesis` over RPC.
     pub(crate) genesis_json: Arc<str>,
-    /// What signs votes and opens connections: the keys that the validators' set names, and those of changes to come.
-    pub(crate) keys: OwnKeys,
+    /// Who has the keys, if they are not in the node's folder.
+    pub(crate) signer: Option<Link>,
+    /// An epoch whose validators the chain must have (R50).
+    pub(crate) trust: Option<Pin>,
     /// How clients are served.
     pub(crate) rpc: ServerConfig,
     /// Where the operator is served.
@@ -123,8 +130,16 @@ pub(crate) struct ConfigFile {
     pub(crate) tls_client_ca: Option<PathBuf>,
     /// Keys of accounts from which everybody who reaches the explorer may send: for networks to play with.
     pub(crate) demo_accounts: Option<Vec<PathBuf>>,
-    /// Peers beside the validators of the genesis document, `KEY@HOST:PORT` or `KEY`.
+    /// Peers beside the validators, `KEY@HOST:PORT` or `KEY`.
     pub(crate) peers: Option<Vec<String>>,
+    /// An epoch and the hash of its validators, `EPOCH:HASH`.
+    pub(crate) trust: Option<Pin>,
+    /// Where `quorate signer` listens.
+    pub(crate) signer: Option<String>,
+    /// The certificate that it is shown, and its key, PEM.
+    pub(crate) signer_identity: Option<PathBuf>,
+    /// Who has certified it, PEM.
+    pub(crate) signer_ca: Option<PathBuf>,
     /// Committed heights whose state can be read.
     pub(crate) retain_states: Option<u32>,
     /// Memory for the ledger's caches, bytes.
@@ -172,6 +187,10 @@ impl ConfigFile {
             tls_client_ca: over.tls_client_ca.or(self.tls_client_ca),
             demo_accounts: over.demo_accounts.or(self.demo_accounts),
             peers: over.peers.or(self.peers),
+trust: over.trust.or(self.trust),
+signer: over.signer.or(self.signer),
+signer_identity: over.signer_identity.or(self.signer_identity),
+signer_ca: over.signer_ca.or(self.signer_ca),
             retain_states: over.retain_states.or(self.retain_states),
             cache_bytes: over.cache_bytes.or(self.cache_bytes),
             index: over.index.or(self.index),
@@ -263,21 +282,12 @@ impl NodeConfig {
     /// When a file is missing or unsound, the keys are not of one card, or a consensus key lacks its vote
     /// record (R47).
     pub(crate) fn load(home: &Path, settings: &ConfigFile) -> Result<Self, NodeError> {
-        let path = home.join("genesis.json");
-        let json = read_if_there(&path)?.ok_or_else(|| {
-            let path = path.display();
-            NodeError::Usage(format!("there is no {path}: put the document there that all members have"))
-        })?;
-        let genesis =
-            Genesis::from_json(&json).map_err(|e| GenesisError::InFile { path, source: Box::new(e) })?;
-        let keys = OwnKeys::load(home)?;
-        let seat = keys.seated(genesis.validator_set()).map(|(index, _)| usize::from(index.0));
-        let card = seat.and_then(|seat| genesis.members().get(seat));
-        if let Some(card) = card.filter(|card| !keys.has_network(card.validator.network)) {
-            return Err(NodeError::NetworkKey { seat: card.validator.name.to_string() });
-        }
-        let own_card = || member::load_card(&member::card_path(home)).ok();
-        let card_name = card.cloned().or_else(own_card).map(|card| card.validator.name.to_string());
+        let (genesis, json) = load_genesis(home)?;
+        let (identity, ca) = (settings.signer_identity.as_deref(), settings.signer_ca.as_deref());
+        let signer = settings.signer.as_deref().map(|address| Link::new(address, home, identity, ca)).transpose()?;
+        let own = member::load_card(&member::card_path(home)).ok();
+        let card = if signer.is_some() { own } else { check_keys(home, &genesis, own, settings)? };
+        let card_name = card.map(|card| card.validator.name.to_string());
         Ok(Self {
             home: home.to_owned(),
             name: settings.name.clone().or(card_name).unwrap_or_else(|| "observer".to_owned()),
@@ -286,13 +296,60 @@ impl NodeConfig {
             keep_pool: settings.keep_pool.unwrap_or(true),
             configured: configured(settings)?,
             genesis_json: json.into(),
-            keys,
+            signer,
+            trust: settings.trust,
             rpc: settings.rpc(home)?,
             admin_listen: settings.admin_listen,
             probe_listen: settings.probe_listen,
             p2p_listen: settings.p2p_listen.unwrap_or(P2P_LISTEN),
             genesis,
         })
+    }
+}
+
+/// The genesis document of a folder, and its text.
+pub(crate) fn load_genesis(home: &Path) -> Result<(Genesis, String), NodeError> {
+        let path = home.join("genesis.json");
+        let json = read_if_there(&path)?.ok_or_else(|| {
+            let path = path.display();
+            NodeError::Usage(format!("there is no {path}: put the document there that all members have"))
+        })?;
+        let genesis =
+            Genesis::from_json(&json).map_err(|e| GenesisError::InFile { path, source: Box::new(e) })?;
+    Ok((genesis, json))
+}
+
+/// Where the cards of newcomers are that a node admits (R50).
+pub(crate) fn newcomers_folder(home: &Path) -> PathBuf {
+    home.join("peers")
+}
+
+/// Holds the keys against the genesis document; gives their card there, or else the own one.
+fn check_keys(
+    home: &Path,
+    genesis: &Genesis,
+    own: Option<Card>,
+    settings: &ConfigFile,
+) -> Result<Option<Card>, NodeError> {
+    let keys = OwnKeys::load(home)?;
+    let seat = keys.seated(genesis.validator_set()).map(|(index, _)| usize::from(index.0));
+    if let Some(card) = seat.and_then(|seat| genesis.members().get(seat)) {
+        if keys.network().iter().all(|key| key.public() != card.validator.network) {
+            return Err(NodeError::NetworkKey { seat: card.validator.name.to_string() });
+        }
+        return Ok(Some(card.clone()));
+    }
+    // A newcomer has no seat there either; but whoever was replaced by an impostor must not follow in silence.
+    let is_first_start = !home.join("data/chain").exists() && !keys.hot().is_empty() && settings.trust.is_none();
+    let has_namesake = |own: &Card| {
+        let mut seats = genesis.validator_set().validators().iter();
+        seats.any(|seat| seat.name == own.validator.name && seat.identity != own.validator.identity)
+    };
+    match own {
+        Some(own) if is_first_start && has_namesake(&own) => {
+            Err(NodeError::NoSeat { name: own.validator.name.to_string() })
+        }
+        own => Ok(own),
     }
 }
 

@@ -5,6 +5,7 @@ use quorate_ledger::tools::ToolError;
 use quorate_ledger::{Lack, LedgerError};
 use quorate_rpc::ServeError;
 use quorate_rpc_client::{ClientError, RpcError};
+use quorate_types::proof::Pin;
 use quorate_types::{ChainId, TransactionId};
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
@@ -88,6 +89,36 @@ pub(crate) enum NodeError {
         found: String,
         /// The chain of the genesis document.
         expected: ChainId,
+    },
+    /// The genesis document has another card in the place of the own one.
+    #[error(
+        "this node's consensus key has no seat in the genesis document, and another member is called {name:?} there: it was \
+         made of another card. Compare them (quorate genesis check genesis.json CARD...). If this node is to take that \
+         member's place, start it with --trust EPOCH:HASH, which `quorate validator status` prints"
+    )]
+    NoSeat {
+        /// On both cards.
+        name: String,
+    },
+    /// The chain is not the one that the node was told to trust (R50).
+    #[error(
+        "this node was told to trust {trusted}, and the chain that it has got has {found}. Ask other members for theirs \
+         (quorate validator status). If they say the first, stolen old keys have made this chain: replace the ledger, and \
+         name a member's node with --peer"
+    )]
+    Untrusted {
+        /// What it was told.
+        trusted: Pin,
+        /// What the ledger has for that epoch.
+        found: Pin,
+    },
+    /// The process that has the keys does not answer, or serves another node.
+    #[error("the signer at {address} is not to be had: {why}")]
+    SignerGone {
+        /// Where it listens.
+        address: String,
+        /// What came of it.
+        why: String,
     },
     /// The network key is not the one on the validator's card.
     #[error(

@@ -5,6 +5,7 @@
 //! | `cli/` | one file a command: arguments, output |
 //! | `config.rs` | what a node runs with: file, environment, flags |
 //! | `run/` | the node itself: consensus, execution, network, API |
+//! | `signer/` | its hot keys and vote records, in its own process or another |
 //! | `devnet/` | several validators on this machine, each a child process |
 //! | `bench/` | the load generator |
 //! | `output.rs`, `files.rs`, `signals.rs`, `clock.rs` | words for people and programs, files, Ctrl-C, the time: for all of these |
@@ -20,6 +21,7 @@ mod files;
 mod output;
 mod run;
 mod signals;
+mod signer;
 mod tokens;
 
 use std::process::ExitCode;

@@ -48,7 +48,8 @@ pub struct Config {
 /// or when the events' receiver is dropped.
 #[derive(Clone, Debug)]
 pub struct Network {
-    local: watch::Receiver<NetworkKey>,
+    local: NetworkKey,
+    present: watch::Receiver<NetworkKey>,
     address: SocketAddr,
     pub(crate) peers: Peers,
     commands: mpsc::Sender<Command>,
@@ -114,7 +115,7 @@ async fn start_with(
     let (elsewhere_tx, elsewhere) = watch::channel(BTreeMap::new());
     let (unreached_tx, unreached) = watch::channel(BTreeMap::new());
     let (wanted_tx, wanted) = watch::channel(config.peers);
-    let (local_tx, shown_local) = watch::channel(local);
+    let (local_tx, present) = watch::channel(local);
     let (peers, counters) = (Peers::default(), Arc::new(Counters::default()));
     let mut task = Task {
         swarm,
@@ -145,17 +146,22 @@ async fn start_with(
     tokio::spawn(task.run(commands));
     let wanted = Arc::new(wanted_tx);
     let commands = command_tx;
-    let local = shown_local;
     let network =
-        Network { local, address, peers, commands, wanted, connected, elsewhere, unreached, counters };
+        Network { local, present, address, peers, commands, wanted, connected, elsewhere, unreached, counters };
     Ok((network, events))
 }
 
 impl Network {
-    /// The own key.
+    /// The own key that it was started with.
     #[must_use]
-    pub fn local_key(&self) -> NetworkKey {
-        *self.local.borrow()
+    pub const fn local_key(&self) -> NetworkKey {
+        self.local
+    }
+
+    /// The own key now: another one after [`Self::change_key`].
+    #[must_use]
+    pub fn present_key(&self) -> NetworkKey {
+        *self.present.borrow()
     }
 
     /// Goes on with another key, at the same address: all connections end, and peers that admit the new key come back.

@@ -4,6 +4,7 @@
 //! | --- | --- |
 //! | `mod.rs` | the messages and what of each is signed |
 //! | `sealed.rs` | a block with its hash |
+//! | `signable.rs` | what a key is asked to sign, wherever it is |
 //! | `compact.rs` | a proposal that names its transactions |
 //! | `view_change.rs` | ViewChange, NewView and the anchor that follows from them (R18–R25) |
 //! | `newest.rs` | the question of a restarted replica, and its answer (R47) |
@@ -17,6 +18,7 @@ mod compact;
 pub(crate) mod fixture;
 mod newest;
 mod sealed;
+mod signable;
 #[cfg(test)]
 mod tests;
 mod verify;
@@ -25,6 +27,7 @@ mod view_change;
 pub use compact::CompactProposal;
 pub use newest::{Newest, NewestSigned, Recall};
 pub use sealed::SealedBlock;
+pub use signable::Signable;
 pub use verify::{EpochContext, Invalid, Verified, verify, verify_by};
 pub(crate) use view_change::Highest;
 pub use view_change::{
@@ -253,39 +256,49 @@ impl Unsigned {
     /// Signs as validator `signer`. The same payload always gives the same bytes (R37).
     #[must_use]
     pub fn sign(self, chain: ChainId, signer: ValidatorIndex, key: &SecretKey) -> Message {
-        fn signed<T: BorshSerialize>(
-            payload: T,
-            domain: Domain,
-            chain: ChainId,
-            signer: ValidatorIndex,
-            key: &SecretKey,
-        ) -> Signed<T> {
-            let signature = key.sign(domain, chain, &payload);
-            Signed { payload, signer, signature }
+        let signature = self.signable().sign(chain, key);
+        self.with_signature(signer, signature)
+    }
+
+    /// What the signature covers.
+    #[must_use]
+    pub fn signable(&self) -> Signable {
+        match self {
+            &Self::Proposal(epoch, view, ref block) => {
+                let claim = ProposalClaim { epoch, view, height: block.height(), block: block.hash() };
+                Signable::new(Domain::Proposal, &claim)
+            }
+            Self::Prepare(vote) => Signable::new(Domain::Prepare, vote),
+            Self::Commit(vote) => Signable::new(Domain::Commit, vote),
+            Self::Ask(ask) => Signable::new(Domain::Ask, ask),
+            Self::ViewChange(claims, ..) => Signable::new(Domain::ViewChange, claims),
+            Self::NewView(contents) => Signable::new(Domain::NewView, contents),
+            Self::Status(status) => Signable::new(Domain::Status, status),
+            Self::Suspect(suspect) => Signable::new(Domain::Suspect, suspect),
+            Self::Recall(recall) => Signable::new(Domain::Recall, recall),
+            Self::Newest(newest) => Signable::new(Domain::Newest, newest),
         }
+    }
+
+    /// The message, once validator `signer` has signed [`Self::signable`].
+    #[must_use]
+    pub fn with_signature(self, signer: ValidatorIndex, signature: Signature) -> Message {
         match self {
             Self::Proposal(epoch, view, block) => {
-                let claim = ProposalClaim { epoch, view, height: block.height(), block: block.hash() };
-                let signature = key.sign(Domain::Proposal, chain, &claim);
                 Message::Proposal(Arc::new(Proposal { epoch, view, block, signature }))
             }
-            Self::Prepare(vote) => Message::Prepare(signed(vote, Domain::Prepare, chain, signer, key)),
-            Self::Commit(vote) => Message::Commit(signed(vote, Domain::Commit, chain, signer, key)),
-            Self::Ask(ask) => Message::Ask(signed(ask, Domain::Ask, chain, signer, key)),
-            Self::ViewChange(claims, committed, prepared) => {
-                let claims = signed(claims, Domain::ViewChange, chain, signer, key);
+            Self::Prepare(payload) => Message::Prepare(Signed { payload, signer, signature }),
+            Self::Commit(payload) => Message::Commit(Signed { payload, signer, signature }),
+            Self::Ask(payload) => Message::Ask(Signed { payload, signer, signature }),
+            Self::ViewChange(payload, committed, prepared) => {
+                let claims = Signed { payload, signer, signature };
                 Message::ViewChange(Arc::new(ViewChange { claims, committed, prepared }))
             }
-            Self::NewView(contents) => {
-                let signature = key.sign(Domain::NewView, chain, &contents);
-                Message::NewView(Arc::new(NewView { contents, signature }))
-            }
-            Self::Status(status) => Message::Status(signed(status, Domain::Status, chain, signer, key)),
-            Self::Suspect(suspect) => Message::Suspect(signed(suspect, Domain::Suspect, chain, signer, key)),
-            Self::Recall(recall) => Message::Recall(signed(recall, Domain::Recall, chain, signer, key)),
-            Self::Newest(newest) => {
-                Message::Newest(Arc::new(signed(*newest, Domain::Newest, chain, signer, key)))
-            }
+            Self::NewView(contents) => Message::NewView(Arc::new(NewView { contents, signature })),
+            Self::Status(payload) => Message::Status(Signed { payload, signer, signature }),
+            Self::Suspect(payload) => Message::Suspect(Signed { payload, signer, signature }),
+            Self::Recall(payload) => Message::Recall(Signed { payload, signer, signature }),
+            Self::Newest(newest) => Message::Newest(Arc::new(Signed { payload: *newest, signer, signature })),
         }
     }
 }

@@ -15,6 +15,7 @@ mod node;
 mod otel;
 mod proof;
 mod query;
+mod signer;
 mod token;
 mod tx;
 mod units;
@@ -49,6 +50,7 @@ struct Cli {
 #[derive(Debug, Subcommand)]
 enum Command {
     Node(node::NodeArgs),
+    Signer(signer::SignerArgs),
     Devnet(devnet::DevnetArgs),
     Bench(bench::BenchArgs),
     /// Make and show keys.
@@ -74,7 +76,7 @@ enum Command {
     /// Save proofs, and check them without any node.
     #[command(subcommand)]
     Proof(proof::ProofCommand),
-    /// Decide with the other members: parameters, rules, admins.
+    /// Decide with the other members: seats, keys, parameters, rules, admins.
     #[command(subcommand)]
     Validator(validator::ValidatorCommand),
     /// Decide who may use a node.
@@ -126,6 +128,7 @@ pub(crate) fn run() -> ExitCode {
     let output = Output::new(cli.json);
     let done = match cli.command {
         Command::Node(args) => node::run(args),
+        Command::Signer(args) => signer::run(&args),
         Command::Devnet(args) => devnet::run(&args, output),
         Command::Bench(args) => bench::run(args, output),
         Command::Keys(command) => keys::run(&command, output),

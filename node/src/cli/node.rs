@@ -6,6 +6,7 @@ use crate::error::NodeError;
 use crate::run::run_node;
 use crate::signals::{LEFT_OVER_TIMEOUT, stop_signals};
 use clap::Args;
+use quorate_types::proof::Pin;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use std::io::Read;
 use std::net::SocketAddr;
@@ -14,7 +15,7 @@ use std::path::PathBuf;
 use tokio::runtime::Builder;
 use tokio::sync::oneshot;
 
-/// Run a node: a validator, or an observer if its home has no consensus key.
+/// Run a node: a validator, or an observer while it has no consensus key with a seat.
 ///
 /// Flags override environment variables, and these override `HOME/config.toml`.
 #[derive(Debug, Args)]
@@ -58,9 +59,21 @@ pub(crate) struct NodeArgs {
     /// Key file of an account from which everybody who reaches the explorer may send: only for networks to try things out.
     #[arg(long = "demo-account", env = "QUORATE_DEMO_ACCOUNTS", value_name = "FILE", value_delimiter = ',')]
     demo_accounts: Option<Vec<PathBuf>>,
-    /// Peers beside the genesis document's validators, by network key.
+    /// Peers beside the validators, by network key.
     #[arg(long = "peer", env = "QUORATE_PEERS", value_name = "KEY[@HOST:PORT]", value_delimiter = ',')]
     peers: Option<Vec<String>>,
+    /// Refuse a chain that has other validators in this epoch; a member reads it out from `quorate validator status`.
+    #[arg(long, env = "QUORATE_TRUST", value_name = "EPOCH:HASH")]
+    trust: Option<Pin>,
+    /// Where `quorate signer` has this node's keys: the path of its socket, from HOME on, or `tls://HOST:PORT`.
+    #[arg(long, env = "QUORATE_SIGNER", value_name = "ADDRESS")]
+    signer: Option<String>,
+    /// For TLS to the signer: PEM file with the node's certificate and, after it, its key.
+    #[arg(long, env = "QUORATE_SIGNER_IDENTITY", value_name = "FILE")]
+    signer_identity: Option<PathBuf>,
+    /// For TLS to the signer: PEM file with the authority that has certified it.
+    #[arg(long, env = "QUORATE_SIGNER_CA", value_name = "FILE")]
+    signer_ca: Option<PathBuf>,
     /// Committed heights whose state can be read [default: 32].
     #[arg(long, env = "QUORATE_RETAIN_STATES", value_name = "HEIGHTS")]
     retain_states: Option<u32>,
@@ -139,6 +152,10 @@ pub(crate) fn run(args: NodeArgs) -> Result<(), NodeError> {
         tls_client_ca: args.tls_client_ca,
         demo_accounts: args.demo_accounts,
         peers: args.peers,
+trust: args.trust,
+signer: args.signer,
+signer_identity: args.signer_identity,
+signer_ca: args.signer_ca,
         retain_states: args.retain_states,
         cache_bytes: args.cache_bytes,
         index: args.index,

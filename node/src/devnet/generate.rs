@@ -91,7 +91,8 @@ mod tests {
                 config.rpc.demo_accounts.iter().map(|one| &one.name).collect::<Vec<_>>(),
                 ACCOUNTS.each_ref()
             );
-            let seat = config.keys.seated(config.genesis.validator_set()).map(|(seat, _)| seat.0);
+            let keys = quorate_genesis::OwnKeys::load(&config.home).unwrap();
+let seat = keys.seated(config.genesis.validator_set()).map(|(seat, _)| seat.0);
             assert_eq!((config.name, seat), (Plan::name(index), Some(index)));
         }
     }

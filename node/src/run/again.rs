@@ -30,7 +30,8 @@ const LOG_PAUSE: Duration = Duration::from_millis(300);
 /// What a node lacks so that it can't go on, but may be able to begin anew.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Shortage {
-    lack: Lack,
+    /// `None`: its signer.
+    lack: Option<Lack>,
     /// For people.
     pub(super) why: String,
     /// Free space that it takes to begin anew.
@@ -46,13 +47,18 @@ impl Shortage {
         let why = format!(
             "{part} failed: {error}. This node does not vote and takes no transactions meanwhile; it goes on by itself"
         );
-        Some(Self { lack, why, bytes: OPENING_BYTES + segment_bytes(error), over: false })
+        Some(Self { lack: Some(lack), why, bytes: OPENING_BYTES + segment_bytes(error), over: false })
+    }
+
+    /// The node waits for its signer once it has begun anew.
+    pub(super) fn of_signer(error: &NodeError) -> Self {
+        Self { lack: None, why: format!("{error}. This node begins anew, and waits for it"), bytes: 0, over: false }
     }
 
     /// Whether it is worth a try.
     fn is_over(&self, source: &impl FreeSpace, reserve_bytes: u64) -> bool {
         let enough = self.bytes.max(reserve_bytes.saturating_add(reserve_bytes / 8));
-        self.lack != Lack::Space || source.free_bytes().is_ok_and(|free| free >= enough)
+        self.lack != Some(Lack::Space) || source.free_bytes().is_ok_and(|free| free >= enough)
     }
 
     /// Waits until it is.
@@ -73,7 +79,8 @@ impl Shortage {
 fn segment_bytes(error: &LedgerError) -> u64 {
     match error {
         LedgerError::Journal(quorate_journal::Error::Io { operation: "create", path, .. }) => {
-            let of_votes = path.parent().is_some_and(|folder| folder.ends_with("votes"));
+            let folder = path.parent().and_then(|folder| folder.file_name()?.to_str());
+let of_votes = folder.is_some_and(|name| name.starts_with("votes"));
             if of_votes { VOTES_SEGMENT_BYTES } else { BODIES_SEGMENT_BYTES }
         }
         _ => 0,

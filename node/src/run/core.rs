@@ -11,7 +11,9 @@ use super::outlet::Outlet;
 use super::seats::Seats;
 use super::sync::SyncJob;
 use super::verifier::PeerNews;
-use super::votes::VoteJob;
+use super::votes::Votes;
+use super::fatal::Fatal;
+use super::trust::check_trust;
 use super::wire::Frame;
 use crate::clock;
 use bytes::Bytes;
@@ -22,8 +24,8 @@ use quorate_consensus::{
 use quorate_ledger::Reader;
 use quorate_p2p::NetworkKey;
 use quorate_types::codec::encode;
-use quorate_types::crypto::SecretKey;
-use quorate_types::{ChainId, Epoch, TransactionId, ValidatorIndex, View};
+use quorate_types::proof::Pin;
+use quorate_types::{Epoch, TransactionId, ValidatorIndex, View};
 use std::collections::VecDeque;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -65,13 +67,6 @@ impl CoreStatus {
     }
 }
 
-/// The key that signs; the core knows whose it is in its epoch.
-#[derive(Clone)]
-pub(super) struct Signer {
-    pub(super) chain: ChainId,
-    pub(super) key: SecretKey,
-}
-
 /// Both clocks.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Clock {
@@ -98,10 +93,9 @@ impl Clock {
 pub(super) struct Core {
     pub(super) replica: Replica,
     pub(super) clock: Clock,
-    /// Of the last seat that this node had; nothing is signed with it while the core has none.
-    pub(super) signer: watch::Sender<Option<Signer>>,
-    /// The node's folder, where its keys are.
-    pub(super) home: PathBuf,
+    /// What the chain must have in one of its epochs.
+    pub(super) trust: Option<Pin>,
+    pub(super) fatal: Fatal,
     pub(super) seats: Seats,
     /// The epoch, for whoever verifies.
     pub(super) context: watch::Sender<Arc<EpochContext>>,
@@ -113,7 +107,7 @@ pub(super) struct Core {
     pub(super) evidence: PathBuf,
     pub(super) outlet: Outlet,
     pub(super) known: VerifiedTransactions,
-    pub(super) votes: mpsc::UnboundedSender<VoteJob>,
+    pub(super) votes: Votes,
     pub(super) executor: std::sync::mpsc::Sender<Job>,
     pub(super) sync: mpsc::Sender<SyncJob>,
     pub(super) status: watch::Sender<CoreStatus>,
@@ -153,7 +147,7 @@ impl Core {
         mut messages: mpsc::Receiver<PeerNews>,
         stop: oneshot::Receiver<()>,
     ) {
-        self.carry_out(first);
+        self.carry_out(first).await;
         if !self.replica.is_opening() {
             self.erase_old_keys();
         }
@@ -192,9 +186,9 @@ impl Core {
                 }
                 () = sleep_until(deadline) => Input::Tick,
             };
-            self.step(input);
+            self.step(input).await;
             while let Some(own) = self.own.pop_front() {
-                self.step(own);
+                self.step(own).await;
             }
             self.show();
         }
@@ -217,11 +211,14 @@ impl Core {
         })
     }
 
-    fn step(&mut self, input: Input) {
+    async fn step(&mut self, input: Input) {
         let (input, started) = match input {
             Input::EpochStarted { context, .. } => {
+                if let Err(error) = check_trust(self.trust, &self.reader) {
+ return self.fatal.stop(error.to_string());
+}
                 let started = Arc::new(context.clone());
-                (self.enter(context), Some(started))
+                (self.enter(context).await, Some(started))
             }
             other => (other, None),
         };
@@ -230,14 +227,14 @@ impl Core {
             self.seats = Seats::of(&context.set);
             self.context.send_replace(context);
         }
-        self.carry_out(effects);
+        self.carry_out(effects).await;
     }
 
     /// A channel that is closed belongs to a thread that has ended; the node is stopping then.
-    fn carry_out(&mut self, effects: Vec<Effect>) {
+    async fn carry_out(&mut self, effects: Vec<Effect>) {
         for effect in effects {
             match effect {
-                Effect::Persist(id, record) => drop(self.votes.send(VoteJob::Record(id, record))),
+                Effect::Persist(id, record) => self.votes.persist(id, record),
                 Effect::StoreBody(block) => drop(self.executor.send(Job::Store(block))),
                 Effect::Validate(block) => drop(self.executor.send(Job::Validate(block))),
                 Effect::Execute(block) => drop(self.executor.send(Job::Execute(block))),
@@ -251,7 +248,7 @@ impl Core {
                 Effect::Broadcast(outgoing) => {
                     let frame = match outgoing {
                         Outgoing::Own(unsigned) => {
-                            self.sign(unsigned).map(|message| compact::first(message, &self.known))
+                            self.sign(unsigned).await.map(|message| compact::first(message, &self.known))
                         }
                         // Sent again, as not all may have had it: whole.
                         Outgoing::Signed(message) => Some(Frame::Consensus(message)),
@@ -260,8 +257,8 @@ impl Core {
                         self.to_validators(&encode(&frame).into());
                     }
                 }
-                Effect::Send(to, outgoing) => self.send(to, outgoing),
-                Effect::Sign(unsigned) => drop(self.sign(unsigned)),
+                Effect::Send(to, outgoing) => self.send(to, outgoing).await,
+                Effect::Sign(unsigned) => drop(self.sign(unsigned).await),
                 // A full queue is no loss: the core asks again.
                 Effect::FetchBlock(hash) => {
                     let _ = self.sync.try_send(SyncJob::Body(hash));
@@ -312,18 +309,18 @@ impl Core {
         });
     }
 
-    /// Signs; a copy goes back into the core.
-    fn sign(&mut self, unsigned: Unsigned) -> Option<Message> {
+    /// Signs; a copy goes back into the core, which hears nothing else while a signer in another process is asked.
+    async fn sign(&mut self, unsigned: Unsigned) -> Option<Message> {
         let me = self.replica.seat()?;
-        let message =
-            self.signer.borrow().as_ref().map(|signer| unsigned.sign(signer.chain, me, &signer.key))?;
+        let signature = self.votes.sign(unsigned.signable()).await?;
+        let message = unsigned.with_signature(me, signature);
         self.own.push_back(Input::Message(Verified::vouched(message.clone())));
         Some(message)
     }
 
-    fn send(&mut self, to: ValidatorIndex, outgoing: Outgoing) {
+    async fn send(&mut self, to: ValidatorIndex, outgoing: Outgoing) {
         let message = match outgoing {
-            Outgoing::Own(unsigned) => self.sign(unsigned),
+            Outgoing::Own(unsigned) => self.sign(unsigned).await,
             Outgoing::Signed(message) => Some(message),
         };
         let Some(message) = message else { return };

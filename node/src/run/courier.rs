@@ -85,7 +85,7 @@ impl Courier {
         let primary = core.seats.key(core.primary);
         // A validator that does not vote is between two views, or stands still.
         let Some(primary) = primary.filter(|_| core.voting || core.me.is_none()) else { return false };
-        if primary != self.network().local_key()
+        if primary != self.network().present_key()
             && let Ok(batch) = Batch::new(transactions.to_vec())
         {
             self.network().send(primary, encode(&Frame::Transactions(batch)).into());

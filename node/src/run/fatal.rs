@@ -43,11 +43,19 @@ impl Fatal {
     pub(super) fn failed(&self, part: &str, error: &LedgerError) {
         match Shortage::of(part, error) {
             None => self.stop(format!("{part} failed: {error}")),
-            Some(shortage) if !self.0.stopping.swap(true, Ordering::SeqCst) => {
-                tracing::error!(lacks = shortage.why, "the node stands still");
-                self.0.shortage.send_replace(Some(shortage));
-            }
-            Some(_) => {}
+            Some(shortage) => self.stand_still(shortage),
+        }
+    }
+
+    /// The same of a signer in another process, which may come back.
+    pub(super) fn lost_signer(&self, error: &NodeError) {
+        self.stand_still(Shortage::of_signer(error));
+    }
+
+    fn stand_still(&self, shortage: Shortage) {
+        if !self.0.stopping.swap(true, Ordering::SeqCst) {
+            tracing::error!(lacks = shortage.why, "the node stands still");
+            self.0.shortage.send_replace(Some(shortage));
         }
     }
 

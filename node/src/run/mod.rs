@@ -14,7 +14,7 @@
 //! | --- | --- |
 //! | `core.rs` | the consensus core, on an async task |
 //! | `executor.rs` | ledger and pool, on a thread |
-//! | `votes.rs` | the vote journal, on a thread |
+//! | `votes.rs` | the signer with the vote journal, on a thread |
 //! | `dispatch.rs` | what comes from the network, to whoever it is for |
 //! | `verifier.rs` | decoding and verifying frames: votes where they are read, longer ones on a thread |
 //! | `compact.rs` | making proposals whole that name their transactions |
@@ -28,7 +28,8 @@
 //! | `probe.rs` | a look at a store that a crash left, in another process |
 //! | `fatal.rs` | what ends the node, a thread or task that ends unasked too |
 //! | `notify.rs` | what systemd is told: ready, how it is, stopping |
-//! | `admission.rs` | who is let into the network |
+//! | `admission.rs` `network_key.rs` | who is let into the network; by which key this node is |
+//! | `trust.rs` | whether the chain has the epoch that the node was told |
 //! | `start.rs` | opening, and the core that follows from what is on disk |
 //! | `neighbours.rs` | who of the peers is there, and where it is |
 //! | `questions.rs` | what clients ask of the node itself |
@@ -56,6 +57,7 @@ mod keep;
 mod known;
 mod metrics;
 mod neighbours;
+mod network_key;
 mod notify;
 mod outlet;
 mod probe;
@@ -68,18 +70,18 @@ mod status;
 mod sync;
 #[cfg(test)]
 mod tests;
+mod trust;
 mod verifier;
 mod votes;
 mod way;
 mod wire;
 #[cfg(test)]
-mod world;
+pub(crate) mod world;
 
-pub(crate) use admission::folder as newcomers;
 pub(crate) use probe::{COMMAND as PROBE_COMMAND, look as look_at_store};
 pub(crate) use questions::SetLog;
 
-use self::core::{Clock, Core, CoreStatus, Look, Signer};
+use self::core::{Clock, Core, CoreStatus, Look};
 use crate::config::NodeConfig;
 use crate::error::NodeError;
 use crate::signals::end_soon;
@@ -109,12 +111,13 @@ use std::collections::VecDeque;
 use std::future::Future;
 use std::sync::Arc;
 use std::thread::JoinHandle;
-use std::time::Instant;
 use sync::Fetcher;
 use tokio::runtime::Handle;
 use tokio::sync::{mpsc, oneshot, watch};
 use verifier::{Judge, PeerNews, Verifier};
-use votes::Votes;
+use votes::{VoteThread, Votes};
+use network_key::KeyChanger;
+use crate::signer::Held;
 
 /// Where evidence is kept, in the node's folder.
 const EVIDENCE: &str = "data/evidence";
@@ -143,12 +146,14 @@ pub(crate) async fn run_node(
         () = &mut shutdown => return Ok(()),
     };
     let stored = stored.map_err(|error| NodeError::Stopped(error.to_string()))??;
-    let mut admission = Admission::new(&config, stored.opened.reader.clone(), Instant::now());
-    let (network, events) = start_network(&config, &mut admission).await?;
+    let (mut admission, held) = (Admission::new(&config, stored.opened.reader.clone()), stored.held.clone());
+    let (network, events) = start_network(&config, &stored, &mut admission).await?;
     let (fatal, mut failed) = Fatal::new();
     let node = Node::wire(&config, stored, network, events, &fatal)?;
-    let admission = admission.run(node.network.clone(), node.context.clone());
-    tokio::spawn(fatal.task("admission", admission));
+    node.follow_seats(admission, held, &fatal);
+    if config.signer.is_some() {
+        tokio::spawn(node.votes.clone().ping());
+    }
     let view = node.view(&config, set_log, &fatal);
     let served = serve_clients(&config, view.clone(), clients, &fatal).await;
     let served = served.and_then(|served| {
@@ -207,12 +212,15 @@ async fn serve_clients(
 
 async fn start_network(
     config: &NodeConfig,
+    Stored { opened, held, .. }: &Stored,
     admission: &mut Admission,
 ) -> Result<(Network, mpsc::Receiver<Event>), NodeError> {
-    let (peers, key) = (admission.admitted(Instant::now()), config.keys.network(&admission.validators()));
+    let key = held.network_in(&opened.reader.tip().validators).or(held.network.last());
+    let key = key.ok_or_else(|| NodeError::Usage("the signer has no network key".to_owned()))?;
+    let peers = admission.admitted(crate::clock::now());
     let own = peers.iter().find(|peer| peer.key.0 == key.public().0).and_then(|peer| peer.address.clone());
     let network = quorate_p2p::Config {
-        network_secret: *key.secret().seed(),
+        network_secret: *key.seed(),
         chain: config.genesis.chain_id().to_string(),
         listen: config.p2p_listen,
         peers,
@@ -231,7 +239,7 @@ struct Node {
     status: watch::Receiver<NodeStatus>,
     /// The core's epoch.
     context: watch::Receiver<Arc<EpochContext>>,
-    signer: watch::Receiver<Option<Signer>>,
+    votes: Votes,
     submit: mpsc::Sender<Submission>,
     core_status: watch::Receiver<CoreStatus>,
     looks: mpsc::Sender<Look>,
@@ -252,7 +260,7 @@ impl Node {
     ) -> Result<Self, NodeError> {
         let (clock, known, metrics) = (Clock::start(), VerifiedTransactions::default(), Metrics::new());
         let (replica, first, context) = start::replica(config, &stored, clock)?;
-        let Stored { opened, voter, kept } = stored;
+        let Stored { opened, signer, voter, kept, .. } = stored;
         let (reader, chain) = (opened.reader.clone(), context.chain);
         let seats = Seats::of(&context.set);
         let (context_tx, context) = watch::channel(Arc::new(context));
@@ -264,9 +272,8 @@ impl Node {
         let (links, ends) = Links::new(answer.clone(), height, known.clone(), readers, metrics.clone());
         let Ends { committed, progress, inserting } = ends;
         let (jobs, executor_thread) = Executor::new(opened.ledger, links).start(fatal)?;
-        let (signer, votes) = voter.map(|voter| (Signer { chain, key: voter.key }, voter.votes)).unzip();
-        let votes = Votes(votes).start(answer.clone(), fatal, metrics.clone())?;
-        let (signer, shown_signer) = watch::channel(signer);
+        let votes = VoteThread { signer, core: answer.clone(), metrics: metrics.clone() };
+        let votes = Votes::start(votes, chain, voter, fatal)?;
         let disk = FolderDisk(config.home.join("data"));
         let disk_low = watch_disk(disk, config.disk_reserve_bytes, &metrics, fatal);
         let shown = CoreStatus::of(&replica, seats.clone(), None);
@@ -297,8 +304,8 @@ impl Node {
             looks,
             replica,
             clock,
-            signer,
-            home: config.home.clone(),
+            trust: config.trust,
+ fatal: fatal.clone(),
             seats,
             context: context_tx,
             peers: Vec::new(),
@@ -306,7 +313,7 @@ impl Node {
             evidence: config.home.join(EVIDENCE),
             outlet,
             known,
-            votes,
+            votes: votes.clone(),
             executor: jobs.clone(),
             sync: sync_jobs,
             status: core_status_tx,
@@ -314,16 +321,16 @@ impl Node {
             disk_low,
         };
         let (stop_core, core_stopped) = oneshot::channel();
-        let shown = core_status.clone();
+        let (shown, trusted) = (core_status.clone(), config.trust.map(|pin| pin.epoch).unwrap_or_default());
         let status =
-            StatusTask::start(network.clone(), core_status, progress, catching_up, neighbours, fatal);
+            StatusTask::start(network.clone(), core_status, progress, catching_up, neighbours, trusted, fatal);
         Ok(Self {
             network,
             reader,
             committed,
             status,
             context,
-            signer: shown_signer,
+            votes,
             submit,
             core_status: shown,
             looks: looking,
@@ -335,11 +342,23 @@ impl Node {
         })
     }
 
+    /// Keeps the network as the seats are: who is let in, and by which key this node is known.
+    fn follow_seats(&self, admission: Admission, held: Held, fatal: &Fatal) {
+        let (network, context, failed) = (self.network.clone(), self.context.clone(), fatal.clone());
+        tokio::spawn(fatal.task("admission", admission.run(network.clone(), context.clone())));
+        let changer = KeyChanger { network, context, reader: self.reader.clone(), votes: self.votes.clone(), held };
+        tokio::spawn(fatal.task("network key", async move {
+            if let Err(error) = changer.run().await {
+                failed.stop(format!("the network key could not be changed: {error}"));
+            }
+        }));
+    }
+
     /// What clients see, and what answers their questions.
     fn view(&self, config: &NodeConfig, set_log: SetLog, fatal: &Fatal) -> NodeView {
         let questions = Questions {
             reader: self.reader.clone(),
-            signer: self.signer.clone(),
+            votes: self.votes.clone(),
             status: self.core_status.clone(),
             executor: self.executor.clone(),
             looks: self.looks.clone(),

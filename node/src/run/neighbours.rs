@@ -92,7 +92,8 @@ async fn run(network: Network, said: watch::Sender<Neighbours>) {
     }
 }
 
-async fn ask(network: Network, peer: NetworkKey) -> (NetworkKey, Option<PeerSaid>) {
+/// Where a peer is, if it answers.
+pub(super) async fn ask(network: Network, peer: NetworkKey) -> (NetworkKey, Option<PeerSaid>) {
     let (began, sent) = (Instant::now(), crate::clock::now());
     let answer = timeout(PATIENCE, network.request(peer, encode(&Request::Hello).into())).await;
     let round_trip = began.elapsed();

@@ -2,7 +2,8 @@
 
 mod pages;
 
-use super::core::{CoreStatus, Look, Signer};
+use super::core::{CoreStatus, Look};
+use super::votes::Votes;
 use super::evidence;
 use super::executor::Job;
 use super::fatal::Fatal;
@@ -12,7 +13,6 @@ use quorate_consensus::{Evidence, InFlight};
 use quorate_ledger::Reader;
 use quorate_rpc::{EvidenceView, InFlightView, Question};
 use quorate_types::codec::decode;
-use quorate_types::crypto::Domain;
 use quorate_types::proof::{Attestation, SignedAttestation};
 use quorate_types::{BlockHash, Digest, Height};
 use std::path::PathBuf;
@@ -28,8 +28,8 @@ pub(crate) type SetLog = Arc<dyn Fn(&str) -> Result<(), String> + Send + Sync>;
 /// Answers questions, one after the other: each takes microseconds, or is answered by another task.
 pub(super) struct Questions {
     pub(super) reader: Reader,
-    /// Signs attestations; an observer has none.
-    pub(super) signer: watch::Receiver<Option<Signer>>,
+    /// Signs attestations.
+    pub(super) votes: Votes,
     pub(super) status: watch::Receiver<CoreStatus>,
     pub(super) executor: std::sync::mpsc::Sender<Job>,
     pub(super) looks: mpsc::Sender<Look>,
@@ -56,7 +56,7 @@ impl Questions {
                     let _ = pages.send(Page { skip, take, answer }).await;
                 }
                 Question::Attest { challenge, answer } => {
-                    let _ = answer.send(self.attest(challenge));
+                    let _ = answer.send(self.attest(challenge).await);
                 }
                 Question::Evidence { bytes, answer } => {
                     let (reader, folder) = (self.reader.clone(), self.evidence.clone());
@@ -93,13 +93,13 @@ impl Questions {
     }
 
     /// Only a validator whose record is whole signs anything (R47).
-    fn attest(&self, challenge: Digest) -> Option<SignedAttestation> {
+    async fn attest(&self, challenge: Digest) -> Option<SignedAttestation> {
+        let tip = self.reader.tip();
         let validator = {
             let status = self.status.borrow();
-            let may = status.halted.is_none() && status.record_lost.is_none();
+            let may = status.halted.is_none() && status.record_lost.is_none() && status.epoch == tip.epoch;
             status.me.filter(|_| may)?
         };
-        let tip = self.reader.tip();
         let block_hash =
             if tip.height == Height::ZERO { BlockHash(self.reader.chain().0) } else { tip.block };
         let attestation = Attestation {
@@ -110,8 +110,7 @@ impl Questions {
             block_hash,
             result_hash: tip.result.hash(),
         };
-        let signature =
-            self.signer.borrow().as_ref()?.key.sign(Domain::Attest, self.reader.chain(), &attestation);
+        let signature = self.votes.sign((&attestation).into()).await?;
         Some(SignedAttestation { attestation, validator, signature })
     }
 }

@@ -6,7 +6,6 @@ use super::disk::FolderDisk;
 use super::keep;
 use super::notify;
 use super::probe::probe;
-use super::votes::VoteJournal;
 #[cfg(test)]
 use super::world::{Mistake, makes};
 use crate::clock::now;
@@ -15,8 +14,9 @@ use crate::error::NodeError;
 use quorate_consensus::message::EpochContext;
 use quorate_consensus::{Config, Replica, SealedBlock, Tip};
 use quorate_ledger::{Lack, LedgerError, LedgerOptions, Opened};
-use quorate_types::crypto::SecretKey;
-use quorate_types::{Epoch, Height, TimestampMs, Transaction, ValidatorSet};
+use crate::signer::{Held, Keeper, Link, Remote, Signer, Voter};
+use super::trust::check_trust;
+use quorate_types::{ChainId, Epoch, Height, TimestampMs, Transaction};
 use sd_notify::NotifyState;
 use std::fs::File;
 use std::path::Path;
@@ -31,6 +31,8 @@ const ANCESTORS: u64 = 64;
 const BEHIND_MS: u64 = 1_000;
 /// How often it is looked whether the chain may begin: the clock may be set meanwhile.
 const LOOK_EVERY: Duration = Duration::from_secs(10);
+/// How often a signer is asked that is not to be had.
+const ASK_EVERY: Duration = Duration::from_secs(1);
 /// Files that have to be left for clients once everything is open.
 const SPARE_FILES: usize = 16;
 
@@ -63,16 +65,13 @@ pub(super) fn check_files(peers: usize) -> Result<(), NodeError> {
 /// What is opened before the network is.
 pub(super) struct Stored {
     pub(super) opened: Opened,
+    pub(super) signer: Box<dyn Signer>,
+    /// The keys that it has.
+    pub(super) held: Held,
     /// The key that has a seat in the ledger's epoch, and its record.
     pub(super) voter: Option<Voter>,
     /// What waited in the pool at the last stop.
     pub(super) kept: Vec<Transaction>,
-}
-
-/// A consensus key that votes.
-pub(super) struct Voter {
-    pub(super) key: SecretKey,
-    pub(super) votes: VoteJournal,
 }
 
 /// Opens what is on disk. Without space for that it waits for some, and then the process begins anew: what a store left
@@ -94,35 +93,51 @@ pub(super) fn open(config: &NodeConfig) -> Result<Stored, NodeError> {
     let data = config.home.join("data");
     let genesis = config.genesis.to_state();
     let new = !data.join("chain").exists();
-    let voter = |set: &ValidatorSet| {
-        let Some((_, keys)) = config.keys.seated(set) else { return Ok(None) };
-        let votes = VoteJournal::of(keys, config.genesis.chain_id(), new)?;
-        Ok::<_, NodeError>(Some(Voter { key: keys.consensus().secret().clone(), votes }))
-    };
     // A new folder is bound to a chain only if its validator can vote there.
-    let first = if new { voter(config.genesis.validator_set())? } else { None };
+    if new && config.signer.is_none() {
+        Keeper::new(&config.home, genesis.chain).take_seat(config.genesis.validator_set(), new)?;
+    }
     let options = LedgerOptions { probe: Some(Arc::new(probe)), ..config.ledger.clone() };
     let opened = options.open(&data, &genesis)?;
     // A chain that goes on by rules of a later program is for that one.
     opened.ledger.rules().map_err(LedgerError::from)?;
     let tip = opened.ledger.tip();
-    let voter = match first {
-        Some(voter) => Some(voter),
-        None => voter(&tip.validators)?,
-    };
-    if voter.is_none() && !config.keys.hot().is_empty() {
-        tracing::warn!(
-            epoch = tip.epoch.0,
-            "this node's consensus key has no seat here: it follows until it is given one (quorate validator join). \
-             If it had one at genesis, compare: quorate genesis check genesis.json card.json"
-        );
-    }
+    check_trust(config.trust, &opened.reader)?;
     tracing::info!(
         height = tip.height.0, block = %tip.block, replayed = opened.report.replayed,
         from_kept_tree = opened.report.from_kept_tree,
         uncommitted = opened.uncommitted.len(), "opened the ledger"
     );
-    Ok(Stored { opened, voter, kept: keep::read(config) })
+    let mut signer: Box<dyn Signer> = match &config.signer {
+        Some(link) => Box::new(wait_for_signer(link, genesis.chain)?),
+        None => Box::new(Keeper::new(&config.home, genesis.chain)),
+    };
+    let (held, voter) = (signer.keys()?, signer.take_seat(&tip.validators, new)?);
+    if voter.is_none() && !held.consensus.is_empty() {
+        tracing::warn!(
+            epoch = tip.epoch.0,
+            "this node's consensus key has no seat yet: it follows, and votes from the epoch that gives it one. A newcomer \
+             goes on with: quorate validator join"
+        );
+    }
+    Ok(Stored { opened, signer, held, voter, kept: keep::read(config) })
+}
+
+/// A second node of one signer stays here until the first one is gone.
+fn wait_for_signer(link: &Link, chain: ChainId) -> Result<Remote, NodeError> {
+    let mut told = String::new();
+    loop {
+        let why = match Remote::connect(link, chain) {
+            Err(error @ NodeError::SignerGone { .. }) => error.to_string(),
+            done => return done,
+        };
+        if why != told {
+            tracing::warn!(why, "the node waits");
+            notify::tell(&[NotifyState::Status(&why)]);
+            told = why;
+        }
+        std::thread::sleep(ASK_EVERY);
+    }
 }
 
 /// The epoch in which the next height is, and the own seat in it.
@@ -155,7 +170,7 @@ pub(super) fn replica(
 ) -> Result<(Replica, Vec<quorate_consensus::Effect>, EpochContext), NodeError> {
     let Stored { opened, voter, .. } = stored;
     let context = epoch_at_tip(config, opened)?;
-    let me = voter.as_ref().and_then(|voter| context.set.index_of(voter.key.public()));
+    let me = voter.as_ref().and_then(|voter| context.set.index_of(voter.key));
     let consensus = Config::new(context.clone(), me, opened.ledger.parameters());
     let tip = opened.ledger.tip();
     let start = Tip {
@@ -171,7 +186,7 @@ pub(super) fn replica(
         Some((height, committed.block.hash(), committed.result.hash()))
     });
     let bodies = opened.uncommitted.iter().cloned().filter_map(SealedBlock::new).collect();
-    let state = voter.as_ref().map(|voter| voter.votes.state()).unwrap_or_default();
+    let state = voter.as_ref().map(|voter| voter.record.clone()).unwrap_or_default();
     #[cfg(test)]
     let state = if makes(Mistake::VotesForgotten) { Default::default() } else { state };
     let rules = opened.ledger.version_at(tip.block);

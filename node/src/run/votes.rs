@@ -1,247 +1,181 @@
-//! The vote journal: a thread that makes records durable in order and says so (R10–R14).
+//! The thread that talks to the signer: it has records made durable in order, and says so (R10–R14).
 
 use super::fatal::Fatal;
 use super::metrics::{Metrics, Stage};
 #[cfg(test)]
 use super::world::{Mistake, makes};
 use crate::error::NodeError;
-use crate::files;
+use crate::signer::{Held, PING_EVERY, Signer, Voter};
+use quorate_consensus::message::Signable;
 use quorate_consensus::{DurableState, Input, PersistId, Record};
-use quorate_genesis::HotKeys;
-use quorate_journal::{Disk, FsDisk, Journal, Options, Owner, Position};
-use quorate_ledger::LedgerError;
-use quorate_types::codec::{decode, encode};
-use quorate_types::{ChainId, Height};
-use std::io::ErrorKind;
-use std::path::Path;
+use quorate_types::crypto::SecretKey;
+use quorate_types::{ChainId, PublicKey, Signature, ValidatorIndex, ValidatorSet};
 use std::sync::Arc;
 use std::time::Instant;
-use tokio::sync::mpsc;
+use tokio::sync::{mpsc, oneshot, watch};
 
-/// Kind of the journal's only records.
-const RECORD: u8 = 1;
-/// Records after which the state is written as one and what was before is pruned.
-const SNAPSHOT_RECORDS: usize = 50_000;
 /// Most records of one sync.
 const GROUP_MAX: usize = 256;
 
+type Call = Box<dyn FnOnce(&mut dyn Signer) -> Result<(), NodeError> + Send>;
+
 /// What the thread does, in this order.
-pub(super) enum VoteJob {
+enum VoteJob {
     /// Make a record of the key that votes durable.
     Record(PersistId, Record),
-    /// From now on records are of this journal: another key votes.
-    Journal(VoteJournal),
-    /// Erase keys with their record.
-    Erase(HotKeys),
+    /// Anything else, once the records before it are durable.
+    Call(Call),
 }
 
-/// The journal with the state that its records add up to.
-pub(super) struct VoteJournal {
-    owner: Owner,
-    journal: Journal,
-    state: DurableState,
-    records: usize,
+/// The way to the signer. `None` from any call: it has failed, and the thread has said so. A clone is another handle.
+#[derive(Clone)]
+pub(super) struct Votes {
+    chain: ChainId,
+    jobs: mpsc::UnboundedSender<VoteJob>,
+    /// The key that votes, with its secret if that is in this process.
+    key: watch::Sender<Option<(PublicKey, Option<SecretKey>)>>,
 }
-
-impl VoteJournal {
-    /// That of a consensus key, which votes on this chain and no other; `new`: there was none in its folder before.
-    ///
-    /// # Errors
-    /// As [`Self::open`] and [`Self::belong_to`].
-    pub(super) fn of(keys: &HotKeys, chain: ChainId, new: bool) -> Result<Self, NodeError> {
-        let folder = keys.record();
-        let votes = Self::open(&folder, keys.owner())?;
-        votes.belong_to(&folder, chain, new)?;
-        Ok(votes)
-    }
-
-    /// Opens or makes the journal of a vote record and reads it.
-    pub(super) fn open(folder: &Path, owner: Owner) -> Result<Self, LedgerError> {
-        Self::open_on(Arc::new(FsDisk), folder, owner)
-    }
-
-    /// The same on any disk.
-    pub(super) fn open_on(disk: Arc<dyn Disk>, folder: &Path, owner: Owner) -> Result<Self, LedgerError> {
-        let (journal, recovered) = Journal::open(disk, folder, owner, Options::votes())?;
-        if let Some(torn) = recovered.torn_tail {
-            tracing::warn!(position = %torn.position, bytes = torn.bytes, "discarded unsynced votes");
-        }
-        let mut state = DurableState::default();
-        let mut records = 0;
-        for entry in journal.scan(recovered.first) {
-            let entry = entry?;
-            let record: Record = decode(&entry.payload).map_err(|error| LedgerError::Damaged {
-                height: Height::ZERO,
-                what: format!("vote journal at {}: {error}", entry.position),
-            })?;
-            state.apply(record);
-            records += 1;
-        }
-        Ok(Self { owner, journal, state, records })
-    }
-
-    /// Binds the record to a chain. A key votes on one: what it has signed on another would hold it back here. A record
-    /// that names none is of the chain in its data folder, if that is not new.
-    ///
-    /// # Errors
-    /// [`NodeError::VotedElsewhere`]; when the file that says so can be neither read nor written.
-    pub(super) fn belong_to(&self, folder: &Path, chain: ChainId, new: bool) -> Result<(), NodeError> {
-        let (path, ours) = (folder.join("CHAIN"), chain.to_string());
-        let found = match std::fs::read_to_string(&path) {
-            Ok(found) if found == ours => return Ok(()),
-            Ok(found) => Some(found),
-            Err(error) if error.kind() == ErrorKind::NotFound => {
-                new.then(|| "that data/ was of before".to_owned())
-            }
-            Err(error) => return Err(NodeError::file("read", &path)(error)),
-        };
-        match found {
-            Some(found) if !self.state.is_unused() => {
-                Err(NodeError::VotedElsewhere { found, expected: chain })
-            }
-            _ => files::replace(&path, ours.as_bytes()),
-        }
-    }
-
-    /// What the records add up to.
-    pub(super) fn state(&self) -> DurableState {
-        self.state.clone()
-    }
-
-    fn append(&mut self, record: Record) -> Result<Position, LedgerError> {
-        let position = self.journal.append(RECORD, &encode(&record))?;
-        self.state.apply(record);
-        self.records += 1;
-        Ok(position)
-    }
-
-    fn snapshot(&mut self) -> Result<(), LedgerError> {
-        if let Some((height, _)) = self.state.commits.last_key_value() {
-            let height = *height;
-            self.state.forget(height);
-        }
-        let snapshot = Record::Snapshot(Box::new(self.state.clone()));
-        let position = self.append(snapshot)?;
-        self.journal.sync()?;
-        self.journal.prune_before(position)?;
-        self.records = 1;
-        Ok(())
-    }
-
-    fn write(&mut self, records: impl Iterator<Item = Record>) -> Result<(), LedgerError> {
-        for record in records {
-            self.append(record)?;
-        }
-        #[cfg(test)]
-        if makes(Mistake::VotesNotDurable) {
-            return Ok(());
-        }
-        self.journal.sync()?;
-        if self.records >= SNAPSHOT_RECORDS { self.snapshot() } else { Ok(()) }
-    }
-}
-
-/// The thread's own: the journal of the key that votes. Without one nothing is signed, and nothing has to last.
-pub(super) struct Votes(pub(super) Option<VoteJournal>);
 
 impl Votes {
-    /// Starts the thread; gives where its jobs go.
+    /// Starts the thread, with the key that the signer has taken up.
     pub(super) fn start(
-        self,
-        core: mpsc::UnboundedSender<Input>,
+        thread: VoteThread,
+        chain: ChainId,
+        voter: Option<Voter>,
         fatal: &Fatal,
-        metrics: Metrics,
-    ) -> Result<mpsc::UnboundedSender<VoteJob>, NodeError> {
+    ) -> Result<Self, NodeError> {
         let ((jobs, queue), failed) = (mpsc::unbounded_channel(), fatal.clone());
-        fatal.thread("votes", move || self.run(queue, &core, &failed, &metrics))?;
-        Ok(jobs)
+        fatal.thread("votes", move || thread.run(queue, &failed))?;
+        Ok(Self { chain, jobs, key: watch::Sender::new(voter.map(|voter| (voter.key, voter.secret))) })
     }
 
-    /// Makes what comes in durable, as many records with one sync as are there, until the core is gone.
-    pub(super) fn run(
-        mut self,
-        mut jobs: mpsc::UnboundedReceiver<VoteJob>,
-        core: &mpsc::UnboundedSender<Input>,
-        fatal: &Fatal,
-        metrics: &Metrics,
-    ) {
-        let (mut group, mut records) = (Vec::with_capacity(GROUP_MAX), Vec::with_capacity(GROUP_MAX));
+    /// The core hears when it is durable.
+    pub(super) fn persist(&self, id: PersistId, record: Record) {
+        let _ = self.jobs.send(VoteJob::Record(id, record));
+    }
+
+    fn call(&self, call: impl FnOnce(&mut dyn Signer) -> Result<(), NodeError> + Send + 'static) {
+        let _ = self.jobs.send(VoteJob::Call(Box::new(call)));
+    }
+
+    async fn ask<T: Send + 'static>(
+        &self,
+        question: impl FnOnce(&mut dyn Signer) -> Result<T, NodeError> + Send + 'static,
+    ) -> Option<T> {
+        let (answer, answered) = oneshot::channel();
+        self.call(move |signer| question(signer).map(|said| drop(answer.send(said))));
+        answered.await.ok()
+    }
+
+    /// The key that votes.
+    pub(super) fn key(&self) -> Option<PublicKey> {
+        self.key.borrow().as_ref().map(|(key, _)| *key)
+    }
+
+    pub(super) async fn keys(&self) -> Option<Held> {
+        self.ask(|signer| signer.keys()).await
+    }
+
+    /// Votes with the key that has a seat in this set, or with none; gives the seat, and what the key has signed.
+    pub(super) async fn take_seat(&self, set: Arc<ValidatorSet>) -> Option<(ValidatorIndex, DurableState)> {
+        self.key.send_replace(None);
+        let seats = Arc::clone(&set);
+        let Voter { key, secret, record } = self.ask(move |signer| signer.take_seat(&seats, false)).await??;
+        self.key.send_replace(Some((key, secret)));
+        Some((set.index_of(key)?, record))
+    }
+
+    /// Ready at once where the key is in this process.
+    pub(super) async fn sign(&self, what: Signable) -> Option<Signature> {
+        if let (_, Some(secret)) = self.key.borrow().as_ref()? {
+            return Some(what.sign(self.chain, secret));
+        }
+        self.ask(move |signer| signer.sign(what)).await
+    }
+
+    /// Erases the consensus keys whose time is over. One that stays is tried again with the next start or epoch.
+    pub(super) fn erase(&self, is_over: impl Fn(PublicKey) -> bool + Send + 'static) {
+        self.call(move |signer| {
+            let mut over = signer.keys()?.consensus.into_iter().filter(|key| is_over(*key));
+            over.try_for_each(|key| signer.erase(key))
+        });
+    }
+
+    /// Tells a signer in another process that this node is still there, until that fails.
+    pub(super) async fn ping(self) {
+        while self.ask(|signer| signer.write(Vec::new())).await.is_some() {
+            tokio::time::sleep(PING_EVERY).await;
+        }
+    }
+}
+
+/// What the thread owns.
+pub(super) struct VoteThread {
+    pub(super) signer: Box<dyn Signer>,
+    pub(super) core: mpsc::UnboundedSender<Input>,
+    pub(super) metrics: Metrics,
+}
+
+impl VoteThread {
+    /// Works until the node is gone, or the vote record.
+    fn run(mut self, mut jobs: mpsc::UnboundedReceiver<VoteJob>, fatal: &Fatal) {
+        let mut group = Vec::with_capacity(GROUP_MAX);
         while jobs.blocking_recv_many(&mut group, GROUP_MAX) > 0 {
-            for job in group.drain(..) {
-                let other = match job {
-                    VoteJob::Record(id, record) => {
-                        records.push((id, record));
-                        continue;
+            match self.work(group.drain(..)) {
+                Ok(()) => {}
+                Err(NodeError::Ledger(error)) => return fatal.failed("the vote journal", &error),
+                Err(error) => return fatal.lost_signer(&error),
+            }
+        }
+    }
+
+    /// Records in a row take one sync.
+    fn work(&mut self, jobs: impl Iterator<Item = VoteJob>) -> Result<(), NodeError> {
+        let mut records = Vec::new();
+        for job in jobs {
+            match job {
+                VoteJob::Record(id, record) => records.push((id, record)),
+                VoteJob::Call(call) => {
+                    self.write(std::mem::take(&mut records))?;
+                    match call(&mut *self.signer) {
+                        Ok(()) => {}
+                        Err(error @ (NodeError::Ledger(_) | NodeError::SignerGone { .. })) => return Err(error),
+                        Err(error) => tracing::error!(%error, "mend this node's keys, and start it again"),
                     }
-                    other => other,
-                };
-                // What came before is the last key's.
-                if !self.write(&mut records, core, fatal, metrics) {
-                    return;
-                }
-                match other {
-                    VoteJob::Journal(journal) => self.0 = Some(journal),
-                    VoteJob::Erase(keys) => self.erase(&keys),
-                    VoteJob::Record(..) => {}
                 }
             }
-            if !self.write(&mut records, core, fatal, metrics) {
-                return;
-            }
         }
+        self.write(records)
     }
 
-    /// Whether it can go on.
-    fn write(
-        &mut self,
-        records: &mut Vec<(PersistId, Record)>,
-        core: &mpsc::UnboundedSender<Input>,
-        fatal: &Fatal,
-        metrics: &Metrics,
-    ) -> bool {
-        let Some(last) = records.last().map(|(id, _)| *id) else { return true };
-        let (began, records) = (Instant::now(), records.drain(..).map(|(_, record)| record));
-        let written = match &mut self.0 {
-            Some(journal) => journal.write(records),
-            None => Ok(drop(records)),
-        };
-        match written {
-            Ok(()) => {
-                metrics.stage(Stage::Persist, began);
-                let _ = core.send(Input::Persisted(last));
-            }
-            #[cfg(test)]
-            Err(_) if makes(Mistake::FailedDiskIgnored) => drop(core.send(Input::Persisted(last))),
-            Err(error) => {
-                fatal.failed("the vote journal", &error);
-                return false;
-            }
-        }
-        true
-    }
-
-    /// A key that is not erased is tried again with the next start, and with the next epoch.
-    fn erase(&mut self, keys: &HotKeys) {
-        if self.0.as_ref().is_some_and(|journal| journal.owner == keys.owner()) {
-            self.0 = None;
-        }
-        match keys.erase() {
-            Ok(()) => {
-                tracing::info!(key = %keys.consensus().public(), "erased a consensus key whose time is over")
-            }
-            Err(error) => tracing::error!(%error, "a consensus key whose time is over is still there"),
-        }
+    fn write(&mut self, records: Vec<(PersistId, Record)>) -> Result<(), NodeError> {
+        let Some(last) = records.last().map(|(id, _)| *id) else { return Ok(()) };
+        let began = Instant::now();
+        let written = self.signer.write(records.into_iter().map(|(_, record)| record).collect());
+        #[cfg(test)]
+        let written = if makes(Mistake::FailedDiskIgnored) { Ok(()) } else { written };
+        written?;
+        self.metrics.stage(Stage::Persist, began);
+        let _ = self.core.send(Input::Persisted(last));
+        Ok(())
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use quorate_journal::MemDisk;
-    use quorate_types::certificate::PrepareVote;
-    use quorate_types::{BlockHash, Epoch, View};
+    use crate::signer::Keeper;
+    use crate::signer::journal::VoteJournal;
+    use quorate_journal::{MemDisk, Owner};
+    use std::path::Path;
 
     const OWNER: Owner = Owner::Votes([7; 16]);
+
+    fn thread(journal: VoteJournal, core: mpsc::UnboundedSender<Input>) -> VoteThread {
+        let mut keeper = Keeper::new(Path::new("no keys"), ChainId([1; 32]));
+        keeper.vote_by(&SecretKey::from_seed(&[1; 32]), journal);
+        VoteThread { signer: Box::new(keeper), core, metrics: Metrics::new() }
+    }
 
     #[test]
     fn a_sync_makes_so_many_records_durable_and_the_next_waits_for_its_own() {
@@ -253,7 +187,7 @@ mod tests {
         }
         drop(records);
         let ((core, mut told), (fatal, mut failed)) = (mpsc::unbounded_channel(), Fatal::new());
-        Votes(Some(votes)).run(queue, &core, &fatal, &Metrics::new());
+        thread(votes, core).run(queue, &fatal);
         for number in [GROUP_MAX as u64, GROUP_MAX as u64 + 1] {
             assert!(matches!(told.try_recv(), Ok(Input::Persisted(PersistId(last))) if last == number));
         }
@@ -272,52 +206,11 @@ mod tests {
         records.send(VoteJob::Record(PersistId(1), Record::Start(1))).unwrap();
         drop(records);
         let ((core, mut told), (fatal, mut failed)) = (mpsc::unbounded_channel(), Fatal::new());
-        Votes(Some(votes)).run(queue, &core, &fatal, &Metrics::new());
+        thread(votes, core).run(queue, &fatal);
         assert!(told.try_recv().is_err() && failed.try_recv().is_err());
         assert!(
             fatal.shortage().borrow().as_ref().is_some_and(|shortage| shortage.why.contains("vote journal"))
         );
     }
 
-    #[test]
-    fn a_key_that_has_voted_stays_on_its_chain() {
-        let folder = tempfile::tempdir().unwrap();
-        let mut votes = VoteJournal::open(folder.path(), OWNER).unwrap();
-        let [wrong, right] = [ChainId([1; 32]), ChainId([2; 32])];
-        votes.write([Record::Start(1)].into_iter()).unwrap();
-        votes.belong_to(folder.path(), wrong, true).unwrap();
-        votes.belong_to(folder.path(), right, true).unwrap();
-        let vote =
-            PrepareVote { epoch: Epoch(0), view: View(0), height: Height(1), block: BlockHash([1; 32]) };
-        votes.write([Record::Prepare(vote)].into_iter()).unwrap();
-        votes.belong_to(folder.path(), right, true).unwrap();
-        let refused =
-            |new| matches!(votes.belong_to(folder.path(), wrong, new), Err(NodeError::VotedElsewhere { .. }));
-        assert!(refused(true) && refused(false));
-        // One that does not say where it has voted.
-        std::fs::remove_file(folder.path().join("CHAIN")).unwrap();
-        assert!(refused(true));
-        votes.belong_to(folder.path(), right, false).unwrap();
-        assert!(refused(false));
-    }
-
-    #[test]
-    fn what_is_said_to_be_durable_is_there_again_and_snapshots_keep_it() {
-        let folder = tempfile::tempdir().unwrap();
-        let mut votes = VoteJournal::open(folder.path(), OWNER).unwrap();
-        let vote = |height| PrepareVote {
-            epoch: Epoch(0),
-            view: View(0),
-            height: Height(height),
-            block: BlockHash([u8::try_from(height).unwrap(); 32]),
-        };
-        votes.write([Record::Start(1), Record::Prepare(vote(1))].into_iter()).unwrap();
-        votes.snapshot().unwrap();
-        votes.write([Record::Prepare(vote(2))].into_iter()).unwrap();
-        let state = votes.state();
-        drop(votes);
-        let again = VoteJournal::open(folder.path(), OWNER).unwrap();
-        assert_eq!(again.state(), state);
-        assert_eq!((again.state().starts, again.state().prepares.len()), (1, 2));
-    }
 }

@@ -60,7 +60,7 @@ async fn node(config: Config) -> Node {
 
 impl Node {
     fn key(&self) -> NetworkKey {
-        self.network.local_key()
+        self.network.present_key()
     }
 
     fn address(&self) -> PeerAddress {

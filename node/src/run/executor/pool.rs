@@ -10,8 +10,8 @@ use crate::run::world::{Mistake, makes};
 use quorate_consensus::{Input, Pending};
 use quorate_mempool::{Chance, Upcoming};
 use quorate_rpc::Rejection;
-use quorate_types::execution::{Admission, check_form};
-use quorate_types::{Block, TimestampMs, Transaction, TransactionId};
+use quorate_types::execution::{Admission, InvalidTransaction, check_form};
+use quorate_types::{AccountId, Block, TimestampMs, Transaction, TransactionId};
 use std::path::Path;
 use std::sync::LazyLock;
 use std::time::{Duration, Instant};
@@ -128,7 +128,7 @@ impl Executor {
         check_form(&transaction, reader.chain(), self.ledger.tip().height.next())?;
         let next = self.admission(&reader).check(&transaction)?;
         let before = self.pool.displaced();
-        self.drop_overdue();
+        self.drop_void_decisions(transaction.body().account);
         let decision = transaction.is_decision().then(|| transaction.id());
         let displaced = self.pool.take_in(transaction, next, pool_time())?;
         self.decisions.extend(decision);
@@ -147,17 +147,18 @@ impl Executor {
         Ok(())
     }
 
-    /// Changes of seats that the new key's holder signed too long ago: another one with the same nonce may come.
-    fn drop_overdue(&mut self) {
-        let at = self.quota_time(self.ledger.tip().block);
-        let pool = &mut self.pool;
-        self.decisions.retain(|id| {
-            let overdue = pool.get(*id).is_none_or(|transaction| transaction.is_overdue(at));
-            if overdue {
-                pool.remove(*id);
-            }
-            !overdue
-        });
+    /// A decision whose signatures count no more, as time has passed or seats have changed, must not hold its account's nonce.
+    fn drop_void_decisions(&mut self, account: AccountId) {
+        let is_void = |transaction: &&Transaction| {
+            let reader = self.ledger.reader();
+            matches!(self.admission(&reader).check(transaction), Err(InvalidTransaction::Undecided(_)))
+        };
+        let waiting = self.decisions.iter().filter_map(|id| self.pool.get(*id));
+        let own = waiting.filter(|transaction| transaction.body().account == account);
+        for id in own.filter(is_void).map(Transaction::id).collect::<Vec<_>>() {
+            self.pool.remove(id);
+        }
+        self.decisions.retain(|id| self.pool.contains(*id));
     }
 
     pub(super) fn oldest(&self, first: Option<TransactionId>, age: Duration) -> Vec<Transaction> {

@@ -4,8 +4,10 @@
 use super::super::Node;
 use super::super::fatal::Fatal;
 
-use super::super::start::{self, Stored, Voter};
-use super::super::votes::VoteJournal;
+use super::super::start::{self, Stored};
+use crate::signer::journal::VoteJournal;
+use crate::signer::{Keeper, Signer};
+use quorate_genesis::HotKeys;
 use super::members::others;
 use super::patience;
 use super::wires::Wires;
@@ -151,10 +153,11 @@ impl Disks {
         let (folder, store) = (Path::new("chain"), Box::new(self.store));
         let opened =
             config.ledger.open_with(Arc::clone(&journals), folder, store, &config.genesis.to_state())?;
-        let keys = &config.keys.hot()[0];
+        let keys = HotKeys::all(&config.home)?.remove(0);
         let votes = VoteJournal::open_on(journals, Path::new("votes"), keys.owner())?;
-        let voter = Some(Voter { key: keys.consensus().secret().clone(), votes });
-        Ok(Stored { opened, voter, kept: Vec::new() })
+        let mut keeper = Keeper::new(&config.home, config.genesis.chain_id());
+        let (held, voter) = (keeper.keys()?, Some(keeper.vote_by(keys.consensus().secret(), votes)));
+        Ok(Stored { opened, signer: Box::new(keeper), held, voter, kept: Vec::new() })
     }
 }
 
@@ -178,8 +181,8 @@ async fn open(
     });
     let stored = stored.await.unwrap()?;
     assert_eq!(stored.opened.report.rebuilt, None, "the store was not left whole");
-    let (chain, key) = (config.genesis.chain_id(), config.keys.network(config.genesis.validator_set()));
-    let (network, events) = wires.plug_in(seat, key.secret(), chain, others(&config.genesis, key)).await;
+    let (chain, key) = (config.genesis.chain_id(), &stored.held.network[0]);
+    let (network, events) = wires.plug_in(seat, key, chain, others(&config.genesis, key)).await;
     let (fatal, reasons) = Fatal::new();
     let node = Node::wire(&config, stored, network, events, &fatal)?;
     let view = node.view(&config, Arc::new(|_| Ok(())), &fatal);

@@ -3,7 +3,7 @@
 use super::machine::Machine;
 use super::plan::{Plan, VALIDATORS};
 use super::wires::{Wires, address};
-use quorate_genesis::{Genesis, GenesisAccount, KeyFile, member};
+use quorate_genesis::{Genesis, GenesisAccount, member};
 use quorate_p2p::{NetworkKey, PeerAddress};
 use quorate_types::crypto::SecretKey;
 use quorate_types::parameters::Parameters;
@@ -20,7 +20,7 @@ fn parameters() -> Parameters {
 }
 
 /// All members but the one with this key, where genesis says that they are.
-pub(super) fn others(genesis: &Genesis, own: &KeyFile) -> Vec<PeerAddress> {
+pub(super) fn others(genesis: &Genesis, own: &SecretKey) -> Vec<PeerAddress> {
     let others = genesis.members().iter().filter(|card| card.validator.network != own.public());
     let address = |card: &Card| PeerAddress {
         key: NetworkKey(card.validator.network.0),

@@ -9,8 +9,8 @@ use std::sync::OnceLock;
 
 /// A guarantee broken on purpose.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in super::super) enum Mistake {
-    /// `votes.rs`: records are said to be durable before they are.
+pub(crate) enum Mistake {
+    /// `signer/journal.rs`: records are said to be durable before they are.
     VotesNotDurable,
     /// `votes.rs`: a failed disk is passed over.
     FailedDiskIgnored,
@@ -33,7 +33,7 @@ pub(in super::super) enum Mistake {
 }
 
 /// Whether this process makes the mistake.
-pub(in super::super) fn makes(mistake: Mistake) -> bool {
+pub(crate) fn makes(mistake: Mistake) -> bool {
     static MADE: OnceLock<Option<String>> = OnceLock::new();
     let made = MADE.get_or_init(|| std::env::var("QUORATE_MISTAKE").ok());
     made.as_ref().is_some_and(|made| *made == format!("{mistake:?}"))

@@ -34,7 +34,7 @@ mod traitor;
 mod verdict;
 mod wires;
 
-pub(super) use mistakes::{Mistake, makes};
+pub(crate) use mistakes::{Mistake, makes};
 use plan::Plan;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};

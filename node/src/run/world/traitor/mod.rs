@@ -147,11 +147,12 @@ impl Traitor {
         runtime.spawn(async move {
             let chain = config.genesis.chain_id();
             let set = config.genesis.validator_set().clone();
-            let own = config.keys.network(&set);
+            let keys = quorate_genesis::OwnKeys::load(&config.home).unwrap();
+let own = keys.network()[0].secret();
             let peers = others(&config.genesis, own);
             let others = peers.iter().map(|peer| peer.key).collect();
-            let (network, events) = wires.plug_in(seat, own.secret(), chain, peers).await;
-            let (index, keys) = config.keys.seated(&set).unwrap();
+            let (network, events) = wires.plug_in(seat, own, chain, peers).await;
+            let (index, keys) = keys.seated(&set).unwrap();
             let key = keys.consensus().secret().clone();
             let means =
                 Means { network, chain, seat: index, key, set, others, doors, heard: Arc::default(), seed };

@@ -1,0 +1,84 @@
+//! What a consensus key is asked to sign, wherever that key is.
+
+use borsh::io::{Read, Result, Write};
+use borsh::{BorshDeserialize, BorshSerialize};
+use quorate_types::codec::{encode, invalid};
+use quorate_types::crypto::{Domain, SecretKey};
+use quorate_types::proof::Attestation;
+use quorate_types::{ChainId, Signature};
+
+/// All that a running validator signs. Cards and changes of seats are not among it.
+const DOMAINS: [Domain; 11] = [
+    Domain::Proposal,
+    Domain::Prepare,
+    Domain::Commit,
+    Domain::Ask,
+    Domain::ViewChange,
+    Domain::NewView,
+    Domain::Status,
+    Domain::Suspect,
+    Domain::Recall,
+    Domain::Newest,
+    Domain::Attest,
+];
+
+/// The payload of a message or an attestation, with its domain. Encoded: the tag and the payload, each behind its length.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Signable {
+    domain: Domain,
+    payload: Vec<u8>,
+}
+
+impl Signable {
+    pub(super) fn new<T: BorshSerialize>(domain: Domain, payload: &T) -> Self {
+        Self { domain, payload: encode(payload) }
+    }
+
+    /// Signs it.
+    #[must_use]
+    pub fn sign(&self, chain: ChainId, key: &SecretKey) -> Signature {
+        key.sign(self.domain, chain, &Encoded(&self.payload))
+    }
+}
+
+impl From<&Attestation> for Signable {
+    fn from(attestation: &Attestation) -> Self {
+        Self::new(Domain::Attest, attestation)
+    }
+}
+
+/// Bytes that are an encoding already.
+struct Encoded<'a>(&'a [u8]);
+
+impl BorshSerialize for Encoded<'_> {
+    fn serialize<W: Write>(&self, writer: &mut W) -> Result<()> {
+        writer.write_all(self.0)
+    }
+}
+
+impl BorshSerialize for Signable {
+    fn serialize<W: Write>(&self, writer: &mut W) -> Result<()> {
+        (self.domain.tag(), &self.payload).serialize(writer)
+    }
+}
+
+impl BorshDeserialize for Signable {
+    fn deserialize_reader<R: Read>(reader: &mut R) -> Result<Self> {
+        let (tag, payload) = <(Vec<u8>, Vec<u8>)>::deserialize_reader(reader)?;
+        let domain = DOMAINS.into_iter().find(|domain| domain.tag() == tag);
+        Ok(Self { domain: domain.ok_or_else(|| invalid("nothing that a running validator signs"))?, payload })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_types::codec::decode;
+
+    #[test]
+    fn nobody_can_ask_for_a_signature_under_a_card_or_a_change_of_seats() {
+        let sent = |domain| decode::<Signable>(&encode(&Signable::new(domain, &7u8)));
+        assert_eq!(sent(Domain::Commit).unwrap(), Signable::new(Domain::Commit, &7u8));
+        assert!(sent(Domain::Seat).is_err() && sent(Domain::CardPossession).is_err());
+    }
+}

@@ -1,0 +1,47 @@
+//! `quorate signer`.
+
+use super::log::Log;
+use crate::config::{ConfigFile, load_genesis};
+use crate::error::NodeError;
+use crate::signals::stop_signals;
+use crate::signer::{Keeper, Link, Server, Signer};
+use clap::Args;
+use std::path::{Path, PathBuf};
+
+/// Keep a validator's consensus key and vote record apart from its node, and sign for one node at a time.
+///
+/// The node finds it by `quorate node --signer ADDRESS`, and needs no keys of its own. `quorate validator join` and `renew`
+/// work on the signer's folder.
+#[derive(Debug, Args)]
+pub(crate) struct SignerArgs {
+    /// The folder that `quorate keys new` made, with genesis.json.
+    #[arg(long, value_name = "DIR")]
+    home: PathBuf,
+    /// The path of a Unix socket, for its owner and group; or `tls://ADDRESS:PORT`.
+    #[arg(long, value_name = "ADDRESS")]
+    listen: String,
+    /// For TLS: PEM file with the signer's certificate and, after it, its key.
+    #[arg(long, value_name = "FILE")]
+    signer_identity: Option<PathBuf>,
+    /// For TLS: PEM file with the authority that has certified the node, and nobody else.
+    #[arg(long, value_name = "FILE")]
+    signer_ca: Option<PathBuf>,
+}
+
+/// Runs until it is told to stop; all that it has answered is durable by then.
+pub(crate) fn run(args: &SignerArgs) -> Result<(), NodeError> {
+    let (identity, ca) = (args.signer_identity.as_deref(), args.signer_ca.as_deref());
+    let link = Link::new(&args.listen, Path::new("."), identity, ca)?;
+    let (_log, _written) = Log::start(&ConfigFile::load(&args.home)?)?;
+    let chain = load_genesis(&args.home)?.0.chain_id();
+    let keys = Keeper::new(&args.home, chain).keys()?.consensus;
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+    runtime.map_err(NodeError::system("cannot start the runtime"))?.block_on(async {
+        let (stop, server) = (stop_signals()?, Server::bind(&link, &args.home, chain).await?);
+        tracing::info!(%link, %chain, keys = keys.len(), "waiting for a node: quorate node --signer ADDRESS");
+        tokio::select! {
+            () = stop.received() => Ok(()),
+            failed = server.run() => failed,
+        }
+    })
+}

@@ -1,0 +1,109 @@
+//! By which network key the peers know this node. It has two while its keys are renewed, and a peer admits the new one only once
+//! it has committed the renewal itself (R50). So:
+//!
+//! - the old key stays in use until a quorum has ended the old epoch: this node may hold the only certificate of that;
+//! - a node that nobody admits tries its other keys: it may have been away for the renewal, or the others have.
+
+use super::neighbours;
+use super::seats::Seats;
+use super::votes::Votes;
+use crate::signer::Held;
+use futures::StreamExt;
+use quorate_consensus::message::EpochContext;
+use quorate_ledger::Reader;
+use quorate_p2p::{Network, NetworkKey};
+use quorate_types::crypto::SecretKey;
+use quorate_types::{Epoch, Height};
+use std::ops::RangeInclusive;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+use tokio::sync::watch;
+
+/// How long nobody may be connected before another key is tried: longer than either side waits between two dials.
+const ALONE_FOR: Duration = Duration::from_secs(6);
+/// The first pause between two looks at the peers, which doubles; the epoch may wait for this node meanwhile.
+const FIRST_PAUSE: Duration = Duration::from_millis(5);
+/// The longest.
+const LAST_PAUSE: Duration = Duration::from_secs(1);
+/// Validators that are asked at once.
+const ASKED_AT_ONCE: usize = 16;
+
+/// Changes the network's key when it is time.
+pub(super) struct KeyChanger {
+    pub(super) network: Network,
+    pub(super) context: watch::Receiver<Arc<EpochContext>>,
+    pub(super) reader: Reader,
+    pub(super) votes: Votes,
+    pub(super) held: Held,
+}
+
+fn public(key: &SecretKey) -> NetworkKey {
+    NetworkKey(key.public().0)
+}
+
+impl KeyChanger {
+    /// Works until the core is gone, or the network cannot go on.
+    pub(super) async fn run(mut self) -> Result<(), quorate_p2p::Error> {
+        let (mut pause, mut heard) = (FIRST_PAUSE, Instant::now());
+        loop {
+            if !self.network.connected().is_empty() {
+                heard = Instant::now();
+            }
+            let next = if heard.elapsed() < ALONE_FOR { self.due().await } else { self.another() };
+            if let Some(key) = next {
+                self.network.change_key(*key.seed()).await?;
+                heard = Instant::now();
+            }
+            tokio::select! {
+                changed = self.context.changed() => {
+                    if changed.is_err() {
+                        return Ok(());
+                    }
+                    pause = FIRST_PAUSE;
+                }
+                () = tokio::time::sleep(pause) => pause = (2 * pause).min(LAST_PAUSE),
+            }
+            // Keys are made and erased while the node runs.
+            if (pause == FIRST_PAUSE || heard.elapsed() >= ALONE_FOR)
+                && let Some(held) = self.votes.keys().await
+            {
+                self.held = held;
+            }
+        }
+    }
+
+    /// The key after the one in use, if there is another.
+    fn another(&self) -> Option<SecretKey> {
+        let (keys, in_use) = (&self.held.network, self.network.present_key());
+        let later = keys.iter().skip_while(|key| public(key) != in_use);
+        later.chain(keys).find(|key| public(key) != in_use).cloned()
+    }
+
+    /// The key that the set names, if it is not in use and the others expect it.
+    async fn due(&self) -> Option<SecretKey> {
+        let (epoch, in_use) = (Arc::clone(&self.context.borrow()), self.network.present_key());
+        let named = self.held.network_in(&epoch.set).filter(|key| public(key) != in_use)?;
+        // A key that was merely tried may be that of an epoch which this node has yet to reach.
+        let highest = if self.is_over(in_use, epoch.epoch) { Height(u64::MAX) } else { self.reader.tip().height };
+        self.is_quorum_at(&epoch, epoch.start_height..=highest).await.then(|| named.clone())
+    }
+
+    fn is_over(&self, key: NetworkKey, now: Epoch) -> bool {
+        let before = self.reader.validators_of(Epoch(now.0.saturating_sub(1))).ok().flatten();
+        let is_erased = self.held.network.iter().all(|held| public(held) != key);
+        is_erased || before.is_some_and(|set| Seats::of(&set).seat_of(key).is_some())
+    }
+
+    /// Whether the validators that say to be at these heights make a quorum with this one.
+    async fn is_quorum_at(&self, epoch: &EpochContext, heights: RangeInclusive<Height>) -> bool {
+        let seats = Seats::of(&epoch.set).keys().to_vec();
+        let asks = futures::stream::iter(seats).map(|peer| neighbours::ask(self.network.clone(), peer));
+        let (mut answers, mut missing) = (asks.buffer_unordered(ASKED_AT_ONCE), epoch.set.quorum().q() - 1);
+        while missing > 0
+            && let Some((_, said)) = answers.next().await
+        {
+            missing -= usize::from(said.is_some_and(|said| heights.contains(&said.height)));
+        }
+        missing == 0
+    }
+}

@@ -1,0 +1,78 @@
+//! The hot keys of a folder, and the record of the one that votes.
+
+use super::custody::{Held, Signer, Voter};
+use super::journal::VoteJournal;
+use crate::error::NodeError;
+use quorate_consensus::Record;
+use quorate_consensus::message::Signable;
+use quorate_genesis::{HotKeys, OwnKeys};
+use quorate_types::crypto::SecretKey;
+use quorate_types::{ChainId, PublicKey, Signature};
+use std::path::{Path, PathBuf};
+
+/// Signs in this process.
+pub(crate) struct Keeper {
+    home: PathBuf,
+    chain: ChainId,
+    voting: Option<(SecretKey, VoteJournal)>,
+}
+
+impl Keeper {
+    /// No key votes yet.
+    pub(crate) fn new(home: &Path, chain: ChainId) -> Self {
+        if let Err(error) = HotKeys::finish_erasing(home) {
+            tracing::error!(%error, "a consensus key whose time is over is still there");
+        }
+        Self { home: home.to_owned(), chain, voting: None }
+    }
+
+    /// Votes with this key, by this record.
+    pub(crate) fn vote_by(&mut self, key: &SecretKey, journal: VoteJournal) -> Voter {
+        let voter = Voter { key: key.public(), secret: Some(key.clone()), record: journal.state() };
+        self.voting = Some((key.clone(), journal));
+        voter
+    }
+
+    fn find(&self, key: PublicKey) -> Result<Option<HotKeys>, NodeError> {
+        Ok(HotKeys::all(&self.home)?.into_iter().find(|keys| keys.consensus().public() == key))
+    }
+}
+
+impl Signer for Keeper {
+    fn keys(&mut self) -> Result<Held, NodeError> {
+        let keys = OwnKeys::load(&self.home)?;
+        Ok(Held {
+            consensus: keys.hot().iter().map(|keys| keys.consensus().public()).collect(),
+            network: keys.network().iter().map(|file| file.secret().clone()).collect(),
+        })
+    }
+
+    fn take_up(&mut self, key: PublicKey, new: bool) -> Result<Voter, NodeError> {
+        self.voting = None;
+        let gone = || NodeError::Usage(format!("the consensus key {key} is not in {}", self.home.display()));
+        let keys = self.find(key)?.ok_or_else(gone)?;
+        let journal = VoteJournal::of(&keys, self.chain, new)?;
+        Ok(self.vote_by(keys.consensus().secret(), journal))
+    }
+
+    fn write(&mut self, records: Vec<Record>) -> Result<(), NodeError> {
+        match &mut self.voting {
+            Some((_, journal)) if !records.is_empty() => Ok(journal.write(records)?),
+            _ => Ok(()),
+        }
+    }
+
+    fn sign(&mut self, what: Signable) -> Result<Signature, NodeError> {
+        let (key, _) = self.voting.as_ref().ok_or_else(|| NodeError::Usage("no key votes".to_owned()))?;
+        Ok(what.sign(self.chain, key))
+    }
+
+    fn erase(&mut self, key: PublicKey) -> Result<(), NodeError> {
+        self.voting.take_if(|(voting, _)| voting.public() == key);
+        if let Some(keys) = self.find(key)? {
+            keys.erase()?;
+            tracing::info!(%key, "erased a consensus key whose time is over");
+        }
+        Ok(())
+    }
+}

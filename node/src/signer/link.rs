@@ -1,0 +1,105 @@
+//! The connection between a node and its signer: a Unix socket, or TLS on which each shows the other a certificate.
+
+use crate::error::NodeError;
+use crate::files::read_text;
+use quorate_genesis::is_host_port;
+use rustls::crypto::ring;
+use rustls::pki_types::pem::PemObject;
+use rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use rustls::server::WebPkiClientVerifier;
+use rustls::version::TLS13;
+use rustls::{ClientConfig, RootCertStore, ServerConfig};
+use std::fmt;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+/// Where a signer listens, as either end knows it.
+#[derive(Clone, Debug)]
+pub(crate) enum Link {
+    /// Whoever may open the file is served.
+    Socket(PathBuf),
+    /// `host:port`; whoever the authority has certified is served.
+    Tls(String, Certificates),
+}
+
+/// PEM files of one end.
+#[derive(Clone, Debug)]
+pub(crate) struct Certificates {
+    /// Its own certificate and key.
+    identity: PathBuf,
+    /// Who has signed the other end's.
+    ca: PathBuf,
+}
+
+impl Link {
+    /// `tls://HOST:PORT` with both files, or the path of a socket with neither; paths are from `folder` on.
+    pub(crate) fn new(
+        address: &str,
+        folder: &Path,
+        identity: Option<&Path>,
+        ca: Option<&Path>,
+    ) -> Result<Self, NodeError> {
+        match (address.strip_prefix("tls://"), identity, ca) {
+            (Some(address), Some(identity), Some(ca)) if is_host_port(address) => {
+                let files = Certificates { identity: folder.join(identity), ca: folder.join(ca) };
+                Ok(Self::Tls(address.to_owned(), files))
+            }
+            (None, None, None) if !address.contains(':') => Ok(Self::Socket(folder.join(address))),
+            _ => Err(NodeError::Usage(format!(
+                "the signer's address {address:?}: give the path of a socket alone, or tls://HOST:PORT with both \
+                 --signer-identity and --signer-ca"
+            ))),
+        }
+    }
+}
+
+impl fmt::Display for Link {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Socket(path) => path.display().fmt(f),
+            Self::Tls(address, _) => write!(f, "tls://{address}"),
+        }
+    }
+}
+
+fn bad<E: fmt::Display>(path: &Path) -> impl FnOnce(E) -> NodeError + '_ {
+    |error| NodeError::Config { path: path.to_owned(), message: error.to_string() }
+}
+
+fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, NodeError> {
+    let all: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(read_text(path)?.as_bytes()).collect();
+    Some(all.map_err(bad(path))?).filter(|all| !all.is_empty()).ok_or("no certificate in it").map_err(bad(path))
+}
+
+impl Certificates {
+    fn authority(&self) -> Result<RootCertStore, NodeError> {
+        let mut roots = RootCertStore::empty();
+        certificates(&self.ca)?.into_iter().try_for_each(|one| roots.add(one)).map_err(bad(&self.ca))?;
+        Ok(roots)
+    }
+
+    fn key(&self) -> Result<PrivateKeyDer<'static>, NodeError> {
+        let key = PrivateKeyDer::from_pem_slice(read_text(&self.identity)?.as_bytes());
+        key.map_err(|_| bad(&self.identity)("no key in it: the file has the certificate and, after it, its key"))
+    }
+
+    pub(super) fn of_node(&self) -> Result<ClientConfig, NodeError> {
+        ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
+            .with_protocol_versions(&[&TLS13])
+            .map_err(bad(&self.identity))?
+            .with_root_certificates(self.authority()?)
+            .with_client_auth_cert(certificates(&self.identity)?, self.key()?)
+            .map_err(bad(&self.identity))
+    }
+
+    pub(super) fn of_signer(&self) -> Result<ServerConfig, NodeError> {
+        let provider = Arc::new(ring::default_provider());
+        let nodes = WebPkiClientVerifier::builder_with_provider(self.authority()?.into(), Arc::clone(&provider));
+        ServerConfig::builder_with_provider(provider)
+            .with_protocol_versions(&[&TLS13])
+            .map_err(bad(&self.identity))?
+            .with_client_cert_verifier(nodes.build().map_err(bad(&self.ca))?)
+            .with_single_cert(certificates(&self.identity)?, self.key()?)
+            .map_err(bad(&self.identity))
+    }
+}

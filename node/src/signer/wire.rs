@@ -1,0 +1,58 @@
+//! What a node and its signer say: one answer to each request, each borsh behind its length as a `u32`.
+
+use borsh::{BorshDeserialize, BorshSerialize};
+use quorate_consensus::Record;
+use quorate_consensus::message::Signable;
+use quorate_types::codec::{encode, invalid};
+use quorate_types::{ChainId, PublicKey};
+use std::io;
+use std::time::Duration;
+
+/// Of all that is in this file.
+pub(super) const VERSION: u16 = 1;
+/// Longest frame, bytes: a vote record just before its snapshot, or a group of the longest records, has a third of it.
+pub(super) const FRAME_BYTES_MAX: usize = 32 * 1024 * 1024;
+/// How often a node says that it is there, by writing nothing.
+pub(crate) const PING_EVERY: Duration = Duration::from_secs(1);
+/// After so long without a word the other end counts as gone.
+pub(super) const PATIENCE: Duration = Duration::from_secs(10);
+
+/// A node's first frame; the answer is `()`, once the keys are this node's alone.
+#[derive(BorshSerialize, BorshDeserialize)]
+pub(super) struct Hello {
+    pub(super) version: u16,
+    pub(super) chain: ChainId,
+}
+
+/// The methods of [`super::custody::Signer`].
+#[derive(BorshSerialize, BorshDeserialize)]
+#[borsh(use_discriminant = true)]
+#[repr(u8)]
+pub(super) enum Request {
+    /// Answered by [`Keys`].
+    Keys = 1,
+    /// Answered by what the key's record adds up to.
+    TakeUp(PublicKey, bool) = 2,
+    Write(Vec<Record>) = 3,
+    /// Answered by the signature.
+    Sign(Signable) = 4,
+    Erase(PublicKey) = 5,
+}
+
+/// Consensus keys, and the seeds of network keys.
+pub(super) type Keys = (Vec<PublicKey>, Vec<[u8; 32]>);
+
+/// What was asked for, or why not.
+pub(super) type Answer<T> = Result<T, String>;
+
+pub(super) fn frame<T: BorshSerialize>(content: &T) -> Vec<u8> {
+    encode(&encode(content))
+}
+
+/// Room for the frame that begins so.
+pub(super) fn room(length: [u8; 4]) -> io::Result<Vec<u8>> {
+    match u32::from_le_bytes(length) as usize {
+        length if length <= FRAME_BYTES_MAX => Ok(vec![0; length]),
+        _ => Err(invalid("a frame that no node or signer sends")),
+    }
+}
