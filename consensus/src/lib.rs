@@ -39,8 +39,8 @@ pub mod fetched;
 pub mod message;
 pub mod record;
 pub mod replica;
-pub mod seal;
 pub mod roll_call;
+pub mod seal;
 pub mod service;
 mod time;
 

@@ -11,13 +11,14 @@
 
 use crate::error::GenesisError;
 use crate::files;
+use crate::key_error::KeyFileError;
 use crate::key_file::KeyFile;
 use crate::key_kind::KeyKind;
 use crate::record_id::VoteRecordId;
 use crate::vote_record;
 use quorate_journal::Owner;
-use quorate_types::validator::ValidatorSet;
 use quorate_types::ValidatorIndex;
+use quorate_types::validator::ValidatorSet;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
@@ -84,12 +85,30 @@ impl HotKeys {
         Ok(found.map(|(id, consensus)| Self { home: home.to_owned(), id, consensus }).collect())
     }
 
+    /// All network keys of a folder, the first one first; one may outlive its consensus key.
+    ///
+    /// # Errors
+    /// When a key file is unsound.
+    pub fn network_keys(home: &Path) -> Result<Vec<KeyFile>, GenesisError> {
+        Ok(load(home, KeyKind::Network)?.into_iter().map(|(_, key)| key).collect())
+    }
+
     /// Whether the vote record is there.
     ///
     /// # Errors
     /// When there is none, it is another key's, or it cannot be read.
     pub fn check_record(&self) -> Result<(), GenesisError> {
         vote_record::check_in(&self.record(), &self.consensus)
+    }
+
+    /// Whether it is certain that the record is not there, and not merely that it cannot be read.
+    #[must_use]
+    pub fn is_lost(&self) -> bool {
+        use KeyFileError::{VoteRecordMissing, VoteRecordOther};
+        matches!(
+            self.check_record(),
+            Err(GenesisError::Key(VoteRecordMissing { .. } | VoteRecordOther { .. }))
+        )
     }
 
     /// The consensus key.
@@ -179,7 +198,9 @@ fn ids(home: &Path, kind: KeyKind, ending: &str) -> Result<Vec<Option<VoteRecord
     let mut ids = Vec::new();
     for entry in entries {
         let name = entry.map_err(GenesisError::file("list", &folder))?.file_name();
-        let rest = name.to_str().and_then(|name| name.strip_prefix(&kind.to_string())?.strip_suffix(ending)?.strip_suffix('.'));
+        let rest = name
+            .to_str()
+            .and_then(|name| name.strip_prefix(&kind.to_string())?.strip_suffix(ending)?.strip_suffix('.'));
         match rest {
             Some("") => ids.push(None),
             Some(rest) => ids.extend(rest.strip_prefix('-').and_then(VoteRecordId::parse).map(Some)),
@@ -204,7 +225,7 @@ impl OwnKeys {
     /// # Errors
     /// As [`HotKeys::all`]; when there is no network key.
     pub fn load(home: &Path) -> Result<Self, GenesisError> {
-        let mut network: Vec<_> = load(home, KeyKind::Network)?.into_iter().map(|(_, key)| key).collect();
+        let mut network = HotKeys::network_keys(home)?;
         if network.is_empty() {
             // Its error names the file that is missing.
             network.push(KeyFile::load(&KeyKind::Network.path(home), KeyKind::Network)?);
@@ -234,7 +255,6 @@ impl OwnKeys {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::key_error::KeyFileError;
 
     fn files(home: &Path) -> usize {
         std::fs::read_dir(home.join("keys")).unwrap().count()
@@ -243,7 +263,8 @@ mod tests {
     #[test]
     fn r47_each_consensus_key_has_its_own_record_and_goes_with_it() {
         let home = tempfile::tempdir().unwrap();
-        let (first, second) = (HotKeys::make_first(home.path()).unwrap(), HotKeys::make(home.path()).unwrap());
+        let (first, second) =
+            (HotKeys::make_first(home.path()).unwrap(), HotKeys::make(home.path()).unwrap());
         assert_eq!(first.record(), home.path().join("data/journal/votes"));
         assert_ne!(first.record(), second.record());
         let publics = |all: &[HotKeys]| all.iter().map(|keys| keys.consensus().public()).collect::<Vec<_>>();

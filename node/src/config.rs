@@ -16,12 +16,12 @@ use crate::error::NodeError;
 use crate::files::read_if_there;
 use crate::signer::Link;
 use crate::tokens;
-use quorate_types::proof::Pin;
-use quorate_types::validator::Card;
 use quorate_genesis::{Genesis, GenesisError, KeyFile, KeyKind, OwnKeys, is_host_port, member};
 use quorate_ledger::{LedgerOptions, RETAIN_STATES_MAX};
 use quorate_rpc::{DemoAccount, ServerConfig, TlsFiles, Token, Tokens};
 use quorate_types::PublicKey;
+use quorate_types::proof::Pin;
+use quorate_types::validator::Card;
 use serde::Deserialize;
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
@@ -187,10 +187,10 @@ impl ConfigFile {
             tls_client_ca: over.tls_client_ca.or(self.tls_client_ca),
             demo_accounts: over.demo_accounts.or(self.demo_accounts),
             peers: over.peers.or(self.peers),
-trust: over.trust.or(self.trust),
-signer: over.signer.or(self.signer),
-signer_identity: over.signer_identity.or(self.signer_identity),
-signer_ca: over.signer_ca.or(self.signer_ca),
+            trust: over.trust.or(self.trust),
+            signer: over.signer.or(self.signer),
+            signer_identity: over.signer_identity.or(self.signer_identity),
+            signer_ca: over.signer_ca.or(self.signer_ca),
             retain_states: over.retain_states.or(self.retain_states),
             cache_bytes: over.cache_bytes.or(self.cache_bytes),
             index: over.index.or(self.index),
@@ -284,7 +284,8 @@ impl NodeConfig {
     pub(crate) fn load(home: &Path, settings: &ConfigFile) -> Result<Self, NodeError> {
         let (genesis, json) = load_genesis(home)?;
         let (identity, ca) = (settings.signer_identity.as_deref(), settings.signer_ca.as_deref());
-        let signer = settings.signer.as_deref().map(|address| Link::new(address, home, identity, ca)).transpose()?;
+        let signer =
+            settings.signer.as_deref().map(|address| Link::new(address, home, identity, ca)).transpose()?;
         let own = member::load_card(&member::card_path(home)).ok();
         let card = if signer.is_some() { own } else { check_keys(home, &genesis, own, settings)? };
         let card_name = card.map(|card| card.validator.name.to_string());
@@ -309,13 +310,13 @@ impl NodeConfig {
 
 /// The genesis document of a folder, and its text.
 pub(crate) fn load_genesis(home: &Path) -> Result<(Genesis, String), NodeError> {
-        let path = home.join("genesis.json");
-        let json = read_if_there(&path)?.ok_or_else(|| {
-            let path = path.display();
-            NodeError::Usage(format!("there is no {path}: put the document there that all members have"))
-        })?;
-        let genesis =
-            Genesis::from_json(&json).map_err(|e| GenesisError::InFile { path, source: Box::new(e) })?;
+    let path = home.join("genesis.json");
+    let json = read_if_there(&path)?.ok_or_else(|| {
+        let path = path.display();
+        NodeError::Usage(format!("there is no {path}: put the document there that all members have"))
+    })?;
+    let genesis =
+        Genesis::from_json(&json).map_err(|e| GenesisError::InFile { path, source: Box::new(e) })?;
     Ok((genesis, json))
 }
 
@@ -340,7 +341,8 @@ fn check_keys(
         return Ok(Some(card.clone()));
     }
     // A newcomer has no seat there either; but whoever was replaced by an impostor must not follow in silence.
-    let is_first_start = !home.join("data/chain").exists() && !keys.hot().is_empty() && settings.trust.is_none();
+    let is_first_start =
+        !home.join("data/chain").exists() && !keys.hot().is_empty() && settings.trust.is_none();
     let has_namesake = |own: &Card| {
         let mut seats = genesis.validator_set().validators().iter();
         seats.any(|seat| seat.name == own.validator.name && seat.identity != own.validator.identity)

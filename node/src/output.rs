@@ -7,6 +7,7 @@ use quorate_types::receipt::ExecutionError;
 use quorate_types::text::{is_hidden, shown_lines};
 use rustix::event::{PollFd, PollFlags, poll};
 use serde_json::{Value, json};
+use std::ffi::OsStr;
 use std::fmt::Write as _;
 use std::io::{ErrorKind, Write};
 
@@ -138,6 +139,18 @@ pub(crate) fn table(rows: &[(&str, String)]) -> String {
     let width = rows.iter().map(|(name, _)| name.len()).max().unwrap_or(0);
     let next = format!("\n{:width$}  ", "");
     rows.iter().map(|(name, value)| format!("{name:width$}  {}\n", value.replace('\n', &next))).collect()
+}
+
+/// A path or a name as one word for a shell.
+pub(crate) fn quoted(word: &(impl AsRef<OsStr> + ?Sized)) -> String {
+    let text = word.as_ref().to_string_lossy();
+    let plain = |c: char| c.is_ascii_alphanumeric() || "/._-+:@%,".contains(c);
+    if text.chars().all(plain) { text.into_owned() } else { format!("'{}'", text.replace('\'', r"'\''")) }
+}
+
+/// Arguments as they can be pasted into one.
+pub(crate) fn command_line(arguments: &[impl AsRef<OsStr>]) -> String {
+    arguments.iter().map(quoted).collect::<Vec<_>>().join(" ")
 }
 
 #[cfg(test)]

@@ -119,7 +119,8 @@ fn a_member_checks_a_document_against_the_cards_that_it_has() {
     assert!(error.contains("you don't have: port") && error.contains("it lacks: thief"), "{error}");
 
     // Who was replaced does not follow silently.
-    let home = dir.path().join("thief");
+    let home = dir.path().join("replaced");
+    member(&home, "port");
     std::fs::copy(&document, home.join("genesis.json")).unwrap();
     let start = ["node", "--rpc-listen", "127.0.0.1:0", "--p2p-listen", "127.0.0.1:0", "--home", text(&home)];
     assert!(refused(&start).contains("has no seat"));

@@ -146,8 +146,18 @@ async fn start_with(
     tokio::spawn(task.run(commands));
     let wanted = Arc::new(wanted_tx);
     let commands = command_tx;
-    let network =
-        Network { local, present, address, peers, commands, wanted, connected, elsewhere, unreached, counters };
+    let network = Network {
+        local,
+        present,
+        address,
+        peers,
+        commands,
+        wanted,
+        connected,
+        elsewhere,
+        unreached,
+        counters,
+    };
     Ok((network, events))
 }
 

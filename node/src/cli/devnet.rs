@@ -25,14 +25,20 @@ pub(crate) struct DevnetArgs {
     /// Delete what an earlier devnet left in the folder, its chain and keys included.
     #[arg(long)]
     fresh: bool,
-    /// Ask the devnet that runs on the folder to start a validator that died.
+    /// Ask the devnet that runs on the folder to start a validator that died; one that was wiped gets new keys.
     #[arg(long, value_name = "INDEX", conflicts_with_all = ["validators", "base_port", "fresh"])]
     restart: Option<u16>,
+    /// Add a validator to the devnet that runs on the folder, by the commands that members use; each is printed.
+    #[arg(long, conflicts_with_all = ["validators", "base_port", "fresh", "restart"])]
+    join: bool,
 }
 
 pub(crate) fn run(args: &DevnetArgs, output: Output) -> Result<(), NodeError> {
     if let Some(index) = args.restart {
         return devnet::restart(&args.dir, index, output);
+    }
+    if args.join {
+        return devnet::join(&args.dir, output);
     }
     let options = Options {
         dir: args.dir.clone(),

@@ -4,14 +4,14 @@ use crate::error::NodeError;
 use crate::output::Output;
 use crate::output::table;
 use clap::Subcommand;
-use quorate_genesis::{KeyFile, KeyKind, member, vote_record};
+use quorate_genesis::{HotKeys, KeyFile, KeyKind, member};
 use quorate_types::{AccountId, OrganisationId};
 use serde_json::{Map, Value, json};
 use std::path::{Path, PathBuf};
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum KeysCommand {
-    /// Make a member's three keys, its vote record and the signed card for the genesis document.
+    /// Make a member's three keys, its vote record and the signed card with which it gets a seat.
     ///
     /// Keys are never overwritten. Hand out HOME/card.json only; move HOME/keys/identity.json to an offline
     /// place: the node does not need it.
@@ -56,7 +56,12 @@ pub(crate) fn run(command: &KeysCommand, output: Output) -> Result<(), NodeError
             let (name, address) =
                 (name.as_deref().unwrap_or_default(), address.as_deref().unwrap_or_default());
             member::create(home, name, address, *organisation)?;
-            show(home, output)
+            show(home, output)?;
+            output.progress(
+                "\nSend the card to the other members, and read the identity key out to them. They put it into a new chain\n\
+                 (quorate genesis merge) or into one that runs (quorate validator approve).",
+            );
+            Ok(())
         }
         KeysCommand::Show { home } => show(home, output),
         KeysCommand::Account { out } => {
@@ -71,9 +76,10 @@ pub(crate) fn run(command: &KeysCommand, output: Output) -> Result<(), NodeError
 
 fn show(home: &Path, output: Output) -> Result<(), NodeError> {
     let (mut rows, mut object) = (Vec::new(), Map::new());
-    let card = member::card_path(home);
+    let (card, mut on_card) = (member::card_path(home), Vec::new());
     if exists(&card)? {
         let loaded = member::load_card(&card)?;
+        on_card.extend([loaded.validator.consensus, loaded.validator.network]);
         for (name, value) in [
             ("name", loaded.validator.name.to_string()),
             ("address", loaded.address.to_string()),
@@ -85,18 +91,17 @@ fn show(home: &Path, output: Output) -> Result<(), NodeError> {
         object.insert("card".to_owned(), json!(card));
         rows.push(("card", card.display().to_string()));
     }
-    for (kind, name) in
-        [(KeyKind::Identity, "identity"), (KeyKind::Consensus, "consensus"), (KeyKind::Network, "network")]
-    {
-        let path = kind.path(home);
-        if !exists(&path)? {
-            continue;
+    let hot = HotKeys::all(home)?;
+    let (identity, network) = (KeyKind::Identity.path(home), HotKeys::network_keys(home)?);
+    let identity = exists(&identity)?.then(|| KeyFile::load(&identity, KeyKind::Identity)).transpose()?;
+    let keys = (identity.iter().map(|key| ("identity", key)))
+        .chain(hot.iter().map(|keys| ("consensus", keys.consensus())))
+        .chain(network.iter().map(|key| ("network", key)));
+    // While keys are renewed there are two of a kind; programs get those of the card.
+    for (name, key) in keys {
+        if !object.contains_key(name) || on_card.contains(&key.public()) {
+            object.insert(name.to_owned(), json!(key.public()));
         }
-        let key = KeyFile::load(&path, kind)?;
-        if kind == KeyKind::Consensus {
-            vote_record::check(home, &key)?;
-        }
-        object.insert(name.to_owned(), json!(key.public()));
         rows.push((name, key.public().to_string()));
     }
     if rows.is_empty() {

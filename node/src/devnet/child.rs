@@ -35,25 +35,26 @@ struct Running {
 
 impl Validator {
     /// Starts the validator at `index`.
-    pub(super) fn start(program: &Path, dir: &Path, index: u16) -> Result<Self, NodeError> {
+    pub(super) fn start(
+        program: &Path,
+        dir: &Path,
+        index: u16,
+        options: &[String],
+    ) -> Result<Self, NodeError> {
         let mut validator = Self { index, home: dir.join(Plan::name(index)), pid: 0, running: None };
-        validator.start_again(program)?;
+        validator.start_again(program, options)?;
         Ok(validator)
     }
 
     /// Starts the process; the one before must have ended.
-    pub(super) fn start_again(&mut self, program: &Path) -> Result<(), NodeError> {
+    pub(super) fn start_again(&mut self, program: &Path, options: &[String]) -> Result<(), NodeError> {
+        // One that was wiped ends at once, and says why.
+        std::fs::create_dir_all(&self.home).map_err(NodeError::file("make the folder", &self.home))?;
         let path = self.log();
         let log = OpenOptions::new().create(true).append(true).open(&path);
         let log = log.map_err(NodeError::file("write", &path))?;
-        let mut command = Command::new(program);
-        for (name, _) in std::env::vars_os() {
-            let name = name.to_string_lossy();
-            if name.starts_with("QUORATE_") && !SHARED_ENVIRONMENT.contains(&name.as_ref()) {
-                command.env_remove(name.as_ref());
-            }
-        }
-        command.arg("node").arg("--home").arg(&self.home).arg("--stop-on-stdin-eof");
+        let mut command = Command::from(command(program));
+        command.arg("node").arg("--home").arg(&self.home).arg("--stop-on-stdin-eof").args(options);
         // Several share this machine. Large pages would take half as much memory again, and pay only with large caches.
         if std::env::var_os(LARGE_PAGES).is_none() {
             command.env(LARGE_PAGES, "0");
@@ -129,6 +130,23 @@ impl Validator {
         };
         read().unwrap_or_default()
     }
+}
+
+/// This very program.
+pub(super) fn program() -> Result<PathBuf, NodeError> {
+    std::env::current_exe().map_err(NodeError::system("cannot find this program"))
+}
+
+/// A call of it without what the environment says of single nodes.
+pub(super) fn command(program: &Path) -> std::process::Command {
+    let mut command = std::process::Command::new(program);
+    for (name, _) in std::env::vars_os() {
+        let name = name.to_string_lossy();
+        if name.starts_with("QUORATE_") && !SHARED_ENVIRONMENT.contains(&name.as_ref()) {
+            command.env_remove(name.as_ref());
+        }
+    }
+    command
 }
 
 fn describe(status: ExitStatus) -> String {

@@ -4,9 +4,7 @@ use super::manifest::Manifest;
 use super::plan::Plan;
 use super::readiness;
 use crate::error::NodeError;
-use crate::output::Output;
 use serde::{Deserialize, Serialize};
-use serde_json::json;
 use std::io::{BufRead, BufReader, ErrorKind, Read, Write};
 use std::os::unix::fs::PermissionsExt;
 use std::os::unix::net::UnixStream;
@@ -27,11 +25,13 @@ const START_TIMEOUT: Duration = Duration::from_secs(30);
 const ASK_EVERY: Duration = Duration::from_millis(50);
 
 /// What the devnet is asked for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum Request {
     /// To start the validator of this index, which has died.
     Restart(u16),
+    /// The same with more options for `quorate node`; the index after the last is one more validator.
+    Start { index: u16, options: Vec<String> },
 }
 
 /// What it answers.
@@ -91,12 +91,9 @@ pub(super) async fn answer(stream: &mut tokio::net::UnixStream, answer: &Answer)
     }
 }
 
-/// `quorate devnet --restart`: returns once the validator answers clients.
-///
-/// # Errors
-/// When no devnet runs on the folder, the validator has not died, or does not start.
-pub(crate) fn restart(dir: &Path, index: u16, output: Output) -> Result<(), NodeError> {
-    let (pid, plan) = match ask(dir, Request::Restart(index))? {
+/// Has a validator started; gives its process once it answers clients.
+pub(super) fn start(dir: &Path, index: u16, request: &Request) -> Result<u32, NodeError> {
+    let (pid, plan) = match ask(dir, request)? {
         Answer::Started { pid, plan } => (pid, plan),
         Answer::Refused(why) => return Err(NodeError::Devnet(why)),
     };
@@ -114,18 +111,22 @@ pub(crate) fn restart(dir: &Path, index: u16, output: Output) -> Result<(), Node
         }
         std::thread::sleep(ASK_EVERY);
     }
-    let text = format!("{} runs again (process {pid})", Plan::name(index));
-    output.answer(&text, &json!({ "index": index, "pid": pid, "rpc": plan.url(index) }))
+    Ok(pid)
 }
 
-fn ask(dir: &Path, request: Request) -> Result<Answer, NodeError> {
+/// Fails unless a devnet runs on the folder.
+pub(super) fn connect(dir: &Path) -> Result<UnixStream, NodeError> {
     let path = socket_path(dir);
-    let mut stream = UnixStream::connect(&path).map_err(|error| match error.kind() {
+    UnixStream::connect(&path).map_err(|error| match error.kind() {
         ErrorKind::NotFound | ErrorKind::ConnectionRefused => {
             NodeError::Devnet(format!("no devnet is running on {}", dir.display()))
         }
         _ => NodeError::file("connect to", &path)(error),
-    })?;
+    })
+}
+
+fn ask(dir: &Path, request: &Request) -> Result<Answer, NodeError> {
+    let (path, mut stream) = (socket_path(dir), connect(dir)?);
     let talk = || -> std::io::Result<Answer> {
         stream.set_read_timeout(Some(ANSWER_TIMEOUT))?;
         stream.write_all((serde_json::to_string(&request)? + "\n").as_bytes())?;

@@ -2,7 +2,7 @@
 
 use super::plan::Plan;
 use crate::error::NodeError;
-use crate::files::replace;
+use crate::files::{read_json, replace};
 use std::fs::{File, OpenOptions, TryLockError};
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
@@ -83,13 +83,10 @@ impl Folder {
     /// What was generated earlier; `None` where nothing was.
     pub(super) fn generated(&self) -> Result<Option<Plan>, NodeError> {
         let path = self.absolute.join(MARKER);
-        match std::fs::read_to_string(&path) {
-            Ok(text) => serde_json::from_str(&text)
-                .map(Some)
-                .map_err(|error| NodeError::Config { path, message: error.to_string() }),
-            Err(error) if error.kind() != ErrorKind::NotFound => Err(NodeError::file("read", &path)(error)),
-            Err(_) if entries(&self.absolute)?.iter().all(|path| path.ends_with(LOCK)) => Ok(None),
-            Err(_) => Err(NodeError::Devnet(format!(
+        match path.try_exists().map_err(NodeError::file("look for", &path))? {
+            true => plan_of(&self.absolute).map(Some),
+            false if entries(&self.absolute)?.iter().all(|path| path.ends_with(LOCK)) => Ok(None),
+            false => Err(NodeError::Devnet(format!(
                 "{} is half-written: an earlier start was interrupted before its keys and genesis were \
                  complete. Start again with --fresh, which deletes what is there",
                 self.given.display()
@@ -102,6 +99,11 @@ impl Folder {
         let json = serde_json::to_vec(&plan).map_err(|error| NodeError::Devnet(error.to_string()))?;
         replace(&self.absolute.join(MARKER), &json)
     }
+}
+
+/// Size and ports of the devnet in a folder, whoever has locked it.
+pub(super) fn plan_of(dir: &Path) -> Result<Plan, NodeError> {
+    read_json(&dir.join(MARKER))
 }
 
 fn entries(dir: &Path) -> Result<Vec<PathBuf>, NodeError> {

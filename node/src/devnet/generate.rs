@@ -4,7 +4,7 @@ use super::folder::Folder;
 use super::plan::Plan;
 use crate::clock::now;
 use crate::error::NodeError;
-use crate::files::write_genesis;
+use crate::files::{read_text, replace, write_genesis};
 use quorate_genesis::{Genesis, GenesisAccount, GenesisError, KeyFile, KeyKind, member};
 use quorate_types::Amount;
 use quorate_types::codec::Text;
@@ -29,15 +29,6 @@ pub(super) fn generate(folder: &Folder, plan: Plan) -> Result<(), NodeError> {
     for index in plan.indices() {
         let (name, home) = (Plan::name(index), dir.join(Plan::name(index)));
         cards.push(member::create(&home, &name, &plan.p2p(index).to_string(), None)?);
-        let demo_accounts = ACCOUNTS.map(|name| account_path(Path::new(".."), name));
-        let config = format!(
-            "rpc_listen = \"{}\"\np2p_listen = \"{}\"\ncache_bytes = {CACHE_BYTES}\n\
-             # Whoever reaches the explorer can send from these.\ndemo_accounts = {demo_accounts:?}\n",
-            plan.rpc(index),
-            plan.p2p(index)
-        );
-        let path = home.join("config.toml");
-        std::fs::write(&path, config).map_err(NodeError::file("write", &path))?;
     }
     let accounts = ACCOUNTS
         .iter()
@@ -46,10 +37,40 @@ pub(super) fn generate(folder: &Folder, plan: Plan) -> Result<(), NodeError> {
         .collect::<Result<_, _>>()?;
     let genesis = Genesis::merge(cards, accounts, Parameters::default(), "devnet", now())?;
     write_genesis(&genesis, &genesis_path(dir))?;
-    for index in plan.indices() {
-        write_genesis(&genesis, &dir.join(Plan::name(index)).join("genesis.json"))?;
-    }
+    plan.indices().try_for_each(|index| furnish(dir, plan, index))?;
     folder.mark_generated(plan)
+}
+
+/// Gives a validator's folder what it lacks of configuration and genesis document.
+pub(super) fn furnish(dir: &Path, plan: Plan, index: u16) -> Result<(), NodeError> {
+    let home = dir.join(Plan::name(index));
+    std::fs::create_dir_all(&home).map_err(NodeError::file("make the folder", &home))?;
+    let demo_accounts = ACCOUNTS.map(|name| account_path(Path::new(".."), name));
+    let config = format!(
+        "rpc_listen = \"{}\"\np2p_listen = \"{}\"\ncache_bytes = {CACHE_BYTES}\n\
+             # Whoever reaches the explorer can send from these.\ndemo_accounts = {demo_accounts:?}\n",
+        plan.rpc(index),
+        plan.p2p(index)
+    );
+    let files = [(home.join("config.toml"), config), (genesis_path(&home), read_text(&genesis_path(dir))?)];
+    files
+        .iter()
+        .filter(|(path, _)| !path.exists())
+        .try_for_each(|(path, text)| replace(path, text.as_bytes()))
+}
+
+/// Where a validator's identity key outlives its folder.
+pub(super) fn identity_path(dir: &Path, index: u16) -> std::path::PathBuf {
+    dir.join("identities").join(Plan::name(index) + ".json")
+}
+
+/// Copies it there, unless that was done or it is gone.
+pub(super) fn keep_identity(dir: &Path, index: u16) -> Result<(), NodeError> {
+    let copy = identity_path(dir, index);
+    match KeyFile::load(&KeyKind::Identity.path(&dir.join(Plan::name(index))), KeyKind::Identity) {
+        Ok(key) if !copy.exists() => Ok(key.write_new(&copy)?),
+        _ => Ok(()),
+    }
 }
 
 fn account(dir: &Path, name: &str, roles: Roles) -> Result<GenesisAccount, NodeError> {
@@ -92,7 +113,7 @@ mod tests {
                 ACCOUNTS.each_ref()
             );
             let keys = quorate_genesis::OwnKeys::load(&config.home).unwrap();
-let seat = keys.seated(config.genesis.validator_set()).map(|(seat, _)| seat.0);
+            let seat = keys.seated(config.genesis.validator_set()).map(|(seat, _)| seat.0);
             assert_eq!((config.name, seat), (Plan::name(index), Some(index)));
         }
     }

@@ -5,9 +5,10 @@
 //!      generated.json    written last: keys and genesis are complete
 //!      genesis.json      the document, also in each validator's folder
 //!      accounts/         keys of the demo accounts
+//!      identities/       copies of the identity keys, as members keep them offline
 //!      validator-I/      a node's home, with node.log
 //!      devnet.json       for scripts: processes, addresses, accounts
-//!      devnet.sock       for `quorate devnet --restart`
+//!      devnet.sock       for `quorate devnet --restart` and `--join`
 //! ```
 //!
 //! | file | what |
@@ -18,7 +19,8 @@
 //! | `child.rs` | a validator's process |
 //! | `supervisor.rs` | the loop that watches all of them |
 //! | `readiness.rs` | asks the validators until a block can be committed |
-//! | `control.rs` | the socket: asking for a restart, and answering |
+//! | `control.rs` | the socket: asking for a start, and answering |
+//! | `seats.rs` | one more validator; new keys for one that was wiped |
 //! | `manifest.rs` | devnet.json |
 //! | `words.rs` | what is printed once it is ready |
 
@@ -29,11 +31,12 @@ mod generate;
 mod manifest;
 mod plan;
 mod readiness;
+mod seats;
 mod supervisor;
 mod words;
 
-pub(crate) use control::restart;
 pub(crate) use manifest::{Manifest, Seat};
+pub(crate) use seats::{join, restart};
 
 use crate::error::NodeError;
 use crate::output::Output;
@@ -70,6 +73,7 @@ pub(crate) fn run(options: &Options, output: Output) -> Result<(), NodeError> {
         output.progress(&text);
         generate::generate(&folder, plan)?;
     }
+    plan.indices().try_for_each(|index| generate::keep_identity(folder.absolute(), index))?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     let runtime = runtime.map_err(NodeError::system("cannot start the runtime"))?;
     runtime.block_on(async { Box::pin(Supervisor::start(&folder, plan, output)?.run()).await })

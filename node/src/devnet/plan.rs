@@ -21,7 +21,7 @@ const PORTS_FREE: Duration = Duration::from_secs(3);
 /// How often the ports are tried meanwhile.
 const PORTS_RETRY: Duration = Duration::from_millis(100);
 
-/// Size and ports of a devnet; fixed once it is generated, because the validators' cards name the ports.
+/// Size and ports of a devnet; it can grow, but its ports stay: the validators' cards name them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Plan {
@@ -50,14 +50,24 @@ impl Plan {
                 generated.base_port
             )));
         }
-        if !(1..=VALIDATORS_MAX).contains(&wanted.validators) {
+        wanted.checked()
+    }
+
+    fn checked(self) -> Result<Self, NodeError> {
+        if !(1..=VALIDATORS_MAX).contains(&self.validators) {
             return Err(NodeError::Usage(format!("--validators: allowed are 1 to {VALIDATORS_MAX}")));
         }
-        let last = u32::from(wanted.base_port) + 2 * u32::from(wanted.validators) - 1;
-        if wanted.base_port == 0 || last > u32::from(u16::MAX) {
-            return Err(NodeError::Usage(format!("--base-port: the ports {} to {last}", wanted.base_port)));
+        let last = u32::from(self.base_port) + 2 * u32::from(self.validators) - 1;
+        if self.base_port == 0 || last > u32::from(u16::MAX) {
+            return Err(NodeError::Usage(format!("--base-port: the ports {} to {last}", self.base_port)));
         }
-        Ok(wanted)
+        Ok(self)
+    }
+
+    /// With one more validator, if its ports are free.
+    pub(super) fn one_more(self) -> Result<Self, NodeError> {
+        let grown = Self { validators: self.validators + 1, ..self }.checked()?;
+        grown.check_ports_from(self.validators).map(|()| grown)
     }
 
     /// The validators' indices.
@@ -92,8 +102,12 @@ impl Plan {
 
     /// Whether all ports are free.
     pub(super) fn check_ports(self) -> Result<(), NodeError> {
+        self.check_ports_from(0)
+    }
+
+    fn check_ports_from(self, first: u16) -> Result<(), NodeError> {
         let deadline = Instant::now() + PORTS_FREE;
-        for address in self.indices().flat_map(|index| [self.rpc(index), self.p2p(index)]) {
+        for address in (first..self.validators).flat_map(|index| [self.rpc(index), self.p2p(index)]) {
             while let Err(error) = TcpListener::bind(address) {
                 if error.kind() != ErrorKind::AddrInUse {
                     return Err(NodeError::system("cannot listen on 127.0.0.1")(error));

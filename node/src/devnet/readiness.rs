@@ -17,7 +17,7 @@ const REPORTS_MAX: usize = 16;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Report {
     /// So many validators vote and see a quorum.
-    Waiting(usize),
+    Waiting { ready: usize, quorum: usize },
     /// A quorum does: the last report.
     Ready,
 }
@@ -34,9 +34,13 @@ pub(super) fn watch(plan: Plan) -> std::io::Result<mpsc::Receiver<Report>> {
         let clients: Vec<Client> = plan.indices().filter_map(|index| client(plan, index).ok()).collect();
         let mut last = None;
         while !reports.is_closed() {
+            // Seats may have changed: the node that is furthest knows how many it takes.
+            let furthest =
+                clients.iter().filter_map(|client| client.health().ok()).max_by_key(|health| health.height);
+            let quorum = furthest.map_or_else(|| plan.quorum(), |health| health.quorum as usize);
             let ready =
-                clients.iter().filter(|client| client.status().is_ok_and(|s| is_ready(&s, plan))).count();
-            let report = if ready >= plan.quorum() { Report::Ready } else { Report::Waiting(ready) };
+                clients.iter().filter(|client| client.status().is_ok_and(|s| is_ready(&s, quorum))).count();
+            let report = if ready >= quorum { Report::Ready } else { Report::Waiting { ready, quorum } };
             if last.replace(report) != Some(report) && reports.blocking_send(report).is_err() {
                 return;
             }
@@ -50,6 +54,6 @@ pub(super) fn watch(plan: Plan) -> std::io::Result<mpsc::Receiver<Report>> {
     Ok(receiver)
 }
 
-fn is_ready(status: &Status, plan: Plan) -> bool {
-    status.voting && status.peers + 1 >= plan.quorum()
+const fn is_ready(status: &Status, quorum: usize) -> bool {
+    status.voting && status.peers + 1 >= quorum
 }

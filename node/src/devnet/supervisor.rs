@@ -1,6 +1,6 @@
 //! Watches the validators: reports the dead, starts them again when asked, stops all at the end.
 
-use super::child::Validator;
+use super::child::{self, Validator};
 use super::control::{self, Answer, Request};
 use super::folder::Folder;
 use super::manifest::{Manifest, load_genesis};
@@ -39,11 +39,11 @@ impl<'a> Supervisor<'a> {
     /// Starts all validators; must be called inside a runtime.
     pub(super) fn start(folder: &'a Folder, plan: Plan, output: Output) -> Result<Self, NodeError> {
         let genesis = load_genesis(folder)?;
-        let program = std::env::current_exe().map_err(NodeError::system("cannot find this program"))?;
+        let program = child::program()?;
         let control = control::listen(folder.absolute())?;
         let mut validators = Vec::new();
         for index in plan.indices() {
-            let validator = Validator::start(&program, folder.absolute(), index)?;
+            let validator = Validator::start(&program, folder.absolute(), index, &[])?;
             output.progress(&format!(
                 "{}: process {}, log {}",
                 Plan::name(index),
@@ -87,8 +87,8 @@ impl<'a> Supervisor<'a> {
 
     fn on_report(&mut self, report: Report) -> Result<(), NodeError> {
         match report {
-            Report::Waiting(ready) => {
-                let (all, quorum) = (self.plan.validators, self.plan.quorum());
+            Report::Waiting { ready, quorum } => {
+                let all = self.plan.validators;
                 self.output.progress(&format!("{ready} of {all} validators are ready, {quorum} are needed"));
                 Ok(())
             }
@@ -126,14 +126,32 @@ impl<'a> Supervisor<'a> {
 
     async fn on_connection(&mut self, mut stream: UnixStream) -> Result<(), NodeError> {
         let answer = match control::read(&mut stream).await {
-            Some(Request::Restart(index)) => self.restart(index).await?,
+            Some(Request::Restart(index)) => self.restart(index, &[]).await?,
+            Some(Request::Start { index, options }) if index == self.plan.validators => {
+                self.grow(&options).unwrap_or_else(|error| Answer::Refused(error.to_string()))
+            }
+            Some(Request::Start { index, options }) => self.restart(index, &options).await?,
             None => Answer::Refused("the request was not understood".to_owned()),
         };
         control::answer(&mut stream, &answer).await;
         Ok(())
     }
 
-    async fn restart(&mut self, index: u16) -> Result<Answer, NodeError> {
+    /// Starts one more, which belongs to the devnet from now on.
+    fn grow(&mut self, options: &[String]) -> Result<Answer, NodeError> {
+        let (index, plan) = (self.plan.validators, self.plan.one_more()?);
+        let validator = Validator::start(&self.program, self.folder.absolute(), index, options)?;
+        self.folder.mark_generated(plan)?;
+        let (pid, rpc) = (validator.pid(), plan.url(index));
+        self.plan = plan;
+        self.validators.push(validator);
+        self.manifest().write(self.folder)?;
+        let text = format!("{} runs (process {pid}), rpc {rpc}", Plan::name(index));
+        self.output.answer(&text, &json!({ "event": "added", "index": index, "pid": pid, "rpc": rpc }))?;
+        Ok(Answer::Started { pid, plan })
+    }
+
+    async fn restart(&mut self, index: u16, options: &[String]) -> Result<Answer, NodeError> {
         let Some(validator) = self.validators.get_mut(usize::from(index)) else {
             let last = self.plan.validators - 1;
             return Ok(Answer::Refused(format!("there is no validator {index}; the last is {last}")));
@@ -143,7 +161,7 @@ impl<'a> Supervisor<'a> {
             let pid = validator.pid();
             return Ok(Answer::Refused(format!("{} is running (process {pid})", Plan::name(index))));
         }
-        if let Err(error) = validator.start_again(&self.program) {
+        if let Err(error) = validator.start_again(&self.program, options) {
             return Ok(Answer::Refused(error.to_string()));
         }
         let pid = validator.pid();

@@ -3,7 +3,7 @@
 use super::folder::Folder;
 use super::generate::{BALANCE, account_path};
 use super::manifest::Manifest;
-use std::path::Path;
+use crate::output::quoted;
 
 /// How to call this program again: as it was called.
 pub(super) fn program() -> String {
@@ -54,16 +54,10 @@ pub(super) fn restart(folder: &Folder, index: u16) -> String {
     format!("{} devnet --dir {} --restart {index}", program(), quoted(folder.given()))
 }
 
-/// A path as one word for a shell.
-fn quoted(path: &Path) -> String {
-    let text = path.to_string_lossy();
-    let plain = |c: char| c.is_ascii_alphanumeric() || "/._-+:@%,".contains(c);
-    if text.chars().all(plain) { text.into_owned() } else { format!("'{}'", text.replace('\'', r"'\''")) }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use std::path::Path;
 
     #[test]
     fn paths_can_be_pasted() {

@@ -77,7 +77,8 @@ impl Admission {
         let former = self.former.keys().map(|network| PeerConfig { network: *network, address: None });
         let mut peers = self.configured.clone();
         self.present.iter().cloned().chain(cards).chain(former).for_each(|peer| add(&mut peers, peer));
-        let address = |peer: PeerConfig| PeerAddress { key: NetworkKey(peer.network.0), address: peer.address };
+        let address =
+            |peer: PeerConfig| PeerAddress { key: NetworkKey(peer.network.0), address: peer.address };
         peers.into_iter().map(address).collect()
     }
 
@@ -86,13 +87,17 @@ impl Admission {
         let peer = |seat: &Validator| {
             let entry = self.reader.seat_entry(seat.identity).ok().flatten();
             let address = entry.map(|entry| entry.address.to_string());
-            PeerConfig { network: seat.network, address: address.or(self.genesis.get(&seat.identity).cloned()) }
+            PeerConfig {
+                network: seat.network,
+                address: address.or(self.genesis.get(&seat.identity).cloned()),
+            }
         };
         self.present = tip.validators.validators().iter().map(peer).collect();
         self.former.retain(|_, ended| is_recent(*ended, now));
         let known = self.epoch.replace(tip.epoch).unwrap_or_default();
         for epoch in (known.0..tip.epoch.0).rev().map(Epoch) {
-            let (Ok(Some(end)), Ok(Some(set))) = (self.reader.epoch_end(epoch), self.reader.validators_of(epoch))
+            let (Ok(Some(end)), Ok(Some(set))) =
+                (self.reader.epoch_end(epoch), self.reader.validators_of(epoch))
             else {
                 break;
             };
@@ -142,7 +147,8 @@ impl Newcomers {
             let file = path.metadata().ok()?;
             Some((path, file.len(), file.modified().ok()?))
         };
-        let mut files: Vec<_> = std::fs::read_dir(&self.folder).into_iter().flatten().filter_map(file).collect();
+        let mut files: Vec<_> =
+            std::fs::read_dir(&self.folder).into_iter().flatten().filter_map(file).collect();
         files.sort_unstable();
         if files != self.files {
             self.files = files;
@@ -161,7 +167,11 @@ impl Newcomers {
 
     fn read(&mut self) {
         if self.files.len() > CARDS_MAX {
-            tracing::warn!(cards = self.files.len(), most = CARDS_MAX, "more cards in peers/ than are looked at");
+            tracing::warn!(
+                cards = self.files.len(),
+                most = CARDS_MAX,
+                "more cards in peers/ than are looked at"
+            );
         }
         self.cards.clear();
         for (path, ..) in self.files.iter().take(CARDS_MAX) {

@@ -52,7 +52,12 @@ impl Shortage {
 
     /// The node waits for its signer once it has begun anew.
     pub(super) fn of_signer(error: &NodeError) -> Self {
-        Self { lack: None, why: format!("{error}. This node begins anew, and waits for it"), bytes: 0, over: false }
+        Self {
+            lack: None,
+            why: format!("{error}. This node begins anew, and waits for it"),
+            bytes: 0,
+            over: false,
+        }
     }
 
     /// Whether it is worth a try.
@@ -80,7 +85,7 @@ fn segment_bytes(error: &LedgerError) -> u64 {
     match error {
         LedgerError::Journal(quorate_journal::Error::Io { operation: "create", path, .. }) => {
             let folder = path.parent().and_then(|folder| folder.file_name()?.to_str());
-let of_votes = folder.is_some_and(|name| name.starts_with("votes"));
+            let of_votes = folder.is_some_and(|name| name.starts_with("votes"));
             if of_votes { VOTES_SEGMENT_BYTES } else { BODIES_SEGMENT_BYTES }
         }
         _ => 0,

@@ -6,14 +6,14 @@ use super::compact;
 use super::disk::DiskLow;
 use super::evidence;
 use super::executor::Job;
+use super::fatal::Fatal;
 use super::known::VerifiedTransactions;
 use super::outlet::Outlet;
 use super::seats::Seats;
 use super::sync::SyncJob;
+use super::trust::check_trust;
 use super::verifier::PeerNews;
 use super::votes::Votes;
-use super::fatal::Fatal;
-use super::trust::check_trust;
 use super::wire::Frame;
 use crate::clock;
 use bytes::Bytes;
@@ -148,9 +148,7 @@ impl Core {
         stop: oneshot::Receiver<()>,
     ) {
         self.carry_out(first).await;
-        if !self.replica.is_opening() {
-            self.erase_old_keys();
-        }
+        self.erase_old_keys().await;
         let mut stop = std::pin::pin!(stop);
         loop {
             if self.disk_low.borrow_and_update().is_some() {
@@ -215,8 +213,8 @@ impl Core {
         let (input, started) = match input {
             Input::EpochStarted { context, .. } => {
                 if let Err(error) = check_trust(self.trust, &self.reader) {
- return self.fatal.stop(error.to_string());
-}
+                    return self.fatal.stop(error.to_string());
+                }
                 let started = Arc::new(context.clone());
                 (self.enter(context).await, Some(started))
             }
@@ -276,7 +274,7 @@ impl Core {
                 Effect::ShowEpochEnd { peer: Peer(number), epoch } => self.show_epoch_end(number, epoch),
                 Effect::RelayTransactions { first } => self.relay_transactions(first),
                 Effect::Excuse(id) => drop(self.executor.send(Job::Excuse(id))),
-                Effect::ReleaseOldEpoch(_) => self.erase_old_keys(),
+                Effect::ReleaseOldEpoch(_) => self.erase_old_keys().await,
                 Effect::Evidence(evidence) => {
                     tracing::warn!(validator = evidence.accused().0, kind = ?evidence.kind(),
                         "a validator contradicts itself");

@@ -9,7 +9,7 @@ use super::neighbours::Neighbours;
 use super::outlet::{Outlet, Readers};
 use super::wire::{Request, Said};
 use quorate_consensus::{EpochContext, Input, Message, SealedBlock, Unsigned};
-use quorate_ledger::fixture::{commit, next_block};
+use quorate_ledger::fixture::{block_by, commit, next_block};
 use quorate_ledger::{GenesisState, Ledger, Reader};
 use quorate_p2p::{Event, Network, NetworkKey, PeerAddress, start};
 use quorate_types::block::transactions_root;
@@ -19,7 +19,7 @@ use quorate_types::instruction::Instruction;
 use quorate_types::parameters::Parameters;
 use quorate_types::state::{Account, StateKey, StateValue};
 use quorate_types::transaction::TransactionBody;
-use quorate_types::validator::fixture::{consensus_key, validator_set};
+use quorate_types::validator::fixture::{change_seat, consensus_key, validator_set};
 use quorate_types::{
     Block, ChainId, Epoch, Header, Height, Nonce, ResultHash, TimestampMs, Transaction, ValidatorIndex, View,
 };
@@ -94,6 +94,14 @@ impl Chain {
         let folder = tempfile::tempdir().unwrap();
         let opened = Ledger::open(folder.path(), &genesis).unwrap();
         Self { ledger: opened.ledger, reader: opened.reader, _folder: folder }
+    }
+
+    /// Commits a change of the fixture's validators; see [`change_seat`].
+    pub(super) fn change_seat(&mut self, leaves: Option<u16>, joins: Option<(u16, u16)>) {
+        let tip = self.ledger.tip();
+        let change = change_seat(CHAIN, &tip.validators, leaves, joins, tip.timestamp_ms.next());
+        let block = block_by(&self.ledger, &key(), change);
+        commit(&mut self.ledger, &block, &[0, 1, 2]).unwrap();
     }
 
     /// Commits a block of these.

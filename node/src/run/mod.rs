@@ -78,6 +78,7 @@ mod wire;
 #[cfg(test)]
 pub(crate) mod world;
 
+pub(crate) use outlet::reads as program_reads;
 pub(crate) use probe::{COMMAND as PROBE_COMMAND, look as look_at_store};
 pub(crate) use questions::SetLog;
 
@@ -85,6 +86,7 @@ use self::core::{Clock, Core, CoreStatus, Look};
 use crate::config::NodeConfig;
 use crate::error::NodeError;
 use crate::signals::end_soon;
+use crate::signer::Held;
 use admission::Admission;
 use compact::{Filler, Sources};
 use courier::Courier;
@@ -95,6 +97,7 @@ use fatal::Fatal;
 use ingest::Ingest;
 use known::VerifiedTransactions;
 use metrics::Metrics;
+use network_key::KeyChanger;
 use outlet::{Outlet, Readers};
 use questions::Questions;
 use quorate_consensus::message::EpochContext;
@@ -116,8 +119,6 @@ use tokio::runtime::Handle;
 use tokio::sync::{mpsc, oneshot, watch};
 use verifier::{Judge, PeerNews, Verifier};
 use votes::{VoteThread, Votes};
-use network_key::KeyChanger;
-use crate::signer::Held;
 
 /// Where evidence is kept, in the node's folder.
 const EVIDENCE: &str = "data/evidence";
@@ -305,7 +306,7 @@ impl Node {
             replica,
             clock,
             trust: config.trust,
- fatal: fatal.clone(),
+            fatal: fatal.clone(),
             seats,
             context: context_tx,
             peers: Vec::new(),
@@ -322,8 +323,15 @@ impl Node {
         };
         let (stop_core, core_stopped) = oneshot::channel();
         let (shown, trusted) = (core_status.clone(), config.trust.map(|pin| pin.epoch).unwrap_or_default());
-        let status =
-            StatusTask::start(network.clone(), core_status, progress, catching_up, neighbours, trusted, fatal);
+        let status = StatusTask::start(
+            network.clone(),
+            core_status,
+            progress,
+            catching_up,
+            neighbours,
+            trusted,
+            fatal,
+        );
         Ok(Self {
             network,
             reader,
@@ -346,7 +354,8 @@ impl Node {
     fn follow_seats(&self, admission: Admission, held: Held, fatal: &Fatal) {
         let (network, context, failed) = (self.network.clone(), self.context.clone(), fatal.clone());
         tokio::spawn(fatal.task("admission", admission.run(network.clone(), context.clone())));
-        let changer = KeyChanger { network, context, reader: self.reader.clone(), votes: self.votes.clone(), held };
+        let changer =
+            KeyChanger { network, context, reader: self.reader.clone(), votes: self.votes.clone(), held };
         tokio::spawn(fatal.task("network key", async move {
             if let Err(error) = changer.run().await {
                 failed.stop(format!("the network key could not be changed: {error}"));

@@ -84,7 +84,8 @@ impl KeyChanger {
         let (epoch, in_use) = (Arc::clone(&self.context.borrow()), self.network.present_key());
         let named = self.held.network_in(&epoch.set).filter(|key| public(key) != in_use)?;
         // A key that was merely tried may be that of an epoch which this node has yet to reach.
-        let highest = if self.is_over(in_use, epoch.epoch) { Height(u64::MAX) } else { self.reader.tip().height };
+        let highest =
+            if self.is_over(in_use, epoch.epoch) { Height(u64::MAX) } else { self.reader.tip().height };
         self.is_quorum_at(&epoch, epoch.start_height..=highest).await.then(|| named.clone())
     }
 

@@ -11,7 +11,7 @@ use quorate_types::{Transaction, ValidatorSet};
 use tokio::sync::watch;
 
 /// Whether a program that calls itself so can read something; see [`quorate_types::Instruction::readable_since`].
-fn reads(program: &str, since: u16) -> bool {
+pub(crate) fn reads(program: &str, since: u16) -> bool {
     let first: [u64; 3] = match since {
         0 | 1 => return true,
         2 => [0, 2, 0],

@@ -3,10 +3,10 @@
 mod pages;
 
 use super::core::{CoreStatus, Look};
-use super::votes::Votes;
 use super::evidence;
 use super::executor::Job;
 use super::fatal::Fatal;
+use super::votes::Votes;
 use pages::{Page, READERS_MAX};
 use quorate_consensus::message::EpochContext;
 use quorate_consensus::{Evidence, InFlight};

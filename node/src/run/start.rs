@@ -6,16 +6,16 @@ use super::disk::FolderDisk;
 use super::keep;
 use super::notify;
 use super::probe::probe;
+use super::trust::check_trust;
 #[cfg(test)]
 use super::world::{Mistake, makes};
 use crate::clock::now;
 use crate::config::NodeConfig;
 use crate::error::NodeError;
+use crate::signer::{Held, Keeper, Link, Remote, Signer, Voter};
 use quorate_consensus::message::EpochContext;
 use quorate_consensus::{Config, Replica, SealedBlock, Tip};
 use quorate_ledger::{Lack, LedgerError, LedgerOptions, Opened};
-use crate::signer::{Held, Keeper, Link, Remote, Signer, Voter};
-use super::trust::check_trust;
 use quorate_types::{ChainId, Epoch, Height, TimestampMs, Transaction};
 use sd_notify::NotifyState;
 use std::fs::File;

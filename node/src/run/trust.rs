@@ -13,4 +13,3 @@ pub(super) fn check_trust(trust: Option<Pin>, reader: &Reader) -> Result<(), Nod
         _ => Ok(()),
     }
 }
-

@@ -93,12 +93,8 @@ impl Votes {
         self.ask(move |signer| signer.sign(what)).await
     }
 
-    /// Erases the consensus keys whose time is over. One that stays is tried again with the next start or epoch.
-    pub(super) fn erase(&self, is_over: impl Fn(PublicKey) -> bool + Send + 'static) {
-        self.call(move |signer| {
-            let mut over = signer.keys()?.consensus.into_iter().filter(|key| is_over(*key));
-            over.try_for_each(|key| signer.erase(key))
-        });
+    pub(super) fn erase(&self, key: PublicKey) {
+        self.call(move |signer| signer.erase(key));
     }
 
     /// Tells a signer in another process that this node is still there, until that fails.
@@ -139,7 +135,9 @@ impl VoteThread {
                     self.write(std::mem::take(&mut records))?;
                     match call(&mut *self.signer) {
                         Ok(()) => {}
-                        Err(error @ (NodeError::Ledger(_) | NodeError::SignerGone { .. })) => return Err(error),
+                        Err(error @ (NodeError::Ledger(_) | NodeError::SignerGone { .. })) => {
+                            return Err(error);
+                        }
                         Err(error) => tracing::error!(%error, "mend this node's keys, and start it again"),
                     }
                 }
@@ -212,5 +210,4 @@ mod tests {
             fatal.shortage().borrow().as_ref().is_some_and(|shortage| shortage.why.contains("vote journal"))
         );
     }
-
 }

@@ -93,6 +93,13 @@ impl VoteJournal {
         keys.record().join(CHAIN).try_exists().unwrap_or(true)
     }
 
+    /// Whether a running node or signer has the record of these keys open.
+    pub(crate) fn is_open(keys: &HotKeys) -> bool {
+        let open = || Journal::open(Arc::new(FsDisk), &keys.record(), keys.owner(), Options::votes());
+        // Opening one that is missing would make it.
+        keys.check_record().is_ok() && matches!(open(), Err(quorate_journal::Error::Locked { .. }))
+    }
+
     /// What the records add up to.
     pub(crate) fn state(&self) -> DurableState {
         self.state.clone()

@@ -68,7 +68,10 @@ fn bad<E: fmt::Display>(path: &Path) -> impl FnOnce(E) -> NodeError + '_ {
 
 fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, NodeError> {
     let all: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(read_text(path)?.as_bytes()).collect();
-    Some(all.map_err(bad(path))?).filter(|all| !all.is_empty()).ok_or("no certificate in it").map_err(bad(path))
+    Some(all.map_err(bad(path))?)
+        .filter(|all| !all.is_empty())
+        .ok_or("no certificate in it")
+        .map_err(bad(path))
 }
 
 impl Certificates {
@@ -80,7 +83,9 @@ impl Certificates {
 
     fn key(&self) -> Result<PrivateKeyDer<'static>, NodeError> {
         let key = PrivateKeyDer::from_pem_slice(read_text(&self.identity)?.as_bytes());
-        key.map_err(|_| bad(&self.identity)("no key in it: the file has the certificate and, after it, its key"))
+        key.map_err(|_| {
+            bad(&self.identity)("no key in it: the file has the certificate and, after it, its key")
+        })
     }
 
     pub(super) fn of_node(&self) -> Result<ClientConfig, NodeError> {
@@ -94,7 +99,8 @@ impl Certificates {
 
     pub(super) fn of_signer(&self) -> Result<ServerConfig, NodeError> {
         let provider = Arc::new(ring::default_provider());
-        let nodes = WebPkiClientVerifier::builder_with_provider(self.authority()?.into(), Arc::clone(&provider));
+        let nodes =
+            WebPkiClientVerifier::builder_with_provider(self.authority()?.into(), Arc::clone(&provider));
         ServerConfig::builder_with_provider(provider)
             .with_protocol_versions(&[&TLS13])
             .map_err(bad(&self.identity))?

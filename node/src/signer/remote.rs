@@ -51,8 +51,12 @@ fn tls(address: &str, config: ClientConfig) -> io::Result<Box<dyn Stream>> {
 
 fn gone(link: &Link, error: &io::Error) -> NodeError {
     let why = match error.kind() {
-        ErrorKind::NotFound | ErrorKind::ConnectionRefused => "nobody listens there; start `quorate signer`".into(),
-        ErrorKind::UnexpectedEof | ErrorKind::BrokenPipe => "it has closed the connection; see its log".into(),
+        ErrorKind::NotFound | ErrorKind::ConnectionRefused => {
+            "nobody listens there; start `quorate signer`".into()
+        }
+        ErrorKind::UnexpectedEof | ErrorKind::BrokenPipe => {
+            "it has closed the connection; see its log".into()
+        }
         ErrorKind::WouldBlock | ErrorKind::TimedOut => format!("no answer within {} s", PATIENCE.as_secs()),
         _ => error.to_string(),
     };

@@ -71,7 +71,8 @@ impl Server {
                 TcpListener::bind(address).await.map(|listener| Listener::Tls(listener, acceptor))
             }
         };
-        let listener = listener.map_err(|error| NodeError::Usage(format!("cannot listen on {link}: {error}")))?;
+        let listener =
+            listener.map_err(|error| NodeError::Usage(format!("cannot listen on {link}: {error}")))?;
         Ok(Self { listener, keys: Arc::new(Folder { home: home.to_owned(), chain, turn: Mutex::new(()) }) })
     }
 
@@ -142,7 +143,11 @@ impl Folder {
         }
     }
 
-    async fn session(&self, stream: &mut (impl AsyncRead + AsyncWrite + Unpin), peer: &str) -> io::Result<()> {
+    async fn session(
+        &self,
+        stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
+        peer: &str,
+    ) -> io::Result<()> {
         let turn = match read(stream).await? {
             Hello { version, .. } if version != VERSION => {
                 Err(format!("it speaks version {VERSION}, the node {version}: run the same program for both"))
@@ -150,7 +155,9 @@ impl Folder {
             Hello { chain, .. } if chain != self.chain => {
                 Err(format!("it signs for chain {}: give both the same genesis.json", self.chain))
             }
-            Hello { .. } => self.turn.try_lock().map_err(|_| "it serves another node; stop one of the two".into()),
+            Hello { .. } => {
+                self.turn.try_lock().map_err(|_| "it serves another node; stop one of the two".into())
+            }
         };
         write(stream, &frame(&turn.as_ref().map(|_| ()))).await?;
         if let Err(why) = &turn {
@@ -173,9 +180,11 @@ fn answer(keeper: &mut Keeper, request: Request) -> Result<Vec<u8>, NodeError> {
         frame::<Answer<T>>(&done.map_err(|error| error.to_string()))
     }
     Ok(match request {
-        Request::Keys => said(keeper.keys().map(|held| -> Keys {
-            (held.consensus, held.network.iter().map(|key| *key.seed()).collect())
-        })),
+        Request::Keys => {
+            said(keeper.keys().map(|held| -> Keys {
+                (held.consensus, held.network.iter().map(|key| *key.seed()).collect())
+            }))
+        }
         Request::TakeUp(key, new) => said(keeper.take_up(key, new).map(|voter| voter.record)),
         Request::Write(records) => {
             keeper.write(records)?;

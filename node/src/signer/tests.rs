@@ -105,7 +105,8 @@ fn each_end_wants_the_others_certificate() {
 fn idle_strangers_keep_no_node_out() {
     let served = Served::new();
     let port = served.listen_by_tls();
-    let mut idle: Vec<_> = (0..STRANGERS_MAX).map(|_| TcpStream::connect(("127.0.0.1", port)).unwrap()).collect();
+    let mut idle: Vec<_> =
+        (0..STRANGERS_MAX).map(|_| TcpStream::connect(("127.0.0.1", port)).unwrap()).collect();
     Remote::connect(&served.tls(port, "ours", "ours"), CHAIN).unwrap();
     assert_eq!(idle[0].read(&mut [0]).unwrap(), 0, "the oldest made room");
     idle[1].set_nonblocking(true).unwrap();
@@ -114,7 +115,10 @@ fn idle_strangers_keep_no_node_out() {
 
 #[test]
 fn frames_have_these_bytes_and_a_longest() {
-    assert_eq!(frame(&Hello { version: VERSION, chain: CHAIN }), [&[34, 0, 0, 0, 1, 0][..], &[7; 32]].concat());
+    assert_eq!(
+        frame(&Hello { version: VERSION, chain: CHAIN }),
+        [&[34, 0, 0, 0, 1, 0][..], &[7; 32]].concat()
+    );
     assert_eq!(frame(&Request::Write(vec![Record::Lost])), [6, 0, 0, 0, 3, 1, 0, 0, 0, 9]);
     let of = |bytes: usize| room(u32::try_from(bytes).unwrap().to_le_bytes());
     assert!(of(FRAME_BYTES_MAX).is_ok() && of(FRAME_BYTES_MAX + 1).is_err());

@@ -16,11 +16,11 @@ use clap::{Args, Subcommand};
 use commands::InstructionCommand;
 use quorate_genesis::{KeyFile, KeyKind};
 use quorate_rpc_client::Client;
-use quorate_rpc_client::types::block::CommittedView;
 use quorate_types::codec::{DecodeError, List};
 use quorate_types::transaction::ChainTag;
 use quorate_types::{AccountId, ChainId, Height, Instruction, Nonce, Step, Transaction, TransactionBody};
 use send::Signed;
+pub(super) use send::may_pass;
 use std::path::PathBuf;
 
 #[derive(Debug, Subcommand)]
@@ -185,7 +185,7 @@ pub(super) fn commit_alone(
     key: &KeyFile,
     instruction: &Instruction,
     output: Output,
-) -> Result<CommittedView, NodeError> {
+) -> Result<(), NodeError> {
     send::commit(node, || alone(node, key, instruction.clone()), output)
 }
 

@@ -26,12 +26,41 @@ pub(super) fn anew(
     wait: bool,
     output: Output,
 ) -> Result<(), NodeError> {
+    with_next_nonce(|| send(node, &make()?, Signed::Now, wait, output))
+}
+
+/// The same until it is committed, without a word of that.
+pub(super) fn commit(
+    node: &Client,
+    make: impl Fn() -> Result<Transaction, NodeError>,
+    output: Output,
+) -> Result<(), NodeError> {
+    with_next_nonce(|| match deliver(node, &make()?, Signed::Now, true, output)? {
+        Some(CommittedView { height, receipt, .. }) if receipt.status != Outcome::Success => {
+            Err(NodeError::ReceiptFailed {
+                height: height.0,
+                reason: receipt.error.map(failure).unwrap_or_default(),
+            })
+        }
+        _ => Ok(()),
+    })
+}
+
+fn with_next_nonce(send: impl Fn() -> Result<(), NodeError>) -> Result<(), NodeError> {
     let deadline = Instant::now() + TRY_FOR;
     loop {
-        match send(node, &make()?, Signed::Now, wait, output) {
+        match send() {
             Err(NodeError::Client(error)) if is_of_nonce(&error) && Instant::now() < deadline => sleep(PAUSE),
             done => return done,
         }
+    }
+}
+
+/// Whether a transaction failed only for now, or may yet be committed.
+pub(crate) fn may_pass(error: &NodeError) -> bool {
+    match error {
+        NodeError::Client(error) => is_of_nonce(error) || error.is_transient(),
+        error => matches!(error, NodeError::Unknown { .. }),
     }
 }
 
@@ -42,24 +71,6 @@ pub(super) enum Signed {
     Now,
     /// From a file.
     Before,
-}
-
-/// Makes a transaction and has it committed, as [`anew`] does; gives its place in the chain.
-pub(super) fn commit(
-    node: &Client,
-    make: impl Fn() -> Result<Transaction, NodeError>,
-    output: Output,
-) -> Result<CommittedView, NodeError> {
-    let deadline = Instant::now() + TRY_FOR;
-    loop {
-        let transaction = make()?;
-        match deliver(node, &transaction, Signed::Now, true, output) {
-            Ok(Some(committed)) => return Ok(committed),
-            Ok(None) => return Ok(node.tx(transaction.id())?.committed),
-            Err(NodeError::Client(error)) if is_of_nonce(&error) && Instant::now() < deadline => sleep(PAUSE),
-            Err(error) => return Err(error),
-        }
-    }
 }
 
 /// Sends it; waits for its commit if asked to, and says what became of it.

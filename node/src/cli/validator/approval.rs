@@ -1,14 +1,17 @@
 //! A validator's approval in a file: the instruction that it is for, with this one signature.
 
+use super::chain::Chain;
+use crate::clock::now;
 use crate::error::NodeError;
 use crate::files::read_json;
-use quorate_rpc_client::types::state::Seat;
+use crate::output::{Output, quoted};
+use quorate_genesis::{HotKeys, KeyFile, KeyKind};
 use quorate_types::codec::List;
-use quorate_types::crypto::SecretKey;
-use quorate_types::decision::Approval;
-use quorate_types::{ChainId, Instruction, TimestampMs};
+use quorate_types::decision::{Approval, Approvals, Decision};
+use quorate_types::validator::{SeatChange, Validator};
+use quorate_types::{ChainId, Instruction};
 use serde::{Deserialize, Serialize};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -19,15 +22,42 @@ pub(super) struct Approved {
     pub(super) instruction: Instruction,
 }
 
-pub(super) fn read(path: &Path) -> Result<Approved, NodeError> {
+pub(super) fn read(path: &Path, chain: &Chain) -> Result<Approved, NodeError> {
     let read: Approved = read_json(path)?;
-    match read.instruction.decision() {
-        Some(_) => Ok(read),
-        None => Err(NodeError::Config {
-            path: path.to_owned(),
-            message: "instruction: not one that validators approve".to_owned(),
-        }),
+    if read.instruction.decision().is_none() {
+        let message = "instruction: not one that validators approve".to_owned();
+        return Err(NodeError::Config { path: path.to_owned(), message });
     }
+    if read.chain_id != chain.id {
+        let (who, other, chain) = (read.validator, read.chain_id, chain.id);
+        return Err(NodeError::Usage(format!(
+            "the approval of {who} is for chain {other}, the node is of {chain}"
+        )));
+    }
+    Ok(read)
+}
+
+pub(super) fn read_all(paths: &[PathBuf], chain: &Chain) -> Result<Vec<(PathBuf, Approved)>, NodeError> {
+    paths.iter().map(|path| Ok((path.clone(), read(path, chain)?))).collect()
+}
+
+/// Those of one change of seats: `*.yes` may also name what is left of earlier decisions.
+pub(super) fn read_those(
+    paths: &[PathBuf],
+    chain: &Chain,
+    output: Output,
+    is_wanted: impl Fn(SeatChange<'_>) -> bool,
+) -> Result<Vec<(PathBuf, Approved)>, NodeError> {
+    let mut files = read_all(paths, chain)?;
+    for (path, _) in files.extract_if(.., |(_, file)| !seat_change(&file.instruction).is_ok_and(&is_wanted)) {
+        output.progress(&format!("{} approves something else and is passed over", path.display()));
+    }
+    if files.is_empty() {
+        let why =
+            "none of these files approves this change; `quorate validator apply FILE` shows what one does";
+        return Err(NodeError::Usage(why.to_owned()));
+    }
+    Ok(files)
 }
 
 /// Whether this is the text of such a file: a newer approval may take its place.
@@ -35,39 +65,109 @@ pub(super) fn is_one(text: &str) -> bool {
     serde_json::from_str::<Approved>(text).is_ok()
 }
 
-/// The same instruction with these approvals.
+/// A member's identity key, from its file or the member's folder, and its seat.
+pub(super) fn own_seat(
+    chain: &Chain,
+    file: Option<&Path>,
+    home: Option<&Path>,
+) -> Result<(KeyFile, Validator), NodeError> {
+    let in_home =
+        home.map(|home| KeyKind::Identity.path(home)).filter(|path| path.try_exists().unwrap_or(true));
+    let path = file.or(in_home.as_deref()).ok_or_else(|| {
+        NodeError::Usage(
+            "the folder has no keys/identity.json: say where that key is with --identity FILE".to_owned(),
+        )
+    })?;
+    let identity = KeyFile::load(path, KeyKind::Identity)?;
+    let (_, seat) = chain.set.seat_of(identity.public()).ok_or_else(|| {
+        NodeError::Usage(format!("{} is the identity key of no validator of this chain", path.display()))
+    })?;
+    Ok((identity, seat.clone()))
+}
+
+fn list(approvals: Vec<Approval>) -> Result<Approvals, NodeError> {
+    List::new(approvals).map_err(|error| NodeError::Usage(format!("approvals: {}", error.0)))
+}
+
+/// In the place of approvals to come.
+pub(super) fn nobody() -> Result<Approvals, NodeError> {
+    list(vec![Approval::default()])
+}
+
+/// The same instruction with these approvals, and no other signature.
 pub(super) fn with(instruction: &Instruction, approvals: Vec<Approval>) -> Result<Instruction, NodeError> {
-    let approvals =
-        List::new(approvals).map_err(|error| NodeError::Usage(format!("approvals: {}", error.0)))?;
+    let approvals = list(approvals)?;
     Ok(match instruction.clone() {
         Instruction::SetParameters { parameters, rules, .. } => {
             Instruction::SetParameters { parameters, rules, approvals }
         }
         Instruction::NameAdmin { account, .. } => Instruction::NameAdmin { account, approvals },
+        Instruction::ChangeSeat { leaves, card, .. } => {
+            Instruction::ChangeSeat { leaves, card, approvals, presence: None }
+        }
         other => other,
     })
 }
 
+pub(super) fn seat_change(instruction: &Instruction) -> Result<SeatChange<'_>, NodeError> {
+    match instruction.decision() {
+        Some((Decision::Seat(change), _)) => Ok(change),
+        _ => Err(NodeError::Usage("what was approved is no change of seats".to_owned())),
+    }
+}
+
+/// R46b: the same change, signed by its new consensus key now.
+pub(super) fn attended(
+    mut instruction: Instruction,
+    chain: ChainId,
+    keys: &HotKeys,
+) -> Result<Instruction, NodeError> {
+    let signed = seat_change(&instruction)?.attend(chain, now(), keys.consensus().secret());
+    if let Instruction::ChangeSeat { presence, .. } = &mut instruction {
+        *presence = Some(signed);
+    }
+    Ok(instruction)
+}
+
+/// The command that sends what a quorum has approved.
+pub(super) fn sent_by(chain: &Chain, instruction: &Instruction) -> String {
+    let change = seat_change(instruction).ok();
+    let command = match change.and_then(|change| chain.set.seat_of(change.leaves?)) {
+        _ if change.is_some_and(|change| change.card.is_some()) => "join *.yes --home DIR".to_owned(),
+        Some((_, leaver)) => format!("remove {} *.yes", quoted(&*leaver.name)),
+        None => "apply *.yes".to_owned(),
+    };
+    format!("quorate validator {command} --key ACCOUNT.json")
+}
+
 impl Approved {
     pub(super) fn sign(
-        chain_id: ChainId,
-        seat: &Seat,
+        chain: &Chain,
         instruction: &Instruction,
-        at: TimestampMs,
-        identity: &SecretKey,
+        identity: &KeyFile,
     ) -> Result<Self, NodeError> {
+        let lost = || NodeError::Usage("this member has lost its seat".to_owned());
+        let (index, seat) = chain.set.seat_of(identity.public()).ok_or_else(lost)?;
         let approval =
-            instruction.decision().map(|(what, _)| what.approve(chain_id, seat.index, at, identity));
+            instruction.decision().map(|(what, _)| what.approve(chain.id, index, now(), identity.secret()));
         let instruction = with(instruction, approval.into_iter().collect())?;
-        Ok(Self { chain_id, validator: seat.validator.name.to_string(), instruction })
+        Ok(Self { chain_id: chain.id, validator: seat.name.to_string(), instruction })
     }
 
-    pub(super) fn of_chain(self, chain: ChainId) -> Result<Self, NodeError> {
-        if self.chain_id == chain {
-            return Ok(self);
-        }
-        let (who, other) = (self.validator, self.chain_id);
-        Err(NodeError::Usage(format!("the approval of {who} is for chain {other}, the node is of {chain}")))
+    /// Its signatures, by the seats that their keys have now: seats close up when one goes.
+    pub(super) fn approvals(&self, chain: &Chain) -> Result<Vec<Approval>, NodeError> {
+        let Some((decision, approvals)) = self.instruction.decision() else { return Ok(Vec::new()) };
+        let reseated = |approval: &Approval| {
+            let seats = std::iter::once(approval.seat).chain(chain.set.seats().map(|(index, _)| index));
+            let mut tries = seats.map(|seat| Approval { seat, ..approval.clone() });
+            tries.find(|one| decision.is_approved_by(one, chain.id, &chain.set)).ok_or_else(|| {
+                NodeError::Usage(format!(
+                    "the approval of {} was changed after it was signed, or its member has no seat any more: leave it out",
+                    self.validator
+                ))
+            })
+        };
+        approvals.iter().map(reseated).collect()
     }
 
     pub(super) fn to_text(&self) -> Result<String, NodeError> {

@@ -1,142 +1,113 @@
-//! Who has approved something, who has not, and what it changes.
+//! Who has approved something, and who has not.
 
 use super::approval::{Approved, with};
+use super::chain::{Chain, Rows};
 use crate::error::NodeError;
-use quorate_rpc_client::Client;
-use quorate_rpc_client::types::Call;
-use quorate_rpc_client::types::state::{
-    ConsensusParams, Rules, RulesView, Seat, StateAnswer, Validators, ValidatorsView,
-};
+use crate::output::quoted;
 use quorate_types::decision::Approval;
-use quorate_types::parameters::Parameters;
-use quorate_types::{ChainId, Instruction, TimestampMs, ValidatorSet};
-use serde_json::json;
-
-/// What there is now.
-pub(super) struct Chain {
-    pub(super) id: ChainId,
-    pub(super) parameters: Parameters,
-    pub(super) rules: RulesView,
-    pub(super) seats: Vec<Seat>,
-    /// How many validators must approve.
-    pub(super) needed: usize,
-}
-
-fn read<C: Call<Answer = StateAnswer<T>>, T: serde::de::DeserializeOwned>(
-    node: &Client,
-    call: &C,
-) -> Result<T, NodeError> {
-    Ok(node.call::<StateAnswer<T>>(C::METHOD, &json!(call))?.value)
-}
-
-impl Chain {
-    pub(super) fn ask(node: &Client) -> Result<Self, NodeError> {
-        let mut set: ValidatorsView = read(node, &Validators::default())?;
-        let mut page = 2;
-        while set.validators.len() < set.total as usize {
-            let more: ValidatorsView = read(node, &Validators { page, ..Validators::default() })?;
-            if more.validators.is_empty() {
-                break;
-            }
-            set.validators.extend(more.validators);
-            page += 1;
-        }
-        Ok(Self {
-            id: node.status()?.chain_id,
-            parameters: read(node, &ConsensusParams::new())?,
-            rules: read(node, &Rules::new())?,
-            needed: set.quorum as usize,
-            seats: set.validators,
-        })
-    }
-
-    /// What an instruction would change, a row each.
-    pub(super) fn changes(&self, instruction: &Instruction) -> Vec<(&'static str, String)> {
-        match instruction {
-            Instruction::SetParameters { parameters, rules, .. } => {
-                let (now, then) = (json!(self.parameters), json!(parameters));
-                let names = now.as_object().into_iter().flatten().map(|(name, _)| name);
-                let other = names.filter(|name| now[name.as_str()] != then[name.as_str()]);
-                let mut rows: Vec<_> = other
-                    .map(|name| {
-                        (
-                            "parameter",
-                            format!("{name}: {} becomes {}", now[name.as_str()], then[name.as_str()]),
-                        )
-                    })
-                    .collect();
-                if *rules != self.rules.version {
-                    rows.push(("rules", format!("version {} becomes {rules}", self.rules.version)));
-                }
-                if rows.is_empty() {
-                    rows.push(("changes", "nothing: all of it is so already".to_owned()));
-                }
-                rows
-            }
-            Instruction::NameAdmin { account, .. } => {
-                vec![("admin", format!("{account} becomes an admin of the chain"))]
-            }
-            _ => Vec::new(),
-        }
-    }
-}
+use quorate_types::{Instruction, TimestampMs, ValidatorIndex};
+use serde_json::{Value, json};
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
 
 /// What several have approved.
 pub(super) struct Decided {
     pub(super) instruction: Instruction,
+    /// A file that says what.
+    file: PathBuf,
     /// Those that count, ascending by seat.
-    pub(super) approvals: Vec<Approval>,
-    pub(super) approved: Vec<String>,
+    approvals: Vec<Approval>,
+    needed: usize,
+    approved: Vec<String>,
     /// Whose approval counts no more.
-    pub(super) stale: Vec<String>,
-    pub(super) others: Vec<String>,
+    stale: Vec<String>,
+    others: Vec<String>,
 }
 
 impl Decided {
     /// Of approvals of one thing.
-    pub(super) fn of(chain: &Chain, files: Vec<Approved>, now: TimestampMs) -> Result<Self, NodeError> {
-        let Some(instruction) = files.first().map(|file| file.instruction.clone()) else {
-            return Err(NodeError::Usage("no approvals".to_owned()));
-        };
-        let plain = with(&instruction, vec![Approval::default()])?;
-        let set = chain.seats.iter().map(|seat| seat.validator.clone()).collect();
-        let set = ValidatorSet::new(set).map_err(|error| NodeError::Usage(error.to_string()))?;
-        let name = |approval: &Approval| {
-            set.get(approval.seat).map_or_else(String::new, |seat| seat.name.to_string())
-        };
-        let (mut counting, mut stale): (Vec<Approval>, Vec<Approval>) = (Vec::new(), Vec::new());
-        for Approved { instruction: file, .. } in &files {
-            if with(file, vec![Approval::default()])? != plain {
-                let what = "these approvals are for different things; apply those of one thing at a time";
-                return Err(NodeError::Usage(what.to_owned()));
+    pub(super) fn of(
+        chain: &Chain,
+        files: &[(PathBuf, Approved)],
+        now: TimestampMs,
+    ) -> Result<Self, NodeError> {
+        let none = || NodeError::Usage("no approvals".to_owned());
+        let (first, instruction) =
+            files.first().map(|(path, file)| (path, &file.instruction)).ok_or_else(none)?;
+        let (decision, _) = instruction.decision().ok_or_else(none)?;
+        let since = chain.approved_after(decision)?;
+        let (mut counting, mut stale) = (BTreeMap::<_, Approval>::new(), BTreeSet::new());
+        for (path, file) in files {
+            if file.instruction.decision().is_none_or(|(other, _)| other != decision) {
+                let (one, other) = (first.display(), path.display());
+                return Err(NodeError::Usage(format!(
+                    "{one} and {other} are approvals of different things; name those of one thing at a time"
+                )));
             }
-            let Some((decision, approvals)) = file.decision() else { continue };
-            for approval in approvals.iter() {
-                if !decision.is_approved_by(approval, chain.id, &set) {
-                    let who = name(approval);
-                    let why =
-                        format!("the approval of {who} was changed after it was signed, or its key has gone");
-                    return Err(NodeError::Usage(why));
+            for approval in file.approvals(chain)? {
+                if !approval.counts(since, now) {
+                    stale.insert(approval.seat);
+                } else if counting.get(&approval.seat).is_none_or(|other| other.time_ms < approval.time_ms) {
+                    counting.insert(approval.seat, approval);
                 }
-                let counts = approval.counts(chain.rules.decided_ms, now);
-                if counts { counting.push(approval.clone()) } else { stale.push(approval.clone()) }
             }
         }
-        counting.sort_by_key(|approval| (approval.seat, std::cmp::Reverse(approval.time_ms)));
-        counting.dedup_by_key(|approval| approval.seat);
-        stale.retain(|old| counting.iter().all(|approval| approval.seat != old.seat));
-        let others =
-            chain.seats.iter().filter(|seat| counting.iter().all(|approval| approval.seat != seat.index));
+        let names = |of: &dyn Fn(ValidatorIndex) -> bool| {
+            chain.set.seats().filter(|(index, _)| of(*index)).map(|(_, seat)| seat.name.to_string()).collect()
+        };
         Ok(Self {
-            instruction,
-            approved: counting.iter().map(&name).collect(),
-            stale: stale.iter().map(&name).collect(),
-            others: others.map(|seat| seat.validator.name.to_string()).collect(),
-            approvals: counting,
+            instruction: instruction.clone(),
+            file: first.clone(),
+            needed: decision.approvers(&chain.set),
+            approved: names(&|seat| counting.contains_key(&seat)),
+            stale: names(&|seat| stale.contains(&seat) && !counting.contains_key(&seat)),
+            others: names(&|seat| !counting.contains_key(&seat)),
+            approvals: counting.into_values().collect(),
         })
     }
 
-    pub(super) fn into_instruction(self) -> Result<Instruction, NodeError> {
-        with(&self.instruction, self.approvals)
+    const fn missing(&self) -> usize {
+        self.needed.saturating_sub(self.approvals.len())
     }
+
+    /// What changes, who has agreed, and who is missing.
+    pub(super) fn rows(&self, chain: &Chain) -> Result<Rows, NodeError> {
+        let mut rows = chain.changes(&self.instruction)?;
+        rows.push(("approved by", self.approved.join(", ")));
+        if !self.stale.is_empty() {
+            rows.push(("too old", format!("{}: ask for new ones", self.stale.join(", "))));
+        }
+        if self.missing() > 0 {
+            rows.push(("missing", format!("{} more of {}", self.missing(), self.others.join(", "))));
+        }
+        Ok(rows)
+    }
+
+    pub(super) fn json(&self) -> Value {
+        json!({
+            "decision": decision_json(&self.instruction), "approved": self.approved, "not_approved": self.others,
+            "do_not_count": self.stale, "needed": self.needed,
+        })
+    }
+
+    /// The instruction with its approvals; else who must do what.
+    pub(super) fn complete(&self) -> Result<Instruction, NodeError> {
+        match self.missing() {
+            0 => with(&self.instruction, self.approvals.clone()),
+            missing => Err(NodeError::Usage(format!(
+                "{missing} more must approve: quorate validator approve {} --home DIR",
+                quoted(&self.file)
+            ))),
+        }
+    }
+}
+
+/// What is decided, without who has signed.
+pub(super) fn decision_json(instruction: &Instruction) -> Value {
+    let mut json = json!(instruction);
+    if let Some(fields) = json.as_object_mut() {
+        fields.remove("approvals");
+        fields.remove("presence");
+    }
+    json
 }

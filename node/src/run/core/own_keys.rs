@@ -3,7 +3,6 @@
 use super::Core;
 use quorate_consensus::Input;
 use quorate_consensus::message::EpochContext;
-use quorate_types::PublicKey;
 use quorate_types::state::{StateKey, StateValue};
 use std::sync::Arc;
 
@@ -27,14 +26,18 @@ impl Core {
         }
     }
 
-    /// R46: keys that had a seat and have none now are erased with their records; never those whose seat is yet to come. Now is
-    /// the core's epoch, of which it holds a certificate: the ledger may be in the next one by the time that it is read.
-    pub(super) fn erase_old_keys(&self) {
-        let (now, reader) = (Arc::clone(&self.context.borrow()), self.reader.clone());
-        self.votes.erase(move |key: PublicKey| {
-            let seated = reader.get(&StateKey::Seated(key));
-            let had_seat = matches!(seated, Ok(Some(StateValue::Seated(since))) if since < now.epoch);
-            had_seat && now.set.index_of(key).is_none()
-        });
+    /// R46: keys that had a seat and have none now are erased with their records. One that stays for an error is tried again
+    /// with the next start or epoch.
+    pub(super) async fn erase_old_keys(&self) {
+        let Some(held) = self.votes.keys().await else { return };
+        for key in held.consensus {
+            let seated_in = match self.reader.get(&StateKey::Seated(key)) {
+                Ok(Some(StateValue::Seated(epoch))) => Some(epoch),
+                _ => None,
+            };
+            if self.replica.is_retired(key, seated_in) {
+                self.votes.erase(key);
+            }
+        }
     }
 }

@@ -5,14 +5,14 @@ use super::super::Node;
 use super::super::fatal::Fatal;
 
 use super::super::start::{self, Stored};
-use crate::signer::journal::VoteJournal;
-use crate::signer::{Keeper, Signer};
-use quorate_genesis::HotKeys;
 use super::members::others;
 use super::patience;
 use super::wires::Wires;
 use crate::config::{ConfigFile, NodeConfig};
 use crate::error::NodeError;
+use crate::signer::journal::VoteJournal;
+use crate::signer::{Keeper, Signer};
+use quorate_genesis::HotKeys;
 use quorate_journal::{Disk, MemDisk, PowerLoss};
 use quorate_ledger::MemoryStore;
 use quorate_rpc::NodeView;

@@ -148,7 +148,7 @@ impl Traitor {
             let chain = config.genesis.chain_id();
             let set = config.genesis.validator_set().clone();
             let keys = quorate_genesis::OwnKeys::load(&config.home).unwrap();
-let own = keys.network()[0].secret();
+            let own = keys.network()[0].secret();
             let peers = others(&config.genesis, own);
             let others = peers.iter().map(|peer| peer.key).collect();
             let (network, events) = wires.plug_in(seat, own, chain, peers).await;

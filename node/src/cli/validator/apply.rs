@@ -1,0 +1,48 @@
+//! `quorate validator apply`.
+
+use super::approval::{self, seat_change, sent_by};
+use super::chain::Chain;
+use super::decided::Decided;
+use crate::cli::query::NodeAddress;
+use crate::cli::tx;
+use crate::clock::now;
+use crate::error::NodeError;
+use crate::output::{Output, table};
+use clap::Args;
+use quorate_genesis::{KeyFile, KeyKind};
+use std::path::PathBuf;
+
+#[derive(Debug, Args)]
+pub(crate) struct ApplyArgs {
+    /// The validators' approvals.
+    #[arg(required = true, value_name = "FILE")]
+    approvals: Vec<PathBuf>,
+    /// The key file of the account that sends the transaction, and pays for it; any will do.
+    #[arg(long, value_name = "FILE")]
+    key: Option<PathBuf>,
+    #[command(flatten)]
+    node: NodeAddress,
+}
+
+pub(super) fn run(args: &ApplyArgs, output: Output) -> Result<(), NodeError> {
+    let chain = Chain::ask(&args.node.client()?)?;
+    let decided = Decided::of(&chain, &approval::read_all(&args.approvals, &chain)?, now())?;
+    let shown = table(&decided.rows(&chain)?);
+    let next = match (decided.complete(), &args.key) {
+        (Err(missing), _) => missing.to_string(),
+        // Seats have commands of their own, which look whether the next set will commit.
+        (Ok(instruction), Some(key)) if seat_change(&instruction).is_err() => {
+            output.progress(&shown);
+            return tx::send_alone(&chain.node, &KeyFile::load(key, KeyKind::Account)?, &instruction, output);
+        }
+        (Ok(instruction), _) => {
+            format!("Nobody is missing. To make it so:  {}", sent_by(&chain, &instruction))
+        }
+    };
+    // Who only looks has seen what there is to see.
+    if args.key.is_none() {
+        return output.answer(&format!("{shown}\n{next}\n"), &decided.json());
+    }
+    output.answer(&shown, &decided.json())?;
+    Err(NodeError::Usage(next))
+}

@@ -1,0 +1,174 @@
+//! `quorate validator approve`.
+
+use super::approval::{self, Approved, nobody, own_seat, seat_change, sent_by};
+use super::chain::Chain;
+use super::decided::decision_json;
+use crate::cli::query::NodeAddress;
+use crate::config::newcomers_folder;
+use crate::error::NodeError;
+use crate::files::{check_out, read_json, replace, write_out};
+use crate::output::{Output, command_line, quoted, table};
+use clap::Args;
+use quorate_genesis::{GenesisError, member};
+use quorate_types::decision::Decision;
+use quorate_types::execution::check_parameters;
+use quorate_types::parameters::Parameters;
+use quorate_types::validator::Card;
+use quorate_types::{AccountId, Instruction};
+use serde_json::{Map, Value, json};
+use std::path::{Path, PathBuf};
+
+#[derive(Debug, Args)]
+pub(crate) struct ApproveArgs {
+    /// A newcomer's card; or another validator's approval, to approve the same.
+    #[arg(value_name = "FILE", conflicts_with_all = ["parameters", "rules", "admin"])]
+    file: Option<PathBuf>,
+    /// With a card: the validator whose place the newcomer takes.
+    #[arg(long = "for", value_name = "NAME", requires = "file")]
+    replaces: Option<String>,
+    /// The validator that is to lose its seat.
+    #[arg(long, value_name = "NAME", conflicts_with_all = ["file", "replaces", "parameters", "rules", "admin"])]
+    remove: Option<String>,
+    /// JSON file with the parameters that are to change, for instance {"open": false}. `quorate genesis parameters` lists all.
+    #[arg(long, value_name = "FILE")]
+    parameters: Option<PathBuf>,
+    /// The version of the rules that the chain is to go by.
+    #[arg(long, value_name = "VERSION")]
+    rules: Option<u16>,
+    /// The account that is to be an admin of the chain.
+    #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["parameters", "rules"])]
+    admin: Option<AccountId>,
+    /// The validator's folder.
+    #[arg(long, value_name = "DIR", required_unless_present = "identity")]
+    home: Option<PathBuf>,
+    /// The identity key, if it is kept elsewhere [default: HOME/keys/identity.json].
+    #[arg(long, value_name = "FILE")]
+    identity: Option<PathBuf>,
+    /// The file to write [default: NAME.yes, after the validator].
+    #[arg(long, value_name = "FILE")]
+    out: Option<PathBuf>,
+    #[command(flatten)]
+    node: NodeAddress,
+}
+
+/// What is there now, with what a file changes of it.
+fn changed(now: &Parameters, path: &Path) -> Result<Parameters, NodeError> {
+    let changes: Map<String, Value> = read_json(path)?;
+    let mut all = json!(now);
+    if let Some(all) = all.as_object_mut() {
+        all.extend(changes);
+    }
+    let unsound =
+        |error: serde_json::Error| NodeError::Config { path: path.to_owned(), message: error.to_string() };
+    serde_json::from_value(all).map_err(unsound)
+}
+
+/// What is to be approved; of its approvals nothing counts.
+fn wanted(args: &ApproveArgs, chain: &Chain) -> Result<Instruction, NodeError> {
+    let (approvals, leaver) = (nobody()?, args.remove.as_ref().or(args.replaces.as_ref()));
+    let leaves = leaver.map(|name| chain.named(name)).transpose()?.map(|seat| seat.identity);
+    Ok(match (&args.file, args.admin) {
+        (Some(path), _) if read_json::<Value>(path)?.get("instruction").is_some() => {
+            let same = approval::read(path, chain)?.instruction;
+            if leaves.is_some() && seat_change(&same)?.leaves != leaves {
+                let path = quoted(path);
+                return Err(NodeError::Usage(format!(
+                    "{path} is not what --for says; see: quorate validator apply {path}"
+                )));
+            }
+            same
+        }
+        (Some(path), _) => {
+            let card = Some(Box::new(member::load_card(path)?));
+            Instruction::ChangeSeat { leaves, card, approvals, presence: None }
+        }
+        (None, Some(account)) => Instruction::NameAdmin { account, approvals },
+        (None, None) if args.remove.is_some() => {
+            Instruction::ChangeSeat { leaves, card: None, approvals, presence: None }
+        }
+        (None, None) if args.parameters.is_none() && args.rules.is_none() => {
+            let what = "say what to approve: a card or another validator's FILE, --remove, --parameters, --rules or --admin";
+            return Err(NodeError::Usage(what.to_owned()));
+        }
+        (None, None) => {
+            let parameters =
+                args.parameters.as_deref().map(|path| changed(&chain.parameters, path)).transpose()?;
+            let parameters = Box::new(parameters.unwrap_or_else(|| chain.parameters.clone()));
+            Instruction::SetParameters {
+                parameters,
+                rules: args.rules.unwrap_or(chain.rules.version),
+                approvals,
+            }
+        }
+    })
+}
+
+/// Refuses what the chain would, and what would change nothing.
+fn check(decision: Decision<'_>, chain: &Chain) -> Result<(), NodeError> {
+    match decision {
+        Decision::Parameters(parameters, rules)
+            if (parameters, rules) == (&chain.parameters, chain.rules.version) =>
+        {
+            Err(NodeError::Usage("nothing would change: all of it is so already".to_owned()))
+        }
+        Decision::Parameters(parameters, rules) => {
+            check_parameters(rules, parameters).map_err(|error| NodeError::Usage(error.to_string()))
+        }
+        Decision::Seat(change) if change.is_renewal(&chain.set) => Err(NodeError::Usage(
+            "new keys need no approval; their member runs: quorate validator renew".to_owned(),
+        )),
+        Decision::Seat(change) => {
+            let Some(card) = change.card else { return Ok(()) };
+            card.verify().map_err(GenesisError::from)?;
+            Ok(member::check_newcomer(card, &chain.after(change)?)?)
+        }
+        Decision::Admin(_) => Ok(()),
+    }
+}
+
+/// R50: the node of this folder lets the newcomer's in. Says how.
+fn admit(card: &Card, home: Option<&Path>) -> Result<String, NodeError> {
+    let Some(home) = home.filter(|home| home.join("data/chain").exists()) else {
+        return Ok("not yet: copy the newcomer's card into the folder peers/ of your node's HOME".to_owned());
+    };
+    let folder = newcomers_folder(home);
+    std::fs::create_dir_all(&folder).map_err(NodeError::file("make the folder", &folder))?;
+    let path = folder.join(file_name(&card.validator.name, "card.json"));
+    replace(&path, &member::card_json(card)?)?;
+    Ok(format!("by your node, as long as there is {}", path.display()))
+}
+
+/// A name leads into no other folder.
+fn file_name(name: &str, ending: &str) -> PathBuf {
+    format!("{}.{ending}", name.replace('/', "_")).into()
+}
+
+pub(super) fn run(args: &ApproveArgs, output: Output) -> Result<(), NodeError> {
+    let chain = Chain::ask(&args.node.client()?)?;
+    let (identity, own) = own_seat(&chain, args.identity.as_deref(), args.home.as_deref())?;
+    let wanted = wanted(args, &chain)?;
+    wanted.decision().map_or(Ok(()), |(decision, _)| check(decision, &chain))?;
+    let mut rows = chain.changes(&wanted)?;
+    let out = args.out.clone().unwrap_or_else(|| file_name(&own.name, "yes"));
+    check_out(&out, approval::is_one)?;
+    let (needed, mut next) = (chain.set.quorum().q(), Vec::new());
+    next.push(format!(
+        "The others approve the same:\n  quorate validator approve {} --home DIR",
+        quoted(&out)
+    ));
+    if let Ok(Some(card)) = seat_change(&wanted).map(|change| change.card) {
+        rows.push(("admitted", admit(card, args.home.as_deref())?));
+        let (name, options) = (&*card.validator.name, command_line(&chain.first_start()?));
+        next.push(format!(
+            "Send {name} this file and genesis.json. It starts its node:\n  quorate node --home DIR {options}"
+        ));
+        next.push(format!("With {needed} files it takes its seat:"));
+    } else {
+        next.push(format!("With {needed} files anybody makes it so:"));
+    }
+    write_out(&out, Approved::sign(&chain, &wanted, &identity)?.to_text()?.as_bytes(), approval::is_one)?;
+    rows.extend([("approved by", own.name.to_string()), ("file", out.display().to_string())]);
+    let json =
+        json!({ "file": out, "validator": own.name, "needed": needed, "decision": decision_json(&wanted) });
+    output.answer(&format!("{}\n{}\n  {}", table(&rows), next.join("\n"), sent_by(&chain, &wanted)), &json)
+}

@@ -1,0 +1,151 @@
+//! What `join`, `remove` and `renew` have in common: look, sign, send, and all of it again until the change has its epoch.
+
+use super::chain::{Chain, quorum};
+use super::look::Heard;
+use crate::cli::query::NodeAddress;
+use crate::cli::tx;
+use crate::error::NodeError;
+use crate::output::Output;
+use clap::Args;
+use quorate_consensus::roll_call::Reply;
+use quorate_genesis::{KeyFile, KeyKind};
+use quorate_rpc_client::Client;
+use quorate_types::validator::{PRESENCE_MS, Validator};
+use quorate_types::{Instruction, ValidatorSet};
+use serde_json::{Value, json};
+use std::path::PathBuf;
+use std::thread::sleep;
+use std::time::{Duration, Instant};
+
+/// Between two questions to the node.
+const ASK_EVERY: Duration = Duration::from_millis(50);
+/// How long validators may be missing before the command says no: a node that has just started is dialled within that.
+const LOOK_FOR: Duration = Duration::from_secs(10);
+/// How long it goes on sending: a signature that came too late is made again twice.
+const SEND_FOR: Duration = Duration::from_millis(3 * PRESENCE_MS);
+/// How often it says what it waits for.
+const TELL_EVERY: Duration = Duration::from_secs(2);
+
+/// Who sends a change, and to which node.
+#[derive(Debug, Args)]
+pub(super) struct Sender {
+    /// The key file of the account that sends the transaction; any will do.
+    #[arg(long, value_name = "FILE")]
+    key: PathBuf,
+    #[command(flatten)]
+    node: NodeAddress,
+}
+
+impl Sender {
+    /// Reads the account's key and asks the node, once that has the chain's last blocks.
+    pub(super) fn begin(&self, output: Output) -> Result<(KeyFile, Chain), NodeError> {
+        let (key, node) = (KeyFile::load(&self.key, KeyKind::Account)?, self.node.client()?);
+        let began = Instant::now();
+        wait(output, || {
+            match node.status()? {
+            status if !status.catching_up && (status.peers > 0 || status.voting) => Ok(None),
+            status if status.peers > 0 => Ok(Some(format!("the node to catch up; it is at height {}", status.height))),
+            _ if began.elapsed() < LOOK_FOR => Ok(Some("the node's first peer".to_owned())),
+            _ => Err(NodeError::Usage(
+                "no validator lets this node in. Members admit a newcomer by `quorate validator approve`, which also prints \
+                 how to start it; `quorate why` says what came of dialling them"
+                    .to_owned(),
+            )),
+        }
+        })?;
+        Ok((key, Chain::ask(&node)?))
+    }
+}
+
+/// Waits as long as `lacks` names something, and says so now and then.
+pub(super) fn wait(
+    output: Output,
+    mut lacks: impl FnMut() -> Result<Option<String>, NodeError>,
+) -> Result<(), NodeError> {
+    let (mut told, mut at) = (String::new(), Instant::now());
+    while let Some(what) = lacks()? {
+        if what != told && at.elapsed() >= TELL_EVERY {
+            output.progress(&format!("waiting for {what}"));
+            (told, at) = (what, Instant::now());
+        }
+        sleep(ASK_EVERY);
+    }
+    Ok(())
+}
+
+/// A change of one seat, as a command wants it.
+pub(super) trait Change {
+    /// Whether the chain has it, by whomever.
+    fn is_made(&self, chain: &Chain) -> bool;
+
+    /// The validators after it.
+    fn next(&self, chain: &Chain) -> Result<ValidatorSet, NodeError>;
+
+    /// What can be expected of one of them.
+    fn reply(&self, heard: &Heard, seat: &Validator) -> Reply;
+
+    /// The instruction, with the signatures of this moment.
+    fn sign(&mut self, chain: &Chain) -> Result<Instruction, NodeError>;
+}
+
+/// Gives the chain once the validators after the change have committed a block: from then on nobody needs those before (R46).
+pub(super) fn make(
+    change: &mut impl Change,
+    key: &KeyFile,
+    node: &Client,
+    output: Output,
+) -> Result<Chain, NodeError> {
+    let (began, mut looking) = (Instant::now(), Instant::now());
+    let chain = loop {
+        let chain = Chain::ask(node)?;
+        if change.is_made(&chain) {
+            break chain;
+        }
+        let heard = Heard::ask(&chain)?;
+        match heard.check(&chain.set, &change.next(&chain)?, |seat| change.reply(&heard, seat)) {
+            Ok(down) => down.iter().for_each(|why| output.progress(&format!("going on although {why}"))),
+            Err(why) if looking.elapsed() >= LOOK_FOR => return Err(NodeError::Usage(why)),
+            Err(_) => {
+                sleep(5 * ASK_EVERY);
+                continue;
+            }
+        }
+        if let Err(error) = tx::commit_alone(node, key, &change.sign(&chain)?, output) {
+            let is_overtaken = Chain::ask(node).is_ok_and(|now| now.pin != chain.pin);
+            if !(is_overtaken || tx::may_pass(&error)) || began.elapsed() >= SEND_FOR {
+                return Err(error);
+            }
+            output.progress("it is not committed yet: looking and signing again");
+            sleep(5 * ASK_EVERY);
+        }
+        looking = Instant::now();
+    };
+    wait(output, || {
+        let is_open = chain.pin.epoch.0 == 0 || node.block(None)?.block.header.epoch >= chain.pin.epoch;
+        let what = "the first block after the change, which is committed; switch nothing off, `quorate why` says who is missing";
+        Ok((!is_open).then(|| what.to_owned()))
+    })?;
+    Chain::ask(node)
+}
+
+/// Says that it is done, and what to do next.
+pub(super) fn report(
+    chain: &Chain,
+    done: &str,
+    next: &str,
+    mut json: Value,
+    output: Output,
+) -> Result<(), NodeError> {
+    let (pin, size) = (chain.pin, chain.set.quorum());
+    for (name, value) in [
+        ("epoch", json!(pin.epoch)),
+        ("trust", json!(pin)),
+        ("validators", json!(size.n())),
+        ("quorum", json!(size.q())),
+        ("next", json!(next)),
+    ] {
+        json[name] = value;
+    }
+    output
+        .answer(&format!("{done} In epoch {} a quorum is {}.\n{next}", pin.epoch, quorum(&chain.set)), &json)
+}

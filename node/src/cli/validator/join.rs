@@ -1,0 +1,110 @@
+//! `quorate validator join`.
+
+use super::approval::{Approved, attended, read_those, seat_change};
+use super::chain::Chain;
+use super::change::{self, Change, Sender};
+use super::decided::Decided;
+use super::look::Heard;
+use crate::clock::now;
+use crate::error::NodeError;
+use crate::output::{Output, table};
+use clap::Args;
+use quorate_consensus::roll_call::Reply;
+use quorate_genesis::{HotKeys, member};
+use quorate_types::validator::{Card, Validator};
+use quorate_types::{Instruction, PublicKey, ValidatorSet};
+use serde_json::json;
+use std::path::PathBuf;
+
+#[derive(Debug, Args)]
+pub(crate) struct JoinArgs {
+    /// The members' approvals.
+    #[arg(required = true, value_name = "FILE")]
+    approvals: Vec<PathBuf>,
+    /// The newcomer's folder, with its keys. Its node runs, and is the one that --rpc names.
+    #[arg(long, value_name = "DIR")]
+    home: PathBuf,
+    /// The validator whose place it takes [default: as the approvals say].
+    #[arg(long = "for", value_name = "NAME")]
+    replaces: Option<String>,
+    /// Go on although this validator does not hear the new node; it is not counted on.
+    #[arg(long, value_name = "NAME")]
+    without: Vec<String>,
+    #[command(flatten)]
+    sender: Sender,
+}
+
+struct Join {
+    card: Card,
+    keys: HotKeys,
+    files: Vec<(PathBuf, Approved)>,
+    without: Vec<PublicKey>,
+}
+
+impl Change for Join {
+    fn is_made(&self, chain: &Chain) -> bool {
+        chain.set.index_of(self.card.validator.consensus).is_some()
+    }
+
+    fn next(&self, chain: &Chain) -> Result<ValidatorSet, NodeError> {
+        chain.after(seat_change(&Decided::of(chain, &self.files, now())?.instruction)?)
+    }
+
+    /// It is the newcomer's node that was asked: whoever answers it hears it.
+    fn reply(&self, heard: &Heard, seat: &Validator) -> Reply {
+        match heard.program(seat) {
+            _ if *seat == self.card.validator => Reply::Up,
+            None if !self.without.contains(&seat.identity) => Reply::Deaf,
+            _ => heard.reply(seat),
+        }
+    }
+
+    fn sign(&mut self, chain: &Chain) -> Result<Instruction, NodeError> {
+        attended(Decided::of(chain, &self.files, now())?.complete()?, chain.id, &self.keys)
+    }
+}
+
+pub(super) fn run(args: &JoinArgs, output: Output) -> Result<(), NodeError> {
+    let card = member::load_card(&member::card_path(&args.home))?;
+    let (name, consensus) = (card.validator.name.to_string(), card.validator.consensus);
+    let keys = HotKeys::found(&args.home)?.into_iter().find(|keys| keys.consensus().public() == consensus);
+    let keys = keys.ok_or_else(|| {
+        let home = args.home.display();
+        NodeError::Usage(format!(
+            "{home} lacks the consensus key of its card: begin anew with `quorate keys new`"
+        ))
+    })?;
+    let (key, chain) = args.sender.begin(output)?;
+    chain.genesis_in(&args.home)?;
+    let is_another = chain.status.validator.is_some_and(|seat| chain.set.index_of(consensus) != Some(seat));
+    if is_another || Heard::ask(&chain)?.peers.contains(&card.validator.network) {
+        return Err(NodeError::Usage(format!(
+            "the node that was asked is {}; only that of {name} knows who hears it: start it, and name it with --rpc",
+            chain.status.name
+        )));
+    }
+    let mut join = Join { card, keys, files: Vec::new(), without: Vec::new() };
+    if !join.is_made(&chain) {
+        let identity = |name: &String| chain.named(name).map(|seat| seat.identity);
+        let replaces = args.replaces.as_ref().map(identity).transpose()?;
+        join.without = args.without.iter().map(identity).collect::<Result<_, _>>()?;
+        join.files = read_those(&args.approvals, &chain, output, |change| {
+            change.card == Some(&join.card) && replaces.is_none_or(|one| change.leaves == Some(one))
+        })?;
+        let decided = Decided::of(&chain, &join.files, now())?;
+        output.progress(&table(&decided.rows(&chain)?));
+        decided.complete()?;
+    }
+    let after = change::make(&mut join, &key, &chain.node, output)?;
+    change::wait(output, || {
+        Ok((!chain.node.status()?.voting)
+            .then(|| "the node to vote; if it does not, its log says why".to_owned()))
+    })?;
+    let left = chain.set.validators().iter().find(|seat| after.set.seat_of(seat.identity).is_none());
+    let leaver = left.map(|seat| format!("{} may be switched off. ", &*seat.name)).unwrap_or_default();
+    let next = format!(
+        "{leaver}Move keys/identity.json to a safe place offline; `quorate validator status` shows all seats."
+    );
+    let json = json!({ "validator": name, "seat": after.set.index_of(consensus) });
+    change::report(&after, &format!("{name} has its seat and votes."), &next, json, output)
+}

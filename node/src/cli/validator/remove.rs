@@ -1,0 +1,76 @@
+//! `quorate validator remove`.
+
+use super::approval::{Approved, read_those};
+use super::chain::Chain;
+use super::change::{self, Change, Sender};
+use super::decided::Decided;
+use super::look::Heard;
+use crate::clock::now;
+use crate::error::NodeError;
+use crate::output::{Output, table};
+use clap::Args;
+use quorate_consensus::roll_call::Reply;
+use quorate_types::validator::{SeatChange, Validator};
+use quorate_types::{Instruction, PublicKey, ValidatorSet};
+use serde_json::json;
+use std::path::PathBuf;
+
+#[derive(Debug, Args)]
+pub(crate) struct RemoveArgs {
+    /// Who loses its seat.
+    name: String,
+    /// The members' approvals.
+    #[arg(required = true, value_name = "FILE")]
+    approvals: Vec<PathBuf>,
+    #[command(flatten)]
+    sender: Sender,
+}
+
+struct Removal {
+    identity: PublicKey,
+    files: Vec<(PathBuf, Approved)>,
+}
+
+const fn removal(identity: PublicKey) -> SeatChange<'static> {
+    SeatChange { leaves: Some(identity), card: None }
+}
+
+impl Change for Removal {
+    fn is_made(&self, chain: &Chain) -> bool {
+        chain.set.seat_of(self.identity).is_none()
+    }
+
+    fn next(&self, chain: &Chain) -> Result<ValidatorSet, NodeError> {
+        chain.after(removal(self.identity))
+    }
+
+    fn reply(&self, heard: &Heard, seat: &Validator) -> Reply {
+        heard.reply(seat)
+    }
+
+    fn sign(&mut self, chain: &Chain) -> Result<Instruction, NodeError> {
+        Decided::of(chain, &self.files, now())?.complete()
+    }
+}
+
+pub(super) fn run(args: &RemoveArgs, output: Output) -> Result<(), NodeError> {
+    let (key, chain) = args.sender.begin(output)?;
+    let leaver = chain.named(&args.name)?;
+    let (identity, name) = (leaver.identity, &*leaver.name);
+    let files = read_those(&args.approvals, &chain, output, |change| change == removal(identity))?;
+    let decided = Decided::of(&chain, &files, now())?;
+    output.progress(&table(&decided.rows(&chain)?));
+    decided.complete()?;
+    let after = change::make(&mut Removal { identity, files }, &key, &chain.node, output)?;
+    let next = format!(
+        "{name} may be switched off. A node that runs erases its consensus key by itself; if `quorate keys show` still shows \
+         one there, destroy its folder keys/."
+    );
+    change::report(
+        &after,
+        &format!("{name} has no seat any more."),
+        &next,
+        json!({ "validator": name }),
+        output,
+    )
+}

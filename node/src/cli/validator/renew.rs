@@ -1,0 +1,153 @@
+//! `quorate validator renew`: for keys that have aged, were stolen, or were lost with their disk.
+
+use super::approval::{Approved, attended, nobody, own_seat};
+use super::chain::{Chain, address, quorum};
+use super::change::{self, Change, Sender};
+use super::look::Heard;
+use crate::cli::query::age;
+use crate::clock::now;
+use crate::error::NodeError;
+use crate::files::replace;
+use crate::output::{Output, command_line, quoted, table};
+use crate::signer::journal::VoteJournal;
+use clap::Args;
+use quorate_consensus::roll_call::Reply;
+use quorate_genesis::{HotKeys, KeyFile, member};
+use quorate_types::codec::Text;
+use quorate_types::validator::{ADDRESS_BYTES_MAX, Card, KEYS_KEPT_MS, Validator};
+use quorate_types::{Instruction, TimestampMs, ValidatorSet};
+use serde_json::json;
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+
+#[derive(Debug, Args)]
+pub(crate) struct RenewArgs {
+    /// The folder with the validator's keys; after a loss, an empty one with genesis.json.
+    #[arg(long, value_name = "DIR")]
+    home: PathBuf,
+    /// The identity key, if it is kept elsewhere [default: HOME/keys/identity.json].
+    #[arg(long, value_name = "FILE")]
+    identity: Option<PathBuf>,
+    /// Where other validators reach it from now on [default: where they do now].
+    #[arg(long, value_name = "HOST:PORT")]
+    address: Option<String>,
+    #[command(flatten)]
+    sender: Sender,
+}
+
+struct Renewal<'a> {
+    home: &'a Path,
+    identity: KeyFile,
+    old: Validator,
+    address: Text<ADDRESS_BYTES_MAX>,
+    /// Whether a node runs with the old keys of this folder: it takes up the new ones by itself.
+    is_in_place: bool,
+    /// Made once nothing stands in the way; never those of an earlier try, which an intruder may have seen (R54).
+    new: Option<(HotKeys, Card)>,
+}
+
+impl Change for Renewal<'_> {
+    fn is_made(&self, chain: &Chain) -> bool {
+        self.new.as_ref().is_some_and(|(_, card)| chain.set.index_of(card.validator.consensus).is_some())
+    }
+
+    fn next(&self, chain: &Chain) -> Result<ValidatorSet, NodeError> {
+        check_age(chain, &self.old)?;
+        Ok(chain.set.clone())
+    }
+
+    fn reply(&self, heard: &Heard, seat: &Validator) -> Reply {
+        if seat.identity == self.old.identity && !self.is_in_place { Reply::Down } else { heard.reply(seat) }
+    }
+
+    fn sign(&mut self, chain: &Chain) -> Result<Instruction, NodeError> {
+        let (keys, card) = match &self.new {
+            Some(new) => new,
+            None => {
+                let (keys, called) =
+                    (HotKeys::make(self.home)?, (self.old.name.clone(), self.old.organisation));
+                let card = member::sign_card(&self.identity, &keys, called, self.address.clone())?;
+                &*self.new.insert((keys, card))
+            }
+        };
+        let (leaves, card) = (Some(self.old.identity), Some(Box::new(card.clone())));
+        let change = Instruction::ChangeSeat { leaves, card, approvals: nobody()?, presence: None };
+        attended(Approved::sign(chain, &change, &self.identity)?.instruction, chain.id, keys)
+    }
+}
+
+/// R53: keys are kept for a while.
+fn check_age(chain: &Chain, seat: &Validator) -> Result<(), NodeError> {
+    let changed = chain.seat(seat.identity)?.changed_ms;
+    let from = TimestampMs(changed.0.saturating_add(KEYS_KEPT_MS));
+    if now() >= from {
+        return Ok(());
+    }
+    Err(NodeError::Usage(format!(
+        "{} got its keys {} ago, and keeps them for ten minutes at least. If it needs others, renew again from {} on",
+        &*seat.name,
+        age(changed),
+        from.utc()
+    )))
+}
+
+/// Keys are for their owner alone: those that root makes, the node could not read.
+fn check_owner(home: &Path) -> Result<(), NodeError> {
+    let owner = home.join("keys").metadata().or_else(|_| home.metadata());
+    let (owner, user) = (owner.map_err(NodeError::file("look at", home))?.uid(), rustix::process::geteuid());
+    if !user.is_root() || owner == user.as_raw() {
+        return Ok(());
+    }
+    Err(NodeError::Usage(format!(
+        "{} belongs to user {owner}, who could not read keys that root makes: run this as the node's user",
+        home.display()
+    )))
+}
+
+pub(super) fn run(args: &RenewArgs, output: Output) -> Result<(), NodeError> {
+    let home = &args.home;
+    let (key, chain) = args.sender.begin(output)?;
+    let genesis = chain.genesis_in(home)?;
+    check_owner(home)?;
+    let (identity, old) = own_seat(&chain, args.identity.as_deref(), Some(home))?;
+    let (name, was_at) = (old.name.to_string(), address(&chain.seat(old.identity)?, &genesis));
+    let address = member::dialled(&name, args.address.as_ref().unwrap_or(&was_at))?;
+    output.progress(&table(&[
+        ("new keys for", format!("{name} at {}", &*address)),
+        ("quorum", format!("{}, now and then", quorum(&chain.set))),
+    ]));
+    let before = HotKeys::found(home)?;
+    let is_old = |keys: &HotKeys| keys.consensus().public() == old.consensus;
+    let is_in_place = before.iter().any(|keys| is_old(keys) && VoteJournal::is_open(keys));
+    let mut renewal = Renewal { home, identity, old: old.clone(), address, is_in_place, new: None };
+    let after = change::make(&mut renewal, &key, &chain.node, output)?;
+    if let Some((_, card)) = &renewal.new {
+        replace(&member::card_path(home), &member::card_json(card)?)?;
+    }
+    // These can never vote: their record is lost, or they are of earlier tries, whose signatures are void now (R53). A key that
+    // can is for the node to erase, which has verified the chain.
+    for keys in
+        before.iter().filter(|keys| keys.is_lost() || !is_old(keys) && !VoteJournal::was_taken_up(keys))
+    {
+        keys.erase()?;
+    }
+    let mut json = json!({ "validator": name, "start_with": null });
+    let next = if is_in_place {
+        change::wait(output, || {
+            let is_done = !HotKeys::found(home)?.iter().any(is_old)
+                && Heard::ask(&Chain::ask(&chain.node)?)?.program(&old).is_some();
+            Ok((!is_done).then(|| "its node to take them up and erase the old ones; see its log".to_owned()))
+        })?;
+        "Its node votes with them and has erased the old ones. Put the identity key back to its safe place."
+            .to_owned()
+    } else {
+        let options = after.first_start()?;
+        json["start_with"] = json!(options);
+        format!(
+            "Start its node; it votes once it has caught up:\n  quorate node --home {} {}",
+            quoted(home),
+            command_line(&options)
+        )
+    };
+    change::report(&after, &format!("{name} has new keys."), &next, json, output)
+}

@@ -1,0 +1,78 @@
+//! `quorate validator status`.
+
+use super::chain::{Chain, address, names, quorum};
+use super::look::Heard;
+use crate::cli::query::{NodeAddress, age};
+use crate::clock::now;
+use crate::error::NodeError;
+use crate::output::{Output, command_line, table};
+use quorate_types::text::shown;
+use quorate_types::{TimestampMs, ValidatorSet};
+use serde_json::json;
+
+/// Lines whose cells stand under each other.
+fn columns<const N: usize>(lines: &[[String; N]]) -> String {
+    let width = |column: usize| lines.iter().map(|line| line[column].chars().count()).max().unwrap_or(0);
+    let widths: [usize; N] = std::array::from_fn(width);
+    let line = |cells: &[String; N]| {
+        let cells: Vec<_> = cells.iter().zip(widths).map(|(cell, width)| format!("{cell:width$}")).collect();
+        cells.join("  ").trim_end().to_owned() + "\n"
+    };
+    lines.iter().map(line).collect()
+}
+
+fn next_step(set: &ValidatorSet, heard: &Heard) -> String {
+    match names(set.validators().iter().filter(|seat| heard.program(seat).is_none())) {
+        nobody if nobody.is_empty() => {
+            "All are heard. Each member shortens the window by: quorate validator renew".to_owned()
+        }
+        missing => format!("Not heard: {missing}. `quorate why` says what to do."),
+    }
+}
+
+pub(super) fn run(node: &NodeAddress, output: Output) -> Result<(), NodeError> {
+    let chain = Chain::ask(&node.client()?)?;
+    let (genesis, heard) = (chain.genesis()?, Heard::ask(&chain)?);
+    let mut lines = vec![["seat", "name", "address", "age of keys", "program"].map(str::to_owned)];
+    let (mut seats, mut oldest) = (Vec::new(), now());
+    for (index, validator) in chain.set.seats() {
+        let seat = chain.seat(validator.identity)?;
+        let [taken, made] = [seat.taken_ms, seat.changed_ms].map(|time| time.max(genesis.timestamp_ms()));
+        let (address, program) = (address(&seat, &genesis), heard.program(validator));
+        let [name, at, runs] = [&validator.name, &*address, program.unwrap_or("not heard")]
+            .map(|text: &str| shown(text).to_string());
+        lines.push([index.to_string(), name, at, age(made), runs]);
+        seats.push(json!({
+            "index": index, "name": validator.name, "identity": validator.identity, "consensus": validator.consensus,
+            "network": validator.network, "address": address, "taken_ms": taken, "keys_made_ms": made, "program": program,
+        }));
+        oldest = oldest.min(made);
+    }
+    // R55: two break-ins that are further apart than twice the life of a key never meet in one set.
+    let window_ms = 2 * now().0.saturating_sub(oldest.0);
+    let window = age(TimestampMs(now().0.saturating_sub(window_ms)));
+    let (size, start) = (chain.set.quorum(), chain.first_start()?);
+    let mut rows = vec![
+        ("quorum", quorum(&chain.set)),
+        (
+            "window",
+            format!(
+                "{window}, twice the age of the oldest keys: within any such time, at most {} of the seats may be broken into",
+                size.f()
+            ),
+        ),
+        ("to read out", chain.pin.to_string()),
+        ("first start", format!("quorate node --home DIR {}", command_line(&start))),
+    ];
+    if chain.status.catching_up {
+        rows.push((
+            "behind",
+            "this node is catching up: ask another before you read anything out".to_owned(),
+        ));
+    }
+    let json = json!({
+        "epoch": chain.pin.epoch, "trust": chain.pin, "quorum": size.q(), "faulty": size.f(), "window_ms": window_ms,
+        "start_with": start, "catching_up": chain.status.catching_up, "seats": seats,
+    });
+    output.answer(&format!("{}\n{}\n{}", columns(&lines), table(&rows), next_step(&chain.set, &heard)), &json)
+}
