@@ -6,6 +6,7 @@
 use crate::error::GenesisError;
 use crate::exact;
 use crate::names;
+use crate::predecessor::Predecessor;
 use borsh::BorshSerialize;
 use quorate_types::codec::{List, Text};
 use quorate_types::crypto::{Domain, check_registrable, hash};
@@ -21,8 +22,10 @@ use std::net::SocketAddr;
 
 /// The first version of documents.
 pub const VERSION: u32 = 1;
-/// Versions of documents, and of the rules by which their chains begin. 2 is set aside for chains that succeed others.
+/// Versions of documents, and of the rules by which their chains begin. No document has version 2.
 const VERSIONS: [(u32, u16); 2] = [(VERSION, 1), (3, 2)];
+/// The version of documents whose chains succeed others, and go on by their rules.
+const SUCCESSOR: u32 = 4;
 /// Most accounts of a document.
 pub const ACCOUNTS_MAX: usize = 50_000;
 /// Longest document, bytes of JSON.
@@ -106,10 +109,50 @@ struct Document {
     members: Vec<Card>,
     accounts: Vec<GenesisAccount>,
     parameters: Parameters,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[borsh(serialize_with = "if_any")]
+    predecessor: Option<Predecessor>,
+}
+
+/// Without a byte for `None`: the version says whether it is there, and other documents keep their ids.
+fn if_any<W: borsh::io::Write>(predecessor: &Option<Predecessor>, writer: &mut W) -> borsh::io::Result<()> {
+    predecessor.iter().try_for_each(|predecessor| BorshSerialize::serialize(predecessor, writer))
 }
 
 impl Document {
+    /// Of a chain without accounts; refuses names that could deceive people.
+    fn new(
+        members: Vec<Card>,
+        parameters: Parameters,
+        name: &str,
+        timestamp_ms: TimestampMs,
+    ) -> Result<Self, GenesisError> {
+        names::check("the chain's name", name)?;
+        for card in &members {
+            names::check("a member's name", &card.validator.name)?;
+            check_dialled(&card.address)?;
+        }
+        names::check_apart(members.iter().map(|card| &*card.validator.name))?;
+        let name =
+            Text::new(name).map_err(|source| GenesisError::Text { what: "the chain's name", source })?;
+        let [.., (version, _)] = VERSIONS;
+        Ok(Self { version, name, timestamp_ms, members, accounts: Vec::new(), parameters, predecessor: None })
+    }
+
     fn rules(&self) -> Result<u16, GenesisError> {
+        let unfit = |what: &str| GenesisError::NotExact {
+            place: "document.predecessor".to_owned(),
+            what: what.to_owned(),
+        };
+        match (&self.predecessor, self.version == SUCCESSOR) {
+            (None, false) => {}
+            (Some(old), true) if self.accounts.is_empty() => {
+                let known = Some(old.rules).filter(|rules| (1..=RULES_LATEST).contains(rules));
+                return known
+                    .ok_or_else(|| unfit("its rules are not known here: use the other members' program"));
+            }
+            _ => return Err(unfit("documents of version 4 have it in the place of accounts, and no others")),
+        }
         let found = VERSIONS.iter().find(|(version, _)| *version == self.version);
         found.map(|(_, rules)| *rules).ok_or(GenesisError::Version(self.version))
     }
@@ -136,16 +179,28 @@ impl Genesis {
         name: &str,
         timestamp_ms: TimestampMs,
     ) -> Result<Self, GenesisError> {
-        names::check("the chain's name", name)?;
-        for card in &cards {
-            names::check("a member's name", &card.validator.name)?;
-            check_dialled(&card.address)?;
-        }
-        names::check_apart(cards.iter().map(|card| &*card.validator.name))?;
-        let name =
-            Text::new(name).map_err(|source| GenesisError::Text { what: "the chain's name", source })?;
-        let [.., (version, _)] = VERSIONS;
-        Self::check(Document { version, name, timestamp_ms, members: cards, accounts, parameters })
+        Self::check(Document { accounts, ..Document::new(cards, parameters, name, timestamp_ms)? })
+    }
+
+    /// The document of a chain that goes on with the last state of another (R49), whose parameters these are.
+    ///
+    /// # Errors
+    /// As [`Self::merge`].
+    pub fn succeed(
+        cards: Vec<Card>,
+        predecessor: Predecessor,
+        parameters: Parameters,
+        name: &str,
+        timestamp_ms: TimestampMs,
+    ) -> Result<Self, GenesisError> {
+        let document = Document::new(cards, parameters, name, timestamp_ms)?;
+        Self::check(Document { version: SUCCESSOR, predecessor: Some(predecessor), ..document })
+    }
+
+    /// The chain that this one succeeds, if any.
+    #[must_use]
+    pub const fn predecessor(&self) -> Option<&Predecessor> {
+        self.document.predecessor.as_ref()
     }
 
     /// The same for a chain that begins by another version of the rules, as long as some members' programs know no later
@@ -208,7 +263,9 @@ impl Genesis {
         let seats = document.members.iter().map(|card| card.validator.clone()).collect();
         let validators = ValidatorSet::new(seats)?;
         check_parameters(document.rules()?, &document.parameters)?;
-        check_accounts(&document)?;
+        if document.predecessor.is_none() {
+            check_accounts(&document)?;
+        }
         let chain = ChainId(hash(Domain::Genesis, &document));
         Ok(Self { document, validators, chain })
     }
@@ -237,7 +294,7 @@ impl Genesis {
         &self.document.members
     }
 
-    /// The accounts that the chain starts with.
+    /// The accounts that the chain starts with; a successor has those of its predecessor instead.
     #[must_use]
     pub fn accounts(&self) -> &[GenesisAccount] {
         &self.document.accounts

@@ -137,7 +137,9 @@ impl HotKeys {
         Owner::Votes(self.consensus.vote_record().map_or([0; 16], VoteRecordId::bytes))
     }
 
-    fn path(&self, kind: KeyKind) -> PathBuf {
+    /// The file of the consensus or the network key.
+    #[must_use]
+    pub fn path(&self, kind: KeyKind) -> PathBuf {
         path(&self.home, kind, self.id)
     }
 

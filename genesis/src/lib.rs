@@ -8,6 +8,7 @@
 //! | `member.rs` | a member's three keys, vote record and signed card, made together |
 //! | `document.rs` | the genesis document: JSON, its checks, its hash (the chain id) |
 //! | `state.rs` | the state that it stands for |
+//! | `predecessor.rs` `inheritance.rs` | of a successor: what it says of the chain before it; that chain's last state |
 //! | `names.rs` | names that people can tell apart |
 //! | `exact.rs` | finds what a JSON text says beyond, or short of, what was understood of it |
 //!
@@ -31,6 +32,8 @@ mod files;
 #[cfg(feature = "files")]
 mod hot_keys;
 #[cfg(feature = "files")]
+mod inheritance;
+#[cfg(feature = "files")]
 mod key_error;
 #[cfg(feature = "files")]
 mod key_file;
@@ -39,6 +42,7 @@ mod key_kind;
 #[cfg(feature = "files")]
 pub mod member;
 mod names;
+mod predecessor;
 #[cfg(feature = "files")]
 mod record_id;
 #[cfg(feature = "files")]
@@ -52,8 +56,11 @@ pub use exact::unknown_field;
 #[cfg(feature = "files")]
 pub use hot_keys::{HotKeys, OwnKeys};
 #[cfg(feature = "files")]
+pub use inheritance::Inheritance;
+#[cfg(feature = "files")]
 pub use key_error::KeyFileError;
 #[cfg(feature = "files")]
 pub use key_file::KeyFile;
 #[cfg(feature = "files")]
 pub use key_kind::KeyKind;
+pub use predecessor::Predecessor;

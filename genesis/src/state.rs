@@ -1,10 +1,15 @@
 //! The state that a ledger starts with.
 
-use crate::{Genesis, GenesisAccount};
+use crate::inheritance::{Inheritance, unfit};
+use crate::{Genesis, GenesisAccount, GenesisError};
 use quorate_types::codec::List;
 use quorate_types::genesis::GenesisState;
 use quorate_types::state::{ADMINS_MAX, Account, Organisation, Roles, RulesEntry, StateKey, StateValue};
+use quorate_types::{Epoch, Height};
 use std::collections::BTreeMap;
+use std::fs::File;
+use std::io::BufReader;
+use std::path::Path;
 
 /// An account's entry at height 0.
 fn entry(of: &GenesisAccount) -> Account {
@@ -13,16 +18,103 @@ fn entry(of: &GenesisAccount) -> Account {
 }
 
 impl Genesis {
-    /// The state at height 0.
-    #[must_use]
-    pub fn to_state(&self) -> GenesisState {
-        let mut entries = BTreeMap::new();
+    /// The state at height 0 of any chain, whose document is in this file. A successor's comes from the file beside it,
+    /// `genesis.state` for `genesis.json`.
+    ///
+    /// # Errors
+    /// When that file is missing, or is not the state that the document names.
+    pub fn load_state(&self, document: &Path) -> Result<GenesisState, GenesisError> {
+        let Some(old) = self.predecessor() else { return Ok(self.to_state()) };
+        let path = document.with_extension("state");
+        let file = File::open(&path).map_err(|error| error.to_string());
+        let read = file
+            .and_then(|file| Inheritance::read(old, BufReader::new(file)).map_err(|error| error.to_string()));
+        self.inherit(read.map_err(|why| GenesisError::NotExact {
+            place: path.display().to_string(),
+            what: format!(
+                "{why}. This chain starts from the last state of another: copy that file from a member"
+            ),
+        })?)
+    }
+
+    /// The state at height 0 of a successor. Accounts, nonces, balances, assets, data and quotas stay as they are.
+    ///
+    /// # Errors
+    /// When the document has other parameters or rules than that state, or a consensus key that had a seat there.
+    pub fn inherit(&self, inheritance: Inheritance) -> Result<GenesisState, GenesisError> {
+        let Inheritance { root, mut entries, .. } = inheritance;
+        let rules = match entries.get(&StateKey::Rules) {
+            Some(StateValue::Rules(rules)) => rules.version,
+            _ => 1,
+        };
+        if self.predecessor().is_none_or(|old| (old.result.state_root, old.rules) != (root, rules))
+            || entries.get(&StateKey::Parameters) != Some(&StateValue::Parameters(self.parameters().clone()))
+        {
+            return Err(unfit("it has another root, other rules or other parameters"));
+        }
+        entries.retain(|key, _| !matches!(key, StateKey::Seat(_)));
+        entries.values_mut().for_each(|value| self.carry_over(value));
+        for seat in self.validator_set().validators() {
+            if entries.insert(StateKey::Seated(seat.consensus), StateValue::Seated(Epoch::ZERO)).is_some() {
+                return Err(GenesisError::NotExact {
+                    place: format!("the card of {}", &*seat.name),
+                    what: "its consensus key had a seat on the old chain. Make new keys in a new folder: quorate keys new".to_owned(),
+                });
+            }
+        }
+        self.add_organisations(&mut entries);
+        Ok(self.state_of(entries))
+    }
+
+    /// Heights and epochs count from 0 again, and all that the old chain did is at 0. Times go on.
+    fn carry_over(&self, value: &mut StateValue) {
+        match value {
+            StateValue::Validators(..) => {
+                *value = StateValue::Validators(Epoch::ZERO, self.validator_set().clone())
+            }
+            // It stays, so that no key of the old chain, which may turn up again, ever gets a seat (R46b).
+            StateValue::Seated(epoch) => *epoch = Epoch::ZERO,
+            StateValue::Rules(rules) => rules.decided = self.timestamp_ms(),
+            StateValue::Data(entry) => entry.height = Height::ZERO,
+            StateValue::DataHead(head) => head.height = Height::ZERO,
+            StateValue::Document(document) => document.height = Height::ZERO,
+            // No wildcard: whoever adds a kind of entry decides what becomes of it here.
+            StateValue::Parameters(_)
+            | StateValue::Seat(_)
+            | StateValue::Admins(_)
+            | StateValue::Organisation(_)
+            | StateValue::Account(_)
+            | StateValue::Standing(_)
+            | StateValue::Balance(_)
+            | StateValue::Asset(_)
+            | StateValue::HoldingNote(_)
+            | StateValue::DataValue(_) => {}
+        }
+    }
+
+    fn state_of(&self, entries: BTreeMap<StateKey, StateValue>) -> GenesisState {
+        let (chain, timestamp_ms) = (self.chain_id(), self.timestamp_ms());
+        GenesisState { chain, timestamp_ms, validators: self.validator_set().clone(), entries }
+    }
+
+    fn add_organisations(&self, entries: &mut BTreeMap<StateKey, StateValue>) {
         for card in self.members() {
             let organisation = Organisation::new(card.validator.name.clone());
             // An organisation with several seats is called by the name of the first one.
             let key = StateKey::Organisation(card.validator.organisation);
             entries.entry(key).or_insert(StateValue::Organisation(organisation));
         }
+    }
+
+    /// The state at height 0, where the document says all of it. A successor's does not, and gets a state without entries, from
+    /// which no ledger starts: [`Self::load_state`] serves both.
+    #[must_use]
+    pub fn to_state(&self) -> GenesisState {
+        let mut entries = BTreeMap::new();
+        if self.predecessor().is_some() {
+            return self.state_of(entries);
+        }
+        self.add_organisations(&mut entries);
         for account in self.accounts() {
             entries.insert(StateKey::Account(account.address), StateValue::Account(entry(account)));
         }

@@ -1,0 +1,92 @@
+//! The last state of a chain, as its successor keeps it beside the document: `genesis.state`.
+//!
+//! The file has the old chain's entries unchanged, so that they add up to the root which that chain's validators certified or
+//! its members computed. The document has that root and their number; the file needs no checksum of its own.
+
+use crate::error::GenesisError;
+use crate::predecessor::Predecessor;
+use borsh::{BorshDeserialize, BorshSerialize};
+use quorate_types::codec::invalid;
+use quorate_types::state::tree::Tree;
+use quorate_types::state::{StateKey, StateValue, value_hash};
+use quorate_types::{ChainId, StateRoot};
+use std::collections::BTreeMap;
+use std::io::{self, ErrorKind, Read, Write};
+
+/// Magic and version.
+const HEAD: [u8; 10] = *b"QUORSTAT\x01\x00";
+
+/// Entries that are known to be the last state of a predecessor.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Inheritance {
+    chain: ChainId,
+    pub(crate) root: StateRoot,
+    pub(crate) entries: BTreeMap<StateKey, StateValue>,
+}
+
+impl Inheritance {
+    /// # Errors
+    /// When the entries do not add up to the predecessor's state root.
+    pub fn new(of: &Predecessor, entries: BTreeMap<StateKey, StateValue>) -> Result<Self, GenesisError> {
+        let mut pairs: Vec<_> =
+            entries.iter().map(|(key, value)| (key.hash(), value_hash(key, value))).collect();
+        pairs.sort_unstable();
+        let root = of.result.state_root;
+        if Tree::build(pairs).is_ok_and(|tree| tree.root() == root.0) {
+            Ok(Self { chain: of.chain, root, entries })
+        } else {
+            Err(unfit(&format!("its entries do not add up to the root {root}")))
+        }
+    }
+
+    /// Reads what anybody wrote: no more entries than the predecessor had.
+    ///
+    /// # Errors
+    /// When it cannot be read, or is not exactly that state.
+    pub fn read(of: &Predecessor, mut source: impl Read) -> Result<Self, GenesisError> {
+        let entries = read_entries(of, &mut source).map_err(|error| match error.kind() {
+            ErrorKind::InvalidData => unfit(&format!("it is damaged or cut short ({error})")),
+            _ => unfit(&error.to_string()),
+        })?;
+        Self::new(of, entries)
+    }
+
+    /// Writes the file's bytes.
+    ///
+    /// # Errors
+    /// Those of the sink.
+    pub fn write(&self, mut sink: impl Write) -> io::Result<()> {
+        (HEAD, self.chain, self.entries.len() as u64).serialize(&mut sink)?;
+        self.entries.iter().try_for_each(|entry| entry.serialize(&mut sink))?;
+        sink.flush()
+    }
+}
+
+fn read_entries(of: &Predecessor, source: &mut impl Read) -> io::Result<BTreeMap<StateKey, StateValue>> {
+    if <[u8; 10]>::deserialize_reader(source)? != HEAD {
+        return Err(io::Error::other("the file is something else"));
+    }
+    let (chain, count) = <(ChainId, u64)>::deserialize_reader(source)?;
+    if (chain, count) != (of.chain, of.entries) {
+        return Err(io::Error::other(format!("it has {count} entries of chain {chain}")));
+    }
+    let mut entries: Vec<(StateKey, StateValue)> = Vec::new();
+    for _ in 0..count {
+        let (key, value) = BorshDeserialize::deserialize_reader(source)?;
+        if entries.last().is_some_and(|(last, _)| *last >= key) {
+            return Err(invalid("entries out of order"));
+        }
+        entries.push((key, value));
+    }
+    if source.read(&mut [0])? > 0 {
+        return Err(invalid("bytes behind the last entry"));
+    }
+    Ok(entries.into_iter().collect())
+}
+
+pub(crate) fn unfit(what: &str) -> GenesisError {
+    GenesisError::NotExact {
+        place: "not the state that the genesis document names".to_owned(),
+        what: what.to_owned(),
+    }
+}
