@@ -6,12 +6,15 @@
 //! | `stats.rs` | what a ledger holds; changes nothing |
 //! | `repair.rs` | the store made again from the journal |
 //! | `archive/` | blocks with their certificates as a stream: format, export, import |
+//! | `end.rs` `history/` | what a chain leaves to its successor: the last state; all blocks, to be read in place |
 //! | `link.rs` | what a block must follow from |
 //! | `pages.rs` | all entries of a table, past damaged ones |
 //! | `error.rs` | why a tool ends early |
 
 mod archive;
+mod end;
 mod error;
+mod history;
 mod link;
 mod pages;
 mod repair;
@@ -19,10 +22,12 @@ mod stats;
 mod verify;
 
 pub use archive::{
-    ARCHIVE_RECORD_BYTES_MAX, ARCHIVE_VERSION, ArchiveError, ArchiveFault, ArchiveReader, ArchiveWriter,
-    ArchivedBlock, Exported, Imported, Range, export, import, resume_export,
+    ARCHIVE_MAGIC, ARCHIVE_RECORD_BYTES_MAX, ARCHIVE_VERSION, ArchiveError, ArchiveFault, ArchiveReader,
+    ArchiveWriter, ArchivedBlock, Exported, Imported, Range, export, import, resume_export,
 };
+pub use end::{End, end};
 pub use error::ToolError;
+pub use history::{History, HistoryError, LastBlock, PastBlock, write_history};
 pub use link::LinkError;
 pub use repair::{Repaired, repair_index};
 pub use stats::{KindStats, Stats, stats};

@@ -13,7 +13,8 @@ pub const ARCHIVE_VERSION: u16 = 1;
 /// Longest payload of a record, bytes: a full block with the longest path and the largest certificate fits.
 pub const ARCHIVE_RECORD_BYTES_MAX: usize = 8 * 1024 * 1024;
 
-pub(super) const MAGIC: &[u8; 8] = b"QUORARCH";
+/// What an archive begins with.
+pub const MAGIC: &[u8; 8] = b"QUORARCH";
 pub(super) const CHECKSUM_BYTES: usize = 16;
 /// Bytes of the header that its checksum covers.
 pub(super) const HEADER_CHECKED_BYTES: usize = 56;

@@ -24,6 +24,8 @@ mod import;
 mod reader;
 
 pub use export::{Exported, Range, export, resume_export};
-pub use format::{ARCHIVE_RECORD_BYTES_MAX, ARCHIVE_VERSION, ArchiveWriter, ArchivedBlock};
+pub use format::{
+    ARCHIVE_RECORD_BYTES_MAX, ARCHIVE_VERSION, ArchiveWriter, ArchivedBlock, MAGIC as ARCHIVE_MAGIC,
+};
 pub use import::{Imported, import};
 pub use reader::{ArchiveError, ArchiveFault, ArchiveReader};

@@ -1,0 +1,217 @@
+//! Reading a history that anybody may have written, or may change meanwhile.
+
+use super::format::{
+    ENTRY_BYTES, Entry, HEAD_BYTES, HistoryError, NextRun, PastBlock, ROW_BYTES, RUN_ENTRIES, Row, head, ids,
+    prefix, row_at,
+};
+use crate::tools::{Progress, Stage, tell};
+use quorate_types::codec::decode;
+use quorate_types::receipt::receipts_root;
+use quorate_types::{BlockHash, ChainId, Header, Height, ResultHash};
+use std::fs::File;
+use std::io::ErrorKind;
+use std::os::unix::fs::FileExt;
+
+/// Heights from one block whose hash is kept in memory to the next: so many headers are read to verify one.
+const STRETCH: u64 = 256;
+/// Longest record, bytes: above a journal's longest body and commit together.
+const RECORD_BYTES_MAX: u64 = 64 * 1024 * 1024;
+/// Entries of a run with the same first bytes that are tried. Nobody finds so many ids that agree in 64 bits.
+const ALIKE: u64 = 8;
+
+/// What a history is verified against.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct LastBlock {
+    /// The chain that has ended.
+    pub chain: ChainId,
+    /// Where.
+    pub height: Height,
+    /// With which block.
+    pub block: BlockHash,
+    /// What that gave.
+    pub result: ResultHash,
+}
+
+/// Where a run is, and behind which block.
+#[derive(Debug)]
+struct Run {
+    offset: u64,
+    entries: u64,
+    height: Height,
+}
+
+/// A history whose headers lead to the last block. Calls block on the disk.
+#[derive(Debug)]
+pub struct History {
+    file: File,
+    last: LastBlock,
+    /// The last block of each stretch, and its result.
+    marks: Vec<(BlockHash, ResultHash)>,
+    runs: Vec<Run>,
+}
+
+impl History {
+    /// Reads all headers once.
+    ///
+    /// # Errors
+    /// When they do not lead from the chain's id to `last`.
+    pub fn open(file: File, last: LastBlock) -> Result<Self, HistoryError> {
+        let is_short = file.metadata()?.len() < HEAD_BYTES;
+        let mut history = Self { file, last, marks: Vec::new(), runs: Vec::new() };
+        if is_short || history.bytes(0, HEAD_BYTES, Height::ZERO)? != head(last.chain, last.height) {
+            return Err(HistoryError::Other);
+        }
+        let (mut parent, mut entries) = (last.chain.genesis_block(), 0);
+        for stretch in 0..last.height.0.div_ceil(STRETCH) {
+            let first = stretch * STRETCH + 1;
+            for (height, Row { header, offset, length }) in (first..).map(Height).zip(history.rows(stretch)?)
+            {
+                if (header.height, header.parent) != (height, parent) {
+                    return Err(HistoryError::Damaged(height));
+                }
+                if stretch > 0 && height.0 == first {
+                    history.marks.push((parent, header.parent_result));
+                }
+                parent = header.hash();
+                entries += 1 + u64::from(header.transaction_count);
+                if entries >= RUN_ENTRIES || height == last.height {
+                    let (offset, entries) = (offset.saturating_add(length), std::mem::take(&mut entries));
+                    history.runs.push(Run { offset, entries, height });
+                }
+            }
+        }
+        history.marks.push((last.block, last.result));
+        if parent == last.block { Ok(history) } else { Err(HistoryError::Other) }
+    }
+
+    fn bytes(&self, offset: u64, length: u64, of: Height) -> Result<Vec<u8>, HistoryError> {
+        let length = usize::try_from(length).ok().filter(|_| length <= RECORD_BYTES_MAX);
+        let mut bytes = vec![0; length.ok_or(HistoryError::Damaged(of))?];
+        match self.file.read_exact_at(&mut bytes, offset) {
+            Err(error) if matches!(error.kind(), ErrorKind::UnexpectedEof | ErrorKind::InvalidInput) => {
+                Err(HistoryError::Damaged(of))
+            }
+            read => Ok(read.map(|()| bytes)?),
+        }
+    }
+
+    /// As the file has them.
+    fn rows(&self, stretch: u64) -> Result<Vec<Row>, HistoryError> {
+        let first = Height(stretch * STRETCH + 1);
+        let count = STRETCH.min(self.last.height.0 - stretch * STRETCH);
+        let bytes = self.bytes(row_at(first.0), count * ROW_BYTES, first)?;
+        bytes
+            .chunks(ROW_BYTES as usize)
+            .map(|row| decode(row).map_err(|_| HistoryError::Damaged(first)))
+            .collect()
+    }
+
+    /// The rows of a stretch, ascending, each with its result: verified from the mark downward.
+    fn proven(&self, stretch: u64) -> Result<Vec<(Row, ResultHash)>, HistoryError> {
+        let (mut block, mut result) = self.marks[stretch as usize];
+        let mut proven = Vec::new();
+        for (at, row) in self.rows(stretch)?.into_iter().enumerate().rev() {
+            if row.header.hash() != block {
+                return Err(HistoryError::Damaged(Height(stretch * STRETCH + 1 + at as u64)));
+            }
+            let before = (row.header.parent, row.header.parent_result);
+            proven.push((row, result));
+            (block, result) = before;
+        }
+        proven.reverse();
+        Ok(proven)
+    }
+
+    fn record(&self, (row, result): &(Row, ResultHash)) -> Result<PastBlock, HistoryError> {
+        let is_bound = |past: &PastBlock| {
+            past.block.header == row.header
+                && past.block.is_bound()
+                && past.result.hash() == *result
+                && receipts_root(&past.receipts) == past.result.receipts_root
+        };
+        let height = row.header.height;
+        decode(&self.bytes(row.offset, row.length, height)?)
+            .ok()
+            .filter(is_bound)
+            .ok_or(HistoryError::Damaged(height))
+    }
+
+    /// The block at a height, verified; `None` at 0 and above the last.
+    ///
+    /// # Errors
+    /// When the file fails or is damaged there.
+    pub fn block(&self, height: Height) -> Result<Option<PastBlock>, HistoryError> {
+        let Some(at) = height.0.checked_sub(1).filter(|_| height <= self.last.height) else {
+            return Ok(None);
+        };
+        self.record(&self.proven(at / STRETCH)?[(at % STRETCH) as usize]).map(Some)
+    }
+
+    /// So many headers from a height downward, verified.
+    ///
+    /// # Errors
+    /// As [`Self::block`].
+    pub fn headers(&self, from: Height, count: usize) -> Result<Vec<Header>, HistoryError> {
+        let mut headers = Vec::new();
+        for stretch in (0..from.min(self.last.height).0.div_ceil(STRETCH)).rev() {
+            let rows = self.proven(stretch)?.into_iter().rev().map(|(row, _)| row.header);
+            headers.extend(rows.filter(|header| header.height <= from).take(count - headers.len()));
+            if headers.len() == count {
+                break;
+            }
+        }
+        Ok(headers)
+    }
+
+    /// The block that has this hash, or a transaction with this id, verified. That there is none is not proven: a damaged
+    /// run can hide it, which only [`Self::verify`] finds.
+    ///
+    /// # Errors
+    /// As [`Self::block`].
+    pub fn find(&self, id: [u8; 32]) -> Result<Option<PastBlock>, HistoryError> {
+        let sought = prefix(id);
+        for run in self.runs.iter().rev() {
+            let entry = |at: u64| {
+                let bytes =
+                    self.bytes(run.offset.saturating_add(at * ENTRY_BYTES), ENTRY_BYTES, run.height)?;
+                decode::<Entry>(&bytes).map_err(|_| HistoryError::Damaged(run.height))
+            };
+            let (mut low, mut high) = (0, run.entries);
+            while low < high {
+                let middle = low.midpoint(high);
+                if entry(middle)?.0 < sought { low = middle + 1 } else { high = middle }
+            }
+            for at in low..run.entries.min(low + ALIKE) {
+                let (found, height) = entry(at)?;
+                if found != sought {
+                    break;
+                }
+                if let Some(past) = self.block(height)?.filter(|past| ids(&past.block).any(|one| one == id)) {
+                    return Ok(Some(past));
+                }
+            }
+        }
+        Ok(None)
+    }
+
+    /// Verifies every block and every run.
+    ///
+    /// # Errors
+    /// The first damage.
+    pub fn verify(&self, progress: &mut dyn Progress) -> Result<(), HistoryError> {
+        let (mut run, total) = (NextRun::default(), self.file.metadata()?.len());
+        for stretch in 0..self.last.height.0.div_ceil(STRETCH) {
+            for proven in self.proven(stretch)? {
+                let (past, (row, _)) = (self.record(&proven)?, proven);
+                let (end, height) = (row.offset + row.length, row.header.height);
+                tell(progress, Stage::Archive, end, total).map_err(Box::new)?;
+                if let Some(bytes) = run.after(&past.block, self.last.height)
+                    && self.bytes(end, bytes.len() as u64, height)? != bytes
+                {
+                    return Err(HistoryError::Damaged(height));
+                }
+            }
+        }
+        Ok(())
+    }
+}
