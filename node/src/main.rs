@@ -6,6 +6,8 @@
 //! | `config.rs` | what a node runs with: file, environment, flags |
 //! | `run/` | the node itself: consensus, execution, network, API |
 //! | `signer/` | its hot keys and vote records, in its own process or another |
+//! | `succession/` | from a chain that has lost its quorum to its successor |
+//! | `epoch.rs` | a ledger's tip and epoch as consensus wants them |
 //! | `devnet/` | several validators on this machine, each a child process |
 //! | `bench/` | the load generator |
 //! | `output.rs`, `files.rs`, `signals.rs`, `clock.rs` | words for people and programs, files, Ctrl-C, the time: for all of these |
@@ -16,12 +18,14 @@ mod cli;
 mod clock;
 mod config;
 mod devnet;
+mod epoch;
 mod error;
 mod files;
 mod output;
 mod run;
 mod signals;
 mod signer;
+mod succession;
 mod tokens;
 
 use std::process::ExitCode;

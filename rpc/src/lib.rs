@@ -16,6 +16,7 @@
 //! | `calls.rs` | the table of calls: JSON-RPC, REST and `describe.rs` follow from it |
 //! | `api/` | one function a call |
 //! | `json_rpc.rs` `ws.rs` `rest.rs` `events.rs` `explorer/` | the doors |
+//! | `before.rs` | the chain that this one succeeds, for the explorer |
 //! | `metrics.rs` `probes.rs` | `/metrics`, `/livez`, `/readyz` |
 //! | `admin.rs` | the operator's listener |
 //! | `server.rs` `guard.rs` `tokens.rs` `permission.rs` `tls.rs` | sockets, limits, who may do what |
@@ -28,6 +29,7 @@
 
 mod admin;
 mod api;
+mod before;
 mod body;
 mod calls;
 mod config;
@@ -52,6 +54,7 @@ pub use api::bulk::{
     BlockOutcomes, MANY_MAX, OUTCOME_BLOCKS_MAX, OUTCOME_TRANSACTIONS_MAX, OUTCOME_WAIT_MAX,
 };
 pub use api::{QUERY_BYTES_MAX, SEARCH_TIME_MAX};
+pub use before::Before;
 pub use config::{DemoAccount, ServerConfig};
 pub use describe::call_table;
 #[deprecated = "it is called `Fate`"]

@@ -2,6 +2,7 @@
 
 use crate::api::Api;
 use crate::api::recent;
+use crate::before::Before;
 use crate::calls::Calls;
 use crate::config::ServerConfig;
 use crate::connections::{Connection, Connections};
@@ -78,9 +79,9 @@ pub struct Server {
 }
 
 /// Which server.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Debug)]
 enum Kind {
-    Clients,
+    Clients(Option<Arc<Before>>),
     Operator,
     Probes,
 }
@@ -91,7 +92,19 @@ impl Server {
     /// # Errors
     /// When the address is taken, or what is to be served is unsound.
     pub async fn bind(config: ServerConfig, view: NodeView) -> Result<Self, ServeError> {
-        Self::start(config, view, Kind::Clients).await
+        Self::bind_after(config, view, None).await
+    }
+
+    /// The same on a chain that may succeed another, which its explorer then shows.
+    ///
+    /// # Errors
+    /// As [`Self::bind`].
+    pub async fn bind_after(
+        config: ServerConfig,
+        view: NodeView,
+        before: Option<Before>,
+    ) -> Result<Self, ServeError> {
+        Self::start(config, view, Kind::Clients(before.map(Arc::new))).await
     }
 
     /// Listens for the operator: what clients have no business with.
@@ -115,9 +128,9 @@ impl Server {
         let guard = Arc::new(Guard::new(&config));
         let api = Api::new(&config, view, stops)?;
         let routes = match kind {
-            Kind::Clients => {
+            Kind::Clients(before) => {
                 tokio::spawn(recent::follow(api.clone()));
-                routes(&config, &api)?
+                routes(&config, &api, before)?
             }
             Kind::Operator => admin::routes(),
             Kind::Probes => probes::routes(),
@@ -238,7 +251,11 @@ async fn serve(
     }
 }
 
-fn routes(config: &ServerConfig, api: &Api) -> Result<Router<Api>, serde_json::Error> {
+fn routes(
+    config: &ServerConfig,
+    api: &Api,
+    before: Option<Arc<Before>>,
+) -> Result<Router<Api>, serde_json::Error> {
     let calls = Arc::new(Calls::new());
     let documents = Arc::new(Documents::new(&calls, api.view.version)?);
     let json_rpc = JsonRpc::new(config, api.clone(), Arc::clone(&calls), Arc::clone(&documents));
@@ -249,7 +266,7 @@ fn routes(config: &ServerConfig, api: &Api) -> Result<Router<Api>, serde_json::E
         .route("/websocket", get(ws::upgrade).with_state(Door::new(config, json_rpc)))
         .nest("/v1", rest::routes(&calls, documents, config.body_bytes_max))
         .route("/explorer/", get(|| async { Redirect::to("/explorer") }))
-        .nest("/explorer", explorer::routes(&calls, Explorer::start(config, api)))
+        .nest("/explorer", explorer::routes(&calls, Explorer::start(config, api, before)))
         .merge(metrics::routes())
         .merge(probes::routes())
         .fallback(|uri: Uri| async move { ApiError::UnknownMethod(uri.path().to_owned()) }))

@@ -1,5 +1,7 @@
 //! `quorate genesis`.
 
+mod succeed;
+
 use super::units::{AmountArg, Unit};
 use crate::clock::now;
 use crate::error::NodeError;
@@ -7,6 +9,7 @@ use crate::files::read_json;
 use crate::files::write_genesis;
 use crate::output::Output;
 use crate::output::table;
+use crate::succession::Remains;
 use clap::{Args, Subcommand};
 use quorate_genesis::{Genesis, GenesisAccount, GenesisError, member};
 use quorate_types::execution::{RIGHTS, RULES_LATEST, Right};
@@ -17,6 +20,7 @@ use quorate_types::{Amount, TimestampMs};
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
+use succeed::{Found, SucceedArgs};
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum GenesisCommand {
@@ -25,13 +29,21 @@ pub(crate) enum GenesisCommand {
     /// The validators are numbered in the order of the cards. The same cards, accounts, parameters, name and time
     /// give the same chain id.
     Merge(MergeArgs),
+    /// Make the document of a new chain that goes on with the state of one that has lost its quorum for good.
+    ///
+    /// It takes the survivors' seals (`quorate validator seal`), cards with new keys, and a ledger of the old chain.
+    Succeed(SucceedArgs),
     /// Check a genesis document and print its chain id.
     Check {
         /// The document.
         file: PathBuf,
-        /// The cards that you have from the members: the document must be made of these and no others.
+        /// The cards that you have from the members: the document must be made of these and no others. For a successor also
+        /// the seals, archives and folders, as for `succeed`.
         #[arg(value_name = "CARD")]
         cards: Vec<PathBuf>,
+        /// For a successor: your stopped node's folder on the old chain. The document must follow from it and the seals.
+        #[arg(long, value_name = "DIR")]
+        old: Option<PathBuf>,
     },
     /// List the chain's parameters with their defaults and limits.
     ///
@@ -94,12 +106,17 @@ impl FromStr for AccountArg {
 pub(crate) fn run(command: GenesisCommand, output: Output) -> Result<(), NodeError> {
     match command {
         GenesisCommand::Merge(args) => merge(args, output),
-        GenesisCommand::Check { file, cards } => {
-            let genesis = Genesis::load(&file)?;
-            if !cards.is_empty() {
-                made_of(&genesis, &load_cards(&cards)?)?;
+        GenesisCommand::Succeed(args) => {
+            let (genesis, found) = succeed::make(&args, output)?;
+            report(&genesis, Some(&found), &args.out, output)
+        }
+        GenesisCommand::Check { file, cards, old } => {
+            let (genesis, remains) = (Genesis::load(&file)?, Remains::sort(&cards)?);
+            if !remains.cards.is_empty() {
+                made_of(&genesis, &remains.cards)?;
             }
-            report(&genesis, &file, output)
+            let found = succeed::check(&genesis, &file, &remains, old.as_deref(), output)?;
+            report(&genesis, found.as_ref(), &file, output)
         }
         GenesisCommand::Parameters => parameters(output),
         GenesisCommand::Rights => rights(output),
@@ -163,7 +180,7 @@ fn merge(args: MergeArgs, output: Output) -> Result<(), NodeError> {
     let time = args.timestamp_ms.map_or_else(now, TimestampMs);
     let genesis = Genesis::merge(cards, accounts, parameters, &args.name, time)?.by_rules(args.rules)?;
     write_genesis(&genesis, &args.out)?;
-    report(&genesis, &args.out, output)
+    report(&genesis, None, &args.out, output)
 }
 
 /// The parameters that are not what they are by default.
@@ -177,9 +194,11 @@ fn changed(parameters: &Parameters) -> Result<Vec<(String, Value)>, NodeError> {
         .collect())
 }
 
-fn report(genesis: &Genesis, path: &Path, output: Output) -> Result<(), NodeError> {
+fn report(genesis: &Genesis, found: Option<&Found>, path: &Path, output: Output) -> Result<(), NodeError> {
     let quorum = genesis.validator_set().quorum();
     let supply: u128 = genesis.accounts().iter().map(|account| account.balance.0).sum();
+    let (accounts, supply) =
+        found.map_or((genesis.accounts().len(), supply), |found| (found.accounts, found.supply.0));
     let mut rows = vec![
         ("chain id", genesis.chain_id().to_string()),
         ("name", genesis.name().to_owned()),
@@ -194,7 +213,7 @@ fn report(genesis: &Genesis, path: &Path, output: Output) -> Result<(), NodeErro
         rows.push(("", format!("{} at {}, identity key {}", &*seat.name, &*card.address, seat.identity)));
     }
     let unit = Unit::native();
-    rows.push(("accounts", format!("{}, together {}", genesis.accounts().len(), unit.count(Amount(supply)))));
+    rows.push(("accounts", format!("{accounts}, together {}", unit.count(Amount(supply)))));
     for account in genesis.accounts() {
         rows.push((
             "",
@@ -214,12 +233,27 @@ fn report(genesis: &Genesis, path: &Path, output: Output) -> Result<(), NodeErro
         json!({ "name": seat.name, "address": card.address, "identity": seat.identity,
             "consensus": seat.consensus, "network": seat.network })
     });
-    let json = json!({
+    let mut json = json!({
         "chain_id": genesis.chain_id(), "name": genesis.name(), "timestamp_ms": genesis.timestamp_ms(),
         "rules": genesis.rules(), "validators": seats.collect::<Vec<Value>>(), "faulty_max": quorum.f(), "quorum": quorum.q(),
         "accounts": genesis.accounts(), "supply": Amount(supply), "parameters": genesis.parameters(), "document": path,
     });
-    if !genesis.accounts().iter().any(|account| account.roles.has(Roles::ADMIN)) {
+    if let Some((old, found)) = genesis.predecessor().zip(found) {
+        rows.extend(found.rows(old, path));
+        json["predecessor"] = json!(old);
+        json["complete"] = json!(old.is_complete());
+        json["inherited_accounts"] = json!(accounts);
+        json["checked"] = json!({ "seals": found.is_derived, "history": found.has_history });
+    }
+    warn(genesis, output);
+    output.answer(&table(&rows), &json)
+}
+
+fn warn(genesis: &Genesis, output: Output) {
+    let quorum = genesis.validator_set().quorum();
+    if genesis.predecessor().is_none()
+        && !genesis.accounts().iter().any(|account| account.roles.has(Roles::ADMIN))
+    {
         output.progress(
             "warning: no account is an admin, and nobody can become one later: --account ADDRESS=AMOUNT,admin",
         );
@@ -237,7 +271,6 @@ fn report(genesis: &Genesis, path: &Path, output: Output) -> Result<(), NodeErro
     if let Some(warning) = slow_blocks(genesis.parameters()) {
         output.progress(&warning);
     }
-    output.answer(&table(&rows), &json)
 }
 
 /// Says so if a block may take a large part of the time-out.

@@ -87,6 +87,7 @@ use crate::config::NodeConfig;
 use crate::error::NodeError;
 use crate::signals::end_soon;
 use crate::signer::Held;
+use crate::succession::last_block;
 use admission::Admission;
 use compact::{Filler, Sources};
 use courier::Courier;
@@ -189,7 +190,11 @@ async fn serve_clients(
 ) -> Result<(Vec<tokio::task::JoinHandle<()>>, watch::Sender<()>), NodeError> {
     let (stop, stopped) = watch::channel(());
     let ended = |error: tokio::task::JoinError| NodeError::Stopped(error.to_string());
-    let server = clients.spawn(RpcServer::bind(config.rpc.clone(), view.clone()));
+    let before = config.genesis.predecessor().map(|old| {
+        let history = config.home.join("genesis.history");
+        quorate_rpc::Before::new(old.name.to_string(), last_block(old), old.is_complete(), history)
+    });
+    let server = clients.spawn(RpcServer::bind_after(config.rpc.clone(), view.clone(), before));
     let server = server.await.map_err(ended)??;
     tracing::info!(rpc = %server.local_addr(), "listening for clients");
     let mut servers = vec![server];
@@ -260,7 +265,7 @@ impl Node {
         fatal: &Fatal,
     ) -> Result<Self, NodeError> {
         let (clock, known, metrics) = (Clock::start(), VerifiedTransactions::default(), Metrics::new());
-        let (replica, first, context) = start::replica(config, &stored, clock)?;
+        let (replica, first, context) = start::replica(&stored, clock)?;
         let Stored { opened, signer, voter, kept, .. } = stored;
         let (reader, chain) = (opened.reader.clone(), context.chain);
         let seats = Seats::of(&context.set);

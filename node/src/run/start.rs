@@ -11,12 +11,13 @@ use super::trust::check_trust;
 use super::world::{Mistake, makes};
 use crate::clock::now;
 use crate::config::NodeConfig;
+use crate::epoch;
 use crate::error::NodeError;
 use crate::signer::{Held, Keeper, Link, Remote, Signer, Voter};
 use quorate_consensus::message::EpochContext;
-use quorate_consensus::{Config, Replica, SealedBlock, Tip};
+use quorate_consensus::{Config, Replica, SealedBlock};
 use quorate_ledger::{Lack, LedgerError, LedgerOptions, Opened};
-use quorate_types::{ChainId, Epoch, Height, TimestampMs, Transaction};
+use quorate_types::{ChainId, Height, ResultHash, TimestampMs, Transaction};
 use sd_notify::NotifyState;
 use std::fs::File;
 use std::path::Path;
@@ -65,6 +66,8 @@ pub(super) fn check_files(peers: usize) -> Result<(), NodeError> {
 /// What is opened before the network is.
 pub(super) struct Stored {
     pub(super) opened: Opened,
+    /// The result of height 0.
+    pub(super) first_result: ResultHash,
     pub(super) signer: Box<dyn Signer>,
     /// The keys that it has.
     pub(super) held: Held,
@@ -91,7 +94,7 @@ pub(super) fn open_when_possible(config: &NodeConfig) -> Result<Stored, NodeErro
 
 pub(super) fn open(config: &NodeConfig) -> Result<Stored, NodeError> {
     let data = config.home.join("data");
-    let genesis = config.genesis.to_state();
+    let genesis = config.genesis.load_state(&config.home.join("genesis.json"))?;
     let new = !data.join("chain").exists();
     // A new folder is bound to a chain only if its validator can vote there.
     if new && config.signer.is_none() {
@@ -120,7 +123,14 @@ pub(super) fn open(config: &NodeConfig) -> Result<Stored, NodeError> {
              goes on with: quorate validator join"
         );
     }
-    Ok(Stored { opened, signer, held, voter, kept: keep::read(config) })
+    Ok(Stored {
+        opened,
+        first_result: epoch::first_result(&genesis)?,
+        signer,
+        held,
+        voter,
+        kept: keep::read(config),
+    })
 }
 
 /// A second node of one signer stays here until the first one is gone.
@@ -140,46 +150,17 @@ fn wait_for_signer(link: &Link, chain: ChainId) -> Result<Remote, NodeError> {
     }
 }
 
-/// The epoch in which the next height is, and the own seat in it.
-fn epoch_at_tip(config: &NodeConfig, opened: &Opened) -> Result<EpochContext, NodeError> {
-    let tip = opened.ledger.tip();
-    let genesis = config.genesis.to_state();
-    let mut context = EpochContext {
-        chain: genesis.chain,
-        epoch: tip.epoch,
-        set: Arc::clone(&tip.validators),
-        start_height: Height::ZERO,
-        start_block: genesis.chain.genesis_block(),
-        start_result: genesis.result().map_err(|error| NodeError::Stopped(error.to_string()))?.hash(),
-    };
-    if tip.epoch > Epoch::ZERO {
-        let last = opened.reader.epoch_end(Epoch(tip.epoch.0 - 1))?;
-        let last = last.ok_or_else(|| NodeError::Stopped("the ledger lacks the end of an epoch".into()))?;
-        context.start_height = last.block.header.height;
-        context.start_block = last.block.hash();
-        context.start_result = last.result.hash();
-    }
-    Ok(context)
-}
-
 /// The core, made from what is on disk and nothing else (R14), and its first effects.
 pub(super) fn replica(
-    config: &NodeConfig,
     stored: &Stored,
     clock: Clock,
 ) -> Result<(Replica, Vec<quorate_consensus::Effect>, EpochContext), NodeError> {
     let Stored { opened, voter, .. } = stored;
-    let context = epoch_at_tip(config, opened)?;
+    let context = epoch::at_tip(&opened.reader, stored.first_result)?;
     let me = voter.as_ref().and_then(|voter| context.set.index_of(voter.key));
     let consensus = Config::new(context.clone(), me, opened.ledger.parameters());
     let tip = opened.ledger.tip();
-    let start = Tip {
-        height: tip.height,
-        block: tip.block,
-        result: tip.result.hash(),
-        timestamp_ms: tip.timestamp_ms,
-        certificate: tip.certificate.clone(),
-    };
+    let start = epoch::committed(tip);
     let heights = (tip.height.0.saturating_sub(ANCESTORS)..tip.height.0).map(Height);
     let ancestors = heights.filter_map(|height| {
         let committed = opened.reader.block(height).ok()??;

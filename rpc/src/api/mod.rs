@@ -20,7 +20,7 @@ pub(crate) mod filter;
 pub(crate) mod handed_over;
 mod health;
 mod node;
-mod reads;
+pub(crate) mod reads;
 pub(crate) mod recent;
 mod search;
 mod state;

@@ -3,7 +3,7 @@
 use super::account::as_of;
 use super::steps::{rules, state};
 use super::transactions::{PageQuery, history};
-use super::words::{account_link, block_link, full, readable};
+use super::words::{account_link, full, readable};
 use super::{Asked, PageError, layout, verify};
 use crate::api::Api;
 use crate::errors::ApiError;
@@ -113,7 +113,7 @@ pub(super) async fn data(
                 html! { q.bytes { (readable(&answer.value.value)) } ", " (answer.value.value.len()) " bytes" },
             ),
             ("Owner", account_link(answer.value.owner)),
-            ("Written", html! { "in block " (block_link(answer.value.written)) }),
+            ("Written", html! { "in " (as_of(answer.value.written)) }),
             ("As of", as_of(answer.height)),
         ]),
         Err(ApiError::NotFound { .. }) => html! { p { "There is no value now." } },

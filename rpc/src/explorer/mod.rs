@@ -9,6 +9,7 @@
 //! | `account.rs` | `/explorer/accounts/{address}`: balances, rights and history |
 //! | `entries.rs` | `/explorer/organisations/…`, `/assets/…`, `/data/…` |
 //! | `validators.rs` `consensus.rs` `mempool.rs` `network.rs` | what the node sees of the others, live |
+//! | `before.rs` | `/explorer/before`: the chain that this one succeeds, its blocks and transactions |
 //! | `parameters.rs` | `/explorer/parameters` |
 //! | `verify.rs` | `/explorer/verify`: proofs, checked on the visitor's machine |
 //! | `send.rs` | `/explorer/send`: a transfer from a demo account, where there are some |
@@ -23,6 +24,7 @@
 mod account;
 mod api;
 mod assets;
+mod before;
 mod block;
 mod charts;
 mod consensus;
@@ -45,6 +47,8 @@ mod verify;
 mod words;
 
 use crate::api::Api;
+use crate::api::reads::Reads;
+use crate::before::Before;
 use crate::calls::Calls;
 use crate::config::{DemoAccount, ServerConfig};
 use crate::errors::ApiError;
@@ -75,6 +79,10 @@ pub(crate) struct Explorer {
     /// Accounts that visitors may spend from.
     demo_accounts: Arc<[DemoAccount]>,
     painted: Arc<Painted>,
+    /// The chain that this one succeeds.
+    before: Option<Arc<Before>>,
+    /// One at a time, and apart from the ledger's: the first read of a long history takes seconds.
+    past_reads: Reads,
 }
 
 impl Deref for Explorer {
@@ -92,12 +100,14 @@ impl FromRef<Explorer> for Api {
 
 impl Explorer {
     /// Its live pages are made from now on, while somebody looks at them.
-    pub(crate) fn start(config: &ServerConfig, api: &Api) -> Self {
+    pub(crate) fn start(config: &ServerConfig, api: &Api, before: Option<Arc<Before>>) -> Self {
         let explorer = Self {
             api: api.clone(),
             names: Arc::new(Names::of(&api.view.genesis_json)),
             demo_accounts: config.demo_accounts.clone().into(),
             painted: Arc::default(),
+            before,
+            past_reads: Reads::new(api.view.reader.clone(), 1),
         };
         tokio::spawn(live::paint(explorer.clone()));
         explorer
@@ -114,7 +124,10 @@ pub(crate) fn routes(calls: &Arc<Calls>, explorer: Explorer) -> Router<Api> {
         .route("/", get(overview::page))
         .route("/blocks/{height}", get(block::page))
         .route("/transactions", get(transactions::page))
-        .route("/transactions/{id}", get(transaction::page))
+        .route("/transactions/{id}", get(before::any_transaction))
+        .route("/before", get(before::page))
+        .route("/before/blocks/{height}", get(before::block))
+        .route("/before/transactions/{id}", get(before::old_transaction))
         .route("/accounts/{address}", get(account::page))
         .route("/organisations/{id}", get(entries::organisation))
         .route("/assets/{id}", get(entries::asset))

@@ -4,7 +4,7 @@ use super::charts::bars;
 use super::layout::{self, part, table, text};
 use super::live::Live;
 use super::words::{count, full, moment, organisation_link, validator};
-use super::{Explorer, PageError, lists};
+use super::{Explorer, PageError, before, lists};
 use crate::api::recent::{SECONDS_MAX, Second};
 use crate::api::{Api, now};
 use crate::errors::ApiError;
@@ -36,6 +36,7 @@ pub(super) async fn parts(api: &Explorer) -> Result<Markup, ApiError> {
     let (status, health) = (api.status_at(&tip), api.health());
     Ok(html! {
         section #health aria-label="Health" { (sentence(&health, tip.validators.validators().len())) }
+        @if let Some(old) = &api.before { section #before aria-label="The old chain" { (before::mention(old)) } }
         (part("now", "Now", &figures(api, &status)))
         (part("validators", "Validators", &validators(api, &health, &tip, &organisations)))
         (part("blocks", "Latest blocks", &lists::blocks(&blocks, (tip.epoch, &tip.validators))))

@@ -1,7 +1,7 @@
 //! Finds what a text names.
 
 use super::names::Names;
-use super::{Asked, Explorer, PageError, layout};
+use super::{Asked, Explorer, PageError, before, layout};
 use crate::errors::ApiError;
 use axum::extract::State;
 use axum::http::StatusCode;
@@ -27,7 +27,11 @@ pub(super) async fn page(
 ) -> Result<Response, PageError> {
     let text = query.q.trim().to_owned();
     let (sought, names) = (text.clone(), Arc::clone(&api.names));
-    match api.reads.run(move |reader| find(reader, &names, &sought)).await? {
+    let mut found = api.reads.run(move |reader| find(reader, &names, &sought)).await?;
+    if let (None, Ok(Digest(hash))) = (&found, text.to_ascii_lowercase().parse()) {
+        found = before::place(&api, hash).await;
+    }
+    match found {
         Some(place) => Ok(Redirect::to(&format!("/explorer/{place}")).into_response()),
         None => {
             let shown: String = text.chars().take(SHOWN_MAX).collect();

@@ -20,22 +20,34 @@ pub(super) async fn page(State(api): State<Api>, Segment(id): Segment) -> Result
         "Transaction",
         &html! {
             h1 { "Transaction" }
-            (status(&record))
-            (origin(&record, at))
-            h2 { "What it asked for" }
-            ol.steps start="0" {
-                @for step in record.transaction.body().instructions.iter() {
-                    li { (instruction(reader, record.transaction.body().actor(step), &step.instruction)) }
-                }
-            }
-            h2 { "What it did" }
-            (events(reader, &record))
+            (body(reader, &record, at, block_link))
             p.neighbours {
                 a href={ "/v1/transactions/" (id) } { "JSON" }
                 (verify::links("tx", &format!("id={id}")))
             }
         },
     ))
+}
+
+/// What it asked for and did, on this chain or the one before; `link` leads to its block.
+pub(super) fn body(
+    reader: &Reader,
+    record: &TransactionRecord,
+    at: Option<TimestampMs>,
+    link: fn(Height) -> Markup,
+) -> Markup {
+    html! {
+        (status(record))
+        (origin(record, at, link))
+        h2 { "What it asked for" }
+        ol.steps start="0" {
+            @for step in record.transaction.body().instructions.iter() {
+                li { (instruction(reader, record.transaction.body().actor(step), &step.instruction)) }
+            }
+        }
+        h2 { "What it did" }
+        (events(reader, record))
+    }
 }
 
 /// The transaction and the time of its block.
@@ -57,7 +69,7 @@ fn status(record: &TransactionRecord) -> Markup {
     }
 }
 
-fn origin(record: &TransactionRecord, at: Option<TimestampMs>) -> Markup {
+fn origin(record: &TransactionRecord, at: Option<TimestampMs>, link: fn(Height) -> Markup) -> Markup {
     let (transaction, body) = (&record.transaction, record.transaction.body());
     let until = match body.valid_until {
         Height::ZERO => html! { "no limit" },
@@ -65,7 +77,7 @@ fn origin(record: &TransactionRecord, at: Option<TimestampMs>) -> Markup {
     };
     let mut rows = vec![
         ("Id", full(&transaction.id().to_string())),
-        ("Block", html! { (block_link(record.height)) ", position " (record.index) }),
+        ("Block", html! { (link(record.height)) ", position " (record.index) }),
         ("Account", account_link(body.account)),
         ("Nonce", html! { (body.nonce) }),
         ("Valid until", until),

@@ -12,6 +12,8 @@ mod repair;
 mod stats;
 mod verify;
 
+pub(super) use progress::Meter;
+
 use crate::error::NodeError;
 use crate::output::Output;
 use clap::{Args, Subcommand};
@@ -57,7 +59,8 @@ impl HomeArgs {
     }
 
     fn genesis(&self) -> Result<GenesisState, NodeError> {
-        Ok(Genesis::load(&self.home.join("genesis.json"))?.to_state())
+        let document = self.home.join("genesis.json");
+        Ok(Genesis::load(&document)?.load_state(&document)?)
     }
 }
 

@@ -17,7 +17,7 @@ const LINE_EVERY: Duration = Duration::from_secs(5);
 const TICK_EVERY: Duration = Duration::from_millis(200);
 
 /// Shows progress and hears the signals that ask to stop.
-pub(super) struct Meter {
+pub(crate) struct Meter {
     kind: Kind,
     stage: Option<Stage>,
     stop: Arc<AtomicBool>,
@@ -35,7 +35,7 @@ impl Meter {
     ///
     /// # Errors
     /// When the system refuses.
-    pub(super) fn new(output: Output) -> Result<Self, NodeError> {
+    pub(crate) fn new(output: Output) -> Result<Self, NodeError> {
         let kind = if output.is_json() {
             Kind::Silent
         } else if std::io::stderr().is_terminal() {
@@ -49,7 +49,7 @@ impl Meter {
     }
 
     /// Removes the bar, so that the answer stands alone.
-    pub(super) fn clear(&self) {
+    pub(crate) fn clear(&self) {
         if let Kind::Bar(bar) = &self.kind {
             bar.finish_and_clear();
         }

@@ -2,7 +2,7 @@
 //!
 //! | file | what |
 //! | --- | --- |
-//! | `approve.rs` `apply.rs` `join.rs` `remove.rs` `renew.rs` `status.rs` | a command each |
+//! | `approve.rs` `apply.rs` `join.rs` `remove.rs` `renew.rs` `status.rs` `seal.rs` | a command each |
 //! | `chain.rs` | what there is now, and what a decision changes |
 //! | `approval.rs` `decided.rs` | an approval in a file; who has approved, and who is missing |
 //! | `change.rs` `look.rs` | having a change of seats committed; who must be there for it |
@@ -17,6 +17,7 @@ mod join;
 mod look;
 mod remove;
 mod renew;
+mod seal;
 mod status;
 
 use super::query::NodeAddress;
@@ -41,6 +42,11 @@ pub(crate) enum ValidatorCommand {
     Renew(renew::RenewArgs),
     /// Show what validators have approved and who is missing; with --key, set the parameters, rules or admin.
     Apply(apply::ApplyArgs),
+    /// When the quorum is lost for good: write out what this validator knows, and erase its consensus key.
+    ///
+    /// This cannot be undone. `quorate genesis succeed` makes a new chain from the survivors' seals. Run again, it writes the
+    /// same seal.
+    Seal(seal::SealArgs),
 }
 
 pub(crate) fn run(command: &ValidatorCommand, output: Output) -> Result<(), NodeError> {
@@ -50,6 +56,7 @@ pub(crate) fn run(command: &ValidatorCommand, output: Output) -> Result<(), Node
         ValidatorCommand::Join(args) => join::run(args, output),
         ValidatorCommand::Remove(args) => remove::run(args, output),
         ValidatorCommand::Renew(args) => renew::run(args, output),
+        ValidatorCommand::Seal(args) => seal::run(args, output),
         ValidatorCommand::Apply(args) => apply::run(args, output),
     }
 }

@@ -157,7 +157,8 @@ impl Disks {
         let votes = VoteJournal::open_on(journals, Path::new("votes"), keys.owner())?;
         let mut keeper = Keeper::new(&config.home, config.genesis.chain_id());
         let (held, voter) = (keeper.keys()?, Some(keeper.vote_by(keys.consensus().secret(), votes)));
-        Ok(Stored { opened, signer: Box::new(keeper), held, voter, kept: Vec::new() })
+        let first_result = crate::epoch::first_result(&config.genesis.to_state())?;
+        Ok(Stored { opened, first_result, signer: Box::new(keeper), held, voter, kept: Vec::new() })
     }
 }
 

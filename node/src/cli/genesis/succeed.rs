@@ -1,0 +1,269 @@
+//! `quorate genesis succeed`, and what `quorate genesis check` does with a successor.
+
+use crate::cli::ledger::Meter;
+use crate::clock::now;
+use crate::error::NodeError;
+use crate::files::{check_out, write_out};
+use crate::output::Output;
+use crate::succession::{OldChain, Outcome, Remains, Terms, last_block};
+use clap::Args;
+use quorate_genesis::{Genesis, Predecessor};
+use quorate_ledger::GenesisState;
+use quorate_ledger::tools::{History, HistoryError, write_history};
+use quorate_types::state::StateValue;
+use quorate_types::validator::Card;
+use quorate_types::{Amount, TimestampMs};
+use serde_json::json;
+use std::fs::{File, Permissions};
+use std::io::{BufWriter, ErrorKind};
+use std::os::unix::fs::PermissionsExt;
+use std::path::{Path, PathBuf};
+use tempfile::NamedTempFile;
+
+#[derive(Debug, Args)]
+pub(crate) struct SucceedArgs {
+    /// The survivors' seals and the new members' cards; also archives and folders of stopped nodes, for their blocks.
+    #[arg(required = true, value_name = "FILE")]
+    files: Vec<PathBuf>,
+    /// Your stopped node's folder on the old chain, or a folder with only its genesis.json. Its ledger takes in the certified
+    /// blocks that it lacks.
+    #[arg(long, value_name = "DIR")]
+    old: PathBuf,
+    /// How many of the seals may lie, or come from a backup: each asks for one seal more.
+    #[arg(long, value_name = "N", default_value_t = 0)]
+    liars: u16,
+    /// Go on with fewer seals than make sure that nothing is lost. The document says so for ever.
+    #[arg(long)]
+    too_few_seals: bool,
+    /// What people call the chain [default: as the old one].
+    #[arg(long)]
+    name: Option<String>,
+    /// The chain's time at height 0, after the old chain's last block [default: now].
+    #[arg(long, value_name = "MS")]
+    timestamp_ms: Option<u64>,
+    /// The document to write; must not be there yet. Beside genesis.json come genesis.state and genesis.history.
+    #[arg(long, value_name = "FILE")]
+    pub(super) out: PathBuf,
+}
+
+/// What was found of a successor beyond its document.
+pub(super) struct Found {
+    pub(super) accounts: usize,
+    pub(super) supply: Amount,
+    /// Whether seals and old ledger lead to it.
+    pub(super) is_derived: bool,
+    pub(super) has_history: bool,
+}
+
+impl Found {
+    fn of(state: &GenesisState, is_derived: bool, has_history: bool) -> Self {
+        let mut found = Self { accounts: 0, supply: Amount(0), is_derived, has_history };
+        for value in state.entries.values() {
+            if let StateValue::Account(account) = value {
+                found.accounts += 1;
+                found.supply.0 = found.supply.0.saturating_add(account.balance.0);
+            }
+        }
+        found
+    }
+
+    /// For the report on the document in `path`.
+    pub(super) fn rows(&self, old: &Predecessor, path: &Path) -> Vec<(&'static str, String)> {
+        let names: Vec<&str> = old.sealed_by.iter().map(|name| &**name).collect();
+        let names = if names.is_empty() { "nobody".to_owned() } else { names.join(", ") };
+        let (state, history) = (path.with_extension("state"), path.with_extension("history"));
+        let verdict = if old.is_complete() {
+            (
+                "complete",
+                "every block that the old chain certified is in it, and that chain can certify no more"
+                    .to_owned(),
+            )
+        } else {
+            (
+                "INCOMPLETE",
+                format!(
+                    "too few seals. Blocks above {0} may have been committed and told to clients; they are not in it.\n\
+                 Ask clients for receipts above height {0}. If the lost keys turn up, destroy them: they can go on with the old chain",
+                    old.height
+                ),
+            )
+        };
+        let whole = if self.has_history {
+            "verified"
+        } else {
+            "is not there: the explorer will not show the old blocks"
+        };
+        let (checked, next) = if self.is_derived {
+            (
+                "against the seals and the old ledger",
+                "once all members have checked it and read out the same chain id, each puts genesis.json, \
+              genesis.state\nand genesis.history into its new folder and starts: quorate node --home NEW"
+                    .to_owned(),
+            )
+        } else {
+            ("NOT against the seals: what it says of the old chain is its maker's word", String::new())
+        };
+        let check = format!(
+            "each member checks: quorate genesis check {} *.seal *.card.json --old HOME\n{next}",
+            path.display()
+        );
+        vec![
+            ("succeeds", format!("{}, chain {}", &*old.name, old.chain)),
+            ("last block", format!("{}, {}", old.height, old.block)),
+            ("sealed by", format!("{names}; {} needed if {} of them lie", old.seals_needed, old.liars)),
+            verdict,
+            (
+                "state",
+                format!("{}, {} entries, root {}", state.display(), old.entries, old.result.state_root),
+            ),
+            ("history", format!("{} {whole}", history.display())),
+            ("checked", checked.to_owned()),
+            ("next", check.trim_end().to_owned()),
+        ]
+    }
+}
+
+/// Writes the three files, the document last: without it the others mean nothing.
+pub(super) fn make(args: &SucceedArgs, output: Output) -> Result<(Genesis, Found), NodeError> {
+    let (state_path, history_path) = (args.out.with_extension("state"), args.out.with_extension("history"));
+    if [&state_path, &history_path].contains(&&args.out) {
+        return Err(NodeError::Usage("--out names the document, as in genesis.json".to_owned()));
+    }
+    [&args.out, &state_path, &history_path].into_iter().try_for_each(|path| check_out(path, |_| false))?;
+    let remains = Remains::sort(&args.files)?;
+    if remains.cards.is_empty() {
+        return Err(NodeError::Usage(
+            "there is no card among the files: each member of the new chain makes one by `quorate keys new`"
+                .to_owned(),
+        ));
+    }
+    let mut meter = Meter::new(output)?;
+    let (state_file, history_file) = (beside(&args.out)?, beside(&args.out)?);
+    let mut old = OldChain::open(&args.old, &remains, &mut meter, output)?;
+    let outcome = Outcome::of(
+        &mut old,
+        &remains,
+        Terms { liars: args.liars, too_few: args.too_few_seals },
+        &mut meter,
+    )?;
+    let warnings = warnings(&outcome, &remains.cards);
+    let Outcome { predecessor, inheritance, above, parameters, timestamp_ms, .. } = outcome;
+    let time = args.timestamp_ms.map_or_else(|| now().max(timestamp_ms.next()), TimestampMs);
+    check_time(time, timestamp_ms)?;
+    let (name, last) = (args.name.as_deref().unwrap_or(old.genesis.name()), last_block(&predecessor));
+    let genesis = Genesis::succeed(remains.cards, predecessor, parameters, name, time)?;
+    inheritance.write(BufWriter::new(&state_file)).map_err(NodeError::file("write", &state_path))?;
+    let found = Found::of(&genesis.inherit(inheritance)?, true, true);
+    write_history(&old.opened.reader, &above, history_file.as_file(), &mut meter)
+        .and_then(|()| History::open(history_file.reopen()?, last)?.verify(&mut meter))
+        .map_err(|error| {
+            of_history(&history_path, error, "Look for damage in the old ledger: quorate ledger verify")
+        })?;
+    meter.clear();
+    for (file, path) in [(state_file, &state_path), (history_file, &history_path)] {
+        file.as_file()
+            .sync_all()
+            .and_then(|()| Ok(file.persist(path)?))
+            .map_err(NodeError::file("write", path))?;
+    }
+    write_out(&args.out, genesis.to_json()?.as_bytes(), |_| false)?;
+    warnings.iter().for_each(|warning| output.progress(warning));
+    Ok((genesis, found))
+}
+
+/// A file in the same folder, which goes unless it is given its name.
+fn beside(path: &Path) -> Result<NamedTempFile, NodeError> {
+    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    let file = tempfile::Builder::new()
+        .prefix(".quorate-")
+        .permissions(Permissions::from_mode(0o644))
+        .tempfile_in(folder);
+    file.map_err(NodeError::file("write into", folder))
+}
+
+fn warnings(outcome: &Outcome, cards: &[Card]) -> Vec<String> {
+    let moved = outcome.validators.validators().iter().filter(|old| {
+        cards
+            .iter()
+            .any(|card| card.validator.name == old.name && card.validator.organisation != old.organisation)
+    });
+    let moved = moved.map(|old| format!(
+        "warning: the card of {} names a new organisation; its accounts stay with the old one. To keep that: quorate keys new --organisation {}",
+        &*old.name, old.organisation
+    ));
+    let given_up = outcome.given_up.map(|height| {
+        format!("warning: blocks up to {height} were prepared, but a body is in no seal; they are left out")
+    });
+    moved.chain(given_up).collect()
+}
+
+/// Quotas and documents bear the old chain's times.
+fn check_time(time: TimestampMs, last: TimestampMs) -> Result<(), NodeError> {
+    if time > last {
+        return Ok(());
+    }
+    Err(NodeError::Usage(format!(
+        "the new chain's time, {time} ms, must be after the old one's last block, {last} ms: make it with a later --timestamp-ms"
+    )))
+}
+
+fn of_history(path: &Path, error: HistoryError, next: &str) -> NodeError {
+    match error {
+        HistoryError::Tool(error) => NodeError::LedgerTool(error),
+        HistoryError::Io(error) => NodeError::file("use", path)(error),
+        _ => NodeError::Config { path: path.to_owned(), message: format!("{error}. {next}") },
+    }
+}
+
+/// Verifies the files beside a successor's document and, with an `old` ledger, that the seals lead to it.
+pub(super) fn check(
+    genesis: &Genesis,
+    path: &Path,
+    remains: &Remains,
+    old: Option<&Path>,
+    output: Output,
+) -> Result<Option<Found>, NodeError> {
+    let usage = |text: &str| Err(NodeError::Usage(text.to_owned()));
+    let said = match (genesis.predecessor(), old, remains.are_only_cards()) {
+        (None, None, true) => return Ok(None),
+        (None, ..) => return usage("this document succeeds no chain: it is checked against cards only"),
+        (Some(_), None, false) => {
+            return usage("seals are checked on a ledger of the old chain: name your old folder by --old");
+        }
+        (Some(said), ..) => said,
+    };
+    let mut meter = Meter::new(output)?;
+    if let Some(home) = old {
+        let mut old = OldChain::open(home, remains, &mut meter, output)?;
+        // The count is compared with the document's, like all else.
+        let outcome = Outcome::of(&mut old, remains, Terms { liars: said.liars, too_few: true }, &mut meter)?;
+        same(said, &outcome.predecessor)?;
+        check_time(genesis.timestamp_ms(), outcome.timestamp_ms)?;
+    }
+    let (state, history) = (genesis.load_state(path)?, path.with_extension("history"));
+    let has_history = match File::open(&history) {
+        Err(error) if error.kind() == ErrorKind::NotFound => false,
+        file => {
+            let verify = || History::open(file?, last_block(said))?.verify(&mut meter);
+            verify().map_err(|error| of_history(&history, error, "Copy it again from a member"))?;
+            true
+        }
+    };
+    meter.clear();
+    Ok(Some(Found::of(&state, old.is_some(), has_history)))
+}
+
+fn same(said: &Predecessor, own: &Predecessor) -> Result<(), NodeError> {
+    if said == own {
+        return Ok(());
+    }
+    let (said, own) = (json!(said), json!(own));
+    let fields = said.as_object().into_iter().flatten().filter(|(name, value)| own[name] != **value);
+    let lines: Vec<_> =
+        fields.map(|(name, value)| format!("  {name}: it says {value}, yours give {}", own[name])).collect();
+    Err(NodeError::Usage(format!(
+        "the document does not follow from these seals and blocks:\n{}\n\
+         Do not start from it. Get the seals and archives that its maker had; if you have more, have it made anew from all",
+        lines.join("\n")
+    )))
+}

@@ -1,0 +1,106 @@
+//! `quorate validator seal`.
+
+use crate::error::NodeError;
+use crate::files::{check_out, write_out};
+use crate::output::{Output, table};
+use crate::succession::{OldChain, Remains, kept_seal, seal_keys};
+use clap::Args;
+use quorate_consensus::seal::Seal;
+use serde_json::json;
+use std::ops::ControlFlow;
+use std::path::{Path, PathBuf};
+
+#[derive(Debug, Args)]
+pub(crate) struct SealArgs {
+    /// The validator's folder. The node must not be running.
+    #[arg(long, value_name = "DIR")]
+    home: PathBuf,
+    /// The folder of its signer, if that has the consensus key and the vote record [default: HOME].
+    #[arg(long, value_name = "DIR")]
+    keys: Option<PathBuf>,
+    /// The seal to write, for all members. It holds no secret.
+    #[arg(long, value_name = "FILE")]
+    out: PathBuf,
+}
+
+pub(super) fn run(args: &SealArgs, output: Output) -> Result<(), NodeError> {
+    let SealArgs { home, out, .. } = args;
+    let keys = args.keys.as_ref().unwrap_or(home);
+    let old = OldChain::open(home, &Remains::default(), &mut |_, _, _| ControlFlow::Continue(()), output)?;
+    let chain = old.genesis.chain_id();
+    if !kept_seal(keys, chain)?.is_some_and(|seal| holds(out, &seal)) {
+        check_out(out, |_| false)?;
+    }
+    let left = seal_keys(&old, keys)?;
+    let Some(seal) = kept_seal(keys, chain)? else {
+        let none = || {
+            format!(
+                "there is no consensus key in {}; if a signer has it, name its folder by --keys",
+                keys.display()
+            )
+        };
+        let why = if left.is_empty() { none() } else { left.join("; ") };
+        return Err(NodeError::Usage(format!(
+            "{why}. Nothing is sealed. This node's blocks still help: name its folder in `quorate genesis succeed`"
+        )));
+    };
+    if !holds(out, &seal) {
+        write_out(out, &seal.to_bytes(), |_| false).map_err(|error| {
+            NodeError::Usage(format!(
+                "{error}. The key is erased and its seal is kept: run this again with another --out"
+            ))
+        })?;
+    }
+    left.iter().for_each(|why| output.progress(&format!("warning: not sealed: {why}")));
+    report(&old, &seal, &left, out, output)
+}
+
+/// Whether an earlier run has written this file.
+fn holds(path: &Path, seal: &Seal) -> bool {
+    let bytes = seal.to_bytes();
+    path.metadata().is_ok_and(|file| file.len() == bytes.len() as u64)
+        && std::fs::read(path).is_ok_and(|found| found == bytes)
+}
+
+fn report(old: &OldChain, seal: &Seal, left: &[String], out: &Path, output: Output) -> Result<(), NodeError> {
+    let tip = old.opened.ledger.tip();
+    let (set, quorum) = (&tip.validators, tip.validators.quorum());
+    let keys: Vec<_> = seal.words.iter().map(|word| word.key).collect();
+    let seat = set.validators().iter().find(|seat| keys.contains(&seat.consensus));
+    let prepared =
+        seal.words.iter().filter_map(|word| Some(word.view_change.claims.payload.prepared?.height)).max();
+    let needed = quorum.n() - quorum.q() + 1;
+    let name = seat.map_or("NAME", |seat| &*seat.name);
+    let organisation = seat.map(|seat| format!(" --organisation {}", seat.organisation)).unwrap_or_default();
+    let rows = [
+        (
+            "sealed",
+            format!(
+                "{} in epoch {} of chain {}",
+                seat.map_or("a key without a seat", |_| name),
+                tip.epoch,
+                seal.chain
+            ),
+        ),
+        (
+            "height",
+            format!("{} committed, {} prepared", tip.height, prepared.unwrap_or_default().max(tip.height)),
+        ),
+        ("erased", keys.iter().map(|key| format!("consensus key {key}")).collect::<Vec<_>>().join("\n")),
+        ("seal", out.display().to_string()),
+        (
+            "next",
+            format!(
+                "destroy every copy of that key, keep this folder, and make keys for the new chain:\n  \
+             quorate keys new --home NEW --name {name} --address HOST:PORT{organisation}\n\
+             hand seal and new card to all members; with {needed} seals or more, one of them runs:\n  \
+             quorate genesis succeed *.seal *.card.json --old HOME --out genesis.json"
+            ),
+        ),
+    ];
+    let json = json!({
+        "chain_id": seal.chain, "epoch": tip.epoch, "name": seat.map(|seat| &seat.name), "height": tip.height,
+        "prepared_height": prepared, "erased": keys, "not_sealed": left, "seals_needed": needed, "seal": out,
+    });
+    output.answer(&table(&rows), &json)
+}
