@@ -187,6 +187,28 @@ fn three_set_changes() {
     }
 }
 
+/// R45–R55: all that a consortium lives through has happened in so many runs.
+#[test]
+fn years_of_changes_lost_disks_and_thefts() {
+    let mut felt = BTreeSet::new();
+    for seed in 0..21 {
+        let settings = Settings { verify: seed == 0, ..Settings::new(4 + seed as usize % 7, 1 + seed % 4) };
+        felt.extend(scripted(seed, settings, "membership").faults.into_keys());
+    }
+    for kind in [
+        "keys renewed",
+        "wiped disk",
+        "old disk noticed",
+        "break-in",
+        "recovery",
+        "leaver's disk stolen",
+        "unwanted change sent",
+        "successor from seals",
+    ] {
+        assert!(felt.contains(kind), "{kind}: {felt:?}");
+    }
+}
+
 /// A validator that gets no new epoch until late is one of the last to know; it is shown the end of its epoch.
 #[test]
 fn who_slept_through_an_epoch_is_brought_along() {

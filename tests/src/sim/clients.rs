@@ -8,7 +8,9 @@ use quorate_types::instruction::Instruction;
 use quorate_types::parameters::Parameters;
 use quorate_types::state::{Account, RulesEntry, StateKey, StateReader, StateValue};
 use quorate_types::transaction::TransactionBody;
-use quorate_types::{AccountId, Amount, AssetId, ChainId, Nonce, TimestampMs, Transaction, TransactionId};
+use quorate_types::{
+    AccountId, Amount, AssetId, ChainId, Epoch, Nonce, TimestampMs, Transaction, TransactionId,
+};
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
@@ -112,19 +114,31 @@ fn transaction(number: usize) -> Option<Transaction> {
     Transaction::sign(body, CHAIN, &[&key]).ok()
 }
 
+/// Whose account sends all changes of seats, and nothing else: its nonce is the epoch.
+fn operator() -> &'static SecretKey {
+    static KEY: OnceLock<SecretKey> = OnceLock::new();
+    KEY.get_or_init(|| key(ACCOUNTS + usize::from(RECEIVERS)))
+}
+
+/// The transaction by which an epoch is to end.
+pub(super) fn ending(epoch: Epoch, change: Instruction) -> Option<Transaction> {
+    let body = TransactionBody::new(CHAIN, operator().public().into(), Nonce(epoch.0), vec![change]).ok()?;
+    Transaction::sign(body, CHAIN, &[operator()]).ok()
+}
+
 fn receiver(number: u8) -> AccountId {
     static RECEIVER_IDS: OnceLock<Vec<AccountId>> = OnceLock::new();
     let made = || (0..RECEIVERS).map(|number| key(ACCOUNTS + usize::from(number)).public().into()).collect();
     RECEIVER_IDS.get_or_init(made)[usize::from(number)]
 }
 
-/// Accounts and balances of genesis.
 /// What is there when the chain begins, by the latest rules.
 pub(super) fn entries(start: TimestampMs) -> BTreeMap<StateKey, StateValue> {
     let rules = StateValue::Rules(RulesEntry { version: RULES_LATEST, decided: start });
     let account = Account { balance: Amount(BALANCE), ..Account::default() };
     let entry = |id: &AccountId| (StateKey::Account(*id), StateValue::Account(account.clone()));
-    accounts().iter().map(entry).chain([(StateKey::Rules, rules)]).collect()
+    let operator = entry(&operator().public().into());
+    accounts().iter().map(entry).chain([operator, (StateKey::Rules, rules)]).collect()
 }
 
 pub(super) fn parameters(window: u64) -> Parameters {

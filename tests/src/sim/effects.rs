@@ -4,14 +4,14 @@ use super::chart::Mark;
 use super::checker::Violation;
 use super::describe::short;
 use super::executor::Job;
-use super::node::{Fetch, Standing};
+use super::node::Fetch;
 use super::signing::check;
 use super::slip::Slip;
 use super::wire::Wire;
 use super::world::{Event, World};
 use quorate_consensus::message::verify_by;
 use quorate_consensus::{
-    Effect, EvidenceKind, Input, Lost, Message, OldEpoch, Outgoing, Peer, SealedBlock, Unsigned, Verified,
+    Effect, EvidenceKind, Input, Lost, Message, Outgoing, Peer, SealedBlock, Unsigned, Verified,
 };
 use quorate_types::{CommitCertificate, Epoch, Header, Height};
 use std::sync::Arc;
@@ -169,11 +169,11 @@ impl World {
                 }
                 self.pending_later(node);
             }
-            Effect::ReleaseOldEpoch(old) => self.release_old_epoch(node, old),
+            Effect::ReleaseOldEpoch(_) => self.erase_old_keys(node),
             Effect::RecordLost(lost) => return self.record_lost(node, lost),
             Effect::Evidence(evidence) => {
                 let accused = self.roster.node(evidence.epoch(), evidence.accused());
-                if accused.is_none_or(|accused| self.nodes[accused].standing == Standing::Honest) {
+                if accused.is_none_or(|accused| self.is_honest(accused, evidence.epoch())) {
                     return Err(Violation(format!("S4: evidence against an honest node: {evidence:?}")));
                 }
                 self.fired(name_of(evidence.kind()));
@@ -239,17 +239,8 @@ impl World {
         }
     }
 
-    /// R46: from now on the node could not sign with the key of an earlier epoch.
-    fn release_old_epoch(&mut self, node: usize, old: OldEpoch) {
-        if old == OldEpoch::Key {
-            let epoch = self.epoch(node);
-            self.note(Mark::At(node), || format!("erases the keys of epochs below {epoch}"));
-            self.nodes[node].keys_erased_below = epoch;
-        }
-    }
-
     fn record_lost(&mut self, node: usize, lost: Lost) -> Result<(), Violation> {
-        if self.nodes[node].standing == Standing::Honest {
+        if self.is_honest(node, self.epoch(node)) {
             return Err(Violation(format!("R47: node {node} takes its whole record for lost: {lost}")));
         }
         self.fired("old disk noticed");
@@ -261,8 +252,8 @@ impl World {
     fn sign(&mut self, node: usize, unsigned: Unsigned) -> Option<Message> {
         let unsigned = self.liar_signs(node, unsigned);
         let epoch = self.epoch(node);
-        let seat =
-            self.roster.seat(epoch, self.identity(node)).filter(|_| self.nodes[node].holds_key(epoch))?;
+        let voting = self.nodes[node].journal()?.key;
+        let seat = self.roster.seat(epoch, self.identity(node)).filter(|(_, key)| *key == voting)?;
         let message = self.nodes[node].signer.sign(seat, unsigned);
         let own = Input::Message(Verified::vouched(message.clone()));
         self.reply(node, 0, Answer::Input(Box::new(own)));
@@ -293,7 +284,7 @@ impl World {
         let signer = message.signer(context);
         let own = self.own_seat(node, context.epoch);
         if let Some(seat) = signer.filter(|signer| Some(*signer) == own) {
-            let honest = self.nodes[node].standing == Standing::Honest;
+            let honest = self.is_honest(node, context.epoch);
             self.checker.signed(seat, &message, honest)?;
         }
         let verified = if self.is_taken_unverified(&message) {

@@ -2,6 +2,7 @@
 //! node's own thread.
 
 use super::clients::{self, BATCH_MAX, next_nonce};
+use super::membership::Waiting;
 use quorate_consensus::{Pending, SealedBlock};
 use quorate_ledger::{CommittedBlock, ExecutedBlock, Ledger, LedgerError, Opened, Reader, Tip};
 use quorate_mempool::{Limits, Mempool};
@@ -39,6 +40,9 @@ pub(super) struct Executor {
     ledger: Ledger,
     reader: Reader,
     pool: Mempool,
+    pub(super) changes: Waiting,
+    /// The bodies above the tip that are in the journal.
+    pub(super) uncommitted: Vec<SealedBlock>,
     pub(super) jobs: VecDeque<Job>,
     pub(super) running: Option<Job>,
     /// What the core was told of the pool last.
@@ -48,13 +52,15 @@ pub(super) struct Executor {
 }
 
 impl Executor {
-    pub(super) fn new(opened: Opened) -> Self {
+    pub(super) fn new(opened: Opened, uncommitted: Vec<SealedBlock>, changes: Waiting) -> Self {
         let Opened { ledger, reader, .. } = opened;
         let nonces = clients::nonces(&reader);
         Self {
             ledger,
             reader,
             pool: Mempool::new(Limits::default()),
+            changes,
+            uncommitted,
             jobs: VecDeque::new(),
             running: None,
             told: Pending::Nothing,
@@ -76,7 +82,7 @@ impl Executor {
     }
 
     pub(super) fn append_body(&mut self, block: &SealedBlock) -> Result<(), LedgerError> {
-        self.ledger.append_body(block.block())
+        self.ledger.append_body(block.block()).map(|()| self.uncommitted.push(block.clone()))
     }
 
     /// The highest block that no loss of power takes.
@@ -92,7 +98,9 @@ impl Executor {
     /// R6. With `verify` every signature is checked, else the clients are believed.
     pub(super) fn validate(&self, block: &SealedBlock, verify: bool) -> Result<(), String> {
         let authentic = |id| !verify && clients::is_authentic(id);
-        self.ledger.validate(block.block(), authentic).map_err(|error| error.to_string())
+        let validate = || self.ledger.validate(block.block(), authentic).map_err(|error| error.to_string());
+        let has_parent = self.ledger.executed(block.header().parent).is_some();
+        if verify || !has_parent { validate() } else { self.changes.validate(block, validate) }
     }
 
     /// `None` when its parent was dropped meanwhile, by a commit or with its view: the block is executed
@@ -133,6 +141,8 @@ impl Executor {
         let committed = self.ledger.settle(block.hash(), path, certificate)?;
         self.nonces = clients::nonces(&self.reader);
         self.pool.committed(block.height(), &committed.block.transactions);
+        self.uncommitted.retain(|body| body.height() > block.height());
+        self.changes.committed(&self.ledger);
         Ok(committed)
     }
 
@@ -146,7 +156,16 @@ impl Executor {
         self.ledger.checkpoint()
     }
 
-    pub(super) fn batch(&mut self, parent: BlockHash, height: Height) -> Vec<Transaction> {
+    /// Here and below, changes of seats are judged by `clock`; without it none is taken (R51).
+    pub(super) fn batch(
+        &mut self,
+        parent: BlockHash,
+        height: Height,
+        clock: Option<TimestampMs>,
+    ) -> Vec<Transaction> {
+        if let Some(change) = self.changes.ready(&self.ledger, parent, clock).next() {
+            return vec![change.clone()];
+        }
         let Some(state) = self.ledger.reader_at(parent) else { return Vec::new() };
         let bytes = self.ledger.parameters().block_bytes_max as usize;
         self.pool.batch(height, BATCH_MAX, bytes, |account| next_nonce(&state, account), |_| true)
@@ -154,6 +173,9 @@ impl Executor {
 
     /// Takes a transaction into the pool; false if it has no business there.
     pub(super) fn insert(&mut self, transaction: &Transaction) -> bool {
+        if transaction.is_decision() {
+            return self.changes.insert(&self.ledger, transaction);
+        }
         let id = transaction.id();
         if self.pool.contains(id) || !clients::is_authentic(id) {
             return false;
@@ -165,25 +187,33 @@ impl Executor {
     }
 
     /// Which transactions wait that the block above the tip could hold.
-    pub(super) fn pending(&self) -> Pending {
+    pub(super) fn pending(&self, clock: Option<TimestampMs>) -> Pending {
         let height = self.ledger.tip().height.next();
         let next = |account| self.nonces.get(&account).copied();
-        let mut includable = self.pool.includable(height, next, |_| true).map(Transaction::id).peekable();
+        let changes = self.changes.ready(&self.ledger, self.tip().block, clock);
+        let mut includable =
+            self.pool.includable(height, next, |_| true).chain(changes).map(Transaction::id).peekable();
         if includable.peek().is_none() {
             return Pending::Nothing;
         }
-        let oldest = includable.find(|id| !self.pool.is_excused(*id));
+        let oldest = includable.find(|id| !self.pool.is_excused(*id) && !self.changes.excused.contains(id));
         Pending::Some { oldest, full: self.pool.fills(BATCH_MAX, usize::MAX) }
     }
 
     /// R40.
     pub(super) fn excuse(&mut self, transaction: TransactionId) {
         self.pool.excuse(transaction);
+        self.changes.excuse(transaction);
     }
 
     /// Waiting transactions, for the other validators: this one first.
     pub(super) fn relayed(&self, first: Option<TransactionId>) -> Vec<Transaction> {
-        self.pool.relayed(first, TimestampMs(u64::MAX)).take(RELAYED_MAX).cloned().collect()
+        self.pool
+            .relayed(first, TimestampMs(u64::MAX))
+            .take(RELAYED_MAX)
+            .chain(self.changes.all())
+            .cloned()
+            .collect()
     }
 
     pub(super) fn has_committed(&self, transaction: &Transaction) -> bool {

@@ -4,7 +4,7 @@ use super::chart::Mark;
 use super::checker::Violation;
 use super::fault::{Fault, all_nodes};
 use super::gap::{Gaps, Trap};
-use super::node::{self, DiskFault, Slowness, Standing};
+use super::node::{DiskFault, Slowness, Standing};
 use super::settings::TIMEOUT_BASE_MS;
 use super::storage::Storage;
 use super::weather::Weather;
@@ -13,7 +13,7 @@ use super::world::{Event, World};
 use quorate_consensus::Replica;
 use quorate_journal::PowerLoss;
 use quorate_ledger::LedgerError;
-use quorate_types::{Epoch, Height, ValidatorIndex};
+use quorate_types::Height;
 
 /// How long a node that could not start waits before it tries again, milliseconds.
 const RETRY_MS: u64 = 150;
@@ -23,12 +23,6 @@ const TRAP: &str = "crash with a message";
 const NEARLY_FULL_BYTES: u64 = 3_000;
 
 impl World {
-    /// A node's seat in an epoch, if it may vote with its key.
-    pub(super) fn seat(&self, node: usize, epoch: Epoch) -> Option<ValidatorIndex> {
-        let seat = self.own_seat(node, epoch);
-        seat.filter(|_| self.nodes[node].holds_key(epoch))
-    }
-
     pub(super) fn heal(&mut self) -> Result<(), Violation> {
         let current = self.nodes.iter().filter_map(|n| n.replica()).map(Replica::timeout_ms).max();
         self.healed = Some((self.now_ms, self.now_ms));
@@ -39,6 +33,12 @@ impl World {
             let stand = self.nodes[node].describe();
             self.note(Mark::At(node), || stand);
         }
+        self.calm()?;
+        self.client(self.transactions, None)
+    }
+
+    /// All faults that pass are over.
+    pub(super) fn calm(&mut self) -> Result<(), Violation> {
         (self.weather, self.gaps) = (Weather::default(), Gaps::default());
         for node in 0..self.nodes.len() {
             let one = &mut self.nodes[node];
@@ -47,7 +47,7 @@ impl World {
             one.storage.repair();
             self.boot(node)?;
         }
-        self.client(self.transactions, None)
+        Ok(())
     }
 
     pub(super) fn boot(&mut self, node: usize) -> Result<(), Violation> {
@@ -64,13 +64,13 @@ impl World {
                 self.nodes[node].disk_fault = None;
             }
         }
-        let (settings, now_ms) = (self.settings, self.now_ms);
-        let config = |epoch: Epoch| {
-            let context = self.contexts.get(epoch.0 as usize)?.clone();
-            Some(node::config(context, self.seat(node, epoch), &settings))
+        let opened = match self.nodes[node].storage.open(&self.start.genesis) {
+            Ok(opened) => opened,
+            Err(error) => return self.cannot_start(node, &error),
         };
-        match self.nodes[node].open(now_ms, &settings, &self.start, config) {
-            Ok(Some((process, effects))) => {
+        let context = self.context_at(opened.ledger.tip())?;
+        match self.nodes[node].open(self.now_ms, &self.settings, (opened, context), self.members.waiting()) {
+            Ok((process, effects)) => {
                 self.nodes[node].start += 1;
                 self.nodes[node].process = Some(process);
                 self.check_durable(node)?;
@@ -78,6 +78,7 @@ impl World {
                 let start = self.nodes[node].start;
                 self.after(FOLLOW_MS, Event::Follow { node, start });
                 self.carry_out(node, effects)?;
+                self.erase_old_keys(node);
                 self.schedule_tick(node);
                 self.tell_wires(node, &Wire::Connected);
                 for peer in (0..self.nodes.len()).filter(|peer| *peer != node) {
@@ -85,16 +86,17 @@ impl World {
                 }
                 Ok(())
             }
-            Ok(None) => Err(Violation(format!("S3: node {node} starts in an epoch that nobody is in"))),
             Err(error) => self.cannot_start(node, &error),
         }
     }
 
     /// S3, R10: what was said to be durable is there.
     fn check_durable(&mut self, node: usize) -> Result<(), Violation> {
-        let Some(process) = &self.nodes[node].process else { return Ok(()) };
-        let found = (process.executor.tip().height, process.votes.journal.synced());
-        let (height, records) = self.nodes[node].durable;
+        let one = &mut self.nodes[node];
+        let record = one.journal().map(|journal| (journal.key, journal.synced()));
+        let found = (one.height(), record.map_or(0, |(_, synced)| synced));
+        let height = std::mem::replace(&mut one.durable, found.0);
+        let records = record.and_then(|(key, synced)| one.storage.keys.insert(key, synced)).unwrap_or(0);
         let all_there = found.0 >= height && found.1 >= records;
         match self.nodes[node].standing {
             Standing::Honest if !all_there => {
@@ -110,7 +112,6 @@ impl World {
             Standing::BitFlip { .. } => self.nodes[node].standing = Standing::OldDisk,
             _ => {}
         }
-        self.nodes[node].durable = found;
         Ok(())
     }
 
@@ -141,7 +142,7 @@ impl World {
         let one = &mut self.nodes[node];
         one.end(PowerLoss::Keep);
         one.storage = Storage::new(seed, self.settings.replicas);
-        (one.standing, one.durable) = (Standing::Wiped, (Height::ZERO, 0));
+        (one.standing, one.durable) = (Standing::Wiped, Height::ZERO);
         self.boot(node)
     }
 
@@ -169,7 +170,7 @@ impl World {
         Ok(())
     }
 
-    fn crash_with(&mut self, node: usize, down_ms: u64, loss: PowerLoss) -> bool {
+    pub(super) fn crash_with(&mut self, node: usize, down_ms: u64, loss: PowerLoss) -> bool {
         if self.nodes[node].process.is_none() || self.healed.is_some() {
             return false;
         }
@@ -320,7 +321,7 @@ impl World {
                 };
                 self.fired(fault.kind());
                 let one = &mut self.nodes[node];
-                (one.storage, one.standing, one.durable) = (storage, Standing::OldDisk, (height, 0));
+                (one.storage, one.standing, one.durable) = (storage, Standing::OldDisk, height);
                 one.disk_fault = None;
             }
             Fault::BitFlip { node, wiped, down_ms } if self.crash(node, down_ms) => {
@@ -338,14 +339,14 @@ impl World {
                 let one = &mut self.nodes[node];
                 one.storage.repair();
                 one.storage.lose_chain().map_err(failed)?;
-                (one.durable.0, one.disk_fault) = (Height::ZERO, None);
+                (one.durable, one.disk_fault) = (Height::ZERO, None);
             }
             Fault::Wipe { node, down_ms } if self.crash(node, down_ms) => {
                 self.fired(fault.kind());
                 let seed = self.random.next();
                 let one = &mut self.nodes[node];
                 one.storage = Storage::new(seed, self.settings.replicas);
-                (one.standing, one.durable, one.disk_fault) = (Standing::Wiped, (Height::ZERO, 0), None);
+                (one.standing, one.durable, one.disk_fault) = (Standing::Wiped, Height::ZERO, None);
             }
             _ => {}
         }

@@ -32,6 +32,14 @@ pub(super) const ASK: Kinds = 1 << 7;
 /// Transactions that clients submit or replicas relay, of the view that their sender is in.
 pub(super) const TRANSACTIONS: Kinds = 1 << 8;
 
+/// Whatever goes over a wire.
+pub(super) const EVERYTHING: Kinds = Kinds::MAX;
+
+/// Whether it is of one of these kinds.
+pub(super) fn is_of(kinds: Kinds, wire: &Wire) -> bool {
+    kinds == EVERYTHING || Place::of_wire(wire).is_some_and(|place| place.kind & kinds != 0)
+}
+
 /// Messages of one view that some nodes do not get, or get late.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]

@@ -7,14 +7,12 @@ use super::clients::{self, BATCH_MAX};
 use super::effects::Answer;
 use super::executor::{Executor, Job};
 use super::fault::Fault;
-use super::node::{DiskFault, Process};
+use super::node::{DiskFault, Process, SimNode};
 use super::slip::Slip;
 use super::world::{Event, World};
-use quorate_consensus::message::EpochContext;
-use quorate_consensus::{Input, PersistId, Record, SealedBlock};
+use quorate_consensus::{Input, PersistId, Record, Replica, SealedBlock};
 use quorate_ledger::LedgerError;
-use quorate_types::{CommitCertificate, Epoch, Header};
-use std::sync::Arc;
+use quorate_types::{CommitCertificate, Header};
 
 /// The writer of a store writes fewer entries than this after a commit.
 const SLICE_ENTRIES: usize = 23;
@@ -119,9 +117,12 @@ impl World {
 
     /// The job's work and its answer. The inner result is the disk's.
     fn finish(&mut self, node: usize, job: Job) -> Result<Result<Option<Input>, LedgerError>, Violation> {
-        let verify = self.settings.verify;
+        let (verify, clock) = (self.settings.verify, self.clock_for_changes(node));
+        let is_lazy =
+            self.slips(Slip::OpensUnsynced) && self.nodes[node].replica().is_some_and(Replica::is_opening);
         let Some(executor) = self.executor(node) else { return Ok(Ok(None)) };
         let answer = match job {
+            Job::Store(block, _) if is_lazy => Ok(Some(Input::BodyStored(block.hash()))),
             Job::Store(block, told) => {
                 let synced = executor.sync().map(|()| told.then(|| Input::BodyStored(block.hash())));
                 self.note_durable(node);
@@ -140,7 +141,7 @@ impl World {
                 Some(Input::Executed { block: block.hash(), result, ends_epoch })
             }),
             Job::Batch(parent, height) => {
-                let transactions = executor.batch(parent, height);
+                let transactions = executor.batch(parent, height, clock);
                 Ok(Some(Input::Batch { parent, transactions }))
             }
             Job::Discard(block) => {
@@ -191,44 +192,15 @@ impl World {
         if !ended {
             return Ok(Ok(None));
         }
-        let context = EpochContext {
-            chain: clients::CHAIN,
-            epoch: tip.epoch,
-            set: Arc::clone(&tip.validators),
-            start_height: tip.height,
-            start_block: tip.block,
-            start_result: tip.result.hash(),
-        };
-        self.note(Mark::At(node), || format!("starts epoch {}", context.epoch));
-        self.learn(&context)?;
-        let me = self.seat(node, context.epoch);
-        Ok(Ok(Some(Input::EpochStarted { context, me })))
+        self.note(Mark::At(node), || format!("starts epoch {}", tip.epoch));
+        let context = self.context_at(&tip)?;
+        Ok(self.enter(node, context).map(Some))
     }
 
     /// S3: what must be there after any crash.
     fn note_durable(&mut self, node: usize) {
         if let Some(executor) = self.executor(node) {
-            self.nodes[node].durable.0 = executor.durable();
-        }
-    }
-
-    /// The first node in an epoch shows where it starts; all others must agree.
-    fn learn(&mut self, context: &EpochContext) -> Result<(), Violation> {
-        let Epoch(epoch) = context.epoch;
-        if self.contexts.len() as u64 == epoch {
-            self.contexts.push(context.clone());
-        }
-        let known = self.contexts.get(epoch as usize);
-        let agrees = known.is_some_and(|known| {
-            (known.start_block, known.start_result, &known.set)
-                == (context.start_block, context.start_result, &context.set)
-        });
-        let planned = self.roster.end(Epoch(epoch - 1)) == Some(context.start_height.0)
-            && **self.roster.set(context.epoch) == *context.set;
-        if agrees && planned {
-            Ok(())
-        } else {
-            Err(Violation(format!("S2: epoch {epoch} starts elsewhere, or with another set")))
+            self.nodes[node].durable = executor.durable();
         }
     }
 
@@ -250,7 +222,7 @@ impl World {
         }
         votes.syncing = votes.waiting.last().map(|(id, _)| *id);
         for (_, record) in std::mem::take(&mut votes.waiting) {
-            if let Err(error) = votes.journal.append(record) {
+            if let Some(Err(error)) = votes.journal.as_mut().map(|journal| journal.append(record)) {
                 return self.storage_failed(node, &error);
             }
         }
@@ -264,13 +236,14 @@ impl World {
     }
 
     fn sync_done(&mut self, node: usize) -> Result<(), Violation> {
-        let Some(process) = &mut self.nodes[node].process else { return Ok(()) };
-        let votes = &mut process.votes;
-        if let Err(error) = votes.journal.sync() {
-            return self.storage_failed(node, &error);
+        let SimNode { process: Some(process), storage, .. } = &mut self.nodes[node] else { return Ok(()) };
+        let done = process.votes.syncing.take();
+        if let Some(journal) = &mut process.votes.journal {
+            if let Err(error) = journal.sync() {
+                return self.storage_failed(node, &error);
+            }
+            storage.keys.insert(journal.key, journal.synced());
         }
-        let (synced, done) = (votes.journal.synced(), votes.syncing.take());
-        self.nodes[node].durable.1 = synced;
         if let Some((_, down_ms)) = self.nodes[node].crash_at_persist.take_if(|(synced, _)| *synced) {
             self.crash_at_persist(node, down_ms);
             return Ok(());

@@ -29,7 +29,7 @@ impl World {
         let f = sets.map(|set| set.quorum().f()).min().unwrap_or(0);
         let doubled = |i: usize| self.timeout_ms << i.saturating_sub(f).min(32);
         let lost = (0..=unfit).map(|i| doubled(i).min(TIMEOUT_MAX_MS));
-        let epochs = 1 + self.roster.last().0;
+        let epochs = 1 + self.members.changes as u64;
         let slow = self.slow_primary || self.skewed && !self.coalition.is_empty();
         let blocks = if slow { transactions().len() as u64 } else { 0 };
         epochs * LIVENESS_TIMEOUTS * self.base_ms + lost.sum::<u64>() + blocks * self.timeout_ms

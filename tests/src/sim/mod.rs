@@ -12,6 +12,7 @@
 //! | `scenario.rs` | plans with a name |
 //! | `known.rs` | plans of what went wrong elsewhere |
 //! | `byzantine/` | validators that lie |
+//! | `membership/` | seats that change: keys, operators, thieves, seals, and their stories |
 //! | `sound.rs` | whether a plan from elsewhere can be run |
 //! | `mutation.rs` `slip.rs` | known mistakes that the checker must find; those of the driver |
 //! | `random.rs` | the generator behind every choice |
@@ -63,6 +64,7 @@ mod jobs;
 mod known;
 mod liar;
 mod liveness;
+mod membership;
 mod mutation;
 mod node;
 mod plan;
@@ -88,6 +90,7 @@ pub use fault::{Fault, Nodes};
 pub use gap::{Gap, Trap};
 pub use hunt::{Find, TABLE_HEAD, hunt, table_row};
 pub use known::NEEDED_AT_MS;
+pub use membership::Story;
 pub use mutation::Mutation;
 pub use plan::Plan;
 pub use random::Random;

@@ -2,10 +2,12 @@
 
 use super::byzantine::CENSOR;
 use super::guided;
+use super::membership::{STORIES, Story};
 use super::scenario::Scenario;
 use super::settings::Settings;
 use super::slip::Slip;
 use quorate_consensus::Mistake;
+use quorate_types::mistakes::Mistake as ChainMistake;
 
 /// A mistake with a name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -16,6 +18,8 @@ pub struct Mutation {
     mistakes: &'static [Mistake],
     /// What all drivers or ledgers do wrong.
     slip: Option<Slip>,
+    /// What execution, ledger or seals do wrong.
+    chain: Option<ChainMistake>,
     replicas: usize,
     schedule: Option<u8>,
     hunt: Hunt,
@@ -30,11 +34,22 @@ enum Hunt {
     WithLiars,
     /// A primary that censors a client.
     Censor,
+    /// Seats that change.
+    Story(Story),
 }
 
 /// One of the cores, that four replicas show.
 const fn core(name: &'static str, rule: &'static str, mistakes: &'static [Mistake]) -> Mutation {
-    Mutation { name, rule, mistakes, slip: None, replicas: 4, schedule: None, hunt: Hunt::Guided }
+    Mutation {
+        name,
+        rule,
+        mistakes,
+        slip: None,
+        chain: None,
+        replicas: 4,
+        schedule: None,
+        hunt: Hunt::Guided,
+    }
 }
 
 /// One of the drivers or ledgers.
@@ -42,10 +57,15 @@ const fn slip(name: &'static str, rule: &'static str, slip: Slip) -> Mutation {
     Mutation { slip: Some(slip), ..core(name, rule, &[]) }
 }
 
+/// One in the product's code beside the core.
+const fn chain(name: &'static str, rule: &'static str, mistake: ChainMistake) -> Mutation {
+    Mutation { chain: Some(mistake), ..core(name, rule, &[]) }
+}
+
 impl Mutation {
-    /// All of them: first what `PROTOCOL.md` names, forks and then stalls, then the other gates.
-    pub const ALL: [Self; 40] = {
-        use Mistake as M;
+    /// All of them: first what `PROTOCOL.md` names, forks and then stalls, then the other gates, then membership.
+    pub const ALL: [Self; 62] = {
+        use {ChainMistake as C, Mistake as M, Story::Years};
         [
             core("votes-after-view-change", "R13", &[M::VotesAfterViewChange]),
             core("quorum-2f", "R2", &[M::QuorumOf2f]),
@@ -91,6 +111,29 @@ impl Mutation {
             core("oldest-time-too-late", "R6", &[M::OldestTimeTooLate]).scripted(13),
             slip("state-root-skips-bucket", "S2", Slip::SkipsBucket),
             core("passed-over-unnoticed", "R38", &[M::PassedOverUnnoticed]).scripted(15).with_censor(),
+            core("child-of-last-block", "R45", &[M::ChildOfLastBlock]).by(Years),
+            core("prepared-carried-over", "R45", &[M::CarriesPrepared]).by(Years),
+            slip("leaver-gone-at-once", "R46", Slip::LeaverGoesAtOnce).by(Years),
+            slip("leaver-hears-nothing", "R46", Slip::LeaverHearsNothing).by(Years),
+            core("old-keys-kept", "R46", &[M::KeepsOldKeys]).by(Years),
+            core("new-key-waits", "R46", &[M::NewKeyWaits]).by(Years),
+            core("unseated-key-erased", "R46", &[M::ErasesUnseatedKey]).by(Years),
+            chain("newcomer-does-not-sign", "R46b", C::NoPresence).by(Years),
+            slip("command-does-not-look", "R46b", Slip::NoRollCall).by(Years),
+            slip("lost-record-votes", "R47", Slip::LostRecordVotes).by(Years),
+            core("loss-follows-node", "R47", &[M::LossFollowsNode]).by(Years),
+            chain("seal-without-prepared", "R49", C::SealWithoutPrepared).by(Years),
+            chain("a-seal-too-few", "R49", C::SealTooFew).by(Years),
+            chain("f-plus-1-approvals", "R52", C::FewApprovals).by(Years),
+            chain("old-removal-counts", "R53", C::OldRemovalCounts).by(Years),
+            chain("older-renewal-counts", "R53", C::OlderRenewalCounts).by(Years),
+            slip("keys-before-clean-start", "R54", Slip::KeysBeforeCleanStart).by(Years),
+            slip("f-at-a-time", "R55", Slip::FAtATime).by(Years),
+            Self { slip: Some(Slip::OpensUnsynced), ..chain("end-not-durable", "R45", C::EndNotDurable) }
+                .by(Story::PowerFailsAsLeaverGoes),
+            chain("next-set-not-counted", "R49", C::NextSetNotCounted).by(Story::EndThatTheDeadSaw),
+            slip("two-sets-admitted", "R50", Slip::AdmitsTwoSets).by(Story::TwoEpochsInASecond),
+            slip("unreadable-proposed", "R51", Slip::ProposesUnreadable).by(Story::OneOldProgram),
         ]
     };
 
@@ -112,6 +155,11 @@ impl Mutation {
     /// Shown only by a primary that censors.
     const fn with_censor(self) -> Self {
         Self { hunt: Hunt::Censor, ..self }
+    }
+
+    /// Shown by a story of seats that change.
+    const fn by(self, story: Story) -> Self {
+        Self { hunt: Hunt::Story(story), ..self }
     }
 
     /// Found by the schedule of this number, too.
@@ -140,10 +188,18 @@ impl Mutation {
     /// Who makes it.
     #[must_use]
     pub const fn made_by(self) -> &'static str {
-        match self.slip {
-            None => "core",
-            Some(Slip::SkipsBucket) => "ledger",
-            Some(_) => "driver",
+        use ChainMistake as C;
+        match (self.chain, self.slip) {
+            (None, None) => "core",
+            (Some(C::EndNotDurable), _) => "ledger and driver",
+            (Some(C::SealWithoutPrepared | C::SealTooFew | C::NextSetNotCounted), _) => "seal",
+            (Some(_), _) => "execution",
+            (_, Some(Slip::SkipsBucket)) => "ledger",
+            (
+                _,
+                Some(Slip::LeaverGoesAtOnce | Slip::NoRollCall | Slip::KeysBeforeCleanStart | Slip::FAtATime),
+            ) => "operator",
+            (_, Some(_)) => "driver",
         }
     }
 
@@ -166,6 +222,7 @@ impl Mutation {
             Hunt::Guided => guided::scenario(),
             Hunt::WithLiars => guided::with_liars(),
             Hunt::Censor => CENSOR,
+            Hunt::Story(story) => STORIES[story as usize],
         }
     }
 }
@@ -174,6 +231,11 @@ impl Settings {
     /// What drivers and ledgers do wrong on purpose.
     pub(super) fn slip(&self) -> Option<Slip> {
         self.mutation.and_then(|mutation| mutation.slip)
+    }
+
+    /// What execution, ledger or seals do wrong on purpose.
+    pub(super) fn chain_mistake(&self) -> Option<ChainMistake> {
+        self.mutation.and_then(|mutation| mutation.chain)
     }
 
     /// What the cores do wrong on purpose.

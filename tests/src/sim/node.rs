@@ -3,8 +3,9 @@
 use super::byzantine::Liar;
 use super::clients;
 use super::executor::Executor;
+use super::membership::Waiting;
 use super::random::Random;
-use super::roster::Roster;
+use super::roster::{Roster, public_key};
 use super::settings::{Settings, TIMEOUT_BASE_MS, TIMEOUT_MAX_MS};
 use super::signing::Signer;
 use super::slip::Slip;
@@ -13,9 +14,9 @@ use super::votes::VoteJournal;
 use quorate_consensus::message::EpochContext;
 use quorate_consensus::{Config, Effect, Now, PersistId, Record, Replica, SealedBlock, Time, Tip};
 use quorate_journal::PowerLoss;
-use quorate_ledger::{GenesisState, LedgerError};
+use quorate_ledger::{GenesisState, LedgerError, Opened};
 use quorate_types::execution::RULES_LATEST;
-use quorate_types::{Epoch, Height, ResultHash, TimestampMs};
+use quorate_types::{Epoch, Height, ResultHash, TimestampMs, ValidatorIndex, ValidatorSet};
 
 /// How often things are sent again in the simulator.
 const STATUS_MS: u64 = 150;
@@ -33,7 +34,8 @@ const ANCESTORS: u64 = 64;
 
 /// Records on their way to the disk: those of the running sync have been written, the others wait for it.
 pub(super) struct VoteWriter {
-    pub(super) journal: VoteJournal,
+    /// Of the key that had the last seat; without one, records are for nobody.
+    pub(super) journal: Option<VoteJournal>,
     pub(super) waiting: Vec<(PersistId, Record)>,
     pub(super) syncing: Option<PersistId>,
 }
@@ -117,10 +119,8 @@ pub(super) struct SimNode {
     pub(super) standing: Standing,
     /// How it lies, if it does.
     pub(super) liar: Option<Liar>,
-    /// What must be there after any crash: the last height and vote record that were said to be durable.
-    pub(super) durable: (Height, u64),
-    /// R46: the key of an epoch below this one is erased, if it is another than that of this one.
-    pub(super) keys_erased_below: Epoch,
+    /// What must be there after any crash: the last height that was said to be durable.
+    pub(super) durable: Height,
     /// Crash at the next persist point: whether the record becomes durable, and for how long.
     pub(super) crash_at_persist: Option<(bool, u64)>,
     pub(super) disk_fault: Option<DiskFault>,
@@ -146,8 +146,7 @@ impl SimNode {
             backup: None,
             standing: Standing::Honest,
             liar: None,
-            durable: (Height::ZERO, 0),
-            keys_erased_below: Epoch::ZERO,
+            durable: Height::ZERO,
             crash_at_persist: None,
             disk_fault: None,
             slow_disk: Slowness::default(),
@@ -190,22 +189,28 @@ impl SimNode {
         time_ms + stands
     }
 
-    /// Whether this node may vote with this key in that epoch (R46, R47).
-    pub(super) fn holds_key(&self, epoch: Epoch) -> bool {
-        self.standing != Standing::Wiped && epoch >= self.keys_erased_below
+    /// The vote record that is open.
+    pub(super) fn journal(&self) -> Option<&VoteJournal> {
+        self.process.as_ref()?.votes.journal.as_ref()
     }
 
-    /// Starts from the disk, as a node does; `contexts` are those of the epochs so far.
+    /// The own key that has a seat in this set (R47).
+    pub(super) fn seated(&self, set: &ValidatorSet) -> Option<(ValidatorIndex, u16)> {
+        self.storage.keys.keys().find_map(|key| Some((set.index_of(public_key(*key))?, *key)))
+    }
+
+    /// Starts from its ledger, whose next block is of `context`, as a node does.
     pub(super) fn open(
         &self,
         time_ms: u64,
         settings: &Settings,
-        start: &Start,
-        config: impl FnOnce(Epoch) -> Option<Config>,
-    ) -> Result<Option<(Process, Vec<Effect>)>, LedgerError> {
-        let (mut opened, journal) = self.storage.open(&start.genesis)?;
+        (mut opened, context): (Opened, EpochContext),
+        changes: Waiting,
+    ) -> Result<(Process, Vec<Effect>), LedgerError> {
         let tip = opened.ledger.tip().clone();
-        let Some(config) = config(tip.epoch) else { return Ok(None) };
+        let (me, key) = self.seated(&context.set).unzip();
+        let journal = key.map(|key| self.storage.open_votes(key)).transpose()?;
+        let config = config(context, me, settings);
         let start_tip = Tip {
             height: tip.height,
             block: tip.block,
@@ -220,21 +225,21 @@ impl SimNode {
             }
         }
         let uncommitted = std::mem::take(&mut opened.uncommitted);
-        let bodies = uncommitted.into_iter().filter_map(SealedBlock::new).collect();
-        let durable = journal.recall(settings.slip());
+        let bodies: Vec<_> = uncommitted.into_iter().filter_map(SealedBlock::new).collect();
+        let durable = journal.as_ref().map(|journal| journal.recall(settings.slip())).unwrap_or_default();
         let now = self.now(time_ms);
         let (mut replica, effects) =
-            Replica::start_by(RULES_LATEST, now, config, durable, start_tip, ancestors, bodies);
+            Replica::start_by(RULES_LATEST, now, config, durable, start_tip, ancestors, bodies.clone());
         if settings.slip().is_some_and(Slip::votes_unasked) {
             replica.make(quorate_consensus::Mistake::VotesUnasked);
         }
         settings.mistakes().for_each(|mistake| replica.make(mistake));
         let votes = VoteWriter { journal, waiting: Vec::new(), syncing: None };
-        let mut executor = Executor::new(opened);
+        let mut executor = Executor::new(opened, bodies, changes);
         if settings.slip() == Some(Slip::SkipsBucket) {
             executor.skip_bucket();
         }
-        Ok(Some((Process { replica, executor, votes, tick_at: None, fetch: None }, effects)))
+        Ok((Process { replica, executor, votes, tick_at: None, fetch: None }, effects))
     }
 
     /// The process ends, and maybe the power with it.
@@ -277,11 +282,7 @@ impl SimNode {
 }
 
 /// The core's configuration in one epoch.
-pub(super) fn config(
-    context: EpochContext,
-    me: Option<quorate_types::ValidatorIndex>,
-    settings: &Settings,
-) -> Config {
+fn config(context: EpochContext, me: Option<ValidatorIndex>, settings: &Settings) -> Config {
     Config {
         context,
         me,

@@ -4,6 +4,7 @@ use super::byzantine::Kind;
 use super::fault::Fault;
 use super::gap::{Gap, Trap};
 use super::liveness::{ROUNDS, SKEW_MAX_MS};
+use super::membership::Story;
 use super::random::Random;
 use super::roster::SetChangePlan;
 use super::settings::TIMEOUT_BASE_MS;
@@ -58,6 +59,8 @@ pub struct Plan {
     pub changes: Vec<SetChangePlan>,
     /// Nodes beside the first validators: they follow from the start, and may get a seat.
     pub spares: usize,
+    /// What members and thieves do, step by step. The faults end with it, whatever `heal_ms` is.
+    pub story: Option<Story>,
 }
 
 impl Plan {
@@ -153,30 +156,25 @@ impl Plan {
         }
     }
 
-    /// One to three changes: each rotates a key, removes a validator or adds one, or several of these.
+    /// One to three changes: each renews, removes, replaces or adds a seat.
     pub(super) fn add_changes(&mut self, random: &mut Random, n: usize) {
         let count = random.between(1, 3);
         let mut seated: Vec<usize> = (0..n).collect();
         let mut height = 0;
         for left in (0..count).rev() {
             height = random.between(height + 2, LAST_CHANGE_MAX - 3 * left);
-            let kinds = random.between(1, 7);
+            let (kind, place) = (random.below(4), random.below(seated.len() as u64) as usize);
             let mut change = SetChangePlan { height, ..SetChangePlan::default() };
-            if kinds & 1 == 1 {
-                change.rotated = Some(seated[random.below(seated.len() as u64) as usize]);
+            match kind {
+                0 => change.rotated = Some(seated[place]),
+                1 | 2 => change.removed = Some(seated.remove(place)),
+                _ => {}
             }
             // Four at least, so that one may fail.
-            if kinds & 2 == 2 && (seated.len() > 4 || kinds & 4 == 4) {
-                let removed = seated.remove(random.below(seated.len() as u64) as usize);
-                change.removed = Some(removed);
-            }
-            if kinds & 4 == 4 || change.rotated.is_none() && change.removed.is_none() {
+            if kind >= 2 || seated.len() < 4 {
                 change.added = Some(n + self.spares);
                 seated.push(n + self.spares);
                 self.spares += 1;
-            }
-            if change.rotated == change.removed {
-                change.rotated = None;
             }
             self.changes.push(change);
         }

@@ -1,18 +1,18 @@
 //! Who sits where in which epoch, and with which key.
 
-use quorate_types::validator::fixture::{consensus_key, validator_set};
-use quorate_types::validator::{VALIDATORS_MAX, Validator, ValidatorSet};
+use quorate_types::validator::fixture::{card, consensus_key, identity_key, validator_set};
+use quorate_types::validator::{SeatChange, VALIDATORS_MAX, Validator, ValidatorSet};
 use quorate_types::{Epoch, PublicKey, ValidatorIndex};
 use serde::{Deserialize, Serialize};
 use std::sync::{Arc, OnceLock};
 
-/// A change of the validator set: the last block of an epoch is at `height`.
+/// A change of one seat: it gets new keys, or is taken away, given, or both.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct SetChangePlan {
-    /// Height of the block that executes it.
+    /// It is sent when the next block has this height, and the change before it is done.
     pub height: u64,
-    /// The node that gets a new consensus key.
+    /// The node that gets new keys.
     pub rotated: Option<usize>,
     /// The node that loses its seat.
     pub removed: Option<usize>,
@@ -20,14 +20,33 @@ pub struct SetChangePlan {
     pub added: Option<usize>,
 }
 
-/// A node's seat: the node, and the number of its consensus key.
+/// A node's seat: the node, and the number of its keys.
 type Seat = (usize, u16);
 
-/// The sets of all epochs of a run, known from its plan.
+/// Who loses a seat, and who gets one with which keys.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Change {
+    pub(super) leaves: Option<usize>,
+    pub(super) joins: Option<Seat>,
+}
+
+impl Change {
+    /// The node that only gets new keys.
+    pub(super) fn renewed(self) -> Option<usize> {
+        self.leaves.filter(|node| self.joins.is_some_and(|(other, _)| other == *node))
+    }
+
+    /// Gives it to a function as the chain knows it.
+    pub(super) fn with<T>(self, function: impl FnOnce(SeatChange<'_>) -> T) -> T {
+        let card = self.joins.map(|(node, key)| card(node as u16, key));
+        let leaves = self.leaves.map(|node| identity_key(node as u16).public());
+        function(SeatChange { leaves, card: card.as_ref() })
+    }
+}
+
+/// The sets of the epochs that somebody has entered.
 pub(super) struct Roster {
     epochs: Vec<(Vec<Seat>, Arc<ValidatorSet>)>,
-    /// After which heights epochs end.
-    ends: Vec<u64>,
 }
 
 /// The seats of all nodes that there can be, checked once.
@@ -46,42 +65,39 @@ pub(super) fn public_key(number: u16) -> PublicKey {
         [usize::from(number)]
 }
 
-fn set_of(seats: &[Seat]) -> Arc<ValidatorSet> {
-    let validators = seats.iter().map(|(node, key)| {
-        let seat = candidates()[*node].clone();
-        if usize::from(*key) == *node {
-            return seat;
-        }
-        Validator { consensus: public_key(*key), ..seat }
-    });
-    let set = ValidatorSet::new(validators.collect());
-    assert!(set.is_ok(), "the fixture's keys are sound, and a new number is a new key");
-    Arc::new(set.unwrap_or_else(|_| validator_set(1)))
-}
-
 impl Roster {
-    /// `replicas` validators at first, then those changes.
-    pub(super) fn new(replicas: usize, changes: &[SetChangePlan]) -> Self {
-        let mut seats: Vec<Seat> = (0..replicas).map(|node| (node, node as u16)).collect();
-        let mut epochs = vec![(seats.clone(), set_of(&seats))];
-        for (index, change) in changes.iter().enumerate() {
-            seats.retain(|(node, _)| Some(*node) != change.removed);
-            for (node, key) in &mut seats {
-                if Some(*node) == change.rotated {
-                    *key = (VALIDATORS_MAX * (index + 1) + *node) as u16;
-                }
-            }
-            // A seat is given once with a key: who comes back comes with a new one.
-            seats.extend(change.added.map(|node| {
-                let known = epochs.iter().any(|(seats, _)| seats.iter().any(|(other, _)| *other == node));
-                (node, if known { (VALIDATORS_MAX * (index + 1) + node) as u16 } else { node as u16 })
-            }));
-            epochs.push((seats.clone(), set_of(&seats)));
-        }
-        Self { epochs, ends: changes.iter().map(|change| change.height).collect() }
+    /// So many validators, each with the keys of its own number.
+    pub(super) fn new(replicas: usize) -> Self {
+        let set = ValidatorSet::new(candidates()[..replicas].to_vec())
+            .unwrap_or_else(|_| validator_set(replicas as u16));
+        Self { epochs: vec![((0..replicas).map(|node| (node, node as u16)).collect(), Arc::new(set))] }
     }
 
-    fn seats(&self, epoch: Epoch) -> &[Seat] {
+    /// The seats after a change of the last ones; reckoned apart from the chain's own way.
+    pub(super) fn after(&self, change: Change) -> Vec<Seat> {
+        let seats = self.seats(self.last()).iter();
+        let changed =
+            seats.filter_map(|seat| if Some(seat.0) == change.leaves { change.joins } else { Some(*seat) });
+        changed.chain(change.joins.filter(|_| change.leaves.is_none())).collect()
+    }
+
+    /// Adds an epoch, if its set is what the change makes.
+    pub(super) fn enter(&mut self, change: Change, set: &Arc<ValidatorSet>) -> bool {
+        let seats = self.after(change);
+        let wanted = seats.iter().map(|(node, key)| (candidates()[*node].identity, public_key(*key)));
+        let fits = wanted.eq(set.validators().iter().map(|seat| (seat.identity, seat.consensus)));
+        if fits {
+            self.epochs.push((seats, Arc::clone(set)));
+        }
+        fits
+    }
+
+    /// From the first to the last.
+    pub(super) fn epochs(&self) -> impl DoubleEndedIterator<Item = Epoch> + use<> {
+        (0..=self.last().0).map(Epoch)
+    }
+
+    pub(super) fn seats(&self, epoch: Epoch) -> &[Seat] {
         self.epochs.get(epoch.0 as usize).map_or(&[], |(seats, _)| seats)
     }
 
@@ -108,11 +124,6 @@ impl Roster {
     pub(super) fn nodes(&self, epoch: Epoch) -> impl Iterator<Item = usize> {
         self.seats(epoch).iter().map(|(node, _)| *node)
     }
-
-    /// The height of the block that ends an epoch, if one does.
-    pub(super) fn end(&self, epoch: Epoch) -> Option<u64> {
-        self.ends.get(epoch.0 as usize).copied()
-    }
 }
 
 #[cfg(test)]
@@ -120,20 +131,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn seats_move_and_keys_are_new() {
-        let first = SetChangePlan { height: 5, rotated: Some(2), removed: Some(0), added: Some(4) };
-        let second = SetChangePlan { height: 9, added: Some(0), ..SetChangePlan::default() };
-        let roster = Roster::new(4, &[first, second]);
-        assert_eq!(roster.last(), Epoch(2));
-        assert_eq!(roster.seat(Epoch(0), 2), Some((ValidatorIndex(2), 2)));
-        assert_eq!(roster.seat(Epoch(1), 2), Some((ValidatorIndex(1), 130)));
-        assert_eq!(roster.seat(Epoch(1), 0), None);
-        assert_eq!(roster.seat(Epoch(1), 4), Some((ValidatorIndex(3), 4)));
-        assert_eq!(roster.seat(Epoch(2), 0), Some((ValidatorIndex(4), 256)), "back with a new key");
-        assert_eq!(roster.node(Epoch(2), ValidatorIndex(4)), Some(0));
-        assert_eq!(roster.end(Epoch(1)), Some(9));
-        assert_eq!(roster.set(Epoch(2)).validators().len(), 5);
-        let key = roster.set(Epoch(1)).get(ValidatorIndex(1)).map(|seat| seat.consensus);
-        assert_eq!(key, Some(consensus_key(130).public()));
+    fn an_epoch_is_entered_only_with_the_set_that_its_change_makes() {
+        let mut roster = Roster::new(4);
+        for (leaves, joins) in [(None, Some((4, 128))), (Some(0), None), (Some(2), Some((0, 129)))] {
+            let change = Change { leaves, joins };
+            let set = Arc::new(change.with(|change| change.apply(roster.set(roster.last()))).unwrap());
+            assert!(!roster.enter(Change { joins: Some((4, 200)), ..change }, &set));
+            assert!(roster.enter(change, &set));
+        }
+        assert_eq!(roster.seats(Epoch(3)), [(1, 1), (0, 129), (3, 3), (4, 128)]);
+        assert_eq!(
+            (roster.seat(Epoch(2), 0), roster.seat(Epoch(2), 2)),
+            (None, Some((ValidatorIndex(1), 2)))
+        );
     }
 }

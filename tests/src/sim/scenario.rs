@@ -5,6 +5,7 @@ use super::enumerate;
 use super::fault::Fault;
 use super::guided;
 use super::known;
+use super::membership::STORIES;
 use super::plan::Plan;
 use super::random::Random;
 use super::roster::SetChangePlan;
@@ -67,7 +68,7 @@ impl Scenario {
 
     /// All of them.
     pub fn all() -> impl Iterator<Item = Self> + Clone {
-        Self::OTHERS.into_iter().chain(SCENARIOS)
+        Self::OTHERS.into_iter().chain(SCENARIOS).chain(STORIES)
     }
 
     /// The one with a name.
@@ -144,11 +145,11 @@ fn failing_disks(random: &mut Random, n: usize, _: usize) -> Plan {
 
 fn set_changes(random: &mut Random, n: usize, _: usize) -> Plan {
     let changes = vec![
-        SetChangePlan { height: 6, rotated: Some(1), removed: Some(0), added: Some(n) },
-        SetChangePlan { height: 12, rotated: Some(n), removed: None, added: Some(n + 1) },
+        SetChangePlan { height: 6, rotated: None, removed: Some(0), added: Some(n) },
+        SetChangePlan { height: 12, rotated: Some(n), removed: None, added: None },
         SetChangePlan { height: 20, rotated: None, removed: Some(2), added: Some(0) },
     ];
     let flaky = Fault::Flaky { permille: random.between(2, 20), for_ms: 6_000 };
     let faults = vec![(random.between(50, 500), flaky), (3_000, Fault::PowerLoss { down_ms: 100 })];
-    Plan { faults, heal_ms: 7_000, changes, spares: 2, ..Plan::default() }
+    Plan { faults, heal_ms: 7_000, changes, spares: 1, ..Plan::default() }
 }

@@ -6,6 +6,7 @@ use super::checker::Checker;
 use super::clients::{self, TRANSACTIONS};
 use super::fault::{DRIFT, SILENT, SKEW};
 use super::gap::Gaps;
+use super::membership::Members;
 use super::node::{SimNode, Standing, Start};
 use super::plan::Plan;
 use super::random::Random;
@@ -18,18 +19,22 @@ use quorate_types::{Epoch, Height};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+fn first_context(roster: &Roster, start: &Start) -> EpochContext {
+    EpochContext {
+        chain: clients::CHAIN,
+        epoch: Epoch::ZERO,
+        set: Arc::clone(roster.set(Epoch::ZERO)),
+        start_height: Height::ZERO,
+        start_block: clients::CHAIN.genesis_block(),
+        start_result: start.result,
+    }
+}
+
 impl World {
     pub(super) fn new(mut random: Random, settings: Settings, plan: &Plan) -> Self {
-        let roster = Roster::new(settings.replicas, &plan.changes);
+        let roster = Roster::new(settings.replicas);
         let start = Start::new(&settings, &roster);
-        let context = EpochContext {
-            chain: clients::CHAIN,
-            epoch: Epoch::ZERO,
-            set: Arc::clone(roster.set(Epoch::ZERO)),
-            start_height: Height::ZERO,
-            start_block: clients::CHAIN.genesis_block(),
-            start_result: start.result,
-        };
+        let context = first_context(&roster, &start);
         let mut silent = plan.silent.clone();
         // All over the order of primaries, the first one included.
         let more = (0..settings.silent).map(|i| i * settings.replicas / settings.silent);
@@ -41,6 +46,10 @@ impl World {
         let mut nodes: Vec<_> = (0..count).map(|i| SimNode::new(i, &settings, &mut random)).collect();
         nodes.iter_mut().zip(&plan.skew_ms).for_each(|(node, skew)| node.skew_ms = *skew);
         nodes.iter_mut().zip(&plan.drift).for_each(|(node, drift)| node.drift = *drift);
+        let seated = (0..settings.replicas).map(|node| (node, node)).chain(twins.iter().copied());
+        for (identity, node) in seated.filter(|(identity, _)| *identity < settings.replicas) {
+            nodes[node].storage.keys.insert(identity as u16, 0);
+        }
         let mut coalition: Vec<_> = plan.byzantine.iter().map(|(node, _)| *node).collect();
         coalition.extend(twins.iter().map(|(_, second)| *second));
         for (node, kind) in &plan.byzantine {
@@ -58,8 +67,9 @@ impl World {
             library: Library::default(),
             twins,
             whole_twins: plan.whole_twins,
-            checker: Checker::new(&roster, settings.verify),
+            checker: Checker::new(roster.set(Epoch::ZERO), settings.verify),
             roster,
+            members: Members::new(&plan.changes),
             start,
             contexts: vec![context],
             now_ms: 0,
@@ -99,7 +109,12 @@ impl World {
         {
             self.at(at, Event::Submit { transaction, asked: None });
         }
-        self.at(plan.heal_ms, Event::Heal);
+        if plan.story.is_none() {
+            self.at(plan.heal_ms, Event::Heal);
+        }
+        if plan.story.is_some() || !plan.changes.is_empty() {
+            self.at(0, Event::Operate);
+        }
         for node in self.coalition.clone() {
             let first = self.random.below(LIE_EVERY_MS);
             self.at(first, Event::Lie { node });

@@ -3,7 +3,7 @@
 
 use super::clients::CHAIN;
 use super::roster::public_key;
-use quorate_consensus::message::{NewView, Proposal, ProposalClaim, Signed, ViewChange};
+use quorate_consensus::message::{NewView, Proposal, ProposalClaim, Signed, ViewChange, ViewChangeClaims};
 use quorate_consensus::{Message, Unsigned};
 use quorate_types::crypto::{Domain, SecretKey, SignatureCheck, signed_bytes, strict};
 use quorate_types::validator::fixture::consensus_key;
@@ -74,6 +74,15 @@ impl Signer {
             return unsigned.sign(CHAIN, seat, key);
         }
         Stamp(seat, public_key(key)).message(unsigned)
+    }
+}
+
+/// Signs a key's last word (R49).
+pub(super) fn sign_claims(real: bool, key: u16, claims: &ViewChangeClaims) -> Signature {
+    if real {
+        consensus_key(key).sign(Domain::ViewChange, CHAIN, claims)
+    } else {
+        stamp(public_key(key), &signed_bytes(Domain::ViewChange, CHAIN, claims))
     }
 }
 

@@ -7,7 +7,7 @@
 use quorate_consensus::DurableState;
 use quorate_types::View;
 
-/// A mistake of every driver of a run.
+/// A mistake of every driver, or every operator, of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Slip {
     /// Records are said to be durable before they are (R10–R12).
@@ -30,12 +30,40 @@ pub(super) enum Slip {
     ForgetsLease,
     /// The state root leaves out what changes in one bucket of sixteen.
     SkipsBucket,
+    /// The first bodies of an epoch are not synced, which would make the end of the one before durable as well (R10, R45).
+    OpensUnsynced,
+    /// A leaver is switched off as soon as it has left (R46).
+    LeaverGoesAtOnce,
+    /// Nobody sends to a leaver any more (R46).
+    LeaverHearsNothing,
+    /// A change is sent without a look at who is there (R46b).
+    NoRollCall,
+    /// A key whose disk was lost is put back, with an empty record (R47).
+    LostRecordVotes,
+    /// Only the present set and the one before are admitted (R50).
+    AdmitsTwoSets,
+    /// A primary takes in a change whoever can read it (R51).
+    ProposesUnreadable,
+    /// New keys are made while the intruder is still there (R54).
+    KeysBeforeCleanStart,
+    /// Seats do not recover by the clock: all that holds is that no more than f are broken into at a time (R55).
+    FAtATime,
 }
 
 impl Slip {
     /// Whether the others would notice it if they were asked.
     pub(super) const fn votes_unasked(self) -> bool {
-        !matches!(self, Self::BodyBeforePersist | Self::LateVotes | Self::SkipsBucket)
+        matches!(
+            self,
+            Self::SendsBeforePersist
+                | Self::ForgetsAll
+                | Self::ForgetsViewChange
+                | Self::ForgetsPrepared
+                | Self::ForgetsView
+                | Self::ForgetsAnchor
+                | Self::ForgetsLease
+                | Self::LostRecordVotes
+        )
     }
 
     /// What a restarted process makes of its vote journal.
@@ -53,11 +81,7 @@ impl Slip {
             }
             Self::ForgetsAnchor => state.new_view = None,
             Self::ForgetsLease => state.lease = None,
-            Self::ForgetsView
-            | Self::SendsBeforePersist
-            | Self::BodyBeforePersist
-            | Self::LateVotes
-            | Self::SkipsBucket => {}
+            _ => {}
         }
         state
     }

@@ -32,6 +32,9 @@ impl Plan {
         if let Some((at, fault)) = self.faults.iter().find(|(_, fault)| fault.is_void()) {
             return Err(format!("{} at {at} ms delays by nothing", fault.kind()));
         }
+        if self.story.is_some_and(|story| *self != story.plan()) {
+            return Err("a story makes its own faults and changes".into());
+        }
         if self.heal_ms == 0 {
             return Err("nothing can be submitted before healing at 0 ms".into());
         }
@@ -88,6 +91,7 @@ impl Plan {
             let height = change.height;
             let sound = height > before
                 && height <= LAST_CHANGE_MAX
+                && change.rotated.is_some() != change.removed.or(change.added).is_some()
                 && change.rotated.is_none_or(|node| seats.contains(&node))
                 && change.removed.is_none_or(|node| seats.remove(&node))
                 && change.added.is_none_or(|node| node < nodes && seats.insert(node));
@@ -199,6 +203,8 @@ mod tests {
             SetChangePlan { rotated: Some(0), ..at(LAST_CHANGE_MAX + 1) },
             SetChangePlan { rotated: Some(4), ..at(3) },
             SetChangePlan { removed: Some(0), ..at(3) },
+            at(3),
+            SetChangePlan { rotated: Some(0), added: Some(4), ..at(3) },
             SetChangePlan { added: Some(3), ..at(3) },
             SetChangePlan { added: Some(5), ..at(3) },
         ] {

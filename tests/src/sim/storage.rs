@@ -1,15 +1,15 @@
-//! What a simulated node has on its disk: the journals of chain and votes, and the store of the state.
+//! What a simulated node has on its disk: its keys, the journals of the chain and of each key's votes, and the store of the state.
 
 use super::random::Random;
 use super::votes::VoteJournal;
 use quorate_journal::{Disk, Journal, MemDisk, Options, Owner, PowerLoss};
 use quorate_ledger::{GenesisState, Ledger, LedgerError, MemoryStore, Opened};
+use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 const CHAIN: &str = "/chain";
-const VOTES: &str = "/votes";
 /// Bytes of a segment that its longest record leaves free.
 const SEGMENT_OVERHEAD_BYTES: u64 = 1_024;
 
@@ -19,6 +19,13 @@ pub(super) struct Storage {
     store: MemoryStore,
     chain: Options,
     votes: Options,
+    /// The consensus keys by number, each with how many of its vote records were said to be durable.
+    pub(super) keys: BTreeMap<u16, u64>,
+}
+
+/// The folder of a key's vote record.
+fn votes_of(key: u16) -> PathBuf {
+    format!("/votes-{key}").into()
 }
 
 const fn options(segment_bytes: u64) -> Options {
@@ -35,20 +42,32 @@ impl Storage {
             store: MemoryStore::default(),
             chain: options(scale * 256 * 1024),
             votes: options(scale * 32 * 1024),
+            keys: BTreeMap::new(),
         }
     }
 
-    /// Opens ledger and vote journal as a node does.
-    pub(super) fn open(&self, genesis: &GenesisState) -> Result<(Opened, VoteJournal), LedgerError> {
+    /// Opens the ledger as a node does.
+    pub(super) fn open(&self, genesis: &GenesisState) -> Result<Opened, LedgerError> {
         let disk: Arc<dyn Disk> = Arc::new(self.disk.clone());
-        let (chain, votes) = (Path::new(CHAIN), Path::new(VOTES));
+        let chain = Path::new(CHAIN);
         if self.disk.list(chain).is_ok_and(|names| names.is_empty()) {
             // The ledger's own first segment would have room for years, and opening it reads all of that.
             // Segments that are there keep their size.
             drop(Journal::open(Arc::clone(&disk), chain, Owner::Chain(genesis.chain), self.chain)?);
         }
-        let opened = Ledger::open_with(Arc::clone(&disk), chain, Box::new(self.store.clone()), genesis)?;
-        Ok((opened, VoteJournal::open(disk, votes, self.votes)?))
+        Ledger::open_with(disk, chain, Box::new(self.store.clone()), genesis)
+    }
+
+    /// Opens the vote record of a key.
+    pub(super) fn open_votes(&self, key: u16) -> Result<VoteJournal, LedgerError> {
+        VoteJournal::open(Arc::new(self.disk.clone()), &votes_of(key), self.votes, key)
+    }
+
+    /// A key goes, and then its record.
+    pub(super) fn erase(&mut self, key: u16) {
+        self.keys.remove(&key);
+        // What a failing disk leaves of the record is never read.
+        drop(self.clear(&votes_of(key)));
     }
 
     /// The process ends, and maybe the power with it. Faults that were ordered are forgotten.
@@ -64,7 +83,8 @@ impl Storage {
     /// A copy as a backup makes it: of what a process sees in the files. The store is made again from it.
     pub(super) fn copy(&self, seed: u64) -> io::Result<Self> {
         let disk = MemDisk::new(seed);
-        for folder in [CHAIN, VOTES].map(Path::new) {
+        let folders: Vec<_> = self.keys.keys().copied().map(votes_of).chain([CHAIN.into()]).collect();
+        for folder in &folders {
             for path in self.paths(folder)? {
                 let bytes = self.disk.contents(&path)?;
                 let file = disk.create(&path, bytes.len() as u64)?;
@@ -73,23 +93,33 @@ impl Storage {
             }
             disk.sync_dir(folder)?;
         }
-        Ok(Self { disk, store: MemoryStore::default(), chain: self.chain, votes: self.votes })
+        Ok(Self {
+            disk,
+            store: MemoryStore::default(),
+            chain: self.chain,
+            votes: self.votes,
+            keys: self.keys.clone(),
+        })
     }
 
     /// Removes the chain, and leaves the vote journal.
     pub(super) fn lose_chain(&mut self) -> io::Result<()> {
-        let folder = Path::new(CHAIN);
+        self.store = MemoryStore::default();
+        self.clear(Path::new(CHAIN))
+    }
+
+    fn clear(&self, folder: &Path) -> io::Result<()> {
         for path in self.paths(folder)? {
             self.disk.remove(&path)?;
         }
-        self.store = MemoryStore::default();
         self.disk.sync_dir(folder)
     }
 
     /// Turns a bit of a record or of a segment's header: bit rot. `None` where there is nothing to damage.
     pub(super) fn flip_bit(&self, random: &mut Random) -> io::Result<Option<String>> {
-        let folder = if random.chance(50) { CHAIN } else { VOTES };
-        let paths = self.paths(Path::new(folder))?;
+        let voting = self.keys.iter().rev().find(|(_, records)| **records > 0).map(|(key, _)| votes_of(*key));
+        let folder = if random.chance(50) { None } else { voting };
+        let paths = self.paths(&folder.unwrap_or_else(|| CHAIN.into()))?;
         let Some(path) = paths.last() else { return Ok(None) };
         let bytes = self.disk.contents(path)?;
         let used = used(&bytes);

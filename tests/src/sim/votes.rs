@@ -14,11 +14,10 @@ const RECORD: u8 = 1;
 /// Records after which the state is written as one and what was before is pruned.
 const SNAPSHOT_RECORDS: usize = 150;
 
-/// Whose votes these are; a simulated disk is one replica's alone.
-const RECORD_ID: [u8; 16] = [1; 16];
-
 /// The journal with the state that its records add up to.
 pub(super) struct VoteJournal {
+    /// The number of the key whose votes these are.
+    pub(super) key: u16,
     journal: Journal,
     state: DurableState,
     records: usize,
@@ -26,8 +25,14 @@ pub(super) struct VoteJournal {
 
 impl VoteJournal {
     /// Opens or makes the journal and reads it.
-    pub(super) fn open(disk: Arc<dyn Disk>, folder: &Path, options: Options) -> Result<Self, LedgerError> {
-        let (journal, recovered) = Journal::open(disk, folder, Owner::Votes(RECORD_ID), options)?;
+    pub(super) fn open(
+        disk: Arc<dyn Disk>,
+        folder: &Path,
+        options: Options,
+        key: u16,
+    ) -> Result<Self, LedgerError> {
+        let (journal, recovered) =
+            Journal::open(disk, folder, Owner::Votes(u128::from(key).to_le_bytes()), options)?;
         let mut state = DurableState::default();
         let mut records = 0;
         for entry in journal.scan(recovered.first) {
@@ -39,7 +44,7 @@ impl VoteJournal {
             state.apply(record);
             records += 1;
         }
-        Ok(Self { journal, state, records })
+        Ok(Self { key, journal, state, records })
     }
 
     /// What a restarted process makes of its records.

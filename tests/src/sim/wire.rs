@@ -77,7 +77,7 @@ impl World {
     }
 
     fn put_one(&mut self, from: usize, to: usize, wire: &Wire) {
-        if self.is_silent(to) {
+        if self.is_silent(to) || self.is_barred(from, to, wire) {
             return;
         }
         let view = self.nodes[from].replica().map_or(View::ZERO, quorate_consensus::Replica::view);
@@ -247,8 +247,15 @@ impl World {
             return;
         }
         self.after(FOLLOW_MS, Event::Follow { node, start });
-        let follows = self.nodes[node].replica().is_some_and(|replica| replica.seat().is_none());
-        let validators = if follows { self.validators(node) } else { Vec::new() };
+        if self.nodes[node].replica().is_some_and(|replica| replica.seat().is_none()) {
+            self.ask_for_blocks(node);
+        }
+    }
+
+    /// It has been told where today's validators are: those of its own epoch may all be gone (R50).
+    pub(super) fn ask_for_blocks(&mut self, node: usize) {
+        let validators: Vec<_> =
+            self.roster.nodes(self.roster.last()).filter(|other| *other != self.identity(node)).collect();
         if !validators.is_empty() {
             let peer = validators[self.random.below(validators.len() as u64) as usize];
             let above = self.nodes[node].height();
@@ -275,8 +282,9 @@ impl World {
 
     /// As a node does: told when it changes, and again after each commit and each new transaction.
     pub(super) fn tell_pending(&mut self, node: usize) -> Result<(), Violation> {
+        let clock = self.clock_for_changes(node);
         let Some(process) = &mut self.nodes[node].process else { return Ok(()) };
-        let pending = process.executor.pending();
+        let pending = process.executor.pending(clock);
         if pending == Pending::Nothing && process.executor.told == Pending::Nothing {
             return Ok(());
         }

@@ -8,6 +8,7 @@ use super::effects::Answer;
 use super::fault::{Fault, SILENT};
 use super::gap::Gaps;
 use super::jobs::Done;
+use super::membership::Members;
 use super::node::{SimNode, Standing, Start};
 use super::plan::Plan;
 use super::random::Random;
@@ -18,8 +19,8 @@ use super::weather::Weather;
 use super::wire::Wire;
 use quorate_consensus::message::EpochContext;
 use quorate_consensus::{Input, Phase};
-use quorate_types::Height;
 use quorate_types::quorum::Quorum;
+use quorate_types::{Height, mistakes};
 use std::collections::BTreeMap;
 
 /// Events after which a run is taken to be caught in a loop, for each pair of nodes.
@@ -64,6 +65,8 @@ pub(super) enum Event {
         asked: Option<usize>,
     },
     Heal,
+    /// Whoever wants a seat to change looks at how that goes.
+    Operate,
     /// A Byzantine node speaks up.
     Lie {
         node: usize,
@@ -74,6 +77,7 @@ pub(super) struct World {
     pub(super) settings: Settings,
     pub(super) random: Random,
     pub(super) roster: Roster,
+    pub(super) members: Members,
     pub(super) start: Start,
     /// Where each epoch that somebody is in started.
     pub(super) contexts: Vec<EpochContext>,
@@ -168,7 +172,11 @@ impl World {
             self.outcome.trace = self.chart.header();
         }
         self.schedule(plan);
-        if let Err(violation) = self.until_all_is_committed().and_then(|()| self.aftermath()) {
+        mistakes::make(self.settings.chain_mistake());
+        let told = plan.story.map_or(Ok(()), |story| self.tell(story));
+        let ended = told.and_then(|()| self.until_all_is_committed()).and_then(|()| self.aftermath());
+        mistakes::make(None);
+        if let Err(violation) = ended {
             self.note(Mark::All, || violation.0.clone());
             self.outcome.violation = Some(violation);
         }
@@ -209,12 +217,17 @@ impl World {
                 return self.check_end();
             }
         }
+        Err(self.stall("not everything is committed after healing"))
+    }
+
+    /// L: what has not come about, and where everybody stands.
+    pub(super) fn stall(&self, what: &str) -> Violation {
         let states: Vec<_> = self.nodes.iter().map(SimNode::describe).collect();
-        Err(Violation(format!("L: not everything is committed after healing:\n  {}", states.join("\n  "))))
+        Violation(format!("L: {what}:\n  {}", states.join("\n  ")))
     }
 
     /// Nodes that can be up, and do not lie.
-    fn up(&self) -> impl Iterator<Item = &SimNode> {
+    pub(super) fn up(&self) -> impl Iterator<Item = &SimNode> {
         let faulty = [Standing::Damaged, Standing::Byzantine];
         self.nodes.iter().filter(move |n| !faulty.contains(&n.standing) && !self.silent.contains(&n.index))
     }
@@ -231,8 +244,18 @@ impl World {
 
     /// All of one height, with every submitted transaction.
     pub(super) fn is_done(&self) -> bool {
+        self.all_have(self.transactions + 1)
+    }
+
+    /// All of one height, with so many transactions, and no seat is about to change.
+    pub(super) fn all_have(&self, transactions: usize) -> bool {
         let height = self.checker.height();
-        self.up().all(|node| node.committed() == self.transactions + 1 && node.height() == height)
+        let has_all = |node: &SimNode| {
+            node.height() == height
+                && node.committed() == transactions
+                && node.replica().is_some_and(|replica| !replica.is_opening())
+        };
+        self.members.are_content() && self.up().all(has_all)
     }
 
     /// S3: what anybody ever committed, everybody has; and all came to the last epoch.
@@ -291,6 +314,7 @@ impl World {
             Event::Fault(fault) => self.fault(*fault),
             Event::Submit { transaction, asked } => self.client(transaction, asked),
             Event::Heal => self.heal(),
+            Event::Operate => self.operate(),
             Event::Lie { node } => self.liar_idles(node),
         }
     }

@@ -31,10 +31,13 @@ fn remembers(stage: &mut Stage) {
 fn schedule(old_record_kept: bool, restarts_again: bool, slips: &[Slip]) -> Stage {
     let end = EpochEnd { height: Height(1), next: validator_set(4) };
     let mut stage = Stage::new(Setup::of(4).byzantine(Z).epoch_ends(end).slips(slips));
-    // b1 ends epoch 0; whoever hears that others are in epoch 1 lets go of what it kept.
+    // b1 ends epoch 0; whoever commits a block of epoch 1 lets go of what it kept.
     stage.submit(&[A]);
     stage.run(&of(&[Kind::Proposal, Kind::Prepare, Kind::Commit, Kind::Recall, Kind::Newest]));
+    let mut parent = stage.proposed(0, 1);
     if !old_record_kept {
+        parent = stage.make_block(Z, Some(&parent), 0, Vec::new());
+        stage.forge_round(Z, 0, &parent, &[A, B, D]);
         stage.run(&all());
     }
     stage.lose(&all());
@@ -42,21 +45,20 @@ fn schedule(old_record_kept: bool, restarts_again: bool, slips: &[Slip]) -> Stag
     let released = stage.alarms(D).iter().any(|alarm| matches!(alarm, Effect::ReleaseOldEpoch(_)));
     assert_eq!(released, !old_record_kept);
     // b2 by A, D and Z, primary of view 0 of epoch 1.
-    let b1 = stage.proposed(0, 1);
-    let b2 = stage.make_block(Z, Some(&b1), 0, Vec::new());
+    let b2 = stage.make_block(Z, Some(&parent), 0, Vec::new());
     stage.forge_round(Z, 0, &b2, &[A, D]);
     assert!(stage.certificate(0, &b2).is_some());
     // The chain is lost and fetched again.
     stage.lose_ledger(D);
     comes_back(&mut stage);
     let follow = of(&[Kind::Status, Kind::Blocks, Kind::Certificate]).among(&[B, D]);
-    assert!(stage.flow_until(2_000, &follow, |s| s.epoch(D) == Epoch(1)));
+    assert!(stage.flow_until(2_000, &follow, |s| s.tip(D) == parent.height().0));
     if restarts_again {
         comes_back(&mut stage);
     } else {
         remembers(&mut stage);
     }
-    let other = stage.make_block(Z, Some(&b1), 7, Vec::new());
+    let other = stage.make_block(Z, Some(&parent), 7, Vec::new());
     stage.forge_round(Z, 0, &other, &[B, D]);
     stage
 }

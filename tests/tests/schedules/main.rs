@@ -27,6 +27,7 @@
 //! | 19 | the mute relay | R33 | `s19` | a mute replica relays nothing | stalls |
 //!
 //! `epoch_entered_again` and `chain_fetched_again` are none of the nineteen; the first is of a kind with 2 and 12.
+//! `membership` has thirteen more, of seats that change.
 //!
 //! A, B and D are honest, Z is Byzantine; seats are chosen so that the right one is primary. A stall is asserted
 //! over at least as many time-outs as the right variant is allowed, mostly three times as many.
@@ -35,6 +36,7 @@
 
 mod chain_fetched_again;
 mod epoch_entered_again;
+mod membership;
 mod s01_late_commits;
 mod s02_two_new_views;
 mod s03_hoarded_view_change;

@@ -22,11 +22,11 @@ fn schedule(mistakes: &[Mistake], slips: &[Slip]) -> Stage {
     let change = of(&[Kind::Ask, Kind::ViewChange, Kind::NewView]);
     assert!(stage.flow_until(5_000, &change, |s| [A, B, D].iter().all(|seat| s.view(*seat) == 1)));
     stage.submit(&[B]);
-    stage.run(&all());
+    stage.run(&of(&[Kind::Proposal, Kind::Prepare, Kind::Commit]));
     assert_eq!([A, B, D].map(|seat| stage.epoch(seat)), [Epoch(1); 3]);
     assert!(stage.certificate(1, &stage.proposed(1, 1)).is_some());
-    // Epoch 1, view 0, whose primary is B again: b2 without D.
-    stage.submit(&[B]);
+    // Epoch 1, view 0, whose primary is B again: it opens with b2, without D.
+    stage.run(&of(&[Kind::Recall, Kind::Newest]));
     stage.run(&of(&[Kind::Proposal]).to(&[A]));
     let b2 = stage.proposed(0, 2);
     let prepare = stage.forge_prepare(Z, 0, &b2);

@@ -51,13 +51,13 @@ fn releases(stage: &Stage, seat: usize) -> Vec<OldEpoch> {
 }
 
 #[test]
-fn r46_the_old_key_waits_until_others_have_entered_the_epoch() {
+fn r46_the_old_key_waits_for_a_certificate_of_the_next_epoch() {
     let mut stage = entered(&[]);
     stage.flow(500, &of(&[Kind::Status]).from(&[D]));
     assert_eq!(releases(&stage, D), [], "nobody else is there");
     assert_eq!(stage.heal(20), Ok(()));
     assert_eq!([A, B, D].map(|seat| stage.epoch(seat)), [Epoch(1); 3], "D has shown them the C");
-    assert_eq!(releases(&stage, D), [OldEpoch::Data, OldEpoch::Key]);
+    assert_eq!(releases(&stage, D), [OldEpoch::Key]);
     assert_eq!(stage.violations(), []);
 }
 

@@ -166,7 +166,9 @@ impl World {
 
     /// A Byzantine node speaks up by itself, again and again.
     pub(in super::super) fn liar_idles(&mut self, node: usize) -> Result<(), Violation> {
-        self.after(LIE_EVERY_MS, Event::Lie { node });
+        if self.is_byzantine(node) {
+            self.after(LIE_EVERY_MS, Event::Lie { node });
+        }
         let letters = self.ask_liar(node, |fixture, scene| fixture.idles(scene));
         self.post(node, letters.unwrap_or_default())
     }

@@ -6,12 +6,12 @@
 mod tests;
 
 mod complaints;
+mod stolen;
 mod theorem;
 
 use self::complaints::Complaints;
 use super::clients::{self, CHAIN};
 use super::fault::Nodes;
-use super::roster::Roster;
 use super::signing::check;
 use crate::slot::Slot;
 use quorate_consensus::{Message, SealedBlock};
@@ -19,8 +19,8 @@ use quorate_types::certificate::{CommitVote, PrepareVote};
 use quorate_types::codec::encode;
 use quorate_types::crypto::SignatureCheck;
 use quorate_types::{
-    BlockHash, CommitCertificate, Epoch, Header, Height, ResultHash, TransactionId, ValidatorIndex,
-    ValidatorSet, View,
+    BlockHash, CommitCertificate, Epoch, Header, Height, PublicKey, ResultHash, TransactionId,
+    ValidatorIndex, ValidatorSet, View,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -44,6 +44,8 @@ struct Certified {
 pub(super) struct Checker {
     /// Validators of each epoch.
     sets: Vec<Arc<ValidatorSet>>,
+    /// Consensus keys that a thief has, for ever.
+    stolen: BTreeSet<PublicKey>,
     /// How somebody who knows only the set verifies certificates.
     holds: SignatureCheck,
     signed: BTreeMap<(Epoch, ValidatorIndex, Slot), [u8; 64]>,
@@ -89,9 +91,10 @@ fn fingerprint(message: &Message) -> [u8; 64] {
 }
 
 impl Checker {
-    pub(super) fn new(roster: &Roster, verify: bool) -> Self {
+    pub(super) fn new(first: &Arc<ValidatorSet>, verify: bool) -> Self {
         Self {
-            sets: (0..=roster.last().0).map(|epoch| Arc::clone(roster.set(Epoch(epoch)))).collect(),
+            sets: vec![Arc::clone(first)],
+            stolen: BTreeSet::new(),
             holds: check(verify),
             signed: BTreeMap::new(),
             left: BTreeMap::new(),
@@ -106,6 +109,11 @@ impl Checker {
             committed: BTreeMap::new(),
             executed: BTreeMap::new(),
         }
+    }
+
+    /// The next epoch has begun.
+    pub(super) fn enter(&mut self, set: &Arc<ValidatorSet>) {
+        self.sets.push(Arc::clone(set));
     }
 
     fn set(&self, epoch: Epoch) -> Result<&Arc<ValidatorSet>, Violation> {
@@ -267,11 +275,11 @@ impl Checker {
         Ok(())
     }
 
-    /// S5: each transaction is a client's, and is executed once.
+    /// S5: each transaction is a client's or changes a seat (S7), and is executed once.
     fn first_committed(&mut self, block: &SealedBlock) -> Result<(), Violation> {
         for transaction in block.block().transactions.iter() {
             let id = transaction.id();
-            if !clients::is_authentic(id) {
+            if !clients::is_authentic(id) && !transaction.is_decision() {
                 return violation(format!("S5: transaction {id} is nobody's"));
             }
             if let Some(before) = self.executed.insert(id, block.height()) {

@@ -8,8 +8,10 @@ use quorate_consensus::message::{
 };
 
 fn checker() -> Checker {
-    let change = crate::sim::SetChangePlan { height: 9, rotated: Some(0), ..Default::default() };
-    Checker::new(&Roster::new(4, &[change]), false)
+    let set = Arc::new(quorate_types::validator::fixture::validator_set(4));
+    let mut checker = Checker::new(&set, false);
+    checker.enter(&set);
+    checker
 }
 
 fn say(checker: &mut Checker, seat: u16, message: Unsigned) -> Result<(), Violation> {

@@ -57,7 +57,7 @@ impl Checker {
     }
 
     /// Whether the block at `height` is or descends from `ancestor` at `at`.
-    fn extends(&self, height: Height, block: BlockHash, at: Height, ancestor: BlockHash) -> bool {
+    pub(super) fn extends(&self, height: Height, block: BlockHash, at: Height, ancestor: BlockHash) -> bool {
         let (mut height, mut block) = (height, block);
         while height > at {
             let Some((_, parent)) = self.blocks.get(&block) else { return false };

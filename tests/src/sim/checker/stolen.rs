@@ -1,0 +1,62 @@
+//! Certificates that could be put together, in any epoch, from what was signed and from keys that were ever stolen. Nodes that
+//! run would not look at them, but one that starts from genesis and a light client would.
+
+use super::{Checker, Violation, violation};
+use crate::sim::fault::Nodes;
+use quorate_types::certificate::CommitVote;
+use quorate_types::{BlockHash, Height, PublicKey, ValidatorSet};
+
+impl Checker {
+    /// From now on a thief signs with this key whatever it likes.
+    pub(in super::super) fn steal(&mut self, key: PublicKey) {
+        self.stolen.insert(key);
+    }
+
+    /// Whether these signers and the thief are a quorum.
+    fn are_enough(&self, set: &ValidatorSet, signers: Nodes) -> bool {
+        let seats = set
+            .seats()
+            .filter(|(index, seat)| signers >> index.0 & 1 == 1 || self.stolen.contains(&seat.consensus));
+        seats.count() >= set.quorum().q()
+    }
+
+    fn certifiable(&self) -> impl Iterator<Item = &CommitVote> {
+        let votes = self.commits.iter();
+        votes
+            .filter(|(vote, signers)| self.are_enough(&self.sets[vote.epoch.0 as usize], **signers))
+            .map(|(vote, _)| vote)
+    }
+
+    /// How many have signed one Commit for this height at most.
+    pub(in super::super) fn commits_at(&self, height: Height) -> usize {
+        let votes = self.commits.iter().filter(|(vote, _)| vote.height == height);
+        votes.map(|(_, signers)| signers.count_ones() as usize).max().unwrap_or(0)
+    }
+
+    /// S1: the thief can certify nothing beside the chain.
+    pub(in super::super) fn has_no_fork(&self) -> Result<(), Violation> {
+        let is_off = |vote: &&CommitVote| {
+            self.committed.get(&vote.height).is_some_and(|own| *own != (vote.block, vote.result))
+        };
+        if let Some(CommitVote { epoch, height, .. }) = self.certifiable().find(is_off) {
+            return violation(format!(
+                "S1: stolen keys complete a C of a dropped block, at {height} in epoch {epoch}"
+            ));
+        }
+        match self.sets.iter().position(|set| self.are_enough(set, 0)) {
+            Some(epoch) => violation(format!("S1: a quorum of the keys of epoch {epoch} is stolen")),
+            None => Ok(()),
+        }
+    }
+
+    /// S3: a successor that starts after this block has all that anybody could show a C of (R49).
+    pub(in super::super) fn may_end_at(&self, height: Height, block: BlockHash) -> Result<(), Violation> {
+        match self.certifiable().max_by_key(|vote| vote.height) {
+            Some(vote) if !self.extends(height, block, vote.height, vote.block) => violation(format!(
+                "S3: a successor after height {height} lacks the certified block at {}",
+                vote.height
+            )),
+            _ => Ok(()),
+        }
+    }
+}

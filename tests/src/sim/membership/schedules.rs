@@ -1,0 +1,221 @@
+//! Thirteen schedules, each of which needs one rule; the sixth has two parts. They are told for any number of validators: D is
+//! the last one, E a newcomer, and Z are as many as a quorum can do without, so that all others are needed when they are silent.
+
+use super::Step;
+use super::links::{ALL, of};
+use super::verbs::{MOMENT_MS, PAUSE_MS, dispensable};
+use crate::sim::byzantine::Kind;
+use crate::sim::checker::Violation;
+use crate::sim::gap::{CHAIN, COMMIT, NEW_VIEW, PREPARE, PROPOSAL, VIEW_CHANGE};
+use crate::sim::roster::Change;
+use crate::sim::settings::TIMEOUT_BASE_MS;
+use crate::sim::world::World;
+use quorate_consensus::Replica;
+use quorate_journal::PowerLoss;
+use quorate_types::{Epoch, View};
+
+/// A schedule that does not get where it is meant to shows nothing.
+fn as_told(holds: bool, what: &str) -> Step {
+    if holds { Ok(()) } else { Err(Violation(format!("script: it is not so that {what}"))) }
+}
+
+impl World {
+    /// D, E and Z.
+    fn cast(&self) -> (usize, usize, Vec<usize>) {
+        let n = self.settings.replicas;
+        (n - 1, n, (n - 1 - dispensable(n)..n - 1).collect())
+    }
+
+    /// 1. D, replaced, holds the only C of that; Z is silent.
+    pub(super) fn leaver_took_it_along(&mut self) -> Step {
+        let (d, e, z) = self.cast();
+        self.reseat(Some(d), Some(e))?;
+        self.switch_off(&z);
+        self.members.links.hold(COMMIT | CHAIN, of(&[d]), ALL);
+        self.until_changed()?;
+        self.pass(MOMENT_MS)?;
+        self.members.links.release();
+        as_told(self.up().all(|node| node.index == d || self.epoch(node.index) == Epoch(0)), "only D knows")
+    }
+
+    /// 2. Z alone puts the first C of the next epoch together, shows it to D and falls silent. D goes; the power fails for all.
+    pub(super) fn power_fails_as_leaver_goes(&mut self) -> Step {
+        let (d, e, z) = self.cast();
+        self.reseat(Some(d), Some(e))?;
+        self.members.links.hold(
+            PROPOSAL | PREPARE | COMMIT | VIEW_CHANGE | NEW_VIEW | CHAIN,
+            of(&z),
+            !of(&[d]),
+        );
+        self.members.links.hold_since(Epoch(1), COMMIT, ALL, !of(&z));
+        self.until("D goes", |world| world.is_silent(d))?;
+        self.switch_off(&z);
+        as_told(self.up().all(|node| node.replica().is_some_and(Replica::is_opening)), "no other has a C")?;
+        for node in self.seated() {
+            self.crash_with(node, MOMENT_MS, PowerLoss::Drop);
+        }
+        self.members.links.release();
+        Ok(())
+    }
+
+    /// 3. Z is silent and D's keys are renewed: the first C of the next epoch needs D's new vote.
+    pub(super) fn each_waits_for_the_other(&mut self) -> Step {
+        let (d, _, z) = self.cast();
+        self.switch_off(&z);
+        self.renew(d);
+        self.until_changed()
+    }
+
+    fn removed_and_back(&mut self, node: usize) -> Step {
+        self.reseat(Some(node), None)?;
+        self.settle()?;
+        self.reseat(None, Some(node))?;
+        self.settle()
+    }
+
+    /// 4. D was removed, came back and lost its disk. With new keys it passes all that on its way up from genesis.
+    pub(super) fn through_its_own_past(&mut self) -> Step {
+        let (d, ..) = self.cast();
+        self.removed_and_back(d)?;
+        self.lose_disk(d)?;
+        self.renew(d);
+        Ok(())
+    }
+
+    /// 5. A quorum of the first validators leaves, one after the other, and the disk of each is found.
+    pub(super) fn blind_leaver(&mut self) -> Step {
+        let (_, mut newcomer, _) = self.cast();
+        for node in 0..self.roster.set(Epoch(0)).quorum().q() {
+            self.reseat(Some(node), Some(newcomer))?;
+            self.settle()?;
+            self.find_disk(node)?;
+            newcomer = node;
+        }
+        Ok(())
+    }
+
+    /// 6. E was approved and gave up; the primary lies, and proposes it.
+    pub(super) fn newcomer_that_gave_up(&mut self) -> Step {
+        self.break_into(0, Kind::DoubleVoter)?;
+        self.give_up(self.cast().1)
+    }
+
+    /// 6. E is to replace D, and only Z hears it. Then Z falls silent.
+    pub(super) fn newcomer_behind_a_firewall(&mut self) -> Step {
+        let (d, e, z) = self.cast();
+        let deaf: Vec<_> = (0..d).filter(|node| !z.contains(node)).collect();
+        self.try_behind_firewall((d, e), &deaf, &z)
+    }
+
+    /// 7. D has signed two renewals, and the older one's machine is stolen. That one comes second; another time, first.
+    pub(super) fn older_card(&mut self) -> Step {
+        let (d, ..) = self.cast();
+        self.lose_card(d);
+        self.renew(d);
+        self.settle()?;
+        self.leap(PAUSE_MS);
+        self.replay()?;
+        let older = self.lose_card(d);
+        let newer = Change { joins: Some(self.make_key(d)), ..older };
+        let void = self.paper(newer, self.time_at(d));
+        // No rule can refuse it: the seat is one of the f, until its member has signed again.
+        self.order(older, false);
+        self.until_level()?;
+        self.submit(0, self.transaction(&void).as_slice())?;
+        self.pass(2 * TIMEOUT_BASE_MS)?;
+        self.order(newer, true);
+        Ok(())
+    }
+
+    /// 8. D is removed and comes back; the old approvals are sent again.
+    pub(super) fn removed_back_removed(&mut self) -> Step {
+        self.removed_and_back(self.cast().0)?;
+        self.replay()
+    }
+
+    /// 9. D finds that it has lost its record, and gets new keys while it runs. Then it is needed.
+    pub(super) fn lost_renewed_mute(&mut self) -> Step {
+        let (d, _, z) = self.cast();
+        self.restore_backup(d)?;
+        as_told(self.nodes[d].replica().is_some_and(Replica::has_lost_record), "D knows of its loss")?;
+        self.renew(d);
+        self.settle()?;
+        self.switch_off(&z);
+        self.pay(1)
+    }
+
+    /// 10. Some sign Commits for a block that the next view drops. Later the seats whose signatures it lacks are broken into,
+    ///     each when the one before has recovered.
+    pub(super) fn years_apart(&mut self) -> Step {
+        let (n, few, height) = (self.settings.replicas, self.cast().2, self.checker.height().next());
+        self.members.links.hold(PREPARE, ALL, !of(&few));
+        self.pay(1)?;
+        self.until("a few sign Commits", |world| world.checker.commits_at(height) == few.len())?;
+        self.switch_off(&few);
+        let has_moved =
+            |world: &Self| world.up().all(|node| node.replica().is_some_and(|one| one.view() > View::ZERO));
+        self.until("the view changes", has_moved)?;
+        self.members.links.release();
+        self.settle()?;
+        self.switch_on(&few)?;
+        for node in (0..n).filter(|node| !few.contains(node)).take(n - 2 * few.len()) {
+            self.settle()?;
+            self.break_into(node, Kind::Silent)?;
+            self.recover(node)?;
+        }
+        Ok(())
+    }
+
+    /// 11. D's keys are renewed, then another's, while D hears nothing. It comes back with the network key of two epochs ago.
+    pub(super) fn two_epochs_in_a_second(&mut self) -> Step {
+        let (d, ..) = self.cast();
+        self.members.links.is_strict = true;
+        self.switch_off(&[d]);
+        for node in [d, 0] {
+            self.renew(node);
+            self.settle()?;
+        }
+        self.switch_on(&[d])
+    }
+
+    /// 12. E has replaced B, and a quorum with E certifies a block. B and the rest, who never saw that epoch, seal.
+    pub(super) fn end_that_the_dead_saw(&mut self) -> Step {
+        let (d, e, z) = self.cast();
+        let (b, mut survivors) = (1, (0..=z.len()).collect::<Vec<_>>());
+        self.reseat(Some(b), Some(e))?;
+        self.members.links.hold(COMMIT | CHAIN, ALL, of(&survivors));
+        self.until_changed()?;
+        self.until("the next epoch has a block", |world| {
+            world.checker.height() > world.contexts[1].start_height
+        })?;
+        as_told(!self.succeed(&survivors)?, "the seals are too few")?;
+        survivors.push(d);
+        as_told(self.succeed(&survivors)?, "one more is enough")?;
+        self.members.links.release();
+        Ok(())
+    }
+
+    /// 13. D cannot read changes. While Z is silent one waits, and harms nothing; then D stops before it, until it is upgraded.
+    pub(super) fn one_old_program(&mut self) -> Step {
+        let (d, _, z) = self.cast();
+        self.members.links.old_program = Some(d);
+        self.switch_off(&z);
+        self.renew(1);
+        self.pass(MOMENT_MS)?;
+        self.pay(1)?;
+        self.until("a payment is committed", |world| {
+            world.up().all(|node| node.committed() == world.transactions)
+        })?;
+        if self.outcome.view > 0 {
+            return Err(self.stall("a change that no quorum can read holds up payments for a view"));
+        }
+        self.switch_on(&z)?;
+        self.pay(1)?;
+        self.until_changed()?;
+        self.pass(2 * TIMEOUT_BASE_MS)?;
+        as_told(self.epoch(d) == Epoch(0), "D stops before the change")?;
+        self.switch_off(&[d]);
+        self.members.links.old_program = None;
+        self.switch_on(&[d])
+    }
+}

@@ -1,0 +1,73 @@
+//! Where the chain would end if some validators sealed this very moment, and all others burned (R49). The run goes on.
+
+use crate::sim::checker::Violation;
+use crate::sim::clients::CHAIN;
+use crate::sim::roster::public_key;
+use crate::sim::signing::{check, sign_claims};
+use crate::sim::world::World;
+use quorate_consensus::seal::{Count, LastWord, Seal, SealError, Survivors};
+use quorate_consensus::{SealedBlock, Tip};
+use quorate_types::ValidatorSet;
+use quorate_types::codec::List;
+use quorate_types::decision::Decision;
+
+/// The set that a block begins, if it ends its epoch.
+fn set_after(block: &SealedBlock, present: &ValidatorSet) -> Option<ValidatorSet> {
+    match block.block().transactions.first()?.body().instructions.first()?.instruction.decision()? {
+        (Decision::Seat(change), _) => change.apply(present).ok(),
+        _ => None,
+    }
+}
+
+impl World {
+    /// What a running node would write out, for the keys that it answers for.
+    fn seal(&self, node: usize) -> Option<Seal> {
+        let (one, executor) = (&self.nodes[node], self.nodes[node].executor()?);
+        let (context, certificate) =
+            (&self.contexts[executor.tip().epoch.0 as usize], executor.tip().certificate.as_ref());
+        let keys = one.storage.keys.keys().filter(|key| !self.members.spent.contains(key));
+        let words = keys.filter_map(|key| {
+            // Only the open record can hold anything of the ledger's epoch.
+            let record =
+                one.journal().filter(|journal| journal.key == *key).map(|journal| journal.recall(None));
+            let sign = |claims: &_| sign_claims(self.settings.verify, *key, claims);
+            LastWord::sign_by(context, certificate, &record.unwrap_or_default(), public_key(*key), sign).ok()
+        });
+        Some(Seal {
+            chain: CHAIN,
+            words: List::new(words.collect()).ok()?,
+            blocks: List::new(executor.uncommitted.clone()).ok()?,
+        })
+    }
+
+    /// Whether the seals of these nodes are enough for a successor; if so, it must have all that is certified.
+    pub(super) fn succeed(&mut self, nodes: &[usize]) -> Result<bool, Violation> {
+        let tips = nodes.iter().filter_map(|node| Some(self.nodes[*node].executor()?.tip()));
+        let Some(longest) = tips.max_by_key(|tip| tip.height) else { return Ok(false) };
+        let context = &self.contexts[longest.epoch.0 as usize];
+        let tip = Tip {
+            height: longest.height,
+            block: longest.block,
+            result: longest.result.hash(),
+            timestamp_ms: longest.timestamp_ms,
+            certificate: longest.certificate.clone(),
+        };
+        let unusable = |error: SealError| Violation(format!("S3: honest seals make no successor: {error}"));
+        let mut survivors = Survivors::new(context.clone(), &tip);
+        for seal in nodes.iter().filter_map(|node| self.seal(*node)) {
+            survivors.add_by(&seal, check(self.settings.verify)).map_err(unusable)?;
+        }
+        let are_enough =
+            |next: Option<ValidatorSet>| survivors.counts(next.as_ref(), 0).iter().all(Count::is_enough);
+        if !are_enough(None) {
+            return Ok(false);
+        }
+        let last = survivors.ending().map_err(unusable)?.blocks.pop();
+        if !are_enough(last.as_ref().and_then(|block| set_after(block, &context.set))) {
+            return Ok(false);
+        }
+        let (height, block) = last.map_or((tip.height, tip.block), |block| (block.height(), block.hash()));
+        self.fired("successor from seals");
+        self.checker.may_end_at(height, block).map(|()| true)
+    }
+}
