@@ -114,23 +114,21 @@ pub(super) fn run(args: &RenewArgs, output: Output) -> Result<(), NodeError> {
     let address = member::dialled(&name, args.address.as_ref().unwrap_or(&was_at))?;
     output.progress(&table(&[
         ("new keys for", format!("{name} at {}", &*address)),
-        ("quorum", format!("{}, now and then", quorum(&chain.set))),
+        ("quorum", format!("stays {}", quorum(&chain.set))),
     ]));
     let before = HotKeys::found(home)?;
     let is_old = |keys: &HotKeys| keys.consensus().public() == old.consensus;
     let is_in_place = before.iter().any(|keys| is_old(keys) && VoteJournal::is_open(keys));
+    // These will never vote: their record is lost, or they are of earlier tries, whose signatures this one makes void (R53). A
+    // key that can is for the node to erase, which has verified the chain.
+    let is_useless = |keys: &&HotKeys| keys.is_lost() || !is_old(keys) && !VoteJournal::was_taken_up(keys);
+    let useless: Vec<_> = before.iter().filter(is_useless).collect();
     let mut renewal = Renewal { home, identity, old: old.clone(), address, is_in_place, new: None };
     let after = change::make(&mut renewal, &key, &chain.node, output)?;
     if let Some((_, card)) = &renewal.new {
         replace(&member::card_path(home), &member::card_json(card)?)?;
     }
-    // These can never vote: their record is lost, or they are of earlier tries, whose signatures are void now (R53). A key that
-    // can is for the node to erase, which has verified the chain.
-    for keys in
-        before.iter().filter(|keys| keys.is_lost() || !is_old(keys) && !VoteJournal::was_taken_up(keys))
-    {
-        keys.erase()?;
-    }
+    useless.into_iter().try_for_each(HotKeys::erase)?;
     let mut json = json!({ "validator": name, "start_with": null });
     let next = if is_in_place {
         change::wait(output, || {
