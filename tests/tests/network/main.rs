@@ -10,7 +10,7 @@
 //! | `chain.rs` | what several nodes say of one chain, compared and checked |
 //! | `browser.rs` | headless Chromium, for `explorer.rs` |
 //! | `load.rs` | clients that send until the nodes are killed, and what must be there afterwards |
-//! | `agreement.rs` `api.rs` `events.rs` `again.rs` `bench.rs` `crashes.rs` `decisions.rs` `disks.rs` `explorer.rs` `power.rs` `rejections.rs` `refusals.rs` `observer.rs` `guard.rs` `instructions.rs` `keep.rs` `monitoring.rs` `payments.rs` `tools.rs` `way.rs` | the tests |
+//! | `agreement.rs` `api.rs` `events.rs` `again.rs` `bench.rs` `crashes.rs` `decisions.rs` `disks.rs` `explorer.rs` `power.rs` `rejections.rs` `refusals.rs` `observer.rs` `guard.rs` `instructions.rs` `keep.rs` `monitoring.rs` `payments.rs` `seats.rs` `signer.rs` `tools.rs` `way.rs` | the tests |
 //!
 //! The devnets take turns, so that each has the machine for itself. `QUORATE_PROGRAM` names another binary to be
 //! tested than the one beside these tests.
@@ -42,6 +42,8 @@ mod program;
 mod proof;
 mod refusals;
 mod rejections;
+mod seats;
+mod signer;
 mod tools;
 mod wallet;
 mod way;

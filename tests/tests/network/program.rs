@@ -112,6 +112,13 @@ pub(crate) fn fail<S: AsRef<OsStr>>(arguments: &[S]) -> String {
     String::from_utf8(output.stderr).unwrap()
 }
 
+#[track_caller]
+pub(crate) fn assert_says(text: &str, words: &[&str]) {
+    for word in words {
+        assert!(text.contains(word), "{word:?} is not in: {text}");
+    }
+}
+
 pub(crate) fn text(output: &Output) -> String {
     let Output { status, stdout, stderr } = output;
     format!("{status}\n{}\n{}", String::from_utf8_lossy(stdout), String::from_utf8_lossy(stderr))

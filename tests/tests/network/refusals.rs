@@ -1,7 +1,7 @@
 //! Folders that a node must not run on.
 
 use crate::devnet::Devnet;
-use crate::program::fail;
+use crate::program::{assert_says, fail};
 use quorate_genesis::Genesis;
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt;
@@ -11,13 +11,6 @@ use std::path::Path;
 fn refused(home: &Path) -> String {
     let home = home.to_str().unwrap();
     fail(&["node", "--home", home, "--rpc-listen", "127.0.0.1:0", "--p2p-listen", "127.0.0.1:0"])
-}
-
-#[track_caller]
-fn assert_says(text: &str, words: &[&str]) {
-    for word in words {
-        assert!(text.contains(word), "{word:?} is not in: {text}");
-    }
 }
 
 #[test]

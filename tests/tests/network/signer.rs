@@ -1,0 +1,79 @@
+//! A validator whose keys are in another process, and two nodes that want them.
+
+use crate::devnet::Devnet;
+use crate::nodes::Node;
+use crate::program::{command, succeed, wait_until};
+use quorate_genesis::HotKeys;
+use std::fs;
+use std::path::Path;
+use std::process::Child;
+
+struct Signer(Child);
+
+impl Signer {
+    fn start(home: &Path, socket: &Path) -> Self {
+        let log = fs::File::create(home.join("node.log")).unwrap();
+        Self(
+            command()
+                .arg("signer")
+                .arg("--home")
+                .arg(home)
+                .arg("--listen")
+                .arg(socket)
+                .stderr(log)
+                .spawn()
+                .unwrap(),
+        )
+    }
+}
+
+impl Drop for Signer {
+    fn drop(&mut self) {
+        let _ = self.0.kill();
+        let _ = self.0.wait();
+    }
+}
+
+fn wait_for_log(home: &Path, words: &str) {
+    wait_until(words, || fs::read_to_string(home.join("node.log")).unwrap().contains(words));
+}
+
+/// Validator 2 is dead throughout, so each payment has the signer's signature.
+#[test]
+fn r47_two_nodes_with_one_signer_sign_nothing_twice() {
+    let devnet = Devnet::start(4);
+    devnet.pay();
+    devnet.kill(2);
+    devnet.kill(3);
+    let (keys, socket) = (devnet.home(3), devnet.beside("signer.sock"));
+    let [one, other] = [("one", 3), ("other", 4)].map(|(name, ports)| {
+        devnet.furnish(&devnet.beside(name), ports, &format!("signer = {socket:?}"));
+        devnet.beside(name)
+    });
+    let first = Node::start(&one);
+    wait_for_log(&one, "start `quorate signer`");
+    let signer = Signer::start(&keys, &socket);
+    devnet.pay();
+    let _second = Node::start(&other);
+    wait_for_log(&other, "serves another node");
+    devnet.pay();
+
+    // The second one goes on from what the first has signed.
+    drop(first);
+    devnet.pay();
+    drop(signer);
+    wait_for_log(&other, "the node stands still");
+    let _signer = Signer::start(&keys, &socket);
+    devnet.pay();
+
+    let old = HotKeys::all(&keys).unwrap()[0].consensus().public();
+    succeed(&devnet.change(0, &["renew", "--home", keys.to_str().unwrap()]));
+    devnet.pay();
+    devnet.wait_until_it_votes(4, 1);
+    assert!(HotKeys::all(&keys).unwrap().iter().all(|keys| keys.consensus().public() != old));
+    assert!(!other.join("keys").exists());
+    assert!(
+        (0..2).all(|index| !devnet.home(index).join("data/evidence").exists()),
+        "it has contradicted itself"
+    );
+}
