@@ -137,6 +137,21 @@ def main(pods):
     lost.start()
     until("without the key it follows", lambda: lost.answers("readinessProbe") and lost.height() == 1)
 
+    lost.stop()
+    lost.root.rename(folder / "followed")
+    identity, lost.member = lost.member / "keys/identity.json", folder / "members/renewed"
+    lost.member.mkdir()
+    (lost.member / "genesis.json").write_bytes(genesis.read_bytes())
+    quorate("validator", "renew", "--home", lost.member, "--identity", identity, "--key", account,
+            "--rpc", f"http://{pods[1].ip}:{RPC}")
+    lost.mount(genesis, keys=os.listdir(lost.member / "keys"))
+    lost.prepare()
+    until("with new keys it waits for their record", lost.waits)
+    assert lost.hand_over() and lost.process.wait(timeout=60) == 0
+    lost.start()
+    until("it votes again", lambda: lost.answers("readinessProbe")
+          and json.loads(quorate("query", "status", "--json", "--rpc", rpc))["voting"])
+
 
 (folder / "bin").mkdir()
 (folder / "bin/kubectl").write_text(KUBECTL)

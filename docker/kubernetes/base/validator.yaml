@@ -37,7 +37,7 @@ spec:
               trap 'exit 1' TERM
               install -m 400 /member/*.json keys/
               cp /consortium/genesis.json genesis.json
-              if test -e keys/consensus.json && ! test -e data; then
+              if ls keys | grep -q ^consensus && ! test -e data; then
                   echo "This key lacks its vote record. At its first start: hand-over.sh. After that: it never votes again."
                   until test -e data; do sleep 1; done
               fi
