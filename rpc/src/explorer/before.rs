@@ -62,7 +62,8 @@ pub(super) async fn place(api: &Explorer, id: [u8; 32]) -> Option<String> {
 /// A line for the overview.
 pub(super) fn mention(before: &Before) -> Markup {
     html! { p {
-        "This chain goes on from block " (before.last.height) " of " a href="/explorer/before" { "the old chain " q { (shown(&before.name)) } } "."
+        "This chain goes on from block " (before.last.height) " of " a href="/explorer/before" { "the old chain" } ", "
+        q { (shown(&before.name)) } "."
         @if !before.is_complete { " Later blocks of that chain may be lost." }
     } }
 }

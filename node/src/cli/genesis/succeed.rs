@@ -12,13 +12,18 @@ use quorate_ledger::GenesisState;
 use quorate_ledger::tools::{History, HistoryError, write_history};
 use quorate_types::state::StateValue;
 use quorate_types::validator::Card;
-use quorate_types::{Amount, TimestampMs};
+use quorate_types::{Amount, Height, TimestampMs};
 use serde_json::json;
 use std::fs::{File, Permissions};
 use std::io::{BufWriter, ErrorKind};
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use tempfile::NamedTempFile;
+
+const COMPLETE: &str =
+    "every block that the old chain certified is in it, and that chain can certify no more";
+const START: &str = "once all have read out the same chain id, each puts genesis.json, genesis.state and\n\
+                     genesis.history into its new folder and starts: quorate node --home NEW";
 
 #[derive(Debug, Args)]
 pub(crate) struct SucceedArgs {
@@ -73,20 +78,9 @@ impl Found {
         let names = if names.is_empty() { "nobody".to_owned() } else { names.join(", ") };
         let (state, history) = (path.with_extension("state"), path.with_extension("history"));
         let verdict = if old.is_complete() {
-            (
-                "complete",
-                "every block that the old chain certified is in it, and that chain can certify no more"
-                    .to_owned(),
-            )
+            ("complete", COMPLETE.to_owned())
         } else {
-            (
-                "INCOMPLETE",
-                format!(
-                    "too few seals. Blocks above {0} may have been committed and told to clients; they are not in it.\n\
-                 Ask clients for receipts above height {0}. If the lost keys turn up, destroy them: they can go on with the old chain",
-                    old.height
-                ),
-            )
+            ("INCOMPLETE", missing(old.height))
         };
         let whole = if self.has_history {
             "verified"
@@ -94,14 +88,9 @@ impl Found {
             "is not there: the explorer will not show the old blocks"
         };
         let (checked, next) = if self.is_derived {
-            (
-                "against the seals and the old ledger",
-                "once all members have checked it and read out the same chain id, each puts genesis.json, \
-              genesis.state\nand genesis.history into its new folder and starts: quorate node --home NEW"
-                    .to_owned(),
-            )
+            ("against the seals and the old ledger", START)
         } else {
-            ("NOT against the seals: what it says of the old chain is its maker's word", String::new())
+            ("NOT against the seals: what it says of the old chain is its maker's word", "")
         };
         let check = format!(
             "each member checks: quorate genesis check {} *.seal *.card.json --old HOME\n{next}",
@@ -110,7 +99,7 @@ impl Found {
         vec![
             ("succeeds", format!("{}, chain {}", &*old.name, old.chain)),
             ("last block", format!("{}, {}", old.height, old.block)),
-            ("sealed by", format!("{names}; {} needed if {} of them lie", old.seals_needed, old.liars)),
+            ("sealed by", format!("{names}; {} needed, with --liars {}", old.seals_needed, old.liars)),
             verdict,
             (
                 "state",
@@ -121,6 +110,13 @@ impl Found {
             ("next", check.trim_end().to_owned()),
         ]
     }
+}
+
+fn missing(last: Height) -> String {
+    format!(
+        "too few seals. Blocks above {last} may have been committed and told to clients; they are not in it.\n\
+         Ask clients for receipts above height {last}. If lost keys turn up, destroy them: they can go on with the old chain"
+    )
 }
 
 /// Writes the three files, the document last: without it the others mean nothing.
@@ -235,6 +231,12 @@ pub(super) fn check(
     let mut meter = Meter::new(output)?;
     if let Some(home) = old {
         let mut old = OldChain::open(home, remains, &mut meter, output)?;
+        if old.genesis.chain_id() != said.chain {
+            return usage(&format!(
+                "--old must name a folder of chain {}, which the document succeeds",
+                said.chain
+            ));
+        }
         // The count is compared with the document's, like all else.
         let outcome = Outcome::of(&mut old, remains, Terms { liars: said.liars, too_few: true }, &mut meter)?;
         same(said, &outcome.predecessor)?;
