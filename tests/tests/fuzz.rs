@@ -116,7 +116,7 @@ fn instructions() {
 fn files() {
     check(&["archive"], 4);
     check(&["journal", "ledger"], 20);
-    check(&["genesis_document", "member_files"], 60);
+    check(&["genesis_document", "member_files", "succession"], 60);
 }
 
 #[test]

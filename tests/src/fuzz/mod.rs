@@ -11,6 +11,7 @@
 //! | `archive.rs` | exported blocks, damaged and forged |
 //! | `instructions.rs` | blocks of instructions on a small state |
 //! | `documents.rs` | genesis documents, cards, key files |
+//! | `succession.rs` | seals, and the files of a successor |
 //! | `replica/` | replicas of the consensus core against a Byzantine one |
 //! | `genuine.rs` | what verification should say, found without it |
 //! | `script.rs` | bytes as decisions |
@@ -34,6 +35,7 @@ mod proofs;
 mod replica;
 mod script;
 mod seeds;
+mod succession;
 
 pub use archive::archive;
 pub use decoders::{CHAIN_VALUES, chain_value, evidence, hostile_lengths, message, record, transaction};
@@ -45,6 +47,7 @@ pub use replica::{
     Novelty, Reach, replica_heals, replica_is_new, replica_reach, replica_step, replica_twice,
     replica_verified,
 };
+pub use succession::succession;
 
 pub use seeds::{CORPUS_BYTES_MAX, CORPUS_FILES_MAX, seeds};
 
@@ -52,7 +55,7 @@ pub use seeds::{CORPUS_BYTES_MAX, CORPUS_FILES_MAX, seeds};
 pub type Target = (&'static str, fn(&[u8]));
 
 /// All targets.
-pub const TARGETS: [Target; 19] = [
+pub const TARGETS: [Target; 20] = [
     ("archive", archive),
     ("certificates", certificates),
     ("chain_value", chain_value),
@@ -71,5 +74,6 @@ pub const TARGETS: [Target; 19] = [
     ("replica_twice", replica_twice),
     ("replica_verified", replica_verified),
     ("state_proof", state_proof),
+    ("succession", succession),
     ("transaction", transaction),
 ];

@@ -38,6 +38,10 @@ impl Load {
         Self { senders }
     }
 
+    pub(crate) fn addresses(&self) -> Vec<AccountId> {
+        self.senders.iter().map(Wallet::address).collect()
+    }
+
     /// Sends from all accounts, one transfer after the other from each, until so many are acknowledged; then
     /// `kill` ends the nodes in the middle of it. Gives all that was acknowledged.
     pub(crate) fn run(
@@ -48,7 +52,7 @@ impl Load {
     ) -> Vec<CommittedView> {
         let (done, killing) = (Mutex::new(Vec::new()), AtomicBool::new(false));
         let count = || done.lock().unwrap().len();
-        let addresses: Vec<AccountId> = self.senders.iter().map(Wallet::address).collect();
+        let addresses = self.addresses();
         std::thread::scope(|scope| {
             for (number, wallet) in self.senders.iter_mut().enumerate() {
                 let to = addresses[(number + 1) % addresses.len()];

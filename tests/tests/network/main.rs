@@ -10,7 +10,7 @@
 //! | `chain.rs` | what several nodes say of one chain, compared and checked |
 //! | `browser.rs` | headless Chromium, for `explorer.rs` |
 //! | `load.rs` | clients that send until the nodes are killed, and what must be there afterwards |
-//! | `agreement.rs` `api.rs` `events.rs` `again.rs` `bench.rs` `crashes.rs` `decisions.rs` `disks.rs` `explorer.rs` `power.rs` `rejections.rs` `refusals.rs` `observer.rs` `guard.rs` `instructions.rs` `keep.rs` `monitoring.rs` `payments.rs` `seats.rs` `signer.rs` `tools.rs` `way.rs` | the tests |
+//! | `agreement.rs` `api.rs` `events.rs` `again.rs` `bench.rs` `crashes.rs` `decisions.rs` `disks.rs` `explorer.rs` `power.rs` `rejections.rs` `refusals.rs` `observer.rs` `guard.rs` `instructions.rs` `keep.rs` `monitoring.rs` `payments.rs` `seats.rs` `signer.rs` `succession.rs` `last_blocks.rs` `tools.rs` `way.rs` | the tests |
 //!
 //! The devnets take turns, so that each has the machine for itself. `QUORATE_PROGRAM` names another binary to be
 //! tested than the one beside these tests.
@@ -32,6 +32,7 @@ mod explorer;
 mod guard;
 mod instructions;
 mod keep;
+mod last_blocks;
 mod load;
 mod monitoring;
 mod nodes;
@@ -44,6 +45,7 @@ mod refusals;
 mod rejections;
 mod seats;
 mod signer;
+mod succession;
 mod tools;
 mod wallet;
 mod way;

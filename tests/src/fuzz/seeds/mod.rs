@@ -33,6 +33,7 @@ pub fn seeds(target: &str) -> Vec<Vec<u8>> {
         "state_proof" | "list_proof" => noise(16, 24),
         "instructions" => noise(30, 400),
         "journal" => [vec![0], vec![1; 40]].into_iter().chain(noise(24, 200)).collect(),
+        "succession" => super::succession::seeds(),
         "archive" => archives(),
         "ledger" => ledger(),
         "replica_heals" => scripts(2, 12),
