@@ -3,7 +3,7 @@
 //! | file | what |
 //! | --- | --- |
 //! | `call.rs` | [`Call`], and the parameters that many share |
-//! | `state.rs` | reads of the state: each is one function, which the node runs on its state and the client on the proven entries |
+//! | `state/` | reads of the state: each is one function, which the node runs on its state and the client on the proven entries |
 //! | `block.rs` | reads of blocks, transactions and receipts, likewise |
 //! | `proven.rs` | answers that are believed only as far as their proofs go |
 //! | `saved.rs` | a question, its answer and all that proves it, in a file |

@@ -1,0 +1,28 @@
+//! Pages of lists.
+
+use serde::{Deserialize, Deserializer};
+
+/// Most items of a page.
+pub const PER_PAGE_MAX: u32 = 100;
+
+pub(crate) const fn first_page() -> u32 {
+    1
+}
+
+/// A page's number. Who counts from 0 would get the first page twice.
+pub(crate) fn from_one<'de, D: Deserializer<'de>>(deserializer: D) -> Result<u32, D::Error> {
+    match u32::deserialize(deserializer)? {
+        0 => Err(serde::de::Error::custom("page 0: pages are counted from 1")),
+        page => Ok(page),
+    }
+}
+
+pub(crate) const fn per_page() -> u32 {
+    30
+}
+
+/// The items of a page, from 1; those of page 0 are those of page 1.
+pub(crate) fn on_page<T>(items: impl Iterator<Item = T>, page: u32, per_page: u32) -> Vec<T> {
+    let per_page = per_page.clamp(1, PER_PAGE_MAX) as usize;
+    items.skip((page.saturating_sub(1) as usize).saturating_mul(per_page)).take(per_page).collect()
+}
