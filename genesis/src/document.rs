@@ -231,9 +231,23 @@ impl Genesis {
         if json.len() > DOCUMENT_BYTES_MAX {
             return Err(GenesisError::TooLong { max: DOCUMENT_BYTES_MAX });
         }
-        let document: Document = serde_json::from_str(json)?;
+        Self::exactly(serde_json::from_str(json)?, &serde_json::from_str(json)?)
+    }
+
+    /// The same of JSON that is parsed already, and a `reader` of it. Errors name no line, but browsers need far less code.
+    ///
+    /// # Errors
+    /// As [`Self::from_json`].
+    pub fn from_parsed<'de>(
+        json: &serde_json::Value,
+        reader: impl serde::Deserializer<'de, Error = serde_json::Error>,
+    ) -> Result<Self, GenesisError> {
+        Self::exactly(Deserialize::deserialize(reader)?, json)
+    }
+
+    fn exactly(document: Document, said: &serde_json::Value) -> Result<Self, GenesisError> {
         document.rules()?;
-        exact::check(&serde_json::from_str(json)?, &serde_json::to_value(&document)?)?;
+        exact::check(said, &serde_json::to_value(&document)?)?;
         Self::check(document)
     }
 

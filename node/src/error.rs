@@ -51,6 +51,14 @@ pub(crate) enum NodeError {
     /// A node that was asked for proven answers gave none.
     #[error("the node refused, which proves nothing: {0}. Ask another node")]
     Refused(RpcError),
+    /// An answer is certified, and contradicts another block that is.
+    #[error("the answer is not proven: there is a fork. {message}")]
+    Fork {
+        /// Who signed what, and what to do.
+        message: String,
+        /// The file that shows it, if it could be written.
+        evidence: Option<PathBuf>,
+    },
     /// A transaction was sent, and nobody could say what became of it.
     #[error(
         "whether the transaction {id} is committed is not known: {source}. Before you send it anew, ask: quorate query tx {id}"

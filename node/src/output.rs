@@ -121,6 +121,9 @@ fn error_json(error: &NodeError) -> Value {
         NodeError::Unknown { id, .. } => {
             json!({ "message": error.to_string(), "reason": "outcome_unknown", "id": id })
         }
+        NodeError::Fork { evidence, .. } => {
+            json!({ "message": error.to_string(), "reason": "fork", "evidence": evidence.as_ref().map(|path| path.to_string_lossy()) })
+        }
         NodeError::Refused(said) => {
             json!({ "message": error.to_string(), "reason": "proves_nothing", "said": said })
         }

@@ -5,6 +5,7 @@ use crate::errors::ApiError;
 use crate::permission::Scope;
 use quorate_rpc_types::Call;
 use quorate_rpc_types::block::{Block, BlockByHash, BlockResults, Commit, HeaderAt, Light, SentTx, Tx};
+use quorate_rpc_types::epochs::Epochs;
 use quorate_rpc_types::node::{
     Attest, ConsensusState, Genesis, HealthOf, NetInfo, NumUnconfirmedTxs, StatusOf, UnconfirmedTxs,
 };
@@ -172,6 +173,7 @@ impl Calls {
         calls.read("/rules", Never, |api, call: Rules| api.state(call));
         calls.read("/validators", Never, |api, call: Validators| api.state(call));
         calls.read("/seats/{identity}", Never, |api, call: SeatOf| api.state(call));
+        calls.read("/epochs", Never, |api, call: Epochs| api.epochs(call));
         calls.read("/accounts/{address}", Never, |api, call: Account| api.state(call));
         calls.read("/assets/{id}", Never, |api, call: Asset| api.state(call));
         calls.read("/organisations/{id}", Never, |api, call: Organisation| api.state(call));

@@ -20,7 +20,7 @@ pub(crate) fn routes() -> Router<Api> {
 }
 
 async fn metrics(State(api): State<Api>) -> Response {
-    let (node, tip) = (api.node(), api.view.reader.tip());
+    let (node, tip) = api.view.seated();
     let mut text = Text::default();
     of_node(&mut text, &node, &tip);
     of_validators(&mut text, &node, &tip, &api.recent.blocks(tip.epoch, SIGNED_MAX));

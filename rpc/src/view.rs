@@ -1,6 +1,6 @@
 //! What the node shows to the server, and what it takes from it.
 
-use quorate_ledger::Reader;
+use quorate_ledger::{Reader, Tip};
 use quorate_rpc_types::node::{InFlightView, PeerSaid};
 use quorate_rpc_types::submit::EvidenceView;
 use quorate_types::proof::SignedAttestation;
@@ -36,6 +36,21 @@ pub struct NodeView {
     pub build: &'static str,
     /// What else `/metrics` shows.
     pub metrics: MoreMetrics,
+}
+
+impl NodeView {
+    /// What the node is doing, and the tip with the validators whose seats that counts by: the ledger enters an epoch before
+    /// the core does.
+    pub(crate) fn seated(&self) -> (NodeStatus, Arc<Tip>) {
+        let (node, mut tip) = (self.status.borrow().clone(), self.reader.tip());
+        if node.epoch != tip.epoch
+            && let Ok(Some(set)) = self.reader.validators_of(node.epoch)
+        {
+            let tip = Arc::make_mut(&mut tip);
+            (tip.epoch, tip.validators) = (node.epoch, Arc::new(set));
+        }
+        (node, tip)
+    }
 }
 
 /// Makes the text of metrics in the format of OpenMetrics, without its end.

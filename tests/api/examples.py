@@ -26,6 +26,7 @@ examples = {
 of = {
     ("asset", "id"): account["balances"][1]["asset"],
     ("organisation", "id"): seat["organisation"],
+    ("seat", "identity"): seat["identity"],
     ("tx", "id"): block["transactions"][0]["id"],
     ("data", "key"): b"note".hex(),
     ("document", "digest"): "cd" * 32,

@@ -1,27 +1,30 @@
 //! `quorate proof`.
 
-use super::query::{NodeAddress, age, trusted};
+use super::query::{Anchors, NodeAddress, age};
 use super::units::Units;
 use crate::error::NodeError;
 use crate::files;
 use crate::output::Output;
 use clap::{Args, Subcommand};
-use quorate_rpc_client::{ClientError, SavedProof, Unproven};
+use quorate_rpc_client::types::fork_in_words;
+use quorate_rpc_client::{ClientError, Saved, SavedFork, SavedProof, Unproven};
+use quorate_types::proof::{LightClient, ProofError};
+use quorate_types::text::shown;
 use serde_json::{Value, json};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum ProofCommand {
     /// Ask a node for something, and keep the answer with all that proves it.
     Save(SaveArgs),
-    /// Check a kept proof, by the genesis document alone.
+    /// Check a kept proof, or evidence of a fork, by the genesis document alone.
     Verify(VerifyArgs),
 }
 
 #[derive(Debug, Args)]
 pub(crate) struct SaveArgs {
-    /// What to ask for: account, asset, organisation, data, document, query_state, validators, consensus_params, block,
-    /// header, block_results or tx.
+    /// What to ask for: account, asset, organisation, data, document, query_state, validators, seat, rules,
+    /// consensus_params, block, header, block_results or tx.
     method: String,
     /// Its parameters, as in address=quorate1… or height=12.
     #[arg(value_name = "NAME=VALUE")]
@@ -35,14 +38,16 @@ pub(crate) struct SaveArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct VerifyArgs {
-    /// The kept proof.
+    /// The kept proof, or the evidence.
     file: PathBuf,
     /// The genesis document that you trust.
     #[arg(long, value_name = "FILE")]
     genesis: PathBuf,
-    /// The file that `quorate query --trust` keeps: it has the validators of later epochs.
+    #[command(flatten)]
+    anchors: Anchors,
+    /// Another kept proof, as of the same height from another node: if they contradict each other, write evidence of the fork.
     #[arg(long, value_name = "FILE")]
-    trust: Option<PathBuf>,
+    against: Option<PathBuf>,
 }
 
 pub(crate) fn run(command: &ProofCommand, output: Output) -> Result<(), NodeError> {
@@ -89,16 +94,37 @@ fn asks_for(kept: &SavedProof, method: &str, params: &Value) -> bool {
     kept.method == method && asked(&kept.params) == asked(params)
 }
 
+impl VerifyArgs {
+    fn refusal(&self, file: &Path, error: Unproven, trusted: &LightClient) -> NodeError {
+        match error {
+            Unproven::Saved(_) => {
+                NodeError::Config { path: file.to_owned(), message: ClientError::from(error).to_string() }
+            }
+            _ => self.anchors.refusal(error.into(), trusted),
+        }
+    }
+}
+
 fn verify(args: &VerifyArgs, output: Output) -> Result<(), NodeError> {
     let json = files::read_text(&args.file)?;
-    let unsound = |error| match error {
-        Unproven::Saved(_) => {
-            NodeError::Config { path: args.file.clone(), message: ClientError::from(error).to_string() }
-        }
-        _ => NodeError::unproven(error.into()),
+    let (mut trusted, file) = args.anchors.load(&args.genesis)?;
+    let saved = match Saved::from_json(&json).map_err(|error| args.refusal(&args.file, error, &trusted))? {
+        Saved::Proof(saved) => saved,
+        Saved::Fork(fork) => return verify_fork(args, &fork, &trusted, output),
     };
-    let saved = SavedProof::from_json(&json).map_err(unsound)?;
-    let verified = saved.verify(trusted(&args.genesis, args.trust.as_deref())?).map_err(unsound)?;
+    let verified =
+        saved.verify_learning(&mut trusted).map_err(|error| args.refusal(&args.file, error, &trusted))?;
+    let block = saved.proof().map_err(ClientError::from)?.block;
+    if let Some(path) = &args.against {
+        let compared = SavedProof::from_json(&files::read_text(path)?).and_then(|other| {
+            other.verify_learning(&mut trusted)?;
+            // The other one may have shown the end of this one's epoch.
+            trusted.verify(&block)?;
+            Ok(trusted.compare(&block, &other.proof()?.block)?)
+        });
+        compared.map_err(|error| args.refusal(path, error, &trusted))?;
+    }
+    file.map(|file| file.keep(&trusted)).transpose()?;
     let (height, at) = (verified.height, verified.timestamp_ms);
     let what = format!("{} {}", saved.method, saved.params);
     let value = match &verified.value {
@@ -106,6 +132,48 @@ fn verify(args: &VerifyArgs, output: Output) -> Result<(), NodeError> {
         // No node is asked how many decimals an asset has.
         value => format!("{:#}", Units::unknown().in_words(value)),
     };
-    let text = format!("proven for height {height}, {} ago: {what}\n{value}", age(at));
-    output.answer(&text, &json!({ "height": height, "timestamp_ms": at, "value": verified.value }))
+    let mut text = format!("proven for height {height}, {} ago: {what}\n{value}", age(at));
+    let mut json = json!({ "height": height, "timestamp_ms": at, "value": verified.value });
+    let epoch = block.header.epoch;
+    if epoch < trusted.epoch() {
+        json["ended"] = json!(epoch);
+        text += &format!(
+            "\nEpoch {epoch}, whose keys signed this, is over: who has stolen them since could have made this file. To rule \
+             that out, ask a node: quorate query … --genesis FILE --trust FILE"
+        );
+    }
+    output.answer(&text, &json)
+}
+
+fn verify_fork(
+    args: &VerifyArgs,
+    fork: &SavedFork,
+    trusted: &LightClient,
+    output: Output,
+) -> Result<(), NodeError> {
+    let forked = fork.verify(trusted.clone()).map_err(|error| match error {
+        Unproven::Proof(ProofError::UnknownEpoch(_)) if fork.begins_at().epoch > trusted.epoch() => {
+            let pin = fork.begins_at();
+            NodeError::Usage(format!(
+                "this evidence begins at epoch {}, not at genesis: ask a member for that epoch's set hash (the explorer's \
+                 page Validators has it), and give it as --trust {0}:HASH", pin.epoch
+            ))
+        }
+        error => args.refusal(&args.file, error, trusted),
+    })?;
+    let mut lines = vec![format!("The evidence holds. {}", fork_in_words(&forked))];
+    lines.extend(
+        forked
+            .signed_both
+            .iter()
+            .map(|seat| format!("  {}  consensus key {}", shown(&seat.name), seat.consensus)),
+    );
+    if forked.epoch > trusted.epoch() && trusted.pin_ahead().is_none_or(|pin| pin.epoch != forked.epoch) {
+        lines.push(format!(
+            "These names follow from the file's own changes of seats, which a thief of older keys could make up. Before you \
+             blame anybody, check it with --trust {}:HASH from a member.",
+            forked.epoch
+        ));
+    }
+    output.answer(&lines.join("\n"), &json!({ "forked": forked }))
 }

@@ -1,31 +1,34 @@
 //! `quorate query`. With `--json` it prints what the node answered, unchanged. With `--genesis` it believes only what is
 //! proven.
 
+mod address;
+mod trust;
 mod words;
+
+pub(crate) use address::NodeAddress;
+pub(crate) use trust::{Anchors, Trust};
 
 use super::units::Units;
 use crate::error::NodeError;
-use crate::files::{read_if_there, read_json, read_text, replace};
 use crate::output::Output;
-use clap::{Args, Subcommand};
-use quorate_genesis::Genesis;
-use quorate_rpc_client::types::block::{Block, BlockCall, TransactionAnswer, Tx};
+use clap::Subcommand;
+use quorate_rpc_client::Verified;
+use quorate_rpc_client::types::block::{Block, BlockCall, BlockView, TransactionAnswer, Tx};
 use quorate_rpc_client::types::call::Provable;
+use quorate_rpc_client::types::epochs::Epochs;
 use quorate_rpc_client::types::node::{NetInfo, StatusOf, UnconfirmedTxs};
 use quorate_rpc_client::types::search::{Cursor, TxSearch};
 use quorate_rpc_client::types::state::{
     Account, Asset, ConsensusParams, Data, StateAnswer, StateCall, Validators,
 };
 use quorate_rpc_client::types::{At, Call};
-use quorate_rpc_client::{Access, Client, Verified, VerifyingClient};
 use quorate_types::codec::Bytes;
 use quorate_types::instruction::DATA_KEY_BYTES_MAX;
 use quorate_types::proof::LightClient;
 use quorate_types::validator::VALIDATORS_MAX;
-use quorate_types::{AccountId, AssetId, Height, TimestampMs, TransactionId};
+use quorate_types::{AccountId, AssetId, Epoch, Height, TimestampMs, TransactionId};
 use serde::Deserialize;
 use serde_json::{Value, json};
-use std::path::{Path, PathBuf};
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum QueryCommand {
@@ -93,6 +96,17 @@ pub(crate) enum QueryCommand {
         #[command(flatten)]
         trust: Trust,
     },
+    /// The history of the seats, newest first: who joined, left or got new keys.
+    Epochs {
+        /// Only epochs before this one.
+        #[arg(long, value_name = "EPOCH")]
+        before: Option<u64>,
+        /// How many, at most 100.
+        #[arg(long, default_value_t = 30, value_name = "COUNT")]
+        limit: u32,
+        #[command(flatten)]
+        node: NodeAddress,
+    },
     /// The chain's parameters.
     Params {
         #[command(flatten)]
@@ -136,80 +150,6 @@ pub(crate) enum QueryCommand {
     },
 }
 
-#[derive(Debug, Args)]
-pub(crate) struct NodeAddress {
-    /// The node to ask.
-    #[arg(long, env = "QUORATE_RPC", value_name = "URL", default_value = "http://127.0.0.1:26600")]
-    rpc: String,
-    /// The token that the node wants, if it wants one.
-    #[arg(long, env = "QUORATE_TOKEN", value_name = "TOKEN", hide_env_values = true)]
-    token: Option<String>,
-    /// PEM file with the authority that signed the node's certificate [default: the authorities that browsers trust].
-    #[arg(long, env = "QUORATE_TLS_CA", value_name = "FILE")]
-    tls_ca: Option<PathBuf>,
-    /// PEM file with your certificate and, after it, its key, for a node that wants one.
-    #[arg(long, env = "QUORATE_TLS_IDENTITY", value_name = "FILE")]
-    tls_identity: Option<PathBuf>,
-}
-
-impl NodeAddress {
-    pub(crate) fn client(&self) -> Result<Client, NodeError> {
-        let read = |path: &PathBuf| read_text(path).map(String::into_bytes);
-        let identity = self.tls_identity.as_ref().map(read).transpose()?;
-        let access = Access {
-            token: self.token.clone(),
-            ca: self.tls_ca.as_ref().map(read).transpose()?,
-            certificate: identity.map(|pem| (pem.clone(), pem)),
-        };
-        Ok(Client::with_access(&self.rpc, access)?)
-    }
-}
-
-/// Whether the node is to be believed.
-#[derive(Debug, Default, Args)]
-pub(crate) struct Trust {
-    /// Believe only what is proven to follow from this genesis document.
-    #[arg(long, value_name = "FILE")]
-    genesis: Option<PathBuf>,
-    /// Remember in this file how the validators change, and start from there the next time: old keys of validators that
-    /// have left then prove nothing. The file is made if it is not there.
-    #[arg(long, value_name = "FILE", requires = "genesis")]
-    trust: Option<PathBuf>,
-}
-
-impl Trust {
-    /// A client that believes only what is proven; `None`: the node is believed.
-    pub(crate) fn client(&self, node: &NodeAddress) -> Result<Option<VerifyingClient>, NodeError> {
-        let Some(genesis) = &self.genesis else { return Ok(None) };
-        let kept = self.trust.as_deref().filter(|path| path.exists());
-        Ok(Some(VerifyingClient::new(node.client()?, trusted(genesis, kept)?)))
-    }
-
-    /// Learns who the validators are by now, and keeps it, if that is wanted.
-    fn keep(&self, client: &mut VerifyingClient) -> Result<(), NodeError> {
-        let Some(path) = &self.trust else { return Ok(()) };
-        client.learn_all().map_err(NodeError::unproven)?;
-        let text = format!("{:#}\n", json!(client.trusted()));
-        if read_if_there(path)?.is_some_and(|there| there == text) {
-            Ok(())
-        } else {
-            replace(path, text.as_bytes())
-        }
-    }
-}
-
-/// Who the validators are: whoever trusts a genesis document begins with its, or with what was kept since.
-pub(crate) fn trusted(genesis: &Path, kept: Option<&Path>) -> Result<LightClient, NodeError> {
-    let first = Genesis::load(genesis)?.to_light_client();
-    let Some(path) = kept else { return Ok(first) };
-    let kept: LightClient = read_json(path)?;
-    if kept.continues(&first) {
-        return Ok(kept);
-    }
-    let (path, genesis) = (path.display(), genesis.display());
-    Err(NodeError::Usage(format!("{path} is no file that --trust has written for the chain of {genesis}")))
-}
-
 /// How long ago a block was made, in words.
 pub(crate) fn age(at: TimestampMs) -> String {
     let seconds = crate::clock::now().0.saturating_sub(at.0) / 1_000;
@@ -230,17 +170,16 @@ pub(crate) fn run(command: &QueryCommand, output: Output) -> Result<(), NodeErro
         QueryCommand::Status { node } => ask(node, &StatusOf {}, words::status, output),
         QueryCommand::Block { height, node, trust } => {
             let call = Block { height: height.map(Height).into(), prove: false };
-            block(
-                node,
-                trust,
-                call,
-                |block, _| (block.block.header.timestamp_ms, words::block(block)),
-                output,
-            )
+            let text = |view: &BlockView, _: &Units, trusted: Option<&LightClient>| {
+                let header = &view.block.header;
+                (header.timestamp_ms, words::block(view, names(node, trusted, header.epoch).as_deref()))
+            };
+            block(node, trust, call, text, output)
         }
         QueryCommand::Tx { id, node, trust } => {
-            let text =
-                |tx: &TransactionAnswer, units: &Units| (tx.timestamp_ms, words::transaction(tx, units));
+            let text = |tx: &TransactionAnswer, units: &Units, _: Option<&LightClient>| {
+                (tx.timestamp_ms, words::transaction(tx, units))
+            };
             block(node, trust, Tx { id: *id, prove: false }, text, output)
         }
         QueryCommand::Account { address, node, trust } => {
@@ -253,6 +192,9 @@ pub(crate) fn run(command: &QueryCommand, output: Output) -> Result<(), NodeErro
             state(node, trust, Data::new(*namespace, key), words::data, output)
         }
         QueryCommand::Validators { node, trust } => validators(node, trust, output),
+        QueryCommand::Epochs { before, limit, node } => {
+            ask(node, &Epochs { before: before.map(Epoch), per_page: *limit }, words::epochs, output)
+        }
         QueryCommand::Params { node, trust } => {
             state(node, trust, ConsensusParams::new(), words::parameters, output)
         }
@@ -308,8 +250,7 @@ fn read<C: StateCall + Clone>(
     call: C,
 ) -> Result<Read<C::Value>, NodeError> {
     if let Some(mut client) = trust.client(node)? {
-        let Verified { value, height, timestamp_ms } = client.state(call).map_err(NodeError::unproven)?;
-        trust.keep(&mut client)?;
+        let Verified { value, height, timestamp_ms } = trust.ask(&mut client, |client| client.state(call))?;
         let json = json!({ "height": height, "timestamp_ms": timestamp_ms, "value": value });
         return Ok(Read { value, height, timestamp_ms, is_proven: true, json });
     }
@@ -379,7 +320,7 @@ fn block<C: BlockCall>(
     node: &NodeAddress,
     trust: &Trust,
     call: C,
-    text: fn(&C::Value, &Units) -> (TimestampMs, String),
+    text: impl FnOnce(&C::Value, &Units, Option<&LightClient>) -> (TimestampMs, String),
     output: Output,
 ) -> Result<(), NodeError> {
     let Some(mut client) = trust.client(node)? else {
@@ -387,17 +328,38 @@ fn block<C: BlockCall>(
             return output.answer("", &node.client()?.call(C::METHOD, &json!(call))?);
         }
         let (value, _) = node.client()?.ask(&call)?.split();
-        let (at, text) = text(&value, &Units::of(node, trust)?);
+        let (at, text) = text(&value, &Units::of(node, trust)?, None);
         return output.text(&format!("{text}made {} ago", age(at)));
     };
-    let found = client.block(call).map_err(NodeError::unproven)?;
-    trust.keep(&mut client)?;
+    if !output.is_json() {
+        client = client.reporting(headers_left);
+    }
+    let found = trust.ask(&mut client, |client| client.block(call))?;
     let json = json!({ "height": found.height, "timestamp_ms": found.timestamp_ms, "value": found.value });
     if output.is_json() {
         return output.answer("", &json);
     }
-    let (_, text) = text(&found.value, &Units::of(node, trust)?);
+    let (_, text) = text(&found.value, &Units::of(node, trust)?, Some(client.trusted()));
     output.text(&format!("{text}proven for height {}, made {} ago", found.height, age(found.timestamp_ms)))
+}
+
+/// A line for every 10,000 headers; a page has 100.
+fn headers_left(left: u64) {
+    if left >= 10_000 && left % 10_000 < 100 {
+        Output::new(false)
+            .progress(&format!("tying the block to the known end of its epoch: {left} headers to go"));
+    }
+}
+
+/// The names of an epoch's validators by seat: as proven, or as the node says. Older nodes say none.
+fn names(node: &NodeAddress, trusted: Option<&LightClient>, epoch: Epoch) -> Option<Vec<String>> {
+    if let Some(trusted) = trusted {
+        return Some(
+            trusted.validators(epoch).ok()?.validators().iter().map(|seat| seat.name.to_string()).collect(),
+        );
+    }
+    let found = node.client().ok()?.ask(&Epochs { before: Some(epoch.next()), per_page: 1 }).ok()?;
+    Some(found.epochs.into_iter().find(|one| one.epoch == epoch)?.names)
 }
 
 /// Parameters as they are typed.

@@ -43,6 +43,14 @@ pub enum ClientError {
     /// A file that is no saved proof.
     #[error("not a saved proof: {0}")]
     Saved(String),
+    /// What was learnt of the validators cannot be read or kept.
+    #[error("the trust file {}: {what}", path.display())]
+    TrustFile {
+        /// The file.
+        path: std::path::PathBuf,
+        /// What is wrong, and what to do.
+        what: String,
+    },
 }
 
 /// What rustls says of a certificate that does not hold, and what to do.
@@ -79,9 +87,12 @@ impl ClientError {
             // A proxy before a node that is away.
             Self::NotANode { status: 502..=504, .. } => true,
             Self::Rpc(error) => error.retry_after().is_some(),
-            Self::Url(_) | Self::NotANode { .. } | Self::Proof(_) | Self::Certificate(_) | Self::Saved(_) => {
-                false
-            }
+            Self::Url(_)
+            | Self::NotANode { .. }
+            | Self::Proof(_)
+            | Self::Certificate(_)
+            | Self::Saved(_)
+            | Self::TrustFile { .. } => false,
         }
     }
 
@@ -100,7 +111,11 @@ impl ClientError {
                 "commit_timeout" => self.known() != Some("never"),
                 _ => false,
             },
-            Self::Url(_) | Self::Proof(_) | Self::Certificate(_) | Self::Saved(_) => false,
+            Self::Url(_)
+            | Self::Proof(_)
+            | Self::Certificate(_)
+            | Self::Saved(_)
+            | Self::TrustFile { .. } => false,
         }
     }
 

@@ -12,6 +12,8 @@
 //! | --- | --- |
 //! | `client.rs` | the calls; parameters and answers are in `quorate-rpc-types` |
 //! | `verified.rs` | a client that believes only what is proven |
+//! | `trust_file.rs` | what it has learnt of the validators, between runs |
+//! | `link.rs` | ties an old block to the known end of its epoch |
 //! | `saved.rs` | proofs to keep |
 //! | `access.rs` | tokens and certificates |
 //! | `bulk.rs` | calls for high rates |
@@ -23,7 +25,9 @@ mod bulk;
 mod client;
 mod error;
 mod events;
+mod link;
 mod saved;
+mod trust_file;
 mod verified;
 
 pub use access::Access;
@@ -33,5 +37,6 @@ pub use error::ClientError;
 pub use events::Events;
 pub use quorate_rpc_types as types;
 pub use quorate_rpc_types::proven::{Verified, check_block, check_state};
-pub use quorate_rpc_types::{RpcError, SavedProof, Unproven};
+pub use quorate_rpc_types::{RpcError, Saved, SavedFork, SavedProof, Unproven};
+pub use trust_file::TrustFile;
 pub use verified::VerifyingClient;

@@ -44,7 +44,7 @@ impl Client {
     /// The ends of the epochs from one on, as many as one answer has. Nothing is verified yet.
     pub(crate) fn ends_from(&self, from: Epoch) -> Result<Vec<EpochEnd>, ClientError> {
         let ends = self.ask(&Light { from })?.ends;
-        let in_order = (from.0..).zip(&ends).all(|(epoch, end)| end.last.header.epoch.0 == epoch);
+        let in_order = (from.0..=u64::MAX).zip(&ends).all(|(epoch, end)| end.last.header.epoch.0 == epoch);
         if ends.len() > EPOCH_ENDS_MAX || !in_order {
             return Err(self.not_a_node(200, "other epochs than were asked for".to_owned()));
         }

@@ -2,26 +2,54 @@
 
 use crate::client::Client;
 use crate::error::ClientError;
-use quorate_rpc_types::Call;
+use crate::trust_file::TrustFile;
 use quorate_rpc_types::block::BlockCall;
 use quorate_rpc_types::proven::{Verified, check_block, check_state};
 use quorate_rpc_types::state::StateCall;
-use quorate_types::Epoch;
-use quorate_types::proof::{LightClient, Proof, ProofError};
+use quorate_rpc_types::{At, Call, Unproven};
+use quorate_types::proof::{LightClient, ProofError};
+use quorate_types::{CertifiedHeader, Epoch};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 /// Asks one node and believes only what it proves. It learns the validators of later epochs on the way.
+///
+/// ```no_run
+/// use quorate_rpc_client::types::state::Validators;
+/// use quorate_rpc_client::{Client, TrustFile, VerifyingClient};
+/// # fn ask(genesis: quorate_types::proof::LightClient, pin: &str) -> Result<(), Box<dyn std::error::Error>> {
+/// let file = TrustFile::new("known.json", genesis);
+/// let trusted = file.load()?.pinned(pin.parse()?)?;
+/// let mut node = VerifyingClient::new(Client::new("http://127.0.0.1:26600")?, trusted).keeping(file);
+/// println!("{:?}", node.state(Validators::default())?.value);
+/// # Ok(()) }
+/// ```
 #[derive(Clone, Debug)]
 pub struct VerifyingClient {
     client: Client,
     trusted: LightClient,
+    file: Option<TrustFile>,
+    progress: fn(u64),
 }
 
 impl VerifyingClient {
     /// Trusts what `trusted` knows, at first the genesis document's validators.
     #[must_use]
     pub const fn new(client: Client, trusted: LightClient) -> Self {
-        Self { client, trusted }
+        Self { client, trusted, file: None, progress: |_| {} }
+    }
+
+    /// The same, but stolen keys of epochs that it has seen end prove nothing to it, now or in later runs. It writes what it
+    /// learns to a file, and believes a block of such an epoch only with the headers from there to the epoch's end: a request
+    /// for each hundred.
+    #[must_use]
+    pub fn keeping(self, file: TrustFile) -> Self {
+        Self { file: Some(file), ..self }
+    }
+
+    /// Tells `progress`, before each of those requests, how many headers are left.
+    #[must_use]
+    pub fn reporting(self, progress: fn(u64)) -> Self {
+        Self { progress, ..self }
     }
 
     /// What it knows of the validators by now; keep it, and begin with it the next time.
@@ -41,12 +69,12 @@ impl VerifyingClient {
             Err(ClientError::Rpc(error)) => Err(error),
             Err(error) => return Err(error),
         };
-        let epoch = match &answer {
-            Ok(answer) => answer.proof.as_deref().map(epoch_of),
-            Err(error) => error.proof().as_deref().map(epoch_of),
+        let block = match &answer {
+            Ok(answer) => answer.proof.as_ref().map(|proof| proof.block.clone()),
+            Err(error) => error.proof().map(|proof| proof.block),
         };
-        self.learn(epoch)?;
-        let found = check_state(&call, answer, &self.trusted)?;
+        let latest = call.options().height == At::Latest;
+        let found = self.believe(block, latest, |trusted| check_state(&call, answer, trusted))?;
         // How old that is, the own clock says, not the node.
         let age = now().saturating_sub(found.timestamp_ms.0);
         match call.options().max_age_ms.filter(|max| age > *max) {
@@ -64,14 +92,29 @@ impl VerifyingClient {
     pub fn block<C: BlockCall>(&mut self, call: C) -> Result<Verified<C::Value>, ClientError> {
         let call = call.proven();
         let answer = self.client.ask(&call)?;
-        self.learn(answer.proof.as_deref().map(epoch_of))?;
-        Ok(check_block(&call, answer, &self.trusted)?)
+        let block = answer.proof.as_ref().map(|proof| proof.block.clone());
+        self.believe(block, call.wants_latest(), |trusted| check_block(&call, answer, trusted))
     }
 
-    /// Follows the changes of the validators up to an epoch.
-    fn learn(&mut self, epoch: Option<Epoch>) -> Result<(), ClientError> {
-        while epoch.is_some_and(|epoch| epoch > self.trusted.epoch()) && self.learn_more()? {}
-        Ok(())
+    /// What `check` makes of an answer that rests on `block`, once the validators of its epoch are known.
+    fn believe<T>(
+        &mut self,
+        block: Option<CertifiedHeader>,
+        latest: bool,
+        check: impl FnOnce(&LightClient) -> Result<T, Unproven>,
+    ) -> Result<T, ClientError> {
+        let Some(block) = block else { return Ok(check(&self.trusted)?) };
+        // By what was known when the node was asked: an epoch may have ended since.
+        let recent = if latest { self.trusted.check_latest(&block) } else { Ok(()) };
+        if block.header.epoch > self.trusted.epoch() {
+            self.learn(block.header.epoch)?;
+        }
+        let found = check(&self.trusted).map_err(|error| self.or_fork(error.into()))?;
+        recent?;
+        if let Some(end) = self.trusted.last_of(block.header.epoch).filter(|_| self.file.is_some()) {
+            self.client.link(&block, end, self.progress)?;
+        }
+        Ok(found)
     }
 
     /// Follows the changes of the validators as far as the node knows them. Whoever keeps [`Self::trusted`] is safe from keys
@@ -80,17 +123,43 @@ impl VerifyingClient {
     /// # Errors
     /// As [`Client::ask`]; when a change is not proven.
     pub fn learn_all(&mut self) -> Result<(), ClientError> {
-        while self.learn_more()? {}
+        self.learn(Epoch(u64::MAX))
+    }
+
+    /// Follows the changes up to an epoch. Nothing stays of a chain that breaks off, or does not reach the pin.
+    fn learn(&mut self, epoch: Epoch) -> Result<(), ClientError> {
+        let mut learnt = self.trusted.clone();
+        while learnt.epoch() < epoch {
+            let ends = self.client.ends_from(learnt.lacks_end_of())?;
+            if ends.is_empty() {
+                break;
+            }
+            ends.iter().try_for_each(|end| learnt.learn(end)).map_err(|error| self.or_fork(error.into()))?;
+        }
+        if learnt.pin_ahead().is_none() {
+            self.file.iter().try_for_each(|file| file.keep(&learnt))?;
+            self.trusted = learnt;
+        }
         Ok(())
     }
 
-    /// Whether there was more to learn.
-    fn learn_more(&mut self) -> Result<bool, ClientError> {
-        let ends = self.client.ends_from(self.trusted.epoch())?;
-        for end in &ends {
-            self.trusted.follow(end)?;
+    /// Signatures that do not hold may be those of a chain that has left the known one: then its own ends of epochs show where.
+    fn or_fork(&self, error: ClientError) -> ClientError {
+        let unsigned =
+            matches!(error, ClientError::Proof(ProofError::Certificate(_) | ProofError::SetChange { .. }));
+        unsigned.then(|| self.find_fork()).flatten().map_or(error, ClientError::Proof)
+    }
+
+    fn find_fork(&self) -> Option<ProofError> {
+        let (mut known, mut from) = (self.trusted.clone(), self.trusted.first_epoch());
+        while from < self.trusted.epoch() {
+            let ends = self.client.ends_from(from).ok()?;
+            if let Err(error) = ends.iter().try_for_each(|end| known.learn(end)) {
+                return matches!(error, ProofError::Fork(_)).then_some(error);
+            }
+            from = ends.last()?.last.header.epoch.next();
         }
-        Ok(!ends.is_empty())
+        None
     }
 }
 
@@ -98,10 +167,6 @@ impl VerifyingClient {
 fn now() -> u64 {
     let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     u64::try_from(since.as_millis()).unwrap_or(u64::MAX)
-}
-
-const fn epoch_of(proof: &Proof) -> Epoch {
-    proof.block.header.epoch
 }
 
 impl Client {

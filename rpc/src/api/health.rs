@@ -18,8 +18,8 @@ impl NodeView {
     /// Whether blocks are committed, and if not, what is missing.
     #[must_use]
     pub fn health(&self) -> Health {
-        let node = self.status.borrow().clone();
-        judge(&node, &self.reader.tip(), now())
+        let (node, tip) = self.seated();
+        judge(&node, &tip, now())
     }
 }
 
@@ -38,9 +38,13 @@ fn judge(node: &NodeStatus, tip: &Tip, now: TimestampMs) -> Health {
     let present = set.validators().len() - absent.len();
     // What one validator says of itself is worth a look, and says nothing of the network.
     let (counting, hearsay) = (notes(node, tip, now), single_clocks(node, tip, now));
+    // Who lacks blocks may know only validators of long ago, whose keys nobody uses any more.
+    let is_behind = node.catching_up
+        && node.peers.iter().flat_map(|peer| &peer.said).any(|said| said.height > tip.height);
+    let steps = if is_behind { Vec::new() } else { next_steps(node, &absent, present.checked_sub(quorum)) };
     let (status, reason) = if let Some(halted) = &node.halted {
         (HealthStatus::Halted, Some(format!("This node takes no part: {halted}.")))
-    } else if present < quorum {
+    } else if present < quorum && !is_behind {
         (HealthStatus::NoQuorum, Some(no_quorum(&absent, node, present, quorum, now)))
     } else if node.catching_up {
         let reason = "This node lacks committed blocks and is fetching them.";
@@ -65,8 +69,46 @@ fn judge(node: &NodeStatus, tip: &Tip, now: TimestampMs) -> Health {
         quorum: count(quorum),
         present: count(present),
         absent,
-        notes: counting.into_iter().chain(hearsay).collect(),
+        notes: counting.into_iter().chain(hearsay).chain(steps).collect(),
     }
+}
+
+/// What to do about seats that are not heard. `spare`: how many more may fail; `None`: too many have.
+fn next_steps(node: &NodeStatus, absent: &[AbsentView], spare: Option<usize>) -> Vec<String> {
+    // This node says itself what it lacks, and another genesis document needs no other seat.
+    let gone = absent.iter().filter(|one| Some(one.validator) != node.me && one.chain_id.is_none());
+    let names: Vec<_> = gone.map(|one| shown(&one.name)).collect();
+    let (is, them, name) = match &names[..] {
+        [] => return Vec::new(),
+        [name] => ("is", "it", argument(name)),
+        _ => ("are", "them", "NAME"),
+    };
+    let gone = format!("{} {is} gone", names.join(", "));
+    let danger = match spare {
+        // An observer may merely be connected to few.
+        None if node.me.is_none() => return Vec::new(),
+        None => {
+            let last_resort = "No seat can change without a quorum. Only if so many disks or keys are lost for good that \
+                there will be none again: each survivor stops its node and runs `quorate validator seal`, which cannot be \
+                undone; `quorate genesis succeed` then carries the state into a new chain.";
+            return vec![last_resort.to_owned()];
+        }
+        Some(0) => format!("{gone}; one more and nothing is committed: start or replace {them} now."),
+        Some(spare) => format!("{gone}; {spare} more may fail and blocks are still committed."),
+    };
+    let ways = format!(
+        "A lost disk or key: its operator runs `quorate validator renew`. To replace it: a quorum runs `quorate validator \
+         approve CARD --for {name}`, then the newcomer `quorate validator join`. To go on without it: `quorate validator \
+         approve --remove {name}`, then `quorate validator remove`."
+    );
+    vec![danger, ways]
+}
+
+/// A name in a command that people paste into a shell. Members choose their names, so only a plain one goes there.
+fn argument(name: &str) -> &str {
+    let plain = name.starts_with(char::is_alphanumeric)
+        && name.chars().all(|c| c.is_alphanumeric() || "-_.".contains(c));
+    if plain { name } else { "NAME" }
 }
 
 fn no_quorum(
@@ -232,6 +274,37 @@ mod tests {
         for word in ["validator 1 (", "validator 2 (", "for 5 s", "3 are needed", "start 1 of them"] {
             assert!(reason.contains(word), "{word}: {reason}");
         }
+    }
+
+    #[test]
+    fn the_next_step_is_named_by_its_command() {
+        let notes = |node: &NodeStatus, tip: &Tip| judge(node, tip, NOW).notes.join(" ");
+        let mut node = NodeStatus { me: Some(ValidatorIndex(0)), ..hearing([true, true, false, true]) };
+        let one = notes(&node, &tip());
+        assert!(one.starts_with("validator-2 is gone; one more and nothing is committed"), "{one}");
+        for command in ["renew`", "approve CARD --for validator-2`", "join`", "approve --remove validator-2`"]
+        {
+            assert!(one.contains(&format!("`quorate validator {command}")) && !one.contains("seal"), "{one}");
+        }
+        let mut of_seven = node.clone();
+        of_seven.validators.extend([node.validators[0]; 3]);
+        let seven = Tip { validators: Arc::new(validator_set(7)), ..tip() };
+        assert!(notes(&of_seven, &seven).contains("is gone; 1 more may fail"));
+        node.validators[1].present = false;
+        let two = notes(&node, &tip());
+        assert!(two.contains("`quorate validator seal`") && !two.contains("renew"), "{two}");
+        assert_eq!(notes(&NodeStatus { me: None, ..node }, &tip()), "", "an observer cannot know");
+        assert_eq!(["bänk-c", "a; b", "--all"].map(argument), ["bänk-c", "NAME", "NAME"]);
+    }
+
+    #[test]
+    fn who_fetches_old_epochs_does_not_miss_their_validators() {
+        let peers = clocks_ahead(&[0]).peers;
+        let node =
+            NodeStatus { catching_up: true, me: Some(ValidatorIndex(0)), peers, ..hearing([false; 4]) };
+        let behind = judge(&node, &Tip { height: Height(1), ..tip() }, NOW);
+        assert_eq!((behind.status, behind.notes.len()), (HealthStatus::CatchingUp, 0));
+        assert_eq!(judge(&node, &tip(), NOW).status, HealthStatus::NoQuorum, "nobody has more");
     }
 
     #[test]

@@ -6,6 +6,7 @@
 //! | `reads.rs` | ledger reads off the async threads, so many at once |
 //! | `state.rs` | reads of the state, with their proofs |
 //! | `blocks.rs` | blocks, transactions, receipts, set changes, with their proofs |
+//! | `epochs.rs` | the history of the seats |
 //! | `node.rs` | what the node says of itself |
 //! | `health.rs` | why no block is committed |
 //! | `submission.rs` `handed_over.rs` | taking transactions; those taken lately |
@@ -16,6 +17,7 @@
 
 pub(crate) mod blocks;
 pub(crate) mod bulk;
+pub(crate) mod epochs;
 pub(crate) mod filter;
 pub(crate) mod handed_over;
 mod health;

@@ -43,7 +43,7 @@ impl Api {
 
     /// Why it is not ready to serve clients, if it is not.
     pub(crate) fn not_ready(&self, wanted: Ready) -> Option<String> {
-        let (node, tip) = (self.node(), self.view.reader.tip());
+        let (node, tip) = self.view.seated();
         let (height, quorum) = (tip.height, tip.validators.quorum().q());
         let heard = node.validators.iter().filter(|heard| heard.present).count();
         let behind = node.highest.0.saturating_sub(height.0);
@@ -105,7 +105,7 @@ impl Api {
 
     pub(crate) async fn consensus_state(self) -> Result<ConsensusView, ApiError> {
         let in_flight = self.ask(|answer| Question::InFlight { answer }).await?;
-        let (node, tip) = (self.node(), self.view.reader.tip());
+        let (node, tip) = self.view.seated();
         let heard = tip.validators.indices().zip(&node.validators);
         Ok(ConsensusView {
             height: tip.height.next(),

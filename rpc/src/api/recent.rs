@@ -83,6 +83,11 @@ impl Recent {
         self.past().blocks.iter().rev().filter(|block| block.epoch == epoch).take(most).copied().collect()
     }
 
+    /// The signers of the last blocks, whatever their epochs, newest first.
+    pub(crate) fn all_blocks(&self) -> Vec<Signers> {
+        self.past().blocks.iter().rev().copied().collect()
+    }
+
     /// The last seconds up to the one before `now`, which is over, oldest first.
     pub(crate) fn seconds(&self, now: TimestampMs) -> Vec<Second> {
         let (past, end) = (self.past(), now.0 / 1_000);

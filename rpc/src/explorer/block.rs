@@ -1,8 +1,8 @@
 //! One block.
 
 use super::layout::{number, table, text};
-use super::words::{account_link, block_link, count, full, set_of, short, time, transaction_link, validator};
-use super::{PageError, layout, lists, verify};
+use super::words::{account_link, block_link, count, full, short, time, transaction_link, validator};
+use super::{PageError, epochs, layout, lists, verify};
 use crate::api::Api;
 use crate::api::blocks::find_block;
 use crate::errors::ApiError;
@@ -23,7 +23,9 @@ pub(super) async fn page(State(api): State<Api>, Segment(at): Segment) -> Result
     let at: At = at.parse().map_err(ApiError::BadParameters)?;
     let read = move |reader: &Reader| Ok((find_block(reader, at)?, reader.tip()));
     let (committed, tip) = api.reads.run(read).await?;
-    let set = set_of(committed.block.header.epoch, (tip.epoch, &tip.validators));
+    let epoch = committed.block.header.epoch;
+    let sets = api.sets([epoch].into()).await?;
+    let set = sets.get(&epoch).ok_or(ApiError::Internal)?;
     let height = committed.block.header.height;
     Ok(layout::page(
         &format!("Block {height}"),
@@ -50,15 +52,15 @@ fn neighbours(height: Height, tip: Height) -> Markup {
     } }
 }
 
-fn header(committed: &CommittedBlock, set: Option<&ValidatorSet>) -> Markup {
+fn header(committed: &CommittedBlock, set: &ValidatorSet) -> Markup {
     let header = &committed.block.header;
     let bytes: usize = committed.block.transactions.iter().map(|t| t.bytes().len()).sum();
     layout::facts(&[
         ("Hash", full(&committed.block.hash().to_string())),
         ("Parent", full(&header.parent.to_string())),
         ("Time", time(header.timestamp_ms)),
-        ("Epoch", html! { (header.epoch) }),
-        ("Proposer", validator(header.proposer, set)),
+        ("Epoch", html! { a href={ "/explorer/" (epochs::place(header.epoch)) } { (header.epoch) } }),
+        ("Proposer", validator(header.proposer, Some(set))),
         ("Transactions", html! { (header.transaction_count) " (" (count(bytes, "byte")) ")" }),
         ("Transactions root", full(&header.transactions_root.to_string())),
         ("Parent result", full(&header.parent_result.to_string())),
@@ -66,38 +68,25 @@ fn header(committed: &CommittedBlock, set: Option<&ValidatorSet>) -> Markup {
     ])
 }
 
-fn certificate(committed: &CommittedBlock, set: Option<&ValidatorSet>) -> Markup {
+fn certificate(committed: &CommittedBlock, set: &ValidatorSet) -> Markup {
     let certificate = &committed.certificate;
     let signed = |index| certificate.signatures.iter().find(|one| one.validator == index);
     html! {
         p {
             (count(certificate.signatures.len(), "signature")) " in epoch " (certificate.epoch) ", view "
-            (certificate.view)
-            @if let Some(set) = set { "; " (set.quorum().q()) " make a quorum" }
-            "."
+            (certificate.view) "; " (set.quorum().q()) " make a quorum."
             @if !committed.path.is_empty() {
                 " It is the certificate of block " (block_link(certificate.height)) ", "
                 (count(committed.path.len(), "header")) " above, which binds this block."
             }
         }
-        @match set {
-            Some(set) => ul.signers {
-                @for (index, seat) in set.seats() {
-                    @match signed(index) {
-                        Some(one) => li.ok {
-                            "✓ " (shown(&seat.name)) " signed "
-                            (short(&hex::encode(one.signature.0)))
-                        },
-                        None => li.warn { "– " (shown(&seat.name)) " is not among the signers" },
-                    }
+        ul.signers {
+            @for (index, seat) in set.seats() {
+                @match signed(index) {
+                    Some(one) => li.ok { "✓ " (shown(&seat.name)) " signed " (short(&hex::encode(one.signature.0))) },
+                    None => li.warn { "– " (shown(&seat.name)) " is not among the signers" },
                 }
-            },
-            // The set of an earlier epoch is not at hand, so nobody can be said to be missing.
-            None => ul.signers {
-                @for one in certificate.signatures.iter() {
-                    li.ok { "✓ " (validator(one.validator, None)) " signed " (short(&hex::encode(one.signature.0))) }
-                }
-            },
+            }
         }
     }
 }
@@ -115,7 +104,7 @@ fn result(committed: &CommittedBlock) -> Markup {
 fn transactions(committed: &CommittedBlock) -> Markup {
     let all = &committed.block.transactions;
     if all.is_empty() {
-        return html! { p { "None: a heartbeat." } };
+        return html! { p { "None: a heartbeat, or the first block of an epoch." } };
     }
     let columns = [number("Place"), text("Transaction"), text("What"), text("Account"), text("Outcome")];
     let header = &committed.block.header;

@@ -5,26 +5,28 @@ use super::layout::{self, number, part, table, text};
 use super::live::Live;
 use super::words::{count, short, time, validator};
 use crate::api::Api;
+use crate::api::epochs::Sets;
 use crate::api::recent::VIEWS_MAX;
 use crate::errors::ApiError;
 use axum::extract::State;
 use maud::{Markup, html};
 use quorate_ledger::Tip;
 use quorate_rpc_types::node::{ConsensusView, EnteredView, InFlightView};
+use quorate_types::ValidatorIndex;
 use quorate_types::validator::ValidatorSet;
-use quorate_types::{Epoch, ValidatorIndex};
 
 pub(super) async fn page(State(api): State<Api>) -> Result<Markup, PageError> {
     Ok(layout::live_page("Consensus", Live::Consensus, &parts(&api).await?))
 }
 
 pub(super) async fn parts(api: &Api) -> Result<Markup, ApiError> {
-    let tip = api.view.reader.tip();
+    let (_, tip) = api.view.seated();
     let seen = api.clone().consensus_state().await?;
+    let sets = api.sets(seen.views.iter().map(|view| view.epoch).collect()).await?;
     Ok(html! {
         (part("view", "View", &view(&seen, &tip)))
         (part("flight", "Heights in flight", &in_flight(&seen, &tip.validators)))
-        (part("changes", "View changes", &changes(&seen.views, (tip.epoch, &tip.validators))))
+        (part("changes", "View changes", &changes(&seen.views, &sets)))
         p.neighbours { a href="/v1/consensus_state" { "JSON" } }
     })
 }
@@ -67,9 +69,9 @@ fn votes(of: &[ValidatorIndex], quorum: u32, set: &ValidatorSet) -> Markup {
     }
 }
 
-fn changes(views: &[EnteredView], known: (Epoch, &ValidatorSet)) -> Markup {
+fn changes(views: &[EnteredView], sets: &Sets) -> Markup {
     let row = |one: &EnteredView| {
-        let set = super::words::set_of(one.epoch, known);
+        let set = sets.get(&one.epoch);
         [time(one.since_ms), html! { (one.epoch) }, html! { (one.view) }, validator(one.primary, set)]
     };
     let columns = [text("Since"), number("Epoch"), number("View"), text("Led by")];

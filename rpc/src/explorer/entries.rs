@@ -18,10 +18,21 @@ use quorate_types::{AccountId, AssetId, OrganisationId};
 
 pub(super) async fn organisation(State(api): State<Api>, Segment(id): Segment) -> Result<Markup, PageError> {
     let id: OrganisationId = parse_id("id", &id)?;
-    let answer = api.clone().state(Organisation::new(id)).await?;
-    let (organisation, tip) = (&answer.value, api.view.reader.tip());
+    let tip = api.view.reader.tip();
     let seats = tip.validators.validators().iter().filter(|seat| seat.organisation == id);
     let names: Vec<_> = seats.map(|seat| shown(&seat.name).into_owned()).collect();
+    let answer = match api.clone().state(Organisation::new(id)).await {
+        // Genesis registers its members' organisations; a seat that is taken later registers none.
+        Err(ApiError::NotFound { .. }) if !names.is_empty() => {
+            let said = format!(
+                "It runs {}. No admin has registered it on the chain yet, so it has no accounts.",
+                names.join(", ")
+            );
+            return Ok(layout::message_page("Organisation", &said));
+        }
+        answer => answer?,
+    };
+    let organisation = &answer.value;
     let rows = [
         ("Id", full(&id.to_string())),
         ("Status", html! { (state(organisation.status)) }),

@@ -2,12 +2,11 @@
 
 use super::layout::{Column, number, table, text};
 use super::steps::kind;
-use super::words::{account_link, block_link, moment, set_of, short, transaction_link, validator};
+use super::words::{account_link, block_link, moment, short, transaction_link, validator};
+use crate::api::epochs::Sets;
 use maud::{Markup, html};
 use quorate_ledger::CommittedBlock;
 use quorate_rpc_types::block::{Outcome, ReceiptView, TransactionAnswer, TransactionView};
-use quorate_types::Epoch;
-use quorate_types::validator::ValidatorSet;
 use std::sync::Arc;
 
 const BLOCKS: [Column; 5] =
@@ -15,8 +14,8 @@ const BLOCKS: [Column; 5] =
 const TRANSACTIONS: [Column; 6] =
     [text("Transaction"), text("What"), text("Account"), text("Outcome"), number("Block"), text("Time")];
 
-/// Blocks; `known` names the validators of one epoch.
-pub(super) fn blocks(blocks: &[Arc<CommittedBlock>], known: (Epoch, &ValidatorSet)) -> Markup {
+/// Blocks; `sets` names the validators of their epochs.
+pub(super) fn blocks(blocks: &[Arc<CommittedBlock>], sets: &Sets) -> Markup {
     if blocks.is_empty() {
         return html! { p { "No block has been committed yet: blocks are made when there are transactions." } };
     }
@@ -27,7 +26,7 @@ pub(super) fn blocks(blocks: &[Arc<CommittedBlock>], known: (Epoch, &ValidatorSe
             short(&committed.block.hash().to_string()),
             html! { (header.transaction_count) },
             moment(header.timestamp_ms),
-            validator(header.proposer, set_of(header.epoch, known)),
+            validator(header.proposer, sets.get(&header.epoch)),
         ]
     };
     table("Blocks, newest first", BLOCKS, blocks.iter().map(row))

@@ -10,6 +10,7 @@
 //! | `entries.rs` | `/explorer/organisations/…`, `/assets/…`, `/data/…` |
 //! | `validators.rs` `consensus.rs` `mempool.rs` `network.rs` | what the node sees of the others, live |
 //! | `before.rs` | `/explorer/before`: the chain that this one succeeds, its blocks and transactions |
+//! | `epochs.rs` | `/explorer/epochs?before=`: the history of the seats |
 //! | `parameters.rs` | `/explorer/parameters` |
 //! | `verify.rs` | `/explorer/verify`: proofs, checked on the visitor's machine |
 //! | `send.rs` | `/explorer/send`: a transfer from a demo account, where there are some |
@@ -29,6 +30,7 @@ mod block;
 mod charts;
 mod consensus;
 mod entries;
+mod epochs;
 mod layout;
 mod lists;
 mod live;
@@ -134,6 +136,7 @@ pub(crate) fn routes(calls: &Arc<Calls>, explorer: Explorer) -> Router<Api> {
         .route("/data/{namespace}/{key}", get(entries::data))
         .route("/data/{namespace}/", get(entries::unnamed_data))
         .route("/validators", get(validators::page))
+        .route("/epochs", get(epochs::page))
         .route("/consensus", get(consensus::page))
         .route("/mempool", get(mempool::page))
         .route("/network", get(network::page))

@@ -13,7 +13,7 @@ pub(super) async fn page(State(api): State<Api>) -> Markup {
 }
 
 pub(super) fn parts(api: &Api) -> Markup {
-    let (peers, tip) = (api.net_info().peers, api.view.reader.tip());
+    let (peers, (_, tip)) = (api.net_info().peers, api.view.seated());
     let row = |peer: &PeerView| {
         let said = peer.said.as_ref();
         [

@@ -3,7 +3,7 @@
 use super::charts::bars;
 use super::layout::{self, part, table, text};
 use super::live::Live;
-use super::words::{count, full, moment, organisation_link, validator};
+use super::words::{count, full, moment, organisation_link, validator, with_commands};
 use super::{Explorer, PageError, before, lists};
 use crate::api::recent::{SECONDS_MAX, Second};
 use crate::api::{Api, now};
@@ -32,6 +32,7 @@ pub(super) async fn page(State(api): State<Explorer>) -> Result<Markup, PageErro
 
 pub(super) async fn parts(api: &Explorer) -> Result<Markup, ApiError> {
     let (tip, blocks) = api.reads.now(latest)?;
+    let sets = api.sets(blocks.iter().map(|one| one.block.header.epoch).collect()).await?;
     let organisations = api.reads.now(|reader| organisations(reader, &tip))?;
     let (status, health) = (api.status_at(&tip), api.health());
     Ok(html! {
@@ -39,7 +40,7 @@ pub(super) async fn parts(api: &Explorer) -> Result<Markup, ApiError> {
         @if let Some(old) = &api.before { section #before aria-label="The old chain" { (before::mention(old)) } }
         (part("now", "Now", &figures(api, &status)))
         (part("validators", "Validators", &validators(api, &health, &tip, &organisations)))
-        (part("blocks", "Latest blocks", &lists::blocks(&blocks, (tip.epoch, &tip.validators))))
+        (part("blocks", "Latest blocks", &lists::blocks(&blocks, &sets)))
         (part("transactions", "Latest transactions", &transactions(&blocks, !api.demo_accounts.is_empty())))
         (part("node", "This node", &node(&status, &tip)))
     })
@@ -75,7 +76,7 @@ fn sentence(health: &Health, seats: usize) -> Markup {
             }
         }
         @for note in health.notes.iter().filter(|note| Some(*note) != health.reason.as_ref()) {
-            p.badge.warn { (note) }
+            p.badge.warn { (with_commands(note)) }
         }
     }
 }

@@ -1,7 +1,8 @@
 //! Finds what a text names.
 
 use super::names::Names;
-use super::{Asked, Explorer, PageError, before, layout};
+use super::{Asked, Explorer, PageError, before, epochs, layout};
+use crate::api::SEARCH_TIME_MAX;
 use crate::errors::ApiError;
 use axum::extract::State;
 use axum::http::StatusCode;
@@ -9,9 +10,11 @@ use axum::response::{IntoResponse, Redirect, Response};
 use quorate_ledger::{LedgerError, Reader};
 use quorate_types::codec::Text;
 use quorate_types::state::{StateKey, StateValue, asset_id};
-use quorate_types::{AccountId, AssetId, BlockHash, Digest, Height, OrganisationId, TransactionId};
+use quorate_types::validator::Validator;
+use quorate_types::{AccountId, AssetId, BlockHash, Digest, Epoch, Height, OrganisationId, TransactionId};
 use serde::Deserialize;
 use std::sync::Arc;
+use std::time::Instant;
 
 /// Characters of the text that are repeated when nothing was found.
 const SHOWN_MAX: usize = 128;
@@ -79,7 +82,7 @@ fn by_hash(reader: &Reader, hash: Digest) -> Result<Option<String>, ApiError> {
             return Ok(Some(format!("{kind}/{hash}")));
         }
     }
-    Ok(None)
+    by_seat(reader, |seat| [seat.identity, seat.consensus, seat.network].iter().any(|key| key.0 == hash.0))
 }
 
 fn by_name(reader: &Reader, names: &Names, text: &str) -> Result<Option<String>, ApiError> {
@@ -105,6 +108,24 @@ fn by_name(reader: &Reader, names: &Names, text: &str) -> Result<Option<String>,
             if reader.get(&StateKey::Asset(id))?.is_some() {
                 return Ok(Some(format!("assets/{id}")));
             }
+        }
+    }
+    by_seat(reader, |seat| seat.name.eq_ignore_ascii_case(text))
+}
+
+/// The validators, if such a one has a seat; else the change that took its seat or its keys, as far back as the time allows.
+fn by_seat(reader: &Reader, is_it: impl Fn(&Validator) -> bool) -> Result<Option<String>, ApiError> {
+    let (began, last) = (Instant::now(), reader.tip().epoch);
+    for epoch in (0..=last.0).rev().map(Epoch) {
+        if reader.validators_of(epoch)?.is_some_and(|set| set.validators().iter().any(&is_it)) {
+            return Ok(Some(if epoch == last {
+                "validators".to_owned()
+            } else {
+                epochs::place(epoch.next())
+            }));
+        }
+        if began.elapsed() > SEARCH_TIME_MAX {
+            break;
         }
     }
     Ok(None)

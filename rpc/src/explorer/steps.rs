@@ -7,7 +7,7 @@ use maud::{Markup, html};
 use quorate_ledger::Reader;
 use quorate_types::instruction::Instruction;
 use quorate_types::receipt::Event;
-use quorate_types::state::{AccountStatus, AssetRules, Roles};
+use quorate_types::state::{AccountKey, AccountStatus, AssetRules, Roles};
 use quorate_types::text::shown;
 use quorate_types::validator::Card;
 use quorate_types::{AccountId, Digest, OrganisationId, PublicKey};
@@ -53,11 +53,7 @@ pub(super) fn instruction(reader: &Reader, actor: AccountId, instruction: &Instr
             "Register the account " (account_link(*account)) " as " (role_names(*roles)) (of_organisation(*of))
         },
         Instruction::SetAccountKeys { account, keys, threshold } => html! {
-            "Let " (account_link(*account)) " be acted for by "
-            @if keys.is_empty() { "the key that it is named after" } @else {
-                "keys that reach " (threshold) ":"
-                ul { @for key in keys.iter() { li { (full(&key.key.to_string())) ", weight " (key.weight) } } }
-            }
+            "Let " (account_link(*account)) " be acted for by " (acting_keys(keys, *threshold))
         },
         Instruction::SetAccountRoles { account, roles } => html! {
             "Make " (account_link(*account)) " " (role_names(*roles))
@@ -114,6 +110,15 @@ pub(super) fn instruction(reader: &Reader, actor: AccountId, instruction: &Instr
             html! { "Only if " (has_digest(data_link(*namespace, key), digest.as_ref())) }
         }
         Instruction::RequireHeightBelow { height } => html! { "Only below height " (height) },
+    }
+}
+
+fn acting_keys(keys: &[AccountKey], threshold: u16) -> Markup {
+    html! {
+        @if keys.is_empty() { "the key that it is named after" } @else {
+            "keys that reach " (threshold) ":"
+            ul { @for key in keys { li { (full(&key.key.to_string())) ", weight " (key.weight) } } }
+        }
     }
 }
 

@@ -3,6 +3,7 @@
 //   await quorateVerifier.load(fetch("verifier.wasm"));        // or the bytes themselves
 //   quorateVerifier.verify(savedText, genesisText);
 //   // { valid: true, chain_id, method, params, value, text, height, timestamp_ms } or { valid: false, chain_id, reason }
+//   quorateVerifier.verify(savedText, genesisText, { pin: "EPOCH:HASH", known });     // `known` of an earlier answer
 const quorateVerifier = (() => {
   let module = null;
 
@@ -24,10 +25,10 @@ const quorateVerifier = (() => {
       module = await WebAssembly.compile(given instanceof Response ? await given.arrayBuffer() : given);
     },
 
-    verify(savedText, genesisText) {
+    verify(savedText, genesisText, { pin, known } = {}) {
       if (!module) throw new Error("the verifier is not loaded");
       try {
-        return run([savedText, genesisText]);
+        return run([savedText, genesisText, pin ?? "", known ?? ""]);
       } catch (error) {
         return { valid: false, chain_id: null, reason: `The file is too much for this browser: ${error.message}.` };
       }

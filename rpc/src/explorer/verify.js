@@ -4,62 +4,107 @@
   const module = document.currentScript.dataset.verifier;
   const at = (id) => document.getElementById(id);
   const PINNED = "quorate-genesis";
+  const loaded = quorateVerifier.load(module ? fetch(module) : Uint8Array.from(atob(quorateModule), (c) => c.charCodeAt(0)));
   let genesis = null;
+  let chain = null;
   let saved = null;
+  // What the browser does not keep lasts as long as the page.
+  const unkept = new Map();
 
   const VERDICTS = { ok: "✓ Proven", warn: "⚠ Not checked yet", bad: "✗ Not proven" };
 
-  function show(verdict, why, detail) {
+  function show(verdict, why, detail, title = VERDICTS[verdict]) {
     const line = document.createElement("p");
     const word = document.createElement("strong");
     line.className = `badge ${verdict}`;
-    word.textContent = VERDICTS[verdict];
+    word.textContent = title;
     line.append(word, `: ${why}`);
     at("verdict").replaceChildren(line);
     at("value").hidden = !detail;
     at("value").textContent = detail ?? "";
   }
 
+  function add(tag, properties) {
+    at("verdict").append(Object.assign(document.createElement(tag), properties));
+  }
+
+  // Verifies by all that is known of the chain, and keeps what that teaches.
+  function verify() {
+    const name = `quorate-known-${chain}`;
+    const found = quorateVerifier.verify(saved ?? "", genesis, { pin: at("epoch").value.trim(), known: recall(name) });
+    if (found.known) remember(name, found.known);
+    const kept = unkept.has(name) ? "This browser does not keep that: note it, and pin it the next time." : "This browser keeps that.";
+    const known = recall(name) ? `The validators are known up to ${found.trusted}. ${kept}` : "No change of the validators is known yet.";
+    at("known").textContent = found.trusted ? known : found.reason;
+    at("forget").hidden = !recall(name);
+    return found;
+  }
+
+  function showFork({ reason, evidence }) {
+    show("bad", reason, null, evidence ? "✗ Not proven, a fork" : "✗ Evidence of a fork");
+    if (!evidence) return;
+    const href = URL.createObjectURL(new Blob([evidence], { type: "application/json" }));
+    add("a", { href, download: "quorate-fork.json", textContent: "Keep the evidence, and give it to the members" });
+  }
+
   function check() {
+    const found = genesis === null ? null : verify();
     if (saved === null) return;
-    if (genesis === null) return show("warn", "choose the genesis document that you trust.");
-    const found = quorateVerifier.verify(saved, genesis);
+    if (found === null) return show("warn", "choose the genesis document that you trust.");
+    if (found.forked) return showFork(found);
     if (!found.valid) return show("bad", found.reason);
     const time = new Date(found.timestamp_ms).toISOString().replace("T", " ").replace("Z", " UTC");
     const { prove, ...asked } = found.params;
     const question = [found.method, ...Object.entries(asked).map(([name, value]) => `${name} ${value}`)].join(", ");
     const answer = found.value === null ? "there is no such thing" : "this is the answer";
     show("ok", `asked for ${question}: ${answer}, as of block ${found.height}, ${time}.`, found.value && found.text);
+    if (found.ended === undefined) return;
+    const textContent = `⚠ Epoch ${found.ended}, whose keys signed this, is over. Who has stolen them since could have made this file.`;
+    add("p", { className: "badge warn", textContent });
   }
 
-  // What this site pinned; nothing where browsers may keep nothing. `null` forgets it.
-  function remember(text) {
+  // All pages that are opened from a disk share one memory: there any of them could plant a document. So they use none.
+  function recall(name) {
+    if (unkept.has(name) || !module) return unkept.get(name);
     try {
-      if (text) localStorage.setItem(PINNED, text);
-      if (text === null) localStorage.removeItem(PINNED);
-      return localStorage.getItem(PINNED);
+      return localStorage.getItem(name);
     } catch {
       return null;
     }
   }
 
-  function pin(text) {
-    const { chain_id: chain, reason } = quorateVerifier.verify("", text);
-    if (!chain) {
-      // Whoever has chosen another document no longer trusts the one before.
-      genesis = null;
-      if (module) remember(null);
-      at("pinned").textContent = `${reason} None is pinned.`;
-      return check();
+  // `null` forgets.
+  function remember(name, text) {
+    unkept.set(name, text);
+    if (!module) return;
+    try {
+      if (text === null) localStorage.removeItem(name);
+      else localStorage.setItem(name, text);
+      unkept.delete(name);
+    } catch {
+      // The storage is forbidden or full; the page says so.
     }
-    genesis = text;
-    at("pinned").textContent = `Pinned: chain ${chain}. Is it the one that your organisation was given?`;
-    if (module) remember(text);
+  }
+
+  function pin(text) {
+    const { chain_id: chosen, reason } = quorateVerifier.verify("", text);
+    // An epoch that was typed before any document is meant for this one.
+    const typed = chain ? "" : at("epoch").value.trim();
+    chain = chosen;
+    // Whoever has chosen another document no longer trusts the one before.
+    genesis = chain ? text : null;
+    remember(PINNED, genesis);
+    if (chain && typed) remember(`quorate-epoch-${chain}`, typed);
+    at("epoch").value = typed || (recall(`quorate-epoch-${chain}`) ?? "");
+    at("pinned").textContent = chain ? `Pinned: chain ${chain}. Is it the one that your organisation was given?` : `${reason} None is pinned.`;
+    at("known").textContent = "";
+    at("forget").hidden = true;
     check();
   }
 
   // Windows saves text in two ways that begin with a mark; everything else is UTF-8.
   async function read(file) {
+    await loaded;
     const bytes = new Uint8Array(await file.arrayBuffer());
     const [first, second] = bytes;
     const form = first === 0xff && second === 0xfe ? "utf-16le" : first === 0xfe && second === 0xff ? "utf-16be" : "utf-8";
@@ -76,12 +121,24 @@
     saved = await read(file);
     check();
   });
+  at("verify").addEventListener("submit", (event) => event.preventDefault());
+  at("epoch").addEventListener("change", () => {
+    if (chain) remember(`quorate-epoch-${chain}`, at("epoch").value.trim() || null);
+    check();
+  });
+  at("forget").addEventListener("click", () => {
+    remember(`quorate-known-${chain}`, null);
+    // The file at hand may be the very one that what was known has refused.
+    saved = null;
+    at("proof").value = "";
+    show("warn", "choose a proof.");
+    check();
+  });
 
-  await quorateVerifier.load(module ? fetch(module) : Uint8Array.from(atob(quorateModule), (c) => c.charCodeAt(0)));
-  // All pages that are opened from a disk share one memory: there any of them could plant a document.
+  await loaded;
   if (!module) return;
-  const known = remember();
-  if (known) pin(known);
+  const pinned = recall(PINNED);
+  if (pinned) pin(pinned);
 
   const take = document.createElement("button");
   take.type = "button";

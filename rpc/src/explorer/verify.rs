@@ -97,8 +97,12 @@ fn form() -> Markup {
             label for="genesis" { "Genesis document, which you trust" }
             input #genesis type="file" accept=".json,application/json";
             p.note #pinned role="status" { "None is pinned." }
-            label for="proof" { "Proof" }
-            input #proof type="file" accept=".json,application/json";
+            label for="epoch" { "A recent epoch, as a member read it out to you (optional)" }
+            input #epoch type="text" placeholder="EPOCH:HASH" autocomplete="off" spellcheck="false";
+            p.note #known role="status" {}
+            button #forget type="button" hidden { "Forget these validators" }
+            label for="proof" { "Proof, or evidence of a fork" }
+            input #proof type="file" accept=".json,.proof,application/json";
         }
         div #verdict role="status" {}
         pre #value hidden tabindex="0" aria-label="What is proven" {}

@@ -6,7 +6,7 @@ use quorate_types::genesis::NATIVE_SYMBOL;
 use quorate_types::state::{StateKey, StateValue};
 use quorate_types::text::{shown, shown_lines};
 use quorate_types::{
-    AccountId, Amount, AssetId, Epoch, Height, OrganisationId, TimestampMs, TransactionId, ValidatorIndex,
+    AccountId, Amount, AssetId, Height, OrganisationId, TimestampMs, TransactionId, ValidatorIndex,
     ValidatorSet,
 };
 
@@ -81,6 +81,11 @@ pub(super) fn data_link(namespace: AccountId, key: &[u8]) -> Markup {
     }
 }
 
+/// A sentence that has commands between backticks.
+pub(super) fn with_commands(sentence: &str) -> Markup {
+    html! { @for (place, part) in sentence.split('`').enumerate() { @if place % 2 == 1 { code { (part) } } @else { (part) } } }
+}
+
 /// "1 transaction", "2 transactions".
 pub(super) fn count(number: usize, one: &str) -> String {
     format!("{number} {one}{}", if number == 1 { "" } else { "s" })
@@ -105,11 +110,6 @@ pub(super) fn validator(index: ValidatorIndex, set: Option<&ValidatorSet>) -> Ma
         Some(validator) => html! { span title={ "validator " (index) } { (shown(&validator.name)) } },
         None => html! { "validator " (index) },
     }
-}
-
-/// The set, if it is the one of this epoch.
-pub(super) fn set_of(epoch: Epoch, known: (Epoch, &ValidatorSet)) -> Option<&ValidatorSet> {
-    (known.0 == epoch).then_some(known.1)
 }
 
 /// Bytes as text if they are UTF-8, with whatever is hidden in it written out, and as hex otherwise.

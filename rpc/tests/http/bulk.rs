@@ -80,7 +80,8 @@ fn outcomes_are_waited_for_and_come_block_by_block() {
     let count = OUTCOME_BLOCKS_MAX as u64 + 2;
     std::thread::scope(|scope| {
         let waiting = scope.spawn(|| outcomes(&node, &format!("from=1&wait_ms={}", u64::MAX)));
-        for nonce in 0..count {
+        // One of the blocks is the change of a seat.
+        for nonce in 0..count - 1 {
             let list = [bytes(&payment(nonce, 1))];
             assert_eq!(submit(&node, &list).json()["taken"], 1);
         }
@@ -93,7 +94,7 @@ fn outcomes_are_waited_for_and_come_block_by_block() {
     assert!(first.iter().map(|block| block.2.len()).sum::<usize>() < OUTCOME_TRANSACTIONS_MAX);
     let rest = outcomes(&node, &format!("from={}", OUTCOME_BLOCKS_MAX + 1));
     assert_eq!(rest.iter().map(|block| block.0.0).collect::<Vec<_>>(), [count - 1, count]);
-    assert_eq!(rest[1].2, [(payment(count - 1, 1).id(), true)]);
+    assert_eq!(rest[1].2, [(payment(count - 2, 1).id(), true)]);
     assert!(rest[0].1 < rest[1].1, "each with its time");
     assert_eq!(get(&node, "/v1/outcomes?from=0").refusal(), (400, "bad_parameters".into()));
     assert_eq!(get(&node, "/v1/outcomes").refusal(), (400, "bad_parameters".into()));

@@ -12,7 +12,7 @@ use quorate_types::proof::LightClient;
 use serde_json::json;
 use std::io::{BufRead, BufReader};
 
-fn page(node: &Node, path: &str, status: u16) -> String {
+pub(crate) fn page(node: &Node, path: &str, status: u16) -> String {
     let answer: Answer = get(node, path);
     assert_eq!(
         (answer.status, answer.header("content-type")),
@@ -30,7 +30,7 @@ fn commit(node: &Node, transaction: &Transaction) {
     result(node, "broadcast_tx_commit", &json!([hex::encode(transaction.bytes())]));
 }
 
-fn contains(html: &str, parts: &[&str]) {
+pub(crate) fn contains(html: &str, parts: &[&str]) {
     for part in parts {
         assert!(html.contains(part), "{part} is missing in {html}");
     }
@@ -51,7 +51,7 @@ fn the_overview_shows_the_chain() {
     contains(&html, &[&chain, "&lt;script&gt;alert(1)&lt;/script&gt;", "validator-3", "/explorer/blocks/75"]);
     contains(&html, &["2025-06-01 12:01:15", "all 4 validators take part"]);
     assert!(
-        html.contains("/explorer/blocks/66\"") && !html.contains("/explorer/blocks/65\""),
+        html.contains("/explorer/blocks/67\"") && !html.contains("/explorer/blocks/66\""),
         "the latest 10"
     );
     assert!(NAUGHTY.starts_with("<script"));
@@ -183,9 +183,6 @@ fn every_page_says_what_there_is_and_what_there_is_not() {
     for nonce in 0..30 {
         commit(&node, &payment(nonce, 1));
     }
-    let html = page(&node, "/explorer/validators", 200);
-    // Validator 2 never signs; a new epoch began after height 20.
-    contains(&html, &["signed 0 of the last 10 blocks", "signed 10 of the last 10 blocks", "recovers"]);
     let history = page(&node, &format!("/explorer/accounts/{}", alice()), 200);
     let (_, next) = history.split_once("rel=\"next\" href=\"").unwrap();
     let older = page(&node, next.split_once('"').unwrap().0, 200);

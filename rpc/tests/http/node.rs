@@ -82,6 +82,9 @@ pub(crate) fn healthy() -> NodeStatus {
     NodeStatus { voting: true, validators, ..NodeStatus::default() }
 }
 
+/// The key of the account that sends changes of seats.
+pub(crate) const CLERK: u8 = 99;
+
 /// The height at which seat 2 gets new keys, in a block of its own; epoch 1 begins after it.
 pub(crate) const LAST_OF_EPOCH: u64 = 20;
 
@@ -105,7 +108,7 @@ fn genesis() -> GenesisState {
         (StateKey::Validators, StateValue::Validators(Epoch(0), validators())),
         (StateKey::Account(alice()), StateValue::Account(rich)),
         (StateKey::Account(carol()), StateValue::Account(frozen)),
-        (StateKey::Account(key(9).public().into()), StateValue::Account(Account::default())),
+        (StateKey::Account(key(CLERK).public().into()), StateValue::Account(Account::default())),
     ]);
     GenesisState { chain: CHAIN, timestamp_ms: TimestampMs(START_MS), validators: validators(), entries }
 }
@@ -135,15 +138,37 @@ impl Node {
 
     /// One whose first block has these transactions; none make no block.
     pub(crate) fn with_block(change: impl FnOnce(&mut ServerConfig), first: Vec<Transaction>) -> Self {
-        Self::serving(false, change, first)
+        Self::serving(false, change, |worker| {
+            if !first.is_empty() {
+                worker.commit(first);
+            }
+        })
+    }
+
+    /// One whose ledger has a past.
+    pub(crate) fn after(past: impl FnOnce(&mut Ledger)) -> Self {
+        let node = Self::serving(
+            false,
+            |_| {},
+            |worker| {
+                past(&mut worker.ledger);
+                worker.committed.send_replace(worker.ledger.tip().height);
+            },
+        );
+        node.status.send_modify(|status| status.epoch = node.reader.tip().epoch);
+        node
     }
 
     /// Its server is the operator's.
     pub(crate) fn for_operator(change: impl FnOnce(&mut ServerConfig)) -> Self {
-        Self::serving(true, change, Vec::new())
+        Self::serving(true, change, |_| {})
     }
 
-    fn serving(operator: bool, change: impl FnOnce(&mut ServerConfig), first: Vec<Transaction>) -> Self {
+    fn serving(
+        operator: bool,
+        change: impl FnOnce(&mut ServerConfig),
+        past: impl FnOnce(&mut Worker),
+    ) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let opened = Ledger::open(folder.path(), &genesis()).unwrap();
         let mut config = ServerConfig::new((Ipv4Addr::LOCALHOST, 0).into());
@@ -178,9 +203,7 @@ impl Node {
         }));
         let mut worker =
             Worker { ledger: opened.ledger, committed, conduct: Arc::clone(&conduct), seen: Vec::new() };
-        if !first.is_empty() {
-            worker.commit(first);
-        }
+        past(&mut worker);
         std::thread::spawn(move || worker.run(submissions));
         let (stop, server) = (Some(stop), Some(server));
         Self { address, reader: opened.reader, status, conduct, stop, server, runtime, _folder: folder }
@@ -261,7 +284,7 @@ impl Worker {
         let tip = self.ledger.tip();
         if tip.height.next() == Height(LAST_OF_EPOCH) {
             let change = change_seat(CHAIN, &tip.validators, Some(2), Some((2, 9)), tip.timestamp_ms.next());
-            self.commit_block(block_by(&self.ledger, &key(9), change));
+            self.commit_block(block_by(&self.ledger, &key(CLERK), change));
         }
         self.commit_block(next_block(&self.ledger, transactions));
     }

@@ -8,7 +8,9 @@ use quorate_rpc_client::{
     Client, ClientError, RpcError, SavedProof, Unproven, VerifyingClient, check_block, check_state,
 };
 use quorate_rpc_types::block::{Block, BlockByHash, BlockCall, BlockResults, HeaderAt, Light, LightView, Tx};
-use quorate_rpc_types::state::{Account, ConsensusParams, Data, Document, QueryState, StateCall, Validators};
+use quorate_rpc_types::state::{
+    Account, ConsensusParams, Data, Document, QueryState, SeatOf, StateCall, Validators,
+};
 use quorate_rpc_types::{At, Call};
 use quorate_types::codec::{Bytes, encode};
 use quorate_types::instruction::Instruction;
@@ -107,6 +109,7 @@ fn all_kinds(node: &Node) -> Vec<(String, Judge)> {
         of_state(node, QueryState::new(Hexed(StateKey::Asset(AssetId([1; 32]))))),
         of_state(node, ConsensusParams::new()),
         of_state(node, Validators::default()),
+        of_state(node, SeatOf::new(validators().validators()[1].identity)),
         of_block(node, Block { height: at, prove: true }),
         of_block(node, BlockByHash { hash, prove: true }),
         of_block(node, BlockResults { height: at, prove: true }),
@@ -144,7 +147,7 @@ fn every_flipped_byte_is_refused_or_means_the_same() {
 type Lie = dyn Fn(&str, &mut Value) + Send + Sync;
 
 /// A server that passes on what it is asked, and changes the answers: by the method, the whole response.
-fn liar(node: &Node, lie: Arc<Mutex<Box<Lie>>>) -> String {
+pub(crate) fn liar(node: &Node, lie: Arc<Mutex<Box<Lie>>>) -> String {
     let (listener, honest) = (TcpListener::bind("127.0.0.1:0").unwrap(), node.url("/"));
     let url = format!("http://{}", listener.local_addr().unwrap());
     std::thread::spawn(move || {

@@ -29,6 +29,11 @@ pub trait BlockCall: Call<Answer = BlockAnswer<Self::Value>> {
     #[must_use]
     fn proven(self) -> Self;
 
+    /// Whether it asks for the latest block, whichever that is.
+    fn wants_latest(&self) -> bool {
+        false
+    }
+
     /// What follows from a proof, once that has been verified.
     ///
     /// # Errors
@@ -418,6 +423,10 @@ fn whole_block(proof: &Proof) -> Result<BlockView, ProofError> {
 impl BlockCall for Block {
     type Value = BlockView;
 
+    fn wants_latest(&self) -> bool {
+        self.height == At::Latest
+    }
+
     fn proven(self) -> Self {
         Self { prove: true, ..self }
     }
@@ -447,6 +456,10 @@ impl BlockCall for BlockByHash {
 impl BlockCall for BlockResults {
     type Value = ResultsView;
 
+    fn wants_latest(&self) -> bool {
+        self.height == At::Latest
+    }
+
     fn proven(self) -> Self {
         Self { prove: true, ..self }
     }
@@ -462,6 +475,10 @@ impl BlockCall for BlockResults {
 
 impl BlockCall for HeaderAt {
     type Value = HeaderView;
+
+    fn wants_latest(&self) -> bool {
+        self.height == At::Latest
+    }
 
     fn proven(self) -> Self {
         Self { prove: true, ..self }

@@ -4,8 +4,8 @@
 //! serde_json also takes a struct from an array of its fields' values, and so has code for both; here a struct is an
 //! object, and nothing else.
 
-use serde::de::value::{MapAccessDeserializer, MapDeserializer, SeqDeserializer};
-use serde::de::{Deserializer, Error as _, IntoDeserializer, MapAccess, SeqAccess, Visitor};
+use serde::de::value::{BorrowedStrDeserializer, MapAccessDeserializer, SeqDeserializer};
+use serde::de::{DeserializeSeed, Deserializer, Error as _, IntoDeserializer, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, forward_to_deserialize_any};
 use serde_json::{Error, Map, Number, Value};
 
@@ -35,7 +35,7 @@ pub fn fits(json: &[u8]) -> bool {
 ///
 /// # Errors
 /// When it is no such JSON, or too much.
-pub(crate) fn parse(text: &str) -> Result<Value, Error> {
+pub fn parse(text: &str) -> Result<Value, Error> {
     if !fits(text.as_bytes()) {
         return Err(Error::custom(format_args!("more than {VALUES_MAX} values")));
     }
@@ -113,6 +113,12 @@ pub(crate) fn read<'de, T: Deserialize<'de>>(json: &'de Value) -> Result<T, Erro
     T::deserialize(Json(json))
 }
 
+/// What reads a type from this JSON.
+#[must_use]
+pub fn reader(json: &Value) -> impl Deserializer<'_, Error = Error> {
+    Json(json)
+}
+
 /// JSON to read a type from.
 #[derive(Clone, Copy)]
 struct Json<'de>(&'de Value);
@@ -125,15 +131,45 @@ impl<'de> IntoDeserializer<'de, Error> for Json<'de> {
     }
 }
 
-/// One iterator for all: a closure's type would be another one at each place.
-type Fields<'de> = MapDeserializer<'de, Box<dyn Iterator<Item = (&'de str, Json<'de>)> + 'de>, Error>;
+/// The fields of an object. What does not depend on a field's type stays out of line, so that it is there once.
+struct Fields<'de> {
+    rest: serde_json::map::Iter<'de>,
+    value: &'de Value,
+}
 
+impl<'de> Fields<'de> {
+    #[inline(never)]
+    fn advance(&mut self) -> Option<&'de str> {
+        let (name, value) = self.rest.next()?;
+        self.value = value;
+        Some(name)
+    }
+}
+
+impl<'de> MapAccess<'de> for Fields<'de> {
+    type Error = Error;
+
+    fn next_key_seed<K: DeserializeSeed<'de>>(&mut self, seed: K) -> Result<Option<K::Value>, Error> {
+        self.advance().map(|name| seed.deserialize(BorrowedStrDeserializer::new(name))).transpose()
+    }
+
+    fn next_value_seed<V: DeserializeSeed<'de>>(&mut self, seed: V) -> Result<V::Value, Error> {
+        seed.deserialize(Json(self.value))
+    }
+}
+
+#[inline(never)]
 fn fields(object: &Map<String, Value>) -> Fields<'_> {
-    MapDeserializer::new(Box::new(object.iter().map(|(name, value)| (name.as_str(), Json(value)))))
+    Fields { rest: object.iter(), value: &Value::Null }
+}
+
+#[inline(never)]
+fn unexpected(what: &str) -> Error {
+    Error::custom(format_args!("expected {what}"))
 }
 
 fn expected<T>(what: &str) -> Result<T, Error> {
-    Err(Error::custom(format_args!("expected {what}")))
+    Err(unexpected(what))
 }
 
 /// Methods that read a value as another method does.

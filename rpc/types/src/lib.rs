@@ -7,6 +7,9 @@
 //! | `block.rs` | reads of blocks, transactions and receipts, likewise |
 //! | `proven.rs` | answers that are believed only as far as their proofs go |
 //! | `saved.rs` | a question, its answer and all that proves it, in a file |
+//! | `fork.rs` | evidence of a fork, in a file |
+//! | `known.rs` | what a light client has learnt, as it is kept |
+//! | `epochs.rs` | the history of the seats |
 //! | `json.rs` | JSON of strangers, bounded; types from it, with little code for each |
 //! | `error.rs` | how a node refuses, and why an answer is not believed |
 //! | `node.rs` | what a node says of itself, which nothing proves |
@@ -18,8 +21,11 @@
 
 pub mod block;
 pub mod call;
+pub mod epochs;
 mod error;
-mod json;
+mod fork;
+pub mod json;
+mod known;
 pub mod node;
 pub mod proven;
 mod saved;
@@ -29,5 +35,7 @@ pub mod submit;
 
 pub use call::{At, Call};
 pub use error::{RpcError, Unproven};
+pub use fork::{Saved, SavedFork, fork_in_words};
 pub use json::{VALUES_MAX, fits};
+pub use known::resume;
 pub use saved::{SAVED_BYTES_MAX, SavedProof};

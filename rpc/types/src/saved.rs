@@ -78,11 +78,7 @@ impl SavedProof {
     /// # Errors
     /// [`Unproven::Saved`] when it is too long, or not of this form.
     pub fn from_json(json: &str) -> Result<Self, Unproven> {
-        if json.len() > SAVED_BYTES_MAX {
-            return Err(Unproven::Saved(format!("longer than {SAVED_BYTES_MAX} bytes")));
-        }
-        let json = json::parse(json).map_err(unsound)?;
-        json::read(&json).map_err(unsound)
+        json::read(&parse(json)?).map_err(unsound)
     }
 
     /// What it proves to whoever trusts a genesis document; `null`: there is no such thing.
@@ -90,13 +86,19 @@ impl SavedProof {
     /// # Errors
     /// [`Unproven::Proof`] when it does not hold; [`Unproven::Saved`] when it is of another form.
     pub fn verify(&self, mut trusted: LightClient) -> Result<Verified<Value>, Unproven> {
+        self.verify_learning(&mut trusted)
+    }
+
+    /// The same; `trusted` learns the file's changes of the validators on the way, to be kept if all holds.
+    ///
+    /// # Errors
+    /// As [`Self::verify`].
+    pub fn verify_learning(&self, trusted: &mut LightClient) -> Result<Verified<Value>, Unproven> {
         if self.quorate_proof != FORMAT {
             return Err(Unproven::Saved(format!("form {}, this program knows {FORMAT}", self.quorate_proof)));
         }
-        // Whoever knows later epochs needs not be told of earlier ones.
-        let known = trusted.epoch();
-        for end in self.light.iter().skip_while(|end| end.last.header.epoch < known) {
-            trusted.follow(end)?;
+        for end in &self.light {
+            trusted.learn(end)?;
         }
         // One function for each kind of answer, and whether that says when it was so; all else is the same for all.
         let (read, of_state): (Read, _) = match self.method.as_str() {
@@ -118,7 +120,7 @@ impl SavedProof {
             other => return Err(Unproven::Saved(format!("answers of {other:?} have no proof"))),
         };
         let proof = self.proof()?;
-        proof.verify(&trusted)?;
+        proof.verify(trusted)?;
         let proven = Verified::new(read(self, &proof)?, &proof);
         self.agreed(proven, of_state)
     }
@@ -127,7 +129,11 @@ impl SavedProof {
         json::read(&self.params).map_err(unsound)
     }
 
-    fn proof(&self) -> Result<Proof, Unproven> {
+    /// The answer's proof. Nothing is verified.
+    ///
+    /// # Errors
+    /// When there is none.
+    pub fn proof(&self) -> Result<Proof, Unproven> {
         match (&self.result, &self.error) {
             (Some(result), None) => {
                 let proof = result.get("proof").ok_or_else(nothing)?;
@@ -165,7 +171,15 @@ impl SavedProof {
     }
 }
 
-fn unsound(error: serde_json::Error) -> Unproven {
+/// The JSON of a file.
+pub(crate) fn parse(text: &str) -> Result<Value, Unproven> {
+    if text.len() > SAVED_BYTES_MAX {
+        return Err(Unproven::Saved(format!("longer than {SAVED_BYTES_MAX} bytes")));
+    }
+    json::parse(text).map_err(unsound)
+}
+
+pub(crate) fn unsound(error: serde_json::Error) -> Unproven {
     Unproven::Saved(error.to_string())
 }
 

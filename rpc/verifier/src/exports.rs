@@ -5,25 +5,27 @@
 use std::cell::RefCell;
 
 thread_local! {
-    /// The bytes of the saved proof and of the genesis document.
-    static INPUTS: RefCell<[Vec<u8>; 2]> = const { RefCell::new([Vec::new(), Vec::new()]) };
+    /// The bytes of the saved proof, the genesis document, the pin, and what is known.
+    static INPUTS: RefCell<[Vec<u8>; 4]> = const { RefCell::new([const { Vec::new() }; 4]) };
     static ANSWER: RefCell<String> = const { RefCell::new(String::new()) };
 }
 
-/// Appends a byte to an input: 0 is the saved proof, all others the genesis document.
+/// Appends a byte to an input, by its place among them.
 #[unsafe(no_mangle)]
 extern "C" fn put(input: u32, byte: u32) {
-    INPUTS.with_borrow_mut(|[saved, genesis]| {
-        let input = if input == 0 { saved } else { genesis };
-        input.push(byte.to_le_bytes()[0]);
+    INPUTS.with_borrow_mut(|inputs| {
+        if let Some(input) = inputs.get_mut(input as usize) {
+            input.push(byte.to_le_bytes()[0]);
+        }
     });
 }
 
 /// Verifies what was put, and forgets it. Gives the length of the answer in bytes.
 #[unsafe(no_mangle)]
 extern "C" fn verify() -> u32 {
-    let [saved, genesis] = INPUTS.take();
-    let answer = crate::verify(&saved, &genesis);
+    let [saved, genesis, pin, known] = INPUTS.take();
+    let (pin, known) = (String::from_utf8_lossy(&pin), String::from_utf8_lossy(&known));
+    let answer = crate::verify_trusting(&saved, &genesis, &pin, &known);
     let length = answer.len() as u32;
     ANSWER.set(answer);
     length

@@ -10,10 +10,12 @@
 mod exports;
 mod reason;
 
-use quorate_genesis::Genesis;
-use quorate_rpc_types::{SavedProof, Unproven};
+use quorate_genesis::{DOCUMENT_BYTES_MAX, Genesis, GenesisError};
+use quorate_rpc_types::json::{parse, reader};
+use quorate_rpc_types::{Saved, SavedFork, Unproven, fork_in_words, resume};
+use quorate_types::proof::{LightClient, Pin, ProofError};
 use quorate_types::text::{self, shown_lines};
-use serde_json::{Value, json};
+use serde_json::{Map, Value, json};
 
 /// What a saved proof proves to whoever trusts a genesis document, both as the bytes of their files: any bytes, of which
 /// at most [`quorate_rpc_types::SAVED_BYTES_MAX`] and [`quorate_genesis::DOCUMENT_BYTES_MAX`] are read.
@@ -23,41 +25,121 @@ use serde_json::{Value, json};
 /// genesis document is unsound.
 #[must_use]
 pub fn verify(saved: &[u8], genesis: &[u8]) -> String {
-    let unsound = |why: String| refusal(&Value::Null, &format!("This is no sound genesis document: {why}."));
-    let answer = match text::read(genesis.to_vec()) {
-        Err(error) => unsound(error.to_string()),
-        Ok(genesis) => match (Genesis::from_json(&genesis), text::read(saved.to_vec())) {
-            (Err(error), _) => unsound(error.to_string()),
-            (Ok(genesis), Ok(saved)) => judge(&saved, &genesis),
-            (Ok(genesis), Err(error)) => {
-                refusal(&json!(genesis.chain_id()), &reason::of(&Unproven::Saved(error.to_string())))
-            }
-        },
-    };
-    answer.to_string()
+    let mut answer = answer(saved, genesis, "", "");
+    // Who keeps nothing is spared what there is to keep.
+    answer.retain(|name, _| name != "known" && name != "trusted");
+    Value::Object(answer).to_string()
 }
 
-fn judge(saved: &str, genesis: &Genesis) -> Value {
-    let chain = json!(genesis.chain_id());
-    let verified = SavedProof::from_json(saved).and_then(|saved| {
-        let verified = saved.verify(genesis.to_light_client())?;
-        Ok((saved, verified))
+/// The same for whoever also has a `pin` (`EPOCH:HASH`), or `known` from an earlier answer; either may be empty.
+///
+/// | more in the answer | when | what |
+/// | --- | --- | --- |
+/// | `trusted` | pin and `known` are sound | the last epoch that is known, as a pin |
+/// | `known` | a valid proof taught more | a text to keep, and to bring the next time |
+/// | `ended` | a valid proof's epoch is known to be over | that epoch |
+/// | `forked` | the file is evidence of a fork, or contradicts `known` | the finding; `valid` is false |
+/// | `evidence` | it contradicts `known` | the text of a file that shows the fork |
+#[must_use]
+pub fn verify_trusting(saved: &[u8], genesis: &[u8], pin: &str, known: &str) -> String {
+    Value::Object(answer(saved, genesis, pin, known)).to_string()
+}
+
+fn answer(saved: &[u8], genesis: &[u8], pin: &str, known: &str) -> Map<String, Value> {
+    let mut answer = Answer(Map::new());
+    answer.set("chain_id", Value::Null);
+    let judged = trust(genesis, pin, known, &mut answer).and_then(|trusted| {
+        answer.trusts(&trusted);
+        judge(saved, trusted, &mut answer)
     });
-    match verified {
-        Ok((saved, verified)) => json!({
-            "valid": true,
-            "chain_id": chain,
-            "method": saved.method,
-            "params": saved.params,
-            "value": verified.value,
-            "text": shown_lines(&format!("{:#}", verified.value)),
-            "height": verified.height,
-            "timestamp_ms": verified.timestamp_ms,
-        }),
-        Err(error) => refusal(&chain, &reason::of(&error)),
+    answer.set("valid", judged.is_ok().into());
+    if let Err(reason) = judged {
+        answer.set("reason", reason.into());
+    }
+    answer.0
+}
+
+/// The answer, while it grows.
+struct Answer(Map<String, Value>);
+
+impl Answer {
+    fn set(&mut self, name: &str, value: Value) {
+        self.0.insert(name.to_owned(), value);
+    }
+
+    fn trusts(&mut self, trusted: &LightClient) {
+        let epoch = trusted.epoch();
+        if let Ok(set) = trusted.validators(epoch) {
+            self.set("trusted", json!(Pin { epoch, set: set.hash() }));
+        }
     }
 }
 
-fn refusal(chain: &Value, reason: &str) -> Value {
-    json!({ "valid": false, "chain_id": chain, "reason": reason })
+/// Whom the visitor believes; or a sentence.
+fn trust(genesis: &[u8], pin: &str, known: &str, answer: &mut Answer) -> Result<LightClient, String> {
+    let unsound = |why: String| format!("This is no sound genesis document: {why}.");
+    let genesis = text::read(genesis.to_vec()).map_err(|error| unsound(error.to_string()))?;
+    let mut trusted = read_genesis(&genesis).map_err(|error| unsound(error.to_string()))?.to_light_client();
+    answer.set("chain_id", json!(trusted.chain()));
+    if !known.is_empty() {
+        trusted = resume(known, &trusted)
+            .map_err(|why| format!("What this browser has kept is damaged: {why}."))?;
+    }
+    if pin.is_empty() {
+        return Ok(trusted);
+    }
+    let pin: Pin = pin.parse().map_err(|error| format!("The pinned epoch cannot be read: {error}."))?;
+    trusted.pinned(pin).map_err(|error| reason::of(&error.into()))
+}
+
+fn read_genesis(text: &str) -> Result<Genesis, GenesisError> {
+    if text.len() > DOCUMENT_BYTES_MAX {
+        return Err(GenesisError::TooLong { max: DOCUMENT_BYTES_MAX });
+    }
+    let json = parse(text)?;
+    Genesis::from_parsed(&json, reader(&json))
+}
+
+/// Puts what the file proves into the answer; or says in a sentence why it proves no answer.
+fn judge(saved: &[u8], mut trusted: LightClient, answer: &mut Answer) -> Result<(), String> {
+    let text = text::read(saved.to_vec()).map_err(|error| Unproven::Saved(error.to_string()));
+    let saved = match text.and_then(|text| Saved::from_json(&text)).map_err(|error| reason::of(&error))? {
+        Saved::Proof(saved) => saved,
+        Saved::Fork(fork) => return Err(show_fork(&fork, trusted, answer)),
+    };
+    let before = trusted.epoch();
+    let verified = match saved.verify_learning(&mut trusted) {
+        Err(Unproven::Proof(ProofError::Fork(fork))) => {
+            let fork = SavedFork::new(*fork, &trusted).map_err(|error| reason::of(&error.into()))?;
+            answer.set("evidence", format!("{:#}\n", json!(fork)).into());
+            return Err(show_fork(&fork, trusted, answer));
+        }
+        verified => verified.map_err(|error| reason::of(&error))?,
+    };
+    if trusted.epoch() > before {
+        answer.trusts(&trusted);
+        answer.set("known", json!(trusted).to_string().into());
+    }
+    if let Ok(proof) = saved.proof()
+        && proof.block.header.epoch < trusted.epoch()
+    {
+        answer.set("ended", proof.block.header.epoch.0.into());
+    }
+    answer.set("method", saved.method.into());
+    answer.set("params", saved.params);
+    answer.set("text", shown_lines(&format!("{:#}", verified.value)).into());
+    answer.set("value", verified.value);
+    answer.set("height", verified.height.0.into());
+    answer.set("timestamp_ms", verified.timestamp_ms.0.into());
+    Ok(())
+}
+
+fn show_fork(fork: &SavedFork, trusted: LightClient, answer: &mut Answer) -> String {
+    match fork.verify(trusted) {
+        Ok(forked) => {
+            answer.set("forked", json!(forked));
+            fork_in_words(&forked)
+        }
+        Err(error) => reason::of(&error),
+    }
 }

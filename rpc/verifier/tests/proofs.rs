@@ -20,7 +20,7 @@ use quorate_types::validator::{Card, SeatChange, Validator};
 use quorate_types::{
     AccountId, Amount, AssetId, Epoch, Height, Nonce, OrganisationId, TimestampMs, Transaction,
 };
-use quorate_verifier::verify;
+use quorate_verifier::{verify, verify_trusting};
 use serde_json::{Value, json};
 use std::path::Path;
 use tempfile::TempDir;
@@ -276,5 +276,30 @@ fn samples_are_still_read() {
             assert_eq!(said["valid"], true, "{name}: {said}");
             assert_eq!(said, chain.judge(&text), "{name} by version {rules} of the rules");
         }
+    }
+}
+
+#[test]
+fn what_one_answer_teaches_is_known_to_the_next_and_a_pin_is_held_to() {
+    let chain = Chain::new();
+    let (genesis, new, old) =
+        (chain.genesis.to_json().unwrap(), chain.state(Account::new(bob())), chain.tx());
+    let judge = |saved: &str, pin: &str, known: &str| -> Value {
+        serde_json::from_str(&verify_trusting(saved.as_bytes(), genesis.as_bytes(), pin, known)).unwrap()
+    };
+    let first = judge(&new, "", "");
+    let (pin, known) = (first["trusted"].as_str().unwrap(), first["known"].as_str().unwrap());
+    assert_eq!((judge(&old, "", "").get("ended"), &judge(&old, "", known)["ended"]), (None, &json!(0)));
+    assert_eq!(judge(&new, pin, "")["valid"], true);
+    let wrong = &*format!("1:{}", "ab".repeat(32));
+    for (saved, pin, known, why) in [
+        (&old, pin, "", "too old"),
+        (&new, wrong, "", "not the pinned"),
+        (&new, wrong, known, "not the pinned"),
+        (&new, "1", "", "colon"),
+        (&new, "", &known[1..], "damaged"),
+    ] {
+        let said = judge(saved, pin, known);
+        assert!(said["reason"].as_str().unwrap().contains(why) && said.get("known").is_none(), "{said}");
     }
 }

@@ -75,7 +75,7 @@ fn cases(
     let no = || json!({ "colour": "red" });
     let mut pay = || wallet.transfer(SecretKey::from_seed(&[9; 32]).public().into(), 1);
     let (first, second, third, next) = (pay(), pay(), pay(), pay());
-    BTreeMap::from([
+    let mut all = BTreeMap::from([
         ("health", case(json!({}), no(), "bad_parameters")),
         ("status", case(json!({}), no(), "bad_parameters")),
         ("net_info", case(json!({}), no(), "bad_parameters")),
@@ -85,10 +85,8 @@ fn cases(
         ("unconfirmed_txs", case(json!({ "page": 1 }), json!({ "page": "one" }), "bad_parameters")),
         ("consensus_params", case(json!({ "prove": true }), json!({ "height": 9999 }), "pruned")),
         ("rules", case(json!({ "prove": true }), json!({ "height": 9999 }), "pruned")),
-        ("validators", case(json!({ "per_page": 2 }), json!({ "min_height": -1 }), "bad_parameters")),
         ("account", case(json!({ "address": address }), json!({ "address": nothing }), "not_found")),
         ("asset", case(json!({ "id": asset }), json!({ "id": nothing }), "not_found")),
-        ("organisation", case(json!({ "id": organisation(node) }), json!({ "id": nothing }), "not_found")),
         (
             "data",
             case(
@@ -134,13 +132,21 @@ fn cases(
             "broadcast_evidence",
             case(json!({ "evidence": evidence }), json!({ "evidence": "01" }), "bad_parameters"),
         ),
-    ])
+    ]);
+    all.extend(of_members(node));
+    all
 }
 
-/// Of the genesis document's first organisation.
-fn organisation(node: &Client) -> Value {
-    let seats = node.ask(&Validators::default()).unwrap();
-    json!(seats.value.validators[0].validator.organisation)
+/// Of the methods about members and their seats.
+fn of_members(node: &Client) -> [(&'static str, Case); 4] {
+    let first = node.ask(&Validators::default()).unwrap().value.validators.remove(0).validator;
+    let nothing = "ee".repeat(32);
+    [
+        ("validators", case(json!({ "per_page": 2 }), json!({ "min_height": -1 }), "bad_parameters")),
+        ("organisation", case(json!({ "id": first.organisation }), json!({ "id": nothing }), "not_found")),
+        ("seat", case(json!({ "identity": first.identity }), json!({ "identity": nothing }), "not_found")),
+        ("epochs", case(json!({ "before": 1 }), json!({ "before": "x" }), "bad_parameters")),
+    ]
 }
 
 /// Two Prepares of one validator for one view and height.

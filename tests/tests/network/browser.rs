@@ -30,7 +30,7 @@ pub(crate) struct Browser {
     session: String,
     client: Client,
     runtime: Runtime,
-    _folder: tempfile::TempDir,
+    folder: tempfile::TempDir,
 }
 
 impl Browser {
@@ -61,8 +61,7 @@ impl Browser {
         let mut builder = ClientBuilder::new(hyper_util::client::legacy::connect::HttpConnector::new());
         let client = runtime.block_on(builder.capabilities(capabilities).connect(&url)).unwrap();
         let id = runtime.block_on(client.session_id()).unwrap().unwrap();
-        let browser =
-            Self { driver, session: format!("{url}/session/{id}"), client, runtime, _folder: folder };
+        let browser = Self { driver, session: format!("{url}/session/{id}"), client, runtime, folder };
         browser.look(WIDE);
         browser
     }
@@ -130,6 +129,18 @@ impl Browser {
 
     pub(crate) fn fill(&self, css: &str, text: &str) {
         self.runtime.block_on(self.find(css).send_keys(text)).unwrap();
+    }
+
+    /// Clicks on a link to a file of this name; gives its path once it is there.
+    pub(crate) fn download(&self, css: &str, name: &str) -> String {
+        self.chromium(
+            "Browser.setDownloadBehavior",
+            &json!({ "behavior": "allow", "downloadPath": self.folder.path() }),
+        );
+        self.click(css);
+        let file = self.folder.path().join(name);
+        wait_for("the file is saved", || file.metadata().ok().filter(|file| file.len() > 0));
+        file.display().to_string()
     }
 
     /// Runs a script in the page; gives what it returns.

@@ -2,7 +2,8 @@
 
 use crate::browser::{Browser, DARK, Look, PHONE, WIDE};
 use crate::devnet::Devnet;
-use crate::program::{wait_for, wait_until};
+use crate::light::Theft;
+use crate::program::{succeed, wait_for, wait_until};
 use crate::wallet::Wallet;
 use quorate_rpc_client::types::submit::BroadcastTxCommit;
 use quorate_types::codec::{Bytes, Text};
@@ -71,6 +72,7 @@ impl Scene {
             ("asset", format!("/explorer/assets/{asset}")),
             ("data", format!("/explorer/data/{alice}/{}", hex::encode(NAUGHTY))),
             ("validators", "/explorer/validators".to_owned()),
+            ("epochs", "/explorer/epochs".to_owned()),
             ("consensus", "/explorer/consensus".to_owned()),
             ("mempool", "/explorer/mempool".to_owned()),
             ("network", "/explorer/network".to_owned()),
@@ -241,4 +243,56 @@ fn a_visitor_verifies_in_the_browser_and_from_a_file_of_their_own() {
         scene.browser.wait_for_text("#verdict", verdict);
     }
     assert!(scene.browser.complaints().is_empty());
+}
+
+#[test]
+#[ignore = "needs Chromium and axe-core: tests/run browser"]
+fn the_browser_keeps_what_it_has_learnt_and_holds_to_a_pin() {
+    let scene = Scene::new();
+    let browser = &scene.browser;
+    scene.open("/explorer/validators");
+    let Theft { genesis, old, new, forged, pin } = &Theft::on(&scene.devnet);
+    browser.wait_for_text("#epochs", "validator-1 left");
+    browser.wait_for_text("#epoch", pin);
+    let look = |name: &str| {
+        for look in [PHONE, WIDE] {
+            browser.look(look);
+            browser.keep_screenshot(&format!("{name}-{}", look.name));
+            scene.check(name, look);
+        }
+    };
+    look("changed");
+    // Each is a new visit.
+    let verify = |file: &str, verdict: &str| {
+        scene.open("/explorer/verify");
+        browser.wait_for_text("#pinned", "Pinned");
+        browser.fill("#proof", file);
+        browser.wait_for_text("#verdict", verdict);
+    };
+    scene.open("/explorer/verify");
+    browser.fill("#genesis", genesis);
+    browser.wait_for_text("#pinned", "Pinned");
+    verify(forged, "✓ Proven");
+    verify(new, "✓ Proven");
+    verify(old, "Epoch 0, whose keys signed this, is over");
+    verify(forged, "✗ Not proven, a fork");
+    browser.wait_for_text("#known", pin);
+    look("fork");
+    let evidence = browser.download("#verdict a", "quorate-fork.json");
+    assert!(succeed(&["proof", "verify", &evidence, "--genesis", genesis]).contains("The evidence holds"));
+    browser.click("#forget");
+    verify(&evidence, "✗ Evidence of a fork");
+    verify(forged, "✓ Proven");
+
+    for (typed, file, verdict) in [
+        (&pin[..20], new, "not 64 hex digits"),
+        (&format!("1:{}", "ab".repeat(32)), new, "not the validators that you pinned"),
+        (pin, forged, "before the pinned epoch 1"),
+    ] {
+        browser.run("document.getElementById('epoch').value = ''");
+        browser.fill("#epoch", &format!("{typed}\n"));
+        verify(file, verdict);
+    }
+    verify(new, "✓ Proven");
+    look("pinned");
 }

@@ -9,6 +9,7 @@
 //! | `proof.rs` | checks blocks offline: the genesis document and `quorate-chain`, nothing else |
 //! | `chain.rs` | what several nodes say of one chain, compared and checked |
 //! | `browser.rs` | headless Chromium, for `explorer.rs` |
+//! | `light.rs` | proofs of before and after a change of seats, true and forged, and the commands that check them |
 //! | `load.rs` | clients that send until the nodes are killed, and what must be there afterwards |
 //! | `agreement.rs` `api.rs` `events.rs` `again.rs` `bench.rs` `crashes.rs` `decisions.rs` `disks.rs` `explorer.rs` `power.rs` `rejections.rs` `refusals.rs` `observer.rs` `guard.rs` `instructions.rs` `keep.rs` `monitoring.rs` `payments.rs` `seats.rs` `signer.rs` `succession.rs` `last_blocks.rs` `tools.rs` `way.rs` | the tests |
 //!
@@ -33,6 +34,7 @@ mod guard;
 mod instructions;
 mod keep;
 mod last_blocks;
+mod light;
 mod load;
 mod monitoring;
 mod nodes;

@@ -3,12 +3,14 @@
 use crate::cli::units::{Unit, Units};
 use crate::output::{failure, table};
 use quorate_rpc_client::types::block::{BlockView, Outcome, TransactionAnswer};
+use quorate_rpc_client::types::epochs::{EpochView, EpochsView};
 use quorate_rpc_client::types::node::{NetInfoView, Status, UnconfirmedView};
 use quorate_rpc_client::types::search::FoundTransactions;
 use quorate_rpc_client::types::state::{AccountView, AssetView, DataView, ValidatorsView};
 use quorate_types::parameters::Parameters;
+use quorate_types::proof::Pin;
 use quorate_types::text::{shown, shown_lines};
-use quorate_types::{AccountId, Nonce};
+use quorate_types::{AccountId, Nonce, ValidatorIndex};
 use serde::Serialize;
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
@@ -40,7 +42,8 @@ pub(super) fn status(status: &Status) -> String {
     table(&rows)
 }
 
-pub(super) fn block(view: &BlockView) -> String {
+/// `names` are those of the block's epoch, by seat.
+pub(super) fn block(view: &BlockView, names: Option<&[String]>) -> String {
     let block = &view.block;
     let signers: Vec<_> = block.commit.signatures.iter().map(|s| s.validator.to_string()).collect();
     let proof = match block.path.len() {
@@ -54,8 +57,18 @@ pub(super) fn block(view: &BlockView) -> String {
         ("time", block.header.timestamp_ms.utc()),
         ("state root", block.result.state_root.to_string()),
         ("proof", format!("{proof}, signed by validators {}", signers.join(", "))),
-        ("transactions", view.transactions.len().to_string()),
+        ("epoch", block.header.epoch.to_string()),
     ];
+    if let Some(names) = names {
+        let name =
+            |seat: ValidatorIndex| names.get(usize::from(seat.0)).map_or("?".into(), |name| shown(name));
+        let signers: Vec<_> = block.commit.signatures.iter().map(|one| name(one.validator)).collect();
+        rows.extend([
+            ("proposer", name(block.header.proposer).into_owned()),
+            ("signers", signers.join(", ")),
+        ]);
+    }
+    rows.push(("transactions", view.transactions.len().to_string()));
     for transaction in &view.transactions {
         rows.push(("", transaction.id.to_string()));
     }
@@ -148,6 +161,7 @@ pub(super) fn data(data: &DataView, _: &Units) -> String {
 pub(super) fn validators(set: &ValidatorsView) -> String {
     let mut rows = vec![
         ("epoch", set.epoch.to_string()),
+        ("pin", Pin { epoch: set.epoch, set: set.set_hash }.to_string()),
         ("quorum", format!("{} of {}, {} faulty are survived", set.quorum, set.total, set.faulty_max)),
     ];
     for seat in &set.validators {
@@ -155,6 +169,19 @@ pub(super) fn validators(set: &ValidatorsView) -> String {
         rows.push(("validator", format!("{index}  {}  {}", &*validator.name, validator.consensus)));
     }
     table(&rows)
+}
+
+pub(super) fn epochs(found: &EpochsView) -> String {
+    let line = |one: &EpochView| {
+        let began = one.change.as_ref().map_or_else(
+            || "genesis".to_owned(),
+            |change| format!("{change} in block {}, {}", change.height, change.timestamp_ms.utc()),
+        );
+        format!("epoch {}  quorum {} of {}  {began}", one.epoch, one.quorum, one.names.len())
+    };
+    let more =
+        found.next.map_or_else(|| "nothing more".to_owned(), |next| format!("more with --before {next}"));
+    found.epochs.iter().map(line).chain([more]).collect::<Vec<_>>().join("\n")
 }
 
 pub(super) fn parameters(parameters: &Parameters, _: &Units) -> String {

@@ -1,0 +1,36 @@
+//! Which node a command asks.
+
+use crate::error::NodeError;
+use crate::files::read_text;
+use clap::Args;
+use quorate_rpc_client::{Access, Client};
+use std::path::PathBuf;
+
+#[derive(Debug, Args)]
+pub(crate) struct NodeAddress {
+    /// The node to ask.
+    #[arg(long, env = "QUORATE_RPC", value_name = "URL", default_value = "http://127.0.0.1:26600")]
+    rpc: String,
+    /// The token that the node wants, if it wants one.
+    #[arg(long, env = "QUORATE_TOKEN", value_name = "TOKEN", hide_env_values = true)]
+    token: Option<String>,
+    /// PEM file with the authority that signed the node's certificate [default: the authorities that browsers trust].
+    #[arg(long, env = "QUORATE_TLS_CA", value_name = "FILE")]
+    tls_ca: Option<PathBuf>,
+    /// PEM file with your certificate and, after it, its key, for a node that wants one.
+    #[arg(long, env = "QUORATE_TLS_IDENTITY", value_name = "FILE")]
+    tls_identity: Option<PathBuf>,
+}
+
+impl NodeAddress {
+    pub(crate) fn client(&self) -> Result<Client, NodeError> {
+        let read = |path: &PathBuf| read_text(path).map(String::into_bytes);
+        let identity = self.tls_identity.as_ref().map(read).transpose()?;
+        let access = Access {
+            token: self.token.clone(),
+            ca: self.tls_ca.as_ref().map(read).transpose()?,
+            certificate: identity.map(|pem| (pem.clone(), pem)),
+        };
+        Ok(Client::with_access(&self.rpc, access)?)
+    }
+}

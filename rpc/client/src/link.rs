@@ -1,0 +1,62 @@
+//! Ties an old block to the known end of its epoch by hashes alone.
+//!
+//! Who steals an ended epoch's keys can still sign a block with a height and a time within that epoch. Only the headers from
+//! the end down to it show whether it is the chain's.
+
+use crate::client::Client;
+use crate::error::ClientError;
+use quorate_rpc_types::block::HeaderView;
+use quorate_rpc_types::search::Blockchain;
+use quorate_types::proof::ProofError;
+use quorate_types::{CertifiedHeader, Height};
+use std::time::Duration;
+
+/// A long way down meets the node's rate limit: so often a page is asked for again, each time after [`PAUSE`].
+const RETRIES: usize = 5;
+const PAUSE: Duration = Duration::from_secs(1);
+
+impl Client {
+    /// Checks that `end` descends from `block`; tells `progress` how many headers are left before each page.
+    pub(crate) fn link(
+        &self,
+        block: &CertifiedHeader,
+        end: &CertifiedHeader,
+        progress: fn(u64),
+    ) -> Result<(), ClientError> {
+        let wanted = block.header.height;
+        let (mut height, mut bound) = (end.header.height, (end.header.hash(), end.result.hash()));
+        let unlinked = || {
+            let end = end.header.height;
+            ProofError::Other(format!(
+                "a block {wanted} that does not lead to the known end of its epoch, block {end}: old keys may have signed it \
+                 afterwards; ask another node"
+            ))
+        };
+        while height > wanted {
+            progress(height.0 - wanted.0);
+            let page = self.headers(wanted.next(), height)?;
+            if page.is_empty() {
+                return Err(unlinked().into());
+            }
+            for HeaderView { header, .. } in page {
+                if header.hash() != bound.0 {
+                    return Err(unlinked().into());
+                }
+                (height, bound) = (height.previous(), (header.parent, header.parent_result));
+            }
+        }
+        if bound == (block.header.hash(), block.result.hash()) { Ok(()) } else { Err(unlinked().into()) }
+    }
+
+    fn headers(&self, min_height: Height, highest: Height) -> Result<Vec<HeaderView>, ClientError> {
+        let ask =
+            || self.ask(&Blockchain { min_height, max_height: Some(highest) }).map(|found| found.blocks);
+        for _ in 0..RETRIES {
+            match ask() {
+                Err(error) if error.is_transient() => std::thread::sleep(PAUSE),
+                answer => return answer,
+            }
+        }
+        ask()
+    }
+}

@@ -1,0 +1,65 @@
+//! The history of the seats. A page reads one set and one small block for each of its epochs, however many there are.
+
+use super::Api;
+use crate::errors::ApiError;
+use quorate_ledger::Reader;
+use quorate_rpc_types::epochs::{ChangeView, EpochView, Epochs, EpochsView};
+use quorate_rpc_types::node::Trust;
+use quorate_rpc_types::state::PER_PAGE_MAX;
+use quorate_types::validator::Validator;
+use quorate_types::{Epoch, ValidatorSet};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The validators of some epochs. The number of a seat means somebody only together with its epoch.
+pub(crate) type Sets = BTreeMap<Epoch, ValidatorSet>;
+
+impl Api {
+    pub(crate) async fn epochs(self, call: Epochs) -> Result<EpochsView, ApiError> {
+        self.reads.run(move |reader| page(reader, &call)).await
+    }
+
+    /// The sets of those of these epochs that have begun.
+    pub(crate) async fn sets(&self, epochs: BTreeSet<Epoch>) -> Result<Sets, ApiError> {
+        let tip = self.view.reader.tip();
+        if epochs.iter().all(|epoch| *epoch == tip.epoch) {
+            return Ok(Sets::from([(tip.epoch, (*tip.validators).clone())]));
+        }
+        self.reads.run(move |reader| sets(reader, epochs)).await
+    }
+}
+
+fn sets(reader: &Reader, epochs: impl IntoIterator<Item = Epoch>) -> Result<Sets, ApiError> {
+    let mut sets = Sets::new();
+    for epoch in epochs {
+        sets.extend(reader.validators_of(epoch)?.map(|set| (epoch, set)));
+    }
+    Ok(sets)
+}
+
+fn page(reader: &Reader, call: &Epochs) -> Result<EpochsView, ApiError> {
+    let above = reader.tip().epoch.next();
+    let above = call.before.map_or(above, |before| before.min(above));
+    let lowest = Epoch(above.0.saturating_sub(call.per_page.clamp(1, PER_PAGE_MAX).into()));
+    let sets = sets(reader, (lowest.previous().0..above.0).map(Epoch))?;
+    let mut epochs = Vec::new();
+    for (&epoch, set) in sets.range(lowest..).rev() {
+        let change = match sets.range(..epoch).next_back() {
+            Some((&before, old)) => reader.epoch_end(before)?.map(|last| ChangeView {
+                height: last.block.header.height,
+                timestamp_ms: last.block.header.timestamp_ms,
+                left: only_in(old, set),
+                joined: only_in(set, old),
+            }),
+            None => None,
+        };
+        let names = set.validators().iter().map(|seat| seat.name.to_string()).collect();
+        let quorum = u32::try_from(set.quorum().q()).unwrap_or(u32::MAX);
+        epochs.push(EpochView { epoch, set_hash: set.hash(), quorum, names, change });
+    }
+    Ok(EpochsView { epochs, next: (lowest > Epoch::ZERO).then_some(lowest), trust: Trust::Node })
+}
+
+/// Whose consensus key `other` lacks: a change is of one seat, and brings a key that never had one (R46b).
+fn only_in(set: &ValidatorSet, other: &ValidatorSet) -> Option<Validator> {
+    set.validators().iter().find(|seat| other.index_of(seat.consensus).is_none()).cloned()
+}

@@ -1,0 +1,63 @@
+//! The history of the seats, a page at a time.
+
+use super::layout::{self, number, table, text};
+use super::words::{block_link, moment, short};
+use super::{Asked, PageError};
+use crate::api::Api;
+use crate::errors::ApiError;
+use axum::extract::State;
+use maud::{Markup, html};
+use quorate_rpc_types::epochs::{EpochView, Epochs};
+use quorate_types::Epoch;
+use serde::Deserialize;
+
+/// Epochs on a page.
+const EPOCHS_MAX: u32 = 20;
+
+#[derive(Debug, Deserialize)]
+pub(super) struct Older {
+    before: Option<Epoch>,
+}
+
+/// The page that begins with an epoch, under `/explorer/`.
+pub(super) fn place(epoch: Epoch) -> String {
+    format!("epochs?before={}", epoch.next())
+}
+
+pub(super) async fn page(State(api): State<Api>, Asked(asked): Asked<Older>) -> Result<Markup, PageError> {
+    let history = history(&api, asked.before).await?;
+    let content = html! {
+        h1 { "History of the seats" }
+        p.neighbours { a href="/explorer/validators" { "The validators now" } }
+        (history)
+    };
+    Ok(layout::page("History of the seats", &content))
+}
+
+/// The epochs before one, or the last; and the way to older ones.
+pub(super) async fn history(api: &Api, before: Option<Epoch>) -> Result<Markup, ApiError> {
+    let found = api.clone().epochs(Epochs { before, per_page: EPOCHS_MAX }).await?;
+    let columns = [
+        number("Epoch"),
+        text("Change"),
+        number("In block"),
+        text("Time"),
+        number("Quorum"),
+        text("Set hash"),
+    ];
+    let row = |one: &EpochView| {
+        let [what, block, time] = match &one.change {
+            Some(change) => [html! { (change) }, block_link(change.height), moment(change.timestamp_ms)],
+            None => [html! { "genesis" }, html! { "–" }, html! { "–" }],
+        };
+        let quorum = html! { (one.quorum) " of " (one.names.len()) };
+        [html! { (one.epoch) }, what, block, time, quorum, short(&one.set_hash.to_string())]
+    };
+    Ok(html! {
+        (table("Each change of a seat begins an epoch; newest first", columns, found.epochs.iter().map(row)))
+        p.neighbours {
+            @if let Some(next) = found.next { a rel="next" href={ "/explorer/" (place(next.previous())) } { "Older →" } }
+            a href={ "/v1/epochs" @if let Some(before) = before { "?before=" (before) } } { "JSON" }
+        }
+    })
+}

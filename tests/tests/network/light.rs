@@ -1,0 +1,118 @@
+//! A seat changes on a real network, and then somebody signs with the keys of the epoch that has ended.
+
+use crate::devnet::Devnet;
+use crate::program::{fail, succeed};
+use quorate_genesis::{KeyFile, KeyKind};
+use quorate_rpc_client::SavedProof;
+use quorate_rpc_client::types::block::{BlockAnswer, HeaderView};
+use quorate_rpc_client::types::state::Validators;
+use quorate_types::certificate::ValidatorSignature;
+use quorate_types::codec::List;
+use quorate_types::crypto::{Domain, SecretKey};
+use quorate_types::proof::{Pin, Proof};
+use quorate_types::validator::fixture::agreed;
+use quorate_types::validator::{SeatChange, Validator};
+use quorate_types::{ChainId, Height, TransactionBody, ValidatorIndex};
+use serde_json::{Value, json};
+
+/// Paths of files, and the pin of epoch 1.
+pub(crate) struct Theft {
+    pub(crate) genesis: String,
+    /// A true proof of epoch 0.
+    pub(crate) old: String,
+    /// A true proof of epoch 1.
+    pub(crate) new: String,
+    /// A block 1,000 by keys of epoch 0.
+    pub(crate) forged: String,
+    pub(crate) pin: String,
+}
+
+impl Theft {
+    /// Takes the seat of validator 1 of a new devnet of four.
+    pub(crate) fn on(devnet: &Devnet) -> Self {
+        let (chain, mut wallet) = (devnet.chain(), devnet.wallets().remove(0));
+        let (node, set, id) = (&chain.nodes[0], chain.genesis.validator_set(), chain.genesis.chain_id());
+        let key = |kind: KeyKind, index| {
+            KeyFile::load(&kind.path(&devnet.home(index)), kind).unwrap().into_secret()
+        };
+        let stolen = [0, 1, 2, 3].map(|index| key(KeyKind::Consensus, index));
+        let write = |name: &str, saved: &SavedProof| {
+            std::fs::write(devnet.beside(name), json!(saved).to_string()).unwrap();
+            devnet.beside(name).display().to_string()
+        };
+        chain.wait_until_voting();
+        node.broadcast_tx_commit(&wallet.transfer(wallet.address(), 1)).unwrap();
+        let old = node.save_proof("header", json!({})).unwrap();
+
+        let change = SeatChange { leaves: Some(set.validators()[1].identity), card: None };
+        let identity =
+            |seat: &Validator| key(KeyKind::Identity, set.seat_of(seat.identity).unwrap().0.0.into());
+        let change = agreed(id, set, change, chain.status(0).timestamp_ms, identity, None);
+        let body = TransactionBody::new(id, wallet.address(), wallet.nonce, vec![change]).unwrap();
+        let end = node.broadcast_tx_commit(&wallet.sign(body)).unwrap().height;
+        chain.wait_for_height(end.next());
+        let next = node.ask(&Validators::default()).unwrap().value;
+        Self {
+            genesis: devnet.dir().join("genesis.json").display().to_string(),
+            old: write("old.proof", &old),
+            new: write("new.proof", &node.save_proof("header", json!({})).unwrap()),
+            forged: write("forged.proof", &forge(old.proof().unwrap(), id, &stolen)),
+            pin: Pin { epoch: next.epoch, set: next.set_hash }.to_string(),
+        }
+    }
+}
+
+fn forge(mut proof: Proof, chain: ChainId, keys: &[SecretKey]) -> SavedProof {
+    let block = &mut proof.block;
+    block.header.height = Height(1_000);
+    (block.commit.height, block.commit.block_hash) = (block.header.height, block.header.hash());
+    let signatures = (0..).map(ValidatorIndex).zip(keys).map(|(validator, key)| ValidatorSignature {
+        validator,
+        signature: key.sign(Domain::Commit, chain, &block.commit.vote()),
+    });
+    block.commit.signatures = List::new(signatures.collect()).unwrap();
+    let answer = BlockAnswer { value: HeaderView::from(&proof.block), proof: Some(Box::new(proof)) };
+    SavedProof::new("header", json!({}), Ok(json!(answer)))
+}
+
+#[track_caller]
+fn says(text: &str, part: &str) {
+    assert!(text.contains(part), "no {part:?} in {text}");
+}
+
+#[test]
+fn the_commands_follow_a_change_keep_it_and_show_a_fork() {
+    let mut devnet = Devnet::start(4);
+    let Theft { genesis, old, new, forged, pin } = &Theft::on(&devnet);
+    let url = &devnet.manifest().validators[0].rpc;
+    let [known, offline, unused] =
+        &["known.json", "offline.json", "unused.json"].map(|name| devnet.beside(name).display().to_string());
+    let wrong = &format!("1:{}", "ab".repeat(32));
+    let query = |trust| ["query", "validators", "--rpc", url, "--genesis", genesis, "--trust", trust];
+    says(&succeed(&query(pin)), pin);
+    says(&fail(&query(wrong)), "not the pinned");
+    says(&succeed(&query(known)), pin);
+    says(&succeed(&["query", "epochs", "--rpc", url]), "validator-1 left in block");
+    let latest = succeed(&["query", "block", "--rpc", url]);
+    assert!(latest.contains("validator-") && !latest.contains("validator-1"), "{latest}");
+    says(
+        &succeed(&["query", "block", "1", "--rpc", url, "--genesis", genesis, "--trust", known]),
+        "proven for height 1,",
+    );
+    devnet.stop();
+
+    let verify = |file, trust| ["proof", "verify", file, "--genesis", genesis, "--trust", trust];
+    says(&succeed(&verify(forged, offline)), "proven for height 1000");
+    says(&fail(&verify(forged, pin)), "before the pinned epoch 1");
+    says(&fail(&verify(new, wrong)), "not the pinned");
+    succeed(&verify(new, pin));
+    succeed(&verify(new, offline));
+    says(&fail(&verify(forged, offline)), "there is a fork");
+    says(&fail(&[&verify(forged, unused)[..], &["--against", new]].concat()), "there is a fork");
+    says(&succeed(&verify(old, known)), "Epoch 0, whose keys signed this, is over");
+    let refused: Value =
+        serde_json::from_str(&fail(&[&verify(forged, known)[..], &["--json"]].concat())).unwrap();
+    let evidence = refused["error"]["evidence"].as_str().unwrap();
+    let checked = succeed(&["proof", "verify", evidence, "--genesis", genesis]);
+    assert!(checked.matches("consensus key").count() >= 3, "a quorum has signed both: {checked}");
+}
