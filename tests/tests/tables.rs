@@ -117,8 +117,8 @@ const FAULTS_COUNT: usize = 35;
 const BOUNDS: [&str; 4] = ["bound", "unit", "value", "test"];
 
 fn rules() -> Vec<String> {
-    let numbers = (1..=48).map(|number| format!("R{number}"));
-    numbers.chain(["R46b", "R47b", "R51", "R52", "R53"].map(str::to_owned)).collect()
+    let numbers = (1..=55).map(|number| format!("R{number}"));
+    numbers.chain(["R46b", "R47b"].map(str::to_owned)).collect()
 }
 
 #[test]

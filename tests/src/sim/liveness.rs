@@ -5,7 +5,6 @@ use super::clients::transactions;
 use super::node::{SimNode, Standing};
 use super::settings::{RESUMED_TIMEOUTS, TIMEOUT_MAX_MS};
 use super::world::World;
-use quorate_types::Epoch;
 
 /// A clock that is wrong by more than this may make primaries unfit, milliseconds.
 pub(super) const SKEW_MAX_MS: i64 = 1_000;
@@ -25,7 +24,7 @@ impl World {
     fn liveness_bound_ms(&self) -> u64 {
         let faulty = |n: &&SimNode| self.silent.contains(&n.index) || n.standing != Standing::Honest;
         let unfit = if self.skewed { self.nodes.len() - 1 } else { self.nodes.iter().filter(faulty).count() };
-        let sets = (0..=self.roster.last().0).map(|epoch| self.roster.set(Epoch(epoch)));
+        let sets = self.roster.epochs().map(|epoch| self.roster.set(epoch));
         let f = sets.map(|set| set.quorum().f()).min().unwrap_or(0);
         let doubled = |i: usize| self.timeout_ms << i.saturating_sub(f).min(32);
         let lost = (0..=unfit).map(|i| doubled(i).min(TIMEOUT_MAX_MS));
