@@ -34,9 +34,9 @@ impl Count {
 pub struct Ending {
     /// Ascending from the tip's child; the last one ends the chain. Without any, the tip does.
     pub blocks: Vec<SealedBlock>,
-    /// The highest block that a commit certificate is left of, and its result: execution must give that.
+    /// The highest of tip and blocks that a commit certificate proves, and its result: execution must give that.
     pub certified: (Height, ResultHash),
-    /// A higher block that a seal has a P of, but that cannot be reached for lack of a body. Only with too few seals.
+    /// A higher block that a P or C is left of, but that cannot be reached for lack of a body. Only with too few seals.
     pub given_up: Option<Height>,
 }
 
@@ -45,6 +45,7 @@ pub struct Ending {
 pub struct Survivors {
     context: EpochContext,
     tip: (Height, BlockHash),
+    tip_result: ResultHash,
     /// Of the ledger's epoch; the first are the ledger's own.
     claims: Vec<ViewChangeClaims>,
     keys: BTreeSet<PublicKey>,
@@ -58,7 +59,14 @@ impl Survivors {
     pub fn new(context: EpochContext, tip: &CommittedTip) -> Self {
         let certificate = tip.certificate.as_ref().filter(|certificate| certificate.epoch == context.epoch);
         let claims = vec![ViewChangeClaims::of(&context, SEAL_VIEW, certificate, None)];
-        Self { context, tip: (tip.height, tip.block), claims, keys: BTreeSet::new(), bodies: BTreeMap::new() }
+        Self {
+            context,
+            tip: (tip.height, tip.block),
+            tip_result: tip.result,
+            claims,
+            keys: BTreeSet::new(),
+            bodies: BTreeMap::new(),
+        }
     }
 
     /// Verifies a seal and takes it in. One of an earlier epoch counts for its keys: they have signed nothing since.
@@ -149,10 +157,17 @@ impl Survivors {
     /// seals would have a P of that view too. So this is the highest P if that extends the highest C, and else that C.
     ///
     /// # Errors
-    /// As [`Self::ending`], for the highest C.
+    /// As [`Self::ending`], for a C that is higher than the ledger's.
     pub fn salvage(&self) -> Result<Ending, SealError> {
         let committed = self.highest().committed;
-        let certain = self.up_to(committed.height, committed.block)?;
+        let certain = match self.up_to(committed.height, committed.block) {
+            // The tip is proven by a descendant (R22) whose body is gone, and no seal tells of a longer ledger.
+            Err(SealError::Missing { .. }) if committed.height == self.claims[0].committed.height => {
+                let (certified, given_up) = ((self.tip.0, self.tip_result), Some(committed.height));
+                return Ok(Ending { blocks: Vec::new(), certified, given_up });
+            }
+            certain => certain?,
+        };
         let prepared = self.claims.iter().filter_map(|claims| claims.prepared);
         let highest = prepared.max_by_key(|p| (p.view, p.height, p.block));
         let Some(highest) = highest.filter(|p| p.height > committed.height) else { return Ok(certain) };

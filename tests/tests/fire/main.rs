@@ -129,3 +129,18 @@ fn r49_one_survivor_cannot_know_what_three_have_committed() {
     let ending = survivors(&one, &one.written, &[3], ledger).salvage().unwrap();
     assert!(!one.has(last(&ending, ledger), told(&one).block));
 }
+
+#[test]
+fn r22_r49_a_ledger_that_lacks_the_block_of_its_certificate_still_has_a_successor() {
+    let (mut world, mut random) = (World::new(1), Random::new(1));
+    let [below, above] = [(); 2].map(|()| {
+        (0..500).for_each(|_| world.step(&mut random));
+        told(&world).clone()
+    });
+    let ledger = CommittedTip { certificate: above.certificate, ..below };
+    let (certified, given_up) = ((ledger.height, ledger.result), Some(above.height));
+    assert_eq!(
+        survivors(&world, &[], &[], &ledger).salvage(),
+        Ok(Ending { blocks: Vec::new(), certified, given_up })
+    );
+}
