@@ -212,6 +212,7 @@ parser.add_argument("--base-port", type=int, default=28100)
 options = parser.parse_args()
 if options.story == "upgraded" and not options.old:
     parser.error("`upgraded` needs --old")
+signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
 folder, seated = Path(tempfile.mkdtemp(prefix="quorate-seats-")), []
 watch = Watch([Member(index).url for index in range(2)])
 stories[options.story]()

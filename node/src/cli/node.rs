@@ -68,10 +68,10 @@ pub(crate) struct NodeArgs {
     /// Where `quorate signer` has this node's keys: the path of its socket, from HOME on, or `tls://HOST:PORT`.
     #[arg(long, env = "QUORATE_SIGNER", value_name = "ADDRESS")]
     signer: Option<String>,
-    /// For TLS to the signer: PEM file with the node's certificate and, after it, its key.
+    /// For TLS to the signer, from HOME on: PEM file with the node's certificate and, after it, its key.
     #[arg(long, env = "QUORATE_SIGNER_IDENTITY", value_name = "FILE")]
     signer_identity: Option<PathBuf>,
-    /// For TLS to the signer: PEM file with the authority that has certified it.
+    /// For TLS to the signer, from HOME on: PEM file with the authority that has certified it.
     #[arg(long, env = "QUORATE_SIGNER_CA", value_name = "FILE")]
     signer_ca: Option<PathBuf>,
     /// Committed heights whose state can be read [default: 32].

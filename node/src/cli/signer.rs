@@ -6,12 +6,12 @@ use crate::error::NodeError;
 use crate::signals::stop_signals;
 use crate::signer::{Keeper, Link, Server, Signer};
 use clap::Args;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 /// Keep a validator's consensus key and vote record apart from its node, and sign for one node at a time.
 ///
 /// The node finds it by `quorate node --signer ADDRESS`, and needs no keys of its own. `quorate validator join` and `renew`
-/// work on the signer's folder.
+/// work on the signer's folder. As for a node, files are named from HOME on.
 #[derive(Debug, Args)]
 pub(crate) struct SignerArgs {
     /// The folder that `quorate keys new` made, with genesis.json.
@@ -31,7 +31,7 @@ pub(crate) struct SignerArgs {
 /// Runs until it is told to stop; all that it has answered is durable by then.
 pub(crate) fn run(args: &SignerArgs) -> Result<(), NodeError> {
     let (identity, ca) = (args.signer_identity.as_deref(), args.signer_ca.as_deref());
-    let link = Link::new(&args.listen, Path::new("."), identity, ca)?;
+    let link = Link::new(&args.listen, &args.home, identity, ca)?;
     let (_log, _written) = Log::start(&ConfigFile::load(&args.home)?)?;
     let chain = load_genesis(&args.home)?.0.chain_id();
     let keys = Keeper::new(&args.home, chain).keys()?.consensus;

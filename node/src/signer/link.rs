@@ -74,6 +74,13 @@ fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, NodeError> 
         .map_err(bad(path))
 }
 
+/// Without any extension OpenSSL makes certificates of version 1, which rustls refuses in words that help nobody.
+fn unfit(error: &rustls::Error) -> String {
+    format!(
+        "{error}; the key must be the certificate's, and that needs a subjectAltName (docs/OPERATIONS.md, \"A signer\")"
+    )
+}
+
 impl Certificates {
     fn authority(&self) -> Result<RootCertStore, NodeError> {
         let mut roots = RootCertStore::empty();
@@ -94,7 +101,7 @@ impl Certificates {
             .map_err(bad(&self.identity))?
             .with_root_certificates(self.authority()?)
             .with_client_auth_cert(certificates(&self.identity)?, self.key()?)
-            .map_err(bad(&self.identity))
+            .map_err(|error| bad(&self.identity)(unfit(&error)))
     }
 
     pub(super) fn of_signer(&self) -> Result<ServerConfig, NodeError> {
@@ -106,6 +113,6 @@ impl Certificates {
             .map_err(bad(&self.identity))?
             .with_client_cert_verifier(nodes.build().map_err(bad(&self.ca))?)
             .with_single_cert(certificates(&self.identity)?, self.key()?)
-            .map_err(bad(&self.identity))
+            .map_err(|error| bad(&self.identity)(unfit(&error)))
     }
 }

@@ -122,6 +122,8 @@ fn r46_keys_are_renewed_while_another_validator_is_silent() {
     let said = fail(&devnet.change(0, &["renew", "--home", &path(&elsewhere), "--identity", &identity]));
     assert_says(&said, &["after the change 3 of 4", "validator-2 is not heard"]);
     assert!(!elsewhere.join("keys").exists(), "no keys are left lying about");
+    let mixed_up = devnet.change(0, &["renew", "--home", &path(devnet.home(0)), "--identity", &identity]);
+    assert_says(&fail(&mixed_up), &["is the folder of validator-0"]);
     let renew = devnet.change(3, &["renew", "--home", &path(&home)]);
     assert_says(&succeed(&renew), &["has erased the old ones"]);
     wait_until("the old key is erased", || !is_in(&home.join("keys"), &old));
@@ -184,6 +186,8 @@ fn r46b_a_newcomer_must_be_heard_and_refuses_another_chain_than_it_was_told() {
     assert_says(&fail(&wrong), &["was told to trust 1:abab"]);
     let status: Value = serde_json::from_str(&succeed(&devnet.validator(0, &["status", "--json"]))).unwrap();
     devnet.furnish(&home, 4, &format!("trust = {}", status["trust"]));
+    // It begins with a network key that nobody admits, as does one that was away for its renewal, and tries the other.
+    HotKeys::make(&home).unwrap();
     let _node = Node::start(&home);
     wait_until("three hear it", || devnet.node(4).health().is_ok_and(|health| health.present == 3));
 

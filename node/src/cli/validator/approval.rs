@@ -5,7 +5,7 @@ use crate::clock::now;
 use crate::error::NodeError;
 use crate::files::read_json;
 use crate::output::{Output, quoted};
-use quorate_genesis::{HotKeys, KeyFile, KeyKind};
+use quorate_genesis::{HotKeys, KeyFile, KeyKind, member};
 use quorate_types::codec::List;
 use quorate_types::decision::{Approval, Approvals, Decision};
 use quorate_types::validator::{SeatChange, Validator};
@@ -83,6 +83,22 @@ pub(super) fn own_seat(
         NodeError::Usage(format!("{} is the identity key of no validator of this chain", path.display()))
     })?;
     Ok((identity, seat.clone()))
+}
+
+/// Refuses the folder of another member than this one.
+pub(super) fn check_home(home: &Path, own: &Validator, chain: &Chain) -> Result<(), NodeError> {
+    let card = member::load_card(&member::card_path(home)).ok().map(|card| card.validator);
+    let keys = HotKeys::found(home).unwrap_or_default();
+    let seated = keys.iter().filter_map(|keys| chain.set.get(chain.set.index_of(keys.consensus().public())?));
+    match seated.chain(&card).find(|member| member.identity != own.identity) {
+        None => Ok(()),
+        Some(other) => Err(NodeError::Usage(format!(
+            "{} is the folder of {}, but the identity key is that of {}: give --home and --identity of one member",
+            home.display(),
+            &*other.name,
+            &*own.name
+        ))),
+    }
 }
 
 fn list(approvals: Vec<Approval>) -> Result<Approvals, NodeError> {

@@ -1,6 +1,6 @@
 //! `quorate validator approve`.
 
-use super::approval::{self, Approved, nobody, own_seat, seat_change, sent_by};
+use super::approval::{self, Approved, check_home, nobody, own_seat, seat_change, sent_by};
 use super::chain::Chain;
 use super::decided::decision_json;
 use crate::cli::query::NodeAddress;
@@ -120,7 +120,13 @@ fn check(decision: Decision<'_>, chain: &Chain) -> Result<(), NodeError> {
         Decision::Seat(change) => {
             let Some(card) = change.card else { return Ok(()) };
             card.verify().map_err(GenesisError::from)?;
-            Ok(member::check_newcomer(card, &chain.after(change)?)?)
+            member::check_newcomer(card, &chain.after(change)?).map_err(|error| match error {
+                GenesisError::DuplicateName(name) => NodeError::Usage(format!(
+                    "a validator is called {name:?} already; if the newcomer is to take its place, add --for {}",
+                    quoted(&name)
+                )),
+                error => error.into(),
+            })
         }
         Decision::Admin(_) => Ok(()),
     }
@@ -153,10 +159,11 @@ pub(super) fn run(args: &ApproveArgs, output: Output) -> Result<(), NodeError> {
     check_out(&out, approval::is_one)?;
     let (needed, mut next) = (chain.set.quorum().q(), Vec::new());
     next.push(format!(
-        "The others approve the same:\n  quorate validator approve {} --home DIR",
+        "The others approve the same:\n  quorate validator approve {} --home DIR [--identity FILE]",
         quoted(&out)
     ));
     if let Ok(Some(card)) = seat_change(&wanted).map(|change| change.card) {
+        args.home.iter().try_for_each(|home| check_home(home, &own, &chain))?;
         rows.push(("admitted", admit(card, args.home.as_deref())?));
         let (name, options) = (&*card.validator.name, command_line(&chain.first_start()?));
         next.push(format!(

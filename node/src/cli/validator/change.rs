@@ -11,7 +11,7 @@ use quorate_consensus::roll_call::Reply;
 use quorate_genesis::{KeyFile, KeyKind};
 use quorate_rpc_client::Client;
 use quorate_types::validator::{PRESENCE_MS, Validator};
-use quorate_types::{Instruction, ValidatorSet};
+use quorate_types::{Instruction, PublicKey, ValidatorSet};
 use serde_json::{Value, json};
 use std::path::PathBuf;
 use std::thread::sleep;
@@ -84,6 +84,9 @@ pub(super) trait Change {
     /// What can be expected of one of them.
     fn reply(&self, heard: &Heard, seat: &Validator) -> Reply;
 
+    /// The identity whose seat it is.
+    fn member(&self) -> PublicKey;
+
     /// The instruction, with the signatures of this moment.
     fn sign(&mut self, chain: &Chain) -> Result<Instruction, NodeError>;
 }
@@ -101,9 +104,14 @@ pub(super) fn make(
         if change.is_made(&chain) {
             break chain;
         }
-        let heard = Heard::ask(&chain)?;
-        match heard.check(&chain.set, &change.next(&chain)?, |seat| change.reply(&heard, seat)) {
-            Ok(down) => down.iter().for_each(|why| output.progress(&format!("going on although {why}"))),
+        let (heard, next) = (Heard::ask(&chain)?, change.next(&chain)?);
+        match heard.check(&chain.set, &next, |seat| change.reply(&heard, seat)) {
+            Ok(()) => {
+                let others = next.validators().iter().filter(|seat| seat.identity != change.member());
+                for seat in others.filter(|seat| heard.reply(seat) == Reply::Down) {
+                    output.progress(&format!("going on although {}", heard.why_not(seat)));
+                }
+            }
             Err(why) if looking.elapsed() >= LOOK_FOR => return Err(NodeError::Usage(why)),
             Err(_) => {
                 sleep(5 * ASK_EVERY);

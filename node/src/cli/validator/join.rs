@@ -59,6 +59,10 @@ impl Change for Join {
         }
     }
 
+    fn member(&self) -> PublicKey {
+        self.card.validator.identity
+    }
+
     fn sign(&mut self, chain: &Chain) -> Result<Instruction, NodeError> {
         attended(Decided::of(chain, &self.files, now())?.complete()?, chain.id, &self.keys)
     }
@@ -101,7 +105,8 @@ pub(super) fn run(args: &JoinArgs, output: Output) -> Result<(), NodeError> {
             .then(|| "the node to vote; if it does not, its log says why".to_owned()))
     })?;
     let left = chain.set.validators().iter().find(|seat| after.set.seat_of(seat.identity).is_none());
-    let leaver = left.map(|seat| format!("{} may be switched off. ", &*seat.name)).unwrap_or_default();
+    let leaver =
+        left.map(|seat| format!("The old node of {} may be switched off. ", &*seat.name)).unwrap_or_default();
     let next = format!(
         "{leaver}Move keys/identity.json to a safe place offline; `quorate validator status` shows all seats."
     );

@@ -48,7 +48,7 @@ impl Heard {
     }
 
     /// Why a validator is not counted on.
-    fn why_not(&self, seat: &Validator) -> String {
+    pub(super) fn why_not(&self, seat: &Validator) -> String {
         let name = &*seat.name;
         match (self.program(seat), self.reply(seat)) {
             (None, _) => format!("{name} is not heard"),
@@ -59,7 +59,7 @@ impl Heard {
         }
     }
 
-    /// Whether the present set will commit the change, and the next one go on; gives who is not counted on.
+    /// Whether the present set will commit the change, and the next one go on.
     ///
     /// # Errors
     /// Who is missing, and what to do.
@@ -68,7 +68,7 @@ impl Heard {
         present: &ValidatorSet,
         next: &ValidatorSet,
         reply: impl Fn(&Validator) -> Reply,
-    ) -> Result<Vec<String>, String> {
+    ) -> Result<(), String> {
         let why = |set: &ValidatorSet, when: &str, missing| match missing {
             Missing::Deaf(deaf) => {
                 let deaf = || deaf.iter().filter_map(|index| set.get(*index));
@@ -93,11 +93,9 @@ impl Heard {
                 )
             }
         };
-        roll_call(next, &reply).map_err(|missing| why(next, "after the change", missing))?;
+        roll_call(next, reply).map_err(|missing| why(next, "after the change", missing))?;
         roll_call(present, |seat| self.reply(seat))
-            .map_err(|missing| why(present, "to commit the change", missing))?;
-        let down = next.validators().iter().filter(|seat| reply(seat) == Reply::Down);
-        Ok(down.map(|seat| self.why_not(seat)).collect())
+            .map_err(|missing| why(present, "to commit the change", missing))
     }
 }
 
@@ -117,8 +115,7 @@ mod tests {
             let heard = Heard { programs: programs.collect(), peers: BTreeSet::new() };
             heard.check(&present, &validator_set(3), |seat| heard.reply(seat))
         };
-        let down = check(["0.1.0", "0.3.0", "0.3.0", "0.3.0"]).unwrap();
-        assert!(down.len() == 1 && down[0].starts_with("validator-0 runs 0.1.0"), "{down:?}");
+        assert_eq!(check(["0.1.0", "0.3.0", "0.3.0", "0.3.0"]), Ok(()));
         let why = check(["0.1.0", "0.3.0", "0.3.0", "0.2.0"]).unwrap_err();
         assert!(
             why.starts_with("to commit the change 3 of 4") && why.contains("validator-3 runs 0.2.0"),

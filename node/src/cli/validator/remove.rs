@@ -48,6 +48,10 @@ impl Change for Removal {
         heard.reply(seat)
     }
 
+    fn member(&self) -> PublicKey {
+        self.identity
+    }
+
     fn sign(&mut self, chain: &Chain) -> Result<Instruction, NodeError> {
         Decided::of(chain, &self.files, now())?.complete()
     }

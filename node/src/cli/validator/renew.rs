@@ -1,6 +1,6 @@
 //! `quorate validator renew`: for keys that have aged, were stolen, or were lost with their disk.
 
-use super::approval::{Approved, attended, nobody, own_seat};
+use super::approval::{Approved, attended, check_home, nobody, own_seat};
 use super::chain::{Chain, address, quorum};
 use super::change::{self, Change, Sender};
 use super::look::Heard;
@@ -15,7 +15,7 @@ use quorate_consensus::roll_call::Reply;
 use quorate_genesis::{HotKeys, KeyFile, member};
 use quorate_types::codec::Text;
 use quorate_types::validator::{ADDRESS_BYTES_MAX, Card, KEYS_KEPT_MS, Validator};
-use quorate_types::{Instruction, TimestampMs, ValidatorSet};
+use quorate_types::{Instruction, PublicKey, TimestampMs, ValidatorSet};
 use serde_json::json;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -60,6 +60,10 @@ impl Change for Renewal<'_> {
         if seat.identity == self.old.identity && !self.is_in_place { Reply::Down } else { heard.reply(seat) }
     }
 
+    fn member(&self) -> PublicKey {
+        self.old.identity
+    }
+
     fn sign(&mut self, chain: &Chain) -> Result<Instruction, NodeError> {
         let (keys, card) = match &self.new {
             Some(new) => new,
@@ -84,7 +88,8 @@ fn check_age(chain: &Chain, seat: &Validator) -> Result<(), NodeError> {
         return Ok(());
     }
     Err(NodeError::Usage(format!(
-        "{} got its keys {} ago, and keeps them for ten minutes at least. If it needs others, renew again from {} on",
+        "{} got its keys {} ago, and keeps them for ten minutes at least. If they are in this folder, all is done: start the \
+         node as `quorate validator status` says, unless it runs. If it needs others, renew again from {} on",
         &*seat.name,
         age(changed),
         from.utc()
@@ -110,6 +115,7 @@ pub(super) fn run(args: &RenewArgs, output: Output) -> Result<(), NodeError> {
     let genesis = chain.genesis_in(home)?;
     check_owner(home)?;
     let (identity, old) = own_seat(&chain, args.identity.as_deref(), Some(home))?;
+    check_home(home, &old, &chain)?;
     let (name, was_at) = (old.name.to_string(), address(&chain.seat(old.identity)?, &genesis));
     let address = member::dialled(&name, args.address.as_ref().unwrap_or(&was_at))?;
     output.progress(&table(&[
