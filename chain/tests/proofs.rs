@@ -5,12 +5,13 @@
 use quorate_chain::codec::{List, Text};
 use quorate_chain::crypto::SecretKey;
 use quorate_chain::instruction::Instruction;
+use quorate_chain::instruction::fixture::change_seat;
 use quorate_chain::ledger::fixture::{block_by, commit, next_block};
 use quorate_chain::ledger::{GenesisState, Ledger, Reader};
 use quorate_chain::parameters::Parameters;
 use quorate_chain::proof::*;
 use quorate_chain::state::{Account, AssetRules, BALANCES_MAX, StateKey, StateReader, StateValue, balances};
-use quorate_chain::validator::fixture::{change_seat, consensus_key, validator_set};
+use quorate_chain::validator::fixture::{consensus_key, validator_set};
 use quorate_chain::{
     AccountId, Amount, AssetId, CertifiedHeader, ChainId, Digest, Epoch, Height, Nonce, TimestampMs,
     Transaction, TransactionBody, ValidatorIndex,

@@ -21,6 +21,8 @@ mod devnet;
 mod epoch;
 mod error;
 mod files;
+#[cfg(test)]
+mod mistakes;
 mod output;
 mod run;
 mod signals;

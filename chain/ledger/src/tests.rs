@@ -24,11 +24,12 @@ use quorate_types::ids::{
     ValidatorIndex, View,
 };
 use quorate_types::instruction::Instruction;
+use quorate_types::instruction::fixture::change_seat;
 use quorate_types::parameters::Parameters;
 use quorate_types::state::BALANCES_MAX;
 use quorate_types::state::{Account, Holding, StateKey, StateReader, StateValue, value_hash};
 use quorate_types::transaction::{Transaction, TransactionBody};
-use quorate_types::validator::fixture::{change_seat, validator_set};
+use quorate_types::validator::fixture::validator_set;
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::{Arc, LazyLock};

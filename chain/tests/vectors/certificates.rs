@@ -6,7 +6,8 @@ use quorate_chain::certificate::fixture::commit_certificate;
 use quorate_chain::certificate::{CommitVote, PrepareVote, ValidatorSignature};
 use quorate_chain::codec::{List, Text};
 use quorate_chain::crypto::{Domain, signed_bytes};
-use quorate_chain::validator::fixture::{change_seat, consensus_key, validator_set};
+use quorate_chain::instruction::fixture::change_seat;
+use quorate_chain::validator::fixture::{consensus_key, validator_set};
 use quorate_chain::validator::{Card, SeatChange, Validator};
 use quorate_chain::{
     CertifiedHeader, ChainId, CommitCertificate, Epoch, Header, Instruction, OrganisationId,

@@ -6,6 +6,7 @@
 use crate::transactions::organisation;
 use crate::{CHAIN, account, bytes, file, key};
 use quorate_chain::codec::{Bytes, List, Text};
+use quorate_chain::instruction::fixture::change_seat;
 use quorate_chain::ledger::journal::{Disk, MemDisk, Options};
 use quorate_chain::ledger::tools::{ArchiveWriter, ArchivedBlock};
 use quorate_chain::ledger::{CommittedBlock, GenesisState, LedgerOptions, Opened, SledStore, fixture};
@@ -13,7 +14,7 @@ use quorate_chain::parameters::Parameters;
 use quorate_chain::state::{Account, AssetRules, Organisation, Roles, StateKey, StateValue, asset_id};
 use quorate_chain::state::{AccountStatus, Quota};
 use quorate_chain::transaction::{ChainTag, Transaction, TransactionBody};
-use quorate_chain::validator::fixture::{change_seat, validator_set};
+use quorate_chain::validator::fixture::validator_set;
 use quorate_chain::{AccountId, Amount, AssetId, Digest, Height, Instruction, Nonce, Step, TimestampMs};
 use serde_json::{Value, json};
 use std::path::Path;

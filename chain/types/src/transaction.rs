@@ -7,9 +7,8 @@
 
 use crate::codec::{Bytes, DecodeError, List, decode, encode};
 use crate::crypto::{Domain, SecretKey, SignedMessage, signed_bytes};
-use crate::ids::{AccountId, ChainId, Height, Nonce, PublicKey, Signature, TimestampMs, TransactionId};
+use crate::ids::{AccountId, ChainId, Height, Nonce, PublicKey, Signature, TransactionId};
 use crate::instruction::{INSTRUCTIONS_MAX, Instruction, Step};
-use crate::validator::PRESENCE_MS;
 use borsh::io::{Read, Result as IoResult, Write};
 use borsh::{BorshDeserialize, BorshSerialize};
 use std::sync::Arc;
@@ -194,17 +193,6 @@ impl Transaction {
     #[must_use]
     pub fn is_decision(&self) -> bool {
         self.body().instructions.iter().any(|step| step.instruction.decision().is_some())
-    }
-
-    /// Whether it changes a seat, and is too late for any block after this time.
-    #[must_use]
-    pub fn is_overdue(&self, after: TimestampMs) -> bool {
-        let steps = self.body().instructions.iter();
-        let mut presences = steps.filter_map(|step| match &step.instruction {
-            Instruction::ChangeSeat { presence, .. } => presence.as_ref(),
-            _ => None,
-        });
-        presences.any(|presence| presence.time_ms.0.saturating_add(PRESENCE_MS) < after.0)
     }
 
     /// Which programs can read it; see [`crate::Instruction::readable_since`].

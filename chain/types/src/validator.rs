@@ -215,11 +215,8 @@ impl ValidatorSet {
 
 /// Fixed sets for tests of this and other crates.
 pub mod fixture {
-    use super::{Card, SeatChange, SecretKey, Text, Validator, ValidatorSet};
-    use crate::codec::List;
-    use crate::decision::Decision;
-    use crate::ids::{ChainId, OrganisationId, TimestampMs};
-    use crate::instruction::Instruction;
+    use super::{Card, SecretKey, Text, Validator, ValidatorSet};
+    use crate::ids::OrganisationId;
 
     /// The consensus key of validator `index` in [`validator_set`]; known to all, for tests only.
     #[must_use]
@@ -273,57 +270,6 @@ pub mod fixture {
         let (validator, address) = (validator(identity, keys), Text::literal("localhost:1"));
         let (consensus, network) = (consensus_key(keys), network_key(keys));
         Card::sign(validator, address, &identity_key(identity), &consensus, &network)
-    }
-
-    /// Takes a member's seat away, gives one to the card of another (member, keys), or both; signed by all who must, and by
-    /// the new key, at this time.
-    ///
-    /// # Panics
-    /// When a member of `present` is none of those that [`validator_set`] and [`card`] make.
-    #[must_use]
-    #[allow(clippy::expect_used)]
-    pub fn change_seat(
-        chain: ChainId,
-        present: &ValidatorSet,
-        leaves: Option<u16>,
-        joins: Option<(u16, u16)>,
-        at: TimestampMs,
-    ) -> Instruction {
-        let card = joins.map(|(identity, keys)| card(identity, keys));
-        let change =
-            SeatChange { leaves: leaves.map(|number| identity_key(number).public()), card: card.as_ref() };
-        let identity = |seat: &Validator| {
-            let number = seat.name.strip_prefix("validator-").and_then(|number| number.parse().ok());
-            identity_key(number.expect("a member of the fixture"))
-        };
-        agreed(chain, present, change, at, identity, joins.map(|(_, keys)| consensus_key(keys)).as_ref())
-    }
-
-    /// A change with the approvals that it needs, and the new consensus key's signature.
-    ///
-    /// # Panics
-    /// When `present` is empty.
-    #[must_use]
-    #[allow(clippy::expect_used)]
-    pub fn agreed(
-        chain: ChainId,
-        present: &ValidatorSet,
-        change: SeatChange<'_>,
-        at: TimestampMs,
-        identity: impl Fn(&Validator) -> SecretKey,
-        consensus: Option<&SecretKey>,
-    ) -> Instruction {
-        let decision = Decision::Seat(change);
-        let own = decision.own_seat(present);
-        let approvers = present.seats().filter(|(index, _)| own.is_none_or(|own| own == *index));
-        let approvers = approvers.take(decision.approvers(present));
-        let approvals = approvers.map(|(index, seat)| decision.approve(chain, index, at, &identity(seat)));
-        Instruction::ChangeSeat {
-            leaves: change.leaves,
-            card: change.card.cloned().map(Box::new),
-            approvals: List::new(approvals.collect()).expect("one at least"),
-            presence: consensus.map(|key| change.attend(chain, at, key)),
-        }
     }
 }
 

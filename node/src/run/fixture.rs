@@ -16,10 +16,11 @@ use quorate_types::block::transactions_root;
 use quorate_types::codec::{Bytes, List, Text, decode, encode};
 use quorate_types::crypto::SecretKey;
 use quorate_types::instruction::Instruction;
+use quorate_types::instruction::fixture::change_seat;
 use quorate_types::parameters::Parameters;
 use quorate_types::state::{Account, StateKey, StateValue};
 use quorate_types::transaction::TransactionBody;
-use quorate_types::validator::fixture::{change_seat, consensus_key, validator_set};
+use quorate_types::validator::fixture::{consensus_key, validator_set};
 use quorate_types::{
     Block, ChainId, Epoch, Header, Height, Nonce, ResultHash, TimestampMs, Transaction, ValidatorIndex, View,
 };

@@ -76,7 +76,7 @@ mod votes;
 mod way;
 mod wire;
 #[cfg(test)]
-pub(crate) mod world;
+mod world;
 
 pub(crate) use outlet::reads as program_reads;
 pub(crate) use probe::{COMMAND as PROBE_COMMAND, look as look_at_store};

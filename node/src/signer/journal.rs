@@ -3,7 +3,7 @@
 use crate::error::NodeError;
 use crate::files;
 #[cfg(test)]
-use crate::run::world::{Mistake, makes};
+use crate::mistakes::{Mistake, makes};
 use quorate_consensus::{DurableState, Record};
 use quorate_genesis::HotKeys;
 use quorate_journal::{Disk, FsDisk, Journal, Options, Owner, Position};

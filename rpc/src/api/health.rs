@@ -86,7 +86,11 @@ fn next_steps(node: &NodeStatus, absent: &[AbsentView], spare: Option<usize>) ->
     let gone = format!("{} {is} gone", names.join(", "));
     let danger = match spare {
         // An observer may merely be connected to few.
-        None if node.me.is_none() => return Vec::new(),
+        None if node.me.is_none() => {
+            let unheard = "This node has no seat, so the validators may be well and merely not let it in: ask one of them. \
+                Members admit a newcomer by `quorate validator approve`, an observer by `peers`.";
+            return vec![unheard.to_owned()];
+        }
         None => {
             let last_resort = "No seat can change without a quorum. Only if so many disks or keys are lost for good that \
                 there will be none again: each survivor stops its node and runs `quorate validator seal`, which cannot be \

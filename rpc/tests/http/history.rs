@@ -6,7 +6,8 @@ use quorate_ledger::fixture::{block_by, commit_vote, next_block};
 use quorate_types::certificate::ValidatorSignature;
 use quorate_types::codec::List;
 use quorate_types::crypto::{Domain, SecretKey};
-use quorate_types::validator::fixture::{agreed, card, consensus_key, identity_key};
+use quorate_types::instruction::fixture::agreed;
+use quorate_types::validator::fixture::{card, consensus_key, identity_key};
 use quorate_types::validator::{KEYS_KEPT_MS, SeatChange, Validator};
 use quorate_types::{CommitCertificate, PublicKey, TimestampMs};
 

@@ -9,10 +9,11 @@ use quorate_types::codec::{Bytes, Text};
 use quorate_types::crypto::SecretKey;
 use quorate_types::execution::{Admission, InvalidTransaction, check_form};
 use quorate_types::instruction::Instruction;
+use quorate_types::instruction::fixture::change_seat;
 use quorate_types::parameters::Parameters;
 use quorate_types::state::{Account, AccountStatus, StateKey, StateValue};
 use quorate_types::transaction::TransactionBody;
-use quorate_types::validator::fixture::{card, change_seat, validator_set};
+use quorate_types::validator::fixture::{card, validator_set};
 use quorate_types::{
     AccountId, Amount, AssetId, Block, ChainId, Epoch, Height, Nonce, TimestampMs, Transaction,
     TransactionId, ValidatorSet,

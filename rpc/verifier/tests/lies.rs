@@ -16,11 +16,12 @@ use quorate_rpc_types::{At, Call, RpcError, SavedProof};
 use quorate_types::codec::{Bytes, List, Text};
 use quorate_types::crypto::SecretKey;
 use quorate_types::instruction::Instruction;
+use quorate_types::instruction::fixture::agreed;
 use quorate_types::parameters::Parameters;
 use quorate_types::proof::{Content, EntryProof, EpochEnd, Hexed, LightClient, Proof};
 use quorate_types::state::{AssetRules, BALANCES_MAX, Roles, StateKey, asset_id};
 use quorate_types::transaction::TransactionBody;
-use quorate_types::validator::fixture::{agreed, consensus_key};
+use quorate_types::validator::fixture::consensus_key;
 use quorate_types::validator::{Card, SeatChange, Validator};
 use quorate_types::{
     AccountId, Amount, AssetId, Digest, Epoch, Height, Nonce, OrganisationId, TimestampMs, Transaction,

@@ -11,11 +11,12 @@ use quorate_rpc_types::{At, RpcError, SavedProof};
 use quorate_types::codec::{Bytes, Text};
 use quorate_types::crypto::SecretKey;
 use quorate_types::instruction::Instruction;
+use quorate_types::instruction::fixture::agreed;
 use quorate_types::parameters::Parameters;
 use quorate_types::proof::{Content, EpochEnd, Proof};
 use quorate_types::state::Roles;
 use quorate_types::transaction::TransactionBody;
-use quorate_types::validator::fixture::{agreed, consensus_key};
+use quorate_types::validator::fixture::consensus_key;
 use quorate_types::validator::{Card, SeatChange, Validator};
 use quorate_types::{
     AccountId, Amount, AssetId, Epoch, Height, Nonce, OrganisationId, TimestampMs, Transaction,

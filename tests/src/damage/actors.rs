@@ -3,9 +3,10 @@
 use quorate_ledger::{GenesisState, Ledger};
 use quorate_types::codec::{Bytes, DecodeError, Text};
 use quorate_types::crypto::SecretKey;
+use quorate_types::instruction::fixture::change_seat;
 use quorate_types::parameters::Parameters;
 use quorate_types::state::{Account, Asset, AssetRules, Holding, Roles, StateKey, StateValue};
-use quorate_types::validator::fixture::{change_seat, identity_key, validator_set};
+use quorate_types::validator::fixture::{identity_key, validator_set};
 use quorate_types::{AccountId, Amount, AssetId, ChainId, Height, Instruction, TimestampMs};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;

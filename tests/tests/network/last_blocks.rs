@@ -15,9 +15,10 @@ use quorate_ledger::{GenesisState, Ledger};
 use quorate_types::certificate::{PrepareVote, ValidatorSignature};
 use quorate_types::codec::{List, Text};
 use quorate_types::crypto::Domain;
+use quorate_types::instruction::fixture::change_seat;
 use quorate_types::parameters::Parameters;
 use quorate_types::state::{Account, StateKey, StateValue};
-use quorate_types::validator::fixture::{card, change_seat, consensus_key, identity_key};
+use quorate_types::validator::fixture::{card, consensus_key, identity_key};
 use quorate_types::{
     AccountId, Amount, ChainId, Epoch, Height, PreparedCertificate, TimestampMs, ValidatorIndex,
     ValidatorSet, View,

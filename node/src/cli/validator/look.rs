@@ -102,7 +102,8 @@ impl Heard {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use quorate_types::validator::fixture::{card, change_seat, validator_set};
+    use quorate_types::instruction::fixture::change_seat;
+    use quorate_types::validator::fixture::{card, validator_set};
     use quorate_types::{ChainId, TimestampMs};
 
     #[test]

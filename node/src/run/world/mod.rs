@@ -16,7 +16,7 @@
 //! | `doors.rs` `payer.rs` | where clients find the nodes; honest ones |
 //! | `greedy.rs` | clients that want more than their share |
 //! | `traitor/` | a validator that means harm |
-//! | `mistakes.rs` | guarantees broken on purpose |
+//! | `../../mistakes.rs` | guarantees broken on purpose |
 //!
 //! Threads and clocks are real, so a seed says what is done to the nodes, not when exactly each notices.
 
@@ -26,7 +26,6 @@ mod machine;
 mod members;
 #[path = "../../../../p2p/tests/network/memory.rs"]
 mod memory;
-mod mistakes;
 mod payer;
 mod plan;
 mod play;
@@ -34,7 +33,7 @@ mod traitor;
 mod verdict;
 mod wires;
 
-pub(crate) use mistakes::{Mistake, makes};
+pub(super) use crate::mistakes::{Mistake, makes};
 use plan::Plan;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};

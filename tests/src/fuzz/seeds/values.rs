@@ -10,12 +10,13 @@ use quorate_types::codec::{Bytes, List, Text, encode};
 use quorate_types::crypto::SecretKey;
 use quorate_types::ids::{MerkleRoot, ValidatorSetHash};
 use quorate_types::instruction::Instruction;
+use quorate_types::instruction::fixture::change_seat;
 use quorate_types::parameters::Parameters;
 use quorate_types::receipt::{Event, ExecutionError, Receipt, ReceiptStatus};
 use quorate_types::state::tree::{KeyHash, Prefix, Tree, ValueHash};
 use quorate_types::state::{Account, DataEntry, StateKey, StateValue};
 use quorate_types::transaction::TransactionBody;
-use quorate_types::validator::fixture::{change_seat, validator_set};
+use quorate_types::validator::fixture::validator_set;
 use quorate_types::validator::{Card, Presence, Validator};
 use quorate_types::{
     AccountId, Amount, AssetId, Height, Nonce, OrganisationId, Signature, StateRoot, TimestampMs,

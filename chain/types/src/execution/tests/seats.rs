@@ -2,7 +2,8 @@
 
 use super::*;
 use crate::decision::{APPROVAL_MS, Decision, DecisionError};
-use crate::validator::fixture::{card, change_seat, consensus_key, identity_key};
+use crate::instruction::fixture::change_seat;
+use crate::validator::fixture::{card, consensus_key, identity_key};
 use crate::validator::{KEYS_KEPT_MS, PRESENCE_MS, SeatError, ValidatorSet};
 
 /// A chain of four validators, and its time.
