@@ -107,6 +107,7 @@ impl VerifyArgs {
 
 fn verify(args: &VerifyArgs, output: Output) -> Result<(), NodeError> {
     let json = files::read_text(&args.file)?;
+    args.anchors.check_kept()?;
     let (mut trusted, file) = args.anchors.load(&args.genesis)?;
     let saved = match Saved::from_json(&json).map_err(|error| args.refusal(&args.file, error, &trusted))? {
         Saved::Proof(saved) => saved,
@@ -124,7 +125,10 @@ fn verify(args: &VerifyArgs, output: Output) -> Result<(), NodeError> {
         });
         compared.map_err(|error| args.refusal(path, error, &trusted))?;
     }
-    file.map(|file| file.keep(&trusted)).transpose()?;
+    // An auditor's copy of the file may be read-only; the proof holds all the same.
+    if let Some(Err(error)) = file.map(|file| file.keep(&trusted)) {
+        output.progress(&format!("warning: {error}"));
+    }
     let (height, at) = (verified.height, verified.timestamp_ms);
     let what = format!("{} {}", saved.method, saved.params);
     let value = match &verified.value {

@@ -85,8 +85,9 @@ fn the_commands_follow_a_change_keep_it_and_show_a_fork() {
     let mut devnet = Devnet::start(4);
     let Theft { genesis, old, new, forged, pin } = &Theft::on(&devnet);
     let url = &devnet.manifest().validators[0].rpc;
-    let [known, offline, unused] =
-        &["known.json", "offline.json", "unused.json"].map(|name| devnet.beside(name).display().to_string());
+    let [known, offline] =
+        &["known.json", "offline.json"].map(|name| devnet.beside(name).display().to_string());
+    let first = &format!("0:{}", devnet.chain().genesis.validator_set().hash());
     let wrong = &format!("1:{}", "ab".repeat(32));
     let query = |trust| ["query", "validators", "--rpc", url, "--genesis", genesis, "--trust", trust];
     says(&succeed(&query(pin)), pin);
@@ -102,13 +103,14 @@ fn the_commands_follow_a_change_keep_it_and_show_a_fork() {
     devnet.stop();
 
     let verify = |file, trust| ["proof", "verify", file, "--genesis", genesis, "--trust", trust];
-    says(&succeed(&verify(forged, offline)), "proven for height 1000");
+    says(&fail(&verify(forged, offline)), "cannot read");
+    says(&succeed(&[&verify(forged, offline)[..], &["--trust", first]].concat()), "proven for height 1000");
     says(&fail(&verify(forged, pin)), "before the pinned epoch 1");
     says(&fail(&verify(new, wrong)), "not the pinned");
     succeed(&verify(new, pin));
     succeed(&verify(new, offline));
     says(&fail(&verify(forged, offline)), "there is a fork");
-    says(&fail(&[&verify(forged, unused)[..], &["--against", new]].concat()), "there is a fork");
+    says(&fail(&[&verify(forged, first)[..], &["--against", new]].concat()), "there is a fork");
     says(&succeed(&verify(old, known)), "Epoch 0, whose keys signed this, is over");
     let refused: Value =
         serde_json::from_str(&fail(&[&verify(forged, known)[..], &["--json"]].concat())).unwrap();

@@ -49,7 +49,7 @@ impl Trust {
 pub(crate) struct Anchors {
     /// Guard against stolen keys of past epochs; give either or both. EPOCH:HASH, as a member reads it out (quorate validator
     /// status): refuse other validators for that epoch, and all that was signed before it. FILE: remember there how the
-    /// validators change, and start from there the next time; it is made if it is not there.
+    /// validators change, and start from there the next time; `query` makes it if it is not there.
     #[arg(long, value_name = "EPOCH:HASH|FILE", requires = "genesis")]
     trust: Vec<PathBuf>,
 }
@@ -67,6 +67,12 @@ impl Anchors {
                 trusted.pinned(pin).map_err(|error| NodeError::Usage(format!("by {source} {error}")))?;
         }
         Ok((trusted, file))
+    }
+
+    /// Where no node is asked, a file that is not there would guard against nothing: its name may be mistyped.
+    pub(crate) fn check_kept(&self) -> Result<(), NodeError> {
+        let (None, Some(path)) = self.sorted()? else { return Ok(()) };
+        path.metadata().map(drop).map_err(NodeError::file("read", path))
     }
 
     fn sorted(&self) -> Result<(Option<Pin>, Option<&Path>), NodeError> {
