@@ -45,7 +45,7 @@ enum Source {
     /// Nobody is there to ask.
     Nobody,
     Believed(Client),
-    Proven(RefCell<VerifyingClient>),
+    Proven(Box<RefCell<VerifyingClient>>),
 }
 
 /// The units of assets.
@@ -63,7 +63,7 @@ impl Units {
     /// As a node says, or proves where there is a genesis document to go by.
     pub(crate) fn of(node: &NodeAddress, trust: &Trust) -> Result<Self, NodeError> {
         let source = match trust.client(node)? {
-            Some(client) => Source::Proven(RefCell::new(client)),
+            Some(client) => Source::Proven(Box::new(RefCell::new(client))),
             None => Source::Believed(node.client()?),
         };
         Ok(Self { source, known: RefCell::default() })

@@ -152,7 +152,7 @@ mod tests {
     #[test]
     fn without_a_devnet_it_says_so() {
         let dir = tempfile::tempdir().unwrap();
-        let error = restart(dir.path(), 0, Output::new(false)).unwrap_err().to_string();
+        let error = start(dir.path(), 0, &Request::Restart(0)).unwrap_err().to_string();
         assert!(error.contains("no devnet is running"), "{error}");
     }
 }

@@ -137,10 +137,41 @@ impl Look {
     }
 }
 
+/// What others hold of the core while it runs; it stops when this is dropped.
+pub(super) struct RunningCore {
+    /// Its epoch.
+    pub(super) context: watch::Receiver<Arc<EpochContext>>,
+    pub(super) status: watch::Receiver<CoreStatus>,
+    pub(super) looks: mpsc::Sender<Look>,
+    pub(super) votes: Votes,
+    stop: oneshot::Sender<()>,
+    task: tokio::task::JoinHandle<()>,
+}
+
+impl RunningCore {
+    pub(super) async fn stop(self) {
+        drop(self.stop);
+        let _ = self.task.await;
+    }
+}
+
 impl Core {
-    /// Runs until `stop` is ready. `answers` come from this node's own threads, each to an effect, so they
-    /// are bounded by what is in flight; `messages` from the network are bounded by their channel.
-    pub(super) async fn run(
+    /// Starts its task. `answers` come from this node's own threads, each to an effect, so they are bounded by what is in
+    /// flight; `messages` from the network are bounded by their channel.
+    pub(super) fn start(
+        self,
+        first: Vec<Effect>,
+        answers: mpsc::UnboundedReceiver<Input>,
+        messages: mpsc::Receiver<PeerNews>,
+        looks: mpsc::Sender<Look>,
+    ) -> RunningCore {
+        let (context, status) = (self.context.subscribe(), self.status.subscribe());
+        let (votes, fatal, (stop, stopped)) = (self.votes.clone(), self.fatal.clone(), oneshot::channel());
+        let task = tokio::spawn(fatal.task("core", self.run(first, answers, messages, stopped)));
+        RunningCore { context, status, looks, votes, stop, task }
+    }
+
+    async fn run(
         mut self,
         first: Vec<Effect>,
         mut answers: mpsc::UnboundedReceiver<Input>,

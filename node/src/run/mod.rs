@@ -82,7 +82,7 @@ pub(crate) use outlet::reads as program_reads;
 pub(crate) use probe::{COMMAND as PROBE_COMMAND, look as look_at_store};
 pub(crate) use questions::SetLog;
 
-use self::core::{Clock, Core, CoreStatus, Look};
+use self::core::{Clock, Core, CoreStatus, RunningCore};
 use crate::config::NodeConfig;
 use crate::error::NodeError;
 use crate::signals::end_soon;
@@ -117,7 +117,7 @@ use std::sync::Arc;
 use std::thread::JoinHandle;
 use sync::Fetcher;
 use tokio::runtime::Handle;
-use tokio::sync::{mpsc, oneshot, watch};
+use tokio::sync::{mpsc, watch};
 use verifier::{Judge, PeerNews, Verifier};
 use votes::{VoteThread, Votes};
 
@@ -154,7 +154,7 @@ pub(crate) async fn run_node(
     let node = Node::wire(&config, stored, network, events, &fatal)?;
     node.follow_seats(admission, held, &fatal);
     if config.signer.is_some() {
-        tokio::spawn(node.votes.clone().ping());
+        tokio::spawn(node.core.votes.clone().ping());
     }
     let view = node.view(&config, set_log, &fatal);
     let served = serve_clients(&config, view.clone(), clients, &fatal).await;
@@ -243,15 +243,9 @@ struct Node {
     reader: Reader,
     committed: watch::Receiver<Height>,
     status: watch::Receiver<NodeStatus>,
-    /// The core's epoch.
-    context: watch::Receiver<Arc<EpochContext>>,
-    votes: Votes,
     submit: mpsc::Sender<Submission>,
-    core_status: watch::Receiver<CoreStatus>,
-    looks: mpsc::Sender<Look>,
+    core: RunningCore,
     executor: std::sync::mpsc::Sender<Job>,
-    stop_core: oneshot::Sender<()>,
-    core: tokio::task::JoinHandle<()>,
     executor_thread: JoinHandle<()>,
     metrics: Metrics,
 }
@@ -277,7 +271,7 @@ impl Node {
         let height = reader.tip().height;
         let (links, ends) = Links::new(answer.clone(), height, known.clone(), readers, metrics.clone());
         let Ends { committed, progress, inserting } = ends;
-        let (jobs, executor_thread) = Executor::new(opened.ledger, links).start(fatal)?;
+        let (executor, executor_thread) = Executor::new(opened.ledger, links).start(fatal)?;
         let votes = VoteThread { signer, core: answer.clone(), metrics: metrics.clone() };
         let votes = Votes::start(votes, chain, voter, fatal)?;
         let disk = FolderDisk(config.home.join("data"));
@@ -288,7 +282,7 @@ impl Node {
             reader: reader.clone(),
             runtime: Handle::current(),
             courier: Courier::start(outlet.clone(), core_status.clone(), known.clone(), fatal),
-            executor: jobs.clone(),
+            executor: executor.clone(),
             inserting,
             disk_low: disk_low.clone(),
             known: known.clone(),
@@ -303,6 +297,7 @@ impl Node {
             committed: committed.clone(),
             catching_up: Arc::new(watch::channel(false).0),
             status: core_status.clone(),
+            trusted: config.trust.map(|pin| pin.epoch),
         };
         let catching_up = fetcher.catching_up.subscribe();
         let sync_jobs = fetcher.start(fatal);
@@ -319,48 +314,30 @@ impl Node {
             evidence: config.home.join(EVIDENCE),
             outlet,
             known,
-            votes: votes.clone(),
-            executor: jobs.clone(),
+            votes,
+            executor: executor.clone(),
             sync: sync_jobs,
             status: core_status_tx,
             own: VecDeque::new(),
             disk_low,
         };
-        let (stop_core, core_stopped) = oneshot::channel();
-        let (shown, trusted) = (core_status.clone(), config.trust.map(|pin| pin.epoch).unwrap_or_default());
-        let status = StatusTask::start(
-            network.clone(),
-            core_status,
-            progress,
-            catching_up,
-            neighbours,
-            trusted,
-            fatal,
-        );
-        Ok(Self {
-            network,
-            reader,
-            committed,
-            status,
-            context,
-            votes,
-            submit,
-            core_status: shown,
-            looks: looking,
-            executor: jobs,
-            stop_core,
-            core: tokio::spawn(fatal.task("core", core.run(first, answers, message_queue, core_stopped))),
-            executor_thread,
-            metrics,
-        })
+        let core = core.start(first, answers, message_queue, looking);
+        let status =
+            StatusTask::start(network.clone(), core_status, progress, catching_up, neighbours, fatal);
+        Ok(Self { network, reader, committed, status, submit, core, executor, executor_thread, metrics })
     }
 
     /// Keeps the network as the seats are: who is let in, and by which key this node is known.
     fn follow_seats(&self, admission: Admission, held: Held, fatal: &Fatal) {
-        let (network, context, failed) = (self.network.clone(), self.context.clone(), fatal.clone());
+        let (network, context, failed) = (self.network.clone(), self.core.context.clone(), fatal.clone());
         tokio::spawn(fatal.task("admission", admission.run(network.clone(), context.clone())));
-        let changer =
-            KeyChanger { network, context, reader: self.reader.clone(), votes: self.votes.clone(), held };
+        let changer = KeyChanger {
+            network,
+            context,
+            reader: self.reader.clone(),
+            votes: self.core.votes.clone(),
+            held,
+        };
         tokio::spawn(fatal.task("network key", async move {
             if let Err(error) = changer.run().await {
                 failed.stop(format!("the network key could not be changed: {error}"));
@@ -372,10 +349,10 @@ impl Node {
     fn view(&self, config: &NodeConfig, set_log: SetLog, fatal: &Fatal) -> NodeView {
         let questions = Questions {
             reader: self.reader.clone(),
-            votes: self.votes.clone(),
-            status: self.core_status.clone(),
+            votes: self.core.votes.clone(),
+            status: self.core.status.clone(),
             executor: self.executor.clone(),
-            looks: self.looks.clone(),
+            looks: self.core.looks.clone(),
             evidence: config.home.join(EVIDENCE),
             set_log,
         };
@@ -400,8 +377,7 @@ impl Node {
 
     /// Core first, so that nothing new begins; then everything that began becomes durable.
     async fn stop(self, keep_pool: Option<std::path::PathBuf>) {
-        drop(self.stop_core);
-        let _ = self.core.await;
+        self.core.stop().await;
         let _ = self.executor.send(Job::Stop(keep_pool));
         let executor = self.executor_thread;
         let _ = tokio::task::spawn_blocking(move || executor.join()).await;

@@ -7,7 +7,7 @@ use super::neighbours::{self, Neighbours, SILENT_AFTER_MS};
 use crate::clock::now;
 use quorate_p2p::{Network, NetworkKey};
 use quorate_rpc::{NodeStatus, PeerInfo, Presence};
-use quorate_types::{Epoch, Height, PublicKey, TimestampMs};
+use quorate_types::{Height, PublicKey, TimestampMs};
 use std::time::Duration;
 use tokio::sync::watch;
 
@@ -21,8 +21,6 @@ pub(super) struct StatusTask {
     progress: watch::Receiver<Progress>,
     catching_up: watch::Receiver<bool>,
     neighbours: watch::Receiver<Neighbours>,
-    /// Below the epoch that it was told to trust the node is behind, whatever its peers say (R50).
-    trusted: Epoch,
 }
 
 /// Since when transactions wait without any commit. What waits for a nonce that is missing waits for its sender.
@@ -52,11 +50,10 @@ impl StatusTask {
         progress: watch::Receiver<Progress>,
         catching_up: watch::Receiver<bool>,
         neighbours: watch::Receiver<Neighbours>,
-        trusted: Epoch,
         fatal: &Fatal,
     ) -> watch::Receiver<NodeStatus> {
         let (status, shown) = watch::channel(NodeStatus::default());
-        let this = Self { network, core_status, progress, catching_up, neighbours, trusted };
+        let this = Self { network, core_status, progress, catching_up, neighbours };
         tokio::spawn(fatal.task("status", this.run(status)));
         shown
     }
@@ -112,7 +109,7 @@ impl StatusTask {
             primary: core.primary,
             me: core.me,
             voting: core.voting,
-            catching_up: *self.catching_up.borrow() || core.epoch < self.trusted,
+            catching_up: *self.catching_up.borrow(),
             halted: core.halted,
             record_lost: core.record_lost,
             peers: peers.collect(),

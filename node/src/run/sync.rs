@@ -21,7 +21,7 @@ use quorate_consensus::fetched::Certified;
 use quorate_consensus::message::EpochContext;
 use quorate_consensus::{Input, SealedBlock};
 use quorate_p2p::{Network, NetworkKey};
-use quorate_types::{BlockHash, Height};
+use quorate_types::{BlockHash, Epoch, Height};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -57,6 +57,8 @@ pub(super) struct Fetcher {
     pub(super) catching_up: Arc<watch::Sender<bool>>,
     /// Nobody tells an observer how far the others are.
     pub(super) status: watch::Receiver<CoreStatus>,
+    /// Below the epoch that it was told to trust the node is behind, whatever its peers say (R50).
+    pub(super) trusted: Option<Epoch>,
 }
 
 /// Bodies that are fetched.
@@ -137,7 +139,8 @@ impl Fetcher {
             let _ = self.core.send(Input::Certified { block, certificate });
         }
         let validators = Seats::of(&self.context.borrow().set);
-        let behind = plan.is_behind(validators.keys(), now);
+        let behind =
+            plan.is_behind(validators.keys(), now) || Some(self.context.borrow().epoch) < self.trusted;
         self.catching_up.send_if_modified(|shown| std::mem::replace(shown, behind) != behind);
     }
 }
@@ -190,6 +193,7 @@ mod tests {
                 committed: seen,
                 catching_up: Arc::new(catching_up_tx),
                 status: watch::channel(primary(own.0.local_key())).1,
+                trusted: None,
             };
             // No validator by its key, but nobody is asked where it is while it has not been told of any.
             Self { jobs: sync.start(&Fatal::new().0), core, committed, catching_up, peers, _own: own }

@@ -20,6 +20,7 @@ const GROUP_MAX: usize = 256;
 type Call = Box<dyn FnOnce(&mut dyn Signer) -> Result<(), NodeError> + Send>;
 
 /// What the thread does, in this order.
+#[allow(clippy::large_enum_variant, reason = "nearly all are records")]
 enum VoteJob {
     /// Make a record of the key that votes durable.
     Record(PersistId, Record),

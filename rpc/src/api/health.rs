@@ -297,7 +297,11 @@ mod tests {
         node.validators[1].present = false;
         let two = notes(&node, &tip());
         assert!(two.contains("`quorate validator seal`") && !two.contains("renew"), "{two}");
-        assert_eq!(notes(&NodeStatus { me: None, ..node }, &tip()), "", "an observer cannot know");
+        let observer = notes(&NodeStatus { me: None, ..node }, &tip());
+        assert!(
+            observer.contains("not let it in") && !observer.contains("seal"),
+            "it cannot know: {observer}"
+        );
         assert_eq!(["bänk-c", "a; b", "--all"].map(argument), ["bänk-c", "NAME", "NAME"]);
     }
 
