@@ -83,13 +83,16 @@ def all_heard():
 
 
 @contextmanager
-def load(rate):
-    """Through the first two members, which stay."""
-    bench = spawn(options.program, "bench", "--rpc", seated[0].url, "--rpc", seated[1].url, "--rate", rate, "--duration", 3600,
-                  "--key", folder / "accounts/demo-1.json", "--accounts", 200, "--json", stdout=subprocess.PIPE)
+def load(rate, seconds):
+    """Through the first two members, which stay; for so many seconds at most, which are signed ahead."""
+    bench = spawn(options.program, "bench", "--rpc", seated[0].url, "--rpc", seated[1].url, "--rate", rate, "--json",
+                  "--duration", seconds, "--key", folder / "accounts/demo-1.json", "--accounts", 200,
+                  stdout=subprocess.PIPE)
     start = watch.height
-    until("the load has begun", lambda: watch.height > start + 50)
+    until("the load has begun", lambda: watch.height > start + 20)
+    time.sleep(1)
     yield
+    assert bench.poll() is None, "the load has ended too early"
     bench.send_signal(signal.SIGINT)
     result = json.loads(bench.communicate(timeout=90)[0])
     print({name: result[name] for name in ("committed", "committed_per_s", "failed", "rejected", "lost")}, flush=True)
@@ -120,12 +123,15 @@ def switch_off(member):
 
 
 def join(index, leaver=None):
+    """The load rests while the newcomer fetches the chain: beside ten validators two cores have no time for both."""
     new = Member(index)
     card = quorate("keys", "new", "--home", new.home, "--name", new.name, "--address", new.p2p)["card"]
     shutil.copy(folder / "genesis.json", new.home)
     files = approvals(card, *(["--for", leaver.name] if leaver else []))
     new.start(*quorate("validator", "status", "--rpc", seated[0].url)["start_with"])
-    change(f"{new.name} {f'replaces {leaver.name}' if leaver else 'joins'}", new, "join", *files, "--home", new.home)
+    until("it has caught up", lambda: (status(new.url) or {}).get("height") == watch.height)
+    with load(options.rate, 60):
+        change(f"{new.name} {f'replaces {leaver.name}' if leaver else 'joins'}", new, "join", *files, "--home", new.home)
     seated.append(new)
     if leaver:
         switch_off(leaver)
@@ -137,14 +143,13 @@ def renew(member):
 
 def rounds():
     begin(options.program)
-    with load(options.rate):
-        for index in range(4, 10):
-            join(index)
-        for index, leaver in enumerate([seated[2], seated[5], seated[9]], 10):
-            join(index, leaver)
+    for index in range(4, 10):
+        join(index)
+    for index, leaver in enumerate([seated[2], seated[5], seated[9]], 10):
+        join(index, leaver)
     print(f"a newcomer keeps its keys for {KEYS_KEPT_S} s: waiting", flush=True)
     time.sleep(KEYS_KEPT_S)
-    with load(options.rate):
+    with load(options.rate, 240):
         for member in seated:
             renew(member)
         for leaver in seated[2:8]:
@@ -154,9 +159,9 @@ def rounds():
 
 def wiped():
     begin(options.program)
-    with load(300):
+    with load(300, 1000):
         until("the chain is long", lambda: watch.height >= options.blocks, 3000)
-    with load(options.rate):
+    with load(options.rate, 240):
         lost, old = seated[3], seated[3].secret()
         lost.stop(signal.SIGKILL)
         # What is hardest: the old key is still there, without its record.
@@ -183,7 +188,7 @@ def upgraded():
         member.stop()
         member.start()
         all_heard()
-    with load(options.rate):
+    with load(options.rate, 240):
         for member in seated[:3]:
             upgrade(member)
         renew(seated[2])
@@ -194,7 +199,7 @@ def upgraded():
         print(f"the old node stands at height {stands['height']} and says:", warnings[-1], sep="\n")
         upgrade(last)
         until("it votes again", lambda: status(last.url)["epoch"] == 1 and status(last.url)["voting"])
-        join(4)
+    join(4)
     seated[2].stop()
     refused = subprocess.run([options.old, "ledger", "stats", "--home", seated[2].home], capture_output=True, text=True)
     assert refused.returncode == 1, "the old program opens a folder that it cannot read"
