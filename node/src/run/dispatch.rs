@@ -28,7 +28,11 @@ use std::time::Instant;
 use tokio::sync::mpsc;
 use tokio::sync::mpsc::error::TrySendError;
 
+/// Whether this node has a use for gossip now.
+pub(super) type WantsGossip = Box<dyn Fn() -> bool + Send>;
+
 pub(super) struct Dispatcher {
+    wants_gossip: WantsGossip,
     judge: Judge,
     /// What the verifying thread is to look at.
     frames: Frames,
@@ -46,6 +50,7 @@ impl Dispatcher {
         events: mpsc::Receiver<Event>,
         server: Server,
         known: VerifiedTransactions,
+        wants_gossip: WantsGossip,
         fatal: &Fatal,
     ) -> Result<(), NodeError> {
         let Verifier { judge, core, ingest, filler } = &verifier;
@@ -53,7 +58,7 @@ impl Dispatcher {
         let (judge, core, network) = (judge.clone(), core.clone(), filler.network().clone());
         let frames = verifier.start(inlet.clone(), fatal)?;
         let spending = Spending::default();
-        let this = Self { judge, frames, core, inlet, server, spending, network };
+        let this = Self { wants_gossip, judge, frames, core, inlet, server, spending, network };
         tokio::spawn(fatal.task("dispatcher", this.run(events)));
         Ok(())
     }
@@ -108,7 +113,7 @@ impl Dispatcher {
 
     /// With a full lane the batch is dropped: it is not passed on, and comes again by other ways.
     fn gossip(&self, from: NetworkKey, bytes: Bytes, verdict: GossipVerdict) {
-        if !self.inlet.has_room(from) {
+        if !(self.wants_gossip)() || !self.inlet.has_room(from) {
             return;
         }
         match decode::<Batch>(&bytes).map(Batch::into_inner) {

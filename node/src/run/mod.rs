@@ -101,7 +101,6 @@ use metrics::Metrics;
 use network_key::KeyChanger;
 use outlet::{Outlet, Readers};
 use questions::Questions;
-use quorate_consensus::message::EpochContext;
 use quorate_ledger::Reader;
 use quorate_p2p::{Event, Network};
 use quorate_rpc::{MoreMetrics, NodeStatus, NodeView, Server as RpcServer, Submission};
@@ -288,10 +287,9 @@ impl Node {
             known: known.clone(),
             metrics: metrics.clone(),
         };
-        let (submit, message_queue) = start_intake(ingest, kept, context.clone(), &outlet, events, fatal)?;
         let (looking, looks) = mpsc::channel(1);
         let fetcher = Fetcher {
-            context: context.clone(),
+            context,
             network: network.clone(),
             core: answer,
             committed: committed.clone(),
@@ -299,6 +297,7 @@ impl Node {
             status: core_status.clone(),
             trusted: config.trust.map(|pin| pin.epoch),
         };
+        let (submit, message_queue) = start_intake(ingest, kept, &fetcher, &outlet, events, fatal)?;
         let catching_up = fetcher.catching_up.subscribe();
         let sync_jobs = fetcher.start(fatal);
         let core = Core {
@@ -390,7 +389,7 @@ impl Node {
 fn start_intake(
     ingest: Ingest,
     kept: Vec<quorate_types::Transaction>,
-    context: watch::Receiver<Arc<EpochContext>>,
+    fetcher: &Fetcher,
     outlet: &Outlet,
     events: mpsc::Receiver<Event>,
     fatal: &Fatal,
@@ -410,7 +409,8 @@ fn start_intake(
     tokio::spawn(fatal.task("regossip", regossip::run(executor.clone(), outlet.clone())));
     let ingest = ingest.start(submitted, fatal)?;
     tokio::spawn(keep::bring(kept, ingest.clone()));
+    let context = fetcher.context.clone();
     let verifier = Verifier { judge: Judge { context, metrics }, core, ingest, filler };
-    Dispatcher::start(verifier, events, server, known, fatal)?;
+    Dispatcher::start(verifier, events, server, known, Box::new(fetcher.wants_gossip()), fatal)?;
     Ok((submit, messages))
 }

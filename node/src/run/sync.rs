@@ -123,6 +123,13 @@ impl Fetcher {
         }
     }
 
+    /// A node without a seat that catches up has no use for gossip: it would verify what it gets in certified blocks anyway,
+    /// fill its pool with what others have committed, and gossip that again to all.
+    pub(super) fn wants_gossip(&self) -> impl Fn() -> bool + Send + use<> {
+        let (status, catching_up) = (self.status.clone(), self.catching_up.subscribe());
+        move || status.borrow().me.is_some() || !*catching_up.borrow()
+    }
+
     /// Whether this node is told of blocks by nobody: validators tell each other.
     fn follows(&self) -> bool {
         self.status.borrow().me.is_none()

@@ -71,7 +71,8 @@ impl Between {
         let (filler, to_core) = (Filler::new(sources, core.clone()), core.clone());
         let judge = Judge { context, metrics: metrics.clone() };
         let verifier = Verifier { judge, core, ingest: to_ingest, filler };
-        Dispatcher::start(verifier, incoming, server, known.clone(), &Fatal::new().0).unwrap();
+        Dispatcher::start(verifier, incoming, server, known.clone(), Box::new(|| true), &Fatal::new().0)
+            .unwrap();
         Self { events, messages, ingest, core: to_core, known, metrics, _wire: wire, _chain: chain }
     }
 

@@ -34,10 +34,10 @@ impl Node {
     /// With two peers.
     async fn start() -> (Self, [Wire; 2]) {
         let ((own, events), peers) = star(2).await;
-        (Self::wire(own, events), peers.try_into().ok().unwrap())
+        (Self::wire(own, events, Box::new(|| true)), peers.try_into().ok().unwrap())
     }
 
-    fn wire(network: Network, events: mpsc::Receiver<Event>) -> Self {
+    fn wire(network: Network, events: mpsc::Receiver<Event>, wants_gossip: super::WantsGossip) -> Self {
         let (chain, known, metrics, fatal) =
             (Chain::open(), VerifiedTransactions::default(), Metrics::new(), Fatal::new().0);
         let (executor, jobs) = std::sync::mpsc::channel();
@@ -62,7 +62,15 @@ impl Node {
         let filler = Filler::new(sources, core.clone());
         let judge = Judge { context: watch::channel(Arc::new(context())).1, metrics: of };
         let server = Server::new(chain.reader.clone(), executor, known.clone());
-        Dispatcher::start(Verifier { judge, core, ingest, filler }, events, server, known, &fatal).unwrap();
+        Dispatcher::start(
+            Verifier { judge, core, ingest, filler },
+            events,
+            server,
+            known,
+            wants_gossip,
+            &fatal,
+        )
+        .unwrap();
         Self { network, clients, jobs, inserted, metrics, _messages: messages, _low: low, _chain: chain }
     }
 
@@ -116,4 +124,23 @@ async fn who_sends_frames_without_end_is_refused() {
     .await;
     honest.send(to, batch(transactions(0..1, 200)));
     node.takes(vec![0]).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn gossip_that_a_node_has_no_use_for_costs_it_no_signature() {
+    let (((own, events), peers), (asked, was_asked)) = (star(1).await, watch::channel(false));
+    let refuses = move || {
+        asked.send_replace(true);
+        false
+    };
+    let (node, peer, mut nonce) = (Node::wire(own, events, Box::new(refuses)), &peers[0].0, 0);
+    until("gossip has come", || {
+        nonce += 1;
+        outlet(peer).publish(vec![transaction(nonce, 1)]);
+        *was_asked.borrow()
+    })
+    .await;
+    peer.send(node.network.local_key(), batch(vec![transaction(0, 1)]));
+    node.takes(vec![0]).await;
+    assert_eq!(node.metrics.verified.get(), 1);
 }
