@@ -220,12 +220,25 @@ impl Replica {
         // A question that somebody repeats takes no place from a later one.
         let latest = self.epoch.seen.is_latest(asker, &recall.payload);
         let help = if latest { Help::Newest } else { Help::EarlierNewest };
+        self.answer_recall(asker, recall.payload, help);
+        self.repeat_recall(asker, Help::Recall);
+    }
+
+    fn answer_recall(&mut self, asker: ValidatorIndex, recall: Recall, help: Help) {
         if self.epoch.me.is_some() && self.may_help(asker, help) {
             let seen = self.epoch.seen.of(asker).clone();
-            let newest = Box::new(Newest { asker, recall: recall.payload, seen });
+            let newest = Box::new(Newest { asker, recall, seen });
             self.out.push(Effect::Send(asker, Outgoing::Own(Unsigned::Newest(newest))));
         }
-        self.repeat_recall(asker, Help::Recall);
+    }
+
+    /// A new wire carries one way before the other, so the answer to a question that came over it may be lost. An epoch's
+    /// first block would wait two `status_ms` for that.
+    pub(super) fn repeat_answer(&mut self, asker: ValidatorIndex) {
+        let Some(&(clock, start)) = self.epoch.seen.recalls.get(&asker) else { return };
+        if self.is_opening() {
+            self.answer_recall(asker, Recall { epoch: self.epoch(), start, clock }, Help::NewestOnNewWire);
+        }
     }
 
     pub(super) fn on_newest(&mut self, newest: &Signed<Newest>) {

@@ -28,6 +28,8 @@ pub(super) enum Help {
     Newest,
     /// The same, for a question that is not the latest heard.
     EarlierNewest,
+    /// The latest answer again, because the wire is new.
+    NewestOnNewWire,
     /// The own question, for one whose question shows that it has come into the epoch.
     Recall,
     /// The own question, because the wire is new.

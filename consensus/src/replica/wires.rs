@@ -22,6 +22,7 @@ impl Replica {
             self.look_up_to(peer);
         }
         self.repeat_recall(peer, Help::RecallOnNewWire);
+        self.repeat_answer(peer);
     }
 
     /// Without the primary: all say where they are.

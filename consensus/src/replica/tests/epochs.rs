@@ -247,6 +247,19 @@ fn r47_who_comes_into_the_epoch_late_is_asked_again_at_once() {
     }
 }
 
+#[test]
+fn r47_a_question_that_came_before_its_wire_was_ready_is_answered_again() {
+    let (mut rig, last) = at_the_end();
+    rig.step(started(next_context(&last)));
+    let question = Unsigned::Recall(rig.replica.epoch.recalling.as_ref().unwrap().question);
+    let effects = rig.step(Input::Message(crate::Verified::vouched(signed(2, question))));
+    let is_answer =
+        |effect: &&Effect| matches!(effect, Effect::Send(_, crate::Outgoing::Own(Unsigned::Newest(_))));
+    let answer = effects.iter().find(is_answer).unwrap();
+    assert!(rig.step(Input::Connected(ValidatorIndex(2))).contains(answer));
+    assert!(!rig.step(Input::Connected(ValidatorIndex(2))).contains(answer), "once in `status_ms`");
+}
+
 /// The seat's new key votes in the epoch that it begins with, by its own record.
 #[test]
 fn r47_a_new_key_has_a_record_of_its_own() {
