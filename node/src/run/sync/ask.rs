@@ -55,6 +55,10 @@ pub(super) async fn range(
     let bytes = answer.len();
     // Of now: another may have begun while the peer was asked.
     let context = Arc::clone(&context.borrow());
+    // Then the answer begins with blocks that this node has, which other validators have signed: nobody is to blame.
+    if ask.from <= context.start_height {
+        return failed(Fault::None);
+    }
     match tokio::task::spawn_blocking(move || verified(&answer, ask, &context)).await {
         Ok(Ok((blocks, later_epoch))) => {
             Answer { blocks: Ok(blocks), bytes, later_epoch, ..failed(Fault::None) }
