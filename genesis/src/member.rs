@@ -145,6 +145,12 @@ mod tests {
     use super::*;
 
     #[test]
+    fn an_address_has_so_many_bytes() {
+        let of = |bytes: usize| dialled("bank", &("a".repeat(bytes - 6) + ":26601"));
+        assert!(of(ADDRESS_BYTES_MAX).is_ok() && of(ADDRESS_BYTES_MAX + 1).is_err());
+    }
+
+    #[test]
     fn a_member_has_keys_a_record_and_a_card() {
         let home = tempfile::tempdir().unwrap();
         let card = create(home.path(), "bank", "bank.example:26601", None).unwrap();

@@ -149,12 +149,19 @@ def rounds():
         join(index, leaver)
     print(f"a newcomer keeps its keys for {KEYS_KEPT_S} s: waiting", flush=True)
     time.sleep(KEYS_KEPT_S)
-    with load(options.rate, 240):
-        for member in seated:
+    renew_and_leave()
+
+
+def renew_and_leave():
+    """In the order of seats, each seat leads the epoch that its own renewal begins: the hardest case."""
+    for member in seated:
+        with load(options.rate, 60):
             renew(member)
-        for leaver in seated[2:8]:
-            change(f"{leaver.name} leaves", seated[0], "remove", leaver.name, *approvals("--remove", leaver.name))
-            switch_off(leaver)
+    for leaver in seated[2:8]:
+        files = approvals("--remove", leaver.name)
+        with load(options.rate, 60):
+            change(f"{leaver.name} leaves", seated[0], "remove", leaver.name, *files)
+        switch_off(leaver)
 
 
 def wiped():
