@@ -32,15 +32,16 @@ fn format_of(data: &Path, chain: ChainId) -> Result<Option<u32>, LedgerError> {
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
         Err(source) => return Err(LedgerError::Io { path, source }),
     };
+    if let Some(format) = (FORMAT..=FORMAT_WITH_CHANGES).find(|known| found == text(chain, *known).as_bytes())
+    {
+        return Ok(Some(format));
+    }
     let parsed = std::str::from_utf8(&found).ok().and_then(|found| {
         let (id, format) = found.strip_suffix('\n')?.split_once(" format ")?;
         Some((id.parse::<ChainId>().ok()?, format.parse::<u32>().ok()?))
     });
     let data = data.to_path_buf();
     match parsed {
-        Some((id, format)) if id == chain && (FORMAT..=FORMAT_WITH_CHANGES).contains(&format) => {
-            Ok(Some(format))
-        }
         Some((id, format)) if id == chain => {
             let (found, expected) = (format.to_string(), FORMAT_WITH_CHANGES);
             Err(LedgerError::OtherFormat { path: data, found, expected })

@@ -88,6 +88,15 @@ fn an_older_format_is_refused_with_what_to_do() {
     assert!(error.to_string().contains("export"), "{error}");
 }
 
+#[test]
+fn a_known_format_that_is_written_otherwise_is_refused() {
+    for format in ["05", "+6"] {
+        let folder = tempfile::tempdir().unwrap();
+        std::fs::write(folder.path().join("chain"), format!("{CHAIN} format {format}\n")).unwrap();
+        assert!(Ledger::open(folder.path(), &genesis()).is_err(), "{format}");
+    }
+}
+
 fn scrubbed(ledger: &Ledger) -> Result<(), LedgerError> {
     while ledger.scrub()? {}
     Ok(())
