@@ -2,7 +2,7 @@
 
 use crate::error::NodeError;
 use crate::files::{check_out, write_out};
-use crate::output::{Output, table};
+use crate::output::{Output, quoted, table};
 use crate::succession::{OldChain, Remains, kept_seal, seal_keys};
 use clap::Args;
 use quorate_consensus::seal::Seal;
@@ -92,9 +92,10 @@ fn report(old: &OldChain, seal: &Seal, left: &[String], out: &Path, output: Outp
             "next",
             format!(
                 "destroy every copy of that key, keep this folder, and make keys for the new chain:\n  \
-             quorate keys new --home NEW --name {name} --address HOST:PORT{organisation}\n\
+             quorate keys new --home NEW --name {} --address HOST:PORT{organisation}\n\
              hand seal and new card to all members; with {needed} seals or more, one of them runs:\n  \
-             quorate genesis succeed *.seal *.card.json --old HOME --out genesis.json"
+             quorate genesis succeed *.seal *.card.json --old HOME --out genesis.json",
+                quoted(name)
             ),
         ),
     ];
