@@ -23,7 +23,7 @@ pub(crate) fn at_tip(reader: &Reader, first_result: ResultHash) -> Result<EpochC
         start_result: first_result,
     };
     if tip.epoch > Epoch::ZERO {
-        let last = reader.epoch_end(Epoch(tip.epoch.0 - 1))?;
+        let last = reader.epoch_end(tip.epoch.previous())?;
         let last = last.ok_or_else(|| NodeError::Stopped("the ledger lacks the end of an epoch".into()))?;
         context.start_height = last.block.header.height;
         context.start_block = last.block.hash();

@@ -165,6 +165,11 @@ impl NodeError {
         move |source| Self::File { action, path: path.to_owned(), source }
     }
 
+    /// What is wrong with the content of a file.
+    pub(crate) fn in_file(path: &Path, what: impl std::fmt::Display) -> Self {
+        Self::Config { path: path.to_owned(), message: what.to_string() }
+    }
+
     /// For `map_err` after a call whose answer had to be proven.
     pub(crate) fn unproven(error: ClientError) -> Self {
         match error {

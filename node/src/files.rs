@@ -89,11 +89,19 @@ fn misread_field<T: DeserializeOwned>(text: &str, place: &serde_path_to_error::P
     object.keys().filter(|name| *name != "type").find(is_wrong).cloned()
 }
 
+/// The folder that a file is in.
+pub(crate) fn folder_of(path: &Path) -> &Path {
+    path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."))
+}
+
+/// A new file, which goes unless it is given its name.
+pub(crate) fn unnamed_in(folder: &Path, mode: u32) -> std::io::Result<NamedTempFile> {
+    Builder::new().prefix(".quorate-").permissions(Permissions::from_mode(mode)).tempfile_in(folder)
+}
+
 /// A file beside its place, whole and durable.
 fn prepare(path: &Path, bytes: &[u8], mode: u32) -> std::io::Result<NamedTempFile> {
-    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    let mut file =
-        Builder::new().prefix(".quorate-").permissions(Permissions::from_mode(mode)).tempfile_in(folder)?;
+    let mut file = unnamed_in(folder_of(path), mode)?;
     file.write_all(bytes)?;
     file.as_file().sync_all()?;
     Ok(file)

@@ -3,7 +3,7 @@
 use borsh::io::{Read, Result, Write};
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::codec::{encode, invalid};
-use quorate_types::crypto::{Domain, SecretKey};
+use quorate_types::crypto::{Domain, SecretKey, signed_bytes};
 use quorate_types::proof::Attestation;
 use quorate_types::{ChainId, Signature};
 
@@ -32,6 +32,12 @@ pub struct Signable {
 impl Signable {
     pub(super) fn new<T: BorshSerialize>(domain: Domain, payload: &T) -> Self {
         Self { domain, payload: encode(payload) }
+    }
+
+    /// The bytes that a signature on this chain covers.
+    #[must_use]
+    pub fn signed_bytes(&self, chain: ChainId) -> Vec<u8> {
+        signed_bytes(self.domain, chain, &Encoded(&self.payload))
     }
 
     /// Signs it.

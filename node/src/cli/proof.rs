@@ -97,9 +97,7 @@ fn asks_for(kept: &SavedProof, method: &str, params: &Value) -> bool {
 impl VerifyArgs {
     fn refusal(&self, file: &Path, error: Unproven, trusted: &LightClient) -> NodeError {
         match error {
-            Unproven::Saved(_) => {
-                NodeError::Config { path: file.to_owned(), message: ClientError::from(error).to_string() }
-            }
+            Unproven::Saved(_) => NodeError::in_file(file, ClientError::from(error)),
             _ => self.anchors.refusal(error.into(), trusted),
         }
     }

@@ -90,7 +90,7 @@ impl KeyChanger {
     }
 
     fn is_over(&self, key: NetworkKey, now: Epoch) -> bool {
-        let before = self.reader.validators_of(Epoch(now.0.saturating_sub(1))).ok().flatten();
+        let before = self.reader.validators_of(now.previous()).ok().flatten();
         let is_erased = self.held.network.iter().all(|held| public(held) != key);
         is_erased || before.is_some_and(|set| Seats::of(&set).seat_of(key).is_some())
     }

@@ -74,7 +74,8 @@ impl Outlet {
 
     /// Sends a frame to all other validators.
     pub(super) fn to_all(&self, seats: &Seats, frame: &Bytes) {
-        for key in seats.keys().iter().filter(|key| **key != self.network.present_key()) {
+        let own = self.network.present_key();
+        for key in seats.keys().iter().filter(|key| **key != own) {
             self.network.send(*key, frame.clone());
         }
     }

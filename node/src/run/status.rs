@@ -91,11 +91,8 @@ impl StatusTask {
             }
         });
         let validators: Vec<_> = validators.collect();
-        let keys = core.seats.keys();
-        let others = keys
-            .iter()
-            .zip(&validators)
-            .filter(|(key, heard)| heard.present && **key != self.network.present_key());
+        let (keys, own) = (core.seats.keys(), self.network.present_key());
+        let others = keys.iter().zip(&validators).filter(|(key, heard)| heard.present && **key != own);
         let words = others.filter_map(|(key, _)| neighbours.get(key)).map(|said| said.height);
         let highest = neighbours::reached(words, keys.len()).unwrap_or_default();
         let peers = connected.iter().map(|key| PeerInfo {

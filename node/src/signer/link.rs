@@ -63,7 +63,7 @@ impl fmt::Display for Link {
 }
 
 fn bad<E: fmt::Display>(path: &Path) -> impl FnOnce(E) -> NodeError + '_ {
-    |error| NodeError::Config { path: path.to_owned(), message: error.to_string() }
+    |error| NodeError::in_file(path, error)
 }
 
 fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, NodeError> {

@@ -1,6 +1,6 @@
 //! Where the old chain ends, what it leaves, and whether enough have sealed to be sure (R49).
 
-use super::remains::{OldChain, Remains, in_file};
+use super::remains::{OldChain, Remains};
 use crate::epoch;
 use crate::error::NodeError;
 use quorate_consensus::seal::{Count, Ending, SealError, Survivors};
@@ -50,7 +50,7 @@ impl Outcome {
         let (tip, liars) = (old.opened.ledger.tip().clone(), usize::from(terms.liars));
         let mut survivors = Survivors::new(old.context()?, &epoch::committed(&tip));
         for (path, seal) in &remains.seals {
-            survivors.add(seal).map_err(|error| in_file(path, &explain(&error, &tip)))?;
+            survivors.add(seal).map_err(|error| NodeError::in_file(path, explain(&error, &tip)))?;
         }
         let own = survivors.counts(None, liars).remove(0);
         terms.admit(&own, &tip.validators, "")?;

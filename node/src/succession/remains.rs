@@ -45,7 +45,8 @@ impl Remains {
             } else if is_named("seal") || begins_with(path, SEAL_MAGIC)? {
                 remains.seals.push((path.clone(), read_seal(path)?));
             } else if begins_with(path, ARCHIVE_MAGIC)? {
-                let archive = ArchiveReader::open(open(path)?).map_err(|error| in_file(path, &error))?;
+                let archive =
+                    ArchiveReader::open(open(path)?).map_err(|error| NodeError::in_file(path, error))?;
                 remains.archives.push((archive.first(), path.clone()));
             } else {
                 remains.cards.push(member::load_card(path)?);
@@ -78,17 +79,13 @@ pub(super) fn begins_with(path: &Path, magic: &[u8]) -> Result<bool, NodeError> 
 
 pub(super) fn read_seal(path: &Path) -> Result<Seal, NodeError> {
     Seal::from_bytes(&beginning(path, SEAL_FILE_BYTES)?).map_err(|error| {
-        in_file(
+        NodeError::in_file(
             path,
-            &format!(
+            format!(
                 "{error}. Copy it again, as a binary file; `quorate validator seal` writes the same one again"
             ),
         )
     })
-}
-
-pub(super) fn in_file(path: &Path, what: &dyn std::fmt::Display) -> NodeError {
-    NodeError::Config { path: path.to_owned(), message: what.to_string() }
 }
 
 /// The ledger of a stopped node of the old chain.
@@ -120,9 +117,9 @@ impl OldChain {
             remains.folders.iter().filter(|folder| folder.canonicalize().ok() != home.canonicalize().ok())
         {
             if !folder.join("data/chain").is_file() {
-                return Err(in_file(
+                return Err(NodeError::in_file(
                     folder,
-                    &"this is not the folder of a node that has run: it has no data/chain",
+                    "this is not the folder of a node that has run: it has no data/chain",
                 ));
             }
             let other = ledger(folder, &state)?;
@@ -131,7 +128,7 @@ impl OldChain {
             let mut file = tempfile::tempfile_in(home).map_err(NodeError::file("write into", home))?;
             let exported =
                 export(&other.reader, &state, &file, Range { from: Some(from), to: None }, progress);
-            exported.map_err(|error| in_file(folder, &error))?;
+            exported.map_err(|error| NodeError::in_file(folder, error))?;
             file.rewind().map_err(NodeError::file("read from", home))?;
             old.take_in(file, folder, progress, output)?;
         }
@@ -154,7 +151,7 @@ impl OldChain {
             Ok(_) => "",
             // Its writer may have burnt too.
             Err(ToolError::Archive(ArchiveError { fault: ArchiveFault::Cut, .. })) => "; it is cut short",
-            Err(error) => return Err(in_file(name, &error)),
+            Err(error) => return Err(NodeError::in_file(name, error)),
         };
         let (name, tip) = (name.display(), ledger.tip().height.0);
         output.progress(&format!("{name} brings the ledger from height {before} to {tip}{cut}"));
@@ -170,7 +167,7 @@ impl OldChain {
 fn ledger(home: &Path, state: &GenesisState) -> Result<Opened, NodeError> {
     Ledger::open(&home.join("data"), state).map_err(|error| match error {
         LedgerError::Locked(_) => {
-            in_file(home, &"its ledger is in use by another process: stop the node first")
+            NodeError::in_file(home, "its ledger is in use by another process: stop the node first")
         }
         other => other.into(),
     })

@@ -3,14 +3,13 @@
 
 use super::clients::CHAIN;
 use super::roster::public_key;
-use quorate_consensus::message::{NewView, Proposal, ProposalClaim, Signed, ViewChange, ViewChangeClaims};
+use quorate_consensus::message::ViewChangeClaims;
 use quorate_consensus::{Message, Unsigned};
 use quorate_types::crypto::{Domain, SecretKey, SignatureCheck, signed_bytes, strict};
 use quorate_types::validator::fixture::consensus_key;
 use quorate_types::{PublicKey, Signature, ValidatorIndex};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
 /// Signatures that a thread remembers.
 const HELD_MAX: usize = 50_000;
@@ -87,38 +86,9 @@ pub(super) fn sign_claims(real: bool, key: u16, claims: &ViewChangeClaims) -> Si
 }
 
 impl Stamp {
-    fn hash<T: borsh::BorshSerialize>(&self, domain: Domain, payload: &T) -> Signature {
-        stamp(self.1, &signed_bytes(domain, CHAIN, payload))
-    }
-
-    fn signed<T: borsh::BorshSerialize>(&self, domain: Domain, payload: T) -> Signed<T> {
-        let signature = self.hash(domain, &payload);
-        Signed { payload, signer: self.0, signature }
-    }
-
     fn message(&self, unsigned: Unsigned) -> Message {
-        match unsigned {
-            Unsigned::Proposal(epoch, view, block) => {
-                let claim = ProposalClaim { epoch, view, height: block.height(), block: block.hash() };
-                let signature = self.hash(Domain::Proposal, &claim);
-                Message::Proposal(Arc::new(Proposal { epoch, view, block, signature }))
-            }
-            Unsigned::Prepare(vote) => Message::Prepare(self.signed(Domain::Prepare, vote)),
-            Unsigned::Commit(vote) => Message::Commit(self.signed(Domain::Commit, vote)),
-            Unsigned::Ask(ask) => Message::Ask(self.signed(Domain::Ask, ask)),
-            Unsigned::ViewChange(claims, committed, prepared) => {
-                let claims = self.signed(Domain::ViewChange, claims);
-                Message::ViewChange(Arc::new(ViewChange { claims, committed, prepared }))
-            }
-            Unsigned::NewView(contents) => {
-                let signature = self.hash(Domain::NewView, &contents);
-                Message::NewView(Arc::new(NewView { contents, signature }))
-            }
-            Unsigned::Status(status) => Message::Status(self.signed(Domain::Status, status)),
-            Unsigned::Suspect(suspect) => Message::Suspect(self.signed(Domain::Suspect, suspect)),
-            Unsigned::Recall(recall) => Message::Recall(self.signed(Domain::Recall, recall)),
-            Unsigned::Newest(newest) => Message::Newest(Arc::new(self.signed(Domain::Newest, *newest))),
-        }
+        let signature = stamp(self.1, &unsigned.signable().signed_bytes(CHAIN));
+        unsigned.with_signature(self.0, signature)
     }
 }
 
@@ -126,10 +96,11 @@ impl Stamp {
 mod tests {
     use super::*;
     use quorate_consensus::EpochContext;
-    use quorate_consensus::message::verify_by;
+    use quorate_consensus::message::{Signed, verify_by};
     use quorate_types::certificate::PrepareVote;
     use quorate_types::validator::fixture::validator_set;
     use quorate_types::{BlockHash, Epoch, Height, ResultHash, View};
+    use std::sync::Arc;
 
     #[test]
     fn a_hash_holds_for_one_key_and_payload_as_a_signature_does() {

@@ -1,7 +1,7 @@
 //! A seat changes on a real network, and then somebody signs with the keys of the epoch that has ended.
 
 use crate::devnet::Devnet;
-use crate::program::{fail, succeed};
+use crate::program::{assert_says, command, fail, succeed};
 use quorate_genesis::{KeyFile, KeyKind};
 use quorate_rpc_client::SavedProof;
 use quorate_rpc_client::types::block::{BlockAnswer, HeaderView};
@@ -75,11 +75,6 @@ fn forge(mut proof: Proof, chain: ChainId, keys: &[SecretKey]) -> SavedProof {
     SavedProof::new("header", json!({}), Ok(json!(answer)))
 }
 
-#[track_caller]
-fn says(text: &str, part: &str) {
-    assert!(text.contains(part), "no {part:?} in {text}");
-}
-
 #[test]
 fn the_commands_follow_a_change_keep_it_and_show_a_fork() {
     let mut devnet = Devnet::start(4);
@@ -90,28 +85,35 @@ fn the_commands_follow_a_change_keep_it_and_show_a_fork() {
     let first = &format!("0:{}", devnet.chain().genesis.validator_set().hash());
     let wrong = &format!("1:{}", "ab".repeat(32));
     let query = |trust| ["query", "validators", "--rpc", url, "--genesis", genesis, "--trust", trust];
-    says(&succeed(&query(pin)), pin);
-    says(&fail(&query(wrong)), "not the pinned");
-    says(&succeed(&query(known)), pin);
-    says(&succeed(&["query", "epochs", "--rpc", url]), "validator-1 left in block");
+    assert_says(&succeed(&query(pin)), &[pin]);
+    assert_says(&fail(&query(wrong)), &["not the pinned"]);
+    assert_says(&succeed(&query(known)), &[pin]);
+    assert_says(&succeed(&["query", "epochs", "--rpc", url]), &["validator-1 left in block"]);
     let latest = succeed(&["query", "block", "--rpc", url]);
     assert!(latest.contains("validator-") && !latest.contains("validator-1"), "{latest}");
-    says(
+    assert_says(
         &succeed(&["query", "block", "1", "--rpc", url, "--genesis", genesis, "--trust", known]),
-        "proven for height 1,",
+        &["proven for height 1,"],
     );
     devnet.stop();
 
     let verify = |file, trust| ["proof", "verify", file, "--genesis", genesis, "--trust", trust];
-    says(&fail(&verify(forged, offline)), "cannot read");
-    says(&succeed(&[&verify(forged, offline)[..], &["--trust", first]].concat()), "proven for height 1000");
-    says(&fail(&verify(forged, pin)), "before the pinned epoch 1");
-    says(&fail(&verify(new, wrong)), "not the pinned");
+    assert_says(&fail(&verify(forged, offline)), &["cannot read"]);
+    assert_says(
+        &succeed(&[&verify(forged, offline)[..], &["--trust", first]].concat()),
+        &["proven for height 1000"],
+    );
+    assert_says(&fail(&verify(forged, pin)), &["before the pinned epoch 1"]);
+    assert_says(&fail(&verify(new, wrong)), &["not the pinned"]);
     succeed(&verify(new, pin));
     succeed(&verify(new, offline));
-    says(&fail(&verify(forged, offline)), "there is a fork");
-    says(&fail(&[&verify(forged, first)[..], &["--against", new]].concat()), "there is a fork");
-    says(&succeed(&verify(old, known)), "Epoch 0, whose keys signed this, is over");
+    assert_says(&fail(&verify(forged, offline)), &["there is a fork"]);
+    // Without a file of --trust the evidence goes into the working folder.
+    let against = [&verify(forged, first)[..], &["--against", new]].concat();
+    let compared = command().current_dir(devnet.beside("")).args(against).output().unwrap();
+    assert_eq!(compared.status.code(), Some(1));
+    assert_says(&String::from_utf8_lossy(&compared.stderr), &["there is a fork"]);
+    assert_says(&succeed(&verify(old, known)), &["Epoch 0, whose keys signed this, is over"]);
     let refused: Value =
         serde_json::from_str(&fail(&[&verify(forged, known)[..], &["--json"]].concat())).unwrap();
     let evidence = refused["error"]["evidence"].as_str().unwrap();

@@ -3,7 +3,7 @@
 use crate::cli::ledger::Meter;
 use crate::clock::now;
 use crate::error::NodeError;
-use crate::files::{check_out, write_out};
+use crate::files::{check_out, folder_of, unnamed_in, write_out};
 use crate::output::Output;
 use crate::succession::{OldChain, Outcome, Remains, Terms, last_block};
 use clap::Args;
@@ -14,11 +14,9 @@ use quorate_types::state::StateValue;
 use quorate_types::validator::Card;
 use quorate_types::{Amount, Height, TimestampMs};
 use serde_json::json;
-use std::fs::{File, Permissions};
+use std::fs::File;
 use std::io::{BufWriter, ErrorKind};
-use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
-use tempfile::NamedTempFile;
 
 const COMPLETE: &str =
     "every block that the old chain certified is in it, and that chain can certify no more";
@@ -134,7 +132,9 @@ pub(super) fn make(args: &SucceedArgs, output: Output) -> Result<(Genesis, Found
         ));
     }
     let mut meter = Meter::new(output)?;
-    let (state_file, history_file) = (beside(&args.out)?, beside(&args.out)?);
+    let folder = folder_of(&args.out);
+    let new = || unnamed_in(folder, 0o644).map_err(NodeError::file("write into", folder));
+    let (state_file, history_file) = (new()?, new()?);
     let mut old = OldChain::open(&args.old, &remains, &mut meter, output)?;
     let outcome = Outcome::of(
         &mut old,
@@ -167,16 +167,6 @@ pub(super) fn make(args: &SucceedArgs, output: Output) -> Result<(Genesis, Found
     Ok((genesis, found))
 }
 
-/// A file in the same folder, which goes unless it is given its name.
-fn beside(path: &Path) -> Result<NamedTempFile, NodeError> {
-    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    let file = tempfile::Builder::new()
-        .prefix(".quorate-")
-        .permissions(Permissions::from_mode(0o644))
-        .tempfile_in(folder);
-    file.map_err(NodeError::file("write into", folder))
-}
-
 fn warnings(outcome: &Outcome, cards: &[Card]) -> Vec<String> {
     let moved = outcome.validators.validators().iter().filter(|old| {
         cards
@@ -207,7 +197,7 @@ fn of_history(path: &Path, error: HistoryError, next: &str) -> NodeError {
     match error {
         HistoryError::Tool(error) => NodeError::LedgerTool(error),
         HistoryError::Io(error) => NodeError::file("use", path)(error),
-        _ => NodeError::Config { path: path.to_owned(), message: format!("{error}. {next}") },
+        _ => NodeError::in_file(path, format!("{error}. {next}")),
     }
 }
 

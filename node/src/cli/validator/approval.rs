@@ -25,8 +25,7 @@ pub(super) struct Approved {
 pub(super) fn read(path: &Path, chain: &Chain) -> Result<Approved, NodeError> {
     let read: Approved = read_json(path)?;
     if read.instruction.decision().is_none() {
-        let message = "instruction: not one that validators approve".to_owned();
-        return Err(NodeError::Config { path: path.to_owned(), message });
+        return Err(NodeError::in_file(path, "instruction: not one that validators approve"));
     }
     if read.chain_id != chain.id {
         let (who, other, chain) = (read.validator, read.chain_id, chain.id);

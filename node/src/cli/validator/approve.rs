@@ -58,9 +58,7 @@ fn changed(now: &Parameters, path: &Path) -> Result<Parameters, NodeError> {
     if let Some(all) = all.as_object_mut() {
         all.extend(changes);
     }
-    let unsound =
-        |error: serde_json::Error| NodeError::Config { path: path.to_owned(), message: error.to_string() };
-    serde_json::from_value(all).map_err(unsound)
+    serde_json::from_value(all).map_err(|error| NodeError::in_file(path, error))
 }
 
 /// What is to be approved; of its approvals nothing counts.
