@@ -22,6 +22,9 @@ use tokio::time::timeout;
 pub(crate) const LOOK_EVERY: Duration = Duration::from_millis(50);
 /// First pause between two dials of a peer.
 const PAUSE_MIN: Duration = Duration::from_millis(100);
+/// Dials of a new peer before the pauses grow. A validator takes up its new key a moment after the others expect it, and may
+/// lead the epoch: pauses that double from the start would double that moment, too.
+const QUICK_DIALS: u32 = 12;
 /// Longest pause between two dials of a peer, before jitter.
 const PAUSE_MAX: Duration = Duration::from_secs(2);
 /// How long the side with the larger key leaves the dialling to the other.
@@ -35,6 +38,8 @@ const ADDRESSES_MAX: usize = 8;
 struct Target {
     address: String,
     pause: Duration,
+    /// Dials that are left before the pauses grow.
+    quick: u32,
     due: Instant,
     /// Its name is being looked up.
     looked_up: bool,
@@ -68,6 +73,7 @@ impl Dialer {
                 _ => Target {
                     address,
                     pause: PAUSE_MIN,
+                    quick: QUICK_DIALS,
                     due: now + self.first_pause(peer.key),
                     looked_up: false,
                 },
@@ -81,7 +87,7 @@ impl Dialer {
     /// peer that does not admit us closes it at once.
     pub(crate) fn succeeded(&mut self, now: Instant, key: NetworkKey) {
         if let Some(target) = self.targets.get_mut(&key) {
-            target.pause = PAUSE_MIN;
+            (target.pause, target.quick) = (PAUSE_MIN, 0);
             target.due = now;
         }
     }
@@ -114,7 +120,10 @@ impl Dialer {
                 // Up to a quarter: peers that start together should not dial in step for ever.
                 let part = (self.random.hash_one((key, now)) % 256) as u32;
                 target.due = now + target.pause + target.pause / 1_024 * part;
-                target.pause = (target.pause * 2).min(PAUSE_MAX);
+                match target.quick.checked_sub(1) {
+                    Some(left) => target.quick = left,
+                    None => target.pause = (target.pause * 2).min(PAUSE_MAX),
+                }
                 due.push((*key, target.address.clone()));
             }
         }
@@ -206,6 +215,9 @@ mod tests {
     fn pauses_double_up_to_a_bound_and_start_anew_after_success() {
         let mut dialer = Clocked::new(SMALL, LARGE);
         dialer.wait();
+        for _ in 0..QUICK_DIALS {
+            assert!(dialer.wait() < 2 * PAUSE_MIN, "a new key is about to answer");
+        }
         let mut pause = PAUSE_MIN;
         for _ in 0..10 {
             let waited = dialer.wait();
@@ -234,7 +246,7 @@ mod tests {
     #[test]
     fn a_peer_that_moved_is_dialled_at_once() {
         let mut dialer = Clocked::new(SMALL, LARGE);
-        for _ in 0..8 {
+        for _ in 0..QUICK_DIALS + 8 {
             dialer.wait();
         }
         dialer.set_peers(&[PeerAddress { key: LARGE, address: Some("localhost:2".into()) }]);
