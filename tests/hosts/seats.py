@@ -123,15 +123,13 @@ def switch_off(member):
 
 
 def join(index, leaver=None):
-    """The load rests while the newcomer fetches the chain: beside ten validators two cores have no time for both."""
     new = Member(index)
     card = quorate("keys", "new", "--home", new.home, "--name", new.name, "--address", new.p2p)["card"]
     shutil.copy(folder / "genesis.json", new.home)
     files = approvals(card, *(["--for", leaver.name] if leaver else []))
     new.start(*quorate("validator", "status", "--rpc", seated[0].url)["start_with"])
-    until("it has caught up", lambda: (status(new.url) or {}).get("height") == watch.height)
-    with load(options.rate, 60):
-        change(f"{new.name} {f'replaces {leaver.name}' if leaver else 'joins'}", new, "join", *files, "--home", new.home)
+    until("it has caught up", lambda: (status(new.url) or {}).get("height", 0) + 10 >= watch.height, 300)
+    change(f"{new.name} {f'replaces {leaver.name}' if leaver else 'joins'}", new, "join", *files, "--home", new.home)
     seated.append(new)
     if leaver:
         switch_off(leaver)
@@ -143,25 +141,20 @@ def renew(member):
 
 def rounds():
     begin(options.program)
-    for index in range(4, 10):
-        join(index)
-    for index, leaver in enumerate([seated[2], seated[5], seated[9]], 10):
-        join(index, leaver)
+    with load(options.rate, 400):
+        for index in range(4, 10):
+            join(index)
+        for index, leaver in enumerate([seated[2], seated[5], seated[9]], 10):
+            join(index, leaver)
     print(f"a newcomer keeps its keys for {KEYS_KEPT_S} s: waiting", flush=True)
     time.sleep(KEYS_KEPT_S)
-    renew_and_leave()
-
-
-def renew_and_leave():
-    """In the order of seats, each seat leads the epoch that its own renewal begins: the hardest case."""
-    for member in seated:
-        with load(options.rate, 60):
+    with load(options.rate, 200):
+        # In the order of seats, each seat leads the epoch that its own renewal begins: the hardest case.
+        for member in seated:
             renew(member)
-    for leaver in seated[2:8]:
-        files = approvals("--remove", leaver.name)
-        with load(options.rate, 60):
-            change(f"{leaver.name} leaves", seated[0], "remove", leaver.name, *files)
-        switch_off(leaver)
+        for leaver in seated[2:8]:
+            change(f"{leaver.name} leaves", seated[0], "remove", leaver.name, *approvals("--remove", leaver.name))
+            switch_off(leaver)
 
 
 def wiped():
@@ -206,7 +199,7 @@ def upgraded():
         print(f"the old node stands at height {stands['height']} and says:", warnings[-1], sep="\n")
         upgrade(last)
         until("it votes again", lambda: status(last.url)["epoch"] == 1 and status(last.url)["voting"])
-    join(4)
+        join(4)
     seated[2].stop()
     refused = subprocess.run([options.old, "ledger", "stats", "--home", seated[2].home], capture_output=True, text=True)
     assert refused.returncode == 1, "the old program opens a folder that it cannot read"

@@ -364,6 +364,18 @@ mod tests {
         assert_eq!(refused, 1, "it is remembered");
     }
 
+    /// Its blocks are signed by validators that this node has left behind meanwhile.
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn nobody_is_blamed_for_blocks_of_an_epoch_that_has_ended_since() {
+        let ((own, _events), mut peers) = star(1).await;
+        let (peer, from, to) = (peers[0].0.local_key(), Height(1), Height(3));
+        let _serving = serve(&chain(3), peers.remove(0));
+        let next = EpochContext { epoch: Epoch(1), start_height: to, ..context() };
+        let asked = plan::Ask { peer, from, to, bytes: 1 << 20, first_release: false };
+        let answer = ask::range(own, watch::channel(Arc::new(next)).1, asked).await;
+        assert_eq!(answer.blocks.err(), Some(plan::Fault::None));
+    }
+
     /// Blocks that another has signed, or none, or of another height: the next peer is asked.
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
     async fn what_proves_nothing_is_not_used() {
