@@ -12,12 +12,16 @@
 //! | `admin.token` | what the operator's door wants, made by the node |
 //! | `data/` | everything that the node writes |
 
+mod keeping;
+
+pub(crate) use keeping::{Keeping, TRANSFER_BYTES_PER_SECOND};
+
 use crate::error::NodeError;
 use crate::files::read_if_there;
 use crate::signer::Link;
 use crate::tokens;
 use quorate_genesis::{Genesis, GenesisError, KeyFile, KeyKind, OwnKeys, is_host_port, member};
-use quorate_ledger::{LedgerOptions, RETAIN_STATES_MAX};
+use quorate_ledger::LedgerOptions;
 use quorate_rpc::{DemoAccount, ServerConfig, TlsFiles, Token, Tokens};
 use quorate_types::PublicKey;
 use quorate_types::proof::Pin;
@@ -27,7 +31,6 @@ use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
 use std::sync::Arc;
-use std::time::Duration;
 use url::Url;
 
 /// Most peers that the configuration may add.
@@ -68,6 +71,8 @@ pub(crate) struct NodeConfig {
     pub(crate) p2p_listen: SocketAddr,
     /// How the ledger keeps what it keeps.
     pub(crate) ledger: LedgerOptions,
+    /// Bases, pruning and catching up.
+    pub(crate) keeping: Keeping,
     /// Free bytes of the disk below which the node stops taking part; 0: it never looks.
     pub(crate) disk_reserve_bytes: u64,
     /// Whether what waits in the pool is kept over a restart.
@@ -142,6 +147,18 @@ pub(crate) struct ConfigFile {
     pub(crate) signer_ca: Option<PathBuf>,
     /// Committed heights whose state can be read.
     pub(crate) retain_states: Option<u32>,
+    /// Prune old blocks, but keep at least so many.
+    pub(crate) retain_blocks: Option<u64>,
+    /// Prune old blocks, but keep at least those of so much time, as in `90d`.
+    pub(crate) retain_time: Option<String>,
+    /// Far behind, take the state from peers and not the blocks before it.
+    pub(crate) state_transfer: Option<bool>,
+    /// For auditors: verify the signatures of transactions in fetched blocks, too.
+    pub(crate) verify_all: Option<bool>,
+    /// What one peer is sent of bases in a second, at most.
+    pub(crate) transfer_bytes_per_second: Option<u32>,
+    /// Fewest bytes of changes between two bases; all nodes need the same.
+    pub(crate) base_distance_bytes: Option<u64>,
     /// Memory for the ledger's caches, bytes.
     pub(crate) cache_bytes: Option<u64>,
     /// What is indexed: `full`, `tx` or `none`.
@@ -192,6 +209,12 @@ impl ConfigFile {
             signer_identity: over.signer_identity.or(self.signer_identity),
             signer_ca: over.signer_ca.or(self.signer_ca),
             retain_states: over.retain_states.or(self.retain_states),
+            retain_blocks: over.retain_blocks.or(self.retain_blocks),
+            retain_time: over.retain_time.or(self.retain_time),
+            state_transfer: over.state_transfer.or(self.state_transfer),
+            verify_all: over.verify_all.or(self.verify_all),
+            transfer_bytes_per_second: over.transfer_bytes_per_second.or(self.transfer_bytes_per_second),
+            base_distance_bytes: over.base_distance_bytes.or(self.base_distance_bytes),
             cache_bytes: over.cache_bytes.or(self.cache_bytes),
             index: over.index.or(self.index),
             scrub_interval_s: over.scrub_interval_s.or(self.scrub_interval_s),
@@ -200,27 +223,6 @@ impl ConfigFile {
             log: over.log.or(self.log),
             log_json: over.log_json.or(self.log_json),
         }
-    }
-
-    /// How the ledger keeps what it keeps.
-    ///
-    /// # Errors
-    /// When a value is not one that can be.
-    fn ledger(&self) -> Result<LedgerOptions, NodeError> {
-        let mut options = LedgerOptions::default();
-        if let Some(states) = self.retain_states {
-            if !(2..=RETAIN_STATES_MAX).contains(&states) {
-                let range = format!("retain_states = {states}: from 2 to {RETAIN_STATES_MAX} can be");
-                return Err(NodeError::Usage(range));
-            }
-            options.retain_states = states;
-        }
-        if let Some(index) = &self.index {
-            options.index = index.parse().map_err(NodeError::Usage)?;
-        }
-        options.cache_bytes = self.cache_bytes.unwrap_or(options.cache_bytes);
-        options.scrub_interval = self.scrub_interval_s.map_or(options.scrub_interval, Duration::from_secs);
-        Ok(options)
     }
 
     /// How clients are served; files are named from `home` on.
@@ -293,6 +295,7 @@ impl NodeConfig {
             home: home.to_owned(),
             name: settings.name.clone().or(card_name).unwrap_or_else(|| "observer".to_owned()),
             ledger: settings.ledger()?,
+            keeping: settings.keeping()?,
             disk_reserve_bytes: settings.disk_reserve_bytes.unwrap_or(DISK_RESERVE_BYTES),
             keep_pool: settings.keep_pool.unwrap_or(true),
             configured: configured(settings)?,
@@ -418,6 +421,7 @@ pub(crate) fn add(peers: &mut Vec<PeerConfig>, new: PeerConfig) {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use quorate_ledger::RETAIN_STATES_MAX;
     use quorate_types::crypto::SecretKey;
 
     #[test]

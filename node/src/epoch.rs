@@ -23,10 +23,10 @@ pub(crate) fn at_tip(reader: &Reader, first_result: ResultHash) -> Result<EpochC
         start_result: first_result,
     };
     if tip.epoch > Epoch::ZERO {
-        let last = reader.epoch_end(tip.epoch.previous())?;
-        let last = last.ok_or_else(|| NodeError::Stopped("the ledger lacks the end of an epoch".into()))?;
-        context.start_height = last.block.header.height;
-        context.start_block = last.block.hash();
+        let end = reader.end_of(tip.epoch.previous())?;
+        let last = end.ok_or_else(|| NodeError::Stopped("the ledger lacks the end of an epoch".into()))?.last;
+        context.start_height = last.header.height;
+        context.start_block = last.header.hash();
         context.start_result = last.result.hash();
     }
     Ok(context)

@@ -161,6 +161,19 @@ fn taken(path: &Path) -> NodeError {
     ))
 }
 
+/// A file that is there whole and durably, or not at all; only its owner reads it.
+pub(crate) fn write_new<T>(
+    to: &Path,
+    write: impl FnOnce(&mut File) -> Result<T, NodeError>,
+) -> Result<T, NodeError> {
+    check_out(to, |_| false)?;
+    let mut file = unnamed_in(folder_of(to), 0o600).map_err(NodeError::file("write", to))?;
+    let written = write(file.as_file_mut())?;
+    let named = file.as_file().sync_all().and_then(|()| Ok(file.persist_noclobber(to)?));
+    named.and_then(|_| File::open(folder_of(to))?.sync_all()).map_err(NodeError::file("write", to))?;
+    Ok(written)
+}
+
 /// Writes a document that must not be there yet; a chain's start is never overwritten.
 pub(crate) fn write_genesis(genesis: &Genesis, path: &Path) -> Result<(), NodeError> {
     let json = genesis.to_json()?;

@@ -16,6 +16,7 @@ use quorate_rpc_types::state::{
 use quorate_rpc_types::submit::{
     BroadcastEvidence, BroadcastTxAsync, BroadcastTxCommit, BroadcastTxSync, CheckTx, SimulateTx,
 };
+use quorate_rpc_types::sync::{Search, SyncOf};
 use schemars::generate::{SchemaGenerator, SchemaSettings};
 use schemars::{JsonSchema, Schema};
 use serde_json::value::{RawValue, to_raw_value};
@@ -167,6 +168,7 @@ impl Calls {
         calls.read("/health", Never, |api, _: HealthOf| async move { Ok(api.health()) });
         calls.read("/status", Never, |api, _: StatusOf| async move { Ok(api.status()) });
         calls.read("/net_info", Never, |api, _: NetInfo| async move { Ok(api.net_info()) });
+        calls.read("/sync", Never, |api, _: SyncOf| async move { Ok(api.sync()) });
         calls.read("/genesis", OnChain, |api, _: Genesis| async move { Ok(api.genesis()) });
         calls.read("/consensus_state", Never, |api, _: ConsensusState| api.consensus_state());
         calls.read("/consensus_params", Never, |api, call: ConsensusParams| api.state(call));
@@ -185,9 +187,9 @@ impl Calls {
         calls.read("/blocks/{height}/results", OnChain, |api, call: BlockResults| api.block_results(call));
         calls.read("/blocks/{height}/header", OnChain, |api, call: HeaderAt| api.header(call));
         calls.read("/commits/{height}", OnChain, |api, call: Commit| api.commit(call));
-        calls.read("/blocks", Never, |api, call: Blockchain| api.blockchain(call));
-        calls.read("/block_search", Never, |api, call: BlockSearch| api.block_search(call));
-        calls.read("/transactions", Never, |api, call: TxSearch| api.tx_search(call));
+        calls.read("/blocks", Never, |api, call: Search<Blockchain>| api.clone().searched(api.blockchain(call.0)));
+        calls.read("/block_search", Never, |api, call: Search<BlockSearch>| api.clone().searched(api.block_search(call.0)));
+        calls.read("/transactions", Never, |api, call: Search<TxSearch>| api.clone().searched(api.tx_search(call.0)));
         calls.read("/transactions/{id}", Always, |api, call: Tx| api.transaction(call));
         calls.read("/accounts/{address}/sent/{nonce}", OnChain, |api, call: SentTx| api.sent(call));
         calls.read("/light/{from}", Never, |api, call: Light| api.light(call));

@@ -52,6 +52,11 @@ impl Follower {
         let place = Arc::clone(&api.subscriptions).try_acquire_owned();
         let place = Arc::new(place.map_err(|_| ApiError::from(Rejection::Busy))?);
         let at = since.unwrap_or(Cursor { height: api.height(), index: None });
+        let (first, next) =
+            (api.view.reader.first_block(), if at.index.is_some() { at.height } else { at.height.next() });
+        if (Height(1)..first).contains(&next) {
+            return Err(ApiError::Pruned { first, last: api.height() });
+        }
         let (committed, stopping) = (api.view.committed.clone(), api.stopping.clone());
         Ok(Self { api, filter, at, committed, stopping, _place: place })
     }

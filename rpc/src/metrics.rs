@@ -9,6 +9,7 @@ use axum::http::header::CONTENT_TYPE;
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use quorate_ledger::Tip;
+use quorate_rpc_types::sync::SyncView;
 use quorate_types::ValidatorIndex;
 use std::fmt::{Display, Write};
 
@@ -23,6 +24,7 @@ async fn metrics(State(api): State<Api>) -> Response {
     let (node, tip) = api.view.seated();
     let mut text = Text::default();
     of_node(&mut text, &node, &tip);
+    of_bases(&mut text, &api.sync());
     of_validators(&mut text, &node, &tip, &api.recent.blocks(tip.epoch, SIGNED_MAX));
     let text = text.0 + &(api.view.metrics.0)() + "# EOF\n";
     ([(CONTENT_TYPE, "application/openmetrics-text; version=1.0.0; charset=utf-8")], text).into_response()
@@ -84,6 +86,22 @@ fn of_node(text: &mut Text, node: &NodeStatus, tip: &Tip) {
     );
     text.gauge("validators_present", "Validators that the node hears, itself among them.", present);
     text.gauge("validators_needed", "Validators that make a quorum.", tip.validators.quorum().q() as u64);
+}
+
+fn of_bases(text: &mut Text, sync: &SyncView) {
+    let (good, damaged): (Vec<_>, Vec<_>) = sync.bases.iter().partition(|base| !base.damaged);
+    text.gauge("first_block", "Lowest height whose block is kept.", sync.first_block.0);
+    text.gauge("base_height", "Height of the newest good base.", good.last().map_or(0, |base| base.height.0));
+    text.gauge("base_bytes", "Bytes of all bases.", sync.bases.iter().map(|base| base.bytes).sum());
+    text.gauge("bases_damaged", "Bases that wait to be mended.", damaged.len() as u64);
+    text.gauge(
+        "base_waiting",
+        "1 if a base that is due can be neither made nor fetched.",
+        sync.waits.is_some().into(),
+    );
+    let (done, total) = sync.work.as_ref().map_or((0, 0), |work| (work.done_bytes, work.total_bytes));
+    text.gauge("base_work_done_bytes", "Bytes so far of the base that is being made or fetched.", done);
+    text.gauge("base_work_bytes", "Bytes in all of that work.", total);
 }
 
 fn of_validators(text: &mut Text, node: &NodeStatus, tip: &Tip, blocks: &[Signers]) {

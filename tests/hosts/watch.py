@@ -29,6 +29,9 @@ class Watch:
     def __init__(self, urls):
         self.committed, self.contradictions, self.lock = {}, [], threading.Lock()
         self.height, self.grew, self.gap = 0, time.monotonic(), 0.0
+        self.add(urls)
+
+    def add(self, urls):
         for url in urls:
             threading.Thread(target=self.follow, args=(url,), daemon=True).start()
 

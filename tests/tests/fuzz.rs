@@ -115,7 +115,7 @@ fn instructions() {
 #[test]
 fn files() {
     check(&["archive"], 4);
-    check(&["journal", "ledger"], 20);
+    check(&["journal", "ledger", "base"], 20);
     check(&["genesis_document", "member_files", "succession"], 60);
 }
 

@@ -122,7 +122,10 @@ impl DiskLock {
 }
 
 /// Reads exactly `into.len()` bytes.
-pub(super) fn read_exact_at(file: &dyn DiskFile, mut offset: u64, mut into: &mut [u8]) -> io::Result<()> {
+///
+/// # Errors
+/// Those of the file; `UnexpectedEof` when it ends before.
+pub fn read_exact_at(file: &dyn DiskFile, mut offset: u64, mut into: &mut [u8]) -> io::Result<()> {
     while !into.is_empty() {
         match file.read_at(offset, into) {
             Ok(0) => return Err(io::ErrorKind::UnexpectedEof.into()),
@@ -137,8 +140,11 @@ pub(super) fn read_exact_at(file: &dyn DiskFile, mut offset: u64, mut into: &mut
     Ok(())
 }
 
-/// Writes all of `bytes`; on failure also tells how many bytes were written.
-pub(super) fn write_all_at(file: &dyn DiskFile, offset: u64, bytes: &[u8]) -> Result<(), (usize, io::Error)> {
+/// Writes all of `bytes`.
+///
+/// # Errors
+/// Those of the file, and how many bytes were written.
+pub fn write_all_at(file: &dyn DiskFile, offset: u64, bytes: &[u8]) -> Result<(), (usize, io::Error)> {
     let mut written = 0;
     while written < bytes.len() {
         match file.write_at(offset + written as u64, &bytes[written..]) {

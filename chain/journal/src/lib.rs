@@ -19,7 +19,8 @@
 //! - `reader`: [`Reader`] and [`Scan`], usable from any thread beside the writer
 //! - `segments`: a segment's file, made or checked
 //! - `recovery`: what opening does with what a crash left
-//! - `writer`: [`Journal`], append and group commit, creation and pruning of segments
+//! - `pruner`: [`Pruner`], deletion of old segments
+//! - `writer`: [`Journal`], append and group commit, creation of segments
 //! - `survey`: [`Survey`], a look through all files that changes nothing and goes past damage
 //!
 //! # What can be relied on
@@ -50,6 +51,7 @@ mod lack;
 mod layout;
 mod mem_disk;
 mod owner;
+mod pruner;
 mod reader;
 mod recovery;
 mod segments;
@@ -58,13 +60,14 @@ mod survey;
 mod tests;
 mod writer;
 
-pub use disk::{Disk, DiskFile, DiskLock};
+pub use disk::{Disk, DiskFile, DiskLock, read_exact_at, write_all_at};
 pub use error::{Corruption, Error};
 pub use fs_disk::FsDisk;
 pub use lack::Lack;
 pub use layout::{Position, RECORD_HEADER_BYTES, SEGMENT_HEADER_BYTES, VERSION};
 pub use mem_disk::{MemDisk, PowerLoss};
 pub use owner::Owner;
+pub use pruner::Pruner;
 pub use reader::{Entry, Reader, SCAN_WINDOW_BYTES, SEGMENTS_OPEN_MAX, Scan};
 pub use recovery::{Recovered, TornTail};
 pub use survey::{Found, Survey};

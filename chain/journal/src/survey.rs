@@ -76,6 +76,18 @@ impl Survey {
             std::io::ErrorKind::WouldBlock => Error::Locked { path: dir.to_path_buf() },
             _ => Error::io("lock", dir)(source),
         })?;
+        Self::holding(lock, disk, dir, owner)
+    }
+
+    /// Reads a journal that another process may be writing, up to where it ends now. What is being written may look damaged.
+    ///
+    /// # Errors
+    /// As [`Self::open`], but for the lock.
+    pub fn beside_writer(disk: Arc<dyn Disk>, dir: &Path, owner: Owner) -> Result<Reader, Error> {
+        Ok(Self::holding(DiskLock::new(None), disk, dir, owner)?.reader)
+    }
+
+    fn holding(lock: DiskLock, disk: Arc<dyn Disk>, dir: &Path, owner: Owner) -> Result<Self, Error> {
         let parts = parts(disk.as_ref(), dir, owner)?;
         let segments: BTreeMap<_, _> = parts.iter().map(|part| (part.number, part.segment)).collect();
         let end = parts.back().map_or(Position::default(), |part| Position {

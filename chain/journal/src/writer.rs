@@ -9,6 +9,7 @@ use super::error::Error;
 use super::format::{RecordHeader, SegmentHeader, record_bytes, segment_path};
 use super::layout::{ALIGNMENT, Position, RECORD_HEADER_BYTES, SEGMENT_HEADER_BYTES};
 use super::owner::Owner;
+use super::pruner::Pruner;
 use super::reader::{Reader, Scan, Segment, Shared};
 use super::recovery::{self, Recovered};
 use super::segments::{MakeSegment, make_segment};
@@ -222,30 +223,13 @@ impl Journal {
     /// # Errors
     /// [`Error::Io`]; some segments may then be gone. A failed sync of the directory poisons.
     pub fn prune_before(&mut self, position: Position) -> Result<u64, Error> {
-        self.shared().check_poison()?;
-        let last = position.segment.min(self.number);
-        let doomed: Vec<(u64, Segment)> = {
-            let catalog = self.shared().catalog.read().unwrap_or_else(PoisonError::into_inner);
-            catalog.segments.range(..last).map(|(number, segment)| (*number, *segment)).collect()
-        };
-        let mut freed = 0;
-        for (number, segment) in doomed {
-            self.shared().forget_below(number + 1);
-            let path = segment_path(&self.shared().dir, number);
-            match self.shared().disk.remove(&path) {
-                Err(source) if source.kind() != std::io::ErrorKind::NotFound => {
-                    // The next call tries this one again first: there must be no gap.
-                    let mut catalog = self.shared().catalog.write().unwrap_or_else(PoisonError::into_inner);
-                    catalog.segments.insert(number, segment);
-                    return Err(Error::io("remove", &path)(source));
-                }
-                _ => {}
-            }
-            // One by one: a power loss must not bring back an older segment without a younger one.
-            self.sync_dir()?;
-            freed += segment.bytes;
-        }
-        Ok(freed)
+        self.pruner().prune_before(position)
+    }
+
+    /// Prunes from another thread, so that no append waits for a deletion.
+    #[must_use]
+    pub fn pruner(&self) -> Pruner {
+        Pruner(Arc::clone(&self.reader.shared))
     }
 
     fn shared(&self) -> &Shared {
@@ -297,11 +281,6 @@ impl Journal {
         if !(erased && self.file.sync_data().is_ok()) {
             self.shared().poisoned.store(true, Ordering::Release);
         }
-    }
-
-    fn sync_dir(&self) -> Result<(), Error> {
-        let dir = &self.shared().dir;
-        self.shared().disk.sync_dir(dir).map_err(|source| self.poison("sync", dir, source))
     }
 
     fn poison(&self, operation: &'static str, path: &Path, source: std::io::Error) -> Error {

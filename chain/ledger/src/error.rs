@@ -41,8 +41,8 @@ pub enum LedgerError {
     /// The state does not fit its root, or could not be read.
     #[error("{0}")]
     State(StateError),
-    /// The state at a height that is not kept.
-    #[error("the state is kept for heights {first} to {last} only; ask for one of these")]
+    /// A state or a block of a height that is not kept.
+    #[error("that is kept for heights {first} to {last} only; ask for one of these")]
     Pruned {
         /// The lowest height that can be read.
         first: Height,

@@ -1,6 +1,7 @@
 //! One data folder, one chain: its file `chain` holds the chain's id and the version of what is in the folder.
 
 use crate::error::LedgerError;
+use crate::locks::{Mutex, Rank};
 use quorate_types::ids::ChainId;
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Read};
@@ -9,11 +10,18 @@ use std::path::{Path, PathBuf};
 /// Version of what is in a new data folder.
 const FORMAT: u32 = 5;
 /// Version of what is in it once a block changes a seat, which programs before 0.3.0 cannot read.
-const FORMAT_WITH_CHANGES: u32 = 6;
+pub(super) const FORMAT_WITH_CHANGES: u32 = 6;
+/// Version once blocks are gone, which programs before 0.4.0 would take for damage.
+pub(super) const FORMAT_PRUNED: u32 = 7;
 /// Transactions that such programs can read; see [`quorate_types::Transaction::readable_since`].
 pub(super) const READABLE_BEFORE: u16 = 2;
 /// Bytes of the file that are looked at: more than it ever has.
 const FILE_BYTES: u64 = 128;
+
+/// Where the chain's journal is in a data folder.
+pub(super) fn journal_folder(data: &Path) -> PathBuf {
+    data.join("journal/chain")
+}
 
 fn text(chain: ChainId, format: u32) -> String {
     format!("{chain} format {format}\n")
@@ -32,8 +40,7 @@ fn format_of(data: &Path, chain: ChainId) -> Result<Option<u32>, LedgerError> {
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
         Err(source) => return Err(LedgerError::Io { path, source }),
     };
-    if let Some(format) = (FORMAT..=FORMAT_WITH_CHANGES).find(|known| found == text(chain, *known).as_bytes())
-    {
+    if let Some(format) = (FORMAT..=FORMAT_PRUNED).find(|known| found == text(chain, *known).as_bytes()) {
         return Ok(Some(format));
     }
     let parsed = std::str::from_utf8(&found).ok().and_then(|found| {
@@ -43,7 +50,7 @@ fn format_of(data: &Path, chain: ChainId) -> Result<Option<u32>, LedgerError> {
     let data = data.to_path_buf();
     match parsed {
         Some((id, format)) if id == chain => {
-            let (found, expected) = (format.to_string(), FORMAT_WITH_CHANGES);
+            let (found, expected) = (format.to_string(), FORMAT_PRUNED);
             Err(LedgerError::OtherFormat { path: data, found, expected })
         }
         Some((id, _)) => Err(LedgerError::OtherChain { path: data, expected: chain, found: id.to_string() }),
@@ -77,23 +84,22 @@ fn write(data: &Path, chain: ChainId, format: u32) -> Result<(), LedgerError> {
 
 /// Raises the version when it is time; a ledger that is in no folder has none.
 #[derive(Debug, Default)]
-pub(super) struct FolderFormat {
-    /// The folder, until its version is the highest.
-    lower: Option<(PathBuf, ChainId)>,
-}
+pub(super) struct FolderFormat(Option<(PathBuf, ChainId, Mutex<u32>)>);
 
 impl FolderFormat {
     /// That of a folder that [`is_of`] this chain.
     pub(super) fn of(data: &Path, chain: ChainId) -> Result<Self, LedgerError> {
-        let lower = format_of(data, chain)?.is_some_and(|format| format < FORMAT_WITH_CHANGES);
-        Ok(Self { lower: lower.then(|| (data.to_path_buf(), chain)) })
+        let format = format_of(data, chain)?;
+        Ok(Self(format.map(|format| (data.to_path_buf(), chain, Mutex::new(Rank::Format, format)))))
     }
 
-    /// From now on older programs do not open the folder.
-    pub(super) fn raise(&mut self) -> Result<(), LedgerError> {
-        if let Some((data, chain)) = &self.lower {
-            write(data, *chain, FORMAT_WITH_CHANGES)?;
-            self.lower = None;
+    /// From now on programs that know only lower versions do not open the folder.
+    pub(super) fn raise(&self, to: u32) -> Result<(), LedgerError> {
+        let Some((data, chain, format)) = &self.0 else { return Ok(()) };
+        let mut format = format.lock();
+        if *format < to {
+            write(data, *chain, to)?;
+            *format = to;
         }
         Ok(())
     }

@@ -23,6 +23,7 @@
 //! | `apply.rs` | what a commit writes into the store: state, indexes |
 //! | `tip.rs` | [`Tip`], and how the next one follows from a commit |
 //! | `tail.rs` | commits that the store lacks |
+//! | `base/` | [`Shelf`]: the whole state after a height, as files that prove themselves |
 //! | `replay.rs` | the store brought to the journal's last commit, or made anew |
 //! | | |
 //! | `shared/` | what readers and writer share: the last states, the tail, caches; reading an entry at a height |
@@ -31,6 +32,8 @@
 //! | `reader/` | [`Reader`] and [`StateAt`], for any thread |
 //! | `writer/` | [`Ledger`], the one writer: opening, bodies, execution, commits |
 //! | | |
+//! | `upkeep/` | [`Upkeep`]: making bases, and pruning |
+//! | `transfer/` | a base from peers |
 //! | `fixture.rs` | the next block without consensus, for tests and benches |
 //! | `tools/` | what an operator does with a stopped node's ledger: verify, repair, archives, statistics |
 //!
@@ -40,6 +43,7 @@
 //! compared with the certified one.
 
 mod apply;
+mod base;
 mod error;
 pub mod fixture;
 mod folder;
@@ -57,9 +61,12 @@ mod tail;
 mod tests;
 mod tip;
 pub mod tools;
+pub mod transfer;
+mod upkeep;
 mod write_behind;
 mod writer;
 
+pub use base::{BaseId, BaseStatus, Pace, Shelf, Task, Work};
 pub use error::{LedgerError, StoreError};
 pub use options::{IndexLevel, LAG_BYTES_MAX, LAG_HEIGHTS_MAX, LedgerOptions, Probe, RETAIN_STATES_MAX};
 pub use quorate_journal as journal;
@@ -72,6 +79,7 @@ pub use reader::{
 pub use scrub::ScrubStatus;
 pub use store::{Applied, Index, Manifest, MemoryStore, Run, SledStore, Store, Table, TreeFile};
 pub use tip::Tip;
+pub use upkeep::{Upkeep, UpkeepOptions};
 /// What [`ExecutedBlock`] was called.
 pub use writer::ExecutedBlock as Executed;
 pub use writer::{BODIES_MAX, ExecutedBlock, Ledger, OVERLAYS_MAX, OpenReport, Opened, VersionReader};

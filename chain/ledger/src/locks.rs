@@ -28,6 +28,10 @@ pub(super) enum Rank {
     Leaves,
     /// The last blocks.
     Blocks,
+    /// Which bases there are, or what is shown of them.
+    Bases,
+    /// The version of the folder: held while it is written.
+    Format,
 }
 
 thread_local! {

@@ -190,6 +190,11 @@ pub(super) fn read_body(journal: &journal::Reader, position: Position) -> Result
     read(journal, position, BODY, "block")
 }
 
+/// The header that a body begins with, or the height that a commit does.
+pub(super) fn front<T: BorshDeserialize>(mut payload: &[u8], position: Position) -> Result<T, LedgerError> {
+    T::deserialize(&mut payload).map_err(|_| missing(position, "block"))
+}
+
 /// The commit at a position: of a long one without the changes that are in other records.
 pub(super) fn read_commit(
     journal: &journal::Reader,

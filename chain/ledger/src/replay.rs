@@ -1,20 +1,22 @@
 //! Bringing the store to the journal's last commit, and the tree over it.
 
-use crate::apply::{
-    BlockPlace, Commit, EpochStart, decoded, epoch_entry, holding, pair, run_entries, state_entry,
-};
+mod begin;
+
+use crate::apply::{BlockPlace, Commit, EpochStart, decoded, pair, run_entries};
+use crate::base::Shelf;
 use crate::error::{LedgerError, StoreError};
 use crate::options::IndexLevel;
 use crate::record::{self, LongCommit, read_body, read_commit};
 use crate::runs::Writer;
-use crate::store::{Applied, Entries, Manifest, Store, Table, TreeFile};
+use crate::store::{Applied, Entries, Store, Table, TreeFile};
 use crate::tail::{Batch, Cursor};
 use crate::tip::Tip;
 use quorate_journal::{Journal, Position};
 use quorate_types::block::Block;
 use quorate_types::codec::decode;
 use quorate_types::genesis::GenesisState;
-use quorate_types::ids::{BlockHash, Epoch, Height};
+use quorate_types::ids::{BlockHash, Height};
+use quorate_types::mistakes::Mistake;
 use quorate_types::state::tree::{self, KeyHash, LEAF_KEYS_MAX, LeafSource, Pair, Prefix, RangeSource, Tree};
 use quorate_types::state::{Changes, StateError, StateKey};
 use std::collections::{BTreeMap, BTreeSet};
@@ -48,6 +50,14 @@ const READ_FIRST: [StateKey; 2] = [StateKey::Parameters, StateKey::Rules];
 /// Hears the height of each commit that is replayed, and may stop the opening; the next one goes on.
 pub(super) type Watch<'a> = &'a mut dyn FnMut(Height) -> ControlFlow<()>;
 
+/// What a store follows from.
+#[derive(Clone, Copy)]
+pub(super) struct Truth<'a> {
+    pub(super) genesis: &'a GenesisState,
+    pub(super) shelf: &'a Shelf,
+    pub(super) journal: &'a Journal,
+}
+
 struct Replay<'a> {
     journal: &'a Journal,
     store: &'a dyn Store,
@@ -68,16 +78,19 @@ pub(super) fn damaged(height: Height, what: &str) -> LedgerError {
 
 /// Brings the store to the journal's last commit.
 pub(super) fn catch_up(
-    journal: &Journal,
+    truth: Truth<'_>,
     store: &dyn Store,
-    genesis: &GenesisState,
     level: IndexLevel,
     watch: Watch<'_>,
 ) -> Result<Replayed, LedgerError> {
+    let journal = truth.journal;
     let applied = match store.applied() {
         Some(applied) => applied,
-        None => begin(journal, store, genesis, level)?,
+        None => begin::begin(truth, store, level, watch)?,
     };
+    if truth.shelf.is_pruned() && applied.scan_from < journal.first() {
+        return Err(damaged(applied.height, "the store is older than the blocks that are kept"));
+    }
     let kept = store.saved_tree().filter(|kept| kept.applied.scan_from >= journal.first());
     let manifest = store.manifest();
     manifest.check(applied.index, applied.height)?;
@@ -88,7 +101,7 @@ pub(super) fn catch_up(
         store,
         watch,
         level,
-        tip: tip_at(journal, store, genesis, applied.height)?,
+        tip: tip_at(truth, store, applied.height)?,
         bodies: BTreeMap::new(),
         replayed: 0,
         batch: Batch::new(applied, Tree::EMPTY, 0),
@@ -123,30 +136,6 @@ pub(super) fn catch_up(
     let (tree, from_kept_tree) = replay.tree(kept)?;
     let Replay { tip, runs, bodies, replayed, .. } = replay;
     Ok(Replayed { tip, tree, runs, bodies, replayed, from_kept_tree })
-}
-
-/// The genesis state into an empty store.
-fn begin(
-    journal: &Journal,
-    store: &dyn Store,
-    genesis: &GenesisState,
-    index: IndexLevel,
-) -> Result<Applied, LedgerError> {
-    store.clear()?;
-    // In the order of the table: sled then has at hand what it adds to, however many there are.
-    let mut entries: Vec<_> = genesis.entries.iter().map(|entry| (entry.0.hash(), entry)).collect();
-    entries.sort_unstable_by_key(|(hash, _)| *hash);
-    for (hash, (key, value)) in entries {
-        store.set(Table::State, &hash.0, Some(&state_entry(key, value)))?;
-        if let Some(((table, key), held)) = holding(key, true) {
-            store.set(table, &key, held.as_deref())?;
-        }
-    }
-    let ((table, key), start) = epoch_entry(Epoch::ZERO, Height::ZERO.next(), &genesis.validators);
-    store.set(table, &key, start.as_deref())?;
-    let applied = Applied { height: Height::ZERO, scan_from: journal.first(), index };
-    store.checkpoint(applied, &Manifest::default())?;
-    Ok(applied)
 }
 
 impl Replay<'_> {
@@ -223,7 +212,7 @@ impl Replay<'_> {
             }
         }
         let tree = Tree::try_build(pairs_below(self.store, &Prefix::ROOT)).map_err(StateError::from)?;
-        if tree.root() == certified {
+        if tree.root() == certified || Mistake::VoteBeforeRootFits.is_made() {
             Ok((tree, false))
         } else {
             Err(damaged(self.tip.height, "the state does not have the certified root"))
@@ -233,21 +222,15 @@ impl Replay<'_> {
 
 /// The tip at a height whose changes are in the store.
 fn tip_at(
-    journal: &Journal,
+    Truth { genesis, shelf, journal }: Truth<'_>,
     store: &dyn Store,
-    genesis: &GenesisState,
     height: Height,
 ) -> Result<Tip, LedgerError> {
-    let start = Tip {
-        height: Height::ZERO,
-        block: genesis.chain.genesis_block(),
-        timestamp_ms: genesis.timestamp_ms,
-        result: genesis.result().map_err(StateError::from)?,
-        certificate: None,
-        ends_epoch: false,
-        epoch: Epoch::ZERO,
-        validators: Arc::new(genesis.validators.clone()),
-    };
+    if shelf.is_pruned() && height < shelf.first() {
+        let behind = || damaged(height, "the store is older than the blocks that are kept");
+        return shelf.tip(&*shelf.at(height).ok_or_else(behind)?);
+    }
+    let start = Tip::genesis(genesis)?;
     if height == Height::ZERO {
         return Ok(start);
     }
@@ -287,7 +270,7 @@ fn write(store: &dyn Store, runs: &mut Writer, batch: &Batch) -> Result<(), Ledg
 
 /// Makes the indexes that a level has beyond another from the journal's commits.
 pub(super) fn reindex(
-    journal: &Journal,
+    Truth { shelf, journal, .. }: Truth<'_>,
     store: &dyn Store,
     runs: &mut Writer,
     tip: Height,
@@ -299,7 +282,8 @@ pub(super) fn reindex(
         Batch::new(applied, Tree::EMPTY, 0)
     };
     let mut next = batch(0);
-    for height in 1..=tip.0 {
+    runs.begin_at(shelf.first(), level);
+    for height in shelf.first().0..=tip.0 {
         let place: Option<BlockPlace> = stored(store, Table::Blocks, height)?;
         let place = place.ok_or_else(|| damaged(Height(height), "the block is missing"))?;
         let record = read_commit(&journal.reader(), place.commit)?;

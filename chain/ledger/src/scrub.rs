@@ -1,6 +1,7 @@
 //! A walk over everything that is stored, to find damage before it is needed: leaf after leaf of the state
 //! against its digest, then block after block against its hashes, its certificate and the indexes.
 
+use crate::apply::BlockPlace;
 use crate::error::LedgerError;
 use crate::locks::{Mutex, Rank};
 use crate::options::IndexLevel;
@@ -94,13 +95,14 @@ impl Scrub {
                 }
                 None => {
                     walk.status.state_percent = 100;
-                    walk.place = Place::Block(Height::ZERO.next());
+                    walk.place = Place::Block(self.shared.shelf.first());
                 }
             },
             Place::Block(height) if height <= self.shared.tip().height => {
-                self.check_block(height).inspect_err(|error| self.fail_by(error))?;
+                let checked = self.shared.read_block(height, |place| self.check_block(height, place));
+                checked.inspect_err(|error| self.fail_by(error))?;
                 walk.status.height = height;
-                walk.place = Place::Block(height.next());
+                walk.place = Place::Block(height.next().max(self.shared.shelf.first()));
             }
             Place::Block(_) => {
                 walk.place = Place::Start;
@@ -134,9 +136,8 @@ impl Scrub {
         Ok(prefix.range().1.successor())
     }
 
-    fn check_block(&self, height: Height) -> Result<(), LedgerError> {
+    fn check_block(&self, height: Height, place: BlockPlace) -> Result<(), LedgerError> {
         let damaged = |what: &str| LedgerError::Damaged { height, what: what.to_owned() };
-        let place = self.shared.block_place(height)?.ok_or_else(|| damaged("the block is not indexed"))?;
         let commit = read_commit(&self.shared.journal, place.commit)?;
         let block = read_body(&self.shared.journal, place.body)?;
         if block.hash() != place.hash || commit.block != place.hash || commit.height != height {

@@ -1,10 +1,13 @@
 //! The committed tip, and the next one.
 
 use crate::apply::next_epoch;
+use crate::error::LedgerError;
 use crate::record::CommitRef;
 use quorate_types::block::{BlockResult, Header};
 use quorate_types::certificate::CommitCertificate;
+use quorate_types::genesis::GenesisState;
 use quorate_types::ids::{BlockHash, Epoch, Height, TimestampMs};
+use quorate_types::state::StateError;
 use quorate_types::validator::ValidatorSet;
 use std::sync::Arc;
 
@@ -30,6 +33,19 @@ pub struct Tip {
 }
 
 impl Tip {
+    pub(super) fn genesis(genesis: &GenesisState) -> Result<Self, LedgerError> {
+        Ok(Self {
+            height: Height::ZERO,
+            block: genesis.chain.genesis_block(),
+            timestamp_ms: genesis.timestamp_ms,
+            result: genesis.result().map_err(StateError::from)?,
+            certificate: None,
+            ends_epoch: false,
+            epoch: Epoch::ZERO,
+            validators: Arc::new(genesis.validators.clone()),
+        })
+    }
+
     /// The tip after a block is committed on it.
     pub(super) fn after(&self, header: &Header, record: &CommitRef<'_>) -> Self {
         let next = next_epoch(record.changes);

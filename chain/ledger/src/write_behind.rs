@@ -4,8 +4,9 @@ use crate::error::{LedgerError, StoreError};
 use crate::locks::{Mutex, Rank};
 use crate::runs::Writer;
 use crate::shared::Shared;
-use crate::store::{TreeFile, guarded};
+use crate::store::{Table, TreeFile, guarded};
 use crate::tail::{Batch, Cursor};
+use quorate_types::Height;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -106,6 +107,22 @@ impl WriteBehind {
         let busy = pen.runs.is_busy();
         self.merging.store(busy, Ordering::Relaxed);
         Ok(busy)
+    }
+
+    /// Takes a slice of what leads to the blocks below a height out of the store; whether there is more.
+    pub(super) fn prune_slice(&self, first: Height) -> Result<bool, LedgerError> {
+        self.shared.check()?;
+        let (mut pen, store) = (self.pen.lock(), self.shared.store.as_ref());
+        let removed = guarded::<_, StoreError>(|| {
+            let places = store.range(Table::Blocks, &[], &first.previous().0.to_be_bytes(), SLICE_ENTRIES)?;
+            places.iter().try_for_each(|(key, _)| store.set(Table::Blocks, key, None))?;
+            Ok(places.len())
+        });
+        if removed.inspect_err(|error| self.shared.fail(&error.to_string()))? == SLICE_ENTRIES {
+            return Ok(true);
+        }
+        pen.runs.prune(first);
+        self.merge(&mut pen, SLICE_ENTRIES).map(|_| false)
     }
 
     /// The store is durable up to a batch that is in it.

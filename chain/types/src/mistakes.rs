@@ -20,6 +20,16 @@ pub enum Mistake {
     OldRemovalCounts,
     /// R53: new keys count that were approved before the seat's last change.
     OlderRenewalCounts,
+    /// R56: a base counts, and blocks go for it, before it is read back.
+    PruneBeforeReadBack,
+    /// R56: segments go whatever bodies they hold.
+    PruneKeptBodies,
+    /// R57: a range is not compared with its digest.
+    RangeWithoutProof,
+    /// R57: a ledger opens, and so its node votes, though the state does not have the certified root.
+    VoteBeforeRootFits,
+    /// R57: a base's header is believed without the way to the trusted validators.
+    RootBeforeSet,
 }
 
 #[cfg(feature = "mistakes")]

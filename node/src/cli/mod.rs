@@ -3,6 +3,7 @@
 //!
 //! Exit codes: 0 done, 1 failed (a transaction that was committed as failed, or a damaged ledger, too), 2 wrong arguments.
 
+mod backup;
 mod bench;
 mod devnet;
 mod events;
@@ -16,6 +17,7 @@ mod otel;
 mod proof;
 mod query;
 mod signer;
+mod support;
 mod token;
 mod tx;
 mod units;
@@ -62,6 +64,9 @@ enum Command {
     /// Check, repair, export or import the ledger of a stopped node.
     #[command(subcommand)]
     Ledger(ledger::LedgerCommand),
+    /// Back up a ledger while its node runs; check and restore a backup.
+    #[command(subcommand)]
+    Backup(backup::BackupCommand),
     /// Sign a transaction and hand it to a node.
     #[command(subcommand)]
     Tx(tx::TxCommand),
@@ -70,6 +75,7 @@ enum Command {
     Query(query::QueryCommand),
     /// Say whether blocks are committed, and if not, what is missing.
     Why(why::WhyArgs),
+    SupportBundle(support::SupportArgs),
     /// Follow what is committed.
     #[command(subcommand)]
     Events(events::EventsCommand),
@@ -134,6 +140,8 @@ pub(crate) fn run() -> ExitCode {
         Command::Keys(command) => keys::run(&command, output),
         Command::Genesis(command) => genesis::run(command, output),
         Command::Ledger(command) => ledger::run(command, output),
+        Command::Backup(command) => backup::run(&command, output),
+        Command::SupportBundle(args) => support::run(&args, output),
         Command::Tx(command) => tx::run(command, output),
         Command::Query(command) => query::run(&command, output),
         Command::Why(args) => why::run(&args, output),

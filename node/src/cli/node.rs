@@ -77,6 +77,24 @@ pub(crate) struct NodeArgs {
     /// Committed heights whose state can be read [default: 32].
     #[arg(long, env = "QUORATE_RETAIN_STATES", value_name = "HEIGHTS")]
     retain_states: Option<u32>,
+    /// Prune old blocks, but keep at least so many [default: all are kept].
+    #[arg(long, env = "QUORATE_RETAIN_BLOCKS", value_name = "BLOCKS")]
+    retain_blocks: Option<u64>,
+    /// Prune old blocks, but keep at least those of so much time, as in `90d` [default: all are kept].
+    #[arg(long, env = "QUORATE_RETAIN_TIME", value_name = "TIME")]
+    retain_time: Option<String>,
+    /// Far behind, take the state from peers and not the blocks before it [default: only if blocks are pruned].
+    #[arg(long, env = "QUORATE_STATE_TRANSFER", value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
+    state_transfer: Option<bool>,
+    /// For auditors: verify the signatures of transactions in fetched blocks, too [default: false].
+    #[arg(long, env = "QUORATE_VERIFY_ALL", value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
+    verify_all: Option<bool>,
+    /// What one peer is sent of bases in a second, at most [default: 16777216].
+    #[arg(long, env = "QUORATE_TRANSFER_BYTES_PER_SECOND", value_name = "BYTES")]
+    transfer_bytes_per_second: Option<u32>,
+    /// Fewest bytes of changes between two bases; all nodes need the same [default: 67108864].
+    #[arg(long, env = "QUORATE_BASE_DISTANCE_BYTES", value_name = "BYTES")]
+    base_distance_bytes: Option<u64>,
     /// Memory for the ledger's caches [default: 536870912].
     #[arg(long, env = "QUORATE_CACHE_BYTES", value_name = "BYTES")]
     cache_bytes: Option<u64>,
@@ -136,9 +154,9 @@ fn clients_share(files: usize, peers: usize) -> usize {
     left.max(CLIENTS_MIN)
 }
 
-/// Runs until it is told to stop.
-pub(crate) fn run(args: NodeArgs) -> Result<(), NodeError> {
-    let flags = ConfigFile {
+/// What flags and environment say.
+fn flags(args: NodeArgs) -> ConfigFile {
+    ConfigFile {
         name: args.name,
         rpc_listen: args.rpc_listen,
         p2p_listen: args.p2p_listen,
@@ -157,6 +175,12 @@ pub(crate) fn run(args: NodeArgs) -> Result<(), NodeError> {
         signer_identity: args.signer_identity,
         signer_ca: args.signer_ca,
         retain_states: args.retain_states,
+        retain_blocks: args.retain_blocks,
+        retain_time: args.retain_time,
+        state_transfer: args.state_transfer,
+        verify_all: args.verify_all,
+        transfer_bytes_per_second: args.transfer_bytes_per_second,
+        base_distance_bytes: args.base_distance_bytes,
         cache_bytes: args.cache_bytes,
         index: args.index,
         scrub_interval_s: args.scrub_interval_s,
@@ -164,11 +188,16 @@ pub(crate) fn run(args: NodeArgs) -> Result<(), NodeError> {
         keep_pool: args.keep_pool,
         log: args.log,
         log_json: args.log_json,
-    };
+    }
+}
+
+/// Runs until it is told to stop.
+pub(crate) fn run(args: NodeArgs) -> Result<(), NodeError> {
+    let (home, stop_on_stdin_eof) = (args.home.clone(), args.stop_on_stdin_eof);
     let files = raise_file_limit();
-    let settings = ConfigFile::load(&args.home)?.overridden_by(flags);
+    let settings = ConfigFile::load(&home)?.overridden_by(flags(args));
     let (log, _written) = Log::start(&settings)?;
-    let mut config = NodeConfig::load(&args.home, &settings)?;
+    let mut config = NodeConfig::load(&home, &settings)?;
     let share = clients_share(files, config.genesis.members().len() + config.configured.len());
     config.rpc.connections_max = config.rpc.connections_max.min(share);
     let start = |builder: &mut Builder| {
@@ -181,7 +210,7 @@ pub(crate) fn run(args: NodeArgs) -> Result<(), NodeError> {
     let threads =
         std::thread::available_parallelism().map_or(API_THREADS_MIN, NonZero::get).max(API_THREADS_MIN);
     let api = start(Builder::new_multi_thread().worker_threads(threads).thread_name("api"))?;
-    let (stop_on_stdin_eof, clients) = (args.stop_on_stdin_eof, api.handle().clone());
+    let clients = api.handle().clone();
     let ended = node.block_on(async {
         let stop = stop_signals()?;
         let set_log = log.setter();

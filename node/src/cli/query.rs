@@ -21,6 +21,7 @@ use quorate_rpc_client::types::search::{Cursor, TxSearch};
 use quorate_rpc_client::types::state::{
     Account, Asset, ConsensusParams, Data, StateAnswer, StateCall, Validators,
 };
+use quorate_rpc_client::types::sync::{Search, SyncOf};
 use quorate_rpc_client::types::{At, Call};
 use quorate_types::codec::Bytes;
 use quorate_types::instruction::DATA_KEY_BYTES_MAX;
@@ -39,6 +40,11 @@ pub(crate) enum QueryCommand {
     },
     /// The node's height, epoch and view, and whether it votes.
     Status {
+        #[command(flatten)]
+        node: NodeAddress,
+    },
+    /// Which blocks the node keeps, its bases, and how far it has caught up.
+    Sync {
         #[command(flatten)]
         node: NodeAddress,
     },
@@ -168,6 +174,7 @@ pub(crate) fn run(command: &QueryCommand, output: Output) -> Result<(), NodeErro
             output.answer("it answers", &json!({ "live": true }))
         }
         QueryCommand::Status { node } => ask(node, &StatusOf {}, words::status, output),
+        QueryCommand::Sync { node } => ask(node, &SyncOf {}, words::sync, output),
         QueryCommand::Block { height, node, trust } => {
             let call = Block { height: height.map(Height).into(), prove: false };
             let text = |view: &BlockView, _: &Units, trusted: Option<&LightClient>| {
@@ -211,7 +218,7 @@ pub(crate) fn run(command: &QueryCommand, output: Output) -> Result<(), NodeErro
         }
         QueryCommand::Search { query, before, limit, node } => {
             let call = TxSearch { query: query.clone(), page: 1, per_page: *limit, before: *before };
-            ask(node, &call, words::found, output)
+            ask(node, &Search(call), words::found, output)
         }
         QueryCommand::Call { method, params, node } => {
             let answer: Value = node.client()?.call(method, params)?;

@@ -18,7 +18,7 @@ pub(crate) fn run(args: &WhyArgs, output: Output) -> Result<(), NodeError> {
     output.answer(&words(&health), &serde_json::json!(health))
 }
 
-fn words(health: &Health) -> String {
+pub(super) fn words(health: &Health) -> String {
     let Health { status, reason, height, quorum, present, absent, notes, .. } = health;
     let total = *present as usize + absent.len();
     let mut lines = vec![match (status, reason) {

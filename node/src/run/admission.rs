@@ -97,11 +97,11 @@ impl Admission {
         let known = self.epoch.replace(tip.epoch).unwrap_or_default();
         for epoch in (known.0..tip.epoch.0).rev().map(Epoch) {
             let (Ok(Some(end)), Ok(Some(set))) =
-                (self.reader.epoch_end(epoch), self.reader.validators_of(epoch))
+                (self.reader.end_of(epoch), self.reader.validators_of(epoch))
             else {
                 break;
             };
-            let ended = end.block.header.timestamp_ms;
+            let ended = end.last.header.timestamp_ms;
             if !is_recent(ended, now) && epoch.next() != tip.epoch {
                 break;
             }

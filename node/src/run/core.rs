@@ -328,9 +328,9 @@ impl Core {
     fn show_epoch_end(&self, peer: u64, epoch: Epoch) {
         let Some(peer) = self.peers.get(peer as usize).copied() else { return };
         let (reader, network) = (self.reader.clone(), self.outlet.network.clone());
-        tokio::task::spawn_blocking(move || match reader.epoch_end(epoch) {
-            Ok(Some(last)) => {
-                let message = Message::Certificate(Arc::new(last.certificate.clone()));
+        tokio::task::spawn_blocking(move || match reader.end_of(epoch) {
+            Ok(Some(end)) => {
+                let message = Message::Certificate(Arc::new(end.last.commit));
                 network.send(peer, encode(&Frame::Consensus(message)).into());
             }
             Ok(None) => {}

@@ -18,6 +18,8 @@ struct Shared {
     reasons: mpsc::Sender<String>,
     /// Whatever ends now ends because the node does.
     stopping: AtomicBool,
+    /// The process is to begin anew once the node has stopped.
+    anew: AtomicBool,
     /// What the node lacks, if it waits for that.
     shortage: watch::Sender<Option<Shortage>>,
 }
@@ -27,7 +29,7 @@ impl Fatal {
     pub(super) fn new() -> (Self, mpsc::Receiver<String>) {
         let (reasons, reason) = mpsc::channel(1);
         let (stopping, shortage) = (AtomicBool::new(false), watch::Sender::new(None));
-        (Self(Arc::new(Shared { reasons, stopping, shortage })), reason)
+        (Self(Arc::new(Shared { reasons, stopping, anew: AtomicBool::new(false), shortage })), reason)
     }
 
     /// Stops the node.
@@ -36,6 +38,19 @@ impl Fatal {
             tracing::error!(reason, "the node stops");
             let _ = self.0.reasons.try_send(reason);
         }
+    }
+
+    /// Stops the node, so that its ledger is opened again.
+    pub(super) fn begin_anew(&self, reason: &str) {
+        if !self.0.stopping.swap(true, Ordering::SeqCst) {
+            tracing::info!(reason, "the node opens its ledger again");
+            self.0.anew.store(true, Ordering::SeqCst);
+            let _ = self.0.reasons.try_send(reason.to_owned());
+        }
+    }
+
+    pub(super) fn begins_anew(&self) -> bool {
+        self.0.anew.load(Ordering::SeqCst)
     }
 
     /// A part of the node has failed. That stops the node, unless it was for want of something that comes back: then the node

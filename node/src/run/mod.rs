@@ -22,6 +22,7 @@
 //! | `courier.rs` | clients' transactions to the other nodes |
 //! | `regossip.rs` | gossip again of what waits for long |
 //! | `sync.rs` `serve.rs` | fetching from peers, answering them |
+//! | `bases/` | making bases, pruning, state transfer and repair, on a thread |
 //! | `disk.rs` | the disk's watermark: whether the node takes part |
 //! | `again.rs` | beginning anew, where something was missing that is there again |
 //! | `metrics.rs` | what monitoring reads |
@@ -42,6 +43,7 @@
 
 mod admission;
 mod again;
+mod bases;
 mod compact;
 mod core;
 mod courier;
@@ -89,19 +91,21 @@ use crate::signals::end_soon;
 use crate::signer::Held;
 use crate::succession::last_block;
 use admission::Admission;
+use bases::{Bases, RunningBases};
 use compact::{Filler, Sources};
 use courier::Courier;
 use disk::{FolderDisk, watch_disk};
 use dispatch::Dispatcher;
 use executor::{Ends, Executor, Job, Links};
 use fatal::Fatal;
+use futures::FutureExt;
 use ingest::Ingest;
 use known::VerifiedTransactions;
 use metrics::Metrics;
 use network_key::KeyChanger;
 use outlet::{Outlet, Readers};
 use questions::Questions;
-use quorate_ledger::Reader;
+use quorate_ledger::{LedgerError, Reader, Upkeep};
 use quorate_p2p::{Event, Network};
 use quorate_rpc::{MoreMetrics, NodeStatus, NodeView, Server as RpcServer, Submission};
 use quorate_types::Height;
@@ -114,6 +118,7 @@ use std::collections::VecDeque;
 use std::future::Future;
 use std::sync::Arc;
 use std::thread::JoinHandle;
+use std::time::{Duration, Instant};
 use sync::Fetcher;
 use tokio::runtime::Handle;
 use tokio::sync::{mpsc, watch};
@@ -122,6 +127,8 @@ use votes::{VoteThread, Votes};
 
 /// Where evidence is kept, in the node's folder.
 const EVIDENCE: &str = "data/evidence";
+/// A store that is damaged again so soon after it was made again ends the node: the disk is failing.
+const MENDED_FOR: Duration = Duration::from_hours(1);
 
 /// Runs a validator or observer until `shutdown` is ready or something fails that must stop it. Clients are served on a
 /// runtime of their own.
@@ -143,12 +150,14 @@ pub(crate) async fn run_node(
     notify::tell(&[NotifyState::Status("opening the ledger")]);
     let for_opening = Arc::clone(&config);
     let stored = tokio::select! {
-        stored = tokio::task::spawn_blocking(move || start::open_when_possible(&for_opening)) => stored,
+        stored = tokio::task::spawn_blocking(move || open(&for_opening)) => stored,
         () = &mut shutdown => return Ok(()),
     };
     let stored = stored.map_err(|error| NodeError::Stopped(error.to_string()))??;
     let (mut admission, held) = (Admission::new(&config, stored.opened.reader.clone()), stored.held.clone());
-    let (network, events) = start_network(&config, &stored, &mut admission).await?;
+    let (tip, peers) = (stored.opened.reader.tip(), admission.admitted(crate::clock::now()));
+    let (network, events) = start::network(&config, &held, &tip.validators, peers).await?;
+    let mended = stored.opened.report.rebuilt.is_some().then(Instant::now);
     let (fatal, mut failed) = Fatal::new();
     let node = Node::wire(&config, stored, network, events, &fatal)?;
     node.follow_seats(admission, held, &fatal);
@@ -170,14 +179,33 @@ pub(crate) async fn run_node(
     };
     fatal.stopping();
     end_soon();
-    notify::tell(&[NotifyState::Stopping]);
+    let mends = node.reader.is_store_damaged() && mended.is_none_or(|at| at.elapsed() > MENDED_FOR);
+    let anew = reason.is_some() && (mends || fatal.begins_anew());
+    // systemd would end a process that says that it stops, and goes on.
+    notify::tell(&[if anew {
+        NotifyState::Status("opening the ledger again")
+    } else {
+        NotifyState::Stopping
+    }]);
     tracing::info!("stopping");
     drop(stop_rpc);
     for server in rpc {
         let _ = server.await;
     }
     node.stop(config.keep_pool.then(|| config.pool_file())).await;
-    reason.map_or(Ok(()), |reason| Err(NodeError::Stopped(reason)))
+    match reason {
+        Some(reason) if !anew => Err(NodeError::Stopped(reason)),
+        Some(_) if shutdown.now_or_never().is_none() => Err(again::begin()),
+        _ => Ok(()),
+    }
+}
+
+fn open(config: &NodeConfig) -> Result<Stored, NodeError> {
+    let opened = start::open_when_possible(config);
+    if matches!(opened, Err(NodeError::Ledger(LedgerError::Damaged { .. }))) {
+        bases::rescue(config)?;
+    }
+    opened
 }
 
 /// Starts what clients, and the operator, are served by; it ends when the sender is dropped.
@@ -215,27 +243,6 @@ async fn serve_clients(
     Ok((servers.into_iter().map(run).collect(), stop))
 }
 
-async fn start_network(
-    config: &NodeConfig,
-    Stored { opened, held, .. }: &Stored,
-    admission: &mut Admission,
-) -> Result<(Network, mpsc::Receiver<Event>), NodeError> {
-    let key = held.network_in(&opened.reader.tip().validators).or(held.network.last());
-    let key = key.ok_or_else(|| NodeError::Usage("the signer has no network key".to_owned()))?;
-    let peers = admission.admitted(crate::clock::now());
-    let own = peers.iter().find(|peer| peer.key.0 == key.public().0).and_then(|peer| peer.address.clone());
-    let network = quorate_p2p::Config {
-        network_secret: *key.seed(),
-        chain: config.genesis.chain_id().to_string(),
-        listen: config.p2p_listen,
-        peers,
-    };
-    let (network, events) = quorate_p2p::start(network).await?;
-    let dialled = own.unwrap_or_else(|| "nothing".to_owned());
-    tracing::info!(p2p = %network.local_address(), %dialled, "listening for peers");
-    Ok((network, events))
-}
-
 /// Everything that runs, and what stops it.
 struct Node {
     network: Network,
@@ -245,7 +252,8 @@ struct Node {
     submit: mpsc::Sender<Submission>,
     core: RunningCore,
     executor: std::sync::mpsc::Sender<Job>,
-    executor_thread: JoinHandle<()>,
+    /// Those that hold the ledger: the bases', and the executor's.
+    threads: (RunningBases, JoinHandle<()>),
     metrics: Metrics,
 }
 
@@ -258,8 +266,9 @@ impl Node {
         fatal: &Fatal,
     ) -> Result<Self, NodeError> {
         let (clock, known, metrics) = (Clock::start(), VerifiedTransactions::default(), Metrics::new());
-        let (replica, first, context) = start::replica(&stored, clock)?;
-        let Stored { opened, signer, voter, kept, .. } = stored;
+        let (replica, first) = start::replica(&stored, clock);
+        let Stored { opened, genesis, context, signer, voter, kept, .. } = stored;
+        let upkeep = Upkeep::new(&opened.ledger, genesis, config.keeping.upkeep);
         let (reader, chain) = (opened.reader.clone(), context.chain);
         let seats = Seats::of(&context.set);
         let (context_tx, context) = watch::channel(Arc::new(context));
@@ -288,16 +297,10 @@ impl Node {
             metrics: metrics.clone(),
         };
         let (looking, looks) = mpsc::channel(1);
-        let fetcher = Fetcher {
-            context,
-            network: network.clone(),
-            core: answer,
-            committed: committed.clone(),
-            catching_up: Arc::new(watch::channel(false).0),
-            status: core_status.clone(),
-            trusted: config.trust.map(|pin| pin.epoch),
-        };
-        let (submit, message_queue) = start_intake(ingest, kept, &fetcher, &outlet, events, fatal)?;
+        let fetcher =
+            Fetcher::new(config, context, network.clone(), answer, committed.clone(), core_status.clone());
+        let bases = Bases::new(upkeep, reader.clone(), neighbours.clone(), &fetcher).start(config, fatal)?;
+        let (submit, message_queue) = start_intake(config, ingest, kept, &fetcher, &outlet, events, fatal)?;
         let catching_up = fetcher.catching_up.subscribe();
         let sync_jobs = fetcher.start(fatal);
         let core = Core {
@@ -323,7 +326,8 @@ impl Node {
         let core = core.start(first, answers, message_queue, looking);
         let status =
             StatusTask::start(network.clone(), core_status, progress, catching_up, neighbours, fatal);
-        Ok(Self { network, reader, committed, status, submit, core, executor, executor_thread, metrics })
+        let threads = (bases, executor_thread);
+        Ok(Self { network, reader, committed, status, submit, core, executor, threads, metrics })
     }
 
     /// Keeps the network as the seats are: who is let in, and by which key this node is known.
@@ -377,8 +381,9 @@ impl Node {
     /// Core first, so that nothing new begins; then everything that began becomes durable.
     async fn stop(self, keep_pool: Option<std::path::PathBuf>) {
         self.core.stop().await;
+        let (bases, executor) = self.threads;
+        bases.stop().await;
         let _ = self.executor.send(Job::Stop(keep_pool));
-        let executor = self.executor_thread;
         let _ = tokio::task::spawn_blocking(move || executor.join()).await;
         self.network.shutdown().await;
     }
@@ -387,6 +392,7 @@ impl Node {
 /// Starts everything that takes in what comes from clients and from the network; gives where clients submit, and what
 /// the core is to hear.
 fn start_intake(
+    config: &NodeConfig,
     ingest: Ingest,
     kept: Vec<quorate_types::Transaction>,
     fetcher: &Fetcher,
@@ -397,7 +403,8 @@ fn start_intake(
     let (submit, submitted) = mpsc::channel(ingest::SUBMISSIONS_WAITING_MAX);
     let (core, messages) = mpsc::channel(verifier::MESSAGES_WAITING_MAX);
     let Ingest { reader, executor, known, metrics, .. } = &ingest;
-    let server = Server::new(reader.clone(), executor.clone(), known.clone());
+    let server = Server::new(reader.clone(), executor.clone(), known.clone())
+        .sending(config.keeping.transfer_bytes_per_second);
     let (known, metrics) = (known.clone(), metrics.clone());
     let sources = Sources {
         chain: reader.chain(),

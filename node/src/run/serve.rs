@@ -7,11 +7,15 @@ use super::known::VerifiedTransactions;
 use super::wire::{ANSWER_BLOCKS_MAX, ANSWER_BYTES_MAX, Body, Found, Places, Request};
 #[cfg(test)]
 use super::world::{Mistake, makes};
+use crate::config::TRANSFER_BYTES_PER_SECOND;
 use bytes::Bytes;
 use quorate_ledger::Reader;
 use quorate_p2p::{NetworkKey, Responder};
 use quorate_types::codec::{List, decode, encode, encode_into};
 use quorate_types::{BlockHash, Height};
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::{Duration, Instant};
 use tokio::sync::oneshot;
 use turns::{Share, Turns};
 
@@ -41,6 +45,12 @@ const PAST: Share = Share {
     rests: 3,
 };
 
+/// Of bases: each range is verified before it is sent, for which a peer gets a third of a core at most.
+const BASES: Share =
+    Share { at_once: 2, of_peer: 1, waiting_of_peer: 8, bytes_a_second: TRANSFER_BYTES_PER_SECOND, rests: 3 };
+/// How often the log names one peer that asks for what is pruned.
+const NAMED_EVERY: Duration = Duration::from_secs(600);
+
 /// Serves what the ledger holds.
 #[derive(Clone)]
 pub(super) struct Server {
@@ -49,6 +59,9 @@ pub(super) struct Server {
     known: VerifiedTransactions,
     urgent: Turns,
     past: Turns,
+    bases: Turns,
+    /// Who was named lately, and when.
+    named: Arc<Mutex<BTreeMap<NetworkKey, Instant>>>,
 }
 
 impl Server {
@@ -57,7 +70,32 @@ impl Server {
         executor: std::sync::mpsc::Sender<Job>,
         known: VerifiedTransactions,
     ) -> Self {
-        Self { reader, executor, known, urgent: Turns::new(URGENT), past: Turns::new(PAST) }
+        let [urgent, past, bases] = [URGENT, PAST, BASES].map(Turns::new);
+        Self { reader, executor, known, urgent, past, bases, named: Arc::default() }
+    }
+
+    /// With another share of the wire for each peer that takes a base.
+    pub(super) fn sending(self, bytes_a_second: u32) -> Self {
+        Self { bases: Turns::new(Share { bytes_a_second, ..BASES }), ..self }
+    }
+
+    /// It gets an empty answer. An older program takes that for ever, and says nothing itself.
+    fn name_if_pruned(&self, peer: NetworkKey, height: Height) {
+        let first = self.reader.first_block();
+        if !(Height(1)..first).contains(&height) {
+            return;
+        }
+        let mut named = self.named.lock().unwrap_or_else(PoisonError::into_inner);
+        named.retain(|_, at| at.elapsed() < NAMED_EVERY);
+        named.entry(peer).or_insert_with(|| {
+            let tip = self.reader.tip();
+            let name = tip.validators.validators().iter().find(|seat| seat.network.0 == peer.0).map(|seat| &*seat.name);
+            tracing::warn!(
+                %peer, name, height = height.0, first = first.0,
+                "a peer asks for blocks that are pruned here: it needs an archive, or version 0.4.0 or later with state_transfer"
+            );
+            Instant::now()
+        });
     }
 
     /// Answers when it is the peer's turn. What is dropped here goes unanswered, and the asker turns to another.
@@ -69,7 +107,11 @@ impl Server {
         };
         let turns = match request {
             Request::Hello => return responder.respond(self.hello()),
-            Request::Blocks(_) | Request::Range { .. } => &self.past,
+            Request::Blocks(height) | Request::Range { from: height, .. } => {
+                self.name_if_pruned(from, height);
+                &self.past
+            }
+            Request::Base(_) => &self.bases,
             Request::Body(_) | Request::Transactions(..) => &self.urgent,
         };
         let Some(waiting) = turns.enter(from) else { return };
@@ -100,6 +142,10 @@ impl Server {
             }
             Request::Body(hash) => self.body(hash).await,
             Request::Transactions(block, places) => self.transactions(block, places).await,
+            Request::Base(ask) => {
+                let reader = self.reader.clone();
+                tokio::task::spawn_blocking(move || reader.answer(ask).into()).await.ok()
+            }
             Request::Hello => Some(self.hello()),
         }
     }

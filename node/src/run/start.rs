@@ -16,14 +16,16 @@ use crate::error::NodeError;
 use crate::signer::{Held, Keeper, Link, Remote, Signer, Voter};
 use quorate_consensus::message::EpochContext;
 use quorate_consensus::{Config, Replica, SealedBlock};
-use quorate_ledger::{Lack, LedgerError, LedgerOptions, Opened};
-use quorate_types::{ChainId, Height, ResultHash, TimestampMs, Transaction};
+use quorate_ledger::{GenesisState, Lack, LedgerError, LedgerOptions, Opened};
+use quorate_p2p::{Event, Network, PeerAddress};
+use quorate_types::{ChainId, Height, TimestampMs, Transaction, ValidatorSet};
 use sd_notify::NotifyState;
 use std::fs::File;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::runtime::Handle;
+use tokio::sync::mpsc;
 
 /// Committed heights below the tip that the core is told at start, for anchors there (R17).
 const ANCESTORS: u64 = 64;
@@ -66,8 +68,10 @@ pub(super) fn check_files(peers: usize) -> Result<(), NodeError> {
 /// What is opened before the network is.
 pub(super) struct Stored {
     pub(super) opened: Opened,
-    /// The result of height 0.
-    pub(super) first_result: ResultHash,
+    /// The state at height 0, for the first base.
+    pub(super) genesis: Arc<GenesisState>,
+    /// The epoch of the next height.
+    pub(super) context: EpochContext,
     pub(super) signer: Box<dyn Signer>,
     /// The keys that it has.
     pub(super) held: Held,
@@ -111,10 +115,8 @@ pub(super) fn open(config: &NodeConfig) -> Result<Stored, NodeError> {
         from_kept_tree = opened.report.from_kept_tree,
         uncommitted = opened.uncommitted.len(), "opened the ledger"
     );
-    let mut signer: Box<dyn Signer> = match &config.signer {
-        Some(link) => Box::new(wait_for_signer(link, genesis.chain)?),
-        None => Box::new(Keeper::new(&config.home, genesis.chain)),
-    };
+    let context = epoch::at_tip(&opened.reader, epoch::first_result(&genesis)?)?;
+    let mut signer = signer(config)?;
     let (held, voter) = (signer.keys()?, signer.take_seat(&tip.validators, new)?);
     if voter.is_none() && !held.consensus.is_empty() {
         tracing::warn!(
@@ -123,13 +125,37 @@ pub(super) fn open(config: &NodeConfig) -> Result<Stored, NodeError> {
              goes on with: quorate validator join"
         );
     }
-    Ok(Stored {
-        opened,
-        first_result: epoch::first_result(&genesis)?,
-        signer,
-        held,
-        voter,
-        kept: keep::read(config),
+    Ok(Stored { opened, genesis: Arc::new(genesis), context, signer, held, voter, kept: keep::read(config) })
+}
+
+/// Joins the network by the key that these validators know.
+pub(super) async fn network(
+    config: &NodeConfig,
+    held: &Held,
+    validators: &ValidatorSet,
+    peers: Vec<PeerAddress>,
+) -> Result<(Network, mpsc::Receiver<Event>), NodeError> {
+    let key = held.network_in(validators).or(held.network.last());
+    let key = key.ok_or_else(|| NodeError::Usage("the signer has no network key".to_owned()))?;
+    let own = peers.iter().find(|peer| peer.key.0 == key.public().0).and_then(|peer| peer.address.clone());
+    let network = quorate_p2p::Config {
+        network_secret: *key.seed(),
+        chain: config.genesis.chain_id().to_string(),
+        listen: config.p2p_listen,
+        peers,
+    };
+    let (network, events) = quorate_p2p::start(network).await?;
+    let dialled = own.unwrap_or_else(|| "nothing".to_owned());
+    tracing::info!(p2p = %network.local_address(), %dialled, "listening for peers");
+    Ok((network, events))
+}
+
+/// Who has this node's keys.
+pub(super) fn signer(config: &NodeConfig) -> Result<Box<dyn Signer>, NodeError> {
+    let chain = config.genesis.chain_id();
+    Ok(match &config.signer {
+        Some(link) => Box::new(wait_for_signer(link, chain)?),
+        None => Box::new(Keeper::new(&config.home, chain)),
     })
 }
 
@@ -151,26 +177,22 @@ fn wait_for_signer(link: &Link, chain: ChainId) -> Result<Remote, NodeError> {
 }
 
 /// The core, made from what is on disk and nothing else (R14), and its first effects.
-pub(super) fn replica(
-    stored: &Stored,
-    clock: Clock,
-) -> Result<(Replica, Vec<quorate_consensus::Effect>, EpochContext), NodeError> {
+pub(super) fn replica(stored: &Stored, clock: Clock) -> (Replica, Vec<quorate_consensus::Effect>) {
     let Stored { opened, voter, .. } = stored;
-    let context = epoch::at_tip(&opened.reader, stored.first_result)?;
+    let context = stored.context.clone();
     let me = voter.as_ref().and_then(|voter| context.set.index_of(voter.key));
-    let consensus = Config::new(context.clone(), me, opened.ledger.parameters());
+    let consensus = Config::new(context, me, opened.ledger.parameters());
     let tip = opened.ledger.tip();
     let start = epoch::committed(tip);
     let heights = (tip.height.0.saturating_sub(ANCESTORS)..tip.height.0).map(Height);
     let ancestors = heights.filter_map(|height| {
-        let committed = opened.reader.block(height).ok()??;
-        Some((height, committed.block.hash(), committed.result.hash()))
+        let child = opened.reader.header(height.next()).ok()??;
+        (height > Height::ZERO).then_some((height, child.parent, child.parent_result))
     });
     let bodies = opened.uncommitted.iter().cloned().filter_map(SealedBlock::new).collect();
     let state = voter.as_ref().map(|voter| voter.record.clone()).unwrap_or_default();
     #[cfg(test)]
     let state = if makes(Mistake::VotesForgotten) { Default::default() } else { state };
     let rules = opened.ledger.version_at(tip.block);
-    let (replica, first) = Replica::start_by(rules, clock.now(), consensus, state, start, ancestors, bodies);
-    Ok((replica, first, context))
+    Replica::start_by(rules, clock.now(), consensus, state, start, ancestors, bodies)
 }

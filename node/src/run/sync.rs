@@ -16,6 +16,7 @@ use super::fatal::Fatal;
 use super::neighbours::{self, Neighbours, SILENT_AFTER_MS};
 use super::seats::Seats;
 use crate::clock::now;
+use crate::config::NodeConfig;
 use plan::Plan;
 use quorate_consensus::fetched::Certified;
 use quorate_consensus::message::EpochContext;
@@ -59,6 +60,10 @@ pub(super) struct Fetcher {
     pub(super) status: watch::Receiver<CoreStatus>,
     /// Below the epoch that it was told to trust the node is behind, whatever its peers say (R50).
     pub(super) trusted: Option<Epoch>,
+    /// While a base is taken from peers, the blocks below it are of no use.
+    pub(super) leaping: watch::Sender<bool>,
+    /// Whether the signatures of transactions are verified, though a quorum has done so.
+    pub(super) verify_all: bool,
 }
 
 /// Bodies that are fetched.
@@ -79,6 +84,19 @@ impl Bodies {
 }
 
 impl Fetcher {
+    pub(super) fn new(
+        config: &NodeConfig,
+        context: watch::Receiver<Arc<EpochContext>>,
+        network: Network,
+        core: mpsc::UnboundedSender<Input>,
+        committed: watch::Receiver<Height>,
+        status: watch::Receiver<CoreStatus>,
+    ) -> Self {
+        let (catching_up, leaping) = (Arc::new(watch::Sender::new(false)), watch::Sender::new(false));
+        let (trusted, verify_all) = (config.trust.map(|pin| pin.epoch), config.keeping.verify_all);
+        Self { context, network, core, committed, catching_up, status, trusted, leaping, verify_all }
+    }
+
     /// Starts fetching; gives where it is told what.
     pub(super) fn start(self, fatal: &Fatal) -> mpsc::Sender<SyncJob> {
         let (jobs, queue) = mpsc::channel(JOBS_WAITING_MAX);
@@ -139,8 +157,10 @@ impl Fetcher {
     fn go_on(&self, plan: &mut Plan<Certified>, asking: &mut JoinSet<plan::Answer<Certified>>) {
         let now = Instant::now();
         plan.connected(&self.network.connected(), now);
-        while let Some(ask) = plan.next(now) {
-            asking.spawn(ask::range(self.network.clone(), self.context.clone(), ask));
+        while !*self.leaping.borrow()
+            && let Some(ask) = plan.next(now)
+        {
+            asking.spawn(ask::range(self.network.clone(), self.context.clone(), ask, self.verify_all));
         }
         for (block, certificate) in plan.hand(now) {
             let _ = self.core.send(Input::Certified { block, certificate });
@@ -201,6 +221,8 @@ mod tests {
                 catching_up: Arc::new(catching_up_tx),
                 status: watch::channel(primary(own.0.local_key())).1,
                 trusted: None,
+                leaping: watch::Sender::new(false),
+                verify_all: false,
             };
             // No validator by its key, but nobody is asked where it is while it has not been told of any.
             Self { jobs: sync.start(&Fatal::new().0), core, committed, catching_up, peers, _own: own }
@@ -372,7 +394,7 @@ mod tests {
         let _serving = serve(&chain(3), peers.remove(0));
         let next = EpochContext { epoch: Epoch(1), start_height: to, ..context() };
         let asked = plan::Ask { peer, from, to, bytes: 1 << 20, first_release: false };
-        let answer = ask::range(own, watch::channel(Arc::new(next)).1, asked).await;
+        let answer = ask::range(own, watch::channel(Arc::new(next)).1, asked, false).await;
         assert_eq!(answer.blocks.err(), Some(plan::Fault::None));
     }
 

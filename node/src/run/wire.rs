@@ -3,6 +3,7 @@
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_consensus::Message;
 use quorate_consensus::message::CompactProposal;
+use quorate_ledger::transfer::Ask;
 use quorate_types::block::BLOCK_TRANSACTIONS_MAX;
 use quorate_types::certificate::PATH_HEADERS_MAX;
 use quorate_types::codec::{List, Text};
@@ -67,6 +68,8 @@ pub(super) enum Request {
         /// Bytes after which the answer should end.
         bytes: u32,
     } = 5,
+    /// Something of a base. Programs before 0.4.0 refuse this.
+    Base(Ask) = 6,
 }
 
 /// Answer to [`Request::Hello`].
@@ -124,6 +127,10 @@ mod tests {
         assert_eq!(encode(&Request::Hello), [4]);
         let range = Request::Range { from: Height(5), to: Height(6), bytes: 7 };
         assert_eq!(encode(&range), [5, 5, 0, 0, 0, 0, 0, 0, 0, 6, 0, 0, 0, 0, 0, 0, 0, 7, 0, 0, 0]);
+        assert_eq!(
+            encode(&Request::Base(Ask::Range(Height(5), 2))),
+            [6, 7, 5, 0, 0, 0, 0, 0, 0, 0, 2, 0, 0, 0]
+        );
         let said = |length: usize| encode(&(TimestampMs(1), Height(2), "v".repeat(length)));
         assert!(decode::<Said>(&said(VERSION_BYTES_MAX)).is_ok());
         assert!(decode::<Said>(&said(VERSION_BYTES_MAX + 1)).is_err());

@@ -184,12 +184,21 @@ impl Client {
     /// # Errors
     /// As [`Self::call`].
     pub fn live(&self) -> Result<(), ClientError> {
-        let (status, body) = self.read(self.agent.get(format!("{}livez", self.url)).call())?;
-        if status == 200 {
-            Ok(())
-        } else {
-            Err(self.not_a_node(status, String::from_utf8_lossy(&body).into_owned()))
-        }
+        self.text(self.agent.get(format!("{}livez", self.url)).call()).map(drop)
+    }
+
+    /// The node's metrics, in the text format of OpenMetrics.
+    ///
+    /// # Errors
+    /// As [`Self::call`].
+    pub fn metrics(&self) -> Result<String, ClientError> {
+        self.text(self.authorised(self.agent.get(format!("{}metrics", self.url))).call())
+    }
+
+    fn text(&self, answer: Result<Response<Body>, ureq::Error>) -> Result<String, ClientError> {
+        let (status, body) = self.read(answer)?;
+        let text = String::from_utf8_lossy(&body).into_owned();
+        if status == 200 { Ok(text) } else { Err(self.not_a_node(status, text)) }
     }
 
     /// Whether the node does its work.

@@ -3,14 +3,14 @@
 use super::handed_over::find_form;
 use super::{Api, not_found};
 use crate::errors::ApiError;
-use quorate_ledger::{CommittedBlock, Reader, TransactionRecord};
+use quorate_ledger::{CommittedBlock, LedgerError, Reader, TransactionRecord};
 use quorate_rpc_types::At;
 use quorate_rpc_types::block::{
     Block, BlockAnswer, BlockByHash, BlockResults, BlockView, Commit, CommitView, EPOCH_ENDS_MAX, HeaderAt,
     HeaderView, Light, LightView, ResultsView, SentTx, TransactionAnswer, Tx,
 };
 use quorate_types::codec::List;
-use quorate_types::proof::{Content, EpochEnd, Hexed, Proof};
+use quorate_types::proof::{Content, Hexed, Proof};
 use quorate_types::{Epoch, Height};
 use std::sync::Arc;
 
@@ -42,14 +42,18 @@ impl Api {
 
     pub(crate) async fn header(self, call: HeaderAt) -> Result<BlockAnswer<HeaderView>, ApiError> {
         let read = move |reader: &Reader| {
-            let block = find_block(reader, call.height)?;
-            prove(&block, call.prove, (&block.certified()).into(), || Ok(Content::Header))
+            let block = find(reader, call.height, Reader::certified)?;
+            let value = (&block).into();
+            Ok(BlockAnswer {
+                value,
+                proof: call.prove.then(|| Box::new(Proof { block, content: Content::Header })),
+            })
         };
         self.reads.run(read).await
     }
 
     pub(crate) async fn commit(self, call: Commit) -> Result<CommitView, ApiError> {
-        self.reads.run(move |reader| Ok(find_block(reader, call.height)?.certified().into())).await
+        self.reads.run(move |reader| Ok(find(reader, call.height, Reader::certified)?.into())).await
     }
 
     pub(crate) async fn transaction(self, call: Tx) -> Result<BlockAnswer<TransactionAnswer>, ApiError> {
@@ -80,11 +84,10 @@ impl Api {
             let mut ends = Vec::new();
             let mut epoch: Epoch = call.from;
             while ends.len() < EPOCH_ENDS_MAX
-                && let Some(last) = reader.epoch_end(epoch)?
+                && let Some(end) = reader.end_of(epoch)?
             {
                 epoch = epoch.next();
-                let Some(validators) = reader.validators_of(epoch)? else { break };
-                ends.push(EpochEnd { last: last.certified(), validators });
+                ends.push(end);
             }
             Ok(LightView { ends })
         };
@@ -134,10 +137,21 @@ fn whole(block: &CommittedBlock, wanted: bool) -> Result<BlockAnswer<BlockView>,
 
 /// The block, or why there is none.
 pub(crate) fn find_block(reader: &Reader, at: At) -> Result<Arc<CommittedBlock>, ApiError> {
+    find(reader, at, Reader::block)
+}
+
+fn find<T>(
+    reader: &Reader,
+    at: At,
+    read: fn(&Reader, Height) -> Result<Option<T>, LedgerError>,
+) -> Result<T, ApiError> {
     let height = at.height().unwrap_or_else(|| reader.tip().height);
     if height == Height::ZERO {
         // Height 0 is the genesis state, which no block made.
         return Err(not_found(reader, "block at height 0, the genesis state,".to_owned()));
     }
-    reader.block(height)?.ok_or_else(|| not_found(reader, format!("block at height {height}")))
+    read(reader, height)?.ok_or_else(|| match reader.first_block() {
+        first if height < first => ApiError::Pruned { first, last: reader.tip().height },
+        _ => not_found(reader, format!("block at height {height}")),
+    })
 }

@@ -44,9 +44,9 @@ fn page(reader: &Reader, call: &Epochs) -> Result<EpochsView, ApiError> {
     let mut epochs = Vec::new();
     for (&epoch, set) in sets.range(lowest..).rev() {
         let change = match sets.range(..epoch).next_back() {
-            Some((&before, old)) => reader.epoch_end(before)?.map(|last| ChangeView {
-                height: last.block.header.height,
-                timestamp_ms: last.block.header.timestamp_ms,
+            Some((&before, old)) => reader.end_of(before)?.map(|end| ChangeView {
+                height: end.last.header.height,
+                timestamp_ms: end.last.header.timestamp_ms,
                 left: only_in(old, set),
                 joined: only_in(set, old),
             }),

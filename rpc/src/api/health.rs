@@ -19,7 +19,14 @@ impl NodeView {
     #[must_use]
     pub fn health(&self) -> Health {
         let (node, tip) = self.seated();
-        judge(&node, &tip, now())
+        let (mut health, bases) = (judge(&node, &tip, now()), self.reader.shelf().status());
+        let damaged = bases.bases.iter().filter(|(_, damage)| damage.is_some());
+        health.notes.extend(
+            damaged
+                .map(|(id, _)| format!("The base at height {} is damaged; this node mends it.", id.height)),
+        );
+        health.notes.extend(bases.waits.map(|why| format!("This node waits: {why}.")));
+        health
     }
 }
 

@@ -27,6 +27,7 @@ pub(crate) mod recent;
 mod search;
 mod state;
 pub(crate) mod submission;
+pub(crate) mod sync;
 mod trial;
 
 pub use filter::QUERY_BYTES_MAX;
@@ -137,7 +138,8 @@ pub(crate) fn now() -> TimestampMs {
     TimestampMs(u64::try_from(now.as_millis()).unwrap_or(u64::MAX))
 }
 
-/// Names the height at which the node looked.
-pub(crate) fn not_found(reader: &Reader, what: String) -> ApiError {
+/// Names the heights at which the node looked.
+pub(crate) fn not_found(reader: &Reader, mut what: String) -> ApiError {
+    what.extend(sync::pruned_below(reader).map(|first| format!(" among the blocks from height {first} on")));
     ApiError::NotFound { what, height: reader.tip().height, proof: None }
 }

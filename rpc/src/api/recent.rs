@@ -19,6 +19,8 @@ pub(crate) const SECONDS_MAX: usize = 60;
 pub(crate) const VIEWS_MAX: usize = 50;
 /// Blocks that are read in a row before others get their turn.
 const BLOCKS_AT_ONCE: usize = 64;
+/// Seconds of which the rate of blocks is taken.
+const LATELY: usize = 5;
 
 /// Who signed a block.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -67,6 +69,8 @@ struct Past {
     blocks: VecDeque<Signers>,
     seconds: VecDeque<Second>,
     views: VecDeque<EnteredView>,
+    /// The height at the first commit of each of the last seconds that had one, fetched blocks included.
+    heights: VecDeque<(TimestampMs, Height)>,
 }
 
 /// The last blocks, seconds and views.
@@ -94,6 +98,20 @@ impl Recent {
         let second = |at| past.seconds.iter().find(|second| second.at == at).copied();
         let first = end.saturating_sub(SECONDS_MAX as u64);
         (first..end).map(|at| second(at).unwrap_or_default()).collect()
+    }
+
+    /// Blocks committed in a second, lately.
+    pub(crate) fn blocks_per_s(&self, tip: Height, now: TimestampMs) -> u64 {
+        let ago = |(at, height): &(TimestampMs, Height)| (now.0.saturating_sub(at.0), *height);
+        let first = self.past().heights.iter().map(ago).find(|(ms, _)| *ms <= 1_000 * LATELY as u64);
+        first.map_or(0, |(ms, height)| 1_000 * tip.0.saturating_sub(height.0) / ms.max(1_000))
+    }
+
+    fn note_height(&self, height: Height, now: TimestampMs) {
+        let heights = &mut self.past().heights;
+        if heights.back().is_none_or(|(at, _)| at.0 / 1_000 != now.0 / 1_000) {
+            push(heights, (now, height), LATELY);
+        }
     }
 
     /// The views of the node, newest first.
@@ -142,6 +160,7 @@ pub(crate) async fn follow(api: Api) {
     api.recent.note_view(&status.borrow_and_update());
     loop {
         let tip = *committed.borrow_and_update();
+        api.recent.note_height(tip, now());
         // What is too far behind is pushed out before anybody sees it.
         seen = seen.max(Height(tip.0.saturating_sub(BLOCKS_MAX as u64)));
         if seen < tip {

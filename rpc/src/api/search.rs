@@ -1,9 +1,11 @@
 //! Finding what was committed, newest first, within a time.
 
+use super::Api;
+use super::blocks::find_block;
 use super::filter::Filter;
-use super::{Api, not_found};
 use crate::errors::ApiError;
 use quorate_ledger::{CommittedBlock, Reader};
+use quorate_rpc_types::At;
 use quorate_rpc_types::block::{HeaderView, TransactionAnswer};
 use quorate_rpc_types::node::Trust;
 use quorate_rpc_types::search::{BlockSearch, Blockchain, Cursor, FoundBlocks, FoundTransactions, TxSearch};
@@ -90,7 +92,7 @@ impl<'a> Places<'a> {
                     None => self.last_of(self.at.height)?,
                 },
             };
-            let Some((height, index)) = next.filter(|(height, _)| *height >= self.filter.first) else {
+            let Some((height, index)) = next.filter(|(height, _)| *height >= self.first()) else {
                 self.at = Cursor { height: Height::ZERO, index: None };
                 return Ok(None);
             };
@@ -105,8 +107,13 @@ impl<'a> Places<'a> {
         }
     }
 
+    /// The lowest height that is wanted and kept.
+    fn first(&self) -> Height {
+        self.filter.first.max(self.reader.first_block())
+    }
+
     fn last_of(&mut self, height: Height) -> Result<Option<(Height, u32)>, ApiError> {
-        if height == Height::ZERO {
+        if height < self.first() {
             return Ok(None);
         }
         let count = self.block(height)?.block.header.transaction_count;
@@ -117,16 +124,14 @@ impl<'a> Places<'a> {
         if let Some(block) = self.block.as_ref().filter(|block| block.block.header.height == height) {
             return Ok(Arc::clone(block));
         }
-        let found = self.reader.block(height)?;
-        let block = found.ok_or_else(|| not_found(self.reader, format!("block at height {height}")))?;
+        let block = find_block(self.reader, At::Height(height))?;
         self.block = Some(Arc::clone(&block));
         Ok(block)
     }
 
     /// Where to go on.
     fn rest(&self) -> Option<Cursor> {
-        let over = self.at.height < self.filter.first || self.at.height == Height::ZERO;
-        (!over).then_some(self.at)
+        (self.at.height >= self.first()).then_some(self.at)
     }
 }
 
@@ -192,7 +197,7 @@ impl Api {
         let read = move |reader: &Reader| {
             let tip = reader.tip().height;
             let last = call.max_height.unwrap_or(tip).min(tip);
-            let first = Height(call.min_height.0.max(1));
+            let first = call.min_height.max(reader.first_block());
             let mut blocks = Vec::new();
             let mut height = last;
             while height >= first && blocks.len() < PER_PAGE_MAX as usize {

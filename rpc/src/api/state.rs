@@ -71,10 +71,10 @@ fn read<C: StateCall>(
         return Ok(Read { after, value, proof: None });
     }
     // What genesis laid down has no certificate.
-    let Some(block) = reader.block(after.height)? else {
+    let Some(block) = reader.certified(after.height)? else {
         return Ok(Read { after, value: None, proof: None });
     };
     let (value, content) = state.prove_read(|recorded| call.read(recorded, after))?;
-    let proof = Some(Box::new(Proof { block: block.certified(), content }));
+    let proof = Some(Box::new(Proof { block, content }));
     Ok(Read { after, value, proof })
 }

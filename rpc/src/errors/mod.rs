@@ -112,8 +112,8 @@ pub enum ApiError {
     /// This node does not index it.
     #[error("{0}")]
     NotIndexed(String),
-    /// The state at a height is not kept.
-    #[error("the state is kept for heights {first} to {last} only")]
+    /// The state or the block of a height is not kept.
+    #[error("this node keeps that for heights {first} to {last} only")]
     Pruned {
         /// The lowest height that can be read.
         first: Height,

@@ -31,7 +31,7 @@ pub(super) async fn page(State(api): State<Api>, Segment(at): Segment) -> Result
         &format!("Block {height}"),
         &html! {
             h1 { "Block " (height) }
-            (neighbours(height, tip.height))
+            (neighbours(height, api.view.reader.first_block(), tip.height))
             (header(&committed, set))
             h2 { "Certificate" }
             (certificate(&committed, set))
@@ -43,9 +43,9 @@ pub(super) async fn page(State(api): State<Api>, Segment(at): Segment) -> Result
     ))
 }
 
-fn neighbours(height: Height, tip: Height) -> Markup {
+fn neighbours(height: Height, first: Height, tip: Height) -> Markup {
     html! { p.neighbours {
-        @if height > Height(1) { a href={ "/explorer/blocks/" (height.previous()) } { "← Block " (height.previous()) } }
+        @if height > first { a href={ "/explorer/blocks/" (height.previous()) } { "← Block " (height.previous()) } }
         @if height < tip { a href={ "/explorer/blocks/" (height.next()) } { "Block " (height.next()) " →" } }
         a href={ "/v1/blocks/" (height) } { "JSON" }
         (verify::links("block", &format!("height={height}")))

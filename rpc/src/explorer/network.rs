@@ -1,4 +1,4 @@
-//! Who this node is connected to.
+//! Who this node is connected to, and what it has of the chain.
 
 use super::layout::{self, number, part, table, text};
 use super::live::Live;
@@ -41,7 +41,9 @@ pub(super) fn parts(api: &Api) -> Markup {
         @if !peers.is_empty() { (table("What each said last", columns, peers.iter().map(row))) }
         p.neighbours { a href="/v1/net_info" { "JSON" } }
     };
-    part("peers", "Peers", &body)
+    let rows: Vec<_> = api.sync().rows().into_iter().map(|(name, text)| (name, html! { (text) })).collect();
+    let kept = html! { (layout::facts(&rows)) p.neighbours { a href="/v1/sync" { "JSON" } } };
+    html! { (part("peers", "Peers", &body)) (part("sync", "What this node has", &kept)) }
 }
 
 /// Microseconds as milliseconds, to a tenth.

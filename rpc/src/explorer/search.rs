@@ -38,11 +38,12 @@ pub(super) async fn page(
         Some(place) => Ok(Redirect::to(&format!("/explorer/{place}")).into_response()),
         None => {
             let shown: String = text.chars().take(SHOWN_MAX).collect();
-            let message = format!(
+            let mut message = format!(
                 "Nothing is called “{shown}”: no block, transaction, account, asset, organisation or validator. A height is \
                  a number; hashes, ids and addresses have 64 hex digits; names are those of genesis, of validators and \
                  of their organisations."
             );
+            message.extend(super::words::looked_from(&api.view.reader).map(|note| format!(" {note}")));
             Ok((StatusCode::NOT_FOUND, layout::message_page("Nothing found", &message)).into_response())
         }
     }

@@ -1,5 +1,6 @@
 //! Committed transactions, newest first: all, or those that a query finds.
 
+use super::words::looked_from;
 use super::{Asked, PageError, layout, lists};
 use crate::api::{Api, PAGE_TIME_MAX, SEARCH_TIME_MAX};
 use crate::errors::ApiError;
@@ -72,6 +73,7 @@ pub(super) async fn history(
         } @else {
             (lists::transactions(&found.transactions))
         }
+        @if let Some(note) = looked_from(&api.view.reader) { p.note { (note) } }
         p.neighbours {
             @if before.is_some() { a href=(link(None)) { "← Newest" } }
             @if let Some(next) = found.next {

@@ -130,6 +130,12 @@ pub(super) fn readable(bytes: &[u8]) -> String {
     text.chars().take(SHOWN_MAX).chain(['…']).collect()
 }
 
+/// From which height on a node looks that does not have all blocks.
+pub(super) fn looked_from(reader: &Reader) -> Option<String> {
+    let first = crate::api::sync::pruned_below(reader)?;
+    Some(format!("This node keeps the blocks from height {first} on; an archive has the older ones."))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -13,6 +13,7 @@
 //! | `json.rs` | JSON of strangers, bounded; types from it, with little code for each |
 //! | `error.rs` | how a node refuses, and why an answer is not believed |
 //! | `node.rs` | what a node says of itself, which nothing proves |
+//! | `sync.rs` | which blocks it keeps, and how far it has caught up |
 //! | `submit.rs` | handing over transactions |
 //! | `search.rs` | searches, and notices of what is committed |
 //!
@@ -32,6 +33,7 @@ mod saved;
 pub mod search;
 pub mod state;
 pub mod submit;
+pub mod sync;
 
 pub use call::{At, Call};
 pub use error::{RpcError, Unproven};

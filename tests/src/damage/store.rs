@@ -25,7 +25,7 @@ struct State {
 
 /// Clones share one store. Each set, each half of a checkpoint and of a note is an operation of the disk beside it.
 #[derive(Clone, Debug)]
-pub(super) struct FragileStore {
+pub(crate) struct FragileStore {
     power: MemDisk,
     notes_first: bool,
     state: Arc<Mutex<State>>,
@@ -34,7 +34,7 @@ pub(super) struct FragileStore {
 impl FragileStore {
     /// An empty store on the power of a disk.
     #[must_use]
-    pub(super) fn beside(disk: &MemDisk) -> Self {
+    pub(crate) fn beside(disk: &MemDisk) -> Self {
         Self { power: disk.clone(), notes_first: false, state: Arc::default() }
     }
 
@@ -63,7 +63,7 @@ impl FragileStore {
 
     /// What the disk's loss of power leaves of the sets since the last checkpoint: none, all, or what the seed
     /// wants: half of the seeds keep the first ones, half any.
-    pub(super) fn lose_power(&self, loss: PowerLoss) {
+    pub(crate) fn lose_power(&self, loss: PowerLoss) {
         let mut state = self.state();
         let unsynced = std::mem::take(&mut state.unsynced);
         let mut random = Random::new(if let PowerLoss::Tear { seed } = loss { seed } else { 0 });

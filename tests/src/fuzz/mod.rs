@@ -9,6 +9,7 @@
 //! | `proofs.rs` | what a client verifies, and forged |
 //! | `journal.rs` | files of the journal and of the ledger |
 //! | `archive.rs` | exported blocks, damaged and forged |
+//! | `base.rs` | what a source of a state transfer answers |
 //! | `instructions.rs` | blocks of instructions on a small state |
 //! | `documents.rs` | genesis documents, cards, key files |
 //! | `succession.rs` | seals, and the files of a successor |
@@ -26,6 +27,7 @@
 )]
 
 mod archive;
+mod base;
 mod decoders;
 mod documents;
 mod genuine;
@@ -38,6 +40,7 @@ mod seeds;
 mod succession;
 
 pub use archive::archive;
+pub use base::base;
 pub use decoders::{CHAIN_VALUES, chain_value, evidence, hostile_lengths, message, record, transaction};
 pub use documents::{genesis_document, member_files};
 pub use instructions::instructions;
@@ -55,8 +58,9 @@ pub use seeds::{CORPUS_BYTES_MAX, CORPUS_FILES_MAX, seeds};
 pub type Target = (&'static str, fn(&[u8]));
 
 /// All targets.
-pub const TARGETS: [Target; 20] = [
+pub const TARGETS: [Target; 21] = [
     ("archive", archive),
+    ("base", base),
     ("certificates", certificates),
     ("chain_value", chain_value),
     ("evidence", evidence),

@@ -12,7 +12,7 @@ use serde_json::Value;
 use std::fs;
 use std::path::Path;
 
-fn path(path: impl AsRef<Path>) -> String {
+pub(crate) fn path(path: impl AsRef<Path>) -> String {
     path.as_ref().to_str().unwrap().to_owned()
 }
 
@@ -41,7 +41,7 @@ impl Devnet {
         out
     }
 
-    fn ask(&self, words: &[&str]) -> String {
+    pub(crate) fn ask(&self, words: &[&str]) -> String {
         succeed(&[&["devnet", "--dir", &path(self.dir())], words].concat())
     }
 
@@ -70,7 +70,7 @@ impl Devnet {
 }
 
 /// The consensus key's secret, as its file has it.
-fn secret(home: &Path) -> String {
+pub(crate) fn secret(home: &Path) -> String {
     let secret = hex::encode(*HotKeys::all(home).unwrap()[0].consensus().secret().seed());
     assert!(is_in(&home.join("keys"), &secret));
     secret

@@ -3,11 +3,13 @@
 //! | file | what |
 //! | --- | --- |
 //! | `blocks.rs` | committed blocks, and the last ones in memory |
+//! | `kept.rs` | what is still known of blocks that are pruned |
 //! | `state_at.rs` | [`StateAt`]: the state at one height |
 //! | `sent.rs` | a transaction by account and nonce |
 //! | `recorded.rs` | [`Recorded`]: the same with proof of all that was read |
 
 pub(super) mod blocks;
+mod kept;
 mod recorded;
 mod sent;
 mod state_at;
@@ -83,24 +85,24 @@ impl Reader {
     /// # Errors
     /// When journal or store fail.
     pub fn block(&self, height: Height) -> Result<Option<Arc<CommittedBlock>>, LedgerError> {
-        if let Some(block) = self.recent.at(height) {
+        if let Some(block) = self.recent_block(height) {
             return Ok(Some(block));
         }
-        let Some(place) = self.shared.block_place(height)? else { return Ok(None) };
-        let commit = read_commit(&self.shared.journal, place.commit)?;
-        let block = read_body(&self.shared.journal, place.body)?;
-        if commit.block != place.hash || block.hash() != place.hash {
-            let what = format!("the journal's block is not {}", place.hash);
-            return Err(LedgerError::Damaged { height, what });
-        }
-        let CommitRecord { result, certificate, path, receipts, .. } = commit;
-        Ok(Some(Arc::new(CommittedBlock { block, result, certificate, path, receipts })))
+        self.shared.read_block(height, |place| {
+            let commit = read_commit(&self.shared.journal, place.commit)?;
+            let block = read_body(&self.shared.journal, place.body)?;
+            if commit.block != place.hash || block.hash() != place.hash {
+                return Err(another_block(height, place.hash));
+            }
+            let CommitRecord { result, certificate, path, receipts, .. } = commit;
+            Ok(Arc::new(CommittedBlock { block, result, certificate, path, receipts }))
+        })
     }
 
     /// The block at a height if it is in memory, as the last ones are unless they are large: never waits for the disk.
     #[must_use]
     pub fn recent_block(&self, height: Height) -> Option<Arc<CommittedBlock>> {
-        self.recent.at(height)
+        self.recent.at(height).filter(|_| height >= self.first_block())
     }
 
     /// The block with a hash.
@@ -144,7 +146,8 @@ impl Reader {
         Ok(self.validators_of(epoch)?.map(|validators| (epoch, validators)))
     }
 
-    /// The last block of an epoch, whose certificate ended it (R46); `None` if the epoch goes on.
+    /// The last block of an epoch, whose certificate ended it (R46); `None` if the epoch goes on, or the block is
+    /// pruned: [`Self::end_of`] is kept for ever.
     ///
     /// # Errors
     /// When journal or store fail.
@@ -255,7 +258,12 @@ impl Reader {
         let stored =
             self.shared.read_runs(|runs| runs.latest(self.shared.store.as_ref(), &first, &last, limit))?;
         places.extend(stored.iter().filter_map(|key| history_place(key)));
-        Ok(places.into_iter().rev().take(limit).collect())
+        Ok(places
+            .into_iter()
+            .rev()
+            .take_while(|(height, _)| *height >= self.first_block())
+            .take(limit)
+            .collect())
     }
 
     /// How far the scrub is.
@@ -269,6 +277,16 @@ impl Reader {
     pub fn failure(&self) -> Option<String> {
         self.shared.failure().map(str::to_owned)
     }
+
+    /// Whether it has stopped for damage that the next opening mends.
+    #[must_use]
+    pub fn is_store_damaged(&self) -> bool {
+        self.shared.failure().is_some() && self.shared.store.damaged().is_some()
+    }
+}
+
+fn another_block(height: Height, hash: BlockHash) -> LedgerError {
+    LedgerError::Damaged { height, what: format!("the journal's block is not {hash}") }
 }
 
 impl StateReader for Reader {

@@ -132,10 +132,35 @@ impl Writer {
         let Some(run) = self.merges[at].step(store, max)? else { return Ok(false) };
         let inputs = self.merges.swap_remove(at).inputs();
         Arc::make_mut(&mut self.manifest).merged(&inputs, run);
-        for input in inputs {
-            if self.noted.has(&input) { self.replaced.push(input) } else { self.unused.push(input) }
-        }
+        self.give_up(inputs);
         Ok(true)
+    }
+
+    fn give_up(&mut self, runs: Vec<Run>) {
+        for run in runs {
+            if self.noted.has(&run) { self.replaced.push(run) } else { self.unused.push(run) }
+        }
+    }
+
+    /// Gives up the runs that lie wholly below a height, unless they are being merged.
+    pub(crate) fn prune(&mut self, first: Height) {
+        let merged: Vec<_> = self.merges.iter().flat_map(Merge::inputs).collect();
+        for index in Index::ALL {
+            let below = self.manifest.of(index).take_while(|run| run.last < first && !merged.contains(run));
+            if let Some(last) = below.last().map(|run| run.last) {
+                let gone = Arc::make_mut(&mut self.manifest).prune(index, last);
+                self.give_up(gone);
+            }
+        }
+    }
+
+    /// The indexes of a level that have no run yet begin at this height.
+    pub(crate) fn begin_at(&mut self, first: Height, level: IndexLevel) {
+        for index in Index::ALL {
+            if index.is_kept(level) && self.manifest.last(index) == Height::ZERO {
+                Arc::make_mut(&mut self.manifest).prune(index, first.previous());
+            }
+        }
     }
 
     /// Whether there are merges under way, or runs to remove.

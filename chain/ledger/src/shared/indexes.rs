@@ -93,8 +93,23 @@ impl Shared {
     pub(crate) fn block_place(&self, height: Height) -> Result<Option<BlockPlace>, LedgerError> {
         let tip = self.tip().height;
         let place = self.index(Table::Blocks, &height.0.to_be_bytes())?;
-        let must_be = Height::ZERO < height && height <= tip;
-        self.there(place, must_be, || format!("the place of block {height} is missing"))
+        // Afterwards: pruning says where the blocks begin before it removes anything.
+        if height < self.shelf.first() {
+            return Ok(None);
+        }
+        self.there(place, height <= tip, || format!("the place of block {height} is missing"))
+    }
+
+    /// Reads something of a block; `None` above the tip and for what is pruned, meanwhile too.
+    pub(crate) fn read_block<T>(
+        &self,
+        height: Height,
+        read: impl FnOnce(BlockPlace) -> Result<T, LedgerError>,
+    ) -> Result<Option<T>, LedgerError> {
+        match self.block_place(height)?.map(read).transpose() {
+            Err(_) if height < self.shelf.first() => Ok(None),
+            read => read,
+        }
     }
 
     pub(crate) fn block_height(&self, hash: BlockHash) -> Result<Option<Height>, LedgerError> {

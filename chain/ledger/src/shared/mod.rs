@@ -22,6 +22,7 @@ pub(super) mod indexes;
 pub(super) mod leaves;
 
 use crate::apply::{Commit, IndexKey, RunKey, RunValue, state_value, state_value_hash};
+use crate::base::Shelf;
 use crate::error::{LedgerError, StoreError};
 use crate::locks::{Guard, Mutex, Rank, RwLock};
 use crate::options::LedgerOptions;
@@ -40,6 +41,7 @@ use std::sync::{Arc, Condvar, MutexGuard, OnceLock};
 /// What readers and the one writer share.
 pub(super) struct Shared {
     pub(super) chain: ChainId,
+    pub(super) shelf: Shelf,
     pub(super) store: Box<dyn Store>,
     pub(super) journal: journal::Reader,
     pub(super) options: LedgerOptions,
@@ -84,7 +86,7 @@ pub(super) struct Publication<'a> {
 
 impl Shared {
     pub(super) fn new(
-        chain: ChainId,
+        shelf: Shelf,
         store: Box<dyn Store>,
         manifest: Arc<Manifest>,
         journal: journal::Reader,
@@ -102,7 +104,8 @@ impl Shared {
             values: Cache::new(value_bytes),
         };
         Self {
-            chain,
+            chain: shelf.chain(),
+            shelf,
             store,
             journal,
             options,

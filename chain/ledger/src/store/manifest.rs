@@ -65,6 +65,8 @@ pub struct Run {
     pub entries: u64,
 }
 
+/// The level of the run that stands for the heights that are pruned. It has no entries, and is never merged.
+const PRUNED: u8 = u8::MAX;
 /// Bytes before the first key in the key of a page.
 const NAME_BYTES: usize = 17;
 
@@ -135,7 +137,7 @@ impl Manifest {
 
     /// Whether a run with this index and these heights is in it.
     pub(crate) fn has(&self, run: &Run) -> bool {
-        self.0.iter().any(|one| one.is_same(run))
+        self.0.iter().any(|one| one.is_same(run) && one.level != PRUNED)
     }
 
     /// Adds the run of the next heights.
@@ -153,6 +155,15 @@ impl Manifest {
     /// Takes out everything that is not kept at a level.
     pub(crate) fn lower(&mut self, level: IndexLevel) -> Vec<Run> {
         self.0.extract_if(.., |run| !run.index.is_kept(level)).collect()
+    }
+
+    /// Puts one run without entries in the place of an index's runs up to a height; gives those.
+    pub(crate) fn prune(&mut self, index: Index, last: Height) -> Vec<Run> {
+        let gone: Vec<_> = self.0.extract_if(.., |run| run.index == index && run.last <= last).collect();
+        if last > Height::ZERO {
+            self.add(Run { index, first: Height(1), last, level: PRUNED, entries: 0 });
+        }
+        gone.into_iter().filter(|run| run.level != PRUNED).collect()
     }
 
     /// The oldest runs of a level that are to be merged, if so many are there.

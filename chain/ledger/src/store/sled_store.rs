@@ -145,6 +145,11 @@ impl SledStore {
         folder.join(OPEN).try_exists().unwrap_or(true)
     }
 
+    /// The last checkpoint of the store in `folder`, which stays closed.
+    pub(crate) fn noted_in(folder: &Path) -> Option<Applied> {
+        files::read_applied(folder).ok()?.map(|(applied, _)| applied)
+    }
+
     /// Moves a folder that does not open aside, keeping it for inspection; gives its new name.
     ///
     /// # Errors

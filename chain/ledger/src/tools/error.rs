@@ -101,3 +101,13 @@ pub enum ToolError {
         first: String,
     },
 }
+
+impl ToolError {
+    /// Of work that the tool's progress may have stopped.
+    pub(super) fn of_long_work(error: LedgerError) -> Self {
+        match error {
+            LedgerError::Interrupted => Self::Interrupted,
+            other => other.into(),
+        }
+    }
+}

@@ -6,12 +6,14 @@
 //! | `stats.rs` | what a ledger holds; changes nothing |
 //! | `repair.rs` | the store made again from the journal |
 //! | `archive/` | blocks with their certificates as a stream: format, export, import |
+//! | `backup/` | a base and the blocks above it as a stream; made without the lock, while the node runs |
 //! | `end.rs` `history/` | what a chain leaves to its successor: the last state; all blocks, to be read in place |
 //! | `link.rs` | what a block must follow from |
 //! | `pages.rs` | all entries of a table, past damaged ones |
 //! | `error.rs` | why a tool ends early |
 
 mod archive;
+mod backup;
 mod end;
 mod error;
 mod history;
@@ -25,6 +27,7 @@ pub use archive::{
     ARCHIVE_MAGIC, ARCHIVE_RECORD_BYTES_MAX, ARCHIVE_VERSION, ArchiveError, ArchiveFault, ArchiveReader,
     ArchiveWriter, ArchivedBlock, Exported, Imported, Range, export, import, resume_export,
 };
+pub use backup::{Backup, BackupError, create_backup, restore_backup};
 pub use end::{End, end};
 pub use error::ToolError;
 pub use history::{History, HistoryError, LastBlock, PastBlock, write_history};
@@ -37,7 +40,7 @@ pub use verify::{
 };
 
 use crate::error::LedgerError;
-use crate::folder;
+use crate::folder::{self, journal_folder};
 use quorate_journal::{self as journal, Disk, FsDisk, Owner, Survey};
 use quorate_types::genesis::GenesisState;
 use quorate_types::ids::ChainId;
@@ -84,11 +87,6 @@ fn tell(progress: &mut dyn Progress, stage: Stage, done: u64, total: u64) -> Res
         ControlFlow::Continue(()) => Ok(()),
         ControlFlow::Break(()) => Err(ToolError::Interrupted),
     }
-}
-
-/// Where the chain's journal is in a data folder.
-fn journal_folder(data: &Path) -> PathBuf {
-    data.join("journal/chain")
 }
 
 /// Where the store is in a data folder.

@@ -2,6 +2,7 @@
 
 use super::error::ToolError;
 use super::{Progress, Stage, store_folder, survey, tell};
+use crate::base::Shelf;
 use crate::error::LedgerError;
 use crate::options::LedgerOptions;
 use crate::record;
@@ -42,12 +43,19 @@ pub fn repair_index(
                 places += 1;
                 first.get_or_insert_with(|| error.to_string());
             }
-            Found::Record(entry) => blocks += u64::from(record::is_commit(entry.kind)),
-            Found::Torn(_) => {}
+            Found::Record(entry) if record::is_commit(entry.kind) => {
+                blocks = record::front(&entry.payload, entry.position)?
+            }
+            Found::Record(_) | Found::Torn(_) => {}
         }
     }
     if let Some(first) = first {
         return Err(ToolError::JournalDamaged { places, first });
+    }
+    let shelf = Shelf::open(data, genesis)?;
+    shelf.check(&mut || progress.at(Stage::Rebuild, 0, blocks)).map_err(ToolError::of_long_work)?;
+    if shelf.is_bare() {
+        return Err(shelf.no_base().into());
     }
     tell(progress, Stage::Rebuild, 0, blocks)?;
     let folder = store_folder(data);
@@ -58,10 +66,7 @@ pub fn repair_index(
     drop(survey);
     let mut watch = |height: Height| progress.at(Stage::Rebuild, height.0, blocks);
     let opened = open_watched(data, genesis, &LedgerOptions::default(), &mut watch);
-    let opened = opened.map_err(|error| match error {
-        LedgerError::Interrupted => ToolError::Interrupted,
-        other => other.into(),
-    })?;
+    let opened = opened.map_err(ToolError::of_long_work)?;
     let tip = opened.ledger.tip().height;
     Ok(Repaired { tip, aside, report: opened.report })
 }

@@ -4,6 +4,7 @@ use super::error::ToolError;
 use super::pages::Pages;
 use super::{Progress, Stage, store_folder, survey, tell};
 use crate::apply::next_epoch;
+use crate::base::Shelf;
 use crate::error::LedgerError;
 use crate::record::{self, CommitRecord, read_body};
 use crate::store::{SledStore, Store, Table};
@@ -84,6 +85,8 @@ impl Stats {
 pub fn stats(data: &Path, genesis: &GenesisState, progress: &mut dyn Progress) -> Result<Stats, ToolError> {
     let mut survey = survey(data, genesis)?;
     let mut stats = Stats { segments: survey.segments(), journal_bytes: survey.bytes(), ..Stats::default() };
+    let shelf = Shelf::open(data, genesis)?;
+    (stats.height, stats.epoch) = (shelf.first().previous(), shelf.validators_at(shelf.first())?.0);
     journal(&mut stats, &mut survey, progress)?;
     let folder = store_folder(data);
     stats.store_bytes = folder_bytes(&folder)?;
@@ -112,6 +115,8 @@ fn journal(stats: &mut Stats, survey: &mut Survey, progress: &mut dyn Progress) 
             record::BODY => stats.body_bytes += bytes,
             record::CHANGES => stats.commit_bytes += bytes,
             kind => match record::decode_commit(kind, &entry.payload) {
+                // Pruned, in a segment that stays.
+                Ok(found) if record::is_commit(kind) && found.commit.height <= stats.height => {}
                 Ok(found) if record::is_commit(kind) => {
                     stats.commit_bytes += bytes;
                     let body = found.commit.body;

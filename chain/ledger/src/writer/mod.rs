@@ -19,7 +19,7 @@ pub use open::{OpenReport, Opened};
 pub use overlay::{ExecutedBlock, OVERLAYS_MAX, VersionReader};
 
 use crate::error::LedgerError;
-use crate::folder::{self, FolderFormat};
+use crate::folder;
 use crate::reader::Reader;
 use crate::record;
 use crate::scrub::Scrub;
@@ -52,9 +52,7 @@ pub struct Ledger {
     pub(super) context: Context,
     pub(super) journal: Journal,
     pub(super) shared: Arc<Shared>,
-    /// What older programs see of the folder.
-    format: FolderFormat,
-    write_behind: Arc<WriteBehind>,
+    pub(super) write_behind: Arc<WriteBehind>,
     scrub: Arc<Scrub>,
     reader: Reader,
     tip: Tip,
@@ -128,7 +126,7 @@ impl Ledger {
         // Before anything is in the folder that an older program would take for damage.
         if block.transactions.iter().any(|transaction| transaction.readable_since() > folder::READABLE_BEFORE)
         {
-            self.format.raise()?;
+            self.shared.shelf.format.raise(folder::FORMAT_WITH_CHANGES)?;
         }
         let position = self.journal.append(record::BODY, &encode(block))?;
         self.bodies.insert(hash, (block.header.height, position));

@@ -3,12 +3,13 @@
 use super::Ledger;
 use super::overlay::Context;
 use super::threads::Threads;
+use crate::base::Shelf;
 use crate::error::{LedgerError, StoreError};
-use crate::folder::{self, FolderFormat};
+use crate::folder::{self, journal_folder};
 use crate::options::{IndexLevel, LedgerOptions};
 use crate::reader::Reader;
 use crate::record::read_body;
-use crate::replay::{Replayed, Watch, catch_up, damaged, reindex};
+use crate::replay::{Replayed, Truth, Watch, catch_up, damaged, reindex};
 use crate::scrub::Scrub;
 use crate::shared::Shared;
 use crate::store::{SledStore, Store, Table, Unopened, cause, guarded};
@@ -113,10 +114,15 @@ pub(crate) fn open_watched(
     let folder = data.join("state");
     let disk: Arc<dyn Disk> = Arc::new(FsDisk);
     // The journal's lock comes first: it guards the store too.
-    let (journal, recovered) =
-        Journal::open(disk, &data.join("journal/chain"), owner(genesis), options.segments)?;
+    let (journal, recovered) = Journal::open(disk, &journal_folder(data), owner(genesis), options.segments)?;
     if !claimed {
         folder::claim(data, genesis.chain)?;
+    }
+    let shelf = Shelf::open(data, genesis)?;
+    shelf.settle()?;
+    // After a state transfer: nothing is wrong with it, and nobody will want to look at it.
+    if SledStore::noted_in(&folder).is_some_and(|applied| applied.height.next() < shelf.first()) {
+        std::fs::remove_dir_all(&folder).map_err(|source| io(&folder, source))?;
     }
     let cache_bytes = options.store_cache_bytes();
     let mut rebuilt = None;
@@ -137,8 +143,7 @@ pub(crate) fn open_watched(
         });
         Ok(Box::new(new_store(&folder, cache_bytes)?))
     };
-    let format = FolderFormat::of(data, genesis.chain)?;
-    let mut opened = start(journal, Box::new(store), remake, (genesis, format), options, watch)?;
+    let mut opened = start(journal, Box::new(store), remake, (genesis, shelf), options, watch)?;
     opened.report.torn_tail = recovered.torn_tail;
     opened.report.rebuilt = rebuilt.or(opened.report.rebuilt);
     Ok(opened)
@@ -165,12 +170,14 @@ fn open_with(
     genesis: &GenesisState,
     options: &LedgerOptions,
 ) -> Result<Opened, LedgerError> {
-    let (journal, recovered) = Journal::open(disk, folder, owner(genesis), options.segments)?;
+    let (journal, recovered) = Journal::open(Arc::clone(&disk), folder, owner(genesis), options.segments)?;
+    let shelf = Shelf::open_with(disk, folder, genesis)?;
+    shelf.settle()?;
     let remake = |store: Box<dyn Store>| {
         store.clear()?;
         Ok(store)
     };
-    let from = (genesis, FolderFormat::default());
+    let from = (genesis, shelf);
     let mut opened = start(journal, store, remake, from, options, &mut |_| ControlFlow::Continue(()))?;
     opened.report.torn_tail = recovered.torn_tail;
     Ok(opened)
@@ -180,12 +187,13 @@ fn start(
     journal: Journal,
     store: Box<dyn Store>,
     remake: impl FnOnce(Box<dyn Store>) -> Result<Box<dyn Store>, LedgerError>,
-    (genesis, format): (&GenesisState, FolderFormat),
+    (genesis, shelf): (&GenesisState, Shelf),
     options: &LedgerOptions,
     watch: Watch<'_>,
 ) -> Result<Opened, LedgerError> {
     let level = options.index;
-    let (store, mut replayed, rebuilt) = bring_up(&journal, store, remake, (genesis, level), watch)?;
+    let truth = Truth { genesis, shelf: &shelf, journal: &journal };
+    let (store, mut replayed, rebuilt) = bring_up(truth, store, remake, level, watch)?;
     let report = OpenReport {
         replayed: replayed.replayed,
         from_kept_tree: replayed.from_kept_tree,
@@ -196,13 +204,12 @@ fn start(
     if indexed < level {
         let levels = (indexed, level);
         let tip = replayed.tip.height;
-        let done = guarded(|| reindex(&journal, store.as_ref(), &mut replayed.runs, tip, levels));
+        let done = guarded(|| reindex(truth, store.as_ref(), &mut replayed.runs, tip, levels));
         done.map_err(|error| cause(store.as_ref(), error))?;
     }
     let Replayed { tip, tree, runs, bodies, .. } = replayed;
     let (manifest, from) = (Arc::clone(runs.manifest()), journal.reader());
-    let shared =
-        Shared::new(genesis.chain, store, manifest, from, tip.clone(), tree.clone(), options.clone());
+    let shared = Shared::new(shelf, store, manifest, from, tip.clone(), tree.clone(), options.clone());
     let shared = Arc::new(shared);
     let write_behind = Arc::new(WriteBehind::new(Arc::clone(&shared), runs));
     let scrub = Arc::new(Scrub::new(Arc::clone(&shared)));
@@ -223,7 +230,6 @@ fn start(
         journal_bytes: 0,
         #[cfg(feature = "mistakes")]
         skips_bucket: false,
-        format,
         bodies,
         _threads: Threads::start(options, &write_behind, &scrub)?,
         shared,
@@ -242,24 +248,24 @@ type BroughtUp = (Box<dyn Store>, Replayed, Option<String>);
 
 /// The store at the journal's last commit, made again if that is what it takes.
 fn bring_up(
-    journal: &Journal,
+    truth: Truth<'_>,
     mut store: Box<dyn Store>,
     remake: impl FnOnce(Box<dyn Store>) -> Result<Box<dyn Store>, LedgerError>,
-    (genesis, level): (&GenesisState, IndexLevel),
+    level: IndexLevel,
     watch: Watch<'_>,
 ) -> Result<BroughtUp, LedgerError> {
     let found = match store.damaged() {
         Some(what) => Err(StoreError::Failed(what).into()),
         None => guarded(|| {
             check_noted(store.as_ref())?;
-            catch_up(journal, store.as_ref(), genesis, level, watch)
+            catch_up(truth, store.as_ref(), level, watch)
         }),
     };
     match found.map_err(|error| cause(store.as_ref(), error)) {
-        Err(error) if error.is_of_store() => {
+        Err(error) if error.is_of_store() && !(store.applied().is_none() && truth.shelf.is_bare()) => {
             tracing::warn!(%error, "the store does not fit the journal; making it again");
             store = remake(store)?;
-            let replayed = catch_up(journal, store.as_ref(), genesis, level, watch);
+            let replayed = catch_up(truth, store.as_ref(), level, watch);
             let replayed = replayed.map_err(|error| cause(store.as_ref(), error))?;
             Ok((store, replayed, Some(error.to_string())))
         }

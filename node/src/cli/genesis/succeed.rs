@@ -149,14 +149,20 @@ pub(super) fn make(args: &SucceedArgs, output: Output) -> Result<(Genesis, Found
     let (name, last) = (args.name.as_deref().unwrap_or(old.genesis.name()), last_block(&predecessor));
     let genesis = Genesis::succeed(remains.cards, predecessor, parameters, name, time)?;
     inheritance.write(BufWriter::new(&state_file)).map_err(NodeError::file("write", &state_path))?;
-    let found = Found::of(&genesis.inherit(inheritance)?, true, true);
-    write_history(&old.opened.reader, &above, history_file.as_file(), &mut meter)
-        .and_then(|()| History::open(history_file.reopen()?, last)?.verify(&mut meter))
-        .map_err(|error| {
-            of_history(&history_path, error, "Look for damage in the old ledger: quorate ledger verify")
-        })?;
+    // A member with an archive makes the same document, and the history with it.
+    let has_history = !old.opened.reader.shelf().is_pruned();
+    let found = Found::of(&genesis.inherit(inheritance)?, true, has_history);
+    if has_history {
+        write_history(&old.opened.reader, &above, history_file.as_file(), &mut meter)
+            .and_then(|()| History::open(history_file.reopen()?, last)?.verify(&mut meter))
+            .map_err(|error| {
+                of_history(&history_path, error, "Look for damage in the old ledger: quorate ledger verify")
+            })?;
+    }
     meter.clear();
-    for (file, path) in [(state_file, &state_path), (history_file, &history_path)] {
+    for (file, path) in
+        [(state_file, &state_path)].into_iter().chain(has_history.then_some((history_file, &history_path)))
+    {
         file.as_file()
             .sync_all()
             .and_then(|()| Ok(file.persist(path)?))

@@ -21,7 +21,7 @@ pub(crate) struct ExportArgs {
     /// The archive to write, or `-` for standard output. An existing file is never overwritten.
     #[arg(long, value_name = "FILE|-")]
     to: PathBuf,
-    /// The first height [default: 1, or that of the archive].
+    /// The first height [default: the first that is kept, or that of the archive].
     #[arg(long, value_name = "HEIGHT", value_parser = height)]
     from: Option<Height>,
     /// The last height [default: the ledger's last].

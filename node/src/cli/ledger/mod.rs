@@ -20,7 +20,7 @@ use clap::{Args, Subcommand};
 use quorate_genesis::Genesis;
 use quorate_ledger::{GenesisState, LedgerError, OpenReport, tools::ToolError};
 use quorate_types::Height;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum LedgerCommand {
@@ -59,9 +59,13 @@ impl HomeArgs {
     }
 
     fn genesis(&self) -> Result<GenesisState, NodeError> {
-        let document = self.home.join("genesis.json");
-        Ok(Genesis::load(&document)?.load_state(&document)?)
+        genesis_state(&self.home.join("genesis.json"))
     }
+}
+
+/// The state that a genesis document lays down.
+pub(super) fn genesis_state(document: &Path) -> Result<GenesisState, NodeError> {
+    Ok(Genesis::load(document)?.load_state(document)?)
 }
 
 pub(crate) fn run(command: LedgerCommand, output: Output) -> Result<(), NodeError> {
@@ -83,7 +87,7 @@ fn height(text: &str) -> Result<Height, String> {
 }
 
 /// A tool's error, with what to do about a running node.
-fn explain(error: ToolError) -> NodeError {
+pub(super) fn explain(error: ToolError) -> NodeError {
     match error {
         ToolError::Ledger(error) => locked(error),
         other => NodeError::LedgerTool(Box::new(other)),
@@ -113,6 +117,6 @@ fn tell_opening(report: &OpenReport, output: Output) {
 }
 
 /// Bytes in words, as in `1.50 MiB`.
-fn bytes(count: u64) -> String {
+pub(super) fn bytes(count: u64) -> String {
     indicatif::BinaryBytes(count).to_string()
 }

@@ -6,6 +6,8 @@ use crate::error::NodeError;
 use crate::output::Output;
 use crate::output::table;
 use quorate_ledger::tools::{KindStats, Stats, stats};
+use quorate_ledger::{BaseId, Shelf};
+use quorate_types::Height;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
@@ -15,7 +17,12 @@ pub(super) fn run(args: &HomeArgs, output: Output) -> Result<(), NodeError> {
     let counted = stats(&args.data(), &genesis, &mut meter);
     meter.clear();
     let counted = counted.map_err(explain)?;
-    output.answer(&text(&counted), &to_json(&counted))?;
+    let shelf = Shelf::open(&args.data(), &genesis)?;
+    let bases: Vec<_> = shelf.status().bases.into_iter().map(|(id, _)| id).collect();
+    let mut json = to_json(&counted);
+    json["first_block"] = json!(shelf.first());
+    json["bases"] = bases.iter().map(|id| json!({ "height": id.height, "bytes": id.bytes })).collect();
+    output.answer(&text(&counted, shelf.first(), &bases), &json)?;
     if counted.damaged > 0 {
         return Err(NodeError::LedgerDamaged(format!(
             "{} places could not be read and are not counted; `quorate ledger verify` says which",
@@ -25,12 +32,13 @@ pub(super) fn run(args: &HomeArgs, output: Output) -> Result<(), NodeError> {
     Ok(())
 }
 
-fn text(stats: &Stats) -> String {
+fn text(stats: &Stats, first: Height, bases: &[BaseId]) -> String {
     let time = |time: Option<_>| time.map_or_else(|| "none".to_owned(), |time| format!("{time} ms"));
     let each = |bytes: Option<u64>| bytes.map_or_else(|| "none".to_owned(), |bytes| format!("{bytes} bytes"));
     let checkpoint = stats.checkpoint.map_or_else(|| "none".to_owned(), |height| height.to_string());
     let rows = [
         ("height", stats.height.to_string()),
+        ("kept", format!("blocks from height {first} on")),
         ("epoch", stats.epoch.to_string()),
         ("transactions", format!("{}, of which {} failed", stats.transactions, stats.failed)),
         ("first block", time(stats.first_ms)),
@@ -50,7 +58,8 @@ fn text(stats: &Stats) -> String {
         .map(|(name, sum)| (name, format!("{} entries, {}", sum.entries, bytes(sum.bytes))))
         .collect();
     let kinds = kinds.iter().map(|(name, sum)| (name.as_str(), sum.clone()));
-    table(&rows.into_iter().chain(kinds).collect::<Vec<_>>())
+    let bases = bases.iter().map(|id| ("base", format!("at height {}, {}", id.height, bytes(id.bytes))));
+    table(&rows.into_iter().chain(bases).chain(kinds).collect::<Vec<_>>())
 }
 
 fn to_json(stats: &Stats) -> Value {

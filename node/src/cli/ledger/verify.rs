@@ -69,7 +69,7 @@ fn text(verified: &Verified) -> String {
         rows.push(("", format!("and {unlisted} more")));
     }
     if let Some(first) = findings.first_height() {
-        rows.push(("good", format!("blocks 1 to {}", first.previous())));
+        rows.push(("good", format!("blocks up to {}", first.previous())));
     }
     rows.push(("what to do", remedy(findings).to_owned()));
     table(&rows)

@@ -7,6 +7,7 @@ use quorate_rpc_client::types::epochs::{EpochView, EpochsView};
 use quorate_rpc_client::types::node::{NetInfoView, Status, UnconfirmedView};
 use quorate_rpc_client::types::search::FoundTransactions;
 use quorate_rpc_client::types::state::{AccountView, AssetView, DataView, ValidatorsView};
+use quorate_rpc_client::types::sync::{Searched, SyncView};
 use quorate_types::parameters::Parameters;
 use quorate_types::proof::Pin;
 use quorate_types::text::{shown, shown_lines};
@@ -40,6 +41,11 @@ pub(super) fn status(status: &Status) -> String {
         rows.push(("vote record lost", reason.clone()));
     }
     table(&rows)
+}
+
+pub(super) fn sync(view: &SyncView) -> String {
+    let rows: Vec<_> = view.rows().into_iter().map(|(name, text)| (name.to_lowercase(), text)).collect();
+    table(&rows.iter().map(|(name, text)| (&**name, text.clone())).collect::<Vec<_>>())
 }
 
 /// `names` are those of the block's epoch, by seat.
@@ -234,14 +240,17 @@ pub(super) fn mempool(view: &UnconfirmedView, next: impl Fn(AccountId) -> Option
     lines.join("\n")
 }
 
-pub(super) fn found(found: &FoundTransactions) -> String {
+pub(super) fn found(Searched { found, first_block }: &Searched<FoundTransactions>) -> String {
     let line = |one: &TransactionAnswer| {
         format!("{}.{}  {}  {}", one.committed.height, one.committed.index, one.committed.id, receipt(one))
     };
     let mut lines: Vec<_> = found.transactions.iter().map(line).collect();
-    lines.push(match found.next {
-        Some(next) => format!("more with --before {next}"),
-        None => "nothing more".to_owned(),
+    lines.push(match (found.next, first_block) {
+        (Some(next), _) => format!("more with --before {next}"),
+        (None, Some(first)) => {
+            format!("nothing more from height {first} on; an archive has the older blocks")
+        }
+        (None, None) => "nothing more".to_owned(),
     });
     lines.join("\n")
 }

@@ -10,6 +10,8 @@ use clap::Args;
 use quorate_consensus::roll_call::Reply;
 use quorate_genesis::{KeyFile, KeyKind};
 use quorate_rpc_client::Client;
+use quorate_rpc_client::types::At;
+use quorate_rpc_client::types::block::Commit;
 use quorate_types::validator::{PRESENCE_MS, Validator};
 use quorate_types::{Instruction, PublicKey, ValidatorSet};
 use serde_json::{Value, json};
@@ -129,7 +131,8 @@ pub(super) fn make(
         looking = Instant::now();
     };
     wait(output, || {
-        let is_open = chain.pin.epoch.0 == 0 || node.block(None)?.block.header.epoch >= chain.pin.epoch;
+        let is_open = chain.pin.epoch.0 == 0
+            || node.ask(&Commit { height: At::Latest })?.commit.epoch >= chain.pin.epoch;
         let what = "the first block after the change, which is committed; switch nothing off, `quorate why` says who is missing";
         Ok((!is_open).then(|| what.to_owned()))
     })?;

@@ -27,6 +27,7 @@ pub(super) async fn range(
     network: Network,
     context: watch::Receiver<Arc<EpochContext>>,
     ask: Ask,
+    verify_all: bool,
 ) -> Answer<Certified> {
     let mut began = Instant::now();
     let request = |request: Request| network.request(ask.peer, encode(&request).into());
@@ -59,7 +60,7 @@ pub(super) async fn range(
     if ask.from <= context.start_height {
         return failed(Fault::None);
     }
-    match tokio::task::spawn_blocking(move || verified(&answer, ask, &context)).await {
+    match tokio::task::spawn_blocking(move || verified(&answer, ask, &context, verify_all)).await {
         Ok(Ok((blocks, later_epoch))) => {
             Answer { blocks: Ok(blocks), bytes, later_epoch, ..failed(Fault::None) }
         }
@@ -73,7 +74,12 @@ pub(super) async fn range(
 }
 
 /// Decodes an answer and checks each certificate; tells as well whether what is left is of a later epoch.
-fn verified(answer: &Bytes, ask: Ask, context: &EpochContext) -> Result<(Vec<Certified>, bool), String> {
+fn verified(
+    answer: &Bytes,
+    ask: Ask,
+    context: &EpochContext,
+    verify_all: bool,
+) -> Result<(Vec<Certified>, bool), String> {
     let blocks = decode::<Blocks>(answer).map_err(|error| error.to_string())?.into_inner();
     let count = blocks.len();
     #[cfg(test)]
@@ -86,7 +92,22 @@ fn verified(answer: &Bytes, ask: Ask, context: &EpochContext) -> Result<(Vec<Cer
     let claimed = blocks.into_iter().map(|one| (one.block, one.path, one.certificate));
     let blocks = certified(claimed, ask.from, context).map_err(|error| error.to_string())?;
     let later_epoch = blocks.len() < count;
+    if verify_all {
+        blocks.iter().try_for_each(|(block, _)| audit(block, context))?;
+    }
     Ok((blocks, later_epoch))
+}
+
+/// Under a certificate this fails only if more than f validators are faulty.
+fn audit(block: &SealedBlock, context: &EpochContext) -> Result<(), String> {
+    match block.block().transactions.iter().find(|one| !one.verify_signatures(context.chain)) {
+        Some(forged) => Err(format!(
+            "a quorum has certified block {}, whose transaction {} is forged",
+            block.height(),
+            forged.id()
+        )),
+        None => Ok(()),
+    }
 }
 
 /// Asks for a body, the named peer first. Who takes long is not waited for: the next is asked as well.

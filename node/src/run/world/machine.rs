@@ -157,8 +157,9 @@ impl Disks {
         let votes = VoteJournal::open_on(journals, Path::new("votes"), keys.owner())?;
         let mut keeper = Keeper::new(&config.home, config.genesis.chain_id());
         let (held, voter) = (keeper.keys()?, Some(keeper.vote_by(keys.consensus().secret(), votes)));
-        let first_result = crate::epoch::first_result(&config.genesis.to_state())?;
-        Ok(Stored { opened, first_result, signer: Box::new(keeper), held, voter, kept: Vec::new() })
+        let genesis = Arc::new(config.genesis.to_state());
+        let context = crate::epoch::at_tip(&opened.reader, crate::epoch::first_result(&genesis)?)?;
+        Ok(Stored { opened, genesis, context, signer: Box::new(keeper), held, voter, kept: Vec::new() })
     }
 }
 

@@ -34,6 +34,7 @@ pub fn seeds(target: &str) -> Vec<Vec<u8>> {
         "instructions" => noise(30, 400),
         "journal" => [vec![0], vec![1; 40]].into_iter().chain(noise(24, 200)).collect(),
         "succession" => super::succession::seeds(),
+        "base" => super::base::seeds(),
         "archive" => archives(),
         "ledger" => ledger(),
         "replica_heals" => scripts(2, 12),

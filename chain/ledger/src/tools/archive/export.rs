@@ -20,7 +20,7 @@ const SYNC_BLOCKS: u64 = 10_000;
 /// Which heights.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Range {
-    /// The first; the chain's first if left out.
+    /// The first; the first that is kept if left out.
     pub from: Option<Height>,
     /// The last; the tip if left out.
     pub to: Option<Height>,
@@ -53,7 +53,7 @@ pub fn export<W: Write>(
     range: Range,
     progress: &mut dyn Progress,
 ) -> Result<Exported, ToolError> {
-    let first = range.from.unwrap_or(Height(1));
+    let first = first_height(reader, range)?;
     let last = last_height(reader, first, range)?;
     let writer = ArchiveWriter::begin(BufWriter::new(sink), reader.chain(), first).map_err(failed(0))?;
     Blocks { reader, first, last, kept: 0 }.write(writer, genesis, progress, &mut |_| Ok(()))
@@ -74,7 +74,7 @@ pub fn resume_export(
     let Some(begun) = begun(reader, file, progress)? else {
         file.set_len(0).map_err(failed(0))?;
         file.rewind().map_err(failed(0))?;
-        let first = range.from.unwrap_or(Height(1));
+        let first = first_height(reader, range)?;
         let last = last_height(reader, first, range)?;
         let sink = BufWriter::new(&*file);
         let writer = ArchiveWriter::begin(sink, reader.chain(), first).map_err(failed(0))?;
@@ -92,6 +92,13 @@ pub fn resume_export(
     let writer = ArchiveWriter::go_on(BufWriter::new(&*file), key, blocks, bytes);
     let blocks = Blocks { reader, first, last, kept: blocks };
     blocks.write(writer, genesis, progress, &mut |file| file.get_ref().sync_data())
+}
+
+fn first_height(reader: &Reader, range: Range) -> Result<Height, LedgerError> {
+    match range.from {
+        Some(from) if (Height(1)..reader.first_block()).contains(&from) => Err(reader.lacks(from)),
+        from => Ok(from.unwrap_or_else(|| reader.first_block())),
+    }
 }
 
 fn last_height(reader: &Reader, first: Height, range: Range) -> Result<Height, ToolError> {
@@ -140,7 +147,10 @@ fn begun(reader: &Reader, file: &mut File, progress: &mut dyn Progress) -> Resul
         }
     }
     if let Some((height, archived)) = last {
-        let own = reader.block(height)?.map(|own| own.block.hash());
+        let own = reader.header(height)?.map(|own| own.hash());
+        if own.is_none() && height < reader.first_block() {
+            return Err(reader.lacks(height).into());
+        }
         let own = own.ok_or(ToolError::Heights { from: height, to: height, tip: reader.tip().height })?;
         if own != archived {
             return Err(ToolError::Fork { height, archived, own });
@@ -202,10 +212,9 @@ impl Blocks<'_> {
     fn link(&self, genesis: &GenesisState, next: Height) -> Result<Link, ToolError> {
         let mut link = Link::genesis(genesis).map_err(|error| LedgerError::from(StateError::from(error)))?;
         if next > Height(1) {
-            let before = next.previous();
-            let parent = self.committed(before)?;
-            link.height = before;
-            link.parent = Some((parent.block.hash(), parent.result.hash()));
+            link.height = next.previous();
+            link.parent =
+                self.reader.certified(link.height)?.map(|one| (one.header.hash(), one.result.hash()));
             let voters = self.reader.validators_at(next)?;
             link.voters = voters.map(|(epoch, validators)| (epoch, Arc::new(validators)));
         }
@@ -213,8 +222,7 @@ impl Blocks<'_> {
     }
 
     fn committed(&self, height: Height) -> Result<Arc<CommittedBlock>, ToolError> {
-        let what = "there is no block".to_owned();
-        Ok(self.reader.block(height)?.ok_or(LedgerError::Damaged { height, what })?)
+        Ok(self.reader.block(height)?.ok_or_else(|| self.reader.lacks(height))?)
     }
 
     /// The block at a height, which must hold.

@@ -94,9 +94,8 @@ fn same_chain(ledger: &Ledger, known: Option<(Height, BlockHash)>) -> Result<(),
     let own = if height == *tip {
         *block
     } else {
-        let committed = ledger.reader().block(height)?;
-        let missing = || LedgerError::Damaged { height, what: "there is no block".into() };
-        committed.ok_or_else(missing)?.block.hash()
+        // What is pruned here cannot be compared, and changes nothing.
+        ledger.reader().header(height)?.map_or(archived, |own| own.hash())
     };
     if own == archived { Ok(()) } else { Err(ToolError::Fork { height, archived, own }) }
 }

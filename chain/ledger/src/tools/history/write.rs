@@ -1,7 +1,6 @@
 //! A ledger's blocks, and those above its tip, into a history. Every member gets the same bytes.
 
 use super::format::{HistoryError, NextRun, PastBlock, Row, head, row_at};
-use crate::error::LedgerError;
 use crate::reader::{CommittedBlock, Reader};
 use crate::tools::error::ToolError;
 use crate::tools::{Progress, Stage, tell};
@@ -25,9 +24,8 @@ pub fn write_history(
     let last = Height(tip + above.len() as u64);
     let committed = (1..=tip).map(Height).map(|height| {
         tell(progress, Stage::Export, height.0, last.0)?;
-        let missing = || LedgerError::Damaged { height, what: "there is no block".into() };
         let CommittedBlock { block, result, receipts, .. } =
-            Arc::unwrap_or_clone(reader.block(height)?.ok_or_else(missing)?);
+            Arc::unwrap_or_clone(reader.block(height)?.ok_or_else(|| reader.lacks(height))?);
         Ok(PastBlock { block, result, receipts })
     });
     write(reader.chain(), last, committed.chain(above.iter().cloned().map(Ok)), file)

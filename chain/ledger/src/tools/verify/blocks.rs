@@ -5,7 +5,9 @@ use super::findings::{Findings, Part};
 use super::store::StoreCheck;
 use super::{ToolError, VerifyOptions};
 use crate::apply::next_epoch;
+use crate::base::Shelf;
 use crate::record::{self, CommitRecord, LongCommit, read_body};
+use crate::tip::Tip;
 use crate::tools::link::{Link, Proof};
 use crate::writer::BODIES_MAX;
 use borsh::BorshDeserialize;
@@ -14,7 +16,6 @@ use quorate_types::block::{Block, Header};
 use quorate_types::genesis::GenesisState;
 use quorate_types::ids::{ChainId, Epoch, Height, StateRoot, TimestampMs};
 use quorate_types::receipt::receipts_root;
-use quorate_types::state::tree;
 use std::collections::BTreeMap;
 
 /// Follows the commits.
@@ -22,6 +23,8 @@ pub(super) struct Blocks {
     chain: ChainId,
     journal: journal::Reader,
     link: Link,
+    /// Of the blocks below it the journal may still hold parts.
+    first: Height,
     from: Height,
     to: Height,
     state_root: Option<StateRoot>,
@@ -37,22 +40,37 @@ pub(super) struct Blocks {
 impl Blocks {
     pub(super) fn new(
         genesis: &GenesisState,
+        shelf: &Shelf,
         options: &VerifyOptions,
         journal: journal::Reader,
-    ) -> Result<Self, tree::Error> {
+    ) -> Result<Self, ToolError> {
+        let (first, mut tip) = (shelf.first(), Tip::genesis(genesis)?);
+        let mut link = Link::tip(&tip);
+        if let Some(base) = shelf.good().into_iter().find(|base| base.id.height.next() == first) {
+            tip = shelf.tip(&base)?;
+            link = Link::tip(&tip);
+        } else if shelf.is_pruned() {
+            let (epoch, validators) = shelf.validators_at(first)?;
+            link = Link { height: first.previous(), parent: None, voters: Some((epoch, validators.into())) };
+        }
         Ok(Self {
             chain: genesis.chain,
             journal,
-            link: Link::genesis(genesis)?,
+            link,
+            first,
             from: options.from.unwrap_or(Height(1)),
             to: options.to.unwrap_or(Height(u64::MAX)),
-            state_root: Some(genesis.result()?.state_root),
-            time_ms: genesis.timestamp_ms,
+            state_root: Some(tip.result.state_root),
+            time_ms: tip.timestamp_ms,
             proven: 0,
             transactions: 0,
             epochs: 0,
             bodies: BTreeMap::new(),
-            execution: options.execute_in.as_deref().map(|folder| Execution::new(folder, genesis)),
+            execution: options
+                .execute_in
+                .as_deref()
+                .map(|folder| Execution::new(folder, genesis, shelf))
+                .transpose()?,
         })
     }
 
@@ -112,6 +130,7 @@ impl Blocks {
         let next = self.next_height();
         match entry.kind {
             record::BODY => match Header::deserialize(&mut entry.payload.as_slice()) {
+                Ok(header) if header.height < self.first => {}
                 Ok(header) => {
                     if self.bodies.len() >= BODIES_MAX {
                         self.bodies.pop_first();
@@ -123,6 +142,7 @@ impl Blocks {
             // Of the commit behind them, or of one that a crash kept from being written.
             record::CHANGES => {}
             kind if record::is_commit(kind) => match record::decode_commit(kind, &entry.payload) {
+                Ok(found) if found.commit.height < self.first => {}
                 Ok(found) => {
                     self.commit(&found.commit, entry.position, &place(), store, findings)?;
                     if self.tip() == found.commit.height {

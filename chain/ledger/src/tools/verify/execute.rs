@@ -1,8 +1,10 @@
 //! Every block once more, in a ledger of its own: what a new member would get.
 
 use super::ToolError;
+use crate::base::Shelf;
 use crate::error::LedgerError;
 use crate::record::CommitRecord;
+use crate::tools::backup::{BackupError, plant};
 use crate::writer::{Ledger, Opened};
 use quorate_types::block::Block;
 use quorate_types::genesis::GenesisState;
@@ -19,9 +21,18 @@ pub(super) struct Execution {
 }
 
 impl Execution {
-    pub(super) fn new(folder: &Path, genesis: &GenesisState) -> Self {
-        let (folder, genesis) = (scratch(folder), genesis.clone());
-        Self { folder, genesis, opened: None, height: Height::ZERO, stopped: false }
+    /// Of a ledger that is pruned it begins at the oldest base.
+    pub(super) fn new(folder: &Path, genesis: &GenesisState, shelf: &Shelf) -> Result<Self, ToolError> {
+        let (folder, mut height) = (scratch(folder), Height::ZERO);
+        remove(&folder)?;
+        if let Some(base) = shelf.good().first().filter(|_| shelf.is_pruned()) {
+            height = base.id.height;
+            plant(&folder, genesis, base.id, |ask| Ok(shelf.answer(ask))).map_err(|error| match error {
+                BackupError::Tool(error) => *error,
+                other => LedgerError::Damaged { height, what: other.to_string() }.into(),
+            })?;
+        }
+        Ok(Self { folder, genesis: genesis.clone(), opened: None, height, stopped: shelf.is_bare() })
     }
 
     /// Up to where execution gave what is certified.
@@ -40,15 +51,12 @@ impl Execution {
         block: &Block,
         commit: &CommitRecord,
     ) -> Result<Option<String>, ToolError> {
-        if self.stopped {
+        if self.stopped || commit.height <= self.height {
             return Ok(None);
         }
         let opened = match &mut self.opened {
             Some(opened) => opened,
-            None => {
-                remove(&self.folder)?;
-                self.opened.insert(Ledger::open(&self.folder, &self.genesis)?)
-            }
+            None => self.opened.insert(Ledger::open(&self.folder, &self.genesis)?),
         };
         let ledger = &mut opened.ledger;
         let done = ledger

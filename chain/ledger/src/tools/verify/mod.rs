@@ -25,13 +25,13 @@ pub use store::StateVerdict;
 
 use super::error::ToolError;
 use super::{Progress, Stage, pages, store_folder, survey, survey_on, tell};
-use crate::error::{LedgerError, StoreError};
+use crate::base::Shelf;
+use crate::error::StoreError;
 use crate::store::{SledStore, Store};
 use blocks::Blocks;
 use quorate_journal::{Disk, Found, Survey, TornTail};
 use quorate_types::genesis::GenesisState;
 use quorate_types::ids::{Height, TimestampMs};
-use quorate_types::state::StateError;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use store::StoreCheck;
@@ -91,7 +91,13 @@ pub fn verify(
     } else {
         Err(StoreError::Failed(format!("there is no store in {}", folder.display())))
     };
-    let verified = walk(survey, store.map_err(|error| error.to_string()), genesis, options, progress);
+    let verified = walk(
+        (survey, Shelf::open(data, genesis)?),
+        store.map_err(|error| error.to_string()),
+        genesis,
+        options,
+        progress,
+    );
     if let Some(scratch) = &options.execute_in {
         execute::remove(&execute::scratch(scratch))?;
     }
@@ -110,20 +116,26 @@ pub fn verify_with(
     options: &VerifyOptions,
     progress: &mut dyn Progress,
 ) -> Result<Verified, ToolError> {
-    walk(survey_on(disk, folder, genesis.chain)?, Ok(store), genesis, options, progress)
+    let survey = survey_on(Arc::clone(&disk), folder, genesis.chain)?;
+    walk((survey, Shelf::open_with(disk, folder, genesis)?), Ok(store), genesis, options, progress)
 }
 
 fn walk(
-    mut survey: Survey,
+    (mut survey, shelf): (Survey, Shelf),
     store: Result<Box<dyn Store>, String>,
     genesis: &GenesisState,
     options: &VerifyOptions,
     progress: &mut dyn Progress,
 ) -> Result<Verified, ToolError> {
     let mut findings = Findings::default();
-    let mut store = StoreCheck::new(store, &mut findings);
-    let mut blocks = Blocks::new(genesis, options, survey.reader())
-        .map_err(|error| LedgerError::from(StateError::from(error)))?;
+    shelf.check(&mut || progress.at(Stage::Journal, 0, survey.bytes())).map_err(ToolError::of_long_work)?;
+    let damage = shelf.status().bases.into_iter().filter_map(|(_, damage)| damage);
+    for what in damage.chain(shelf.is_bare().then(|| "no base is whole".to_owned())) {
+        findings.add(Part::Store, None, format!("{what}; only a running node mends that"));
+    }
+    let first = (shelf.first(), shelf.validators_at(shelf.first())?.0);
+    let mut store = StoreCheck::new(store, first, &mut findings);
+    let mut blocks = Blocks::new(genesis, &shelf, options, survey.reader())?;
     let mut torn_tail = None;
     while let Some(found) = survey.next() {
         tell(progress, Stage::Journal, survey.done(), survey.bytes())?;

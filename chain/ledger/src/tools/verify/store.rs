@@ -11,7 +11,7 @@ use crate::store::{Applied, Store, Table, guarded};
 use quorate_journal::Position;
 use quorate_types::block::Block;
 use quorate_types::codec::decode;
-use quorate_types::ids::{Height, StateRoot};
+use quorate_types::ids::{Epoch, Height, StateRoot};
 use quorate_types::state::tree::{KeyHash, Pair, Tree, ValueHash};
 use quorate_types::state::{Changes, Entry, StateKey, StateValue, value_hash};
 use std::collections::BTreeMap;
@@ -44,18 +44,30 @@ pub(super) struct StoreCheck {
     later: BTreeMap<KeyHash, Option<ValueHash>>,
     /// Entries that the indexes must have up to the applied height.
     expected: BTreeMap<Table, u64>,
+    /// The places of blocks below it may be left over.
+    first: Height,
 }
 
 impl StoreCheck {
-    pub(super) fn new(store: Result<Box<dyn Store>, String>, findings: &mut Findings) -> Self {
+    pub(super) fn new(
+        store: Result<Box<dyn Store>, String>,
+        (first, epoch): (Height, Epoch),
+        findings: &mut Findings,
+    ) -> Self {
         let store = store.and_then(|store| {
             let applied = store.applied().ok_or("the store has no checkpoint that can be believed")?;
             Ok((store, applied))
         });
         let store = store.map_err(|what: String| findings.add(Part::Store, None, what)).ok();
         let runs = store.as_ref().map(|(store, applied)| RunCheck::new(store.as_ref(), *applied, findings));
-        // The first epoch begins with the chain.
-        Self { store, runs, later: BTreeMap::new(), expected: BTreeMap::from([(Table::Epochs, 1)]) }
+        // The epochs up to that of the first block have begun before it.
+        Self {
+            store,
+            runs,
+            later: BTreeMap::new(),
+            expected: BTreeMap::from([(Table::Epochs, epoch.next().0)]),
+            first,
+        }
     }
 
     /// A block whose body is lost.
@@ -110,7 +122,7 @@ impl StoreCheck {
         findings: &mut Findings,
         progress: &mut dyn Progress,
     ) -> Result<StateVerdict, ToolError> {
-        let Self { store, runs, later, expected } = self;
+        let Self { store, runs, later, expected, first } = self;
         let Some((store, applied)) = store else { return Ok(StateVerdict::Damaged) };
         let (before, journal_is_whole) = (findings.count(), findings.in_journal() == 0);
         let mut walk = Walk { store: store.as_ref(), findings, progress, done: 0, holdings: 0 };
@@ -118,7 +130,7 @@ impl StoreCheck {
         // What the journal or the state has lost, the indexes may still have.
         let holdings = (verdict.is_some() && later.is_empty()).then_some(walk.holdings);
         let expected = journal_is_whole.then_some(&expected);
-        walk.extra(expected, applied.height, holdings)?;
+        walk.extra(expected, (first, applied.height), holdings)?;
         if let Some(runs) = runs {
             walk.runs(runs)?;
         }
@@ -251,7 +263,7 @@ impl Walk<'_> {
     fn extra(
         &mut self,
         expected: Option<&BTreeMap<Table, u64>>,
-        applied: Height,
+        applied: (Height, Height),
         holdings: Option<u64>,
     ) -> Result<(), ToolError> {
         for table in [Table::Holdings, Table::Blocks, Table::Epochs] {
@@ -297,11 +309,11 @@ fn key_hash(key: &[u8]) -> Option<KeyHash> {
 }
 
 /// Whether an index entry is of a block up to the applied height. What can't be decoded counts.
-fn is_applied(table: Table, key: &[u8], value: &[u8], applied: Height) -> bool {
+fn is_applied(table: Table, key: &[u8], value: &[u8], (first, applied): (Height, Height)) -> bool {
     let height = match table {
         Table::Blocks => key.try_into().ok().map(|key| Height(u64::from_be_bytes(key))),
         Table::Epochs => decode::<EpochStart>(value).ok().map(|start| start.first.previous()),
         Table::State | Table::Holdings | Table::Runs => None,
     };
-    height.is_none_or(|height| height <= applied)
+    height.is_none_or(|height| height <= applied && (height >= first || table != Table::Blocks))
 }

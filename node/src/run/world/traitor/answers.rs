@@ -41,6 +41,7 @@ impl Means {
                 encode::<Body>(&found.map(|found| found.block.clone())).into()
             }
             (_, Request::Transactions(..)) => encode::<Found>(&None).into(),
+            (_, Request::Base(ask)) => reader.answer(ask).into(),
             (Manner::Boast, Request::Hello) => hello(Height(u64::MAX)),
             (_, Request::Hello) => hello(reader.tip().height),
         });
@@ -68,7 +69,7 @@ fn nonsense(reader: &Reader, asked: &Request) -> Bytes {
             let all = tip().map(|block| block.transactions.into_inner()).unwrap_or_default();
             encode::<Found>(&List::new(all).ok()).into()
         }
-        Request::Hello => Bytes::new(),
+        Request::Hello | Request::Base(_) => Bytes::new(),
     }
 }
 

@@ -1,0 +1,51 @@
+//! Deleting old segments beside the writer.
+
+use std::io::ErrorKind;
+use std::sync::atomic::Ordering;
+use std::sync::{Arc, PoisonError};
+
+use super::error::Error;
+use super::format::segment_path;
+use super::layout::Position;
+use super::reader::{Segment, Shared};
+
+/// Deletes a journal's oldest segments. One thread at a time may do so.
+#[derive(Debug)]
+pub struct Pruner(pub(super) Arc<Shared>);
+
+impl Pruner {
+    /// Deletes the segments that lie before `position` as a whole; never the last one. Returns the bytes freed.
+    ///
+    /// # Errors
+    /// [`Error::Io`]; some segments may then be gone. A failed sync of the directory poisons.
+    pub fn prune_before(&mut self, position: Position) -> Result<u64, Error> {
+        let shared = &self.0;
+        shared.check_poison()?;
+        let doomed: Vec<(u64, Segment)> = {
+            let catalog = shared.catalog.read().unwrap_or_else(PoisonError::into_inner);
+            let last = position.segment.min(catalog.end.segment);
+            catalog.segments.range(..last).map(|(number, segment)| (*number, *segment)).collect()
+        };
+        let mut freed = 0;
+        for (number, segment) in doomed {
+            shared.forget_below(number + 1);
+            let path = segment_path(&shared.dir, number);
+            match shared.disk.remove(&path) {
+                Err(source) if source.kind() != ErrorKind::NotFound => {
+                    // The next call tries this one again first: there must be no gap.
+                    let mut catalog = shared.catalog.write().unwrap_or_else(PoisonError::into_inner);
+                    catalog.segments.insert(number, segment);
+                    return Err(Error::io("remove", &path)(source));
+                }
+                _ => {}
+            }
+            // One by one: a power loss must not bring back an older segment without a younger one.
+            if let Err(source) = shared.disk.sync_dir(&shared.dir) {
+                shared.poisoned.store(true, Ordering::Release);
+                return Err(Error::io("sync", &shared.dir)(source));
+            }
+            freed += segment.bytes;
+        }
+        Ok(freed)
+    }
+}

@@ -1,0 +1,149 @@
+//! The first checkpoint of an empty store: at the newest base that is whole, or else at genesis.
+
+use super::{PROGRESS_HEIGHTS, REPLAY_BATCH_BYTES, Truth, Watch, damaged, write};
+use crate::apply::{Commit, epoch_entry, holding, state_entry};
+use crate::base::{Base, Item, Row, Shelf, Task};
+use crate::error::{LedgerError, StoreError};
+use crate::options::IndexLevel;
+use crate::record::{self, front, read_body};
+use crate::runs::Writer;
+use crate::store::{Applied, Manifest, Store, Table, TreeFile};
+use crate::tail::Batch;
+use borsh::BorshDeserialize;
+use quorate_types::state::tree::{KeyHash, Tree};
+use quorate_types::state::{StateError, StateKey};
+use quorate_types::{Epoch, Header, Height, ValidatorSet};
+
+pub(super) fn begin(
+    truth: Truth<'_>,
+    store: &dyn Store,
+    level: IndexLevel,
+    watch: Watch<'_>,
+) -> Result<Applied, LedgerError> {
+    for base in truth.shelf.good().iter().rev() {
+        match at_base(truth, base, store, level, watch) {
+            Ok(Some(applied)) => return Ok(applied),
+            Err(error) if base.is_good() => return Err(error),
+            _ => tracing::warn!(height = base.id.height.0, "the store cannot be made from this base"),
+        }
+    }
+    if truth.shelf.is_pruned() {
+        return Err(truth.shelf.no_base());
+    }
+    at_genesis(truth, store, level)
+}
+
+fn at_genesis(
+    Truth { genesis, journal, .. }: Truth<'_>,
+    store: &dyn Store,
+    index: IndexLevel,
+) -> Result<Applied, LedgerError> {
+    store.clear()?;
+    // In the order of the table: sled then has at hand what it adds to, however many there are.
+    let mut entries: Vec<_> = genesis.entries.iter().map(|entry| (entry.0.hash(), entry)).collect();
+    entries.sort_unstable_by_key(|(hash, _)| *hash);
+    for (hash, (key, value)) in entries {
+        set_entry(store, hash, &state_entry(key, value))?;
+    }
+    set_epoch(store, Epoch::ZERO, Height::ZERO, &genesis.validators)?;
+    let applied = Applied { height: Height::ZERO, scan_from: journal.first(), index };
+    store.checkpoint(applied, &Manifest::default())?;
+    Ok(applied)
+}
+
+fn set_entry(store: &dyn Store, hash: KeyHash, entry: &[u8]) -> Result<(), StoreError> {
+    store.set(Table::State, &hash.0, Some(entry))?;
+    match StateKey::deserialize(&mut &*entry).ok().and_then(|key| holding(&key, true)) {
+        Some(((table, key), held)) => store.set(table, &key, held.as_deref()),
+        None => Ok(()),
+    }
+}
+
+fn set_epoch(store: &dyn Store, epoch: Epoch, after: Height, set: &ValidatorSet) -> Result<(), StoreError> {
+    let ((table, key), start) = epoch_entry(epoch, after.next(), set);
+    store.set(table, &key, start.as_deref())
+}
+
+/// `None` if the journal ends below the base: a crash came between a transfer's last two steps.
+fn at_base(
+    truth: Truth<'_>,
+    base: &Base,
+    store: &dyn Store,
+    level: IndexLevel,
+    watch: Watch<'_>,
+) -> Result<Option<Applied>, LedgerError> {
+    store.clear()?;
+    set_epoch(store, Epoch::ZERO, Height::ZERO, &truth.genesis.validators)?;
+    for (last, set) in base.judge(truth.shelf.ends(&base.id))? {
+        set_epoch(store, last.header.epoch.next(), last.header.height, &set)?;
+    }
+    let tree = load(truth.shelf, base, store, watch)?;
+    let mut runs = Writer::default();
+    runs.begin_at(truth.shelf.first(), level);
+    let Some(applied) = index(truth, base, store, (&mut runs, level), watch)? else { return Ok(None) };
+    store.checkpoint(applied, runs.manifest())?;
+    store.save_tree(&TreeFile { applied, tree })?;
+    Ok(Some(applied))
+}
+
+fn go_on(watch: Watch<'_>, height: Height) -> Result<(), LedgerError> {
+    if watch(height).is_break() { Err(LedgerError::Interrupted) } else { Ok(()) }
+}
+
+/// The entries into the store, and the tree over them.
+fn load(shelf: &Shelf, base: &Base, store: &dyn Store, watch: Watch<'_>) -> Result<Tree, LedgerError> {
+    let file = base.judge(shelf.file(base))?;
+    let working = shelf.begin(Task::Loading, base.id.height, base.id.bytes);
+    let mut load = |row: &Row| -> Result<Vec<Item>, LedgerError> {
+        go_on(watch, shelf.first().previous())?;
+        let items = base.judge(file.items(row))?;
+        items.iter().try_for_each(|item| set_entry(store, item.pair.0, &item.bytes))?;
+        working.advance(row.length.into());
+        Ok(items)
+    };
+    let (rows, mut failed) = (base.judge(file.table())?, None);
+    let ranges = rows.iter().map_while(|row| load(row).map_err(|error| failed = Some(error)).ok());
+    let tree = Tree::build(ranges.fuse().flatten().map(|item| item.pair)).map_err(StateError::from)?;
+    failed.map_or(Ok(tree), Err)
+}
+
+/// Indexes the blocks that are kept, up to the base; says where the journal is to be read from for those above it.
+fn index(
+    Truth { shelf, journal, .. }: Truth<'_>,
+    base: &Base,
+    store: &dyn Store,
+    (runs, index): (&mut Writer, IndexLevel),
+    watch: Watch<'_>,
+) -> Result<Option<Applied>, LedgerError> {
+    let mut applied = Applied { height: shelf.first().previous(), scan_from: journal.first(), index };
+    let (mut batch, mut body_above) = (Batch::new(applied, Tree::EMPTY, 0), None);
+    let mut entries = journal.scan(journal.first());
+    while applied.height < base.id.height {
+        let Some(entry) = entries.next().transpose()? else { return Ok(None) };
+        let (position, next) = (entry.position, applied.height.next());
+        if entry.kind == record::BODY && front::<Header>(&entry.payload, position)?.height > base.id.height {
+            body_above.get_or_insert(position);
+        }
+        if !record::is_commit(entry.kind) || front::<Height>(&entry.payload, position)? < shelf.first() {
+            continue;
+        }
+        let commit = record::decode_commit(entry.kind, &entry.payload)
+            .map_err(|error| damaged(next, &error.0))?
+            .commit;
+        let block = read_body(&journal.reader(), commit.body)?;
+        if commit.height != next || block.hash() != commit.block {
+            return Err(damaged(next, "a commit does not follow the one before it"));
+        }
+        applied = Applied { height: next, scan_from: body_above.unwrap_or(position), index };
+        batch.index(&Commit { record: commit.as_ref(), position, block: &block }, index);
+        batch.applied = applied;
+        if batch.bytes >= REPLAY_BATCH_BYTES || next == base.id.height {
+            write(store, runs, &std::mem::replace(&mut batch, Batch::new(applied, Tree::EMPTY, 0)))?;
+        }
+        if next.0.is_multiple_of(PROGRESS_HEIGHTS) {
+            tracing::info!(height = next.0, of = base.id.height.0, "making the indexes from the journal");
+        }
+        go_on(watch, next)?;
+    }
+    Ok(Some(applied))
+}

@@ -1,0 +1,133 @@
+//! A backup from the files of a node that may be running. Neither its lock nor its store is touched: a base never changes, and
+//! the journal only grows above it. What does not prove itself is not handed on.
+
+use super::{Backup, BackupError, MAGIC, refused};
+use crate::base::{Base, Shelf};
+use crate::error::LedgerError;
+use crate::folder::{self, journal_folder};
+use crate::record::{self, CommitRecord, front, read_body};
+use crate::tip::Tip;
+use crate::tools::link::{Link, Proof};
+use crate::tools::{ArchiveWriter, ArchivedBlock, Progress, Stage, ToolError, tell};
+use crate::transfer::Proving;
+use quorate_journal::{self as journal, Entry, FsDisk, Owner, Position, Survey};
+use quorate_types::codec::encode;
+use quorate_types::genesis::GenesisState;
+use quorate_types::{ChainId, Height};
+use std::io::Write;
+use std::path::Path;
+use std::sync::Arc;
+
+/// How often the journal's end is looked for: a record that is being written looks damaged for a moment.
+const LOOKS: usize = 16;
+
+/// Writes a backup of the ledger in a data folder.
+///
+/// # Errors
+/// When something of it is damaged; those of the sink, which holds no backup then.
+pub fn create_backup(
+    data: &Path,
+    genesis: &GenesisState,
+    mut sink: impl Write,
+    progress: &mut dyn Progress,
+) -> Result<Backup, BackupError> {
+    let (chain, folder) = (genesis.chain, journal_folder(data));
+    if !folder::is_of(data, chain)? || !folder.is_dir() {
+        return Err(ToolError::NoLedger(data.to_owned()).into());
+    }
+    let shelf = Shelf::open(data, genesis)?;
+    let base = shelf.bases().pop();
+    let mut tip = match &base {
+        Some(base) => shelf.tip(base)?,
+        None if shelf.is_pruned() => return Err(shelf.no_base().into()),
+        None => Tip::genesis(genesis)?,
+    };
+    let id = base.as_ref().map(|base| base.id);
+    sink.write_all(&encode(&(MAGIC, chain, encode(&id))))?;
+    if let Some(base) = &base {
+        write_base(&shelf, base, &mut sink, progress)?;
+    }
+    let after = tip.height;
+    let mut archive = ArchiveWriter::begin(sink, chain, after.next())?;
+    let journal = look(&folder, chain).map_err(LedgerError::from)?;
+    for entry in commits(&journal, start_of(&journal, after.next())?) {
+        let (height, entry) = entry?;
+        if height > after {
+            tell(progress, Stage::Export, tip.height.0 - after.0, 0)?;
+            archive.block(&proven(&journal, &entry, chain, &mut tip)?)?;
+        }
+    }
+    archive.end()?;
+    Ok(Backup { base: id, tip: tip.height, timestamp_ms: tip.timestamp_ms, epoch: tip.epoch })
+}
+
+fn write_base(
+    shelf: &Shelf,
+    base: &Base,
+    sink: &mut impl Write,
+    progress: &mut dyn Progress,
+) -> Result<(), BackupError> {
+    let (file, mut proving, mut done) = (shelf.file(base)?, Proving::new(shelf, base.id, None), 0);
+    shelf.ends(&base.id)?;
+    while let Some(ask) = proving.wants() {
+        let answer = shelf.find(ask)?.unwrap_or_default();
+        proving = proving.take(&answer).map_err(refused)?;
+        sink.write_all(&encode(&answer))?;
+    }
+    for index in 0..base.id.ranges {
+        tell(progress, Stage::Journal, done, base.id.bytes)?;
+        let range = file.range(index)?;
+        done += range.len() as u64;
+        sink.write_all(&encode(&range))?;
+    }
+    Ok(())
+}
+
+/// The journal up to an end that is one.
+fn look(folder: &Path, chain: ChainId) -> Result<journal::Reader, journal::Error> {
+    let look = || {
+        let journal = Survey::beside_writer(Arc::new(FsDisk), folder, Owner::Chain(chain))?;
+        journal.scan(Position::start_of(journal.end().segment)).try_for_each(|entry| entry.map(drop))?;
+        Ok(journal)
+    };
+    (1..LOOKS).fold(look(), |looked, _| looked.or_else(|_| look()))
+}
+
+fn commits(
+    journal: &journal::Reader,
+    from: Position,
+) -> impl Iterator<Item = Result<(Height, Entry), LedgerError>> {
+    let commits =
+        journal.scan(from).filter(|entry| entry.as_ref().map_or(true, |entry| record::is_commit(entry.kind)));
+    commits.map(|entry| {
+        let entry = entry?;
+        Ok((front(&entry.payload, entry.position)?, entry))
+    })
+}
+
+/// The last segment that begins before a height's commit.
+fn start_of(journal: &journal::Reader, height: Height) -> Result<Position, LedgerError> {
+    for start in (journal.first().segment..=journal.end().segment).rev().map(Position::start_of) {
+        if commits(journal, start).next().transpose()?.is_some_and(|(first, _)| first <= height) {
+            return Ok(start);
+        }
+    }
+    Ok(journal.first())
+}
+
+/// The block of a commit, which must be the tip's child and becomes the tip.
+fn proven(
+    journal: &journal::Reader,
+    entry: &Entry,
+    chain: ChainId,
+    tip: &mut Tip,
+) -> Result<ArchivedBlock, BackupError> {
+    let commit = record::decode_commit(entry.kind, &entry.payload).map_err(refused)?.commit;
+    let block = read_body(journal, commit.body)?;
+    let link = Link::tip(tip);
+    *tip = tip.after(&block.header, &commit.as_ref());
+    let CommitRecord { height, result, certificate, path, .. } = commit;
+    let proof = Proof { block: &block, result: &result, path: &path, certificate: &certificate };
+    link.check(chain, &proof).map_err(|why| ToolError::Unproven { height, why })?;
+    Ok(ArchivedBlock { block, result, certificate, path })
+}

@@ -1,0 +1,109 @@
+//! A backup into an empty data folder: the base is proven as one from peers is, the blocks are executed as an archive's are.
+
+use super::{Backup, BackupError, MAGIC, refused};
+use crate::base::{BaseId, Shelf};
+use crate::error::LedgerError;
+use crate::folder::{self, journal_folder};
+use crate::options::LedgerOptions;
+use crate::tools::{Progress, Stage, ToolError, import, tell};
+use crate::transfer::{Ask, Proving, Taking};
+use crate::writer::open_watched;
+use quorate_types::ChainId;
+use quorate_types::codec::decode;
+use quorate_types::genesis::GenesisState;
+use quorate_types::proof::Pin;
+use std::io::Read;
+use std::ops::ControlFlow;
+use std::path::Path;
+
+/// Bytes of a part of a backup: more than any answer has.
+const PART_BYTES_MAX: usize = 2 * 1024 * 1024;
+
+fn array<const N: usize>(source: &mut impl Read) -> std::io::Result<[u8; N]> {
+    let mut bytes = [0; N];
+    source.read_exact(&mut bytes).map(|()| bytes)
+}
+
+fn part(source: &mut impl Read) -> Result<Vec<u8>, BackupError> {
+    let length = u32::from_le_bytes(array(source)?) as usize;
+    if length > PART_BYTES_MAX {
+        return Err(refused(format!("a part has {length} bytes, which no backup's has")));
+    }
+    let mut bytes = vec![0; length];
+    source.read_exact(&mut bytes)?;
+    Ok(bytes)
+}
+
+/// Makes the ledger of a backup in `data`, where there is none. With `trust`, a block of that epoch must be in it (R57).
+///
+/// # Errors
+/// Says what does not hold. What is in `data` is of no use then.
+pub fn restore_backup(
+    data: &Path,
+    genesis: &GenesisState,
+    mut source: impl Read,
+    trust: Option<Pin>,
+    progress: &mut dyn Progress,
+) -> Result<Backup, BackupError> {
+    if journal_folder(data).exists() {
+        return Err(refused(format!("there is a ledger in {}", data.display())));
+    }
+    if array(&mut source)? != MAGIC {
+        return Err(refused("this is no backup of Quorate"));
+    }
+    let found = ChainId(array(&mut source)?);
+    if found != genesis.chain {
+        return Err(refused(format!(
+            "it is of the chain {found}, the genesis document of {}",
+            genesis.chain
+        )));
+    }
+    let base: Option<BaseId> = decode(&part(&mut source)?).map_err(refused)?;
+    if let Some(id) = base {
+        let mut done = 0;
+        plant(data, genesis, id, |_| {
+            tell(progress, Stage::Archive, done.min(id.bytes), id.bytes)?;
+            part(&mut source).inspect(|part| done += part.len() as u64)
+        })?;
+    }
+    let mut opened =
+        open_watched(data, genesis, &LedgerOptions::default(), &mut |_| progress.at(Stage::Rebuild, 0, 0))?;
+    import(&mut opened.ledger, source, 0, progress)?;
+    let tip = opened.ledger.tip();
+    if let Some(pin) = trust {
+        let last = tip.certificate.as_ref().map(|last| last.epoch).unwrap_or_default();
+        if last < pin.epoch {
+            return Err(refused(format!(
+                "it ends in epoch {last}, so the validators of epoch {} cannot vouch for it",
+                pin.epoch
+            )));
+        }
+        if opened.reader.validators_of(pin.epoch)?.map(|set| set.hash()) != Some(pin.set) {
+            return Err(refused(format!("it has other validators than {pin}")));
+        }
+    }
+    Ok(Backup { base, tip: tip.height, timestamp_ms: tip.timestamp_ms, epoch: tip.epoch })
+}
+
+/// A new ledger in `data` begins at a base, which one source proves and sends.
+pub(in crate::tools) fn plant(
+    data: &Path,
+    genesis: &GenesisState,
+    id: BaseId,
+    mut answer: impl FnMut(Ask) -> Result<Vec<u8>, BackupError>,
+) -> Result<(), BackupError> {
+    let journal = journal_folder(data);
+    std::fs::create_dir_all(&journal)
+        .map_err(|source| ToolError::from(LedgerError::Io { path: journal, source }))?;
+    folder::claim(data, genesis.chain)?;
+    let (shelf, pace) = (Shelf::open(data, genesis)?, &mut || ControlFlow::Continue(()));
+    let mut proving = Proving::new(&shelf, id, None);
+    while let Some(ask) = proving.wants() {
+        proving = proving.take(&answer(ask)?).map_err(refused)?;
+    }
+    let mut taking = Taking::begin(&shelf, proving, 0, pace)?;
+    for index in 0..id.ranges {
+        taking.take(index, &answer(Ask::Range(id.height, index))?)?.map_err(refused)?;
+    }
+    Ok(taking.finish(true, pace)?)
+}

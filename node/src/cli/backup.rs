@@ -1,0 +1,211 @@
+//! `quorate backup`.
+
+use super::ledger::{Meter, bytes, explain, genesis_state};
+use crate::error::NodeError;
+use crate::files::{folder_of, write_new};
+use crate::output::{Output, quoted, table};
+use clap::{Args, Subcommand};
+use flate2::Compression;
+use flate2::bufread::MultiGzDecoder;
+use flate2::write::GzEncoder;
+use quorate_ledger::GenesisState;
+use quorate_ledger::tools::{ARCHIVE_MAGIC, Backup, BackupError, ToolError, create_backup, restore_backup};
+use quorate_types::proof::Pin;
+use serde_json::json;
+use std::fs::{self, File};
+use std::io::{self, BufRead, BufReader, BufWriter, ErrorKind, IsTerminal, Read, Write};
+use std::path::{Path, PathBuf};
+use tempfile::TempDir;
+
+/// The first byte of a gzip stream.
+const GZIP: u8 = 0x1f;
+/// What a ledger is in a data folder, in the order in which it is put there: the store can be made from the others.
+const LEDGER: [&str; 3] = ["chain", "journal/chain", "state"];
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum BackupCommand {
+    /// Write the newest base with its proofs, and the blocks above it, as one gzip stream. The node may be running.
+    ///
+    /// No key is in it, and no block below the base: `quorate ledger export` writes those.
+    Create {
+        /// The node's folder.
+        #[arg(long, env = "QUORATE_HOME", value_name = "DIR")]
+        home: PathBuf,
+        /// The backup to write, or `-` for standard output. An existing file is never overwritten.
+        #[arg(long, value_name = "FILE|-")]
+        to: PathBuf,
+    },
+    /// Check a backup by restoring it into a temporary folder.
+    Verify {
+        #[command(flatten)]
+        source: Source,
+        /// The chain's genesis document.
+        #[arg(long, value_name = "FILE")]
+        genesis: PathBuf,
+        /// Where there is room for a ledger [default: the system's temporary folder].
+        #[arg(long, value_name = "DIR")]
+        scratch: Option<PathBuf>,
+    },
+    /// Make a node's ledger from a backup. A validator gets new keys afterwards.
+    Restore {
+        #[command(flatten)]
+        source: Source,
+        /// The node's folder, with genesis.json and without a ledger.
+        #[arg(long, env = "QUORATE_HOME", value_name = "DIR")]
+        home: PathBuf,
+    },
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Source {
+    /// The backup to read, or `-` for standard input.
+    #[arg(long, value_name = "FILE|-")]
+    from: PathBuf,
+    /// Refuse a backup unless these validators have signed a block of it: for one that others could have changed.
+    #[arg(long, value_name = "EPOCH:HASH")]
+    trust: Option<Pin>,
+}
+
+pub(crate) fn run(command: &BackupCommand, output: Output) -> Result<(), NodeError> {
+    let (path, backup, last) = match command {
+        BackupCommand::Create { home, to } => {
+            let genesis = quoted(&home.join("genesis.json"));
+            let next = format!("quorate backup verify --from {} --genesis {genesis}", quoted(to));
+            (to, create(home, to, output)?, ("next", next))
+        }
+        BackupCommand::Verify { source, genesis, scratch } => {
+            let scratch = scratch.clone().unwrap_or_else(std::env::temp_dir);
+            let (backup, _) = source.restore(&genesis_state(genesis)?, &scratch, output)?;
+            (
+                &source.from,
+                backup,
+                ("verdict", "whole: it was restored, and has the certified state".to_owned()),
+            )
+        }
+        BackupCommand::Restore { source, home } => {
+            let next = format!(
+                "a validator needs new keys, as no backup knows what the old ones have signed since:\n\
+                 quorate validator renew --home {} --key ACCOUNT_KEY --rpc ANOTHER_NODE\nthen start the node",
+                quoted(home)
+            );
+            (&source.from, restore(source, home, output)?, ("next", next))
+        }
+    };
+    let Backup { base, tip, timestamp_ms, epoch } = backup;
+    let blocks = tip.0 - base.map_or(0, |base| base.height.0);
+    let text = table(&[
+        ("backup", path.display().to_string()),
+        (
+            "base",
+            base.map_or_else(
+                || "none yet".to_owned(),
+                |base| format!("at height {}, {}", base.height, bytes(base.bytes)),
+            ),
+        ),
+        ("blocks", format!("{blocks}, up to height {tip} of {}, in epoch {epoch}", timestamp_ms.utc())),
+        last,
+    ]);
+    if matches!(command, BackupCommand::Create { .. }) && is_piped(path) {
+        output.progress(text.trim_end());
+        return Ok(());
+    }
+    let json = json!({
+        "backup": path.to_string_lossy(), "base_height": base.map(|base| base.height), "blocks": blocks, "height": tip,
+        "timestamp_ms": timestamp_ms, "epoch": epoch,
+    });
+    output.answer(&text, &json)
+}
+
+fn is_piped(path: &Path) -> bool {
+    path.as_os_str() == "-"
+}
+
+fn create(home: &Path, to: &Path, output: Output) -> Result<Backup, NodeError> {
+    let (genesis, mut meter) = (genesis_state(&home.join("genesis.json"))?, Meter::new(output)?);
+    let mut write = |sink: &mut dyn Write| {
+        let mut packed = GzEncoder::new(BufWriter::new(sink), Compression::fast());
+        let made = create_backup(&home.join("data"), &genesis, &mut packed, &mut meter);
+        meter.clear();
+        let made = made.and_then(|made| Ok(packed.finish()?.flush().map(|()| made)?));
+        made.map_err(|error| match error {
+            BackupError::Io(error) => NodeError::file("write", to)(error),
+            BackupError::Tool(error) => explain(*error),
+            other => NodeError::LedgerDamaged(format!("{other}; run `quorate ledger verify`")),
+        })
+    };
+    if is_piped(to) {
+        if io::stdout().is_terminal() {
+            return Err(NodeError::Usage(
+                "a backup is not for a terminal: name a file, or pipe it".to_owned(),
+            ));
+        }
+        return write(&mut io::stdout().lock());
+    }
+    write_new(to, |file| write(file))
+}
+
+fn restore(source: &Source, home: &Path, output: Output) -> Result<Backup, NodeError> {
+    let (genesis, data) = (genesis_state(&home.join("genesis.json"))?, home.join("data"));
+    if LEDGER[1..].iter().any(|part| data.join(part).exists()) {
+        let why = "a ledger is there. Stop the node and move journal/chain and state aside; leave the rest where it is";
+        return Err(NodeError::in_file(&data, why.to_owned()));
+    }
+    fs::create_dir_all(data.join("journal")).map_err(NodeError::file("make", &data))?;
+    let (backup, scratch) = source.restore(&genesis, &data, output)?;
+    for part in LEDGER {
+        let to = data.join(part);
+        let moved =
+            fs::rename(scratch.path().join(part), &to).and_then(|()| File::open(folder_of(&to))?.sync_all());
+        moved.map_err(NodeError::file("make", &to))?;
+    }
+    Ok(backup)
+}
+
+impl Source {
+    /// Somebody may have unpacked it.
+    fn open(&self) -> Result<Box<dyn Read>, NodeError> {
+        let raw: Box<dyn Read> = match is_piped(&self.from) {
+            true => Box::new(io::stdin()),
+            false => Box::new(File::open(&self.from).map_err(NodeError::file("open", &self.from))?),
+        };
+        let mut raw = BufReader::new(raw);
+        match raw.fill_buf().map_err(NodeError::file("read", &self.from))? {
+            [GZIP, ..] => Ok(Box::new(BufReader::new(MultiGzDecoder::new(raw)))),
+            start if start.starts_with(ARCHIVE_MAGIC) => Err(NodeError::in_file(
+                &self.from,
+                "this is an archive of blocks: quorate ledger import takes it".to_owned(),
+            )),
+            _ => Ok(Box::new(raw)),
+        }
+    }
+
+    /// Into a new data folder within another, which goes when it is dropped.
+    fn restore(
+        &self,
+        genesis: &GenesisState,
+        within: &Path,
+        output: Output,
+    ) -> Result<(Backup, TempDir), NodeError> {
+        let (source, mut meter) = (self.open()?, Meter::new(output)?);
+        let scratch =
+            TempDir::with_prefix_in("restoring-", within).map_err(NodeError::file("write into", within))?;
+        let restored = restore_backup(scratch.path(), genesis, source, self.trust, &mut meter);
+        meter.clear();
+        let why = match restored {
+            Ok(backup) => return Ok((backup, scratch)),
+            Err(BackupError::Tool(error))
+                if matches!(*error, ToolError::Ledger(_) | ToolError::Interrupted) =>
+            {
+                return Err(explain(*error));
+            }
+            Err(BackupError::Io(error)) if error.kind() == ErrorKind::UnexpectedEof => {
+                "it is cut short".to_owned()
+            }
+            Err(error) => error.to_string(),
+        };
+        Err(NodeError::in_file(
+            &self.from,
+            format!("{why}. Nothing was restored; any member's backup of this chain will do"),
+        ))
+    }
+}

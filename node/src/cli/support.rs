@@ -1,0 +1,159 @@
+//! `quorate support-bundle`.
+
+use super::query::NodeAddress;
+use super::why;
+use crate::VERSION;
+use crate::clock::now;
+use crate::error::NodeError;
+use crate::files::{read_text, write_new};
+use crate::output::{Output, table};
+use clap::Args;
+use flate2::Compression;
+use flate2::write::GzEncoder;
+use quorate_journal::{Disk, FsDisk};
+use quorate_rpc_client::{Client, ClientError};
+use serde_json::{Value, json};
+use std::fs::{self, File};
+use std::io::{self, Read, Seek, SeekFrom};
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+/// Of the log's end.
+const LOG_BYTES: u64 = 1024 * 1024;
+/// The same where systemd has the log.
+const LOG_LINES: &str = "--lines=5000";
+/// Settings whose text is shown. Numbers and switches always are; all else may name hosts, files or secrets.
+const SHOWN: [&str; 5] = ["name", "index", "log", "retain_time", "trust"];
+/// Calls whose answers go in.
+const CALLS: [&str; 4] = ["status", "sync", "net_info", "consensus_state"];
+
+/// Pack what helps to find a fault: versions, settings, the end of the log, metrics, and what `why` says.
+///
+/// No key, token or ledger is read. The log and `why` name peers and their addresses: look into it before you hand it on. What
+/// cannot be had is left out, so it works for a node that is down, too.
+#[derive(Debug, Args)]
+pub(crate) struct SupportArgs {
+    /// The node's folder.
+    #[arg(long, env = "QUORATE_HOME", value_name = "DIR")]
+    home: PathBuf,
+    /// The file to write. An existing one is never overwritten.
+    #[arg(long, value_name = "FILE", default_value = "quorate-support.tar.gz")]
+    out: PathBuf,
+    /// The node's log [default: HOME/node.log, else systemd's journal of the unit quorate].
+    #[arg(long, value_name = "FILE")]
+    log_file: Option<PathBuf>,
+    #[command(flatten)]
+    node: NodeAddress,
+}
+
+/// A file's name, and its text or why there is none.
+type Part = (String, Result<String, String>);
+
+pub(crate) fn run(args: &SupportArgs, output: Output) -> Result<(), NodeError> {
+    fs::read_dir(&args.home).map_err(NodeError::file("read", &args.home))?;
+    let settings = read_text(&args.home.join("config.toml")).map_err(|error| error.to_string());
+    let mut parts: Vec<Part> = vec![
+        ("versions.txt".into(), Ok(versions(&args.home))),
+        ("config.toml".into(), settings.and_then(|text| redacted(&text))),
+        ("log.txt".into(), log(args).map_err(|error| format!("{error}; name the log with --log-file"))),
+    ];
+    parts.extend(of_node(&args.node.client()?));
+    let mut files: Vec<_> =
+        parts.iter().filter_map(|(name, text)| Some((&**name, text.clone().ok()?))).collect();
+    let missing = parts.iter().filter_map(|(name, text)| Some(format!("{name}: {}", text.as_ref().err()?)));
+    let missing: Vec<_> = missing.collect();
+    files.extend((!missing.is_empty()).then(|| ("missing.txt", missing.join("\n") + "\n")));
+    write_new(&args.out, |file| pack(&files, file).map_err(NodeError::file("write", &args.out)))?;
+    let names: Vec<_> = files.iter().map(|(name, _)| *name).collect();
+    let mut rows = vec![("bundle", args.out.display().to_string()), ("holds", names.join(", "))];
+    rows.extend(missing.iter().map(|why| ("lacks", why.clone())));
+    rows.push(("next", "look into it before you hand it on: it names peers and their addresses".to_owned()));
+    output.answer(
+        &table(&rows),
+        &json!({ "bundle": args.out.to_string_lossy(), "files": names, "missing": missing }),
+    )
+}
+
+fn versions(home: &Path) -> String {
+    let line =
+        |path: &Path| read_text(path).map_or_else(|error| error.to_string(), |text| text.trim().to_owned());
+    let free = FsDisk.free_bytes(&home.join("data"));
+    table(&[
+        ("time", now().utc()),
+        ("program", format!("quorate {VERSION}, {}", std::env::consts::ARCH)),
+        ("kernel", line(Path::new("/proc/sys/kernel/osrelease"))),
+        ("load", line(Path::new("/proc/loadavg"))),
+        ("folder", line(&home.join("data/chain"))),
+        ("disk", free.map_or_else(|error| error.to_string(), |bytes| format!("{bytes} bytes free"))),
+    ])
+}
+
+/// Without comments; a parser's message would quote the file.
+fn redacted(settings: &str) -> Result<String, String> {
+    let mut settings: toml::Table = settings.parse().map_err(|_| "it is not TOML".to_owned())?;
+    for (key, value) in &mut settings {
+        if !(value.is_integer() || value.is_bool() || value.is_str() && SHOWN.contains(&key.as_str())) {
+            *value = "redacted".into();
+        }
+    }
+    Ok(settings.to_string())
+}
+
+fn log(args: &SupportArgs) -> io::Result<String> {
+    let mut end = Vec::new();
+    if let Some(path) =
+        args.log_file.clone().or(Some(args.home.join("node.log")).filter(|path| path.exists()))
+    {
+        let mut file = File::open(path)?;
+        file.seek(SeekFrom::Start(file.metadata()?.len().saturating_sub(LOG_BYTES)))?;
+        file.take(LOG_BYTES).read_to_end(&mut end)?;
+    } else if let Ok(said) =
+        Command::new("journalctl").args(["--unit=quorate", "--quiet", "--output=cat", LOG_LINES]).output()
+    {
+        end = said.stdout;
+    }
+    if end.is_empty() {
+        Err(io::Error::other("none was found"))
+    } else {
+        Ok(String::from_utf8_lossy(&end).into_owned())
+    }
+}
+
+fn of_node(node: &Client) -> Vec<Part> {
+    let mut parts = vec![("why.txt".to_owned(), node.health().map(|health| why::words(&health) + "\n"))];
+    // Each further question would wait as long.
+    if !matches!(parts[0].1, Err(ClientError::Unreachable { .. })) {
+        parts.push(("metrics.txt".to_owned(), node.metrics()));
+        let call = |method| node.call::<Value>(method, &json!({})).map(|answer| format!("{answer:#}\n"));
+        parts.extend(CALLS.map(|method| (format!("{method}.json"), call(method))));
+    }
+    parts.into_iter().map(|(name, text)| (name, text.map_err(|error| error.to_string()))).collect()
+}
+
+fn pack(files: &[(&str, String)], into: &mut File) -> io::Result<()> {
+    let mut tar = tar::Builder::new(GzEncoder::new(into, Compression::default()));
+    for (name, text) in files {
+        let mut header = tar::Header::new_ustar();
+        header.set_size(text.len() as u64);
+        header.set_mode(0o644);
+        header.set_mtime(now().0 / 1_000);
+        tar.append_data(&mut header, format!("quorate-support/{name}"), text.as_bytes())?;
+    }
+    tar.into_inner()?.finish().map(drop)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_what_is_known_to_be_harmless_is_shown() {
+        let settings = "# secret\nname = 'a'\ncache_bytes = 5\npeers = ['k@secret:1']\nnew = 'secret'\n[log]\nx = 'secret'";
+        let shown = redacted(settings).unwrap();
+        assert!(
+            !shown.contains("secret") && shown.contains("name = \"a\"") && shown.contains("cache_bytes = 5"),
+            "{shown}"
+        );
+        assert!(!redacted("token = secret").unwrap_err().contains("secret"));
+    }
+}

@@ -1,0 +1,52 @@
+//! A thread's share of the processor, and its end. It goes by the thread's own time: by the clock, a busy machine would make it
+//! rest for having waited, and bases would fall behind just when the disk fills fastest.
+
+use rustix::time::{ClockId, clock_gettime};
+use std::ops::ControlFlow;
+use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
+use std::time::Duration;
+
+/// Work between two rests.
+const SLICE: Duration = Duration::from_millis(1);
+/// A rest is so many times as long: an eighth of a core.
+const RESTS: u32 = 7;
+
+pub(super) struct Rest {
+    stop: Receiver<()>,
+    /// The thread's time at the last rest.
+    worked: Duration,
+}
+
+fn worked() -> Duration {
+    clock_gettime(ClockId::ThreadCPUTime).try_into().unwrap_or_default()
+}
+
+impl Rest {
+    /// All rests end the work once the sender is dropped.
+    pub(super) fn new() -> (Sender<()>, Self) {
+        let (running, stop) = channel();
+        (running, Self { stop, worked: Duration::ZERO })
+    }
+
+    fn wait(&self, time: Duration) -> ControlFlow<()> {
+        match self.stop.recv_timeout(time) {
+            Err(RecvTimeoutError::Timeout) => ControlFlow::Continue(()),
+            _ => ControlFlow::Break(()),
+        }
+    }
+
+    /// For work that the node waits for.
+    pub(super) fn none(&self) -> ControlFlow<()> {
+        self.wait(Duration::ZERO)
+    }
+
+    pub(super) fn sleep(&mut self, time: Duration) -> ControlFlow<()> {
+        self.worked = worked();
+        self.wait(time)
+    }
+
+    pub(super) fn share(&mut self) -> ControlFlow<()> {
+        let since = worked().saturating_sub(self.worked);
+        if since < SLICE { ControlFlow::Continue(()) } else { self.sleep(since.min(100 * SLICE) * RESTS) }
+    }
+}

@@ -1,0 +1,55 @@
+//! Which blocks the node keeps, and how far it has caught up.
+
+use super::{Api, now};
+use crate::errors::ApiError;
+use quorate_ledger::{Reader, Work};
+use quorate_rpc_types::node::Trust;
+use quorate_rpc_types::sync::{BaseView, Searched, SyncView, WorkView};
+use quorate_types::Height;
+
+/// The first block of a node that does not have all.
+pub(crate) fn pruned_below(reader: &Reader) -> Option<Height> {
+    reader.shelf().is_pruned().then(|| reader.first_block())
+}
+
+impl Api {
+    pub(crate) fn sync(&self) -> SyncView {
+        let (status, node, height) = (self.view.reader.shelf().status(), self.node(), self.height());
+        let (blocks_per_s, highest) = (self.recent.blocks_per_s(height, now()), node.highest.max(height));
+        let work = |work: Work| WorkView {
+            task: work.task.name().to_owned(),
+            height: work.height,
+            done_bytes: work.done,
+            total_bytes: work.total,
+            bytes_per_s: work.rate(),
+            seconds_left: work.left().map(|left| left.as_secs()),
+        };
+        let bases = status.bases.iter();
+        SyncView {
+            first_block: self.view.reader.first_block(),
+            height,
+            highest,
+            blocks_per_s,
+            seconds_left: (highest.0 - height.0).checked_div(blocks_per_s).filter(|_| node.catching_up),
+            bases: bases
+                .map(|(id, damage)| BaseView {
+                    height: id.height,
+                    bytes: id.bytes,
+                    damaged: damage.is_some(),
+                })
+                .collect(),
+            work: status.work.map(work),
+            waits: status.waits,
+            blamed: status.blamed,
+            trust: Trust::Node,
+        }
+    }
+
+    /// Adds from which height on a search has looked.
+    pub(crate) async fn searched<T>(
+        self,
+        search: impl Future<Output = Result<T, ApiError>>,
+    ) -> Result<Searched<T>, ApiError> {
+        Ok(Searched { found: search.await?, first_block: pruned_below(&self.view.reader) })
+    }
+}

@@ -1,0 +1,101 @@
+//! A chain whose state grows and shrinks, and whose validators change.
+
+use crate::sim::Random;
+use quorate_journal::MemDisk;
+use quorate_ledger::fixture::{block_by, commit};
+use quorate_ledger::{CommittedBlock, GenesisState, Ledger, LedgerOptions, MemoryStore, Reader};
+use quorate_types::codec::Bytes;
+use quorate_types::crypto::SecretKey;
+use quorate_types::instruction::fixture::change_seat;
+use quorate_types::parameters::Parameters;
+use quorate_types::proof::Pin;
+use quorate_types::state::{Account, Holding, StateKey, StateValue};
+use quorate_types::validator::fixture::validator_set;
+use quorate_types::{AccountId, Amount, AssetId, ChainId, Height, Instruction, TimestampMs};
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::sync::Arc;
+
+const CHAIN: ChainId = ChainId([7; 32]);
+
+/// What all machines must agree with.
+#[derive(Debug)]
+pub struct Chain {
+    /// The same for all seeds.
+    pub genesis: Arc<GenesisState>,
+    /// Of an archive that keeps every state, too.
+    pub reader: Reader,
+    blocks: Vec<Arc<CommittedBlock>>,
+}
+
+fn sender() -> SecretKey {
+    SecretKey::from_seed(&[1; 32])
+}
+
+fn genesis() -> GenesisState {
+    let account = |balance| StateValue::Account(Account { balance: Amount(balance), ..Account::default() });
+    let mut entries: BTreeMap<_, _> =
+        (0..40).map(|id| (StateKey::Account(AccountId([id; 32])), account(5))).collect();
+    entries.insert(StateKey::Account(sender().public().into()), account(1_000_000));
+    let held = StateValue::Balance(Holding { amount: Amount(9), frozen: false });
+    entries.insert(StateKey::Balance(AccountId([255; 32]), AssetId([3; 32])), held);
+    GenesisState::new(CHAIN, TimestampMs(1), validator_set(4), Parameters::default(), entries)
+}
+
+fn instruction(ledger: &Ledger, random: &mut Random, changes_seats: bool) -> Instruction {
+    let (tip, namespace) = (ledger.tip(), sender().public().into());
+    let (seats, key) = (tip.validators.quorum().n() as u16, Bytes::new(vec![random.below(6) as u8]).unwrap());
+    match random.below(30) {
+        0 if changes_seats && seats < 8 => {
+            change_seat(CHAIN, &tip.validators, None, Some((seats, seats)), tip.timestamp_ms)
+        }
+        0..10 => Instruction::PutData {
+            namespace,
+            key,
+            value: Bytes::new(vec![7; random.below(900) as usize]).unwrap(),
+        },
+        10..15 => Instruction::DeleteData { namespace, key },
+        _ => {
+            let to = AccountId([random.below(120) as u8; 32]);
+            Instruction::Transfer { to, asset: AssetId::NATIVE, amount: Amount(1), memo: Bytes::default() }
+        }
+    }
+}
+
+impl Chain {
+    /// So many blocks.
+    pub const HEIGHT: u64 = 120;
+
+    /// Without changes of seats it is what the keys of genesis alone can sign.
+    #[must_use]
+    pub fn new(seed: u64, changes_seats: bool) -> Self {
+        let (genesis, mut random) = (Arc::new(genesis()), Random::new(seed));
+        let options = LedgerOptions { background: false, retain_states: 1_000, ..LedgerOptions::default() };
+        let opened = options.open_with(
+            Arc::new(MemDisk::new(0)),
+            Path::new("chain"),
+            Box::new(MemoryStore::default()),
+            &genesis,
+        );
+        let mut ledger = opened.unwrap().ledger;
+        let blocks = (0..Self::HEIGHT).map(|_| {
+            let block = block_by(&ledger, &sender(), instruction(&ledger, &mut random, changes_seats));
+            let signers: Vec<_> = (0..ledger.tip().validators.quorum().q() as u16).collect();
+            commit(&mut ledger, &block, &signers).unwrap()
+        });
+        Self { blocks: blocks.collect(), genesis, reader: ledger.reader() }
+    }
+
+    /// From height 1 on.
+    #[must_use]
+    pub fn block(&self, height: u64) -> &Arc<CommittedBlock> {
+        &self.blocks[height as usize - 1]
+    }
+
+    /// What a member says of the epoch of a block.
+    #[must_use]
+    pub fn pin(&self, height: u64) -> Pin {
+        let (epoch, set) = self.reader.validators_at(Height(height)).unwrap().unwrap();
+        Pin { epoch, set: set.hash() }
+    }
+}

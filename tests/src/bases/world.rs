@@ -1,0 +1,272 @@
+//! Four machines that all prune, and what a seed does to them. After each blow all must come back to the tip, whole.
+
+use super::chain::Chain;
+use super::machine::{BASES, Machine, rot};
+use super::sources::{Lie, Source, go_on, transfer};
+use crate::sim::Random;
+use quorate_journal::{Disk, PowerLoss};
+use quorate_ledger::transfer::{Ask, Need};
+use quorate_ledger::{BaseId, Lack, LedgerError, Reader, Shelf};
+use quorate_types::{Epoch, Height};
+use std::collections::BTreeMap;
+use std::path::Path;
+
+/// How often each thing has happened.
+pub type Tally = BTreeMap<&'static str, u64>;
+
+struct World<'a> {
+    chain: &'a Chain,
+    /// Has the keys of genesis, and a chain of its own.
+    thief: &'a Reader,
+    random: Random,
+    /// Whoever is worked on is taken out.
+    machines: Vec<Machine<'a>>,
+    height: u64,
+    bases: BTreeMap<Height, BaseId>,
+    tally: &'a mut Tally,
+}
+
+/// Plays a seed.
+pub fn run(chain: &Chain, thief: &Reader, seed: u64, tally: &mut Tally) {
+    let mut random = Random::new(seed);
+    let machines = (0..4).map(|_| Machine::new(chain, Some(random.between(1, 30)))).collect();
+    let mut world = World { chain, thief, random, machines, height: 0, bases: BTreeMap::new(), tally };
+    world.advance(30);
+    while world.height < Chain::HEIGHT {
+        let mut one = world.machines.remove(world.random.below(4) as usize);
+        world.strike(&mut one);
+        world.heal(&mut one);
+        world.machines.push(one);
+        if world.random.chance(15) {
+            world.damage_all_stores();
+        }
+    }
+    world.machines.iter_mut().for_each(Machine::verify);
+}
+
+impl<'a> World<'a> {
+    fn count(&mut self, what: &'static str) {
+        *self.tally.entry(what).or_default() += 1;
+    }
+
+    fn advance(&mut self, blocks: u64) {
+        self.height = Chain::HEIGHT.min(self.height + blocks);
+        self.machines.iter_mut().for_each(|machine| machine.advance(self.height).unwrap());
+    }
+
+    fn loss(&mut self) -> PowerLoss {
+        let seed = self.random.next();
+        [PowerLoss::Drop, PowerLoss::Keep, PowerLoss::Tear { seed }, PowerLoss::Tear { seed }]
+            [seed as usize % 4]
+    }
+
+    fn strike(&mut self, one: &mut Machine<'a>) {
+        let (blow, blocks) = (self.random.below(7), self.random.between(1, 12));
+        self.advance(if blow == 0 { 35 } else { blocks });
+        match blow {
+            0 => self.count("long absences"),
+            1 => {
+                *one = Machine::new(self.chain, one.upkeep.retain_blocks);
+                self.count("wiped disks");
+            }
+            2 => {
+                one.damage_store(self.random.chance(50));
+                self.count("damaged stores");
+            }
+            3 => {
+                let files = [".base", ".note", ".end"].map(|kind| one.files(kind)).concat();
+                for _ in 0..self.random.between(1, 4) {
+                    one.rot(&files[self.random.below(files.len() as u64) as usize], self.random.next());
+                }
+                if self.random.chance(50) {
+                    one.damage_store(false);
+                }
+                self.count("rotten bases");
+            }
+            4 => self.lie_on_disk(one),
+            5 => {
+                one.commit_up_to(self.height).unwrap();
+                one.fill_disk(self.random.below(50_000));
+                assert!(one.keep_up(&mut go_on).err().is_none_or(|error| error.lack() == Some(Lack::Space)));
+                one.fill_disk(u64::MAX);
+                assert!(!one.shelf().is_bare(), "the last base went for space");
+                self.count("disks nearly full");
+            }
+            _ => {}
+        }
+    }
+
+    /// The disk says that it has written the next base, and has not.
+    fn lie_on_disk(&mut self, one: &mut Machine<'a>) {
+        one.commit_up_to(self.height).unwrap();
+        let (disk, known, mut has_lied) = (one.disk.clone(), one.files(".base"), false);
+        let _ = one.keep_up(&mut || {
+            for path in disk.list(Path::new(BASES)).unwrap().iter().map(|name| Path::new(BASES).join(name)) {
+                // Its head is written last.
+                let is_written = || disk.contents(&path).unwrap().first() == Some(&0);
+                if !has_lied && path.extension().unwrap() == "base" && !known.contains(&path) && is_written()
+                {
+                    rot(&disk, &path, 60);
+                    has_lied = true;
+                }
+            }
+            go_on()
+        });
+        let new = one.shelf().status().bases.into_iter().rfind(|(id, _)| id.height.0 <= self.height);
+        assert!(new.is_none_or(|(_, damage)| damage.is_none()), "a base counts that was never whole");
+        self.count(if has_lied { "lying disks" } else { "quiet turns" });
+    }
+
+    /// Perhaps each has another byte of all its bases damaged as well: then no ledger opens, and they mend each other.
+    fn damage_all_stores(&mut self) {
+        let with_bases = self.random.chance(50);
+        for (place, machine) in (0..).zip(&mut self.machines) {
+            machine.damage_store(false);
+            machine
+                .files(".base")
+                .iter()
+                .filter(|_| with_bases)
+                .for_each(|path| machine.rot(path, 100 + 1_500 * place));
+        }
+        for place in 0..4 {
+            let mut one = self.machines.remove(place);
+            if one.start().is_err() {
+                assert!(with_bases, "its own base is enough");
+                let mut sources: Vec<_> = self.machines.iter().map(Machine::source).collect();
+                assert!(transfer(&one.shelf(), Need::Mend(None), None, &mut sources).unwrap().is_some());
+                one.start().unwrap();
+            }
+            self.machines.insert(place, one);
+        }
+        for _ in 0..4 {
+            let mut one = self.machines.remove(0);
+            self.heal(&mut one);
+            self.machines.push(one);
+        }
+        self.count("all stores damaged at once");
+    }
+
+    /// The first tries may lose their power at any write, and their sources.
+    fn heal(&mut self, one: &mut Machine<'a>) {
+        for attempt in 0.. {
+            assert!(
+                attempt < 12,
+                "it does not come back: {:?}",
+                one.reader().map(|reader| reader.shelf().status())
+            );
+            let is_cut = attempt < 4 && self.random.chance(50);
+            one.disk.cut_power_after(is_cut.then(|| self.random.below(250)));
+            let done = self.recover(one, attempt < 4);
+            if one.disk.operate().is_err() {
+                one.stop(self.loss());
+                self.count("losses of power");
+            } else if done.unwrap_or_else(|error| panic!("it fails on a sound disk: {error}")) {
+                break;
+            }
+        }
+        one.disk.cut_power_after(None);
+        one.check();
+        for (id, _) in one.reader().unwrap().shelf().status().bases {
+            assert_eq!(*self.bases.entry(id.height).or_insert(id), id, "nodes have different bases");
+            let near = self.bases.range(Height(id.height.0.saturating_sub(2))..=Height(id.height.0 + 2));
+            assert_eq!(near.count(), 1, "nodes have bases at different heights");
+        }
+    }
+
+    /// What a node's thread does; whether it is at the tip and whole.
+    fn recover(&mut self, one: &mut Machine<'a>, is_hard: bool) -> Result<bool, LedgerError> {
+        if let Err(error) = one.start() {
+            let shelf = one.shelf();
+            self.count("ledgers that did not open");
+            return if shelf.is_bare() {
+                self.take(&shelf, Need::Mend(None), is_hard).map(|_| false)
+            } else {
+                Err(error)
+            };
+        }
+        let reader = one.reader().unwrap();
+        let tip = reader.tip().height;
+        if self.machines.iter().all(|other| other.reader().unwrap().first_block() > tip.next()) {
+            let need = if self.random.chance(50) && is_hard { Need::Behind(tip) } else { Need::Stuck(tip) };
+            if self.take(reader.shelf(), need, is_hard)? {
+                one.stop(self.loss());
+                self.count("state transfers");
+            }
+            return Ok(false);
+        }
+        one.commit_up_to(self.height)?;
+        let need = Need::Mend(Some(reader.tip().height));
+        while (!one.scrub() || reader.shelf().is_bare()) && self.take(reader.shelf(), need, is_hard)? {
+            self.count("bases mended");
+        }
+        one.advance(self.height)?;
+        let is_whole = one.scrub() && !reader.shelf().is_bare();
+        if !is_whole && !is_hard {
+            self.drop_unmendable(one);
+        }
+        Ok(is_whole)
+    }
+
+    /// A damaged base that the others do not have would go when two newer ones are made; the story does not wait for that.
+    fn drop_unmendable(&self, one: &mut Machine<'a>) {
+        for (id, _) in
+            one.reader().unwrap().shelf().status().bases.into_iter().filter(|(_, damage)| damage.is_some())
+        {
+            let has_it = |other: &Machine<'_>| other.shelf().status().bases.contains(&(id, None));
+            assert!(!self.machines.iter().any(has_it), "a base is not mended");
+            one.stop(PowerLoss::Keep);
+            one.disk.remove(&Path::new(BASES).join(format!("{:012}.note", id.height.0))).unwrap();
+        }
+    }
+
+    /// From the three others, of which one may lie and one may crash, while the chain goes on; and from thieves.
+    fn take(&mut self, shelf: &Shelf, need: Need, is_hard: bool) -> Result<bool, LedgerError> {
+        let (trust, thief) = (self.chain.pin(self.height), self.thief);
+        let mut sources: Vec<Source<'_>> = self.machines.iter().map(Machine::source).collect();
+        let liar = self.random.below(3) as usize;
+        if is_hard {
+            let lie = Lie::ALL[self.random.below(6) as usize].told_by(sources.remove(liar));
+            sources.insert(liar, lie);
+        }
+        let (crashes, mut left, mut honest) =
+            (is_hard && self.random.chance(30), self.random.below(12), sources.remove(2));
+        let later = if is_hard && matches!(need, Need::Behind(_) | Need::Stuck(_)) {
+            self.random.below(10)
+        } else {
+            0
+        };
+        let (later, machines) = (Chain::HEIGHT.min(self.height + later), &mut self.machines);
+        sources.push(Box::new(move |ask| {
+            left = left.saturating_sub(1);
+            if left == 0 && later > machines[0].height() {
+                machines.iter_mut().for_each(|machine| machine.advance(later).unwrap());
+            }
+            honest(ask).filter(|_| left > 0 || !crashes)
+        }));
+        // They show the true chain wherever theirs has nothing.
+        let truth = &self.chain.reader;
+        let stolen = move |ask| {
+            Some(if matches!(ask, Ask::Opening(_) | Ask::Headers(_)) { truth } else { thief }.answer(ask))
+        };
+        if trust.epoch > Epoch::ZERO {
+            sources.extend([Box::new(stolen) as Source<'_>, Box::new(stolen)]);
+        }
+        let taken = transfer(shelf, need, Some(trust), &mut sources);
+        drop(sources);
+        for (peer, why) in shelf.status().blamed.iter().filter(|_| matches!(taken, Ok(Some(_)))) {
+            let peer: usize = peer.parse().unwrap();
+            assert!(
+                peer > 2 || peer == liar && is_hard || peer == 2 && crashes,
+                "an honest source is blamed: {why}"
+            );
+        }
+        self.height = self.machines[0].height().max(self.height);
+        if self.chain.pin(self.height) != trust {
+            self.count("epochs that ended during a transfer");
+        }
+        if crashes {
+            self.count("sources that crashed");
+        }
+        taken.map(|taken| taken.is_some())
+    }
+}

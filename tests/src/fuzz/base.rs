@@ -1,0 +1,66 @@
+//! What a source of a base answers, and so what a backup holds.
+
+use crate::bases::{Chain, Machine, Source, transfer};
+use quorate_journal::PowerLoss;
+use quorate_ledger::Reader;
+use quorate_ledger::transfer::{Ask, Need};
+use quorate_types::Height;
+use quorate_types::codec::{decode, encode};
+use std::collections::BTreeMap;
+use std::sync::LazyLock;
+
+/// Low heights make short answers.
+const BASE_BELOW: u64 = 13;
+const TRUSTED: u64 = 20;
+
+static CHAIN: LazyLock<Chain> = LazyLock::new(|| {
+    let changes_early =
+        |chain: &Chain| chain.pin(8).epoch.0 == 1 && chain.pin(BASE_BELOW).epoch < chain.pin(TRUSTED).epoch;
+    (0..).map(|seed| Chain::new(seed, true)).find(changes_early).unwrap()
+});
+/// Its bases are of an epoch between the first and the trusted one, so that everything is asked.
+static SOURCE: LazyLock<Reader> = LazyLock::new(|| {
+    let mut source = Machine::new(&CHAIN, None);
+    source.advance(BASE_BELOW).unwrap();
+    source.commit_up_to(TRUSTED).unwrap();
+    source.reader().unwrap()
+});
+
+/// The machine, if it has taken a base.
+fn take(source: Source<'_>) -> Option<Machine<'static>> {
+    let machine = Machine::new(&CHAIN, None);
+    let trust = Some(CHAIN.pin(TRUSTED));
+    transfer(&machine.shelf(), Need::Stuck(Height::ZERO), trust, &mut [source]).unwrap().map(|_| machine)
+}
+
+pub(super) fn seeds() -> Vec<Vec<u8>> {
+    let mut first = BTreeMap::new();
+    take(Box::new(|ask| {
+        let (kind, answer) = (encode(&ask)[0], SOURCE.answer(ask));
+        first.entry(kind).or_insert_with(|| [&[kind], &answer[..]].concat());
+        Some(answer)
+    }))
+    .unwrap();
+    first.into_values().collect()
+}
+
+/// The first byte says which kind of ask gets the rest as its first answer. Whatever is taken then is the truth. As an ask, the
+/// same bytes harm no source.
+pub fn base(data: &[u8]) {
+    if let Ok(ask) = decode::<Ask>(data) {
+        drop(SOURCE.answer(ask));
+        assert!(
+            SOURCE.failure().is_none()
+                && SOURCE.shelf().status().bases.iter().all(|(_, damage)| damage.is_none())
+        );
+    }
+    let mut forged = data.split_first();
+    let source = |ask| match forged.take_if(|(kind, _)| **kind == encode(&ask)[0]) {
+        Some((_, answer)) => Some(answer.to_vec()),
+        None => Some(SOURCE.answer(ask)),
+    };
+    if let Some(mut machine) = take(Box::new(source)) {
+        machine.stop(PowerLoss::Drop);
+        machine.start().unwrap();
+    }
+}

@@ -1,0 +1,292 @@
+//! Bases, pruning, state transfer and repair on simulated disks. `QUORATE_BASE_SEEDS` asks for a campaign.
+
+#![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
+
+use quorate_journal::PowerLoss;
+use quorate_ledger::transfer::{Ask, Need};
+use quorate_ledger::{IndexLevel, Lack, LedgerError, Table};
+use quorate_tests::bases::{Chain, Lie, Machine, Source, Tally, go_on, run, transfer};
+use quorate_types::mistakes::{Mistake, make};
+use quorate_types::{Epoch, Height};
+use std::cell::Cell;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::LazyLock;
+use std::time::Duration;
+
+/// Seeds that share a chain.
+const SEEDS_A_CHAIN: u64 = 10;
+
+static CHAIN: LazyLock<Chain> = LazyLock::new(|| Chain::new(1, true));
+
+fn at(height: u64, retain_blocks: Option<u64>) -> Machine<'static> {
+    let mut machine = Machine::new(&CHAIN, retain_blocks);
+    machine.advance(height).unwrap();
+    machine
+}
+
+fn heights(machine: &Machine<'_>) -> Vec<u64> {
+    machine.shelf().status().bases.iter().map(|(id, _)| id.height.0).collect()
+}
+
+fn leap(machine: &Machine<'_>, sources: &mut [Source<'_>]) -> Result<Option<(bool, u64)>, LedgerError> {
+    let reader = machine.reader().unwrap();
+    transfer(reader.shelf(), Need::Stuck(reader.tip().height), None, sources)
+}
+
+/// The first seed that fails, and what it says.
+fn play(seeds: u64, tally: &mut Tally) -> Option<(u64, String)> {
+    (0..seeds).step_by(SEEDS_A_CHAIN as usize).find_map(|first| {
+        let (chain, forged) = (Chain::new(first, true), Chain::new(!first, false));
+        let mut thief = Machine::new(&forged, None);
+        thief.advance(40 + first % 70).unwrap();
+        (first..seeds.min(first + SEEDS_A_CHAIN)).find_map(|seed| {
+            let failed =
+                catch_unwind(AssertUnwindSafe(|| run(&chain, &thief.reader().unwrap(), seed, tally)))
+                    .err()?;
+            let said = failed.downcast_ref::<&str>().map(|said| (*said).to_owned());
+            Some((seed, said.or_else(|| failed.downcast_ref::<String>().cloned()).unwrap_or_default()))
+        })
+    })
+}
+
+#[test]
+fn r56_r57_machines_come_back_from_whatever_a_seed_does() {
+    let seeds = std::env::var("QUORATE_BASE_SEEDS").map_or(40, |seeds| seeds.parse().unwrap());
+    let mut tally = Tally::new();
+    assert_eq!(play(seeds, &mut tally), None);
+    println!("{seeds} seeds: {tally:#?}");
+    assert_eq!(tally.len(), 14, "something never happened");
+}
+
+#[test]
+fn planted_mistakes_are_found() {
+    for (mistake, shows) in [
+        (Mistake::PruneBeforeReadBack, "a base counts that was never whole"),
+        (Mistake::PruneKeptBodies, "Pruned"),
+        (Mistake::RangeWithoutProof, "does not have the certified root"),
+        (Mistake::VoteBeforeRootFits, "it would vote on another state"),
+        (Mistake::RootBeforeSet, "the tip is of another chain"),
+    ] {
+        make(Some(mistake));
+        let (seed, said) = play(40, &mut Tally::new()).unwrap_or_else(|| panic!("{mistake:?} is not found"));
+        println!("{mistake:?}: seed {seed}: {}", said.lines().next().unwrap());
+        assert!(said.contains(shows), "{mistake:?}");
+    }
+}
+
+/// Whatever the power leaves at each write of `work`, the same work comes to its end afterwards.
+fn at_each_write(
+    before: impl Fn() -> Machine<'static>,
+    work: impl Fn(&mut Machine<'_>) -> Result<(), LedgerError>,
+) {
+    for write in 0.. {
+        for loss in [PowerLoss::Drop, PowerLoss::Tear { seed: write }] {
+            let mut machine = before();
+            machine.disk.cut_power_after(Some(write));
+            if work(&mut machine).is_ok() {
+                println!("{write} writes");
+                return assert!(write > 20);
+            }
+            machine.stop(loss);
+            assert!(!machine.shelf().is_bare());
+            work(&mut machine).unwrap();
+            machine.stop(PowerLoss::Drop);
+            machine.start().unwrap();
+            machine.verify();
+        }
+    }
+}
+
+#[test]
+fn power_is_lost_at_each_write_of_base_and_pruning() {
+    let before = || {
+        let mut machine = at(45, Some(1));
+        machine.commit_up_to(58).unwrap();
+        machine
+    };
+    let segments = before().files(".journal").len();
+    at_each_write(before, |machine| {
+        machine.advance(58)?;
+        assert!(machine.files(".journal").len() < segments);
+        Ok(())
+    });
+}
+
+#[test]
+fn power_is_lost_at_each_write_of_transfer_and_rebuild() {
+    let source = at(100, Some(1));
+    let base = heights(&source)[1];
+    at_each_write(
+        || at(8, Some(1)),
+        |machine| {
+            machine.start()?;
+            leap(machine, &mut [source.source()])?;
+            assert_eq!(machine.shelf().first().0, base + 1);
+            Ok(())
+        },
+    );
+    let without_store = || {
+        let mut machine = at(35, Some(1));
+        machine.damage_store(false);
+        machine
+    };
+    at_each_write(without_store, |machine| machine.start());
+}
+
+#[test]
+fn all_have_the_same_files_however_they_came_by_them() {
+    let (late, mut steady, mut new) = (at(110, None), at(0, Some(1)), at(0, Some(1)));
+    steady.upkeep.sort_bytes = 1 << 20;
+    for height in 1..=110 {
+        steady.stop(PowerLoss::Keep);
+        steady.advance(height).unwrap();
+    }
+    leap(&new, &mut [at(50, None).source()]).unwrap().unwrap();
+    new.stop(PowerLoss::Drop);
+    new.advance(110).unwrap();
+    let files = |machine: &Machine<'_>| -> Vec<_> {
+        machine.files(".base").iter().map(|path| machine.disk.contents(path).unwrap()).collect()
+    };
+    assert!(files(&late).len() == 2 && files(&late) == files(&steady) && files(&late) == files(&new));
+    // What is stored keeps its bytes for ever.
+    assert_eq!(
+        (heights(&late), &blake3::hash(&files(&late)[1]).to_hex()[..16]),
+        (vec![95, 104], "e3cf7ca0f0453e58")
+    );
+}
+
+#[test]
+fn r56_blocks_and_what_leads_to_them_go_as_far_as_the_operator_says() {
+    let kept = |blocks, ms: Option<u64>| {
+        let mut machine = Machine::new(&CHAIN, blocks);
+        machine.upkeep.retain_time = ms.map(Duration::from_millis);
+        (1..=120).for_each(|height| machine.advance(height).unwrap());
+        machine.check();
+        (121 - machine.shelf().first().0, machine)
+    };
+    let ((all, archive), (fewest, pruned)) = (kept(None, None), kept(Some(1), None));
+    assert_eq!((all, fewest), (120, 121 - heights(&pruned)[0]));
+    assert!(2 * pruned.files(".journal").len() < archive.files(".journal").len());
+    assert!(
+        pruned.stored(Table::Blocks) as u64 <= fewest
+            && pruned.stored(Table::Runs) < archive.stored(Table::Runs)
+    );
+    // A block a millisecond; whichever keeps more counts.
+    for (blocks, ms) in [(Some(70), None), (None, Some(70)), (Some(70), Some(5)), (Some(5), Some(70))] {
+        assert!((70..85).contains(&kept(blocks, ms).0), "{blocks:?} {ms:?}");
+    }
+}
+
+#[test]
+fn a_pruned_ledger_gets_indexes_that_it_did_not_have() {
+    let mut machine = at(60, Some(1));
+    machine.stop(PowerLoss::Keep);
+    machine.reindex(IndexLevel::None);
+    machine.advance(80).unwrap();
+    machine.verify();
+}
+
+#[test]
+fn short_of_space_the_older_base_goes_first_and_never_the_last() {
+    let (before, after) = (heights(&at(50, None)), heights(&at(59, None)));
+    let mut outcomes = Vec::new();
+    for free in (0..50_000).step_by(2_000) {
+        let (mut machine, mut fewest) = (at(50, None), 2);
+        machine.commit_up_to(59).unwrap();
+        machine.fill_disk(free);
+        let reader = machine.reader().unwrap();
+        let kept = machine.keep_up(&mut || {
+            fewest = reader.shelf().status().bases.len().min(fewest);
+            go_on()
+        });
+        outcomes.push((kept.err().and_then(|error| error.lack()), fewest, heights(&machine)));
+    }
+    outcomes.dedup();
+    assert_eq!(outcomes, [(Some(Lack::Space), 2, before), (None, 1, after.clone()), (None, 2, after)]);
+}
+
+#[test]
+fn r57_a_liar_among_three_is_named_and_nobody_waits_for_it() {
+    let source = at(110, Some(1));
+    let (_, without) = leap(&at(0, None), &mut [source.source(), source.source()]).unwrap().unwrap();
+    for lie in Lie::ALL {
+        let mut new = at(0, None);
+        let (_, ms) = leap(&new, &mut [lie.told_by(source.source()), source.source(), source.source()])
+            .unwrap()
+            .unwrap();
+        assert_eq!(Vec::from_iter(new.reader().unwrap().shelf().status().blamed.keys()), ["0"], "{lie:?}");
+        assert!(ms <= without + 500, "{lie:?}: {ms} simulated ms, {without} without it");
+        new.stop(PowerLoss::Drop);
+        new.advance(110).unwrap();
+    }
+}
+
+#[test]
+fn only_what_is_missing_or_damaged_comes_from_peers() {
+    let (source, ranges) = (at(110, Some(1)), &Cell::new(0));
+    let sending = |most| -> [Source<'_>; 1] {
+        let mut honest = source.source();
+        ranges.set(0);
+        [Box::new(move |ask| {
+            ranges.set(ranges.get() + u32::from(matches!(ask, Ask::Range(..))));
+            honest(ask).filter(|_| ranges.get() <= most)
+        })]
+    };
+    let mut new = at(0, None);
+    assert_eq!(leap(&new, &mut sending(5)).unwrap(), None);
+    new.stop(PowerLoss::Keep);
+    new.start().unwrap();
+    leap(&new, &mut sending(99)).unwrap().unwrap();
+    assert_eq!(ranges.get(), new.shelf().status().bases[0].0.ranges - 5);
+    new.stop(PowerLoss::Drop);
+    new.rot(&new.files(".base")[0], 2_000);
+    assert!(new.start().unwrap_err().to_string().contains("no base is whole"));
+    let served =
+        (0..16).filter(|row| !new.source()(Ask::Range(Height(heights(&new)[0]), *row)).unwrap().is_empty());
+    assert_eq!(served.count(), 15, "all but the damaged one");
+    transfer(&new.shelf(), Need::Mend(None), None, &mut sending(99)).unwrap().unwrap();
+    assert_eq!(ranges.get(), 1);
+    new.advance(110).unwrap();
+}
+
+#[test]
+fn without_peers_a_damaged_base_is_made_again_from_the_one_before() {
+    let mut machine = at(110, Some(1));
+    let newer = machine.files(".base").remove(1);
+    let whole = machine.disk.contents(&newer).unwrap();
+    machine.rot(&newer, 2_000);
+    assert!(!machine.scrub());
+    machine.keep_up(&mut go_on).unwrap();
+    assert!(machine.scrub() && machine.disk.contents(&newer).unwrap() == whole);
+}
+
+#[test]
+fn r57_stolen_keys_of_an_old_epoch_invent_no_state() {
+    let (forged, pin) = (Chain::new(2, false), CHAIN.pin(110));
+    assert!(pin.epoch > Epoch::ZERO);
+    for (chain, is_taken) in [(&forged, false), (&*CHAIN, true)] {
+        let mut old = Machine::new(chain, None);
+        old.advance(15).unwrap();
+        let (mut own, shelf) = (old.source(), at(0, None).shelf());
+        let source = |ask| {
+            if matches!(ask, Ask::Opening(_) | Ask::Headers(_)) {
+                Some(CHAIN.reader.answer(ask))
+            } else {
+                own(ask)
+            }
+        };
+        let taken = transfer(&shelf, Need::Stuck(Height(0)), Some(pin), &mut [Box::new(source)]).unwrap();
+        assert_eq!(taken.is_some(), is_taken);
+        assert!(is_taken || shelf.status().blamed["0"].contains("not of the chain"));
+    }
+}
+
+#[test]
+fn neither_one_peer_nor_a_short_way_makes_a_node_give_up_its_blocks() {
+    let source = at(110, None);
+    let leaps = |height, sources: &mut [Source<'_>]| {
+        transfer(&at(height, None).shelf(), Need::Behind(Height(height)), None, sources).unwrap().is_some()
+    };
+    assert!(leaps(20, &mut [source.source(), source.source()]));
+    assert!(!leaps(20, &mut [source.source()]) && !leaps(80, &mut [source.source(), source.source()]));
+}

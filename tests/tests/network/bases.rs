@@ -1,0 +1,232 @@
+//! Nodes that prune: what they answer, and how they come back from a lost disk, a damaged one, and a backup.
+
+use crate::devnet::Devnet;
+use crate::nodes::Node;
+use crate::program::{assert_says, fail, succeed, wait_until};
+use crate::seats::{path, secret};
+use quorate_rpc_client::types::sync::{SyncOf, SyncView};
+use quorate_types::Height;
+use serde_json::{Value, json};
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+/// A base every eight blocks or so.
+const PRUNING: &str = "retain_blocks = 1\nbase_distance_bytes = 10000\n";
+
+impl Devnet {
+    /// Stops it, and adds to the settings of all four.
+    pub(crate) fn configure(&mut self, more: &str) {
+        self.stop();
+        for file in (0..4).map(|index| self.home(index).join("config.toml")) {
+            fs::write(&file, fs::read_to_string(&file).unwrap() + more).unwrap();
+        }
+    }
+
+    fn pruned() -> Self {
+        let mut devnet = Self::start(4);
+        devnet.configure(PRUNING);
+        devnet.start_again();
+        devnet.prune_above(Height(1), 4);
+        devnet
+    }
+
+    /// Pays until so many validators keep no block up to this height.
+    fn prune_above(&self, height: Height, validators: u16) {
+        (0..20).for_each(|_| self.pay());
+        let is_done = |sync: SyncView| {
+            sync.first_block > height
+                && sync.bases.first().is_some_and(|base| base.height == sync.first_block)
+        };
+        wait_until("blocks are pruned", || (0..validators).all(|index| is_done(self.sync(index))));
+    }
+
+    fn sync(&self, index: u16) -> SyncView {
+        self.node(index).ask(&SyncOf {}).unwrap()
+    }
+
+    fn url(&self, index: u16) -> String {
+        format!("http://127.0.0.1:{}", self.base_port + 2 * index)
+    }
+
+    fn log(&self, index: usize) -> String {
+        fs::read_to_string(self.home(index).join("node.log")).unwrap()
+    }
+
+    fn base_files(&self, index: usize) -> Vec<PathBuf> {
+        let files = fs::read_dir(self.home(index).join("data/journal/chain/bases"))
+            .unwrap()
+            .map(|file| file.unwrap().path());
+        files.filter(|file| file.extension().unwrap() == "base").collect()
+    }
+
+    fn wait_until_caught_up(&self, index: u16) {
+        let tip = self.node(0).status().unwrap().height;
+        wait_until("it has caught up", || self.node(index).status().is_ok_and(|status| status.height >= tip));
+    }
+}
+
+fn flip(file: &Path, at: usize) {
+    let mut bytes = fs::read(file).unwrap();
+    bytes[at] ^= 1;
+    fs::write(file, bytes).unwrap();
+}
+
+fn printed(program: &str, arguments: &[&str]) -> Vec<u8> {
+    let done = Command::new(program).args(arguments).output().unwrap();
+    assert!(done.status.success(), "{done:?}");
+    done.stdout
+}
+
+#[test]
+fn r56_a_node_that_prunes_says_from_where_on_it_looks() {
+    let mut devnet = Devnet::pruned();
+    let (first, url, home) = (devnet.sync(0).first_block, devnet.url(0), path(devnet.home(0)));
+    let from = format!("from height {first} on");
+    let page = |path: &str| {
+        ureq::get(format!("{url}/{path}")).call().map(|mut page| page.body_mut().read_to_string().unwrap())
+    };
+    assert_says(&fail(&["query", "block", "1", "--rpc", &url]), &[&format!("heights {first} to")]);
+    assert_says(&fail(&["query", "tx", &"0".repeat(64), "--rpc", &url]), &[&from]);
+    for asked in ["search", "sync"] {
+        assert_says(&succeed(&["query", asked, "--rpc", &url]), &[&from]);
+    }
+    let blocks: Value = devnet.node(0).call("blockchain", &json!({})).unwrap();
+    assert_eq!((&blocks["first_block"], &blocks["next"]), (&json!(first), &Value::Null));
+    for gone in ["v1/blocks/1", "v1/events?since=1", "explorer/blocks/1"] {
+        assert!(matches!(page(gone), Err(ureq::Error::StatusCode(410))), "{gone}");
+    }
+    for shown in ["explorer/network", "explorer/transactions"] {
+        assert_says(&page(shown).unwrap(), &[&from]);
+    }
+    let bundle = path(devnet.beside("bundle.tar.gz"));
+    succeed(&["support-bundle", "--home", &home, "--rpc", &url, "--out", &bundle]);
+    let bundle = String::from_utf8(printed("tar", &["-xzOf", &bundle])).unwrap();
+    assert_says(
+        &bundle,
+        &[
+            "format 7",
+            "retain_blocks = 1",
+            "made a base",
+            "validators are here",
+            &format!("quorate_first_block {first}"),
+        ],
+    );
+    assert!(!bundle.contains(&secret(&devnet.home(0))));
+    devnet.stop();
+    let archive = path(devnet.beside("archive"));
+    assert_says(
+        &fail(&["ledger", "export", "--home", &home, "--to", &archive, "--from", "1"]),
+        &["is kept for heights"],
+    );
+    assert_says(
+        &succeed(&["ledger", "export", "--home", &home, "--to", &archive]),
+        &[&format!("{first} to 20")],
+    );
+    succeed(&["ledger", "repair-index", "--home", &home]);
+    assert_says(
+        &succeed(&["ledger", "verify", "--home", &home, "--execute"]),
+        &["up to height 20, with the certified"],
+    );
+    assert_says(&succeed(&["ledger", "stats", "--home", &home]), &[&from]);
+}
+
+#[test]
+fn r57_a_wiped_validator_takes_the_state_and_an_archive_only_if_it_is_told() {
+    let devnet = Devnet::pruned();
+    devnet.kill(3);
+    fs::remove_dir_all(devnet.home(3).join("data")).unwrap();
+    devnet.ask(&["--restart", "3"]);
+    devnet.wait_until_it_votes(3, 1);
+    assert_says(&devnet.log(3), &["fetching a base", "loading a base"]);
+    // Without its vote nothing is committed now. The end of epoch 0 is pruned meanwhile.
+    devnet.wait_until_caught_up(2);
+    devnet.kill(2);
+    devnet.prune_above(devnet.sync(0).height.next(), 2);
+    wait_until("all have the same", || devnet.sync(3).first_block == devnet.sync(0).first_block);
+    let (settings, genesis) = (devnet.home(2).join("config.toml"), path(devnet.dir().join("genesis.json")));
+    succeed(&["query", "validators", "--genesis", &genesis, "--rpc", &devnet.url(3)]);
+    fs::write(
+        &settings,
+        fs::read_to_string(&settings).unwrap().replace("retain_blocks = 1", "state_transfer = false"),
+    )
+    .unwrap();
+    let mut archive = Node::start(&devnet.home(2));
+    wait_until("it says why it stands", || {
+        devnet.node(2).health().is_ok_and(|health| health.notes.concat().contains("--state-transfer"))
+    });
+    assert_says(&devnet.log(0), &["asks for blocks that are pruned", "validator-2"]);
+    archive.stop();
+    fs::write(
+        &settings,
+        fs::read_to_string(&settings).unwrap().replace("transfer = false", "transfer = true"),
+    )
+    .unwrap();
+    archive.start_again();
+    devnet.wait_until_caught_up(2);
+    devnet.kill(1);
+    devnet.pay();
+}
+
+/// All lose their stores. Validator 2 has one base left, and validator 3 none.
+#[test]
+fn damaged_stores_and_bases_are_mended() {
+    let mut devnet = Devnet::pruned();
+    devnet.stop();
+    (0..4).for_each(|index| fs::remove_dir_all(devnet.home(index).join("data/state")).unwrap());
+    let damaged = [&devnet.base_files(2)[..1], &devnet.base_files(3)].concat();
+    let whole: Vec<_> = damaged.iter().map(|file| fs::read(file).ok()).collect();
+    damaged.iter().for_each(|file| flip(file, 100));
+    assert_says(&fail(&["ledger", "repair-index", "--home", &path(devnet.home(3))]), &["no base is whole"]);
+    devnet.start_again();
+    wait_until("the bases are whole", || {
+        damaged.iter().map(|file| fs::read(file).ok()).eq(whole.iter().cloned())
+    });
+    devnet.kill(1);
+    devnet.pay();
+}
+
+#[test]
+fn r47_a_backup_of_a_running_node_has_no_key_and_brings_a_validator_back() {
+    let devnet = Devnet::pruned();
+    let (home, genesis) = (path(devnet.home(3)), path(devnet.dir().join("genesis.json")));
+    let [backup, other] = ["backup", "other"].map(|name| path(devnet.beside(name)));
+    std::thread::scope(|scope| {
+        let making = scope.spawn(|| succeed(&["backup", "create", "--home", &home, "--to", &backup]));
+        (0..3).for_each(|_| devnet.pay());
+        assert_says(&making.join().unwrap(), &["at height"]);
+    });
+    let plain = printed("gzip", &["-dc", &backup]);
+    let key = secret(&devnet.home(3));
+    assert!(!hex::encode(&plain).contains(&key) && !String::from_utf8_lossy(&plain).contains(&key));
+    let verify = ["backup", "verify", "--from", &other, "--genesis", &genesis];
+    for at in (0..plain.len()).step_by(plain.len() / 12).chain([43]) {
+        fs::write(&other, &plain).unwrap();
+        flip(Path::new(&other), at);
+        assert_says(
+            &fail(&verify),
+            &[if at == 43 { "which no backup's has" } else { "Nothing was restored" }],
+        );
+        fs::write(&other, &plain[..at]).unwrap();
+        assert_says(&fail(&verify), &["Nothing was restored"]);
+    }
+    fs::write(&other, &plain).unwrap();
+    assert_says(&succeed(&verify), &["whole"]);
+    for (epoch, says) in [(0, "other validators"), (1, "cannot vouch")] {
+        assert_says(
+            &fail(&[&verify[..], &["--trust", &format!("{epoch}:{}", "0".repeat(64))]].concat()),
+            &[says],
+        );
+    }
+    let restore = ["backup", "restore", "--from", &backup, "--home", &home];
+    assert_says(&fail(&restore), &["a ledger is there"]);
+    devnet.kill(3);
+    fs::remove_dir_all(devnet.home(3).join("data")).unwrap();
+    assert_says(&succeed(&restore), &["quorate validator renew"]);
+    assert_says(&fail(&["node", "--home", &home]), &["renew"]);
+    succeed(&devnet.change(0, &["renew", "--home", &home]));
+    let _node = Node::start(&devnet.home(3));
+    devnet.wait_until_it_votes(3, 1);
+    devnet.kill(1);
+    devnet.pay();
+}
