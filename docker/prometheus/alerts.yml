@@ -54,6 +54,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B free, and stops taking part when its reserve is reached."
+      - alert: BaseStuck
+        expr: quorate_base_waiting + quorate_bases_damaged > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} cannot make, fetch or mend a base; `quorate query sync` says why."
       - alert: MempoolFull
         expr: quorate_mempool_transactions > 80000 or quorate_mempool_bytes > 50000000
         for: 30s

@@ -126,3 +126,17 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: a, validator: "2", name: port }
             exp_annotations: { summary: "Validator 2 (port) is in none of the last 100 certificates." }
+
+  - name: one base is mended soon, another is never made
+    interval: 1m
+    input_series:
+      - { series: 'quorate_bases_damaged{instance="a"}', values: "0x12 1x2 0x5" }
+      - { series: 'quorate_base_waiting{instance="a"}', values: "0x20" }
+      - { series: 'quorate_bases_damaged{instance="b"}', values: "0x20" }
+      - { series: 'quorate_base_waiting{instance="b"}', values: "1x20" }
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: BaseStuck
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: b }
+            exp_annotations: { summary: "b cannot make, fetch or mend a base; `quorate query sync` says why." }

@@ -3,15 +3,16 @@
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
 
 use quorate_journal::PowerLoss;
-use quorate_ledger::transfer::{Ask, Need};
+use quorate_ledger::transfer::{Ask, Need, Transfer, choose};
 use quorate_ledger::{IndexLevel, Lack, LedgerError, Table};
 use quorate_tests::bases::{Chain, Lie, Machine, Source, Tally, go_on, run, transfer};
+use quorate_types::codec::decode;
 use quorate_types::mistakes::{Mistake, make};
 use quorate_types::{Epoch, Height};
 use std::cell::Cell;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::LazyLock;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// Seeds that share a chain.
 const SEEDS_A_CHAIN: u64 = 10;
@@ -289,4 +290,16 @@ fn neither_one_peer_nor_a_short_way_makes_a_node_give_up_its_blocks() {
     };
     assert!(leaps(20, &mut [source.source(), source.source()]));
     assert!(!leaps(20, &mut [source.source()]) && !leaps(80, &mut [source.source(), source.source()]));
+}
+
+#[test]
+fn so_many_asks_are_under_way_however_many_offer() {
+    let (shelf, offer) = (at(0, None).shelf(), at(20, None).source()(Ask::Offer).unwrap());
+    let offers = (0..40).map(|peer| (peer, decode(&offer).unwrap())).collect();
+    let mut transfer =
+        Transfer::new(&shelf, choose(&shelf, Need::Stuck(Height(0)), &offers, 2).remove(0), None, 0);
+    assert_eq!(
+        (0..40).filter_map(|hour| transfer.next(Instant::now() + Duration::from_hours(hour))).count(),
+        32
+    );
 }

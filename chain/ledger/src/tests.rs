@@ -158,6 +158,11 @@ fn memory(disk: &MemDisk, store: &MemoryStore) -> Result<Opened, LedgerError> {
     with(disk, store, manual())
 }
 
+/// An empty one.
+pub(crate) fn shelf() -> Shelf {
+    Shelf::open_with(Arc::new(MemDisk::new(1)), Path::new("/journal"), &genesis()).unwrap()
+}
+
 /// Without threads.
 fn manual() -> LedgerOptions {
     LedgerOptions { background: false, ..LedgerOptions::default() }

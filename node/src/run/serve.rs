@@ -92,7 +92,7 @@ impl Server {
             let name = tip.validators.validators().iter().find(|seat| seat.network.0 == peer.0).map(|seat| &*seat.name);
             tracing::warn!(
                 %peer, name, height = height.0, first = first.0,
-                "a peer asks for blocks that are pruned here: it needs an archive, or version 0.4.0 or later with state_transfer"
+                "a peer asks for blocks that are pruned here: it needs an archive node, or version 0.4.0 or later with state_transfer"
             );
             Instant::now()
         });

@@ -398,6 +398,23 @@ mod tests {
         assert_eq!(answer.blocks.err(), Some(plan::Fault::None));
     }
 
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn only_an_auditor_verifies_what_a_quorum_has_verified() {
+        let (((own, _events), mut peers), mut chain, true_one) = (star(1).await, chain(1), transaction(1, 1));
+        let signatures = true_one.signers().map(|key| (key, quorate_types::Signature([1; 64]))).collect();
+        chain.commit(vec![
+            quorate_types::Transaction::with_signatures(true_one.body().clone(), signatures).unwrap(),
+        ]);
+        let (peer, _serving) = (peers[0].0.local_key(), serve(&chain, peers.remove(0)));
+        for (to, verify_all, is_taken) in [(1, true, true), (2, true, false), (2, false, true)] {
+            let asked =
+                plan::Ask { peer, from: Height(1), to: Height(to), bytes: 1 << 20, first_release: false };
+            let answer =
+                ask::range(own.clone(), watch::channel(Arc::new(context())).1, asked, verify_all).await;
+            assert_eq!(answer.blocks.is_ok(), is_taken);
+        }
+    }
+
     /// Blocks that another has signed, or none, or of another height: the next peer is asked.
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
     async fn what_proves_nothing_is_not_used() {

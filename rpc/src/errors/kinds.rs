@@ -142,7 +142,7 @@ impl ErrorKind {
             Self::Stopping => row(1008, S::SERVICE_UNAVAILABLE, "stopping", "", "The node is stopping."),
             Self::NotFound => row(1009, S::NOT_FOUND, "not_found", "height, proof", "There is no such thing at this height; with `prove`, the data has the proof of that."),
             Self::NotIndexed => row(1010, S::NOT_IMPLEMENTED, "not_indexed", "", "This node does not index what is asked for; the message says which setting does."),
-            Self::Pruned => row(1011, S::GONE, "pruned", "first, last", "The state or the block of that height is not kept; `first` to `last` are. An archive has all blocks."),
+            Self::Pruned => row(1011, S::GONE, "pruned", "first, last", "The state or the block of that height is not kept; `first` to `last` are. An archive node has all blocks."),
             Self::Behind => row(1012, S::PRECONDITION_FAILED, "behind", "wanted, height", "The node did not reach `min_height` in time."),
             Self::Stale => row(1013, S::PRECONDITION_FAILED, "stale", "age_ms, max_age_ms", "The last block is older than `max_age_ms`."),
             Self::NotProvable => row(1014, S::CONFLICT, "not_provable", "", "No block has been committed yet, so no certificate covers the state. Send a transaction, or ask without `prove`."),

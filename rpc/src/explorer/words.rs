@@ -133,7 +133,7 @@ pub(super) fn readable(bytes: &[u8]) -> String {
 /// From which height on a node looks that does not have all blocks.
 pub(super) fn looked_from(reader: &Reader) -> Option<String> {
     let first = crate::api::sync::pruned_below(reader)?;
-    Some(format!("This node keeps the blocks from height {first} on; an archive has the older ones."))
+    Some(format!("This node keeps the blocks from height {first} on; an archive node has the older ones."))
 }
 
 #[cfg(test)]

@@ -16,7 +16,7 @@ call! {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct SyncView {
-    /// No block below it is kept; 1 in an archive.
+    /// No block below it is kept; 1 on an archive node.
     pub first_block: Height,
     /// The committed height.
     pub height: Height,

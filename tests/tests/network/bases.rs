@@ -4,6 +4,7 @@ use crate::devnet::Devnet;
 use crate::nodes::Node;
 use crate::program::{assert_says, fail, succeed, wait_until};
 use crate::seats::{path, secret};
+use quorate_ledger::{SledStore, Store, Table};
 use quorate_rpc_client::types::sync::{SyncOf, SyncView};
 use quorate_types::Height;
 use serde_json::{Value, json};
@@ -183,6 +184,21 @@ fn damaged_stores_and_bases_are_mended() {
         damaged.iter().map(|file| fs::read(file).ok()).eq(whole.iter().cloned())
     });
     devnet.kill(1);
+    devnet.pay();
+}
+
+/// Opening does not look at the place of an old block.
+#[test]
+fn damage_that_the_scrub_finds_is_mended_by_the_same_process() {
+    let mut devnet = Devnet::pruned();
+    let first = devnet.sync(3).first_block;
+    devnet.stop();
+    let store = SledStore::open(&devnet.home(3).join("data/state"), 1 << 20).unwrap();
+    store.set(Table::Blocks, &first.0.to_be_bytes(), None).unwrap();
+    drop(store);
+    let _nodes = [0, 1, 3].map(|index| Node::start(&devnet.home(index)));
+    wait_until("the block is there", || devnet.node(3).block(Some(first)).is_ok());
+    assert_says(&devnet.log(3), &["is missing", "begins anew", "loading a base"]);
     devnet.pay();
 }
 

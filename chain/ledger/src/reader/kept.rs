@@ -15,7 +15,7 @@ impl Reader {
         &self.shared.shelf
     }
 
-    /// No block below this height is kept: 1 in an archive. Right after a state transfer it is the one above the tip.
+    /// No block below this height is kept: 1 on an archive node. Right after a state transfer it is the one above the tip.
     #[must_use]
     pub fn first_block(&self) -> Height {
         self.shelf().first()

@@ -152,3 +152,32 @@ impl Proving {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::tests::shelf;
+    use quorate_types::state::tree::Prefix;
+    use quorate_types::{Epoch, Height};
+
+    #[test]
+    fn a_source_may_send_so_many_ends_and_rows() {
+        for more in [0, 1] {
+            let id = BaseId {
+                height: Height(9),
+                epoch: Epoch(1),
+                bytes: 1,
+                ranges: RANGES_MAX + more,
+                table: [0; 32],
+                ends: [0; 32],
+            };
+            let mut proving = Proving {
+                ends_bytes: ENDS_BYTES_MAX - 1 + more as usize,
+                ..Proving::new(&shelf(), id, None)
+            };
+            assert_eq!(proving.take_ends(&[0]).unwrap_err().to_string().contains("256 MiB"), more == 1);
+            let row = Row { prefix: Prefix::ROOT, offset: 0, length: 1, digest: [0; 32] };
+            assert_eq!(proving.take_rows(Rows::new(vec![row]).unwrap()).is_err(), more == 1);
+        }
+    }
+}

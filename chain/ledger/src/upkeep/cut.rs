@@ -81,3 +81,72 @@ impl Cutter {
         Ok((self.file, self.rows))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::base::{BaseId, Kind, check_table, table_digest};
+    use crate::tests::shelf;
+    use proptest::prelude::*;
+    use quorate_types::state::tree::Tree;
+    use quorate_types::{Epoch, StateRoot};
+    use std::collections::BTreeMap;
+
+    /// Entries by their keys and lengths; the table must hash to their tree's root.
+    fn cut(entries: &BTreeMap<KeyHash, usize>, bytes_max: usize) -> Vec<Row> {
+        let items: Vec<_> =
+            entries.iter().map(|(key, bytes)| Item::new(*key, vec![key.0[31]; *bytes])).collect();
+        let mut cutter = Cutter::new(shelf().folder.create(Kind::Base, 1, 0).unwrap(), bytes_max);
+        for item in &items {
+            cutter.push(item.clone()).unwrap();
+        }
+        let (rows, root) =
+            (cutter.finish().unwrap().1, Tree::build(items.iter().map(|item| item.pair)).unwrap().root());
+        let check = |rows: &[Row]| {
+            let (bytes, ranges) = (rows.iter().map(|row| u64::from(row.length)).sum(), rows.len() as u32);
+            let id = BaseId {
+                height: Height(1),
+                epoch: Epoch(0),
+                bytes,
+                ranges,
+                table: table_digest(rows),
+                ends: [0; 32],
+            };
+            check_table(rows, &id, StateRoot(root)).is_ok()
+        };
+        let (last, others) = rows.split_last().unwrap();
+        let twice = [&rows[..], &[Row { offset: last.offset + u64::from(last.length), ..*last }]].concat();
+        let too_long = [others, &[Row { length: RANGE_BYTES_MAX as u32 + 1, ..*last }]].concat();
+        assert!(check(&rows) && !check(others) && !check(&twice) && !check(&too_long));
+        rows
+    }
+
+    #[test]
+    fn a_range_takes_so_many_bytes_and_is_divided_for_one_more() {
+        let mut entries: BTreeMap<_, _> =
+            (0..64).map(|at| (KeyHash([4 * at; 32]), RANGE_BYTES_MAX / 64)).collect();
+        assert_eq!(cut(&entries, usize::MAX).len(), 1);
+        entries.insert(KeyHash([1; 32]), 1);
+        assert_eq!(cut(&entries, usize::MAX).len(), 16);
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig { cases: 48, rng_seed: proptest::test_runner::RngSeed::Fixed(1), ..ProptestConfig::default() })]
+        /// Keys share up to 30 bytes, as ground ones would.
+        #[test]
+        fn each_range_is_the_highest_subtree_that_fits(drawn in prop::collection::vec((any::<[u8; 32]>(), 0..3usize, 1..60usize), 1..600)) {
+            let ground = |(mut key, kind, bytes): ([u8; 32], usize, usize)| {
+                key[..[0, 1, 30][kind]].fill(7);
+                (KeyHash(key), bytes)
+            };
+            let entries: BTreeMap<_, _> = drawn.into_iter().map(ground).collect();
+            let fits = |prefix: Prefix| {
+                let below = || entries.range(prefix.range().0..=prefix.range().1);
+                below().count() <= LEAF_KEYS_MAX || below().map(|(_, bytes)| bytes).sum::<usize>() <= 1_500
+            };
+            for Row { prefix, .. } in cut(&entries, 1_500) {
+                prop_assert!(fits(prefix) && (prefix == Prefix::ROOT || !fits(Prefix::of(&prefix.range().0, prefix.depth() - 1))));
+            }
+        }
+    }
+}

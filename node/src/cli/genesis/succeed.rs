@@ -149,7 +149,7 @@ pub(super) fn make(args: &SucceedArgs, output: Output) -> Result<(Genesis, Found
     let (name, last) = (args.name.as_deref().unwrap_or(old.genesis.name()), last_block(&predecessor));
     let genesis = Genesis::succeed(remains.cards, predecessor, parameters, name, time)?;
     inheritance.write(BufWriter::new(&state_file)).map_err(NodeError::file("write", &state_path))?;
-    // A member with an archive makes the same document, and the history with it.
+    // A member with an archive node makes the same document, and the history with it.
     let has_history = !old.opened.reader.shelf().is_pruned();
     let found = Found::of(&genesis.inherit(inheritance)?, true, has_history);
     if has_history {

@@ -248,7 +248,7 @@ pub(super) fn found(Searched { found, first_block }: &Searched<FoundTransactions
     lines.push(match (found.next, first_block) {
         (Some(next), _) => format!("more with --before {next}"),
         (None, Some(first)) => {
-            format!("nothing more from height {first} on; an archive has the older blocks")
+            format!("nothing more from height {first} on; an archive node has the older blocks")
         }
         (None, None) => "nothing more".to_owned(),
     });

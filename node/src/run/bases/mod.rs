@@ -144,7 +144,8 @@ impl Thread {
     fn run(mut self, fatal: &Fatal) {
         let mut is_busy = false;
         while if is_busy { self.rest.share() } else { self.rest.sleep(LOOK_EVERY) }.is_continue() {
-            let waits = self.stuck.clone().or_else(|| self.failed.clone());
+            let waits =
+                self.stuck.clone().filter(|_| self.is_surely_behind()).or_else(|| self.failed.clone());
             self.with.reader.shelf().wait(waits);
             // On a chain that stands still nobody else would notice.
             if self.with.reader.is_store_damaged() {
@@ -172,7 +173,7 @@ impl Thread {
             let first =
                 offers.values().map(|offer| offer.first).min().filter(|first| *first > tip.height.next());
             self.stuck = first.map(|first| format!(
-                "its peers have pruned the blocks below {first}. Name an archive with --peer, import one, or start with \
+                "its peers have pruned the blocks below {first}. Name an archive node with --peer, import an archive, or start with \
                  --state-transfer to go on without those blocks"
             ));
             return false;
@@ -192,11 +193,23 @@ impl Thread {
         shelf.first() > self.with.reader.tip().height.next()
     }
 
+    /// Where the peers say to be.
+    fn heights(&self) -> Vec<Height> {
+        let said = self.with.neighbours.borrow();
+        let recent = said.values().filter(|said| now().0.saturating_sub(said.at_ms.0) <= SILENT_AFTER_MS);
+        recent.map(|said| said.height).collect()
+    }
+
+    /// No f peers can make the node complain.
+    fn is_surely_behind(&self) -> bool {
+        let (tip, heights) = (self.with.reader.tip(), self.heights());
+        let ahead = heights.iter().filter(|height| **height > tip.height).count();
+        ahead >= heights.len().min(tip.validators.quorum().one_honest())
+    }
+
     /// By what peers say, which only decides whether they are asked.
     fn need(&mut self, tip: Height) -> Option<Need> {
-        let said = self.with.neighbours.borrow().clone().into_values();
-        let recent = said.filter(|said| now().0.saturating_sub(said.at_ms.0) <= SILENT_AFTER_MS);
-        let lacks = recent.map(|said| said.height.0.saturating_sub(tip.0)).max().unwrap_or(0);
+        let lacks = self.heights().into_iter().max().map_or(0, |highest| highest.0.saturating_sub(tip.0));
         // R36: another's state must not cover up why this node has halted.
         if lacks == 0 || self.with.core.borrow().halted.is_some() {
             (self.behind, self.stuck, self.told) = (None, None, (tip, Instant::now()));

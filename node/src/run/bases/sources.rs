@@ -85,7 +85,7 @@ impl Sources {
     ) -> Result<Result<(), Option<String>>, LedgerError> {
         let trust =
             self.trust.filter(|pin| pin.epoch > epoch).unwrap_or(Pin { epoch, set: validators.hash() });
-        let (enough, mut failed) = (validators.quorum().f() + 1, None);
+        let (enough, mut failed) = (validators.quorum().one_honest(), None);
         for choice in choose(shelf, need, offers, enough) {
             let (id, began) = (choice.id, Instant::now());
             begins(choice.sources.len() >= enough);
