@@ -2,13 +2,15 @@
 //! them. Ledger, bases and pruning are the real ones, and so are the certificates; the transactions' signatures are not.
 
 use clap::Parser;
-use quorate_genesis::{Genesis, GenesisAccount, KeyFile, KeyKind, member};
+use quorate_consensus::{DurableState, Record};
+use quorate_genesis::{Genesis, GenesisAccount, HotKeys, KeyFile, KeyKind, member};
+use quorate_journal::{FsDisk, Journal, Options};
 use quorate_ledger::fixture::{commit_vote, next_block};
 use quorate_ledger::{IndexLevel, Ledger, LedgerOptions, Upkeep, UpkeepOptions};
 use quorate_tests::bases::go_on;
 use quorate_types::certificate::{CommitCertificate, ValidatorSignature};
-use quorate_types::codec::{Bytes, List};
-use quorate_types::crypto::{Domain, SecretKey};
+use quorate_types::codec::{Bytes, List, encode};
+use quorate_types::crypto::{Domain, SecretKey, check_registrable};
 use quorate_types::parameters::Parameters;
 use quorate_types::receipt::ReceiptStatus;
 use quorate_types::state::StateKey;
@@ -113,6 +115,18 @@ fn commit(ledger: &mut Ledger, keys: &[SecretKey], transactions: Vec<Transaction
     failed.map_or(Ok(()), |receipt| Err(format!("{receipt:?}").into()))
 }
 
+/// Whoever finds its signature in the tip and not in its record takes the record for lost (R47).
+fn record_vote(dir: &Path, tip: &CommitCertificate) -> Outcome<()> {
+    let state = DurableState { commits: [(tip.height, tip.vote())].into(), ..DurableState::default() };
+    for index in 0..4 {
+        let keys = HotKeys::all(&dir.join(format!("validator-{index}")))?.remove(0);
+        let (mut votes, _) = Journal::open(Arc::new(FsDisk), &keys.record(), keys.owner(), Options::votes())?;
+        votes.append(1, &encode(&Record::Snapshot(Box::new(state.clone()))))?;
+        votes.sync()?;
+    }
+    Ok(())
+}
+
 /// Of the files in a folder itself.
 fn mebibytes(folder: &Path) -> u64 {
     let files = fs::read_dir(folder).into_iter().flatten().filter_map(|file| file.ok()?.metadata().ok());
@@ -131,8 +145,9 @@ fn main() -> Outcome<()> {
     options.distance_bytes = arguments.base_distance_bytes.unwrap_or(options.distance_bytes);
     let mut upkeep = Upkeep::new(&ledger, state, options);
     let count = arguments.accounts;
+    let drawn = (0u64..).map(|number| PublicKey(blake3::hash(&number.to_le_bytes()).into()));
     let mut accounts: Vec<_> =
-        (0..count).map(|number| AccountId(blake3::hash(&number.to_le_bytes()).into())).collect();
+        drawn.filter(|key| check_registrable(*key).is_ok()).map(AccountId::from).take(count).collect();
     // Many millions are made in the order of the store, which is several times as fast.
     if count > 2_000_000 {
         accounts.sort_by_cached_key(|id| StateKey::Account(*id).hash());
@@ -161,5 +176,5 @@ fn main() -> Outcome<()> {
     }
     ledger.checkpoint()?;
     while upkeep.step(&mut go_on)? {}
-    Ok(())
+    record_vote(&arguments.dir, ledger.tip().certificate.as_ref().ok_or("there is no block")?)
 }

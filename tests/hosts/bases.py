@@ -33,11 +33,15 @@ def example(name):
 
 def grow(past, settings):
     """Four members with the same ledger. What never changes of it is linked, not copied."""
-    subprocess.run(list(map(str, [example("grown"), "--dir", folder, "--base-port", options.base_port, *past, *settings])), check=True)
+    made = options.past or folder / "past"
+    if not made.exists():
+        command = [example("grown"), "--dir", made, "--base-port", options.base_port, *past, *settings]
+        subprocess.run(list(map(str, command)), check=True)
+    shutil.copytree(made, folder, dirs_exist_ok=True, ignore=shutil.ignore_patterns("chain", "state"))
     seated.extend(Member(index) for index in range(4))
-    first = seated[0].home / "data"
+    first = made / "validator-0/data"
     sealed = {str(path) for path in [*sorted(first.glob("journal/chain/*.journal"))[:-1], *first.rglob("*.base")]}
-    for member in seated[1:]:
+    for member in seated:
         shutil.copytree(first, member.home / "data", dirs_exist_ok=True, ignore=shutil.ignore_patterns("votes*"),
                         copy_function=lambda old, new: (os.link if old in sealed else shutil.copy)(old, new))
     os.sync()
@@ -216,4 +220,5 @@ def upgraded():
 
 parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
 parser.add_argument("--runs", type=int, default=5)
+parser.add_argument("--past", type=Path, help="keeps the story's chain for the next time; on the disk of temporary files")
 play(parser, wiped, liars, blocks, years, large, upgraded)
