@@ -105,7 +105,7 @@ def wiped():
 
 
 def liars():
-    """All start together, so that none waits to be dialled. Timed until the ledger is open at the base."""
+    """Timed until the ledger is open at the base."""
     grow(MILLION, PRUNE)
     start_all(PRUNE)
     liar, lost, base = seated[2], seated[3], sync(seated[0])["bases"][-1]["height"]
@@ -160,9 +160,8 @@ def years():
                 until("it votes", lambda: has_signed(seated[3], height + 8))
                 times.append(time.monotonic() - began)
         report(f"from the start after {how.name} to its signature in a certificate", times)
-    for member in seated[:3]:
-        member.stop()
-        seated.remove(member)
+    while len(seated) > 1:
+        seated.pop(0).stop()
 
 
 def large():

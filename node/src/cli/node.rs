@@ -89,7 +89,7 @@ pub(crate) struct NodeArgs {
     /// For auditors: verify the signatures of transactions in fetched blocks, too [default: false].
     #[arg(long, env = "QUORATE_VERIFY_ALL", value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
     verify_all: Option<bool>,
-    /// What one peer is sent of bases in a second, at most [default: 16777216].
+    /// What one peer is sent of bases in a second, at most [default: 33554432].
     #[arg(long, env = "QUORATE_TRANSFER_BYTES_PER_SECOND", value_name = "BYTES")]
     transfer_bytes_per_second: Option<u32>,
     /// Fewest bytes of changes between two bases; all nodes need the same [default: 67108864].

@@ -6,7 +6,7 @@ use quorate_ledger::{LedgerOptions, RETAIN_STATES_MAX, UpkeepOptions};
 use std::time::Duration;
 
 /// What one peer is sent of bases in a second if nothing says otherwise.
-pub(crate) const TRANSFER_BYTES_PER_SECOND: u32 = 16 * 1024 * 1024;
+pub(crate) const TRANSFER_BYTES_PER_SECOND: u32 = 32 * 1024 * 1024;
 /// With less, a request would be given up before its turn comes.
 const TRANSFER_BYTES_PER_SECOND_MIN: u32 = 512 * 1024;
 

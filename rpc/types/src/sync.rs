@@ -54,7 +54,7 @@ pub struct BaseView {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct WorkView {
-    /// `making` or `fetching`.
+    /// `making`, `fetching` or `checking`.
     pub task: String,
     /// The base's.
     pub height: Height,

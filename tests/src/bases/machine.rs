@@ -1,7 +1,8 @@
 //! A node's disk and ledger, with sizes so small that a hundred blocks fill many segments, bases and runs.
 
 use super::chain::Chain;
-use super::sources::{Source, go_on};
+use super::lies::Source;
+use super::sources::go_on;
 use crate::damage::FragileStore;
 use quorate_journal::{Disk, MemDisk, Options, PowerLoss};
 use quorate_ledger::tools::{VerifyOptions, verify_with};

@@ -1,8 +1,9 @@
 //! Four machines that all prune, and what a seed does to them. After each blow all must come back to the tip, whole.
 
 use super::chain::Chain;
+use super::lies::{Lie, Source};
 use super::machine::{BASES, Machine, rot};
-use super::sources::{Lie, Source, go_on, transfer};
+use super::sources::{go_on, transfer};
 use crate::sim::Random;
 use quorate_journal::{Disk, PowerLoss};
 use quorate_ledger::transfer::{Ask, Need};

@@ -89,8 +89,13 @@ impl BaseFile {
         Ok(bytes)
     }
 
-    /// Reads all of it.
-    pub(crate) fn check(&self, pace: Pace<'_>) -> Result<(), LedgerError> {
-        self.table()?.iter().try_for_each(|row| self.items(row).and_then(|_| rest(pace)))
+    /// Reads all of it; `read` hears the bytes of each range.
+    pub(crate) fn check(&self, mut read: impl FnMut(u64), pace: Pace<'_>) -> Result<(), LedgerError> {
+        for row in self.table()? {
+            self.items(&row)?;
+            read(row.length.into());
+            rest(pace)?;
+        }
+        Ok(())
     }
 }

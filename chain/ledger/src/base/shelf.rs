@@ -216,7 +216,7 @@ impl Shelf {
 
     /// Reads all of a base.
     pub(crate) fn read(&self, base: &Base, pace: Pace<'_>) -> Result<(), LedgerError> {
-        base.judge(self.ends(&base.id).and_then(|_| self.file(base)?.check(pace)))
+        base.judge(self.ends(&base.id).and_then(|_| self.file(base)?.check(drop, pace)))
     }
 
     /// Reads all bases; [`Self::status`] then says what is damaged.
@@ -243,7 +243,8 @@ impl Shelf {
     ) -> Result<(), LedgerError> {
         let id = file.id;
         if !Mistake::PruneBeforeReadBack.is_made() {
-            file.check(pace)?;
+            let working = self.begin(Task::Checking, id.height, id.bytes);
+            file.check(|bytes| working.advance(bytes), pace)?;
         }
         for (epoch, end) in (0..).zip(ends) {
             // A transfer that was given up may have left one of another chain of validators.

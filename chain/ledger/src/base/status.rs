@@ -12,6 +12,8 @@ pub enum Task {
     Making,
     /// Its ranges, or the damaged ones, come from peers.
     Fetching,
+    /// It is read back, before it counts.
+    Checking,
     /// The store is made from it.
     Loading,
 }
@@ -23,6 +25,7 @@ impl Task {
         match self {
             Self::Making => "making",
             Self::Fetching => "fetching",
+            Self::Checking => "checking",
             Self::Loading => "loading",
         }
     }

@@ -144,6 +144,10 @@ impl Thread {
     fn run(mut self, fatal: &Fatal) {
         let mut is_busy = false;
         while if is_busy { self.rest.share() } else { self.rest.sleep(LOOK_EVERY) }.is_continue() {
+            // Work that a stop has ended has not failed.
+            if self.rest.none().is_break() {
+                return;
+            }
             let waits =
                 self.stuck.clone().filter(|_| self.is_surely_behind()).or_else(|| self.failed.clone());
             self.with.reader.shelf().wait(waits);

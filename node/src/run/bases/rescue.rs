@@ -23,6 +23,9 @@ use tokio::sync::mpsc::Receiver;
 pub(in crate::run) fn rescue(config: &NodeConfig) -> Result<(), NodeError> {
     let (data, genesis) =
         (config.home.join("data"), config.genesis.load_state(&config.home.join("genesis.json"))?);
+    if !Shelf::open(&data, &genesis)?.is_pruned() {
+        return Ok(());
+    }
     let lock = Survey::open(Arc::new(FsDisk), &data.join("journal/chain"), Owner::Chain(genesis.chain));
     let _lock = lock.map_err(LedgerError::from)?;
     let (shelf, (_running, rest)) = (Arc::new(Shelf::open(&data, &genesis)?), Rest::new());

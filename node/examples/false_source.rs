@@ -1,11 +1,14 @@
 //! Stands in for a stopped validator of a test's network as a source of bases, and lies: `tests/hosts/bases.py liars` runs it.
 
+#[path = "../../tests/src/bases/lies.rs"]
+pub mod lies;
+
 use clap::Parser;
+use lies::{Lie, Source};
 use quorate_genesis::{Genesis, KeyFile, KeyKind};
 use quorate_ledger::Shelf;
 use quorate_ledger::transfer::Ask;
 use quorate_p2p::{Config, Event, NetworkKey, PeerAddress};
-use quorate_tests::bases::{Lie, Source};
 use quorate_types::codec::decode;
 use quorate_types::validator::Card;
 use std::path::PathBuf;
