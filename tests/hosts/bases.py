@@ -6,7 +6,7 @@ cargo build --release --workspace --bins --examples
   bases.py PROGRAM liars     the same without load, while one of its three sources lies
   bases.py PROGRAM blocks    catching up by blocks alone, against the rate at which they were made
   bases.py PROGRAM years     20 million transfers with pruning: the disk, and the time from a start to the first vote
-  bases.py PROGRAM large     20 million accounts: commits while all four make a base, and afterwards (40 GB of disk)
+  bases.py PROGRAM large     20 million accounts: commits before and while all four make a base (40 GB of disk)
   bases.py PROGRAM upgraded --old PROGRAM    an older program's folders get bases, and are pruned
 
 It fails if a payment fails or is lost, or nodes contradict each other; times are only printed."""
@@ -165,25 +165,27 @@ def years():
 
 
 def large():
-    """The last base is removed, so that all four make it again from one of half the size."""
+    """The last base is removed, so that all four make it again from one of half the size. Its end is not waited for."""
     settings = [*PRUNE, "--index", "tx", "--base-distance-bytes", 980_000_000]
     grow(["--accounts", 20_400_000, "--blocks", 5_100], settings)
-    for member in seated:
-        max(member.home.rglob("*.note")).unlink()
-    start_all([*settings, "--scrub-interval-s", 0])
+    settings += ["--scrub-interval-s", 0]
 
     def p99():
         result = quorate("bench", "--rpc", seated[0].url, "--rpc", seated[1].url, "--rate", options.rate, "--duration", 10,
                          "--key", folder / "accounts/demo-1.json", "--accounts", 200)
         assert not (result["failed"] or result["rejected"] or result["lost"])
         return result["p99_ms"]
-    began, meanwhile = time.monotonic(), []
-    while len(sync(seated[0])["bases"]) < 2:
-        meanwhile.append(p99())
-    until("all have it", lambda: all(len(sync(member)["bases"]) == 2 for member in seated))
-    print(f"after {time.monotonic() - began:.0f} s:", sync(seated[0])["bases"])
-    report("p99 meanwhile", meanwhile, "ms")
-    report("p99 afterwards", [p99() for _ in range(options.runs)], "ms")
+    start_all(settings)
+    p99()
+    report("p99 before", [p99() for _ in range(options.runs)], "ms")
+    for member in seated:
+        member.stop()
+        max(member.home.rglob("*.note")).unlink()
+    start_all(settings)
+    until("all make it", lambda: all(sync(member)["work"] for member in seated), 300)
+    p99()
+    report("p99 meanwhile", [p99() for _ in range(options.runs)], "ms")
+    print(sync(seated[0])["work"])
     while seated:
         seated.pop().stop()
 

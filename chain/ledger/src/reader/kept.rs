@@ -21,6 +21,14 @@ impl Reader {
         self.shelf().first()
     }
 
+    /// About how many bytes the journal has got since a block; `None` if that is not kept.
+    #[must_use]
+    pub fn bytes_since(&self, height: Height) -> Option<u64> {
+        let (from, end) = (self.shared.block_place(height).ok()??.commit, self.shared.journal.end());
+        let segments = end.segment.saturating_sub(from.segment) * self.shared.options.segments.segment_bytes;
+        Some((segments + end.offset).saturating_sub(from.offset))
+    }
+
     /// Why there is no block at a height up to the tip.
     pub(crate) fn lacks(&self, height: Height) -> LedgerError {
         match self.first_block() {

@@ -140,10 +140,16 @@ fn reason(error: &LedgerError) -> String {
     }
 }
 
+/// A base has time until the next one is due, for which the journal grows by about twice its work. Finding out whether one is due
+/// has none.
+fn hurries(reader: &Reader) -> bool {
+    reader.shelf().status().work.is_none_or(|work| reader.bytes_since(work.height) > Some(work.total / 2))
+}
+
 impl Thread {
     fn run(mut self, fatal: &Fatal) {
         let mut is_busy = false;
-        while if is_busy { self.rest.share() } else { self.rest.sleep(LOOK_EVERY) }.is_continue() {
+        while if is_busy { self.rest.share(|| false) } else { self.rest.sleep(LOOK_EVERY) }.is_continue() {
             // Work that a stop has ended has not failed.
             if self.rest.none().is_break() {
                 return;
@@ -266,7 +272,7 @@ impl Thread {
         if !is_due(&mut self.make_at, Duration::ZERO) || self.with.reader.failure().is_some() {
             return false;
         }
-        let made = self.with.upkeep.step(&mut || self.rest.share());
+        let made = self.with.upkeep.step(&mut || self.rest.share(|| hurries(&self.with.reader)));
         self.failed = made.as_ref().err().map(reason);
         if made.is_err() {
             self.make_at = Instant::now() + AGAIN_AFTER;

@@ -8,8 +8,10 @@ use std::time::Duration;
 
 /// Work between two rests.
 const SLICE: Duration = Duration::from_millis(1);
-/// A rest is so many times as long: an eighth of a core.
-const RESTS: u32 = 7;
+/// A rest is so many times as long: a thirty-second of a core. All validators make a base at the same time.
+const RESTS: u32 = 31;
+/// The same in a hurry: an eighth, which keeps up with a chain at its peak.
+const RESTS_IN_A_HURRY: u32 = 7;
 
 pub(super) struct Rest {
     stop: Receiver<()>,
@@ -45,8 +47,11 @@ impl Rest {
         self.wait(time)
     }
 
-    pub(super) fn share(&mut self) -> ControlFlow<()> {
+    pub(super) fn share(&mut self, hurries: impl FnOnce() -> bool) -> ControlFlow<()> {
         let since = worked().saturating_sub(self.worked);
-        if since < SLICE { ControlFlow::Continue(()) } else { self.sleep(since.min(100 * SLICE) * RESTS) }
+        if since < SLICE {
+            return ControlFlow::Continue(());
+        }
+        self.sleep(since.min(50 * SLICE) * if hurries() { RESTS_IN_A_HURRY } else { RESTS })
     }
 }
