@@ -1,4 +1,5 @@
-//! Bases, pruning, state transfer and repair on simulated disks. `QUORATE_BASE_SEEDS` asks for a campaign.
+//! Bases, pruning, state transfer and repair on simulated disks. `QUORATE_BASE_SEEDS` asks for a campaign, and
+//! `QUORATE_BASE_FROM` leaves its first seeds out.
 
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
 
@@ -10,6 +11,7 @@ use quorate_types::codec::decode;
 use quorate_types::mistakes::{Mistake, make};
 use quorate_types::{Epoch, Height};
 use std::cell::Cell;
+use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::LazyLock;
 use std::time::{Duration, Instant};
@@ -35,12 +37,12 @@ fn leap(machine: &Machine<'_>, sources: &mut [Source<'_>]) -> Result<Option<(boo
 }
 
 /// The first seed that fails, and what it says.
-fn play(seeds: u64, tally: &mut Tally) -> Option<(u64, String)> {
-    (0..seeds).step_by(SEEDS_A_CHAIN as usize).find_map(|first| {
+fn play(seeds: Range<u64>, tally: &mut Tally) -> Option<(u64, String)> {
+    (seeds.start - seeds.start % SEEDS_A_CHAIN..seeds.end).step_by(SEEDS_A_CHAIN as usize).find_map(|first| {
         let (chain, forged) = (Chain::new(first, true), Chain::new(!first, false));
         let mut thief = Machine::new(&forged, None);
         thief.advance(40 + first % 70).unwrap();
-        (first..seeds.min(first + SEEDS_A_CHAIN)).find_map(|seed| {
+        (first.max(seeds.start)..seeds.end.min(first + SEEDS_A_CHAIN)).find_map(|seed| {
             let failed =
                 catch_unwind(AssertUnwindSafe(|| run(&chain, &thief.reader().unwrap(), seed, tally)))
                     .err()?;
@@ -52,10 +54,11 @@ fn play(seeds: u64, tally: &mut Tally) -> Option<(u64, String)> {
 
 #[test]
 fn r56_r57_machines_come_back_from_whatever_a_seed_does() {
-    let seeds = std::env::var("QUORATE_BASE_SEEDS").map_or(40, |seeds| seeds.parse().unwrap());
+    let setting = |name, default| std::env::var(name).map_or(default, |number| number.parse().unwrap());
+    let seeds = setting("QUORATE_BASE_FROM", 0)..setting("QUORATE_BASE_SEEDS", 40);
     let mut tally = Tally::new();
-    assert_eq!(play(seeds, &mut tally), None);
-    println!("{seeds} seeds: {tally:#?}");
+    assert_eq!(play(seeds.clone(), &mut tally), None);
+    println!("seeds {seeds:?}: {tally:#?}");
     assert_eq!(tally.len(), 14, "something never happened");
 }
 
@@ -69,7 +72,8 @@ fn planted_mistakes_are_found() {
         (Mistake::RootBeforeSet, "the tip is of another chain"),
     ] {
         make(Some(mistake));
-        let (seed, said) = play(40, &mut Tally::new()).unwrap_or_else(|| panic!("{mistake:?} is not found"));
+        let (seed, said) =
+            play(0..40, &mut Tally::new()).unwrap_or_else(|| panic!("{mistake:?} is not found"));
         println!("{mistake:?}: seed {seed}: {}", said.lines().next().unwrap());
         assert!(said.contains(shows), "{mistake:?}");
     }
@@ -132,6 +136,19 @@ fn power_is_lost_at_each_write_of_transfer_and_rebuild() {
         machine
     };
     at_each_write(without_store, |machine| machine.start());
+}
+
+/// The process ended when the base counted, and before the ledger was told to go on from it.
+#[test]
+fn a_ledger_with_nothing_else_goes_on_from_a_base_above_its_journal() {
+    let (source, mut machine) = (at(100, Some(1)), at(40, Some(1)));
+    machine.damage_store(false);
+    machine.files(".base").iter().for_each(|base| machine.rot(base, 100));
+    let taken =
+        transfer(&machine.shelf(), Need::Mend(Some(Height(100))), None, &mut [source.source()]).unwrap();
+    assert!(taken.is_some_and(|(leaps, _)| !leaps));
+    machine.start().unwrap();
+    assert_eq!(machine.height(), heights(&source)[1]);
 }
 
 #[test]

@@ -133,7 +133,7 @@ impl Shelf {
     }
 
     pub(crate) fn no_base(&self) -> LedgerError {
-        let what = "the blocks below are pruned, and no base is whole that the journal goes on from. A node that is started \
+        let what = "the blocks below are pruned, and no base is whole. A node that is started \
                     mends it from its peers; without peers: quorate backup restore";
         LedgerError::Damaged { height: self.first(), what: what.into() }
     }

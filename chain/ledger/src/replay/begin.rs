@@ -27,10 +27,13 @@ pub(super) fn begin(
             _ => tracing::warn!(height = base.id.height.0, "the store cannot be made from this base"),
         }
     }
-    if truth.shelf.is_pruned() {
-        return Err(truth.shelf.no_base());
+    if !truth.shelf.is_pruned() {
+        return at_genesis(truth, store, level);
     }
-    at_genesis(truth, store, level)
+    // A good one that is left lies above the journal's end. Nothing else gives a state, so its transfer is finished now.
+    let above = truth.shelf.good().pop().ok_or_else(|| truth.shelf.no_base())?;
+    truth.shelf.keep_from(above.id.height.next())?;
+    at_base(truth, &above, store, level, watch)?.ok_or_else(|| truth.shelf.no_base())
 }
 
 fn at_genesis(
