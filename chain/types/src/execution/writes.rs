@@ -187,7 +187,7 @@ fn by_step<E: Entries>(
         Instruction::RegisterOrganisation { name, .. } => entry(NAMELESS + name.len() as u64),
         Instruction::SetOrganisationStatus { .. } => ORGANISATION,
         Instruction::RegisterAccount { .. } => account(0) + entries.payer(actor)?,
-        Instruction::SetAccountKeys { keys, .. } => account(keys.len()),
+        Instruction::SetAccountKeys { keys, .. } => account(keys.len()) + ORGANISATION,
         Instruction::SetAccountRoles { account, .. } | Instruction::SetAccountStatus { account, .. } => {
             entries.account(*account)? + STANDING
         }
