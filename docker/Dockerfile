@@ -7,6 +7,10 @@ COPY Cargo.toml Cargo.lock ./
 COPY .cargo/config.toml .cargo/
 COPY docker/build.sh docker/
 COPY chain/Cargo.toml chain/
+COPY chain/journal/Cargo.toml chain/journal/
+COPY chain/ledger/Cargo.toml chain/ledger/
+COPY chain/mempool/Cargo.toml chain/mempool/
+COPY chain/types/Cargo.toml chain/types/
 COPY consensus/Cargo.toml consensus/
 COPY p2p/Cargo.toml p2p/
 COPY rpc/Cargo.toml rpc/
@@ -17,10 +21,10 @@ COPY genesis/Cargo.toml genesis/
 COPY node/Cargo.toml node/
 COPY tests/Cargo.toml tests/
 COPY tests/shim/Cargo.toml tests/shim/
-RUN for member in chain consensus p2p rpc rpc/client rpc/types rpc/verifier genesis tests tests/shim; do \
+RUN for member in chain chain/*/ consensus p2p rpc rpc/*/ genesis tests tests/shim; do \
         mkdir -p $member/src && touch $member/src/lib.rs; \
     done \
-    && mkdir -p node/src chain/benches && touch chain/benches/ledger.rs && echo 'fn main() {}' > node/src/main.rs \
+    && mkdir -p node/src chain/benches/ledger && touch chain/benches/ledger/main.rs && echo 'fn main() {}' > node/src/main.rs \
     && docker/build.sh
 
 COPY . .
