@@ -24,6 +24,7 @@
 //! | [`evidence`] | proof of what no honest validator signs |
 //! | [`roll_call`] | whether the next set will commit, before a seat changes |
 //! | [`replica`] | the state machine |
+//! | [`rota`] | when a seat recovers |
 //! | [`seal`] | the end of a chain that has lost its quorum for good |
 //! | [`service`] | the simple interface: one's own service, replicated |
 //!
@@ -40,6 +41,7 @@ pub mod message;
 pub mod record;
 pub mod replica;
 pub mod roll_call;
+pub mod rota;
 pub mod seal;
 pub mod service;
 mod time;

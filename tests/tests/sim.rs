@@ -209,6 +209,20 @@ fn years_of_changes_lost_disks_and_thefts() {
     }
 }
 
+#[test]
+fn r55_r58_seats_that_recover_by_the_clock_outlast_an_intruder_who_moves_on() {
+    let mut felt = BTreeSet::new();
+    for (seed, replicas) in (0..).zip([4, 4, 4, 4, 5, 7]) {
+        let settings = Settings { verify: seed == 0, ..Settings::new(replicas, 1 + seed % 4) };
+        felt.extend(scripted(seed, settings, "mobile-intruder").faults.into_keys());
+    }
+    for kind in
+        ["break-in", "recovery", "recovery by the clock", "view handed over in time", "unwanted change sent"]
+    {
+        assert!(felt.contains(kind), "{kind}: {felt:?}");
+    }
+}
+
 /// A validator that gets no new epoch until late is one of the last to know; it is shown the end of its epoch.
 #[test]
 fn who_slept_through_an_epoch_is_brought_along() {

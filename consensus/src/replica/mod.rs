@@ -13,6 +13,7 @@
 //! | `suspect.rs` | a primary that keeps transactions waiting, or is not heard of: R39, R41 |
 //! | `fairness.rs` | a primary that passes a transaction over: R38, R40 |
 //! | `rate.rs` | a primary that is much slower than those before: R41 |
+//! | `hand_over.rs` | a primary that is about to stop: R58 |
 //! | `sync.rs` | status, resending, helping others, timers: R28–R34, R48 |
 //! | `wires.rs` | hints of the transport: R33 |
 //! | `recall.rs` | what was signed before the start: R42, R47 |
@@ -33,6 +34,7 @@ mod effect;
 mod epoch_state;
 mod epochs;
 mod fairness;
+mod hand_over;
 mod new_view;
 mod normal;
 mod observe;

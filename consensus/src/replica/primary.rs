@@ -31,7 +31,7 @@ pub(super) struct Proposing {
 impl Replica {
     /// The parent of the block to be proposed next, if there is anything to propose and it may be.
     fn next_parent(&self) -> Option<Parent> {
-        if !self.is_primary() || !self.votes_now() {
+        if !self.is_primary() || !self.votes_now() || self.view.is_given_up {
             return None;
         }
         let parent = self.parent()?;

@@ -22,6 +22,7 @@ impl Replica {
 
     pub(super) fn on_suspect(&mut self, suspect: &Signed<Suspect>) {
         self.epoch.asks.suspect(suspect.signer, suspect.payload.view);
+        self.notice_hand_over(suspect);
         self.view.asks_changed = true;
     }
 

@@ -68,7 +68,7 @@ impl Replica {
     pub(super) fn withdraw_ask(&mut self) {
         let Some(own) = self.view.own_ask.filter(|own| own.is_above(self.view.number)) else { return };
         let own_view = self.epoch.commit_view == Some(self.view.number);
-        if mistaken!(self, NeverWithdraws) {
+        if self.view.is_given_up || mistaken!(self, NeverWithdraws) {
             return;
         }
         if self.view.phase == Phase::Normal
@@ -106,6 +106,7 @@ impl Replica {
         }
         self.view.asks_changed = false;
         self.follow_suspects();
+        self.follow_hand_over();
         self.follow_targets();
         self.make_new_view();
     }

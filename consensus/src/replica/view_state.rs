@@ -56,6 +56,8 @@ pub(super) struct ViewState {
     pub(super) own_ask: Option<OwnAsk>,
     /// The own Suspect (R39, R41).
     pub(super) own_suspect: Option<Suspect>,
+    /// R58: whether its primary has said that it leads no more.
+    pub(super) is_given_up: bool,
     /// The own ViewChange for the view asked for, and its record, before which it does not leave (R12).
     pub(super) view_change: Option<(ViewChangeRecord, PersistId)>,
     /// The last view for which a NewView was signed.
@@ -91,6 +93,7 @@ impl ViewState {
             asks_changed: true,
             own_ask: None,
             own_suspect: None,
+            is_given_up: false,
             view_change: None,
             new_view_signed: None,
             watching: Watching::default(),

@@ -64,7 +64,7 @@ const fn chain(name: &'static str, rule: &'static str, mistake: ChainMistake) ->
 
 impl Mutation {
     /// All of them: first what `PROTOCOL.md` names, forks and then stalls, then the other gates, then membership.
-    pub const ALL: [Self; 62] = {
+    pub const ALL: [Self; 64] = {
         use {ChainMistake as C, Mistake as M, Story::Years};
         [
             core("votes-after-view-change", "R13", &[M::VotesAfterViewChange]),
@@ -134,6 +134,8 @@ impl Mutation {
             chain("next-set-not-counted", "R49", C::NextSetNotCounted).by(Story::EndThatTheDeadSaw),
             slip("two-sets-admitted", "R50", Slip::AdmitsTwoSets).by(Story::TwoEpochsInASecond),
             slip("unreadable-proposed", "R51", Slip::ProposesUnreadable).by(Story::OneOldProgram),
+            slip("waits-for-ever", "R55", Slip::WaitsForEver).by(Story::MobileIntruder),
+            slip("half-the-window", "R55", Slip::HalfWindow).by(Story::MobileIntruder),
         ]
     };
 
@@ -197,7 +199,14 @@ impl Mutation {
             (_, Some(Slip::SkipsBucket)) => "ledger",
             (
                 _,
-                Some(Slip::LeaverGoesAtOnce | Slip::NoRollCall | Slip::KeysBeforeCleanStart | Slip::FAtATime),
+                Some(
+                    Slip::LeaverGoesAtOnce
+                    | Slip::NoRollCall
+                    | Slip::KeysBeforeCleanStart
+                    | Slip::FAtATime
+                    | Slip::WaitsForEver
+                    | Slip::HalfWindow,
+                ),
             ) => "operator",
             (_, Some(_)) => "driver",
         }

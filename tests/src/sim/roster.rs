@@ -55,14 +55,10 @@ fn candidates() -> &'static [Validator] {
     ALL.get_or_init(|| validator_set(VALIDATORS_MAX as u16)).validators()
 }
 
-/// Numbers of keys: one for each node at first, and for each change one more.
-const KEYS_MAX: usize = 4 * VALIDATORS_MAX;
-
 /// The public key of a number, made once for all runs of a process.
 pub(super) fn public_key(number: u16) -> PublicKey {
-    static ALL: OnceLock<Vec<PublicKey>> = OnceLock::new();
-    ALL.get_or_init(|| (0..KEYS_MAX as u16).map(|number| consensus_key(number).public()).collect())
-        [usize::from(number)]
+    static ALL: [OnceLock<PublicKey>; 1 << u16::BITS] = [const { OnceLock::new() }; _];
+    *ALL[usize::from(number)].get_or_init(|| consensus_key(number).public())
 }
 
 impl Roster {

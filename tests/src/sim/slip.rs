@@ -48,6 +48,10 @@ pub(super) enum Slip {
     KeysBeforeCleanStart,
     /// Seats do not recover by the clock: all that holds is that no more than f are broken into at a time (R55).
     FAtATime,
+    /// A seat waits for as long as its node says that a validator is missing (R55).
+    WaitsForEver,
+    /// The window is taken for the life of one key, not of two (R55).
+    HalfWindow,
 }
 
 impl Slip {

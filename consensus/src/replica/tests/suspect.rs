@@ -104,3 +104,38 @@ fn r38_blocks_that_come_late_count_as_well() {
         assert_eq!(passes_over(live), [relayed(Some(WAITING)), sent(suspect(0))], "live: {live}");
     }
 }
+
+fn given_up(view: u64) -> Unsigned {
+    Unsigned::Suspect(Suspect { epoch: EPOCH, view: View(view), transaction: TransactionId([0; 32]) })
+}
+
+#[test]
+fn r58_a_primary_that_hands_over_says_so_asks_and_proposes_no_more() {
+    let (mut primary, mut backup) = (Rig::new(0, 1), Rig::new(1, 1));
+    assert_eq!(
+        primary.replica.hand_over(primary.now),
+        [relayed(None), sent(given_up(0)), sent(ask(1, 1, 0))]
+    );
+    assert_eq!(primary.step(pending()), []);
+    assert_eq!(
+        primary.replica.phase(),
+        Phase::Normal,
+        "among older programs nobody follows, and it must not be mute"
+    );
+    assert!(primary.replica.is_handing_over());
+    primary.enter(&new_view_of(1, None, None));
+    assert_eq!(backup.replica.hand_over(backup.now), []);
+    assert!(!primary.replica.is_handing_over() && !backup.replica.is_handing_over());
+}
+
+#[test]
+fn r58_only_its_primary_gives_a_view_up_and_a_late_commit_does_not_undo_that() {
+    let mut rig = Rig::new(1, 1);
+    for (from, message) in [(2, given_up(0)), (0, suspect(0)), (0, given_up(4))] {
+        assert_eq!(rig.say(from, message), []);
+    }
+    assert_eq!(rig.say(0, given_up(0)), [sent(ask(1, 1, 0))]);
+    let block = first(0, 1);
+    rig.commit(&block, &c(0, &block));
+    assert!(rig.wait(STATUS_MS).contains(&sent(ask(1, 1, 0))));
+}

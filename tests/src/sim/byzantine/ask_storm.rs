@@ -21,8 +21,13 @@ impl Fixture for AskStorm {
         let target = if scene.random.chance(25) { View::ZERO } else { higher };
         let counter = AskCounter { start: 1_000, sequence: self.sequence };
         let mut letters = vec![own(scene.honest(), Unsigned::Ask(Ask { epoch, target, counter }))];
-        let transaction = TransactionId([self.sequence as u8; 32]);
-        letters.push(own(scene.honest(), Unsigned::Suspect(Suspect { epoch, view, transaction })));
+        let suspect =
+            |byte| Unsigned::Suspect(Suspect { epoch, view, transaction: TransactionId([byte; 32]) });
+        letters.push(own(scene.honest(), suspect(self.sequence as u8)));
+        if self.sequence.is_multiple_of(8) {
+            // R58: it gives up the view, whether that is its own or not, and tells only one.
+            letters.push(own(scene.honest().into_iter().take(1).collect(), suspect(0)));
+        }
         if scene.random.chance(20) {
             letters.push(own(scene.honest(), forge::view_change(scene.context, higher, None, None)));
         }

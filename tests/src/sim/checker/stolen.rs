@@ -49,6 +49,17 @@ impl Checker {
         }
     }
 
+    /// What R55 promises, and the proof of safety needs.
+    pub(in super::super) fn has_few_stolen(&self) -> Result<(), Violation> {
+        let stolen = |set: &ValidatorSet| {
+            set.validators().iter().filter(|seat| self.stolen.contains(&seat.consensus)).count()
+        };
+        match self.sets.iter().position(|set| stolen(set) > set.quorum().f()) {
+            Some(epoch) => violation(format!("R55: more than f keys of epoch {epoch} are stolen")),
+            None => Ok(()),
+        }
+    }
+
     /// S3: a successor that starts after this block has all that anybody could show a C of (R49).
     pub(in super::super) fn may_end_at(&self, height: Height, block: BlockHash) -> Result<(), Violation> {
         match self.certifiable().max_by_key(|vote| vote.height) {

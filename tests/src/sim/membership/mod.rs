@@ -11,10 +11,12 @@
 //! | `successor.rs` | where the chain would end if some sealed now |
 //! | `story.rs` `verbs.rs` | runs that go step by step, and their steps |
 //! | `years.rs` | the story that the seed makes up |
+//! | `mobile.rs` | an intruder who moves on, against recoveries by the clock |
 //! | `schedules.rs` | thirteen by name |
 
 mod keys;
 mod links;
+mod mobile;
 mod operator;
 mod schedules;
 mod story;

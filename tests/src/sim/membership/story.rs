@@ -42,10 +42,14 @@ pub enum Story {
     EndThatTheDeadSaw,
     /// One validator cannot read the change.
     OneOldProgram,
+    /// Seats recover by the clock, and an intruder breaks into more than f of them.
+    MobileIntruder,
+    /// The same for a thousand break-ins.
+    Centuries,
 }
 
 /// A scenario for each, in their order.
-pub(in super::super) const STORIES: [Scenario; 15] = [
+pub(in super::super) const STORIES: [Scenario; 17] = [
     Scenario {
         name: "membership",
         about: "seats change, disks are lost, keys are stolen: whatever the seed wants",
@@ -121,6 +125,16 @@ pub(in super::super) const STORIES: [Scenario; 15] = [
         about: "one validator cannot read the change",
         plan: |_, _, _| Story::OneOldProgram.plan(),
     },
+    Scenario {
+        name: "mobile-intruder",
+        about: "seats recover by the clock, and an intruder breaks into more than f of them",
+        plan: |_, _, _| Story::MobileIntruder.plan(),
+    },
+    Scenario {
+        name: "centuries",
+        about: "the same for a thousand break-ins; one seed takes minutes",
+        plan: |_, _, _| Story::Centuries.plan(),
+    },
 ];
 
 impl Story {
@@ -153,6 +167,8 @@ impl World {
             Story::TwoEpochsInASecond => self.two_epochs_in_a_second(),
             Story::EndThatTheDeadSaw => self.end_that_the_dead_saw(),
             Story::OneOldProgram => self.one_old_program(),
+            Story::MobileIntruder => self.mobile(1),
+            Story::Centuries => self.mobile(1_000),
         }?;
         self.settle()?;
         self.heal()

@@ -21,7 +21,7 @@ impl World {
         self.steal_keys(node)
     }
 
-    /// A seat's key is about to count among the f. R55 is assumed, not run by a clock: if the key has shared an epoch with f
+    /// A seat's key is about to count among the f. R55 is assumed here, and run in `mobile.rs`: if the key has shared an epoch with f
     /// such keys, its seat has recovered before this happens.
     pub(super) fn spend_key(&mut self, node: usize) -> Step {
         let key = |world: &Self| world.roster.seat(world.roster.last(), node).map(|(_, key)| key);
@@ -41,6 +41,17 @@ impl World {
     /// The thief takes a node's keys, and makes it lie.
     pub(super) fn break_into(&mut self, node: usize, kind: Kind) -> Step {
         self.spend_key(node)?;
+        self.intrude(node, kind)
+    }
+
+    /// Any way of lying that needs no second machine.
+    pub(super) fn some_kind(&mut self) -> Kind {
+        let kinds: Vec<_> = Kind::ALL.into_iter().filter(|kind| *kind != Kind::Twins).collect();
+        kinds[self.random.below(kinds.len() as u64) as usize]
+    }
+
+    /// A break-in that nobody has made room for.
+    pub(super) fn intrude(&mut self, node: usize, kind: Kind) -> Step {
         self.fired("break-in");
         (self.nodes[node].standing, self.nodes[node].liar) = (Standing::Byzantine, Some(Liar::new(kind)));
         self.coalition.push(node);

@@ -6,7 +6,6 @@
 use super::Step;
 use super::links::{ALL, of};
 use super::verbs::{PAUSE_MS, dispensable};
-use crate::sim::byzantine::Kind;
 use crate::sim::fault::Fault;
 use crate::sim::gap::{CHAIN, COMMIT, PREPARE};
 use crate::sim::roster::Change;
@@ -45,8 +44,7 @@ impl World {
                 return self.episode(drawn);
             }
             (0..=2, _) => {
-                let kinds: Vec<_> = Kind::ALL.into_iter().filter(|kind| *kind != Kind::Twins).collect();
-                let kind = kinds[self.random.below(kinds.len() as u64) as usize];
+                let kind = self.some_kind();
                 self.break_into(node, kind)?;
             }
             (kind @ 3..=5, _) => {
@@ -95,7 +93,7 @@ impl World {
 
     /// Faults while the change that is ordered takes its course. It must be done before the absent are back, and without the
     /// old key of the `unfit`.
-    fn storm(&mut self, unfit: Option<usize>) -> Step {
+    pub(super) fn storm(&mut self, unfit: Option<usize>) -> Step {
         let (seated, leaver) = (self.seated(), self.members.leaver.map(|(node, _)| node));
         let change = self.members.order.as_ref().map(|order| order.change);
         let next = change.map_or(seated.len(), |change| self.roster.after(change).len());

@@ -1,0 +1,44 @@
+//! A primary that is about to stop gives its view up, so that nobody waits for a time-out (R58).
+
+use super::{Effect, Input, Phase, Replica};
+use crate::message::{Signed, Suspect, Unsigned};
+use crate::time::Now;
+use quorate_types::TransactionId;
+
+/// What a primary's Suspect names to give up its view. Programs that do not know of this count it as any other.
+const NO_TRANSACTION: TransactionId = TransactionId([0; 32]);
+
+impl Replica {
+    /// Before a planned stop: a primary gives its view up, any other replica does nothing. The effects are to be carried out as
+    /// those of a step; the driver then goes on for a moment, while [`Self::is_handing_over`].
+    pub fn hand_over(&mut self, now: Now) -> Vec<Effect> {
+        if self.is_primary() && self.votes_now() && !self.view.is_given_up {
+            let suspect =
+                Suspect { epoch: self.epoch(), view: self.view.number, transaction: NO_TRANSACTION };
+            self.view.own_suspect = Some(suspect);
+            (self.view.is_given_up, self.view.asks_changed) = (true, true);
+            self.out.push(Effect::RelayTransactions { first: None });
+            self.broadcast(Unsigned::Suspect(suspect));
+        }
+        self.step(now, Input::Tick)
+    }
+
+    /// Whether its view was given up, and the next one has not begun: others may need this replica's ViewChange.
+    #[must_use]
+    pub const fn is_handing_over(&self) -> bool {
+        self.view.is_given_up
+    }
+
+    pub(super) fn notice_hand_over(&mut self, suspect: &Signed<Suspect>) {
+        let Suspect { view, transaction, .. } = suspect.payload;
+        self.view.is_given_up |=
+            (suspect.signer, view, transaction) == (self.primary(), self.view.number, NO_TRANSACTION);
+    }
+
+    /// As if the timer had expired, which the primary could bring about anyway.
+    pub(super) fn follow_hand_over(&mut self) {
+        if self.view.is_given_up && self.view.phase == Phase::Normal {
+            self.on_timeout();
+        }
+    }
+}

@@ -1,0 +1,106 @@
+//! An intruder who moves on for ever, against seats that recover by the real [`Rota`] (R54, R55, R58).
+//!
+//! It breaks in as often as the window lets it, keeps every key and signature, and has each of its nodes say that somebody is
+//! missing. Nothing looks after the seats but the clock.
+
+use super::Step;
+use super::verbs::MOMENT_MS;
+use crate::sim::checker::Violation;
+use crate::sim::settings::TIMEOUT_BASE_MS;
+use crate::sim::slip::Slip;
+use crate::sim::world::World;
+use quorate_consensus::Replica;
+use quorate_consensus::rota::Rota;
+use quorate_types::quorum::Quorum;
+use quorate_types::{TimestampMs, ValidatorIndex};
+
+/// T.
+const EVERY_MS: u64 = 28 * 24 * 3_600_000;
+/// Tr: longer than the simulator waits for any.
+const RECOVERY_MS: u64 = 3_600_000;
+/// Recoveries of honest seats that come in bad weather, percent.
+const STORMY_PERCENT: u64 = 8;
+
+impl World {
+    /// Until it has broken in so often beyond the first f.
+    pub(super) fn mobile(&mut self, more: usize) -> Step {
+        let (n, mut leapt, mut break_ins) = (self.seated().len(), 0, Vec::new());
+        let (rota, f) = (Rota { began: TimestampMs::ZERO, every_ms: EVERY_MS, seats: n }, Quorum::of(n).f());
+        let window = rota.window_ms(RECOVERY_MS) / if self.slips(Slip::HalfWindow) { 2 } else { 1 };
+        // For each seat: when it recovered last, and whether it will truly miss somebody at its next turn.
+        let mut seats = vec![(TimestampMs::ZERO, false); n];
+        let first = self.random.below(2 * rota.share_ms());
+        while break_ins.len() < f + more {
+            let begins = |(node, (since, misses)): (usize, &(TimestampMs, bool))| {
+                let begins = rota.begins(
+                    rota.due(ValidatorIndex(node as u16), *since),
+                    *misses || self.is_byzantine(node),
+                );
+                (!(self.is_byzantine(node) && self.slips(Slip::WaitsForEver))).then_some((begins.0, node))
+            };
+            let (turn, node) = seats.iter().enumerate().filter_map(begins).min().unwrap_or_default();
+            let strike =
+                break_ins.len().checked_sub(f).map_or(first, |before| break_ins[before] + window + 1);
+            let ms = turn.min(strike).saturating_sub(leapt + self.now_ms);
+            self.leap(ms);
+            leapt += ms;
+            if strike < turn {
+                break_ins.push(leapt + self.now_ms);
+                let mut honest: Vec<_> = (0..n).filter(|node| !self.is_byzantine(*node)).collect();
+                honest.sort_by_key(|node| seats[*node].0);
+                // The oldest keys reach furthest back, the newest furthest ahead.
+                let places = [0, honest.len() - 1, self.random.below(honest.len() as u64) as usize];
+                let victim = honest[places[self.random.below(3) as usize]];
+                self.strike(victim)?;
+            } else {
+                self.take_turn(node)?;
+                seats[node] = (TimestampMs(leapt + self.now_ms), self.random.chance(20));
+            }
+        }
+        Ok(())
+    }
+
+    fn strike(&mut self, node: usize) -> Step {
+        let key = self.roster.seat(self.roster.last(), node).map(|(_, key)| key);
+        self.members.spent.extend(key);
+        let kind = self.some_kind();
+        self.intrude(node, kind)?;
+        self.checker.has_few_stolen()?;
+        self.replay()?;
+        self.pay(1)?;
+        self.until_level()
+    }
+
+    fn take_turn(&mut self, node: usize) -> Step {
+        if self.is_byzantine(node) {
+            self.lose_card(node);
+            self.recover(node)?;
+            return self.storm(Some(node));
+        }
+        self.fired("recovery by the clock");
+        self.pay(1)?;
+        let [before, down] = [MOMENT_MS / 8, MOMENT_MS].map(|ms| self.random.below(ms));
+        self.pass(before)?;
+        if self.hand_over(node)? {
+            self.fired("view handed over in time");
+        }
+        self.switch_off(&[node]);
+        self.pass(down)?;
+        self.switch_on(&[node])?;
+        self.renew(node);
+        if self.random.chance(STORMY_PERCENT) { self.storm(None) } else { self.until_level() }
+    }
+
+    /// R58; gives whether it led, and another did before any timer could expire. Sometimes it is killed in the middle.
+    fn hand_over(&mut self, node: usize) -> Result<bool, Violation> {
+        let now = self.nodes[node].now(self.now_ms);
+        let Some(process) = self.nodes[node].process.as_mut() else { return Ok(false) };
+        let effects = process.replica.hand_over(now);
+        let is_needed = |world: &Self| world.nodes[node].replica().is_some_and(Replica::is_handing_over);
+        let has_led = is_needed(self);
+        self.carry_out(node, effects)?;
+        self.schedule_tick(node);
+        let patience = self.random.below(TIMEOUT_BASE_MS / 2);
+        Ok(self.run_for(patience, |world| !is_needed(world))? && has_led)
+    }
+}
