@@ -180,6 +180,7 @@ fn r56_blocks_and_what_leads_to_them_go_as_far_as_the_operator_says() {
         machine.upkeep.retain_time = ms.map(Duration::from_millis);
         (1..=120).for_each(|height| machine.advance(height).unwrap());
         machine.check();
+        machine.reader().unwrap().audit(&mut |_| go_on()).unwrap();
         (121 - machine.shelf().first().0, machine)
     };
     let ((all, archive), (fewest, pruned)) = (kept(None, None), kept(Some(1), None));

@@ -10,6 +10,7 @@ use crate::shared::Shared;
 use crate::shared::leaves::Leaves;
 use quorate_journal::Lack;
 use quorate_types::block::{Block, transactions_root};
+use quorate_types::certificate::CertifiedHeader;
 use quorate_types::ids::Height;
 use quorate_types::receipt::receipts_root;
 use quorate_types::state::StateError;
@@ -116,7 +117,7 @@ impl Scrub {
     }
 
     /// Checks the first leaf at or above a key hash; where the next one may begin.
-    fn check_leaf(&self, from: &KeyHash) -> Result<Option<KeyHash>, LedgerError> {
+    pub(super) fn check_leaf(&self, from: &KeyHash) -> Result<Option<KeyHash>, LedgerError> {
         let (height, tree) = {
             let inner = self.shared.inner();
             let past = inner.history.at(inner.history.last())?;
@@ -136,7 +137,12 @@ impl Scrub {
         Ok(prefix.range().1.successor())
     }
 
-    fn check_block(&self, height: Height, place: BlockPlace) -> Result<(), LedgerError> {
+    /// Gives what is said to prove it; no signature is looked at.
+    pub(super) fn check_block(
+        &self,
+        height: Height,
+        place: BlockPlace,
+    ) -> Result<CertifiedHeader, LedgerError> {
         let damaged = |what: &str| LedgerError::Damaged { height, what: what.to_owned() };
         let commit = read_commit(&self.shared.journal, place.commit)?;
         let block = read_body(&self.shared.journal, place.body)?;
@@ -157,7 +163,8 @@ impl Scrub {
                 }
             }
         }
-        Ok(())
+        let CommitRecord { result, path, certificate, .. } = commit;
+        Ok(CertifiedHeader { header: block.header, result, path, commit: certificate })
     }
 
     /// Stops the ledger, unless it only lacks something that comes back. What only the journal has can't be made again from

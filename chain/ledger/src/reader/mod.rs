@@ -3,11 +3,13 @@
 //! | file | what |
 //! | --- | --- |
 //! | `blocks.rs` | committed blocks, and the last ones in memory |
+//! | `audit.rs` | all of it against genesis and the certificates |
 //! | `kept.rs` | what is still known of blocks that are pruned |
 //! | `state_at.rs` | [`StateAt`]: the state at one height |
 //! | `sent.rs` | a transaction by account and nonce |
 //! | `recorded.rs` | [`Recorded`]: the same with proof of all that was read |
 
+mod audit;
 pub(super) mod blocks;
 mod kept;
 mod recorded;

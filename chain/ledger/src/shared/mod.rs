@@ -63,9 +63,9 @@ pub(super) struct Shared {
 pub(super) struct Inner {
     pub(super) history: History,
     pub(super) active: Option<Batch>,
-    /// The last commit is not durable yet: nothing of the active batch may go into the store, which must never hold what
-    /// the journal lost.
-    pub(super) unsynced: bool,
+    /// Commits that are not durable yet. While there are any, nothing of the active batch may go into the store, which
+    /// must never hold what the journal lost.
+    pub(super) unsynced: u64,
     pub(super) sealed: Option<Arc<Batch>>,
     /// Entries at the tip.
     values: Cache<Entry>,
@@ -99,7 +99,7 @@ impl Shared {
         let inner = Inner {
             history: History::new(Arc::clone(&tip), tree, options.states()),
             active: None,
-            unsynced: false,
+            unsynced: 0,
             sealed: None,
             values: Cache::new(value_bytes),
         };
@@ -237,7 +237,7 @@ impl Shared {
     /// All commits are durable.
     pub(super) fn synced(&self) {
         let mut inner = self.inner();
-        if std::mem::take(&mut inner.unsynced) && inner.is_full(&self.options) {
+        if std::mem::take(&mut inner.unsynced) > 0 && inner.is_full(&self.options) {
             self.work.notify_all();
         }
     }
@@ -248,7 +248,7 @@ impl Shared {
         let tip = Arc::new(tip);
         let mut inner = self.inner();
         let inner = &mut *inner;
-        inner.unsynced = true;
+        inner.unsynced += 1;
         let batch = inner.active.get_or_insert_with(|| Batch::new(applied, tree.clone(), journal_bytes));
         (batch.applied, batch.tree, batch.journal_bytes) = (applied, tree.clone(), journal_bytes);
         let (mut old_bytes, mut removed) = (0, Vec::new());
@@ -283,7 +283,7 @@ impl Shared {
 impl Inner {
     /// Whether the active batch takes half of what the store may lack, and may go there.
     pub(super) fn is_full(&self, options: &LedgerOptions) -> bool {
-        !self.unsynced
+        self.unsynced == 0
             && self.active.as_ref().is_some_and(|batch| {
                 u64::from(batch.heights) * 2 >= u64::from(options.lag_heights)
                     || batch.bytes as u64 * 2 >= options.lag_bytes
@@ -292,7 +292,7 @@ impl Inner {
 
     /// Nothing more comes into the active batch: it is what the store gets next, unless it still gets another.
     pub(super) fn seal(&mut self) {
-        if self.sealed.is_none() && !self.unsynced {
+        if self.sealed.is_none() && self.unsynced == 0 {
             self.sealed = self.active.take().map(Arc::new);
         }
     }

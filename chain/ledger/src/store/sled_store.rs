@@ -146,7 +146,8 @@ impl SledStore {
     }
 
     /// The last checkpoint of the store in `folder`, which stays closed.
-    pub(crate) fn noted_in(folder: &Path) -> Option<Applied> {
+    #[must_use]
+    pub fn noted_in(folder: &Path) -> Option<Applied> {
         files::read_applied(folder).ok()?.map(|(applied, _)| applied)
     }
 

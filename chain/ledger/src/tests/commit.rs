@@ -130,3 +130,20 @@ fn r47b_only_the_last_settled_block_may_be_lost_and_the_store_is_never_ahead() {
         assert_eq!((again.report.rebuilt, again.uncommitted.len()), (None, usize::from(!synced)));
     }
 }
+
+#[test]
+fn fetched_blocks_share_syncs_and_the_store_never_holds_what_the_journal_loses() {
+    let (disk, store) = (MemDisk::new(90), MemoryStore::default());
+    let mut opened = memory(&disk, &store).unwrap();
+    for height in 1..=70 {
+        let (tip, ledger) = (opened.reader.tip(), &mut opened.ledger);
+        let next = block(height, tip.block, &tip.result);
+        let result = ledger.execute(&next).unwrap().result;
+        ledger.settle_fetched(next.hash(), List::default(), certify(&next, &result)).unwrap();
+        ledger.write_behind(usize::MAX).unwrap();
+    }
+    disk.power_loss(PowerLoss::Drop);
+    drop(opened);
+    let again = memory(&disk, &store).unwrap();
+    assert_eq!((again.ledger.tip().height, again.report.rebuilt), (Height(64), None));
+}

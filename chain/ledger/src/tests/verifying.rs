@@ -44,6 +44,44 @@ fn stored(seed: u64) -> (MemDisk, MemoryStore, u64) {
     (disk, store, end)
 }
 
+fn audit(opened: &Opened) -> Result<(), LedgerError> {
+    opened.reader.audit(&mut |_| ControlFlow::Continue(()))
+}
+
+/// Each with fitting checksums, in a store that opens.
+#[test]
+fn r54_an_audit_finds_what_an_intruder_has_written_into_the_store() {
+    fn epoch(store: &MemoryStore, epoch: u64, first: u64, seats: u16) {
+        let ((table, key), start) =
+            crate::apply::epoch_entry(Epoch(epoch), Height(first), &validator_set(seats));
+        store.set(table, &key, start.as_deref()).unwrap();
+    }
+    let forgeries: [fn(&MemoryStore); 5] = [
+        |store| epoch(store, 0, 1, 1),
+        |store| epoch(store, 1, 5, 1),
+        |store| epoch(store, 1, 3, 5),
+        |store| store.set(Table::Blocks, &3u64.to_be_bytes(), None).unwrap(),
+        |store| {
+            let (key, rich) =
+                (StateKey::Account(id(2)), Account { balance: Amount(77), ..Account::default() });
+            store
+                .set(Table::State, &key.hash().0, Some(&encode(&(&key, StateValue::Account(rich)))))
+                .unwrap();
+        },
+    ];
+    for (number, forge) in forgeries.into_iter().enumerate() {
+        let (disk, store, _) = stored(76);
+        let opened = memory(&disk, &store).unwrap();
+        audit(&opened).unwrap();
+        assert!(matches!(
+            opened.reader.audit(&mut |_| ControlFlow::Break(())),
+            Err(LedgerError::Interrupted)
+        ));
+        forge(&store);
+        assert!(audit(&opened).is_err(), "forgery {number}");
+    }
+}
+
 fn said(findings: &Findings) -> String {
     findings.listed().iter().map(|damage| format!("{damage:?}\n")).collect()
 }
@@ -176,6 +214,7 @@ fn what_certificates_and_roots_do_not_prove_is_found() {
         assert!(text.contains(word) && text.contains("block 2"), "{word}: {text}");
         assert_eq!(verified.findings.first_height(), Some(Height(2)));
         assert_eq!(verified.proven, 1);
+        assert!(memory(&forged, &store).and_then(|opened| audit(&opened)).is_err(), "R54: {word}");
     }
 }
 

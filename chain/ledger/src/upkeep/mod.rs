@@ -129,7 +129,7 @@ impl Upkeep {
         self.shared.check()?;
         let durable = {
             let inner = self.shared.inner();
-            if inner.unsynced { inner.history.last().previous() } else { inner.history.last() }
+            Height(inner.history.last().0 - inner.unsynced)
         };
         self.shared.shelf.trim(durable)?;
         let mut good = self.shared.shelf.good();

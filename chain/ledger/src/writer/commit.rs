@@ -17,6 +17,11 @@ use quorate_types::ids::{BlockHash, Height, ResultHash};
 use quorate_types::mistakes::Mistake;
 use std::sync::Arc;
 
+/// Fetched blocks that share a sync. Only after one can the store take them, or make the writer wait.
+const FETCHED_A_SYNC: u64 = 32;
+/// Their bytes in the journal, beyond which no further one joins them.
+const FETCHED_BYTES_A_SYNC: u64 = 1024 * 1024;
+
 impl Ledger {
     /// Makes an executed child of the tip final, durably: [`Self::settle`] and [`Self::sync`].
     ///
@@ -50,6 +55,24 @@ impl Ledger {
         certificate: CommitCertificate,
     ) -> Result<Arc<CommittedBlock>, LedgerError> {
         if self.is_unsynced() {
+            self.sync()?;
+        }
+        self.settle_fetched(hash, path, certificate)
+    }
+
+    /// As [`Self::settle`], for a block that others had certified before it came here: several such share a sync. What a loss
+    /// of power takes of them is fetched again.
+    ///
+    /// # Errors
+    /// As there.
+    pub fn settle_fetched(
+        &mut self,
+        hash: BlockHash,
+        path: List<Header, 0, PATH_HEADERS_MAX>,
+        certificate: CommitCertificate,
+    ) -> Result<Arc<CommittedBlock>, LedgerError> {
+        let unsynced = self.shared.inner().unsynced;
+        if unsynced >= FETCHED_A_SYNC || self.journal_bytes - self.synced_bytes >= FETCHED_BYTES_A_SYNC {
             self.sync()?;
         }
         let overlay = self.overlays.get(&hash).filter(|overlay| overlay.parent == self.tip.block);

@@ -64,6 +64,8 @@ pub struct Ledger {
     written: u64,
     /// Bytes committed to the journal since it was opened.
     journal_bytes: u64,
+    /// Those of them that are durable.
+    synced_bytes: u64,
     #[cfg(feature = "mistakes")]
     skips_bucket: bool,
     /// Durable or appended bodies above the tip.
@@ -140,13 +142,14 @@ impl Ledger {
     pub fn sync(&mut self) -> Result<(), LedgerError> {
         self.journal.sync()?;
         self.shared.synced();
+        self.synced_bytes = self.journal_bytes;
         Ok(())
     }
 
     /// Whether the last commit is shown and not durable yet.
     #[must_use]
     pub fn is_unsynced(&self) -> bool {
-        self.shared.inner().unsynced
+        self.shared.inner().unsynced > 0
     }
 
     /// A block above the tip whose body is here, or a committed one.

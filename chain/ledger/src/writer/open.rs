@@ -228,6 +228,7 @@ fn start(
         executions: 0,
         written: 0,
         journal_bytes: 0,
+        synced_bytes: 0,
         #[cfg(feature = "mistakes")]
         skips_bucket: false,
         bodies,
