@@ -73,3 +73,15 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }}: one in a hundred writes of votes takes {{ $value | humanizeDuration }}."
+      - alert: WindowTooLong
+        # A node without a supervisor has no bound of its own: half a year.
+        expr: quorate_window_seconds > (quorate_window_bound_seconds > 0 or quorate_window_bound_seconds + 183 * 86400)
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The window of vulnerability has grown to {{ $value | humanizeDuration }}; `quorate validator status` shows whose keys are oldest."
+      - alert: RecoveryFoundSomething
+        expr: quorate_validator_recovery_findings > 0 and time() - quorate_validator_recovered_timestamp_seconds < 86400
+        labels: { severity: warning }
+        annotations:
+          summary: "The last recovery of validator {{ $labels.validator }} ({{ $labels.name }}) had to mend something."

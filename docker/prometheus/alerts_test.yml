@@ -140,3 +140,37 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: b }
             exp_annotations: { summary: "b cannot make, fetch or mend a base; `quorate query sync` says why." }
+
+  - name: a window of 80 days is past one bound, and one of 200 past that of a node without a supervisor
+    interval: 1m
+    input_series:
+      - { series: 'quorate_window_seconds{instance="a"}', values: "6912000x20" }
+      - { series: 'quorate_window_bound_seconds{instance="a"}', values: "6048000x20" }
+      - { series: 'quorate_window_seconds{instance="b"}', values: "6912000x20" }
+      - { series: 'quorate_window_bound_seconds{instance="b"}', values: "0x20" }
+      - { series: 'quorate_window_seconds{instance="c"}', values: "17280000x20" }
+      - { series: 'quorate_window_bound_seconds{instance="c"}', values: "0x20" }
+      - { series: 'quorate_window_seconds{instance="d"}', values: "17280000x20" }
+      - { series: 'quorate_window_bound_seconds{instance="d"}', values: "20000000x20" }
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: WindowTooLong
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations: { summary: "The window of vulnerability has grown to 80d 0h 0m 0s; `quorate validator status` shows whose keys are oldest." }
+          - exp_labels: { severity: warning, instance: c }
+            exp_annotations: { summary: "The window of vulnerability has grown to 200d 0h 0m 0s; `quorate validator status` shows whose keys are oldest." }
+
+  - name: one recovery has found something today, another two days ago
+    interval: 1m
+    input_series:
+      - { series: 'quorate_validator_recovery_findings{validator="2", name="port"}', values: "2x5" }
+      - { series: 'quorate_validator_recovered_timestamp_seconds{validator="2", name="port"}', values: "0x5" }
+      - { series: 'quorate_validator_recovery_findings{validator="3", name="bank"}', values: "1x5" }
+      - { series: 'quorate_validator_recovered_timestamp_seconds{validator="3", name="bank"}', values: "-172800x5" }
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: RecoveryFoundSomething
+        exp_alerts:
+          - exp_labels: { severity: warning, validator: "2", name: port }
+            exp_annotations: { summary: "The last recovery of validator 2 (port) had to mend something." }

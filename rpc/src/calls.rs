@@ -9,6 +9,7 @@ use quorate_rpc_types::epochs::Epochs;
 use quorate_rpc_types::node::{
     Attest, ConsensusState, Genesis, HealthOf, NetInfo, NumUnconfirmedTxs, StatusOf, UnconfirmedTxs,
 };
+use quorate_rpc_types::recovery::RecoveryOf;
 use quorate_rpc_types::search::{BlockSearch, Blockchain, TxSearch};
 use quorate_rpc_types::state::{
     Account, Asset, ConsensusParams, Data, Document, Organisation, QueryState, Rules, SeatOf, Validators,
@@ -169,6 +170,7 @@ impl Calls {
         calls.read("/status", Never, |api, _: StatusOf| async move { Ok(api.status()) });
         calls.read("/net_info", Never, |api, _: NetInfo| async move { Ok(api.net_info()) });
         calls.read("/sync", Never, |api, _: SyncOf| async move { Ok(api.sync()) });
+        calls.read("/recovery", Never, |api, _: RecoveryOf| async move { api.recovery() });
         calls.read("/genesis", OnChain, |api, _: Genesis| async move { Ok(api.genesis()) });
         calls.read("/consensus_state", Never, |api, _: ConsensusState| api.consensus_state());
         calls.read("/consensus_params", Never, |api, call: ConsensusParams| api.state(call));

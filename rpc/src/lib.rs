@@ -70,5 +70,5 @@ pub use tokens::{Token, Tokens};
 #[deprecated = "it is called `Presence`"]
 #[doc(hidden)]
 pub use view::Presence as Heard;
-pub use view::{MoreMetrics, NodeStatus, NodeView, PeerInfo, Presence, Question, Submission};
+pub use view::{MoreMetrics, NodeStatus, NodeView, PeerInfo, Presence, Question, Recoveries, Submission};
 pub use ws::SUBSCRIPTIONS_PER_CONNECTION_MAX;

@@ -9,6 +9,7 @@ use axum::http::header::CONTENT_TYPE;
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use quorate_ledger::Tip;
+use quorate_rpc_types::recovery::RecoveryView;
 use quorate_rpc_types::sync::SyncView;
 use quorate_types::ValidatorIndex;
 use std::fmt::{Display, Write};
@@ -26,6 +27,9 @@ async fn metrics(State(api): State<Api>) -> Response {
     of_node(&mut text, &node, &tip);
     of_bases(&mut text, &api.sync());
     of_validators(&mut text, &node, &tip, &api.recent.blocks(tip.epoch, SIGNED_MAX));
+    if let Ok(recovery) = api.recovery() {
+        of_recovery(&mut text, &recovery, &tip);
+    }
     let text = text.0 + &(api.view.metrics.0)() + "# EOF\n";
     ([(CONTENT_TYPE, "application/openmetrics-text; version=1.0.0; charset=utf-8")], text).into_response()
 }
@@ -116,5 +120,36 @@ fn of_validators(text: &mut Text, node: &NodeStatus, tip: &Tip, blocks: &[Signer
     text.of_each("validator_clock_ahead_seconds", help, tip, |index| {
         let peer = node.peers.iter().find(|peer| peer.validator == Some(index))?;
         peer.said.as_ref().map(|said| said.clock_ahead_ms as f64 / 1_000.0)
+    });
+}
+
+fn of_recovery(text: &mut Text, view: &RecoveryView, tip: &Tip) {
+    let seat = |index: ValidatorIndex| view.seats.get(usize::from(index.0));
+    let last = |index| seat(index)?.supervised.as_ref()?.last.as_ref();
+    text.gauge(
+        "window_seconds",
+        "Time within which no more than f seats may be broken into.",
+        view.window_ms / 1_000,
+    );
+    let help = "What the window stays below if all recover as this node does; 0 without a supervisor.";
+    text.gauge("window_bound_seconds", help, view.bound_ms.unwrap_or(0) / 1_000);
+    text.of_each("validator_key_age_seconds", "Age of the validator's keys.", tip, |index| {
+        Some(view.time_ms.0.saturating_sub(seat(index)?.keys_made_ms.0) / 1_000)
+    });
+    text.of_each("validator_recovered_timestamp_seconds", "When its last recovery ended.", tip, |index| {
+        Some(last(index)?.ended_ms.0 / 1_000)
+    });
+    text.of_each("validator_recovery_seconds", "How long its last recovery took.", tip, |index| {
+        Some(last(index)?.total_ms() as f64 / 1_000.0)
+    });
+    text.of_each(
+        "validator_recovery_findings",
+        "Things that its last recovery found and mended.",
+        tip,
+        |index| Some(last(index)?.mended.len()),
+    );
+    let help = "1 if it recovers, but this gives no protection against an intruder.";
+    text.of_each("validator_recovery_unprotected", help, tip, |index| {
+        Some(u8::from(seat(index)?.supervised.as_ref()?.unprotected.is_some()))
     });
 }

@@ -12,7 +12,7 @@ use crate::explorer::{self, Explorer};
 use crate::guard::{self, Client, Guard};
 use crate::json_rpc::JsonRpc;
 use crate::tls::{self, Tls, TlsError};
-use crate::view::NodeView;
+use crate::view::{NodeView, Recoveries};
 use crate::ws::{self, Door};
 use crate::{admin, json_rpc, metrics, probes, rest};
 use axum::Router;
@@ -81,7 +81,7 @@ pub struct Server {
 /// Which server.
 #[derive(Debug)]
 enum Kind {
-    Clients(Option<Arc<Before>>),
+    Clients(Option<Arc<Before>>, watch::Receiver<Recoveries>),
     Operator,
     Probes,
 }
@@ -104,7 +104,20 @@ impl Server {
         view: NodeView,
         before: Option<Before>,
     ) -> Result<Self, ServeError> {
-        Self::start(config, view, Kind::Clients(before.map(Arc::new))).await
+        Self::bind_with(config, view, before, watch::channel(Recoveries::default()).1).await
+    }
+
+    /// The same for a node that hears how validators recover.
+    ///
+    /// # Errors
+    /// As [`Self::bind`].
+    pub async fn bind_with(
+        config: ServerConfig,
+        view: NodeView,
+        before: Option<Before>,
+        recoveries: watch::Receiver<Recoveries>,
+    ) -> Result<Self, ServeError> {
+        Self::start(config, view, Kind::Clients(before.map(Arc::new), recoveries)).await
     }
 
     /// Listens for the operator: what clients have no business with.
@@ -126,9 +139,13 @@ impl Server {
     async fn start(config: ServerConfig, view: NodeView, kind: Kind) -> Result<Self, ServeError> {
         let (stopping, stops) = watch::channel(false);
         let guard = Arc::new(Guard::new(&config));
-        let api = Api::new(&config, view, stops)?;
+        let recoveries = match &kind {
+            Kind::Clients(_, recoveries) => recoveries.clone(),
+            Kind::Operator | Kind::Probes => watch::channel(Recoveries::default()).1,
+        };
+        let api = Api::new(&config, view, recoveries, stops)?;
         let routes = match kind {
-            Kind::Clients(before) => {
+            Kind::Clients(before, _) => {
                 tokio::spawn(recent::follow(api.clone()));
                 routes(&config, &api, before)?
             }

@@ -2,6 +2,7 @@
 
 use quorate_ledger::{Reader, Tip};
 use quorate_rpc_types::node::{InFlightView, PeerSaid};
+use quorate_rpc_types::recovery::{Check, Supervised};
 use quorate_rpc_types::submit::EvidenceView;
 use quorate_types::proof::SignedAttestation;
 use quorate_types::rejection::Rejection;
@@ -100,6 +101,20 @@ pub struct NodeStatus {
     pub validators: Vec<Presence>,
     /// Validators that it dials in vain: where, and what came back.
     pub unreached: BTreeMap<ValidatorIndex, String>,
+}
+
+/// What a node has heard of supervisors.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Recoveries {
+    /// By identity key; its own among them.
+    pub seats: BTreeMap<PublicKey, Supervised>,
+    /// The identity key that its own works for.
+    pub own: Option<PublicKey>,
+    /// The window that follows from its own one's period, milliseconds.
+    pub bound_ms: Option<u64>,
+    /// The check that its own has asked for.
+    pub check: Option<Check>,
 }
 
 /// Whether a validator is heard.

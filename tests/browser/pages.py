@@ -31,7 +31,7 @@ oldest = json.loads(get("/v1/blocks/1")[2])["transactions"][0]["id"]
 nothing = urllib.parse.quote("type = 'holder_frozen'")
 pages = ["", f"/blocks/{height}", f"/blocks/{height // 2}", "/transactions", f"/transactions?query={nothing}"]
 pages += [f"/transactions/{newest}", f"/transactions/{oldest}", f"/accounts/{account}", "/assets/" + "00" * 32]
-pages += [f"/data/{account}/{'00' * 8}", "/validators", "/consensus", "/mempool", "/network", "/parameters", "/verify", "/api"]
+pages += [f"/data/{account}/{'00' * 8}", "/validators", "/consensus", "/mempool", "/network", "/recovery", "/parameters", "/verify", "/api"]
 pages += [f"/search?q={oldest}"]
 print(f"height {height}; {ROUNDS} requests each, milliseconds")
 for page in pages:

@@ -84,6 +84,14 @@ impl Client {
         Self::open(url, Access::default(), Some(timeout), None)
     }
 
+    /// The same node, with another limit on the time that a call takes.
+    ///
+    /// # Errors
+    /// As [`Self::with_access`].
+    pub fn within(&self, timeout: Duration) -> Result<Self, ClientError> {
+        Self::open(&self.url, self.access.clone(), Some(timeout), None)
+    }
+
     /// Limits on the time of a whole call, and on that between two pieces of an answer.
     fn open(
         url: &str,

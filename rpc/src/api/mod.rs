@@ -7,6 +7,7 @@
 //! | `state.rs` | reads of the state, with their proofs |
 //! | `blocks.rs` | blocks, transactions, receipts, set changes, with their proofs |
 //! | `epochs.rs` | the history of the seats |
+//! | `recovery.rs` | the ages of their keys, and their recoveries |
 //! | `node.rs` | what the node says of itself |
 //! | `health.rs` | why no block is committed |
 //! | `submission.rs` `handed_over.rs` | taking transactions; those taken lately |
@@ -24,6 +25,7 @@ mod health;
 mod node;
 pub(crate) mod reads;
 pub(crate) mod recent;
+mod recovery;
 mod search;
 mod state;
 pub(crate) mod submission;
@@ -37,7 +39,7 @@ pub use search::SEARCH_TIME_MAX;
 
 use crate::config::ServerConfig;
 use crate::errors::ApiError;
-use crate::view::{NodeStatus, NodeView};
+use crate::view::{NodeStatus, NodeView, Recoveries};
 use handed_over::HandedOver;
 use quorate_ledger::Reader;
 use quorate_types::{Height, TimestampMs};
@@ -79,6 +81,15 @@ pub(crate) struct Shared {
     /// True once the server stops: streams end.
     pub(crate) stopping: watch::Receiver<bool>,
     genesis: Arc<RawValue>,
+    /// The time of genesis.
+    pub(crate) began: Option<TimestampMs>,
+    recoveries: watch::Receiver<Recoveries>,
+}
+
+/// Of a genesis document.
+#[derive(serde::Deserialize)]
+struct Began {
+    timestamp_ms: TimestampMs,
 }
 
 impl Api {
@@ -87,6 +98,7 @@ impl Api {
     pub(crate) fn new(
         config: &ServerConfig,
         view: NodeView,
+        recoveries: watch::Receiver<Recoveries>,
         stopping: watch::Receiver<bool>,
     ) -> Result<Self, serde_json::Error> {
         Ok(Self(Arc::new(Shared {
@@ -101,6 +113,8 @@ impl Api {
                 || config.tls.as_ref().is_some_and(|tls| tls.client_ca.is_some()),
             stopping,
             genesis: RawValue::from_string(view.genesis_json.to_string())?.into(),
+            began: serde_json::from_str(&view.genesis_json).ok().map(|began: Began| began.timestamp_ms),
+            recoveries,
             view,
         })))
     }

@@ -6,13 +6,14 @@ use crate::api::now;
 use maud::{DOCTYPE, Markup, html};
 
 /// The pages that each page leads to: title and path. A page marks its own.
-const PLACES: [(&str, &str); 9] = [
+const PLACES: [(&str, &str); 10] = [
     ("Overview", "/explorer"),
     ("Transactions", "/explorer/transactions"),
     ("Validators", "/explorer/validators"),
     ("Consensus", "/explorer/consensus"),
     ("Mempool", "/explorer/mempool"),
     ("Network", "/explorer/network"),
+    ("Recovery", "/explorer/recovery"),
     ("Parameters", "/explorer/parameters"),
     ("Verify", "/explorer/verify"),
     ("API", "/explorer/api"),

@@ -1,6 +1,6 @@
 //! Pages that renew themselves: while somebody looks, each is made once for all who look, and sent when it has changed.
 
-use super::{Explorer, PageError, consensus, mempool, network, overview, validators};
+use super::{Explorer, PageError, consensus, mempool, network, overview, recovery, validators};
 use crate::api::stopped;
 use crate::errors::ApiError;
 use crate::events::unbuffered;
@@ -31,10 +31,12 @@ pub(super) enum Live {
     Consensus,
     Mempool,
     Network,
+    Recovery,
 }
 
 impl Live {
-    const ALL: [Self; 5] = [Self::Overview, Self::Validators, Self::Consensus, Self::Mempool, Self::Network];
+    const ALL: [Self; 6] =
+        [Self::Overview, Self::Validators, Self::Consensus, Self::Mempool, Self::Network, Self::Recovery];
 
     pub(super) const fn name(self) -> &'static str {
         match self {
@@ -43,6 +45,7 @@ impl Live {
             Self::Consensus => "consensus",
             Self::Mempool => "mempool",
             Self::Network => "network",
+            Self::Recovery => "recovery",
         }
     }
 
@@ -53,6 +56,7 @@ impl Live {
             Self::Consensus => consensus::parts(api).await,
             Self::Mempool => mempool::parts(api, 1).await,
             Self::Network => Ok(network::parts(api)),
+            Self::Recovery => recovery::parts(api),
         }
     }
 }

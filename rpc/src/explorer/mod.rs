@@ -8,7 +8,7 @@
 //! | `transaction.rs` | `/explorer/transactions/{id}`: what it did and how it ended |
 //! | `account.rs` | `/explorer/accounts/{address}`: balances, rights and history |
 //! | `entries.rs` | `/explorer/organisations/…`, `/assets/…`, `/data/…` |
-//! | `validators.rs` `consensus.rs` `mempool.rs` `network.rs` | what the node sees of the others, live |
+//! | `validators.rs` `consensus.rs` `mempool.rs` `network.rs` `recovery.rs` | what the node sees of the others, live |
 //! | `before.rs` | `/explorer/before`: the chain that this one succeeds, its blocks and transactions |
 //! | `epochs.rs` | `/explorer/epochs?before=`: the history of the seats |
 //! | `parameters.rs` | `/explorer/parameters` |
@@ -39,6 +39,7 @@ mod names;
 mod network;
 mod overview;
 mod parameters;
+mod recovery;
 mod search;
 mod send;
 mod steps;
@@ -140,6 +141,7 @@ pub(crate) fn routes(calls: &Arc<Calls>, explorer: Explorer) -> Router<Api> {
         .route("/consensus", get(consensus::page))
         .route("/mempool", get(mempool::page))
         .route("/network", get(network::page))
+        .route("/recovery", get(recovery::page))
         .route("/parameters", get(parameters::page))
         .route("/verify", get(verify::page))
         .route("/verifier.html", get(verify::standalone))

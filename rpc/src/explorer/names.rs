@@ -1,6 +1,6 @@
-//! What people call the accounts that genesis has, and when that was. The chain itself knows no names of accounts.
+//! What people call the accounts that genesis has. The chain itself knows no names of accounts.
 
-use quorate_types::{AccountId, TimestampMs};
+use quorate_types::AccountId;
 use serde::Deserialize;
 
 /// Names by account.
@@ -8,8 +8,6 @@ use serde::Deserialize;
 pub(crate) struct Names {
     #[serde(default)]
     accounts: Vec<Named>,
-    #[serde(default)]
-    timestamp_ms: Option<TimestampMs>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -23,11 +21,6 @@ impl Names {
     /// Of a genesis document.
     pub(crate) fn of(genesis: &str) -> Self {
         serde_json::from_str(genesis).unwrap_or_default()
-    }
-
-    /// The time of genesis.
-    pub(super) const fn began(&self) -> Option<TimestampMs> {
-        self.timestamp_ms
     }
 
     pub(super) fn of_account(&self, account: AccountId) -> Option<&str> {

@@ -28,7 +28,7 @@ pub(super) async fn page(State(api): State<Explorer>) -> Result<Markup, PageErro
 
 pub(super) async fn parts(api: &Explorer) -> Result<Markup, ApiError> {
     let (node, tip) = api.view.seated();
-    let seats = api.reads.now(|reader| seats(reader, &node, &tip, api.names.began()))?;
+    let seats = api.reads.now(|reader| seats(reader, &node, &tip, api.began))?;
     let history = epochs::history(api, None).await?;
     let evidence = api.ask(|answer| Question::Convictions { answer }).await?;
     let blocks = api.recent.all_blocks();

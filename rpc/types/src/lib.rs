@@ -14,6 +14,7 @@
 //! | `error.rs` | how a node refuses, and why an answer is not believed |
 //! | `node.rs` | what a node says of itself, which nothing proves |
 //! | `sync.rs` | which blocks it keeps, and how far it has caught up |
+//! | `recovery.rs` | the ages of the validators' keys, and their recoveries |
 //! | `submit.rs` | handing over transactions |
 //! | `search.rs` | searches, and notices of what is committed |
 //!
@@ -29,6 +30,7 @@ pub mod json;
 mod known;
 pub mod node;
 pub mod proven;
+pub mod recovery;
 mod saved;
 pub mod search;
 pub mod state;

@@ -79,6 +79,7 @@ fn cases(
         ("health", case(json!({}), no(), "bad_parameters")),
         ("status", case(json!({}), no(), "bad_parameters")),
         ("net_info", case(json!({}), no(), "bad_parameters")),
+        ("recovery", case(json!({}), no(), "bad_parameters")),
         ("sync", case(json!({}), no(), "bad_parameters")),
         ("genesis", case(json!({}), no(), "bad_parameters")),
         ("consensus_state", case(json!({}), no(), "bad_parameters")),

@@ -76,6 +76,7 @@ impl Scene {
             ("consensus", "/explorer/consensus".to_owned()),
             ("mempool", "/explorer/mempool".to_owned()),
             ("network", "/explorer/network".to_owned()),
+            ("recovery", "/explorer/recovery".to_owned()),
             ("parameters", "/explorer/parameters".to_owned()),
             ("verify", "/explorer/verify".to_owned()),
             ("send", "/explorer/send".to_owned()),

@@ -1,0 +1,47 @@
+//! The window of vulnerability: ages of keys from the chain, and what validators say of their recoveries.
+
+use super::{Api, now};
+use crate::errors::ApiError;
+use quorate_ledger::Reader;
+use quorate_rpc_types::node::Trust;
+use quorate_rpc_types::recovery::{RecoveryView, SeatRecovery};
+use quorate_types::state::{StateKey, StateValue};
+
+impl Api {
+    pub(crate) fn recovery(&self) -> Result<RecoveryView, ApiError> {
+        self.reads.now(|reader| self.read_recovery(reader))
+    }
+
+    fn read_recovery(&self, reader: &Reader) -> Result<RecoveryView, ApiError> {
+        let ((node, tip), mut heard, time_ms) = (self.view.seated(), self.recoveries.borrow().clone(), now());
+        let mut seats = Vec::new();
+        for (validator, seat) in tip.validators.seats() {
+            let entry = match reader.get(&StateKey::Seat(seat.identity))? {
+                Some(StateValue::Seat(entry)) => Some(entry),
+                _ => None,
+            };
+            seats.push(SeatRecovery {
+                validator,
+                name: seat.name.to_string(),
+                identity: seat.identity,
+                network: seat.network,
+                address: entry.as_ref().map(|entry| entry.address.to_string()),
+                present: node.validators.get(usize::from(validator.0)).is_some_and(|heard| heard.present),
+                keys_made_ms: entry.map(|entry| entry.changed_ms).max(self.began).unwrap_or_default(),
+                supervised: heard.seats.remove(&seat.identity),
+            });
+        }
+        // R55: two break-ins that are further apart than twice the life of a key never meet in one set.
+        let oldest = seats.iter().map(|seat| seat.keys_made_ms).min().unwrap_or(time_ms);
+        Ok(RecoveryView {
+            time_ms,
+            window_ms: time_ms.0.saturating_sub(oldest.0).saturating_mul(2),
+            bound_ms: heard.bound_ms,
+            faulty: tip.validators.quorum().f() as u32,
+            seats,
+            own: heard.own,
+            check: heard.check,
+            trust: Trust::Node,
+        })
+    }
+}
