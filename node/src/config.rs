@@ -11,17 +11,21 @@
 //! | `tokens.toml` | optional; the tokens that clients need, made by `quorate token` |
 //! | `admin.token` | what the operator's door wants, made by the node |
 //! | `data/` | everything that the node writes |
+//!
+//! Under a supervisor, configuration, genesis and tokens are read from its copies.
 
 mod keeping;
+mod notice;
 
 pub(crate) use keeping::{Keeping, TRANSFER_BYTES_PER_SECOND};
+pub(crate) use notice::Notice;
 
 use crate::error::NodeError;
 use crate::files::read_if_there;
 use crate::signer::Link;
 use crate::tokens;
 use quorate_genesis::{Genesis, GenesisError, KeyFile, KeyKind, OwnKeys, is_host_port, member};
-use quorate_ledger::LedgerOptions;
+use quorate_ledger::{GenesisState, LedgerOptions};
 use quorate_rpc::{DemoAccount, ServerConfig, TlsFiles, Token, Tokens};
 use quorate_types::PublicKey;
 use quorate_types::proof::Pin;
@@ -51,6 +55,8 @@ const LOG: &str = "info";
 pub(crate) struct NodeConfig {
     /// The node's folder.
     pub(crate) home: PathBuf,
+    /// Its supervisor's, with clean copies of what it starts from, and the [`Notice`].
+    pub(crate) clean: Option<PathBuf>,
     /// What people call the node.
     pub(crate) name: String,
     /// The chain's start.
@@ -228,9 +234,9 @@ impl ConfigFile {
     /// How clients are served; files are named from `home` on.
     ///
     /// # Errors
-    /// When a certificate lacks its key, or the tokens or a key cannot be read.
+    /// When a certificate lacks its key, or a key cannot be read.
     fn rpc(&self, home: &Path) -> Result<ServerConfig, NodeError> {
-        let listen = self.rpc_listen.unwrap_or(RPC_LISTEN);
+        let listen = self.rpc_listen();
         let tls = match (&self.tls_certificate, &self.tls_key) {
             (Some(certificate), Some(key)) => Some(TlsFiles {
                 certificate: home.join(certificate),
@@ -248,11 +254,15 @@ impl ConfigFile {
             hosts: self.rpc_hosts.clone().unwrap_or_default(),
             origins: self.rpc_origins.clone().unwrap_or_default(),
             requests_per_second: self.rpc_requests_per_second.unwrap_or(rate),
-            tokens: tokens::load(home)?,
             tls,
             demo_accounts: demo_accounts.collect::<Result<_, _>>()?,
             ..ServerConfig::new(listen)
         })
+    }
+
+    /// Where clients are served.
+    pub(crate) fn rpc_listen(&self) -> SocketAddr {
+        self.rpc_listen.unwrap_or(RPC_LISTEN)
     }
 
     /// What is logged.
@@ -262,6 +272,11 @@ impl ConfigFile {
 }
 
 impl NodeConfig {
+    /// The state at height 0.
+    pub(crate) fn genesis_state(&self) -> Result<GenesisState, NodeError> {
+        Ok(self.genesis.load_state(&self.clean.as_ref().unwrap_or(&self.home).join("genesis.json"))?)
+    }
+
     /// Where what waits in the pool is kept over a restart.
     pub(crate) fn pool_file(&self) -> PathBuf {
         self.home.join("data/pool")
@@ -283,8 +298,9 @@ impl NodeConfig {
     /// # Errors
     /// When a file is missing or unsound, the keys are not of one card, or a consensus key lacks its vote
     /// record (R47).
-    pub(crate) fn load(home: &Path, settings: &ConfigFile) -> Result<Self, NodeError> {
-        let (genesis, json) = load_genesis(home)?;
+    pub(crate) fn load(home: &Path, clean: Option<&Path>, settings: &ConfigFile) -> Result<Self, NodeError> {
+        let (genesis, json) = load_genesis(clean.unwrap_or(home))?;
+        let told = clean.map(Notice::read).transpose()?.and_then(|notice| notice.trust);
         let (identity, ca) = (settings.signer_identity.as_deref(), settings.signer_ca.as_deref());
         let signer =
             settings.signer.as_deref().map(|address| Link::new(address, home, identity, ca)).transpose()?;
@@ -293,6 +309,7 @@ impl NodeConfig {
         let card_name = card.map(|card| card.validator.name.to_string());
         Ok(Self {
             home: home.to_owned(),
+            clean: clean.map(Path::to_owned),
             name: settings.name.clone().or(card_name).unwrap_or_else(|| "observer".to_owned()),
             ledger: settings.ledger()?,
             keeping: settings.keeping()?,
@@ -301,8 +318,8 @@ impl NodeConfig {
             configured: configured(settings)?,
             genesis_json: json.into(),
             signer,
-            trust: settings.trust,
-            rpc: settings.rpc(home)?,
+            trust: told.into_iter().chain(settings.trust).max_by_key(|pin| pin.epoch),
+            rpc: ServerConfig { tokens: tokens::load(clean.unwrap_or(home))?, ..settings.rpc(home)? },
             admin_listen: settings.admin_listen,
             probe_listen: settings.probe_listen,
             p2p_listen: settings.p2p_listen.unwrap_or(P2P_LISTEN),

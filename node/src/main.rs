@@ -7,6 +7,8 @@
 //! | `run/` | the node itself: consensus, execution, network, API |
 //! | `signer/` | its hot keys and vote records, in its own process or another |
 //! | `succession/` | from a chain that has lost its quorum to its successor |
+//! | `supervise/` | the process above a node that recovers it by the clock |
+//! | `members/` | what a node says of the validators, for whoever changes a seat |
 //! | `epoch.rs` | a ledger's tip and epoch as consensus wants them |
 //! | `devnet/` | several validators on this machine, each a child process |
 //! | `bench/` | the load generator |
@@ -21,6 +23,7 @@ mod devnet;
 mod epoch;
 mod error;
 mod files;
+mod members;
 #[cfg(test)]
 mod mistakes;
 mod output;
@@ -28,6 +31,7 @@ mod run;
 mod signals;
 mod signer;
 mod succession;
+mod supervise;
 mod tokens;
 
 use std::process::ExitCode;

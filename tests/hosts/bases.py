@@ -12,50 +12,20 @@ cargo build --release --workspace --bins --examples
 It fails if a payment fails or is lost, or nodes contradict each other; times are only printed."""
 import argparse
 import json
-import os
 import shutil
 import signal
 import subprocess
 import time
-from pathlib import Path
-from statistics import median
 
-from members import Member, all_heard, begin, change, folder, has_signed, load, options, play, quorate, seated, spawn, until, watch
+from members import (MILLION, PRUNE, all_heard, begin, change, example, folder, grow, has_signed, load, options, play, quorate,
+                     report, seated, spawn, until, watch)
 from watch import get, status
-
-PRUNE = ["--retain-blocks", 1000]
-MILLION = ["--accounts", 1_000_000, "--blocks", 100_000]
-
-
-def example(name):
-    return Path(options.program).parent / "examples" / name
-
-
-def grow(past, settings):
-    """Four members with the same ledger. What never changes of it is linked, not copied."""
-    made = options.past or folder / "past"
-    if not made.exists():
-        command = [example("grown"), "--dir", made, "--base-port", options.base_port, *past, *settings]
-        subprocess.run(list(map(str, command)), check=True)
-    shutil.copytree(made, folder, dirs_exist_ok=True, ignore=shutil.ignore_patterns("chain", "state"))
-    seated.extend(Member(index) for index in range(4))
-    first = made / "validator-0/data"
-    sealed = {str(path) for path in [*sorted(first.glob("journal/chain/*.journal"))[:-1], *first.rglob("*.base")]}
-    for member in seated:
-        shutil.copytree(first, member.home / "data", dirs_exist_ok=True, ignore=shutil.ignore_patterns("votes*"),
-                        copy_function=lambda old, new: (os.link if old in sealed else shutil.copy)(old, new))
-    os.sync()
 
 
 def start_all(settings):
     for member in seated:
         member.start(*settings)
     all_heard()
-
-
-def report(what, figures, unit="s"):
-    print(f"| {what} | median {median(figures):.2f} {unit} | {', '.join(f'{one:.2f}' for one in figures)} | "
-          f"load {os.getloadavg()[0]:.1f} |", flush=True)
 
 
 def sync(member):
@@ -97,6 +67,7 @@ def wiped():
                 trust = change("new keys", seated[0], "renew", "--home", lost.home)["start_with"]
             lost.start(*PRUNE, *trust)
             times.append(seconds_to_tip(lost, began))
+            print(f"at the tip after {times[-1]:.1f} s", flush=True)
             rates.append(transactions(height, watch.height) / times[-1])
             until("it votes", lambda: has_signed(lost, height))
     report("from the wipe to the tip", times)
@@ -220,6 +191,4 @@ def upgraded():
 
 
 parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-parser.add_argument("--runs", type=int, default=5)
-parser.add_argument("--past", type=Path, help="keeps the story's chain for the next time; on the disk of temporary files")
 play(parser, wiped, liars, blocks, years, large, upgraded)

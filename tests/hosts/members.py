@@ -1,4 +1,4 @@
-"""Validators on this machine, under load, for the campaigns `seats.py` and `bases.py`."""
+"""Validators on this machine, under load, for the campaigns `seats.py`, `bases.py` and `recovery.py`."""
 import argparse
 import atexit
 import json
@@ -11,8 +11,12 @@ import tempfile
 import time
 from contextlib import contextmanager
 from pathlib import Path
+from statistics import median
 
 from watch import Watch, get, status
+
+PRUNE = ["--retain-blocks", 1000]
+MILLION = ["--accounts", 1_000_000, "--blocks", 100_000]
 
 options, seated, watch = argparse.Namespace(), [], Watch([])
 folder = Path(tempfile.gettempdir()) / f"quorate-members-{os.getpid()}"
@@ -45,9 +49,10 @@ class Member:
         self.home, self.url, self.p2p = folder / self.name, f"http://127.0.0.1:{self.port}", f"127.0.0.1:{self.port + 1}"
         self.log, self.process = folder / f"{self.name}.log", None
 
-    def start(self, *more, program=None):
-        self.process = spawn(program or options.program, "node", "--home", self.home, "--rpc-listen", f"127.0.0.1:{self.port}",
-                             "--p2p-listen", self.p2p, "--cache-bytes", 128 << 20, *more, stderr=self.log.open("a"))
+    def start(self, *more, program=None, under=()):
+        self.process = spawn(*under, program or options.program, "node", "--home", self.home, "--p2p-listen", self.p2p,
+                             "--rpc-listen", f"127.0.0.1:{self.port}", "--cache-bytes", 128 << 20, *more,
+                             stdout=self.log.open("a"), stderr=subprocess.STDOUT)
         until(f"{self.name} answers", lambda: status(self.url))
 
     def stop(self, how=signal.SIGTERM):
@@ -59,7 +64,7 @@ class Member:
         return json.loads(key.read_text())["secret"]
 
 
-def begin(program):
+def found(program):
     """Four members, with the folders that this program's devnet makes."""
     devnet = spawn(program, "devnet", "--dir", folder, "--base-port", options.base_port, stdout=subprocess.PIPE,
                    stderr=subprocess.DEVNULL, text=True)
@@ -67,9 +72,38 @@ def begin(program):
     devnet.terminate()
     devnet.wait()
     seated.extend(Member(index) for index in range(4))
+
+
+def begin(program):
+    found(program)
     for member in seated:
         member.start(program=program)
     all_heard()
+
+
+def example(name):
+    return Path(options.program).parent / "examples" / name
+
+
+def grow(past, settings):
+    """Four members with the same ledger. What never changes of it is linked, not copied."""
+    made = options.past or folder / "past"
+    if not made.exists():
+        command = [example("grown"), "--dir", made, "--base-port", options.base_port, *past, *settings]
+        subprocess.run(list(map(str, command)), check=True)
+    shutil.copytree(made, folder, dirs_exist_ok=True, ignore=shutil.ignore_patterns("chain", "state"))
+    seated.extend(Member(index) for index in range(4))
+    first = made / "validator-0/data"
+    sealed = {str(path) for path in [*sorted(first.glob("journal/chain/*.journal"))[:-1], *first.rglob("*.base")]}
+    for member in seated:
+        shutil.copytree(first, member.home / "data", dirs_exist_ok=True, ignore=shutil.ignore_patterns("votes*"),
+                        copy_function=lambda old, new: (os.link if old in sealed else shutil.copy)(old, new))
+    os.sync()
+
+
+def report(what, figures, unit="s"):
+    print(f"| {what} | median {median(figures):.2f} {unit} | {', '.join(f'{one:.2f}' for one in figures)} | "
+          f"load {os.getloadavg()[0]:.1f} |", flush=True)
 
 
 def all_heard():
@@ -77,18 +111,20 @@ def all_heard():
 
 
 @contextmanager
-def load(rate, seconds):
-    """Through the first two members, which stay; for so many seconds at most, which are signed ahead."""
-    bench = spawn(options.program, "bench", "--rpc", seated[0].url, "--rpc", seated[1].url, "--rate", rate, "--json",
+def load(rate, seconds, through=None):
+    """Through nodes that stay, or the first two members; for so many seconds at most, which are signed ahead. Gives its figures
+    once it has ended."""
+    nodes, result = [word for node in through or seated[:2] for word in ("--rpc", node.url)], {}
+    bench = spawn(options.program, "bench", *nodes, "--rate", rate, "--json",
                   "--duration", seconds, "--key", folder / "accounts/demo-1.json", "--accounts", 200,
                   stdout=subprocess.PIPE)
     start = watch.height
     until("the load has begun", lambda: watch.height > start + 20)
     time.sleep(1)
-    yield
+    yield result
     assert bench.poll() is None, "the load has ended too early"
     bench.send_signal(signal.SIGINT)
-    result = json.loads(bench.communicate(timeout=90)[0])
+    result.update(json.loads(bench.communicate(timeout=90)[0]))
     print({name: result[name] for name in ("committed", "committed_per_s", "failed", "rejected", "lost")}, flush=True)
     assert not (result["failed"] or result["rejected"] or result["lost"] or watch.contradictions), watch.contradictions
 
@@ -122,6 +158,8 @@ def play(parser, *stories):
     parser.add_argument("--old", help="the older program, for `upgraded`")
     parser.add_argument("--rate", type=int, default=2000, help="transfers a second")
     parser.add_argument("--base-port", type=int, default=28100)
+    parser.add_argument("--runs", type=int, default=5)
+    parser.add_argument("--past", type=Path, help="keeps the story's chain for the next time; on the disk of temporary files")
     parser.parse_args(namespace=options)
     if options.story == "upgraded" and not options.old:
         parser.error("`upgraded` needs --old")

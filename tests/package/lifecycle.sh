@@ -62,8 +62,22 @@ apt-get install -y ./quorate.deb >/dev/null 2>&1
 is inactive
 systemctl start quorate
 [ "$(height)" = 1 ] || fail "a removal loses data"
+
+mv "$home/keys/identity.json" /etc/quorate/ && chown root /etc/quorate/identity.json && cp account.json /etc/quorate/
+printf '#!/bin/sh\nexec quorate keys sign --identity /etc/quorate/identity.json\n' >/etc/quorate/sign && chmod 700 /etc/quorate/sign
+eval "$(sed -n 's/^#   //p' /usr/share/quorate/supervised.conf)" && systemctl daemon-reload && systemctl restart quorate
+timeout 60 quorate supervise --dir "$home.supervisor" --now >recovered || fail "no recovery"
+grep -q '^found *nothing' recovered && ! grep warning recovered || fail "the recovery says: $(cat recovered)"
+systemctl restart quorate
+for _ in $(seq 100); do quorate query live >/dev/null 2>&1 && break; sleep 0.2; done
+quorate tx transfer --key account.json --to "$account" --amount 1 --wait >/dev/null || fail "no transfer under a supervisor"
+systemctl stop quorate
+[ "$(show Result)" = success ] || fail "the supervisor does not stop cleanly"
+rm -r /etc/systemd/system/quorate.service.d /etc/quorate/{sign,*.json} && systemctl daemon-reload && systemctl start quorate
+echo "under a supervisor it recovers"
+
 apt-get purge -y quorate >purged 2>&1 || fail "it can't be purged"
-[ -e "$home/keys/consensus.json" ] && [ -e "$home/data/journal/votes/RECORD" ] || fail "a purge costs the seat"
+ls "$home"/keys/consensus*.json "$home"/data/journal/votes*/RECORD >/dev/null || fail "a purge costs the seat"
 [ -e /etc/quorate ] && fail "a purge leaves the configuration"
 eval "$(tr -d '\r' <purged | sed -n 's/^To give it up: //p')" >/dev/null 2>&1 || fail "the command to give it up"
 echo "removed and installed again, it goes on when told to; purged, its keys stay"

@@ -113,11 +113,11 @@ fn is_defined(text: &str, name: &str) -> bool {
 const RULES: [&str; 5] = ["rule", "code", "test", "schedule", "seeds"];
 const FAULTS: [&str; 5] = ["fault", "must hold", "where", "test", "last figure"];
 /// How many kinds of faults there are.
-const FAULTS_COUNT: usize = 37;
+const FAULTS_COUNT: usize = 38;
 const BOUNDS: [&str; 4] = ["bound", "unit", "value", "test"];
 
 fn rules() -> Vec<String> {
-    let numbers = (1..=57).map(|number| format!("R{number}"));
+    let numbers = (1..=58).map(|number| format!("R{number}"));
     numbers.chain(["R46b", "R47b"].map(str::to_owned)).collect()
 }
 

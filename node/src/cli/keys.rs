@@ -1,8 +1,10 @@
 //! `quorate keys`.
 
+use crate::clock::now;
 use crate::error::NodeError;
 use crate::output::Output;
 use crate::output::table;
+use crate::supervise::sign_renewal;
 use clap::Subcommand;
 use quorate_genesis::{HotKeys, KeyFile, KeyKind, member};
 use quorate_types::{AccountId, OrganisationId};
@@ -44,6 +46,14 @@ pub(crate) enum KeysCommand {
         #[arg(long, value_name = "FILE")]
         out: PathBuf,
     },
+    /// Sign standard input for `quorate supervise --sign-with`, on the machine that has the identity key.
+    ///
+    /// It signs only what gives this key's own seat new keys, and nothing that is dated ahead.
+    Sign {
+        /// The identity key.
+        #[arg(long, value_name = "FILE")]
+        identity: PathBuf,
+    },
 }
 
 pub(crate) fn run(command: &KeysCommand, output: Output) -> Result<(), NodeError> {
@@ -64,6 +74,11 @@ pub(crate) fn run(command: &KeysCommand, output: Output) -> Result<(), NodeError
             Ok(())
         }
         KeysCommand::Show { home } => show(home, output),
+        KeysCommand::Sign { identity } => {
+            let key = KeyFile::load(identity, KeyKind::Identity)?;
+            let signature = hex::encode(sign_renewal(key.secret(), std::io::stdin(), now())?.0);
+            output.answer(&signature, &json!({ "signature": signature }))
+        }
         KeysCommand::Account { out } => {
             let key = KeyFile::generate(KeyKind::Account);
             key.write_new(out)?;

@@ -17,6 +17,7 @@ mod otel;
 mod proof;
 mod query;
 mod signer;
+mod supervise;
 mod support;
 mod token;
 mod tx;
@@ -28,6 +29,7 @@ use crate::VERSION;
 use crate::error::NodeError;
 use crate::output::{self, Output};
 use crate::run::{PROBE_COMMAND, look_at_store};
+use crate::supervise::CHORE_COMMAND;
 use clap::builder::Resettable;
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 use serde_json::json;
@@ -52,6 +54,7 @@ struct Cli {
 #[derive(Debug, Subcommand)]
 enum Command {
     Node(node::NodeArgs),
+    Supervise(supervise::SuperviseArgs),
     Signer(signer::SignerArgs),
     Devnet(devnet::DevnetArgs),
     Bench(bench::BenchArgs),
@@ -94,6 +97,8 @@ enum Command {
         /// The folder `data/state` of a node that is not running.
         folder: PathBuf,
     },
+    #[command(name = CHORE_COMMAND, hide = true)]
+    Chore(supervise::ChoreArgs),
 }
 
 /// An empty variable counts as one that is not set: so do shells and service files leave one out.
@@ -105,6 +110,18 @@ fn without_empty(command: clap::Command) -> clap::Command {
     command.mut_subcommands(without_empty)
 }
 
+/// What is wrong, without how to call the program.
+fn gist(error: &clap::Error) -> String {
+    error
+        .render()
+        .to_string()
+        .split("\n\n")
+        .next()
+        .unwrap_or_default()
+        .trim_start_matches("error: ")
+        .to_owned()
+}
+
 /// What the arguments say; else the exit code, once it is said what is wrong with them.
 fn parse() -> Result<Cli, ExitCode> {
     let mut command = without_empty(Cli::command());
@@ -113,10 +130,7 @@ fn parse() -> Result<Cli, ExitCode> {
         read.and_then(|matches| Cli::from_arg_matches(&matches).map_err(|error| error.format(&mut command)));
     read.map_err(|error| {
         if error.use_stderr() && std::env::args_os().any(|argument| argument == "--json") {
-            let text = error.render().to_string();
-            // How to call it, which follows, is for people.
-            let message = text.split("\n\n").next().unwrap_or_default().trim_start_matches("error: ");
-            let json = json!({ "error": { "message": message, "reason": "arguments" } });
+            let json = json!({ "error": { "message": gist(&error), "reason": "arguments" } });
             let _ = writeln!(std::io::stderr(), "{}", output::plain_json(&json));
         } else {
             let _ = error.print();
@@ -134,6 +148,8 @@ pub(crate) fn run() -> ExitCode {
     let output = Output::new(cli.json);
     let done = match cli.command {
         Command::Node(args) => node::run(args),
+        Command::Supervise(args) => supervise::run(args, output),
+        Command::Chore(args) => supervise::chore(&args),
         Command::Signer(args) => signer::run(&args),
         Command::Devnet(args) => devnet::run(&args, output),
         Command::Bench(args) => bench::run(args, output),

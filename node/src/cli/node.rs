@@ -21,8 +21,11 @@ use tokio::sync::oneshot;
 #[derive(Debug, Args)]
 pub(crate) struct NodeArgs {
     /// The node's folder: config.toml, genesis.json, keys/, data/.
-    #[arg(long, env = "QUORATE_HOME", value_name = "DIR")]
-    home: PathBuf,
+    #[arg(long, env = "QUORATE_HOME", value_name = "DIR", overrides_with = "home")]
+    pub(super) home: PathBuf,
+    /// Where `quorate supervise` has clean copies of configuration, genesis and tokens.
+    #[arg(long, hide = true, value_name = "DIR")]
+    clean: Option<PathBuf>,
     /// What people call the node [default: the name on its card].
     #[arg(long, env = "QUORATE_NAME")]
     name: Option<String>,
@@ -119,7 +122,7 @@ pub(crate) struct NodeArgs {
     )]
     log_json: Option<bool>,
     /// Stop when standard input ends: a child ends with its parent.
-    #[arg(long)]
+    #[arg(long, overrides_with = "stop_on_stdin_eof")]
     stop_on_stdin_eof: bool,
 }
 
@@ -155,7 +158,7 @@ fn clients_share(files: usize, peers: usize) -> usize {
 }
 
 /// What flags and environment say.
-fn flags(args: NodeArgs) -> ConfigFile {
+pub(super) fn flags(args: NodeArgs) -> ConfigFile {
     ConfigFile {
         name: args.name,
         rpc_listen: args.rpc_listen,
@@ -193,11 +196,12 @@ fn flags(args: NodeArgs) -> ConfigFile {
 
 /// Runs until it is told to stop.
 pub(crate) fn run(args: NodeArgs) -> Result<(), NodeError> {
-    let (home, stop_on_stdin_eof) = (args.home.clone(), args.stop_on_stdin_eof);
+    let (home, clean, stop_on_stdin_eof) = (args.home.clone(), args.clean.clone(), args.stop_on_stdin_eof);
     let files = raise_file_limit();
-    let settings = ConfigFile::load(&home)?.overridden_by(flags(args));
+    let configured_in = clean.clone().unwrap_or_else(|| home.clone());
+    let settings = ConfigFile::load(&configured_in)?.overridden_by(flags(args));
     let (log, _written) = Log::start(&settings)?;
-    let mut config = NodeConfig::load(&home, &settings)?;
+    let mut config = NodeConfig::load(&home, clean.as_deref(), &settings)?;
     let share = clients_share(files, config.genesis.members().len() + config.configured.len());
     config.rpc.connections_max = config.rpc.connections_max.min(share);
     let start = |builder: &mut Builder| {
@@ -214,7 +218,7 @@ pub(crate) fn run(args: NodeArgs) -> Result<(), NodeError> {
     let ended = node.block_on(async {
         let stop = stop_signals()?;
         let set_log = log.setter();
-        tokio::spawn(log.follow(log::signals()?, config.home.clone()));
+        tokio::spawn(log.follow(log::signals()?, configured_in));
         let end = stop_on_stdin_eof.then(stdin_end).transpose()?;
         let shutdown = async move {
             match end {

@@ -5,7 +5,7 @@ mod address;
 mod trust;
 mod words;
 
-pub(crate) use address::NodeAddress;
+pub(crate) use address::{NodeAddress, access};
 pub(crate) use trust::{Anchors, Trust};
 
 use super::units::Units;
@@ -17,6 +17,7 @@ use quorate_rpc_client::types::block::{Block, BlockCall, BlockView, TransactionA
 use quorate_rpc_client::types::call::Provable;
 use quorate_rpc_client::types::epochs::Epochs;
 use quorate_rpc_client::types::node::{NetInfo, StatusOf, UnconfirmedTxs};
+use quorate_rpc_client::types::recovery::span;
 use quorate_rpc_client::types::search::{Cursor, TxSearch};
 use quorate_rpc_client::types::state::{
     Account, Asset, ConsensusParams, Data, StateAnswer, StateCall, Validators,
@@ -158,13 +159,7 @@ pub(crate) enum QueryCommand {
 
 /// How long ago a block was made, in words.
 pub(crate) fn age(at: TimestampMs) -> String {
-    let seconds = crate::clock::now().0.saturating_sub(at.0) / 1_000;
-    match seconds {
-        0..120 => format!("{seconds} s"),
-        120..7_200 => format!("{} min", seconds / 60),
-        7_200..172_800 => format!("{} h", seconds / 3_600),
-        _ => format!("{} days", seconds / 86_400),
-    }
+    span(crate::clock::now().0.saturating_sub(at.0))
 }
 
 pub(crate) fn run(command: &QueryCommand, output: Output) -> Result<(), NodeError> {

@@ -25,7 +25,7 @@ const LOG_LINES: &str = "--lines=5000";
 /// Settings whose text is shown. Numbers and switches always are; all else may name hosts, files or secrets.
 const SHOWN: [&str; 5] = ["name", "index", "log", "retain_time", "trust"];
 /// Calls whose answers go in.
-const CALLS: [&str; 4] = ["status", "sync", "net_info", "consensus_state"];
+const CALLS: [&str; 5] = ["status", "sync", "recovery", "net_info", "consensus_state"];
 
 /// Pack what helps to find a fault: versions, settings, the end of the log, metrics, and what `why` says.
 ///

@@ -105,7 +105,7 @@ mod tests {
         assert_eq!(folder.generated().unwrap(), Some(plan));
         for index in plan.indices() {
             let home = dir.path().join(Plan::name(index));
-            let config = NodeConfig::load(&home, &ConfigFile::load(&home).unwrap()).unwrap();
+            let config = NodeConfig::load(&home, None, &ConfigFile::load(&home).unwrap()).unwrap();
             assert_eq!((config.rpc.listen, config.p2p_listen), (plan.rpc(index), plan.p2p(index)));
             assert_eq!(config.ledger.cache_bytes, CACHE_BYTES);
             assert_eq!(
@@ -126,7 +126,8 @@ mod tests {
         let [own, other] = [0, 1].map(|i| dir.path().join(Plan::name(i)).join("keys/network.json"));
         std::fs::remove_file(&own).unwrap();
         std::fs::rename(other, own).unwrap();
-        let error = NodeConfig::load(&dir.path().join("validator-0"), &ConfigFile::default()).unwrap_err();
+        let error =
+            NodeConfig::load(&dir.path().join("validator-0"), None, &ConfigFile::default()).unwrap_err();
         assert!(matches!(error, NodeError::NetworkKey { seat } if seat == "validator-0"));
     }
 }

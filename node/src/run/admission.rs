@@ -1,8 +1,8 @@
 //! Who is let into the network (R50): the present validators, those of the last ten minutes, newcomers whose cards are in
-//! `HOME/peers/`, and configured peers.
+//! `HOME/peers/`, configured peers, and during a recovery those whom the supervisor names.
 
 use crate::clock;
-use crate::config::{NodeConfig, PeerConfig, add, newcomers_folder};
+use crate::config::{NodeConfig, Notice, PeerConfig, add, newcomers_folder};
 use quorate_consensus::message::EpochContext;
 use quorate_genesis::member;
 use quorate_ledger::{Reader, Tip};
@@ -26,6 +26,8 @@ const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// Knows who is let in.
 pub(super) struct Admission {
     configured: Vec<PeerConfig>,
+    /// Where the supervisor's notice is.
+    clean: Option<PathBuf>,
     /// Where genesis says that its members are, by identity.
     genesis: BTreeMap<PublicKey, String>,
     reader: Reader,
@@ -42,12 +44,13 @@ impl Admission {
         let cards = config.genesis.members().iter();
         let genesis = cards.map(|card| (card.validator.identity, card.address.to_string())).collect();
         let (configured, folder) = (config.configured.clone(), newcomers_folder(&config.home));
-        Self { configured, genesis, ..Self::of_chain(folder, reader) }
+        Self { configured, clean: config.clean.clone(), genesis, ..Self::of_chain(folder, reader) }
     }
 
     fn of_chain(folder: PathBuf, reader: Reader) -> Self {
         Self {
             configured: Vec::new(),
+            clean: None,
             genesis: BTreeMap::new(),
             reader,
             epoch: None,
@@ -77,6 +80,12 @@ impl Admission {
         let former = self.former.keys().map(|network| PeerConfig { network: *network, address: None });
         let mut peers = self.configured.clone();
         self.present.iter().cloned().chain(cards).chain(former).for_each(|peer| add(&mut peers, peer));
+        if let Some(Ok(notice)) = self.clean.as_deref().map(Notice::read) {
+            let is_new = |named: &PeerConfig| peers.iter().all(|peer| peer.network != named.network);
+            let named: Vec<_> =
+                notice.peers.iter().filter_map(|peer| peer.parse().ok()).filter(is_new).collect();
+            named.into_iter().for_each(|peer| add(&mut peers, peer));
+        }
         let address =
             |peer: PeerConfig| PeerAddress { key: NetworkKey(peer.network.0), address: peer.address };
         peers.into_iter().map(address).collect()

@@ -1,5 +1,7 @@
 //! The task that owns the consensus core: it turns what happens into inputs and carries out the effects.
 
+mod fetched;
+mod hand_over;
 mod own_keys;
 
 use super::compact;
@@ -115,6 +117,7 @@ pub(super) struct Core {
     pub(super) looks: mpsc::Receiver<Look>,
     /// Own messages, signed, on their way back in.
     pub(super) own: VecDeque<Input>,
+    pub(super) fetched: fetched::Fetched,
     /// While it says why, the core stands still.
     pub(super) disk_low: watch::Receiver<DiskLow>,
 }
@@ -126,6 +129,8 @@ pub(super) enum Look {
     Summary(oneshot::Sender<String>),
     /// What is being decided on.
     InFlight(oneshot::Sender<Vec<InFlight>>),
+    /// Whether it is needed for a hand-over; a primary begins one (R58).
+    HandOver(oneshot::Sender<bool>),
 }
 
 impl Look {
@@ -133,6 +138,7 @@ impl Look {
         match self {
             Self::Summary(answer) => drop(answer.send(replica.summary())),
             Self::InFlight(answer) => drop(answer.send(replica.in_flight())),
+            Self::HandOver(answer) => drop(answer.send(replica.is_handing_over())),
         }
     }
 }
@@ -210,8 +216,15 @@ impl Core {
                     None => continue,
                 },
                 Some(look) = self.looks.recv() => {
+                    if matches!(look, Look::HandOver(_)) {
+                        let effects = self.replica.hand_over(self.clock.now());
+                        self.carry_out(effects).await;
+                    }
                     look.answer(&self.replica);
-                    continue;
+                    match self.own.pop_front() {
+                        Some(own) => own,
+                        None => continue,
+                    }
                 }
                 () = sleep_until(deadline) => Input::Tick,
             };
@@ -251,6 +264,7 @@ impl Core {
             }
             other => (other, None),
         };
+        self.fetched.note(&input, self.replica.tip().height);
         let effects = self.replica.step(self.clock.now(), input);
         if let Some(context) = started.filter(|context| context.epoch == self.replica.epoch()) {
             self.seats = Seats::of(&context.set);
@@ -264,12 +278,16 @@ impl Core {
         for effect in effects {
             match effect {
                 Effect::Persist(id, record) => self.votes.persist(id, record),
+                // Its commit stores it, and the core waits for nothing else of it.
+                Effect::StoreBody(block) if self.fetched.is_within(&block) => {}
                 Effect::StoreBody(block) => drop(self.executor.send(Job::Store(block))),
                 Effect::Validate(block) => drop(self.executor.send(Job::Validate(block))),
                 Effect::Execute(block) => drop(self.executor.send(Job::Execute(block))),
                 Effect::Commit { block, certificate, path } => {
                     tracing::debug!(height = block.height().0, block = %block.hash(), "committed");
-                    drop(self.executor.send(Job::Commit(block, certificate, path)));
+                    let commit =
+                        if self.fetched.is_within(&block) { Job::CommitFetched } else { Job::Commit };
+                    drop(self.executor.send(commit(block, certificate, path)));
                 }
                 Effect::RequestBatch { parent, height } => {
                     drop(self.executor.send(Job::Batch(parent, height)));

@@ -15,7 +15,7 @@ use crate::error::NodeError;
 use pace::{LOOK_AGAIN, Pace, is_too_heavy};
 use quorate_consensus::message::EpochContext;
 use quorate_consensus::{Input, SealedBlock};
-use quorate_ledger::{Ledger, LedgerError};
+use quorate_ledger::{CommittedBlock, Ledger, LedgerError};
 use quorate_mempool::{Limits, Mempool};
 use quorate_rpc::Rejection;
 use quorate_types::certificate::PATH_HEADERS_MAX;
@@ -47,6 +47,8 @@ pub(super) enum Job {
     Discard(BlockHash),
     /// Make a block final.
     Commit(SealedBlock, CommitCertificate, Vec<Header>),
+    /// The same for one of a run of fetched blocks, which was not stored before.
+    CommitFetched(SealedBlock, CommitCertificate, Vec<Header>),
     /// Choose transactions for a child of this block.
     Batch(BlockHash, Height),
     /// Take authentic transactions into the pool; an answer for each. What this node's clients brought goes on to the others
@@ -74,7 +76,7 @@ impl Job {
             Self::Store(_) => Some(Stage::Store),
             Self::Validate(_) => Some(Stage::Validate),
             Self::Execute(_) => Some(Stage::Execute),
-            Self::Commit(..) => Some(Stage::Commit),
+            Self::Commit(..) | Self::CommitFetched(..) => Some(Stage::Commit),
             Self::Batch(..) => Some(Stage::Batch),
             Self::Insert(..) => Some(Stage::Insert),
             Self::Discard(_)
@@ -92,14 +94,20 @@ impl Job {
     /// Of its block.
     fn height(&self) -> Option<Height> {
         match self {
-            Self::Store(block) | Self::Validate(block) | Self::Execute(block) | Self::Commit(block, ..) => {
-                Some(block.height())
-            }
+            Self::Store(block)
+            | Self::Validate(block)
+            | Self::Execute(block)
+            | Self::Commit(block, ..)
+            | Self::CommitFetched(block, ..) => Some(block.height()),
             Self::Batch(_, height) => Some(*height),
             _ => None,
         }
     }
 }
+
+type Path = List<Header, 0, PATH_HEADERS_MAX>;
+/// One of the ledger's ways to make a block final.
+type Settle = fn(&mut Ledger, BlockHash, Path, CommitCertificate) -> Result<Arc<CommittedBlock>, LedgerError>;
 
 /// An authentic transaction for the pool.
 pub(super) struct Insertion {
@@ -271,7 +279,12 @@ impl Executor {
             }
             Job::Execute(block) => self.execute(&block)?,
             Job::Discard(block) => self.ledger.discard(block),
-            Job::Commit(block, certificate, path) => self.commit(&block, certificate, path)?,
+            Job::Commit(block, certificate, path) => {
+                self.commit(&block, certificate, path, Ledger::settle)?
+            }
+            Job::CommitFetched(block, certificate, path) => {
+                self.commit(&block, certificate, path, Ledger::settle_fetched)?
+            }
             Job::Batch(parent, height) => self.batch(parent, height),
             Job::Insert(transactions, courier) => courier.send(self.insert(transactions)),
             Job::Waiting(first, age, answer) => {
@@ -369,12 +382,13 @@ impl Executor {
         block: &SealedBlock,
         certificate: CommitCertificate,
         path: Vec<Header>,
+        settle: Settle,
     ) -> Result<(), LedgerError> {
-        let path = List::<Header, 0, PATH_HEADERS_MAX>::new(path)
+        let path = Path::new(path)
             .map_err(|error| LedgerError::Damaged { height: block.height(), what: error.0 })?;
         self.ledger.execute(block.block())?;
         // R47b: q Commits are enough to say so; the journal follows.
-        let committed = self.ledger.settle(block.hash(), path, certificate)?;
+        let committed = settle(&mut self.ledger, block.hash(), path, certificate)?;
         self.last_commit = Instant::now();
         let height = block.height();
         self.pool.committed(height, &committed.block.transactions);

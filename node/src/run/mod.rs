@@ -31,6 +31,7 @@
 //! | `notify.rs` | what systemd is told: ready, how it is, stopping |
 //! | `admission.rs` `network_key.rs` | who is let into the network; by which key this node is |
 //! | `trust.rs` | whether the chain has the epoch that the node was told |
+//! | `recovery.rs` | the check of the ledger for a supervisor; what validators say of theirs |
 //! | `start.rs` | opening, and the core that follows from what is on disk |
 //! | `neighbours.rs` | who of the peers is there, and where it is |
 //! | `questions.rs` | what clients ask of the node itself |
@@ -64,6 +65,7 @@ mod notify;
 mod outlet;
 mod probe;
 mod questions;
+mod recovery;
 mod regossip;
 mod seats;
 mod serve;
@@ -83,6 +85,7 @@ mod world;
 pub(crate) use outlet::reads as program_reads;
 pub(crate) use probe::{COMMAND as PROBE_COMMAND, look as look_at_store};
 pub(crate) use questions::SetLog;
+pub(crate) use trust::check_trust;
 
 use self::core::{Clock, Core, CoreStatus, RunningCore};
 use crate::config::NodeConfig;
@@ -107,8 +110,9 @@ use outlet::{Outlet, Readers};
 use questions::Questions;
 use quorate_ledger::{LedgerError, Reader, Upkeep};
 use quorate_p2p::{Event, Network};
-use quorate_rpc::{MoreMetrics, NodeStatus, NodeView, Server as RpcServer, Submission};
+use quorate_rpc::{MoreMetrics, NodeStatus, NodeView, Recoveries, Server as RpcServer, Submission};
 use quorate_types::Height;
+use recovery::Recovery;
 use sd_notify::NotifyState;
 use seats::Seats;
 use serve::Server;
@@ -165,7 +169,7 @@ pub(crate) async fn run_node(
         tokio::spawn(node.core.votes.clone().ping());
     }
     let view = node.view(&config, set_log, &fatal);
-    let served = serve_clients(&config, view.clone(), clients, &fatal).await;
+    let served = serve_clients(&config, view.clone(), node.recovery.heard.clone(), clients, &fatal).await;
     let served = served.and_then(|served| {
         start::check_files(config.genesis.members().len() + config.configured.len()).map(|()| served)
     });
@@ -192,6 +196,9 @@ pub(crate) async fn run_node(
     for server in rpc {
         let _ = server.await;
     }
+    if reason.is_none() {
+        node.core.hand_over(&node.network).await;
+    }
     node.stop(config.keep_pool.then(|| config.pool_file())).await;
     match reason {
         Some(reason) if !anew => Err(NodeError::Stopped(reason)),
@@ -212,6 +219,7 @@ fn open(config: &NodeConfig) -> Result<Stored, NodeError> {
 async fn serve_clients(
     config: &NodeConfig,
     view: NodeView,
+    recoveries: watch::Receiver<Recoveries>,
     clients: &Handle,
     fatal: &Fatal,
 ) -> Result<(Vec<tokio::task::JoinHandle<()>>, watch::Sender<()>), NodeError> {
@@ -221,7 +229,7 @@ async fn serve_clients(
         let history = config.home.join("genesis.history");
         quorate_rpc::Before::new(old.name.to_string(), last_block(old), old.is_complete(), history)
     });
-    let server = clients.spawn(RpcServer::bind_after(config.rpc.clone(), view.clone(), before));
+    let server = clients.spawn(RpcServer::bind_with(config.rpc.clone(), view.clone(), before, recoveries));
     let server = server.await.map_err(ended)??;
     tracing::info!(rpc = %server.local_addr(), "listening for clients");
     let mut servers = vec![server];
@@ -254,6 +262,7 @@ struct Node {
     executor: std::sync::mpsc::Sender<Job>,
     /// Those that hold the ledger: the bases', and the executor's.
     threads: (RunningBases, JoinHandle<()>),
+    recovery: Recovery,
     metrics: Metrics,
 }
 
@@ -268,6 +277,7 @@ impl Node {
         let (clock, known, metrics) = (Clock::start(), VerifiedTransactions::default(), Metrics::new());
         let (replica, first) = start::replica(&stored, clock);
         let Stored { opened, genesis, context, signer, voter, kept, .. } = stored;
+        let recovery = Recovery::start(config, &opened, &network, fatal)?;
         let upkeep = Upkeep::new(&opened.ledger, genesis, config.keeping.upkeep);
         let (reader, chain) = (opened.reader.clone(), context.chain);
         let seats = Seats::of(&context.set);
@@ -300,7 +310,9 @@ impl Node {
         let fetcher =
             Fetcher::new(config, context, network.clone(), answer, committed.clone(), core_status.clone());
         let bases = Bases::new(upkeep, reader.clone(), neighbours.clone(), &fetcher).start(config, fatal)?;
-        let (submit, message_queue) = start_intake(config, ingest, kept, &fetcher, &outlet, events, fatal)?;
+        let server = Server::new(reader.clone(), executor.clone(), known.clone());
+        let server = server.sending(config.keeping.transfer_bytes_per_second).telling(recovery.heard.clone());
+        let (submit, message_queue) = start_intake(server, ingest, kept, &fetcher, &outlet, events, fatal)?;
         let catching_up = fetcher.catching_up.subscribe();
         let sync_jobs = fetcher.start(fatal);
         let core = Core {
@@ -321,13 +333,14 @@ impl Node {
             sync: sync_jobs,
             status: core_status_tx,
             own: VecDeque::new(),
+            fetched: Default::default(),
             disk_low,
         };
         let core = core.start(first, answers, message_queue, looking);
         let status =
             StatusTask::start(network.clone(), core_status, progress, catching_up, neighbours, fatal);
         let threads = (bases, executor_thread);
-        Ok(Self { network, reader, committed, status, submit, core, executor, threads, metrics })
+        Ok(Self { network, reader, committed, status, submit, core, executor, threads, recovery, metrics })
     }
 
     /// Keeps the network as the seats are: who is let in, and by which key this node is known.
@@ -383,6 +396,7 @@ impl Node {
         self.core.stop().await;
         let (bases, executor) = self.threads;
         bases.stop().await;
+        self.recovery.stop().await;
         let _ = self.executor.send(Job::Stop(keep_pool));
         let _ = tokio::task::spawn_blocking(move || executor.join()).await;
         self.network.shutdown().await;
@@ -392,7 +406,7 @@ impl Node {
 /// Starts everything that takes in what comes from clients and from the network; gives where clients submit, and what
 /// the core is to hear.
 fn start_intake(
-    config: &NodeConfig,
+    server: Server,
     ingest: Ingest,
     kept: Vec<quorate_types::Transaction>,
     fetcher: &Fetcher,
@@ -403,8 +417,6 @@ fn start_intake(
     let (submit, submitted) = mpsc::channel(ingest::SUBMISSIONS_WAITING_MAX);
     let (core, messages) = mpsc::channel(verifier::MESSAGES_WAITING_MAX);
     let Ingest { reader, executor, known, metrics, .. } = &ingest;
-    let server = Server::new(reader.clone(), executor.clone(), known.clone())
-        .sending(config.keeping.transfer_bytes_per_second);
     let (known, metrics) = (known.clone(), metrics.clone());
     let sources = Sources {
         chain: reader.chain(),

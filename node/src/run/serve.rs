@@ -4,6 +4,7 @@ mod turns;
 
 use super::executor::Job;
 use super::known::VerifiedTransactions;
+use super::recovery;
 use super::wire::{ANSWER_BLOCKS_MAX, ANSWER_BYTES_MAX, Body, Found, Places, Request};
 #[cfg(test)]
 use super::world::{Mistake, makes};
@@ -11,12 +12,13 @@ use crate::config::TRANSFER_BYTES_PER_SECOND;
 use bytes::Bytes;
 use quorate_ledger::Reader;
 use quorate_p2p::{NetworkKey, Responder};
+use quorate_rpc::Recoveries;
 use quorate_types::codec::{List, decode, encode, encode_into};
 use quorate_types::{BlockHash, Height};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
-use tokio::sync::oneshot;
+use tokio::sync::{oneshot, watch};
 use turns::{Share, Turns};
 
 /// Bodies and transactions looked for at once: consensus waits for them.
@@ -60,6 +62,7 @@ pub(super) struct Server {
     urgent: Turns,
     past: Turns,
     bases: Turns,
+    recoveries: watch::Receiver<Recoveries>,
     /// Who was named lately, and when.
     named: Arc<Mutex<BTreeMap<NetworkKey, Instant>>>,
 }
@@ -71,12 +74,18 @@ impl Server {
         known: VerifiedTransactions,
     ) -> Self {
         let [urgent, past, bases] = [URGENT, PAST, BASES].map(Turns::new);
-        Self { reader, executor, known, urgent, past, bases, named: Arc::default() }
+        let recoveries = watch::channel(Recoveries::default()).1;
+        Self { reader, executor, known, urgent, past, bases, recoveries, named: Arc::default() }
     }
 
     /// With another share of the wire for each peer that takes a base.
     pub(super) fn sending(self, bytes_a_second: u32) -> Self {
         Self { bases: Turns::new(Share { bytes_a_second, ..BASES }), ..self }
+    }
+
+    /// Of a node that may have a supervisor.
+    pub(super) fn telling(self, recoveries: watch::Receiver<Recoveries>) -> Self {
+        Self { recoveries, ..self }
     }
 
     /// It gets an empty answer. An older program takes that for ever, and says nothing itself.
@@ -107,6 +116,7 @@ impl Server {
         };
         let turns = match request {
             Request::Hello => return responder.respond(self.hello()),
+            Request::Recovery => return responder.respond(recovery::said(&self.recoveries.borrow())),
             Request::Blocks(height) | Request::Range { from: height, .. } => {
                 self.name_if_pruned(from, height);
                 &self.past
@@ -146,7 +156,8 @@ impl Server {
                 let reader = self.reader.clone();
                 tokio::task::spawn_blocking(move || reader.answer(ask).into()).await.ok()
             }
-            Request::Hello => Some(self.hello()),
+            // Answered at once.
+            Request::Hello | Request::Recovery => None,
         }
     }
 

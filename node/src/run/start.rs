@@ -98,7 +98,7 @@ pub(super) fn open_when_possible(config: &NodeConfig) -> Result<Stored, NodeErro
 
 pub(super) fn open(config: &NodeConfig) -> Result<Stored, NodeError> {
     let data = config.home.join("data");
-    let genesis = config.genesis.load_state(&config.home.join("genesis.json"))?;
+    let genesis = config.genesis_state()?;
     let new = !data.join("chain").exists();
     // A new folder is bound to a chain only if its validator can vote there.
     if new && config.signer.is_none() {

@@ -64,6 +64,8 @@ pub(super) struct Fetcher {
     pub(super) leaping: watch::Sender<bool>,
     /// Whether the signatures of transactions are verified, though a quorum has done so.
     pub(super) verify_all: bool,
+    /// Such a node may be recovering from a thief, who has its network key and gets what validators tell it.
+    pub(super) is_supervised: bool,
 }
 
 /// Bodies that are fetched.
@@ -94,7 +96,19 @@ impl Fetcher {
     ) -> Self {
         let (catching_up, leaping) = (Arc::new(watch::Sender::new(false)), watch::Sender::new(false));
         let (trusted, verify_all) = (config.trust.map(|pin| pin.epoch), config.keeping.verify_all);
-        Self { context, network, core, committed, catching_up, status, trusted, leaping, verify_all }
+        let is_supervised = config.clean.is_some();
+        Self {
+            context,
+            network,
+            core,
+            committed,
+            catching_up,
+            status,
+            trusted,
+            leaping,
+            verify_all,
+            is_supervised,
+        }
     }
 
     /// Starts fetching; gives where it is told what.
@@ -111,7 +125,7 @@ impl Fetcher {
         look.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         let mut follow = tokio::time::interval(FOLLOW_EVERY);
         follow.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
-        let mut neighbours = None;
+        let (mut neighbours, mut last_commit) = (None, Instant::now());
         let mut plan = Plan::new(*self.committed.borrow_and_update(), Instant::now());
         loop {
             self.go_on(&mut plan, &mut asking);
@@ -129,23 +143,26 @@ impl Fetcher {
                     }
                 }
                 Ok(()) = self.committed.changed() => {
-                    plan.committed(*self.committed.borrow_and_update(), Instant::now());
+                    last_commit = Instant::now();
+                    plan.committed(*self.committed.borrow_and_update(), last_commit);
                 }
                 Ok(()) = self.context.changed() => plan.epoch_began(),
                 _ = look.tick(), if plan.wants() => {}
-                _ = follow.tick(), if self.follows() => {
+                _ = follow.tick(), if self.follows() || self.is_supervised => {
                     let said = neighbours.get_or_insert_with(|| neighbours::start(self.network.clone(), &fatal));
-                    tell(&mut plan, &said.borrow());
+                    if self.follows() || last_commit.elapsed() >= FOLLOW_EVERY {
+                        tell(&mut plan, &said.borrow());
+                    }
                 }
             }
         }
     }
 
-    /// A node without a seat that catches up has no use for gossip: it would verify what it gets in certified blocks anyway,
+    /// A node that catches up has no use for gossip: it would verify what it gets in certified blocks anyway,
     /// fill its pool with what others have committed, and gossip that again to all.
     pub(super) fn wants_gossip(&self) -> impl Fn() -> bool + Send + use<> {
-        let (status, catching_up) = (self.status.clone(), self.catching_up.subscribe());
-        move || status.borrow().me.is_some() || !*catching_up.borrow()
+        let catching_up = self.catching_up.subscribe();
+        move || !*catching_up.borrow()
     }
 
     /// Whether this node is told of blocks by nobody: validators tell each other.
@@ -223,6 +240,7 @@ mod tests {
                 trusted: None,
                 leaping: watch::Sender::new(false),
                 verify_all: false,
+                is_supervised: false,
             };
             // No validator by its key, but nobody is asked where it is while it has not been told of any.
             Self { jobs: sync.start(&Fatal::new().0), core, committed, catching_up, peers, _own: own }

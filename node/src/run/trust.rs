@@ -6,7 +6,7 @@ use quorate_ledger::Reader;
 use quorate_types::proof::Pin;
 
 /// Fails if the ledger has come to the trusted epoch, and has other validators in it.
-pub(super) fn check_trust(trust: Option<Pin>, reader: &Reader) -> Result<(), NodeError> {
+pub(crate) fn check_trust(trust: Option<Pin>, reader: &Reader) -> Result<(), NodeError> {
     let Some(trusted) = trust else { return Ok(()) };
     match reader.validators_of(trusted.epoch)?.map(|set| Pin { set: set.hash(), ..trusted }) {
         Some(found) if found != trusted => Err(NodeError::Untrusted { trusted, found }),

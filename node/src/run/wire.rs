@@ -70,6 +70,8 @@ pub(super) enum Request {
     } = 5,
     /// Something of a base. Programs before 0.4.0 refuse this.
     Base(Ask) = 6,
+    /// What its supervisor does, as JSON; `null` without one. Older programs refuse this.
+    Recovery = 7,
 }
 
 /// Answer to [`Request::Hello`].

@@ -62,7 +62,10 @@ impl VoteJournal {
             state.apply(record);
             records += 1;
         }
-        Ok(Self { journal, state, records })
+        let mut opened = Self { journal, state, records };
+        // A replica that has lost its chain would otherwise send each old vote again on its way up.
+        opened.forget();
+        Ok(opened)
     }
 
     /// Binds the record to a chain. A key votes on one: what it has signed on another would hold it back here. A record
@@ -112,11 +115,16 @@ impl VoteJournal {
         Ok(position)
     }
 
-    fn snapshot(&mut self) -> Result<(), LedgerError> {
+    /// R42.
+    fn forget(&mut self) {
         if let Some((height, _)) = self.state.commits.last_key_value() {
             let height = *height;
             self.state.forget(height);
         }
+    }
+
+    fn snapshot(&mut self) -> Result<(), LedgerError> {
+        self.forget();
         let snapshot = Record::Snapshot(Box::new(self.state.clone()));
         let position = self.append(snapshot)?;
         self.journal.sync()?;

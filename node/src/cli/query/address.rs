@@ -4,7 +4,7 @@ use crate::error::NodeError;
 use crate::files::read_text;
 use clap::Args;
 use quorate_rpc_client::{Access, Client};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 #[derive(Debug, Args)]
 pub(crate) struct NodeAddress {
@@ -24,13 +24,17 @@ pub(crate) struct NodeAddress {
 
 impl NodeAddress {
     pub(crate) fn client(&self) -> Result<Client, NodeError> {
-        let read = |path: &PathBuf| read_text(path).map(String::into_bytes);
-        let identity = self.tls_identity.as_ref().map(read).transpose()?;
-        let access = Access {
-            token: self.token.clone(),
-            ca: self.tls_ca.as_ref().map(read).transpose()?,
-            certificate: identity.map(|pem| (pem.clone(), pem)),
-        };
+        let access = access(self.token.clone(), self.tls_ca.as_deref(), self.tls_identity.as_deref())?;
         Ok(Client::with_access(&self.rpc, access)?)
     }
+}
+
+/// What a node wants to see, from the files that have it.
+pub(crate) fn access(
+    token: Option<String>,
+    ca: Option<&Path>,
+    identity: Option<&Path>,
+) -> Result<Access, NodeError> {
+    let read = |path: Option<&Path>| path.map(|path| read_text(path).map(String::into_bytes)).transpose();
+    Ok(Access { token, ca: read(ca)?, certificate: read(identity)?.map(|pem| (pem.clone(), pem)) })
 }

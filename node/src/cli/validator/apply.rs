@@ -1,12 +1,12 @@
 //! `quorate validator apply`.
 
 use super::approval::{self, seat_change, sent_by};
-use super::chain::Chain;
 use super::decided::Decided;
 use crate::cli::query::NodeAddress;
 use crate::cli::tx;
 use crate::clock::now;
 use crate::error::NodeError;
+use crate::members::chain::Chain;
 use crate::output::{Output, table};
 use clap::Args;
 use quorate_genesis::{KeyFile, KeyKind};

@@ -1,9 +1,9 @@
 //! A validator's approval in a file: the instruction that it is for, with this one signature.
 
-use super::chain::Chain;
 use crate::clock::now;
 use crate::error::NodeError;
 use crate::files::read_json;
+use crate::members::chain::Chain;
 use crate::output::{Output, quoted};
 use quorate_genesis::{HotKeys, KeyFile, KeyKind, member};
 use quorate_types::codec::List;

@@ -1,12 +1,12 @@
 //! `quorate validator approve`.
 
 use super::approval::{self, Approved, check_home, nobody, own_seat, seat_change, sent_by};
-use super::chain::Chain;
 use super::decided::decision_json;
 use crate::cli::query::NodeAddress;
 use crate::config::newcomers_folder;
 use crate::error::NodeError;
 use crate::files::{check_out, read_json, replace, write_out};
+use crate::members::chain::Chain;
 use crate::output::{Output, command_line, quoted, table};
 use clap::Args;
 use quorate_genesis::{GenesisError, member};

@@ -1,10 +1,10 @@
 //! What `join`, `remove` and `renew` have in common: look, sign, send, and all of it again until the change has its epoch.
 
-use super::chain::{Chain, quorum};
-use super::look::Heard;
 use crate::cli::query::NodeAddress;
 use crate::cli::tx;
 use crate::error::NodeError;
+use crate::members::chain::{Chain, quorum};
+use crate::members::look::Heard;
 use crate::output::Output;
 use clap::Args;
 use quorate_consensus::roll_call::Reply;

@@ -1,8 +1,8 @@
 //! Who has approved something, and who has not.
 
 use super::approval::{Approved, with};
-use super::chain::{Chain, Rows};
 use crate::error::NodeError;
+use crate::members::chain::{Chain, Rows};
 use crate::output::quoted;
 use quorate_types::decision::Approval;
 use quorate_types::{Instruction, TimestampMs, ValidatorIndex};

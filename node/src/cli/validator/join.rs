@@ -1,12 +1,12 @@
 //! `quorate validator join`.
 
 use super::approval::{Approved, attended, read_those, seat_change};
-use super::chain::Chain;
 use super::change::{self, Change, Sender};
 use super::decided::Decided;
-use super::look::Heard;
 use crate::clock::now;
 use crate::error::NodeError;
+use crate::members::chain::Chain;
+use crate::members::look::Heard;
 use crate::output::{Output, table};
 use clap::Args;
 use quorate_consensus::roll_call::Reply;

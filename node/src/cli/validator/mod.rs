@@ -3,18 +3,15 @@
 //! | file | what |
 //! | --- | --- |
 //! | `approve.rs` `apply.rs` `join.rs` `remove.rs` `renew.rs` `status.rs` `seal.rs` | a command each |
-//! | `chain.rs` | what there is now, and what a decision changes |
 //! | `approval.rs` `decided.rs` | an approval in a file; who has approved, and who is missing |
-//! | `change.rs` `look.rs` | having a change of seats committed; who must be there for it |
+//! | `change.rs` | having a change of seats committed |
 
 mod apply;
 mod approval;
 mod approve;
-mod chain;
 mod change;
 mod decided;
 mod join;
-mod look;
 mod remove;
 mod renew;
 mod seal;

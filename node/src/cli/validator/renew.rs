@@ -1,13 +1,13 @@
 //! `quorate validator renew`: for keys that have aged, were stolen, or were lost with their disk.
 
 use super::approval::{Approved, attended, check_home, nobody, own_seat};
-use super::chain::{Chain, address, quorum};
 use super::change::{self, Change, Sender};
-use super::look::Heard;
 use crate::cli::query::age;
 use crate::clock::now;
 use crate::error::NodeError;
 use crate::files::replace;
+use crate::members::chain::{Chain, address, quorum};
+use crate::members::look::Heard;
 use crate::output::{Output, command_line, quoted, table};
 use crate::signer::journal::VoteJournal;
 use clap::Args;

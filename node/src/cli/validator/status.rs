@@ -1,13 +1,14 @@
 //! `quorate validator status`.
 
-use super::chain::{Chain, address, names, quorum};
-use super::look::Heard;
 use crate::cli::query::{NodeAddress, age};
 use crate::clock::now;
 use crate::error::NodeError;
+use crate::members::chain::{Chain, address, names, quorum};
+use crate::members::look::Heard;
 use crate::output::{Output, command_line, table};
+use quorate_rpc_client::types::recovery::{RecoveryOf, RecoveryView, SeatRecovery, span};
+use quorate_types::ValidatorSet;
 use quorate_types::text::shown;
-use quorate_types::{TimestampMs, ValidatorSet};
 use serde_json::json;
 
 /// Lines whose cells stand under each other.
@@ -24,15 +25,26 @@ fn columns<const N: usize>(lines: &[[String; N]]) -> String {
 fn next_step(set: &ValidatorSet, heard: &Heard) -> String {
     match names(set.validators().iter().filter(|seat| heard.program(seat).is_none())) {
         nobody if nobody.is_empty() => {
-            "All are heard. Each member shortens the window by: quorate validator renew".to_owned()
+            "All are heard. Each member keeps the window short by `quorate supervise`, or by hand: quorate validator renew".to_owned()
         }
         missing => format!("Not heard: {missing}. `quorate why` says what to do."),
     }
 }
 
+/// What those seats say that have a supervisor.
+fn recoveries(view: &RecoveryView) -> String {
+    let said = |seat: &SeatRecovery| {
+        let rows = table(&seat.supervised.as_ref()?.rows(view.time_ms));
+        Some(format!("{} says:\n  {}\n\n", shown(&seat.name), rows.trim_end().replace('\n', "\n  ")))
+    };
+    view.seats.iter().filter_map(said).collect()
+}
+
 pub(super) fn run(node: &NodeAddress, output: Output) -> Result<(), NodeError> {
     let chain = Chain::ask(&node.client()?)?;
     let (genesis, heard) = (chain.genesis()?, Heard::ask(&chain)?);
+    // Older nodes do not know this call.
+    let recovery = chain.node.ask(&RecoveryOf {}).ok();
     let mut lines = vec![["seat", "name", "address", "age of keys", "program"].map(str::to_owned)];
     let (mut seats, mut oldest) = (Vec::new(), now());
     for (index, validator) in chain.set.seats() {
@@ -50,7 +62,7 @@ pub(super) fn run(node: &NodeAddress, output: Output) -> Result<(), NodeError> {
     }
     // R55: two break-ins that are further apart than twice the life of a key never meet in one set.
     let window_ms = 2 * now().0.saturating_sub(oldest.0);
-    let window = age(TimestampMs(now().0.saturating_sub(window_ms)));
+    let window = span(window_ms);
     let (size, start) = (chain.set.quorum(), chain.first_start()?);
     let mut rows = vec![
         ("quorum", quorum(&chain.set)),
@@ -64,6 +76,9 @@ pub(super) fn run(node: &NodeAddress, output: Output) -> Result<(), NodeError> {
         ("to read out", chain.pin.to_string()),
         ("first start", format!("quorate node --home DIR {}", command_line(&start))),
     ];
+    if let Some(bound) = recovery.as_ref().and_then(RecoveryView::bound) {
+        rows.insert(2, ("its bound", bound));
+    }
     if chain.status.catching_up {
         rows.push((
             "behind",
@@ -72,7 +87,11 @@ pub(super) fn run(node: &NodeAddress, output: Output) -> Result<(), NodeError> {
     }
     let json = json!({
         "epoch": chain.pin.epoch, "trust": chain.pin, "quorum": size.q(), "faulty": size.f(), "window_ms": window_ms,
-        "start_with": start, "catching_up": chain.status.catching_up, "seats": seats,
+        "start_with": start, "catching_up": chain.status.catching_up, "seats": seats, "recovery": recovery,
     });
-    output.answer(&format!("{}\n{}\n{}", columns(&lines), table(&rows), next_step(&chain.set, &heard)), &json)
+    let said = recovery.as_ref().map(recoveries).unwrap_or_default();
+    output.answer(
+        &format!("{}\n{said}{}\n{}", columns(&lines), table(&rows), next_step(&chain.set, &heard)),
+        &json,
+    )
 }

@@ -21,8 +21,7 @@ use tokio::sync::mpsc::Receiver;
 
 /// Blocks until a base is whole, and begins anew then. Comes back at once if the bases are not what is wrong.
 pub(in crate::run) fn rescue(config: &NodeConfig) -> Result<(), NodeError> {
-    let (data, genesis) =
-        (config.home.join("data"), config.genesis.load_state(&config.home.join("genesis.json"))?);
+    let (data, genesis) = (config.home.join("data"), config.genesis_state()?);
     if !Shelf::open(&data, &genesis)?.is_pruned() {
         return Ok(());
     }

@@ -175,7 +175,7 @@ async fn open(
     disks: Option<Disks>,
     (seat, wires): (usize, Wires),
 ) -> Result<Started, NodeError> {
-    let config = Arc::new(NodeConfig::load(&home, &settings())?);
+    let config = Arc::new(NodeConfig::load(&home, None, &settings())?);
     let for_opening = Arc::clone(&config);
     let stored = tokio::task::spawn_blocking(move || match disks {
         None => start::open(&for_opening),

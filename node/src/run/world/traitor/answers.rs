@@ -31,7 +31,7 @@ impl Means {
         let Some(view) = self.doors.furthest() else { return };
         let reader = &view.reader;
         responder.respond(match (manner, asked) {
-            (Manner::Nonsense, asked) => nonsense(reader, &asked),
+            (Manner::Nonsense, asked) | (_, asked @ Request::Recovery) => nonsense(reader, &asked),
             (Manner::Drip, Request::Blocks(from) | Request::Range { from, .. }) => blocks(reader, from, 1),
             (_, Request::Blocks(from) | Request::Range { from, .. }) => {
                 blocks(reader, from, ANSWER_BLOCKS_MAX as u64)
@@ -69,7 +69,7 @@ fn nonsense(reader: &Reader, asked: &Request) -> Bytes {
             let all = tip().map(|block| block.transactions.into_inner()).unwrap_or_default();
             encode::<Found>(&List::new(all).ok()).into()
         }
-        Request::Hello | Request::Base(_) => Bytes::new(),
+        Request::Hello | Request::Base(_) | Request::Recovery => Bytes::new(),
     }
 }
 

@@ -142,7 +142,7 @@ impl Traitor {
         let threads =
             Builder::new_multi_thread().worker_threads(1).thread_name("traitor").enable_all().build();
         let runtime = threads.unwrap();
-        let config = NodeConfig::load(home, &Default::default()).unwrap();
+        let config = NodeConfig::load(home, None, &Default::default()).unwrap();
         let (wires, doors, misdeeds) = (wires.clone(), doors.clone(), misdeeds.to_vec());
         runtime.spawn(async move {
             let chain = config.genesis.chain_id();

@@ -9,7 +9,7 @@ use quorate_rpc_client::types::state::{ConsensusParams, Rules, RulesView, SeatOf
 use quorate_types::decision::Decision;
 use quorate_types::parameters::Parameters;
 use quorate_types::proof::Pin;
-use quorate_types::validator::{KEYS_KEPT_MS, SeatChange, Validator};
+use quorate_types::validator::{KEYS_KEPT_MS, SeatChange, VALIDATORS_MAX, Validator};
 use quorate_types::{ChainId, Instruction, PublicKey, TimestampMs, ValidatorSet};
 use serde_json::json;
 use std::path::Path;
@@ -18,37 +18,37 @@ use std::path::Path;
 const PEERS_NAMED: usize = 2;
 
 /// Lines of a table.
-pub(super) type Rows = Vec<(&'static str, String)>;
+pub(crate) type Rows = Vec<(&'static str, String)>;
 
 /// What there is now.
-pub(super) struct Chain {
-    pub(super) node: Client,
-    pub(super) status: Status,
-    pub(super) id: ChainId,
-    pub(super) parameters: Parameters,
-    pub(super) rules: RulesView,
-    pub(super) set: ValidatorSet,
+pub(crate) struct Chain {
+    pub(crate) node: Client,
+    pub(crate) status: Status,
+    pub(crate) id: ChainId,
+    pub(crate) parameters: Parameters,
+    pub(crate) rules: RulesView,
+    pub(crate) set: ValidatorSet,
     /// The set's epoch and hash.
-    pub(super) pin: Pin,
+    pub(crate) pin: Pin,
 }
 
 /// What a set survives.
-pub(super) fn quorum(set: &ValidatorSet) -> String {
+pub(crate) fn quorum(set: &ValidatorSet) -> String {
     let quorum = set.quorum();
     format!("{} of {}; {} may be faulty", quorum.q(), quorum.n(), quorum.f())
 }
 
 /// Their names in a row.
-pub(super) fn names<'a>(seats: impl IntoIterator<Item = &'a Validator>) -> String {
+pub(crate) fn names<'a>(seats: impl IntoIterator<Item = &'a Validator>) -> String {
     seats.into_iter().map(|seat| &*seat.name).collect::<Vec<_>>().join(", ")
 }
 
 impl Chain {
-    pub(super) fn ask(node: &Client) -> Result<Self, NodeError> {
+    pub(crate) fn ask(node: &Client) -> Result<Self, NodeError> {
         let first = node.ask(&Validators::default())?;
         let (height, mut all) = (Some(first.height).into(), first.value);
         for page in 2.. {
-            if all.validators.len() >= all.total as usize {
+            if all.validators.len() >= VALIDATORS_MAX.min(all.total as usize) {
                 break;
             }
             let more = node.ask(&Validators { page, height, ..Validators::default() })?.value.validators;
@@ -71,12 +71,12 @@ impl Chain {
     }
 
     /// The genesis document, as the node has it.
-    pub(super) fn genesis(&self) -> Result<Genesis, NodeError> {
+    pub(crate) fn genesis(&self) -> Result<Genesis, NodeError> {
         Ok(Genesis::from_json(&self.node.genesis()?.to_string())?)
     }
 
     /// The one in a folder, which must be of this chain.
-    pub(super) fn genesis_in(&self, home: &Path) -> Result<Genesis, NodeError> {
+    pub(crate) fn genesis_in(&self, home: &Path) -> Result<Genesis, NodeError> {
         let (genesis, _) = load_genesis(home)?;
         if genesis.chain_id() == self.id {
             return Ok(genesis);
@@ -90,7 +90,7 @@ impl Chain {
     }
 
     /// The validator with this name or identity key.
-    pub(super) fn named(&self, name: &str) -> Result<&Validator, NodeError> {
+    pub(crate) fn named(&self, name: &str) -> Result<&Validator, NodeError> {
         let (seats, key) = (self.set.validators(), name.parse().ok());
         let by_key = key.and_then(|key| self.set.seat_of(key));
         let by_name: Vec<_> = seats.iter().filter(|seat| &*seat.name == name).collect();
@@ -103,12 +103,12 @@ impl Chain {
         }
     }
 
-    pub(super) fn seat(&self, identity: PublicKey) -> Result<SeatView, NodeError> {
+    pub(crate) fn seat(&self, identity: PublicKey) -> Result<SeatView, NodeError> {
         Ok(self.node.ask(&SeatOf::new(identity))?.value)
     }
 
     /// The validators after a change.
-    pub(super) fn after(&self, change: SeatChange<'_>) -> Result<ValidatorSet, NodeError> {
+    pub(crate) fn after(&self, change: SeatChange<'_>) -> Result<ValidatorSet, NodeError> {
         let seated = change.card.and_then(|card| self.set.seat_of(card.validator.identity));
         if let Some((_, seat)) = seated.filter(|_| !change.keeps_seat()) {
             let name = &*seat.name;
@@ -122,7 +122,7 @@ impl Chain {
     }
 
     /// After which time a decision must have been approved (R53).
-    pub(super) fn approved_after(&self, decision: Decision<'_>) -> Result<TimestampMs, NodeError> {
+    pub(crate) fn approved_after(&self, decision: Decision<'_>) -> Result<TimestampMs, NodeError> {
         let Decision::Seat(change) = decision else { return Ok(self.rules.decided_ms) };
         let leaver = change.leaves.filter(|identity| self.set.seat_of(*identity).is_some());
         let Some(seat) = leaver.map(|identity| self.seat(identity)).transpose()? else {
@@ -136,7 +136,7 @@ impl Chain {
     }
 
     /// The options with which a node that starts from genesis finds this chain and no other (R50).
-    pub(super) fn first_start(&self) -> Result<Vec<String>, NodeError> {
+    pub(crate) fn first_start(&self) -> Result<Vec<String>, NodeError> {
         let connected = self.node.ask(&NetInfo {})?.peers;
         // The node that was asked comes first: it has approved, or it would not be asked.
         let up = self.status.validator.into_iter().chain(connected.iter().filter_map(|peer| peer.validator));
@@ -151,7 +151,7 @@ impl Chain {
     }
 
     /// What an instruction would change, a row each.
-    pub(super) fn changes(&self, instruction: &Instruction) -> Result<Rows, NodeError> {
+    pub(crate) fn changes(&self, instruction: &Instruction) -> Result<Rows, NodeError> {
         Ok(match instruction.decision().map(|(decision, _)| decision) {
             Some(Decision::Parameters(parameters, rules)) => self.parameter_changes(parameters, rules),
             Some(Decision::Admin(account)) => {
@@ -192,7 +192,7 @@ impl Chain {
 }
 
 /// Where a seat's node listens.
-pub(super) fn address(seat: &SeatView, genesis: &Genesis) -> String {
+pub(crate) fn address(seat: &SeatView, genesis: &Genesis) -> String {
     let first = genesis.members().iter().find(|card| card.validator.identity == seat.seat.validator.identity);
     seat.address
         .as_ref()

@@ -14,15 +14,15 @@ use std::collections::{BTreeMap, BTreeSet};
 const READABLE_SINCE: u16 = 3;
 
 /// Whom the node hears.
-pub(super) struct Heard {
+pub(crate) struct Heard {
     /// The versions of the validators' programs, by identity; the node's own among them.
     programs: BTreeMap<PublicKey, String>,
     /// The network keys of all its peers.
-    pub(super) peers: BTreeSet<PublicKey>,
+    pub(crate) peers: BTreeSet<PublicKey>,
 }
 
 impl Heard {
-    pub(super) fn ask(chain: &Chain) -> Result<Self, NodeError> {
+    pub(crate) fn ask(chain: &Chain) -> Result<Self, NodeError> {
         let (absent, peers) = (chain.node.health()?.absent, chain.node.ask(&NetInfo {})?.peers);
         let program = |(index, seat): (ValidatorIndex, &Validator)| {
             let peer = peers.iter().find(|peer| peer.network == seat.network);
@@ -37,18 +37,18 @@ impl Heard {
     }
 
     /// The version of a validator's program, if it is heard.
-    pub(super) fn program(&self, seat: &Validator) -> Option<&str> {
+    pub(crate) fn program(&self, seat: &Validator) -> Option<&str> {
         self.programs.get(&seat.identity).map(String::as_str)
     }
 
     /// Whether a present validator can be counted on. An older program stops before the change (R51).
-    pub(super) fn reply(&self, seat: &Validator) -> Reply {
+    pub(crate) fn reply(&self, seat: &Validator) -> Reply {
         let reads = self.program(seat).is_some_and(|program| program_reads(program, READABLE_SINCE));
         if reads { Reply::Up } else { Reply::Down }
     }
 
     /// Why a validator is not counted on.
-    pub(super) fn why_not(&self, seat: &Validator) -> String {
+    pub(crate) fn why_not(&self, seat: &Validator) -> String {
         let name = &*seat.name;
         match (self.program(seat), self.reply(seat)) {
             (None, _) => format!("{name} is not heard"),
@@ -63,7 +63,7 @@ impl Heard {
     ///
     /// # Errors
     /// Who is missing, and what to do.
-    pub(super) fn check(
+    pub(crate) fn check(
         &self,
         present: &ValidatorSet,
         next: &ValidatorSet,

@@ -1,0 +1,93 @@
+//! Plays the thief of a test's validator on this machine: `tests/hosts/recovery.py` runs one for each copy of hot keys.
+//!
+//! It joins the network by the copied network key, and signs two Prepares for each height, in whichever epoch the chain is.
+//! With the keys of other thieves it also certifies a block that is not the chain's, and prints whether that certificate holds.
+
+use clap::Parser;
+use quorate_consensus::{Message, Unsigned};
+use quorate_genesis::{Genesis, HotKeys};
+use quorate_p2p::{Config, Network, NetworkKey, PeerAddress};
+use quorate_rpc_client::Client;
+use quorate_rpc_client::types::state::Validators;
+use quorate_types::certificate::{CommitVote, PrepareVote, ValidatorSignature};
+use quorate_types::codec::{List, encode};
+use quorate_types::crypto::Domain;
+use quorate_types::{BlockHash, CommitCertificate, ValidatorIndex, ValidatorSet};
+use std::error::Error;
+use std::path::PathBuf;
+use std::time::Duration;
+
+/// The first byte of a frame for the consensus core.
+const CONSENSUS: u8 = 1;
+
+/// Lies with copied keys.
+#[derive(Parser)]
+struct Arguments {
+    /// With genesis.json, and for each seat that was robbed NUMBER/keys.
+    loot: PathBuf,
+    /// Which of them this one plays.
+    seat: u16,
+    /// On 127.0.0.1, of the nodes that it asks where the chain is.
+    ports: Vec<u16>,
+}
+
+impl Arguments {
+    fn keys(&self, seat: u16) -> Option<HotKeys> {
+        HotKeys::found(&self.loot.join(seat.to_string())).ok()?.pop()
+    }
+
+    fn lie(&self, network: &Network, genesis: &Genesis, node: &Client) -> Result<(), Box<dyn Error>> {
+        let (now, chain, own) = (node.status()?, genesis.chain_id(), self.keys(self.seat).ok_or("no keys")?);
+        let seats = node.ask(&Validators::default())?.value.validators;
+        let set = ValidatorSet::new(seats.into_iter().map(|seat| seat.validator).collect())?;
+        let peers = set
+            .validators()
+            .iter()
+            .zip(genesis.members())
+            .filter(|(_, card)| card.address.starts_with("127.0.0.1:"));
+        let peers = peers.map(|(seat, card)| PeerAddress {
+            key: NetworkKey(seat.network.0),
+            address: Some(card.address.to_string()),
+        });
+        network.set_peers(peers.collect());
+        let send = |message: Message| network.broadcast(encode(&(CONSENSUS, message)).into());
+        let (epoch, view, block) = (now.epoch, now.view, BlockHash([1; 32]));
+        for block in [block, BlockHash([2; 32])] {
+            let vote = PrepareVote { epoch, view, height: now.height.next().next(), block };
+            send(Unsigned::Prepare(vote).sign(chain, ValidatorIndex(self.seat), own.consensus().secret()));
+        }
+        let vote = CommitVote { epoch, view, height: now.height, block, result: now.result_hash };
+        let signed = set.seats().filter_map(|(validator, _)| {
+            let signature = self.keys(validator.0)?.consensus().secret().sign(Domain::Commit, chain, &vote);
+            Some(ValidatorSignature { validator, signature })
+        });
+        let forged = CommitCertificate::new(vote, List::new(signed.take(set.quorum().q()).collect())?);
+        // A peer that is shown a false signature stops listening, so the Prepares get their chance first.
+        let (holds, is_over) =
+            (forged.verify(&set, chain).is_ok(), set.index_of(own.consensus().public()).is_none());
+        println!("{{\"epoch\": {epoch}, \"peers\": {}, \"fork\": {holds}}}", network.connected().len());
+        if holds || is_over {
+            send(Message::Certificate(forged.into()));
+        }
+        Ok(())
+    }
+}
+
+fn main() -> Result<(), Box<dyn Error>> {
+    let (arguments, runtime) = (Arguments::parse(), tokio::runtime::Runtime::new()?);
+    let genesis = Genesis::load(&arguments.loot.join("genesis.json"))?;
+    let config = Config {
+        network_secret: *arguments.keys(arguments.seat).ok_or("no keys")?.network()?.secret().seed(),
+        chain: genesis.chain_id().to_string(),
+        listen: ([127, 0, 0, 1], 0).into(),
+        peers: Vec::new(),
+    };
+    let (network, mut events) = runtime.block_on(quorate_p2p::start(config))?;
+    runtime.spawn(async move { while events.recv().await.is_some() {} });
+    for port in arguments.ports.iter().cycle() {
+        // That node may be restarting.
+        let _ = arguments.lie(&network, &genesis, &Client::new(&format!("http://127.0.0.1:{port}"))?);
+        std::thread::sleep(Duration::from_millis(200));
+    }
+    Ok(())
+}

@@ -1,0 +1,234 @@
+//! `quorate supervise`.
+
+use super::log::Log;
+use super::node::{NodeArgs, flags};
+use super::query::access;
+use crate::clock::now;
+use crate::config::{ConfigFile, Notice};
+use crate::error::NodeError;
+use crate::files::replace;
+use crate::output::{Output, quoted, table};
+use crate::supervise::{Cell, Folder, Identity, Orders, Supervisor, User, do_chore};
+use clap::{ArgGroup, Args, FromArgMatches};
+use quorate_genesis::{KeyFile, KeyKind};
+use quorate_rpc_client::Client;
+use quorate_types::validator::KEYS_KEPT_MS;
+use serde_json::json;
+use std::collections::BTreeMap;
+use std::ffi::OsString;
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+/// How long a node may take to answer: one that never does must not hold up its own recovery.
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
+/// How often `--now` looks how far the recovery is.
+const LOOK_EVERY: Duration = Duration::from_millis(50);
+
+/// Run a validator's node, and recover it by the clock: a clean start, a verified ledger, new keys.
+///
+/// At its first start it takes copies of program, configuration and genesis; the node runs only from these. Seats take turns,
+/// so all members should give the same --every. RECOVERY.md says what this protects from.
+#[derive(Debug, Args)]
+#[command(
+    group(ArgGroup::new("task").required(true).args(["node", "now", "show", "accept"])),
+    group(ArgGroup::new("signs").args(["identity", "sign_with"])),
+    override_usage = "quorate supervise --every <TIME> <--identity <FILE>|--sign-with <COMMAND>> --key <FILE> [OPTIONS] -- quorate node --home <DIR>\n       \
+                      quorate supervise --dir <DIR> <--now|--show|--accept <WHAT>>"
+)]
+pub(crate) struct SuperviseArgs {
+    /// How often the seat recovers, as in `28d`; at least `10m`.
+    #[arg(long, value_name = "TIME", value_parser = period, requires = "node")]
+    every: Option<Duration>,
+    /// The identity key, on a disk that is plugged in when the recovery asks. If the file is always there, this gives no
+    /// protection against an intruder.
+    #[arg(long, value_name = "FILE")]
+    identity: Option<PathBuf>,
+    /// A command that signs its input with the identity key, as in `ssh vault quorate keys sign --identity FILE`.
+    #[arg(long, value_name = "COMMAND")]
+    sign_with: Option<String>,
+    /// The key file of the account that sends the new keys; any will do.
+    #[arg(long, value_name = "FILE")]
+    key: Option<PathBuf>,
+    /// Run the node as this user, or UID:GID. Without it, this gives no protection against an intruder.
+    #[arg(long, value_name = "NAME")]
+    user: Option<User>,
+    /// Give the node a fresh, read-only root folder with what is in this one; needs bwrap.
+    #[arg(long, value_name = "DIR")]
+    root: Option<PathBuf>,
+    /// The supervisor's own folder [default: HOME.supervisor, beside the node's].
+    #[arg(long, value_name = "DIR", required_unless_present = "node")]
+    dir: Option<PathBuf>,
+    /// Another member's node, to send the new keys to if the own one is kept out of the network. It is not trusted.
+    #[arg(long, value_name = "URL")]
+    via: Vec<String>,
+    /// The token that those want.
+    #[arg(long, env = "QUORATE_VIA_TOKEN", value_name = "TOKEN", hide_env_values = true)]
+    via_token: Option<String>,
+    /// Where the supervised node answers [default: where it listens].
+    #[arg(long, value_name = "URL")]
+    rpc: Option<String>,
+    /// The token that it wants, if it wants one.
+    #[arg(long, env = "QUORATE_TOKEN", value_name = "TOKEN", hide_env_values = true)]
+    token: Option<String>,
+    /// PEM file with the authorities that signed these nodes' certificates [default: those that browsers trust].
+    #[arg(long, env = "QUORATE_TLS_CA", value_name = "FILE")]
+    tls_ca: Option<PathBuf>,
+    /// PEM file with a certificate and, after it, its key, for nodes that want one.
+    #[arg(long, env = "QUORATE_TLS_IDENTITY", value_name = "FILE")]
+    tls_identity: Option<PathBuf>,
+    /// Have the supervisor that runs in --dir recover now, whoever is missing; ends when that is done.
+    #[arg(long)]
+    now: bool,
+    /// Show the last and the next recovery, without asking the node.
+    #[arg(long)]
+    show: bool,
+    /// Take the program, config.toml or tokens.toml for clean as it is now: after an upgrade, or a change of your own.
+    #[arg(long, value_name = "WHAT", value_parser = ["program", "config", "tokens"], value_delimiter = ',')]
+    accept: Vec<String>,
+    /// The command that runs the node.
+    #[arg(last = true, value_name = "NODE", requires_all = ["every", "signs", "key"])]
+    node: Vec<OsString>,
+}
+
+/// Of the hidden command by which a supervisor has something done in the node's folder.
+#[derive(Debug, Args)]
+pub(crate) struct ChoreArgs {
+    #[arg(long)]
+    home: PathBuf,
+    #[arg(long)]
+    clean: PathBuf,
+}
+
+pub(crate) fn chore(ChoreArgs { home, clean }: &ChoreArgs) -> Result<(), NodeError> {
+    let _log = Log::start(&ConfigFile::load(clean)?)?;
+    Output::new(true).answer("", &do_chore(home, clean)?)
+}
+
+fn period(text: &str) -> Result<Duration, String> {
+    let every =
+        humantime::parse_duration(text).map_err(|error| format!("{error}; write it as in 28d or 12h"))?;
+    let fits = (Duration::from_millis(KEYS_KEPT_MS)..=Duration::from_hours(10 * 366 * 24)).contains(&every);
+    fits.then_some(every).ok_or_else(|| {
+        "from 10m, for which a seat keeps its keys, to 10y can be; --now recovers at once".to_owned()
+    })
+}
+
+pub(crate) fn run(args: SuperviseArgs, output: Output) -> Result<(), NodeError> {
+    let Some(dir) = args.dir.as_ref().filter(|_| args.node.is_empty()) else {
+        return supervise(args, output);
+    };
+    let folder = Folder::open(dir)?;
+    if !args.accept.is_empty() {
+        let changed = folder.accept(&args.accept)?;
+        let next = if changed.is_empty() {
+            "Nothing has changed."
+        } else {
+            "Restart the supervisor, and the node runs from these."
+        };
+        return output.answer(&(table(&changed) + next), &json!({ "changed": BTreeMap::from_iter(changed) }));
+    }
+    if args.now {
+        recover_now(&folder, output)?;
+    }
+    let (supervised, runs) = (Notice::read(&folder.clean())?.supervised, folder.lock()?.is_none());
+    let (mut rows, mut json) = (supervised.rows(now()), json!(supervised));
+    rows.extend((!runs).then(|| ("warning", "the supervisor does not run".to_owned())));
+    json["running"] = json!(runs);
+    output.answer(&table(&rows), &json)
+}
+
+fn recover_now(folder: &Folder, output: Output) -> Result<(), NodeError> {
+    replace(&folder.request(), b"")?;
+    let mut told = None;
+    while folder.lock()?.is_none() {
+        let (has_begun, stage) =
+            (!folder.request().exists(), Notice::read(&folder.clean())?.supervised.stage);
+        match &stage {
+            None if has_begun => return Ok(()),
+            Some(name) if stage != told => output.progress(&format!("{name} ...")),
+            _ => {}
+        }
+        told = stage;
+        std::thread::sleep(LOOK_EVERY);
+    }
+    let dir = quoted(folder.path());
+    Err(NodeError::Usage(format!(
+        "the supervisor of {dir} does not run; its log says why. It recovers as soon as it is started"
+    )))
+}
+
+fn supervise(args: SuperviseArgs, output: Output) -> Result<(), NodeError> {
+    let refuse = |why: &str| Err(NodeError::Usage(why.to_owned()));
+    let identity =
+        args.sign_with.clone().map(Identity::Command).or(args.identity.clone().map(Identity::File));
+    let (Some(every), Some(identity), Some(key), [program, arguments @ ..]) =
+        (args.every, identity, &args.key, &args.node[..])
+    else {
+        return refuse("--every, --key, the identity key and the node's command are needed");
+    };
+    let (node, account) = (node_arguments(arguments)?, KeyFile::load(key, KeyKind::Account)?);
+    let found = |path: &Path| path.canonicalize().map_err(NodeError::file("find", path));
+    let cell = Cell {
+        home: found(&node.home)?,
+        user: args.user,
+        root: args.root.as_deref().map(found).transpose()?,
+    };
+    let folder =
+        Folder::make(&args.dir.clone().unwrap_or_else(|| cell.home.with_added_extension("supervisor")))?;
+    let Some(_lock) = folder.lock()? else {
+        return refuse(&format!("a supervisor runs in {} already", quoted(folder.path())));
+    };
+    cell.prepare(&folder)?;
+    let taken = folder.adopt(in_path(program.as_ref())?, cell.home.clone())?;
+    let settings = ConfigFile::load(&folder.clean())?.overridden_by(flags(node));
+    if settings.signer.is_some() {
+        return refuse(
+            "this node has its keys with a signer, where a supervisor cannot make new ones: there, use `quorate validator renew`",
+        );
+    }
+    let _log = Log::start(&settings)?;
+    for (file, blake3) in taken {
+        tracing::info!(file, blake3, dir = %folder.path().display(), "taken as clean");
+    }
+    let client = |url: &str, token: &Option<String>| {
+        let access = access(token.clone(), args.tls_ca.as_deref(), args.tls_identity.as_deref())?;
+        Ok::<_, NodeError>(Client::with_access(url, access)?.within(ANSWER_TIMEOUT)?)
+    };
+    let node = client(&args.rpc.clone().unwrap_or_else(|| own_url(&settings)), &args.token)?;
+    let via = args.via.iter().map(|url| client(url, &args.via_token)).collect::<Result<_, _>>()?;
+    Supervisor::run(
+        Orders { every, arguments: arguments.to_vec(), cell, identity, account, node, via, output },
+        folder,
+    )
+}
+
+fn node_arguments(arguments: &[OsString]) -> Result<NodeArgs, NodeError> {
+    if arguments.first().is_none_or(|first| first != "node") {
+        return Err(NodeError::Usage(
+            "after -- comes the node's own command: quorate node --home DIR".to_owned(),
+        ));
+    }
+    let read = super::without_empty(NodeArgs::augment_args(clap::Command::new("node")))
+        .try_get_matches_from(arguments);
+    read.and_then(|matches| NodeArgs::from_arg_matches(&matches))
+        .map_err(|error| NodeError::Usage(format!("in the node's command: {}", super::gist(&error))))
+}
+
+/// As a shell finds it. A link stays one: an upgrade may point it elsewhere.
+fn in_path(program: &Path) -> Result<PathBuf, NodeError> {
+    let folders = std::env::var_os("PATH").filter(|_| program.components().count() == 1).unwrap_or_default();
+    let found =
+        std::env::split_paths(&folders).map(|folder| folder.join(program)).find(|path| path.is_file());
+    std::path::absolute(found.as_deref().unwrap_or(program)).map_err(NodeError::file("find", program))
+}
+
+fn own_url(settings: &ConfigFile) -> String {
+    let mut address = settings.rpc_listen();
+    match address.ip() {
+        IpAddr::V4(Ipv4Addr::UNSPECIFIED) => address.set_ip(Ipv4Addr::LOCALHOST.into()),
+        IpAddr::V6(Ipv6Addr::UNSPECIFIED) => address.set_ip(Ipv6Addr::LOCALHOST.into()),
+        _ => {}
+    }
+    format!("{}://{address}", if settings.tls_certificate.is_some() { "https" } else { "http" })
+}

@@ -1,0 +1,203 @@
+//! `quorate supervise` as an operator uses it. `tests/hosts/recovery.py` has the stories with a clock and thieves.
+
+use crate::devnet::Devnet;
+use crate::program::{assert_says, command, fail, is_alive, program, send, succeed, wait_for, wait_until};
+use crate::seats::{path, secret};
+use quorate_rpc_client::types::recovery::RecoveryOf;
+use quorate_types::View;
+use rustix::process::{Signal, geteuid};
+use std::fs::{self, File, Permissions};
+use std::os::unix::fs::PermissionsExt;
+use std::path::{Path, PathBuf};
+use std::process::{Child, Command};
+
+const WARNING: &str = "this gives no protection against an intruder";
+
+/// Of validator 3.
+struct Supervisor {
+    child: Child,
+    log: PathBuf,
+    dir: String,
+}
+
+impl Supervisor {
+    fn start(devnet: &Devnet, node: &Path, options: &[&str]) -> Self {
+        let (log, home) = (devnet.beside("supervisor.log"), path(devnet.home(3)));
+        let mut command = command();
+        command.args([
+            "supervise",
+            "--every",
+            "28d",
+            "--key",
+            &path(&devnet.manifest().accounts[1].key_file),
+        ]);
+        command.args(options).arg("--").arg(node).args(["node", "--home", &home]);
+        let output = File::create(&log).unwrap();
+        let child = command.stdout(output.try_clone().unwrap()).stderr(output).spawn().unwrap();
+        let started = Self { child, log, dir: home + ".supervisor" };
+        started.wait_until_it_says("started the node");
+        started
+    }
+
+    fn said(&self) -> String {
+        fs::read_to_string(&self.log).unwrap()
+    }
+
+    fn wait_until_it_says(&self, words: &str) {
+        wait_until(words, || self.said().contains(words));
+    }
+
+    fn ask(&self, what: &str) -> String {
+        succeed(&["supervise", "--dir", &self.dir, what])
+    }
+
+    fn node(&self) -> u32 {
+        self.said().rsplit_once("started the node pid=").unwrap().1.lines().next().unwrap().parse().unwrap()
+    }
+}
+
+impl Drop for Supervisor {
+    fn drop(&mut self) {
+        if matches!(self.child.try_wait(), Ok(None)) {
+            send(self.child.id(), Signal::TERM);
+            let _ = self.child.wait();
+        }
+        if std::thread::panicking() {
+            eprintln!("--- the supervisor:\n{}", self.said());
+        }
+    }
+}
+
+/// A devnet without validator 3, and where that one's identity key was taken.
+fn devnet() -> (Devnet, String) {
+    let devnet = Devnet::start(4);
+    devnet.pay();
+    devnet.kill(3);
+    let vault = path(devnet.beside("identity.json"));
+    fs::rename(devnet.home(3).join("keys/identity.json"), &vault).unwrap();
+    (devnet, vault)
+}
+
+#[test]
+fn r54_a_node_that_will_not_stop_is_recovered_and_all_are_told() {
+    let (devnet, vault) = devnet();
+    let (home, old) = (devnet.home(3), secret(&devnet.home(3)));
+    // Its first process leaves another one behind, in a session of its own.
+    let (node, stray) = (devnet.beside("quorate"), path(devnet.beside("stray")));
+    let leaves = format!("[ -e {stray} ] || {{ setsid sleep 600 & echo $! >{stray}; }}");
+    fs::write(&node, format!("#!/bin/sh\n{leaves}\nexec {} \"$@\"\n", path(program()))).unwrap();
+    let supervisor = Supervisor::start(&devnet, &node, &["--identity", &vault]);
+    devnet.wait_until_it_votes(3, 0);
+    fs::write(&node, "#!/bin/sh\nexit 1\n").unwrap();
+    fs::write(home.join("config.toml"), "rpc_listen = '127.0.0.1:1'").unwrap();
+    // Without this one, the change needs the old key's vote, and the next block the new one's.
+    devnet.kill(2);
+    send(supervisor.node(), Signal::STOP);
+
+    let found = [
+        "did not stop",
+        "the program was changed",
+        "config.toml was changed",
+        "key is on the node's host",
+        WARNING,
+    ];
+    assert_says(&supervisor.ask("--now"), &found);
+    assert!(!is_alive(fs::read_to_string(stray).unwrap().trim().parse().unwrap()));
+    wait_until("the old keys are erased", || fs::read_dir(home.join("keys")).unwrap().count() == 2);
+    assert_ne!(secret(&home), old);
+    devnet.pay();
+
+    let other = devnet.node(0);
+    wait_for("another validator has heard of it", || {
+        other.ask(&RecoveryOf {}).ok()?.seats.pop()?.supervised?.last
+    });
+    assert_says(&succeed(&["validator", "status", "--rpc", &devnet.manifest().validators[0].rpc]), &found);
+    assert_says(
+        &other.metrics().unwrap(),
+        &["recovery_unprotected{validator=\"3\",name=\"validator-3\"} 1", WARNING],
+    );
+    assert_says(&supervisor.said(), &[WARNING]);
+    let (last, dir) = (supervisor.node(), supervisor.dir.clone());
+    drop(supervisor);
+    assert!(!is_alive(last));
+    assert_says(&fail(&["supervise", "--dir", &dir, "--now"]), &["does not run"]);
+}
+
+/// Its peers have other keys than genesis says, and nobody admits it: only another member's node can help.
+#[test]
+fn r54_a_folder_that_was_emptied_comes_back_once_the_identity_key_is_plugged_in() {
+    let (devnet, vault) = devnet();
+    let (disk, via) = (path(devnet.beside("disk.json")), &devnet.manifest().validators[0].rpc);
+    let options = ["--identity", &disk, "--via", via];
+    drop(Supervisor::start(&devnet, program(), &options));
+    for index in 0..3 {
+        succeed(&devnet.change(index, &["renew", "--home", &path(devnet.home(index.into()))]));
+    }
+    fs::remove_dir_all(devnet.home(3)).unwrap();
+    fs::create_dir(devnet.home(3)).unwrap();
+    let supervisor = Supervisor::start(&devnet, program(), &options);
+    wait_until("it asks for the key", || supervisor.ask("--show").contains("must be plugged in"));
+    fs::rename(vault, &disk).unwrap();
+    supervisor.wait_until_it_says("the recovery is done");
+    assert_says(&supervisor.said(), &["ends again and again", "take the identity key away"]);
+    assert!(!supervisor.ask("--show").contains("key is on the node's host"));
+    devnet.kill(1);
+    devnet.pay();
+}
+
+#[test]
+fn a_port_that_is_taken_costs_no_ledger() {
+    let (devnet, vault) = devnet();
+    let _taken = wait_for("the port is free", || {
+        std::net::TcpListener::bind(("127.0.0.1", devnet.base_port + 7)).ok()
+    });
+    let (old, mut supervisor) =
+        (secret(&devnet.home(3)), Supervisor::start(&devnet, program(), &["--identity", &vault]));
+    assert_eq!(wait_for("it gives up", || supervisor.child.try_wait().unwrap()).code(), Some(1));
+    assert_says(&supervisor.said(), &["after a clean start too"]);
+    assert!(!supervisor.said().contains("has found something") && secret(&devnet.home(3)) == old);
+}
+
+#[test]
+fn r54_as_another_user_in_a_fresh_root_with_the_key_elsewhere_nothing_warns() {
+    if !geteuid().is_root() {
+        return eprintln!("skipped: only root can start a node as another user");
+    }
+    let (devnet, vault) = devnet();
+    let runs = |line: String| Command::new("sh").args(["-c", &line]).status().unwrap().success();
+    assert!(runs(format!("chown -R 54321:54321 {}", path(devnet.home(3)))));
+    for folder in devnet.dir().ancestors().take(2) {
+        fs::set_permissions(folder, Permissions::from_mode(0o755)).unwrap();
+    }
+    devnet.furnish(&devnet.home(3), 3, "");
+    let sign = format!("{} keys sign --identity {vault}", path(program()));
+    let mut options = vec!["--sign-with", &sign, "--user", "54321:54321"];
+    let as_node = "setpriv --reuid 54321 --regid 54321 --clear-groups";
+    if runs(format!("{as_node} bwrap --unshare-pid --ro-bind / / --proc /proc true")) {
+        options.extend(["--root", "/"]);
+    } else {
+        eprintln!("skipped: --root, as bwrap does not run here");
+    }
+    let supervisor = Supervisor::start(&devnet, program(), &options);
+    devnet.wait_until_it_votes(3, 0);
+    assert!(runs(format!(
+        "cd {}/clean && {as_node} sh -c '! [ -w . -o -w .. -o -w quorate -o -w config.toml ]'",
+        supervisor.dir
+    )));
+    assert_says(&supervisor.ask("--now"), &["found      nothing"]);
+    assert!(!supervisor.said().contains(WARNING));
+    devnet.wait_until_it_votes(3, 1);
+}
+
+/// Nothing waits, so no timer runs while the primary is heard: it has seen the next view only if it has handed over.
+#[test]
+fn r58_a_primary_that_is_stopped_hands_its_view_over() {
+    let devnet = Devnet::start(4);
+    devnet.pay();
+    let before = devnet.node(1).status().unwrap();
+    let (primary, View(view)) = (usize::from(before.primary.0), before.view);
+    devnet.signal(primary, Signal::TERM);
+    wait_until("it has stopped", || !is_alive(devnet.manifest().validators[primary].pid));
+    let log = fs::read_to_string(devnet.home(primary).join("node.log")).unwrap();
+    assert_says(log.split_once("handing the view over").unwrap().1, &[&format!("view={} ", view + 1)]);
+}
