@@ -58,7 +58,7 @@ def wiped():
     start_all(PRUNE)
     lost, times, rates, trust = seated[3], [], [], []
     for _ in range(options.runs):
-        with load(options.rate, 150):
+        with load(options.rate, 240):
             wipe_ledger(lost)
             height, began = watch.height, time.monotonic()
             print("blocks above the base:", height - sync(seated[0])["bases"][-1]["height"])

@@ -10,7 +10,6 @@ use crate::shared::Shared;
 use crate::shared::leaves::Leaves;
 use quorate_journal::Lack;
 use quorate_types::block::{Block, transactions_root};
-use quorate_types::certificate::CertifiedHeader;
 use quorate_types::ids::Height;
 use quorate_types::receipt::receipts_root;
 use quorate_types::state::StateError;
@@ -137,23 +136,29 @@ impl Scrub {
         Ok(prefix.range().1.successor())
     }
 
-    /// Gives what is said to prove it; no signature is looked at.
-    pub(super) fn check_block(
+    /// A block whose parts fit each other; no signature is looked at.
+    pub(super) fn read_whole(
         &self,
         height: Height,
         place: BlockPlace,
-    ) -> Result<CertifiedHeader, LedgerError> {
+    ) -> Result<(Block, CommitRecord), LedgerError> {
         let damaged = |what: &str| LedgerError::Damaged { height, what: what.to_owned() };
         let commit = read_commit(&self.shared.journal, place.commit)?;
         let block = read_body(&self.shared.journal, place.body)?;
         if block.hash() != place.hash || commit.block != place.hash || commit.height != height {
             return Err(damaged("the journal has another block"));
         }
-        if self.shared.block_height(place.hash)? != Some(height) {
-            return Err(damaged("the block's hash leads elsewhere"));
-        }
         if !fits(&block, &commit) {
             return Err(damaged("the block's parts do not fit each other"));
+        }
+        Ok((block, commit))
+    }
+
+    fn check_block(&self, height: Height, place: BlockPlace) -> Result<(), LedgerError> {
+        let damaged = |what: &str| LedgerError::Damaged { height, what: what.to_owned() };
+        let (block, commit) = self.read_whole(height, place)?;
+        if self.shared.block_height(commit.block)? != Some(height) {
+            return Err(damaged("the block's hash leads elsewhere"));
         }
         if self.shared.options.index >= IndexLevel::Tx {
             for (transaction, index) in block.transactions.iter().zip(0u32..) {
@@ -163,8 +168,7 @@ impl Scrub {
                 }
             }
         }
-        let CommitRecord { result, path, certificate, .. } = commit;
-        Ok(CertifiedHeader { header: block.header, result, path, commit: certificate })
+        Ok(())
     }
 
     /// Stops the ledger, unless it only lacks something that comes back. What only the journal has can't be made again from

@@ -23,6 +23,7 @@
 //! | `regossip.rs` | gossip again of what waits for long |
 //! | `sync.rs` `serve.rs` | fetching from peers, answering them |
 //! | `bases/` | making bases, pruning, state transfer and repair, on a thread |
+//! | `rest.rs` | the share of the processor that such a thread takes |
 //! | `disk.rs` | the disk's watermark: whether the node takes part |
 //! | `again.rs` | beginning anew, where something was missing that is there again |
 //! | `metrics.rs` | what monitoring reads |
@@ -67,6 +68,7 @@ mod probe;
 mod questions;
 mod recovery;
 mod regossip;
+mod rest;
 mod seats;
 mod serve;
 mod start;

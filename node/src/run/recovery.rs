@@ -2,6 +2,7 @@
 //! asks the other validators about theirs.
 
 use super::fatal::Fatal;
+use super::rest::Rest;
 use super::wire::Request;
 use crate::config::{NodeConfig, Notice};
 use crate::error::NodeError;
@@ -13,9 +14,8 @@ use quorate_rpc::Recoveries;
 use quorate_rpc_client::types::recovery::{Check, Supervised};
 use quorate_types::codec::encode;
 use serde_json::json;
-use std::ops::ControlFlow;
 use std::path::PathBuf;
-use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, TryRecvError, channel};
+use std::sync::mpsc::Sender;
 use std::thread::JoinHandle;
 use std::time::Duration;
 use tokio::sync::watch;
@@ -59,11 +59,11 @@ impl Recovery {
             opened.report.rebuilt.iter().map(|_| "the store was damaged, and is made again".to_owned());
         shown
             .send_modify(|shown| shown.check = Some(Check { mended: rebuilt.collect(), ..Check::default() }));
-        let (reader, (running, stop)) = (opened.reader.clone(), channel());
+        let (reader, (running, mut rest)) = (opened.reader.clone(), Rest::new());
         let thread = fatal.thread("check", move || {
-            check(&reader, &shown, &stop);
+            check(&reader, &shown, &mut rest);
             // A thread that ends before its node stops it.
-            let _ = stop.recv();
+            let _ = rest.sleep(Duration::MAX);
         })?;
         Ok(Self { heard, check: Some((running, thread)) })
     }
@@ -76,42 +76,49 @@ impl Recovery {
     }
 }
 
-fn check(reader: &Reader, shown: &watch::Sender<Recoveries>, stop: &Receiver<()>) {
-    let show =
-        |change: &dyn Fn(&mut Check)| shown.send_modify(|shown| change(shown.check.get_or_insert_default()));
-    let mut told = 0;
-    let mut progress = |percent| {
-        if percent != std::mem::replace(&mut told, percent) {
-            let has_rotted = reader.shelf().status().bases.iter().any(|(_, damage)| damage.is_some());
-            let rotted = has_rotted.then(|| "a base was damaged, and is mended from peers".to_owned());
-            show(&|check| {
-                check.percent = percent;
-                check.mended.extend(rotted.clone().filter(|what| !check.mended.contains(what)));
-            });
-        }
-        if stop.try_recv() == Err(TryRecvError::Empty) {
-            ControlFlow::Continue(())
-        } else {
-            ControlFlow::Break(())
-        }
+/// The recovery waits for the first walk. The second takes its time, and takes the verdict back if it finds something.
+fn check(reader: &Reader, shown: &watch::Sender<Recoveries>, rest: &mut Rest) -> Option<()> {
+    let show = |percent, whole| {
+        shown.send_modify(|shown| {
+            shown.check = shown.check.take().map(|check| Check { percent, whole, ..check })
+        });
     };
-    let verdict = loop {
-        match reader.audit(&mut progress) {
-            Err(LedgerError::Interrupted) => return,
+    let is_whole = verdict("blocks and state", rest, |rest| {
+        reader.audit(&mut |percent| {
+            show(percent, None);
+            rest.none()
+        })
+    })?;
+    show(100, Some(is_whole));
+    if is_whole
+        && !verdict("older certificates", rest, |rest| {
+            reader.audit_certificates(&mut || rest.share(|| false))
+        })?
+    {
+        show(100, Some(false));
+    }
+    Some(())
+}
+
+/// `None` if the node stops first.
+fn verdict(of: &str, rest: &mut Rest, walk: impl Fn(&mut Rest) -> Result<(), LedgerError>) -> Option<bool> {
+    loop {
+        match walk(rest) {
+            Ok(()) => {
+                tracing::info!(of, "the ledger is what genesis and the certificates say");
+                return Some(true);
+            }
+            Err(LedgerError::Interrupted) => return None,
             Err(error) if error.lack().is_some_and(Lack::passes) => {
                 tracing::warn!(%error, "the check of the ledger waits");
-                if stop.recv_timeout(LACKING_PAUSE) != Err(RecvTimeoutError::Timeout) {
-                    return;
-                }
+                rest.sleep(LACKING_PAUSE).continue_value()?;
             }
-            verdict => break verdict,
+            Err(error) => {
+                tracing::error!(%error, "the ledger is not what genesis and the certificates say");
+                return Some(false);
+            }
         }
-    };
-    match &verdict {
-        Ok(()) => tracing::info!("the ledger is what genesis and the certificates say"),
-        Err(error) => tracing::error!(%error, "the ledger is not what genesis and the certificates say"),
     }
-    show(&|check| (check.percent, check.whole) = (100, Some(verdict.is_ok())));
 }
 
 async fn follow_notice(clean: PathBuf, shown: watch::Sender<Recoveries>) {

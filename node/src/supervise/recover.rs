@@ -6,6 +6,7 @@
 use super::chores::Chore;
 use super::mend::Doubt;
 use super::supervisor::{Awaited, Break, Supervisor};
+use super::watch::has_failed_check;
 use crate::clock::now;
 use crate::output::table;
 use quorate_rpc_client::types::recovery::{Recovered, RecoveryOf};
@@ -27,7 +28,9 @@ impl Supervisor {
         self.memory.unfinished = Some(Recovered { mended, ..Recovered::default() });
         let views = self.orders.via.iter().filter_map(|node| node.ask(&RecoveryOf {}).ok());
         self.named = views.flat_map(|view| self.peers_in(&view)).collect();
-        let (mut doubt, mut mend, mut starts) = (Doubt::Nothing, None, 1);
+        // The node's word is reason to look, and for no more.
+        let mut mend = self.view().is_ok_and(|view| has_failed_check(&view)).then_some(Doubt::Nothing);
+        let (mut doubt, mut starts) = (Doubt::Nothing, 1);
         loop {
             match self.stages(mend) {
                 Ok(()) => return self.finish(),
@@ -87,7 +90,8 @@ impl Supervisor {
     fn shut_down(&mut self) -> Result<(), Break> {
         // Whoever asks from now on has reason for another one.
         let _ = std::fs::remove_file(self.folder.request());
-        let found = [self.processes.end()?, self.folder.check()?].concat();
+        // The digests first, while the node still votes: it cannot write the copies.
+        let found = [self.folder.check()?, self.processes.end()?].concat();
         self.found(found)
     }
 

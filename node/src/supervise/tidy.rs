@@ -120,7 +120,8 @@ mod tests {
 
     #[test]
     fn sound_keys_stay_and_nothing_keeps_the_node_from_starting() {
-        let harms: [(fn(&HotKeys), usize); 5] = [
+        type Harm = fn(&HotKeys);
+        let harms: [(Harm, usize); 5] = [
             (|_| (), 1),
             (|keys| fs::write(keys.path(KeyKind::Consensus), "{").unwrap(), 0),
             (|keys| fs::remove_dir_all(keys.record()).unwrap(), 0),

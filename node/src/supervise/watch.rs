@@ -28,6 +28,9 @@ impl Supervisor {
             if self.folder.request().exists() {
                 break "it was asked for";
             }
+            if view.as_ref().is_ok_and(has_failed_check) {
+                break "the node has found damage since the last one";
+            }
             if now() >= begins {
                 break "it is this seat's turn";
             }
@@ -106,4 +109,8 @@ impl Supervisor {
         self.memory.identity_was_here = true;
         self.keep()
     }
+}
+
+pub(super) fn has_failed_check(view: &RecoveryView) -> bool {
+    view.check.as_ref().is_some_and(|check| check.whole == Some(false))
 }

@@ -1,7 +1,11 @@
 //! R54: everything that is kept, held against genesis and the certificates while the ledger is in use. The scrub finds what
 //! has rotted; this finds as well what somebody has written on purpose, with fitting checksums.
+//!
+//! Each block names its parent and that one's result, so the tip's certificate proves them all. Their own certificates only
+//! serve others, and take longer than all the rest: they have a walk of their own. Indexes and the ranges of bases are the scrub's.
 
 use super::Reader;
+use crate::base::Pace;
 use crate::error::LedgerError;
 use crate::tip::Tip;
 use quorate_types::certificate::CertifiedHeader;
@@ -9,10 +13,17 @@ use quorate_types::proof::LightClient;
 use quorate_types::state::tree::KeyHash;
 use quorate_types::{Epoch, Height};
 use std::fmt::Display;
+use std::num::NonZero;
 use std::ops::ControlFlow;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::thread;
 
-/// How much of the progress that is shown is the state's, percent; the rest is the blocks'.
-const STATE_PERCENT: u64 = 30;
+/// How much of the progress that is shown is the blocks', percent; the rest is the state's.
+const BLOCKS_PERCENT: u64 = 50;
+/// Threads that read the state, if there are so many cores.
+const THREADS: usize = 4;
+/// The state is shared out by the first byte of its keys' hashes.
+const SHARES: u64 = 256;
 
 type Progress<'a> = &'a mut dyn FnMut(u8) -> ControlFlow<()>;
 
@@ -33,23 +44,53 @@ fn verify(light: &LightClient, certified: &CertifiedHeader) -> Result<(), Ledger
 }
 
 impl Reader {
-    /// Proves validators, bases, state and blocks up to the present tip. `progress` hears the percentage every few
-    /// milliseconds, and may rest or end it. A base that has rotted is marked for mending, and is no error.
+    /// Proves validators, the roots of bases, blocks and state up to the present tip. `progress` hears the percentage, and
+    /// may end it.
     ///
     /// # Errors
     /// The first thing that does not hold, or cannot be read; [`LedgerError::Interrupted`].
     pub fn audit(&self, progress: &mut dyn FnMut(u8) -> ControlFlow<()>) -> Result<(), LedgerError> {
         let tip = self.tip();
         let light = self.audit_epochs(&tip, progress)?;
-        self.shelf().check(&mut || progress(0))?;
         self.audit_bases(&light)?;
-        let mut next = Some(KeyHash([0; 32]));
-        while let Some(from) = next {
-            tell(progress, u64::from(from.0[0]) * STATE_PERCENT / 256)?;
-            next = self.scrub.check_leaf(&from)?;
-        }
-        self.audit_blocks(&tip, &light, progress)?;
+        let (next, threads) =
+            (AtomicU64::new(0), thread::available_parallelism().map_or(1, NonZero::get).min(THREADS));
+        thread::scope(|scope| {
+            let help = || self.audit_state(&next, &mut |_| ControlFlow::Continue(()));
+            let helpers: Vec<_> =
+                (1..threads).flat_map(|_| thread::Builder::new().spawn_scoped(scope, help)).collect();
+            let own =
+                self.audit_blocks(&tip, &light, progress).and_then(|()| self.audit_state(&next, progress));
+            next.store(SHARES, Ordering::Relaxed);
+            let panicked = |_| Err(LedgerError::Failed("reading the state has panicked".into()));
+            helpers.into_iter().map(|helper| helper.join().unwrap_or_else(panicked)).fold(own, Result::and)
+        })?;
         self.shared.check()
+    }
+
+    /// Verifies the certificate of each block that is kept. `pace` is called for each, and may rest or end it.
+    ///
+    /// # Errors
+    /// As [`Self::audit`].
+    pub fn audit_certificates(&self, pace: Pace<'_>) -> Result<(), LedgerError> {
+        let (tip, progress) = (self.tip(), &mut |_| pace());
+        let light = self.audit_epochs(&tip, progress)?;
+        (self.first_block().0..=tip.height.0).try_for_each(|height| {
+            tell(progress, 0)?;
+            self.certified(Height(height))?.map_or(Ok(()), |block| verify(&light, &block))
+        })
+    }
+
+    /// Takes one share after the other, until none is left.
+    fn audit_state(&self, next: &AtomicU64, progress: Progress<'_>) -> Result<(), LedgerError> {
+        while let Ok(share) = u8::try_from(next.fetch_add(1, Ordering::Relaxed)) {
+            tell(progress, BLOCKS_PERCENT + u64::from(share) * (100 - BLOCKS_PERCENT) / SHARES)?;
+            let mut at = Some(KeyHash(std::array::from_fn(|byte| if byte == 0 { share } else { 0 })));
+            while let Some(from) = at.filter(|at| at.0[0] == share) {
+                at = self.scrub.check_leaf(&from)?;
+            }
+        }
+        Ok(())
     }
 
     fn audit_epochs(&self, tip: &Tip, progress: Progress<'_>) -> Result<LightClient, LedgerError> {
@@ -102,21 +143,23 @@ impl Reader {
         progress: Progress<'_>,
     ) -> Result<(), LedgerError> {
         let (first, mut named) = (self.first_block().0, (tip.block, tip.result.hash()));
-        if let Some(base) = self.shelf().at(tip.height) {
-            verify(light, &base.note.certified)?;
+        if let Some(last) = self.certified(tip.height)? {
+            verify(light, &last)?;
+            require(
+                (last.header.hash(), last.result.hash()) == named,
+                tip.height,
+                "the tip is not the certified block",
+            )?;
         }
         for height in (first..=tip.height.0).rev().map(Height) {
-            let share = (tip.height.0 - height.0) * (100 - STATE_PERCENT) / (tip.height.0 + 1 - first);
-            tell(progress, STATE_PERCENT + share)?;
-            let Some(block) =
-                self.shared.read_block(height, |place| self.scrub.check_block(height, place))?
+            tell(progress, (tip.height.0 - height.0) * BLOCKS_PERCENT / (tip.height.0 + 1 - first))?;
+            let Some((block, commit)) =
+                self.shared.read_block(height, |place| self.scrub.read_whole(height, place))?
             else {
                 return require(height < self.first_block(), height, "there is no block");
             };
-            let is_named =
-                (block.header.hash(), block.result.hash()) == named && block.header.height == height;
+            let is_named = (commit.block, commit.result.hash()) == named && block.header.height == height;
             require(is_named, height, "the block is not the parent of the next")?;
-            verify(light, &block)?;
             named = (block.header.parent, block.header.parent_result);
         }
         Ok(())

@@ -48,6 +48,20 @@ fn audit(opened: &Opened) -> Result<(), LedgerError> {
     opened.reader.audit(&mut |_| ControlFlow::Continue(()))
 }
 
+#[test]
+fn r54_a_false_certificate_below_the_tip_is_found_by_the_second_walk() {
+    let mut opened = memory(&MemDisk::new(77), &MemoryStore::default()).unwrap();
+    let walk = |opened: &Opened| opened.reader.audit_certificates(&mut || ControlFlow::Continue(()));
+    commit_next(&mut opened.ledger).unwrap();
+    walk(&opened).unwrap();
+    let next = block(2, opened.ledger.tip().block, &opened.ledger.tip().result);
+    let vote = certify(&next, &opened.ledger.execute(&next).unwrap().result).vote();
+    opened.ledger.commit(next.hash(), List::default(), commit_certificate(CHAIN, vote, &[0])).unwrap();
+    assert!(audit(&opened).is_err());
+    commit_next(&mut opened.ledger).unwrap();
+    assert!(audit(&opened).is_ok() && walk(&opened).is_err());
+}
+
 /// Each with fitting checksums, in a store that opens.
 #[test]
 fn r54_an_audit_finds_what_an_intruder_has_written_into_the_store() {

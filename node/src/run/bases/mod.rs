@@ -3,12 +3,10 @@
 //!
 //! | file | what |
 //! | --- | --- |
-//! | `rest.rs` | its share of the processor, and its end |
 //! | `sources.rs` | asking peers |
 //! | `rescue.rs` | the same for a ledger that does not open |
 
 mod rescue;
-mod rest;
 mod sources;
 
 pub(super) use rescue::rescue;
@@ -16,6 +14,7 @@ pub(super) use rescue::rescue;
 use super::core::CoreStatus;
 use super::fatal::Fatal;
 use super::neighbours::{Neighbours, SILENT_AFTER_MS};
+use super::rest::Rest;
 use super::sync::Fetcher;
 use crate::clock::now;
 use crate::config::NodeConfig;
@@ -24,7 +23,6 @@ use quorate_ledger::transfer::{FAR_HEIGHTS, Need};
 use quorate_ledger::{LedgerError, Reader, Upkeep};
 use quorate_p2p::Network;
 use quorate_types::Height;
-use rest::Rest;
 use sources::Sources;
 use std::sync::mpsc::Sender;
 use std::thread::JoinHandle;

@@ -2,10 +2,10 @@
 //! its peers and gives them the ranges that it has, as they may be in the same plight. It neither votes nor serves clients.
 
 use super::ASK_EVERY;
-use super::rest::Rest;
 use super::sources::Sources;
 use crate::config::{NodeConfig, PeerConfig, add};
 use crate::error::NodeError;
+use crate::run::rest::Rest;
 use crate::run::wire::Request;
 use crate::run::{again, notify, start};
 use quorate_journal::{FsDisk, Owner, Survey};

@@ -1,7 +1,7 @@
 //! Asking peers for bases, from a thread that may block.
 
-use super::rest::Rest;
 use crate::config::NodeConfig;
+use crate::run::rest::Rest;
 use crate::run::wire::Request;
 use bytes::Bytes;
 use quorate_ledger::transfer::{Ask, Need, Offer, Transfer, choose};
