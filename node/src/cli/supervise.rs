@@ -31,6 +31,7 @@ const LOOK_EVERY: Duration = Duration::from_millis(50);
 /// so all members should give the same --every. RECOVERY.md says what this protects from.
 #[derive(Debug, Args)]
 #[command(
+    arg_required_else_help = true,
     group(ArgGroup::new("task").required(true).args(["node", "now", "show", "accept"])),
     group(ArgGroup::new("signs").args(["identity", "sign_with"])),
     override_usage = "quorate supervise --every <TIME> <--identity <FILE>|--sign-with <COMMAND>> --key <FILE> [OPTIONS] -- quorate node --home <DIR>\n       \
@@ -131,10 +132,11 @@ pub(crate) fn run(args: SuperviseArgs, output: Output) -> Result<(), NodeError> 
     if args.now {
         recover_now(&folder, output)?;
     }
-    let (supervised, runs) = (Notice::read(&folder.clean())?.supervised, folder.lock()?.is_none());
+    let (Notice { supervised, waits, .. }, runs) = (Notice::read(&folder.clean())?, folder.lock()?.is_none());
     let (mut rows, mut json) = (supervised.rows(now()), json!(supervised));
+    rows.extend(waits.clone().map(|what| ("waits", what)));
     rows.extend((!runs).then(|| ("warning", "the supervisor does not run".to_owned())));
-    json["running"] = json!(runs);
+    (json["running"], json["waits"]) = (json!(runs), json!(waits));
     output.answer(&table(&rows), &json)
 }
 
@@ -142,11 +144,14 @@ fn recover_now(folder: &Folder, output: Output) -> Result<(), NodeError> {
     replace(&folder.request(), b"")?;
     let mut told = None;
     while folder.lock()?.is_none() {
-        let (has_begun, stage) =
-            (!folder.request().exists(), Notice::read(&folder.clean())?.supervised.stage);
+        let (has_begun, notice) = (!folder.request().exists(), Notice::read(&folder.clean())?);
+        let stage = notice.supervised.stage.map(|name| match notice.waits {
+            Some(what) => format!("{name}: {what}"),
+            None => format!("{name} ..."),
+        });
         match &stage {
             None if has_begun => return Ok(()),
-            Some(name) if stage != told => output.progress(&format!("{name} ...")),
+            Some(name) if stage != told => output.progress(name),
             _ => {}
         }
         told = stage;

@@ -23,7 +23,7 @@ pub(crate) enum TokenCommand {
         #[command(flatten)]
         home: Home,
     },
-    /// Remove a token. The node has to be started again.
+    /// Remove a token. The node has to be started again; under a supervisor, after `quorate supervise --accept tokens`.
     Remove {
         /// Who it was for.
         name: String,

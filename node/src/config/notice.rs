@@ -20,6 +20,8 @@ pub(crate) struct Notice {
     pub(crate) identity: PublicKey,
     /// For all to see. A node that starts during a recovery checks its ledger.
     pub(crate) supervised: Supervised,
+    /// What the recovery has been waiting for; for the own operator only.
+    pub(crate) waits: Option<String>,
     /// The window while all seats keep such turns.
     pub(crate) bound_ms: u64,
     /// The validators after the last recovery (R50).

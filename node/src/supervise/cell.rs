@@ -157,6 +157,12 @@ impl Cell {
                 command.arg(Path::new("/").join(entry.file_name()));
             }
         }
+        // Where systemd resolves names, the file that says how is a link into /run.
+        if let Some(names) =
+            root.join("etc/resolv.conf").canonicalize().ok().filter(|path| path.starts_with("/run"))
+        {
+            command.arg("--ro-bind").args([&names, &names]);
+        }
         let [home, clean] = INSIDE;
         command.arg("--bind").arg(&self.home).arg(home).arg("--ro-bind").arg(folder.clean()).arg(clean);
         command.args(["--dev", "/dev", "--proc", "/proc", "--tmpfs", "/tmp", "--remount-ro", "/"]);

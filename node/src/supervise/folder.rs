@@ -100,8 +100,16 @@ pub(crate) struct Folder {
 }
 
 impl Folder {
-    /// Makes it if need be.
+    /// Makes it if need be. One that has other things is refused: its group and rights are about to be set.
     pub(crate) fn make(path: &Path) -> Result<Self, NodeError> {
+        let is_used =
+            fs::read_dir(path).into_iter().flatten().flatten().any(|entry| entry.file_name() != "lost+found");
+        if is_used && !path.join("clean").is_dir() {
+            return Err(NodeError::Usage(format!(
+                "{} is neither empty nor a supervisor's: name a new folder with --dir",
+                path.display()
+            )));
+        }
         let made = DirBuilder::new().recursive(true).mode(0o700).create(path.join("clean"));
         Ok(Self {
             path: made
@@ -261,6 +269,7 @@ mod tests {
         let place = tempfile::tempdir().unwrap();
         let [program, config, tokens] = CHANGING.map(|name| place.path().join(name));
         let folder = Folder::make(&place.path().join("supervisor")).unwrap();
+        assert!(Folder::make(place.path()).is_err(), "it has other things");
         fs::write(&program, "good").unwrap();
         let digests =
             Digests { program: program.clone(), home: place.path().to_owned(), files: BTreeMap::new() };

@@ -135,6 +135,8 @@ impl Supervisor {
                 Err(why) => why,
             };
             tracing::error!(why, again_in_s = pause.as_secs(), "the identity key has not signed");
+            self.waits = Some(format!("the identity key has not signed: {why}"));
+            self.show()?;
             self.pause(pause)?;
             pause = (4 * pause).min(LONGEST_PAUSE);
         }

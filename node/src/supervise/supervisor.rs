@@ -81,6 +81,8 @@ pub(crate) struct Supervisor {
     pub(super) stage: Option<(&'static str, Instant)>,
     /// Whom other members' nodes name as validators.
     pub(super) named: Vec<String>,
+    /// See [`Notice::waits`].
+    pub(super) waits: Option<String>,
     shown: Option<Notice>,
     stop: Arc<AtomicBool>,
 }
@@ -98,6 +100,7 @@ impl Supervisor {
             due: now(),
             stage: None,
             named: Vec::new(),
+            waits: None,
             shown: None,
             orders,
             folder,
@@ -157,13 +160,17 @@ impl Supervisor {
 
     /// Looks until something has come about, less often the longer that takes, and says now and then what it lacks.
     pub(super) fn wait<T>(&mut self, mut look: impl FnMut(&mut Self) -> Awaited<T>) -> Result<T, Break> {
-        let (mut told, mut at, began) = (String::new(), Instant::now(), Instant::now());
+        let (mut told, began) = (Instant::now(), Instant::now());
         loop {
             match look(self) {
-                Ok(found) => return Ok(found),
-                Err(what) if what != told && at.elapsed() >= TELL_EVERY => {
+                Ok(found) => {
+                    self.waits = None;
+                    return Ok(found);
+                }
+                Err(what) if self.waits.as_ref() != Some(&what) && told.elapsed() >= TELL_EVERY => {
                     tracing::info!(what, "the recovery waits");
-                    (told, at) = (what, Instant::now());
+                    (self.waits, told) = (Some(what), Instant::now());
+                    self.show()?;
                 }
                 Err(_) => {}
             }
@@ -235,6 +242,7 @@ impl Supervisor {
             identity: self.memory.validator.identity,
             supervised: self.supervised(),
             bound_ms: self.rota().window_ms(self.memory.last.as_ref().map_or(0, Recovered::total_ms)),
+            waits: self.waits.clone(),
             trust: self.memory.trust,
             peers: if self.stage.is_some() {
                 [&self.named[..], &self.memory.peers].concat()

@@ -19,7 +19,8 @@ pub(super) fn tidy(home: &Path) -> Result<Vec<String>, NodeError> {
     for path in ["keys", "data", "peers", "card.json", "admin.token"].map(|name| home.join(name)) {
         trapped |= clear_traps(&path, LEVELS).map_err(NodeError::file("tidy", &path))?;
     }
-    let cards = listed(&newcomers_folder(home));
+    let mut cards = listed(&newcomers_folder(home));
+    cards.retain(|path| path.extension() == Some("json".as_ref()));
     cards.iter().try_for_each(|card| remove(card))?;
     let found = [
         (trapped, "files that the node could not use were put right"),
