@@ -79,6 +79,8 @@ impl StatusTask {
 
     fn gather(&self) -> NodeStatus {
         let core = self.core_status.borrow().clone();
+        // Copied out: a borrow lasts to the end of its statement, and two at once can deadlock with the writer.
+        let progress = *self.progress.borrow();
         let (connected, neighbours) = (self.network.connected(), self.neighbours.borrow().clone());
         let (elsewhere, unreached) = (self.network.elsewhere(), self.network.unreached());
         let validators = core.seats.iter().map(|(index, key)| {
@@ -110,9 +112,9 @@ impl StatusTask {
             halted: core.halted,
             record_lost: core.record_lost,
             peers: peers.collect(),
-            mempool_transactions: self.progress.borrow().waiting,
+            mempool_transactions: progress.waiting,
             stalled_since: None,
-            highest: highest.max(self.progress.borrow().height),
+            highest: highest.max(progress.height),
             validators,
             unreached: core
                 .seats
@@ -132,7 +134,7 @@ fn heard(key: &NetworkKey, connected: &[NetworkKey], neighbours: &Neighbours) ->
 
 #[cfg(test)]
 mod tests {
-    use super::super::fixture::{hello, star, until};
+    use super::super::fixture::{hello, lone, primary, star, until};
     use super::*;
     use quorate_types::{Epoch, ValidatorIndex, View};
 
@@ -168,5 +170,17 @@ mod tests {
         assert_eq!(status.borrow().highest, Height(9));
         answering[1].abort();
         until("the highest honest one has gone", || status.borrow().highest == Height(8)).await;
+    }
+
+    /// A second look at a channel while the first is held waits for its writer, who waits for the first.
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn gathering_and_the_executor_do_not_wait_for_each_other() {
+        let ((network, _events), (executor, progress)) = (lone().await, watch::channel(Progress::default()));
+        let core_status = watch::channel(primary(network.local_key())).1;
+        let (catching_up, neighbours) = (watch::channel(false).1, watch::channel(Neighbours::new()).1);
+        let task = StatusTask { network, core_status, progress, catching_up, neighbours };
+        std::thread::spawn(move || while executor.send(Progress::default()).is_ok() {});
+        let gathering = std::thread::spawn(move || (0..100_000).for_each(|_| drop(task.gather())));
+        until("it has gathered", || gathering.is_finished()).await;
     }
 }
