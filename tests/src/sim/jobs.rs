@@ -160,7 +160,9 @@ impl World {
         certificate: CommitCertificate,
         path: Vec<Header>,
     ) -> Result<Result<Option<Input>, LedgerError>, Violation> {
-        let checkpoint = self.random.chance(CHECKPOINT_PERCENT);
+        // Each copies the store, so a chain of many epochs has fewer.
+        let is_due = self.checker.height().0.is_multiple_of(1 + self.roster.last().0 / 300);
+        let checkpoint = self.random.chance(CHECKPOINT_PERCENT) && is_due;
         let Some(process) = &mut self.nodes[node].process else { return Ok(Ok(None)) };
         let Process { replica, executor, .. } = process;
         let committed = executor.commit(block, certificate, path);

@@ -20,6 +20,10 @@ const EVERY_MS: u64 = 28 * 24 * 3_600_000;
 const RECOVERY_MS: u64 = 3_600_000;
 /// Recoveries of honest seats that come in bad weather, percent.
 const STORMY_PERCENT: u64 = 8;
+/// Beyond so many epochs most honest seats get their keys without a restart: one takes the simulator as long as the chain is.
+const RESTARTS_UNTIL: u64 = 300;
+/// Those that restart all the same, percent.
+const LATE_RESTARTS_PERCENT: u64 = 3;
 
 impl World {
     /// Until it has broken in so often beyond the first f.
@@ -76,6 +80,10 @@ impl World {
             self.lose_card(node);
             self.recover(node)?;
             return self.storm(Some(node));
+        }
+        if self.roster.last().0 > RESTARTS_UNTIL && !self.random.chance(LATE_RESTARTS_PERCENT) {
+            self.renew(node);
+            return self.until_level();
         }
         self.fired("recovery by the clock");
         self.pay(1)?;
