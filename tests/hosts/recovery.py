@@ -211,25 +211,35 @@ def guarded(every):
 
 
 def intruded():
-    """Four turns lie between two break-ins, so that no two stolen keys have ever shared an epoch."""
+    """All others recover between two break-ins, so that no two stolen keys have ever shared an epoch."""
     guarded("1h")
-    stolen = set()
-    for count in range(4):
-        for _ in range(4 if count else 0):
+    stolen, clean_since = set(), 0
+
+    def is_next(member):
+        all_said = list(map(said, seated))
+        return (min(all_said, key=lambda one: one["due_ms"]) == said(member) and not any(one["stage"] for one in all_said)
+                and all((one["last"] or {}).get("ended_ms", 0) >= clean_since for one in all_said))
+    for member in seated:
+        while not is_next(member):
             next_turn()
-        member = min(seated, key=lambda one: said(one)["due_ms"])
         theft = (status(member.url)["epoch"], seated.index(member))
-        stolen.add(theft)
         key = break_into(member)
         until("the thief is convicted", lambda: theft in convictions())
         recovered, recovery = next_turn()
         print(f"| {member.name} | {total(recovery):.1f} s | {'; '.join(recovery['mended'])} |", flush=True)
         assert recovered is member and all(word in str(recovery["mended"]) for word in ("the program", "the journal")), recovery
         assert key not in str(get(member.url, "/validators")) and pay(member)
-        until("the thief goes on in the next epoch", lambda: thief_says(member)[-1]["epoch"] > theft[0])
+        # A node that fetches its ledger passes through the key's earlier epochs, where it counts as well.
+        changes = [one for one in get(member.url, "/epochs?per_page=100", 10)["epochs"] if one["change"]]
+        first, over = (next((one["epoch"] for one in changes if one["change"][how]["consensus"] == key), 0)
+                       for how in ("joined", "left"))
+        stolen |= {(epoch, theft[1]) for epoch in range(first, over)}
+        clean_since = recovery["ended_ms"]
+        until("the thief goes on in the next epoch", lambda: thief_says(member)[-1]["epoch"] >= over)
+    next_turn()
     next_turn()
     until("no thief is let in", lambda: not any(thief_says(member)[-1]["peers"] for member in seated))
-    assert convictions() == stolen and len({seat for _, seat in stolen}) == 4, "a stolen key has counted after its epoch"
+    assert convictions() <= stolen, "a stolen key has counted after its epoch"
     assert not any(line["fork"] for member in seated for line in thief_says(member)) and not (LOOT / "ran").exists()
     assert all(map(pay, seated)) and not watch.contradictions and not any(status(one.url)["halted"] for one in seated)
     print("all four were robbed, and nothing has forked")

@@ -28,6 +28,8 @@ pub(crate) struct Notice {
     pub(crate) trust: Option<Pin>,
     /// Who is let in during a recovery, `KEY@HOST:PORT`: an old or empty ledger knows nobody's present key.
     pub(crate) peers: Vec<String>,
+    /// The new network key, once it is said to have the seat and the node does not get on with the old one.
+    pub(crate) network: Option<PublicKey>,
 }
 
 impl Notice {

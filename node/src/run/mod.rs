@@ -166,7 +166,7 @@ pub(crate) async fn run_node(
     let mended = stored.opened.report.rebuilt.is_some().then(Instant::now);
     let (fatal, mut failed) = Fatal::new();
     let node = Node::wire(&config, stored, network, events, &fatal)?;
-    node.follow_seats(admission, held, &fatal);
+    node.follow_seats(&config, admission, held, &fatal);
     if config.signer.is_some() {
         tokio::spawn(node.core.votes.clone().ping());
     }
@@ -346,7 +346,7 @@ impl Node {
     }
 
     /// Keeps the network as the seats are: who is let in, and by which key this node is known.
-    fn follow_seats(&self, admission: Admission, held: Held, fatal: &Fatal) {
+    fn follow_seats(&self, config: &NodeConfig, admission: Admission, held: Held, fatal: &Fatal) {
         let (network, context, failed) = (self.network.clone(), self.core.context.clone(), fatal.clone());
         tokio::spawn(fatal.task("admission", admission.run(network.clone(), context.clone())));
         let changer = KeyChanger {
@@ -355,6 +355,7 @@ impl Node {
             reader: self.reader.clone(),
             votes: self.core.votes.clone(),
             held,
+            clean: config.clean.clone(),
         };
         tokio::spawn(fatal.task("network key", async move {
             if let Err(error) = changer.run().await {

@@ -2,19 +2,22 @@
 //! it has committed the renewal itself (R50). So:
 //!
 //! - the old key stays in use until a quorum has ended the old epoch: this node may hold the only certificate of that;
-//! - a node that nobody admits tries its other keys: it may have been away for the renewal, or the others have.
+//! - a node that nobody admits tries its other keys: it may have been away for the renewal, or the others have;
+//! - it tries the key that its supervisor names, once: a thief with the old one takes each connection before a block has come.
 
 use super::neighbours;
 use super::seats::Seats;
 use super::votes::Votes;
+use crate::config::Notice;
 use crate::signer::Held;
 use futures::StreamExt;
 use quorate_consensus::message::EpochContext;
 use quorate_ledger::Reader;
 use quorate_p2p::{Network, NetworkKey};
 use quorate_types::crypto::SecretKey;
-use quorate_types::{Epoch, Height};
+use quorate_types::{Epoch, Height, PublicKey};
 use std::ops::RangeInclusive;
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio::sync::watch;
@@ -35,6 +38,8 @@ pub(super) struct KeyChanger {
     pub(super) reader: Reader,
     pub(super) votes: Votes,
     pub(super) held: Held,
+    /// Where the supervisor's notice is.
+    pub(super) clean: Option<PathBuf>,
 }
 
 fn public(key: &SecretKey) -> NetworkKey {
@@ -44,12 +49,16 @@ fn public(key: &SecretKey) -> NetworkKey {
 impl KeyChanger {
     /// Works until the core is gone, or the network cannot go on.
     pub(super) async fn run(mut self) -> Result<(), quorate_p2p::Error> {
-        let (mut pause, mut heard) = (FIRST_PAUSE, Instant::now());
+        let (mut pause, mut heard, mut tried) = (FIRST_PAUSE, Instant::now(), None);
         loop {
             if !self.network.connected().is_empty() {
                 heard = Instant::now();
             }
-            let next = if heard.elapsed() < ALONE_FOR { self.due().await } else { self.another() };
+            let next = match self.named(&mut tried).await {
+                None if heard.elapsed() < ALONE_FOR => self.due().await,
+                None => self.another(),
+                named => named,
+            };
             if let Some(key) = next {
                 self.network.change_key(*key.seed()).await?;
                 heard = Instant::now();
@@ -70,6 +79,14 @@ impl KeyChanger {
                 self.held = held;
             }
         }
+    }
+
+    /// The key that the supervisor names, unless it is in use or was tried: that may be on a liar's word.
+    async fn named(&mut self, tried: &mut Option<PublicKey>) -> Option<SecretKey> {
+        let named = Notice::read(self.clean.as_deref()?).ok()?.network.filter(|key| Some(*key) != *tried)?;
+        (self.held, *tried) = (self.votes.keys().await?, Some(named));
+        let key = self.held.network.iter().find(|key| key.public() == named)?;
+        (public(key) != self.network.present_key()).then(|| key.clone())
     }
 
     /// The key after the one in use, if there is another.

@@ -22,7 +22,7 @@ const FETCH_PATIENCE: Duration = Duration::from_secs(5);
 
 impl Supervisor {
     pub(super) fn recover(&mut self) -> Result<(), Break> {
-        self.stage = None;
+        (self.stage, self.network) = (None, None);
         // What an earlier try has found stays; its time is not known.
         let mended = self.memory.unfinished.take().unwrap_or_default().mended;
         self.memory.unfinished = Some(Recovered { mended, ..Recovered::default() });

@@ -27,6 +27,8 @@ use std::time::{Duration, Instant};
 const SIGN_PATIENCE: Duration = Duration::from_secs(300);
 /// How often a change is sent until it is committed.
 const SEND_EVERY: Duration = Duration::from_secs(1);
+/// How long a node that has the change is left to take up its new network key by itself.
+const OLD_KEY_PATIENCE: Duration = Duration::from_secs(3);
 /// The longest pause between two tries of what costs something: a signature, or a transaction.
 const LONGEST_PAUSE: Duration = Duration::from_secs(600);
 
@@ -193,8 +195,11 @@ impl Supervisor {
                     .and_then(|()| this.send(renewal, &this.orders.node, Reply::Up).map_err(words));
                 // The own node is given the first try.
                 let via = this.orders.via.iter().filter(|_| own.is_err() || sent.is_some());
-                let via: Vec<_> =
-                    via.filter_map(|node| this.send(renewal, node, Reply::Down).err()).map(words).collect();
+                let via: Vec<_> = via.map(|node| this.send(renewal, node, Reply::Down)).collect();
+                if via.iter().any(|has_it| matches!(has_it, Ok(true))) {
+                    this.network = Some(renewal.card.validator.network);
+                }
+                let via = via.into_iter().filter_map(Result::err).map(words).collect();
                 let own = own.err().unwrap_or_else(|| "the change is sent, and not committed yet".to_owned());
                 (sent, lacks) = (Some(Instant::now()), [vec![own], via].concat().join("; --via: "));
             }
@@ -202,15 +207,16 @@ impl Supervisor {
         })
     }
 
-    /// R46b: looks first. Nothing that the node says goes into what the identity key has signed.
-    fn send(&self, renewal: &Renewal, node: &Client, own: Reply) -> Result<(), NodeError> {
+    /// R46b: looks first. Nothing that the node says goes into what the identity key has signed. Gives whether it says
+    /// that the change is made already.
+    fn send(&self, renewal: &Renewal, node: &Client, own: Reply) -> Result<bool, NodeError> {
         let (chain, Renewal { card, consensus, approved: (time_ms, signature) }) =
             (Chain::ask(node)?, renewal);
         let (heard, identity) = (Heard::ask(&chain)?, card.validator.identity);
         let (seat, seated) =
             chain.set.seat_of(identity).ok_or_else(|| usage("the node knows of no such seat"))?;
         if *seated == card.validator {
-            return Ok(());
+            return Ok(true);
         }
         heard
             .check(
@@ -227,7 +233,7 @@ impl Supervisor {
                 .map_err(usage)?,
             presence: Some(SeatChange { leaves, card: Some(card) }.attend(self.chain, now(), consensus)),
         };
-        self.submit(node, change)
+        self.submit(node, change).map(|()| false)
     }
 
     fn submit(&self, node: &Client, instruction: Instruction) -> Result<(), NodeError> {
@@ -240,8 +246,11 @@ impl Supervisor {
 
     /// A certificate has only a quorum's signatures, and an idle chain makes no next one: so the account pays itself.
     fn wait_for_signature(&mut self) -> Result<(), Break> {
-        let (mut paid, mut pause) = (Instant::now(), SEND_EVERY / 2);
+        let (began, mut paid, mut pause) = (Instant::now(), Instant::now(), SEND_EVERY / 2);
         self.wait(|this| {
+            if began.elapsed() > OLD_KEY_PATIENCE {
+                this.network = Some(this.memory.validator.network);
+            }
             let (node, to) = (&this.orders.node, this.orders.account.public().into());
             let (chain, commit) = (
                 Chain::ask(node).map_err(words)?,

@@ -16,7 +16,7 @@ use quorate_genesis::KeyFile;
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::recovery::{Recovered, RecoveryOf, RecoveryView, SeatRecovery, Supervised};
 use quorate_types::validator::VALIDATORS_MAX;
-use quorate_types::{ChainId, TimestampMs};
+use quorate_types::{ChainId, PublicKey, TimestampMs};
 use sd_notify::NotifyState;
 use serde::de::DeserializeOwned;
 use serde_json::json;
@@ -83,6 +83,8 @@ pub(crate) struct Supervisor {
     pub(super) named: Vec<String>,
     /// See [`Notice::waits`].
     pub(super) waits: Option<String>,
+    /// See [`Notice::network`].
+    pub(super) network: Option<PublicKey>,
     shown: Option<Notice>,
     stop: Arc<AtomicBool>,
 }
@@ -101,6 +103,7 @@ impl Supervisor {
             stage: None,
             named: Vec::new(),
             waits: None,
+            network: None,
             shown: None,
             orders,
             folder,
@@ -170,10 +173,10 @@ impl Supervisor {
                 Err(what) if self.waits.as_ref() != Some(&what) && told.elapsed() >= TELL_EVERY => {
                     tracing::info!(what, "the recovery waits");
                     (self.waits, told) = (Some(what), Instant::now());
-                    self.show()?;
                 }
                 Err(_) => {}
             }
+            self.show()?;
             self.pause((began.elapsed() / 50).clamp(LOOK_EVERY, Duration::from_secs(1)))?;
         }
     }
@@ -243,6 +246,7 @@ impl Supervisor {
             supervised: self.supervised(),
             bound_ms: self.rota().window_ms(self.memory.last.as_ref().map_or(0, Recovered::total_ms)),
             waits: self.waits.clone(),
+            network: self.stage.and(self.network),
             trust: self.memory.trust,
             peers: if self.stage.is_some() {
                 [&self.named[..], &self.memory.peers].concat()
