@@ -5,7 +5,7 @@ mod address;
 mod trust;
 mod words;
 
-pub(crate) use address::{NodeAddress, access};
+pub(crate) use address::{Credentials, NodeAddress};
 pub(crate) use trust::{Anchors, Trust};
 
 use super::units::Units;

@@ -2,7 +2,7 @@
 
 use super::log::Log;
 use super::node::{NodeArgs, flags};
-use super::query::access;
+use super::query::Credentials;
 use crate::clock::now;
 use crate::config::{ConfigFile, Notice};
 use crate::error::NodeError;
@@ -11,7 +11,7 @@ use crate::output::{Output, quoted, table};
 use crate::supervise::{Cell, Folder, Identity, Orders, Supervisor, User, do_chore};
 use clap::{ArgGroup, Args, FromArgMatches};
 use quorate_genesis::{KeyFile, KeyKind};
-use quorate_rpc_client::Client;
+use quorate_rpc_client::{Access, Client};
 use quorate_types::validator::KEYS_KEPT_MS;
 use serde_json::json;
 use std::collections::BTreeMap;
@@ -63,21 +63,14 @@ pub(crate) struct SuperviseArgs {
     /// Another member's node, to send the new keys to if the own one is kept out of the network. It is not trusted.
     #[arg(long, value_name = "URL")]
     via: Vec<String>,
-    /// The token that those want.
+    /// The token that those want. The options for TLS hold for them as for the own node.
     #[arg(long, env = "QUORATE_VIA_TOKEN", value_name = "TOKEN", hide_env_values = true)]
     via_token: Option<String>,
     /// Where the supervised node answers [default: where it listens].
     #[arg(long, value_name = "URL")]
     rpc: Option<String>,
-    /// The token that it wants, if it wants one.
-    #[arg(long, env = "QUORATE_TOKEN", value_name = "TOKEN", hide_env_values = true)]
-    token: Option<String>,
-    /// PEM file with the authorities that signed these nodes' certificates [default: those that browsers trust].
-    #[arg(long, env = "QUORATE_TLS_CA", value_name = "FILE")]
-    tls_ca: Option<PathBuf>,
-    /// PEM file with a certificate and, after it, its key, for nodes that want one.
-    #[arg(long, env = "QUORATE_TLS_IDENTITY", value_name = "FILE")]
-    tls_identity: Option<PathBuf>,
+    #[command(flatten)]
+    credentials: Credentials,
     /// Have the supervisor that runs in --dir recover now, whoever is missing; ends when that is done.
     #[arg(long)]
     now: bool,
@@ -196,12 +189,11 @@ fn supervise(args: SuperviseArgs, output: Output) -> Result<(), NodeError> {
     for (file, blake3) in taken {
         tracing::info!(file, blake3, dir = %folder.path().display(), "taken as clean");
     }
-    let client = |url: &str, token: &Option<String>| {
-        let access = access(token.clone(), args.tls_ca.as_deref(), args.tls_identity.as_deref())?;
-        Ok::<_, NodeError>(Client::with_access(url, access)?.within(ANSWER_TIMEOUT)?)
-    };
-    let node = client(&args.rpc.clone().unwrap_or_else(|| own_url(&settings)), &args.token)?;
-    let via = args.via.iter().map(|url| client(url, &args.via_token)).collect::<Result<_, _>>()?;
+    let client = |url: &str, access| Client::with_access(url, access)?.within(ANSWER_TIMEOUT);
+    let own = args.credentials.access()?;
+    let others = Access { token: args.via_token.clone(), ..own.clone() };
+    let node = client(&args.rpc.clone().unwrap_or_else(|| own_url(&settings)), own)?;
+    let via = args.via.iter().map(|url| client(url, others.clone())).collect::<Result<_, _>>()?;
     Supervisor::run(
         Orders { every, arguments: arguments.to_vec(), cell, identity, account, node, via, output },
         folder,

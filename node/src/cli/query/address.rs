@@ -4,13 +4,19 @@ use crate::error::NodeError;
 use crate::files::read_text;
 use clap::Args;
 use quorate_rpc_client::{Access, Client};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 #[derive(Debug, Args)]
 pub(crate) struct NodeAddress {
     /// The node to ask.
     #[arg(long, env = "QUORATE_RPC", value_name = "URL", default_value = "http://127.0.0.1:26600")]
     rpc: String,
+    #[command(flatten)]
+    credentials: Credentials,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Credentials {
     /// The token that the node wants, if it wants one.
     #[arg(long, env = "QUORATE_TOKEN", value_name = "TOKEN", hide_env_values = true)]
     token: Option<String>,
@@ -24,17 +30,19 @@ pub(crate) struct NodeAddress {
 
 impl NodeAddress {
     pub(crate) fn client(&self) -> Result<Client, NodeError> {
-        let access = access(self.token.clone(), self.tls_ca.as_deref(), self.tls_identity.as_deref())?;
-        Ok(Client::with_access(&self.rpc, access)?)
+        Ok(Client::with_access(&self.rpc, self.credentials.access()?)?)
     }
 }
 
-/// What a node wants to see, from the files that have it.
-pub(crate) fn access(
-    token: Option<String>,
-    ca: Option<&Path>,
-    identity: Option<&Path>,
-) -> Result<Access, NodeError> {
-    let read = |path: Option<&Path>| path.map(|path| read_text(path).map(String::into_bytes)).transpose();
-    Ok(Access { token, ca: read(ca)?, certificate: read(identity)?.map(|pem| (pem.clone(), pem)) })
+impl Credentials {
+    /// What a node wants to see, from the files that have it.
+    pub(crate) fn access(&self) -> Result<Access, NodeError> {
+        let read = |path: &PathBuf| read_text(path).map(String::into_bytes);
+        let identity = self.tls_identity.as_ref().map(read).transpose()?;
+        Ok(Access {
+            token: self.token.clone(),
+            ca: self.tls_ca.as_ref().map(read).transpose()?,
+            certificate: identity.map(|pem| (pem.clone(), pem)),
+        })
+    }
 }
