@@ -187,20 +187,22 @@ def verify(hosts, watch, options):
         seen = [status(hosts.url(node)) for node in hosts.nodes]
         return all(seen) and len({one["block_hash"] for one in seen}) == 1
 
+    # The chain goes on by empty blocks, as when a primary that is stopped below hands its view over (R58).
+    with watch.lock:
+        last, committed = watch.height, dict(watch.committed)
     wait(at_one_block, "all nodes have the same last block")
     # Each block has its parent's hash: with the last one all are the same.
-    chain = blocks(hosts.url("observer"), watch.height)
-    wrong = watch.contradictions + [f"height {height} is not what it was" for height, (block, *_) in watch.committed.items()
-                                    if chain[height] != block]
+    chain = blocks(hosts.url("observer"), last)
+    wrong = [f"height {height} is not what it was" for height, (block, *_) in committed.items() if chain[height] != block]
     address = json.load(open(f"{hosts.folder}/account.json"))["public"]
     for node in hosts.nodes:
         run(options.program, "query", "account", address, "--genesis", f"{hosts.folder}/genesis.json", "--rpc", hosts.url(node))
     for node in hosts.nodes:
         hosts.stop(node)
         found = hosts.verify(node)
-        if not found["whole"] or found["blocks_proven"] < watch.height:
+        if not found["whole"] or found["blocks_proven"] < last:
             wrong.append(f"{node}: {found}")
-    return wrong
+    return watch.contradictions + wrong
 
 
 def blocks(url, last):

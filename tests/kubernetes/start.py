@@ -117,7 +117,7 @@ def main(pods):
     rpc = f"http://{pods[0].ip}:{RPC}"
     sent = quorate("tx", "transfer", "--key", account, "--to", address, "--amount", 5, "--rpc", rpc, "--wait")
     assert "success" in sent, sent
-    until("all have a committed transfer", lambda: all(pod.height() == 1 for pod in pods))
+    until("all have a committed transfer", lambda: all(pod.height() >= 1 for pod in pods))
 
     lost = pods[0]
     assert lost.stop() == 0, "SIGTERM is a clean stop"
@@ -135,7 +135,8 @@ def main(pods):
     lost.prepare()
     assert lost.process.wait(timeout=60) == 0, "a node without a consensus key needs no record"
     lost.start()
-    until("without the key it follows", lambda: lost.answers("readinessProbe") and lost.height() == 1)
+    # It led when it was stopped: the next view has begun with an empty block (R58).
+    until("without the key it follows", lambda: lost.answers("readinessProbe") and lost.height() == pods[1].height())
 
     lost.stop()
     lost.root.rename(folder / "followed")
