@@ -73,15 +73,20 @@ impl Replica {
         self.epoch.primary(self.view.number)
     }
 
-    /// The blocks above the tip that it has accepted in its view, lowest first; at most a window of them.
+    /// The blocks above the tip that it has accepted in its view, lowest first; at most a window of them. If the one that it
+    /// has prepared last is higher still, that follows: others may have committed it in an earlier view.
     #[must_use]
     pub fn in_flight(&self) -> Vec<InFlight> {
-        let above = self.view.chain.range(self.epoch.tip.height.next()..);
-        let one = |(height, block): (&Height, &BlockHash)| {
-            let (prepared, committed) = self.epoch.votes.cast(self.view.number, *height, *block);
-            InFlight { height: *height, block: *block, prepared, committed }
+        let one = |view: View, height: Height, block: BlockHash| {
+            let (prepared, committed) = self.epoch.votes.cast(view, height, block);
+            InFlight { height, block, prepared, committed }
         };
-        above.map(one).collect()
+        let above = self.view.chain.range(self.epoch.tip.height.next()..);
+        let mut all: Vec<_> = above.map(|(height, block)| one(self.view.number, *height, *block)).collect();
+        let highest = all.last().map_or(self.epoch.tip.height, |last| last.height);
+        let earlier = self.epoch.highest_prepared.iter().map(|p| p.vote).filter(|vote| vote.height > highest);
+        all.extend(earlier.map(|vote| one(vote.view, vote.height, vote.block)));
+        all
     }
 
     /// The block on which its view started.

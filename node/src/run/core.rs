@@ -21,7 +21,8 @@ use crate::clock;
 use bytes::Bytes;
 use quorate_consensus::message::EpochContext;
 use quorate_consensus::{
-    Effect, InFlight, Input, Message, Now, Outgoing, Peer, Phase, Replica, Time, Unsigned, Verified,
+    CommittedTip, Effect, InFlight, Input, Message, Now, Outgoing, Peer, Phase, Replica, Time, Unsigned,
+    Verified,
 };
 use quorate_ledger::Reader;
 use quorate_p2p::NetworkKey;
@@ -127,8 +128,8 @@ pub(super) struct Core {
 pub(super) enum Look {
     /// Everything, for developers.
     Summary(oneshot::Sender<String>),
-    /// What is being decided on.
-    InFlight(oneshot::Sender<Vec<InFlight>>),
+    /// Its tip, and what is being decided on above that.
+    InFlight(oneshot::Sender<(CommittedTip, Vec<InFlight>)>),
     /// Whether it is needed for a hand-over; a primary begins one (R58).
     HandOver(oneshot::Sender<bool>),
 }
@@ -137,7 +138,7 @@ impl Look {
     fn answer(self, replica: &Replica) {
         match self {
             Self::Summary(answer) => drop(answer.send(replica.summary())),
-            Self::InFlight(answer) => drop(answer.send(replica.in_flight())),
+            Self::InFlight(answer) => drop(answer.send((replica.tip().clone(), replica.in_flight()))),
             Self::HandOver(answer) => drop(answer.send(replica.is_handing_over())),
         }
     }

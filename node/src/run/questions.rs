@@ -9,7 +9,7 @@ use super::fatal::Fatal;
 use super::votes::Votes;
 use pages::{Page, READERS_MAX};
 use quorate_consensus::message::EpochContext;
-use quorate_consensus::{Evidence, InFlight};
+use quorate_consensus::{CommittedTip, Evidence, InFlight};
 use quorate_ledger::Reader;
 use quorate_rpc::{EvidenceView, InFlightView, Question};
 use quorate_types::codec::decode;
@@ -82,7 +82,9 @@ impl Questions {
                 Question::InFlight { answer } => {
                     let (seen, in_flight) = oneshot::channel();
                     let _ = self.looks.send(Look::InFlight(seen)).await;
-                    let _ = in_flight.await.map(|seen| answer.send(seen.into_iter().map(view).collect()));
+                    let _ = in_flight.await.map(|(tip, seen)| {
+                        answer.send(self.unstored(&tip).into_iter().chain(seen).map(view).collect())
+                    });
                 }
                 Question::Dump { answer } => drop(self.looks.send(Look::Summary(answer)).await),
                 Question::Log { filter, answer } => {
@@ -90,6 +92,14 @@ impl Questions {
                 }
             }
         }
+    }
+
+    /// The core's tip, while the ledger lacks it: for clients it is still in flight.
+    fn unstored(&self, tip: &CommittedTip) -> Option<InFlight> {
+        let signatures = tip.certificate.iter().flat_map(|certificate| certificate.signatures.iter());
+        let committed = signatures.map(|one| one.validator).collect();
+        let in_flight = InFlight { height: tip.height, block: tip.block, prepared: Vec::new(), committed };
+        (tip.height > self.reader.tip().height).then_some(in_flight)
     }
 
     /// Only a validator whose record is whole signs anything (R47).

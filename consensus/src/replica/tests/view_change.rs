@@ -279,3 +279,17 @@ fn r32_no_timer_runs_for_an_anchor_that_is_committed() {
     rig.enter(&new_view_of(1, None, Some(&p(0, &block))));
     assert_eq!(rig.replica.view.timer.progress, None);
 }
+
+/// Strict reads rest on it: another node may have committed the block by this replica's vote.
+#[test]
+fn what_it_has_prepared_is_in_flight_in_the_next_view_too() {
+    let mut rig = Rig::new(2, 1);
+    let block = first(0, 1);
+    rig.accept(&block);
+    rig.say(0, Unsigned::Prepare(prepare_vote(0, &block)));
+    rig.settled(1, Unsigned::Prepare(prepare_vote(0, &block)));
+    let heights = |rig: &Rig| rig.replica.in_flight().iter().map(|one| one.height).collect::<Vec<_>>();
+    assert_eq!(heights(&rig), [block.height()]);
+    rig.enter(&new_view_of(1, None, None));
+    assert_eq!((rig.replica.view(), heights(&rig)), (View(1), vec![block.height()]));
+}
