@@ -15,6 +15,7 @@ COPY consensus/Cargo.toml consensus/
 COPY p2p/Cargo.toml p2p/
 COPY rpc/Cargo.toml rpc/
 COPY rpc/client/Cargo.toml rpc/client/
+COPY rpc/files/Cargo.toml rpc/files/
 COPY rpc/types/Cargo.toml rpc/types/
 COPY rpc/verifier/Cargo.toml rpc/verifier/
 COPY genesis/Cargo.toml genesis/

@@ -48,6 +48,9 @@ pub(crate) enum NodeError {
     /// A node's answer, or none.
     #[error(transparent)]
     Client(#[from] ClientError),
+    /// A shared folder.
+    #[error(transparent)]
+    Folder(#[from] quorate_files::FileError),
     /// A node that was asked for proven answers gave none.
     #[error("the node refused, which proves nothing: {0}. Ask another node")]
     Refused(RpcError),

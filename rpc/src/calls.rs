@@ -6,13 +6,16 @@ use crate::permission::Scope;
 use quorate_rpc_types::Call;
 use quorate_rpc_types::block::{Block, BlockByHash, BlockResults, Commit, HeaderAt, Light, SentTx, Tx};
 use quorate_rpc_types::epochs::Epochs;
+use quorate_rpc_types::folder::FileAt;
 use quorate_rpc_types::node::{
-    Attest, ConsensusState, Genesis, HealthOf, NetInfo, NumUnconfirmedTxs, StatusOf, UnconfirmedTxs,
+    Attest, AttestSettled, ConsensusState, Genesis, HealthOf, NetInfo, NumUnconfirmedTxs, StatusOf,
+    UnconfirmedTxs,
 };
 use quorate_rpc_types::recovery::RecoveryOf;
 use quorate_rpc_types::search::{BlockSearch, Blockchain, TxSearch};
 use quorate_rpc_types::state::{
-    Account, Asset, ConsensusParams, Data, Document, Organisation, QueryState, Rules, SeatOf, Validators,
+    Account, Asset, ConsensusParams, Data, DataMany, Document, Organisation, QueryState, Rules, SeatOf,
+    Validators,
 };
 use quorate_rpc_types::submit::{
     BroadcastEvidence, BroadcastTxAsync, BroadcastTxCommit, BroadcastTxSync, CheckTx, SimulateTx,
@@ -182,6 +185,7 @@ impl Calls {
         calls.read("/assets/{id}", Never, |api, call: Asset| api.state(call));
         calls.read("/organisations/{id}", Never, |api, call: Organisation| api.state(call));
         calls.read("/data/{namespace}/{key}", Never, |api, call: Data| api.state(call));
+        calls.read("/folders/{folder}", Never, |api, call: FileAt| api.much_state(call));
         calls.read("/documents/{account}/{digest}", Never, |api, call: Document| api.state(call));
         calls.read("/state/{key}", Never, |api, call: QueryState| api.state(call));
         calls.read("/blocks/{height}", OnChain, |api, call: Block| api.block(call));
@@ -198,6 +202,8 @@ impl Calls {
         calls.read("/mempool", Never, |api, call: UnconfirmedTxs| api.unconfirmed(call));
         calls.read("/mempool/count", Never, |api, _: NumUnconfirmedTxs| async move { Ok(api.unconfirmed_count()) });
         calls.post("/attest", Scope::Read, |api, call: Attest| api.attest(call));
+        calls.post("/attest/settled", Scope::Read, |api, call: AttestSettled| api.attest_settled(call));
+        calls.post("/data", Scope::Read, |api, call: DataMany| api.data_many(call));
         calls.post("/transactions/check", Scope::Read, |api, call: CheckTx| api.check_tx(call));
         calls.post("/transactions/simulate", Scope::Read, |api, call: SimulateTx| api.simulate_tx(call));
         calls.post("/transactions/async", Scope::Submit, |api, call: BroadcastTxAsync| api.submit_async(call));

@@ -7,6 +7,7 @@ mod backup;
 mod bench;
 mod devnet;
 mod events;
+mod files;
 mod genesis;
 mod keys;
 mod ledger;
@@ -85,6 +86,9 @@ enum Command {
     /// Save proofs, and check them without any node.
     #[command(subcommand)]
     Proof(proof::ProofCommand),
+    /// Share a folder: every member mounts it, and each file proves who wrote it.
+    #[command(subcommand)]
+    Files(files::FilesCommand),
     /// Decide with the other members: seats, keys, parameters, rules, admins.
     #[command(subcommand)]
     Validator(validator::ValidatorCommand),
@@ -163,6 +167,7 @@ pub(crate) fn run() -> ExitCode {
         Command::Why(args) => why::run(&args, output),
         Command::Events(command) => events::run(&command, output),
         Command::Proof(command) => proof::run(&command, output),
+        Command::Files(command) => files::run(&command, output),
         Command::Token(command) => token::run(&command, output),
         Command::Validator(command) => validator::run(&command, output),
         Command::ProbeStore { folder } => look_at_store(&folder).map_err(NodeError::Stopped),

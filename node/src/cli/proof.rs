@@ -4,12 +4,15 @@ use super::query::{Anchors, NodeAddress, age};
 use super::units::Units;
 use crate::error::NodeError;
 use crate::files;
-use crate::output::Output;
+use crate::output::{Output, table};
 use clap::{Args, Subcommand};
+use quorate_rpc_client::types::folder::{FileView, Kind};
 use quorate_rpc_client::types::fork_in_words;
 use quorate_rpc_client::{ClientError, Saved, SavedFork, SavedProof, Unproven};
+use quorate_types::TimestampMs;
 use quorate_types::proof::{LightClient, ProofError};
 use quorate_types::text::shown;
+use serde::Deserialize;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 
@@ -23,7 +26,7 @@ pub(crate) enum ProofCommand {
 
 #[derive(Debug, Args)]
 pub(crate) struct SaveArgs {
-    /// What to ask for: account, asset, organisation, data, document, query_state, validators, seat, rules,
+    /// What to ask for: account, asset, organisation, data, document, file, query_state, validators, seat, rules,
     /// consensus_params, block, header, block_results or tx.
     method: String,
     /// Its parameters, as in address=quorate1… or height=12.
@@ -48,6 +51,9 @@ pub(crate) struct VerifyArgs {
     /// Another kept proof, as of the same height from another node: if they contradict each other, write evidence of the fork.
     #[arg(long, value_name = "FILE")]
     against: Option<PathBuf>,
+    /// With evidence of a file: your copy, which must be the very file.
+    #[arg(long = "file", value_name = "FILE")]
+    copy: Option<PathBuf>,
 }
 
 pub(crate) fn run(command: &ProofCommand, output: Output) -> Result<(), NodeError> {
@@ -123,6 +129,9 @@ fn verify(args: &VerifyArgs, output: Output) -> Result<(), NodeError> {
         });
         compared.map_err(|error| args.refusal(path, error, &trusted))?;
     }
+    if let Some(copy) = &args.copy {
+        check_copy(copy, &saved)?;
+    }
     // An auditor's copy of the file may be read-only; the proof holds all the same.
     if let Some(Err(error)) = file.map(|file| file.keep(&trusted)) {
         output.progress(&format!("warning: {error}"));
@@ -132,10 +141,13 @@ fn verify(args: &VerifyArgs, output: Output) -> Result<(), NodeError> {
     let value = match &verified.value {
         Value::Null => "there is no such thing".to_owned(),
         // No node is asked how many decimals an asset has.
-        value => format!("{:#}", Units::unknown().in_words(value)),
+        value => file_in_words(value).unwrap_or_else(|| format!("{:#}", Units::unknown().in_words(value))),
     };
     let mut text = format!("proven for height {height}, {} ago: {what}\n{value}", age(at));
     let mut json = json!({ "height": height, "timestamp_ms": at, "value": verified.value });
+    if let Some(copy) = &args.copy {
+        text = format!("{}\n{} is that file", text.trim_end(), copy.display());
+    }
     let epoch = block.header.epoch;
     if epoch < trusted.epoch() {
         json["ended"] = json!(epoch);
@@ -145,6 +157,44 @@ fn verify(args: &VerifyArgs, output: Output) -> Result<(), NodeError> {
         );
     }
     output.answer(&text, &json)
+}
+
+/// What evidence of a file proves, if the value is that.
+pub(super) fn file_in_words(value: &Value) -> Option<String> {
+    let (file, signers) = (FileView::deserialize(value).ok()?, value["signers"].as_array()?);
+    let time = TimestampMs(value["written_ms"].as_u64()?).utc();
+    let form = if file.encrypted { ", encrypted" } else { "" };
+    let rows = [
+        ("what", format!("a {} of {} bytes{form}", value["kind"].as_str()?, file.size)),
+        ("BLAKE3", file.digest.to_string()),
+        ("written", format!("{time}, in block {}", file.written)),
+        ("signed by", signers.iter().filter_map(Value::as_str).collect::<Vec<_>>().join("\n")),
+        ("transaction", value["transaction"].as_str()?.to_owned()),
+    ];
+    Some(table(&rows))
+}
+
+/// Of evidence that has been verified.
+fn check_copy(copy: &Path, saved: &SavedProof) -> Result<(), NodeError> {
+    let Some((_, file)) = saved.file().filter(|(_, file)| file.kind != Kind::Directory) else {
+        return Err(NodeError::Usage("--file: this proof is not of a file that is there".to_owned()));
+    };
+    let mut hasher = blake3::Hasher::new();
+    std::fs::File::open(copy)
+        .and_then(|copy| hasher.update_reader(copy).map(drop))
+        .map_err(NodeError::file("read", copy))?;
+    if *hasher.finalize().as_bytes() == file.digest.0 {
+        return Ok(());
+    }
+    let hint =
+        if file.encrypted { ". That is encrypted: compare what the explorer gives for download" } else { "" };
+    Err(NodeError::in_file(
+        copy,
+        format!(
+            "it is not the file of the evidence, which has {} bytes and the BLAKE3 {}{hint}",
+            file.size, file.digest
+        ),
+    ))
 }
 
 fn verify_fork(

@@ -38,6 +38,8 @@ mod words;
 pub(crate) use manifest::{Manifest, Seat};
 pub(crate) use seats::{join, restart};
 
+pub(crate) use words::program;
+
 use crate::error::NodeError;
 use crate::output::Output;
 use folder::Folder;

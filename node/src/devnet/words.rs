@@ -6,7 +6,7 @@ use super::manifest::Manifest;
 use crate::output::quoted;
 
 /// How to call this program again: as it was called.
-pub(super) fn program() -> String {
+pub(crate) fn program() -> String {
     if std::env::var_os("CARGO").is_some() && std::env::var_os("CARGO_MANIFEST_DIR").is_some() {
         let release = if cfg!(debug_assertions) { "" } else { " --release" };
         return format!("cargo run{release} --");

@@ -2,10 +2,11 @@
 
 use crate::client::Client;
 use crate::error::ClientError;
-use quorate_rpc_types::block::{EPOCH_ENDS_MAX, Light};
-use quorate_rpc_types::{SAVED_BYTES_MAX, SavedProof};
-use quorate_types::Epoch;
-use quorate_types::proof::EpochEnd;
+use quorate_rpc_types::block::{EPOCH_ENDS_MAX, HeaderAt, Light, Tx};
+use quorate_rpc_types::folder::FileView;
+use quorate_rpc_types::{At, SAVED_BYTES_MAX, SavedProof};
+use quorate_types::proof::{EpochEnd, Proof, ProofError};
+use quorate_types::{AccountId, Epoch};
 use serde_json::{Value, json};
 
 impl Client {
@@ -23,6 +24,9 @@ impl Client {
             Err(error) => return Err(error),
         };
         let mut saved = SavedProof::new(method, params, answer);
+        if let Some((folder, file)) = saved.file() {
+            saved.add_writer(self.writer_of(folder, &file)?);
+        }
         // Nothing is known yet of the validators: a node that lies could go on for ever.
         let mut bytes = 0;
         while let Some(from) = saved.lacks_end_of() {
@@ -39,6 +43,21 @@ impl Client {
             saved.add_ends(ends);
         }
         Ok(saved)
+    }
+
+    /// The proof of the transaction that wrote a file.
+    fn writer_of(&self, folder: AccountId, file: &FileView) -> Result<Proof, ClientError> {
+        // Says so if the block is pruned, where a search would find nothing.
+        self.ask(&HeaderAt { height: At::Height(file.written), prove: false })?;
+        let found = self.ask(&file.search())?;
+        let proof = match file.written_by(folder, &found.transactions) {
+            Some(id) => self.ask(&Tx { id, prove: true })?.proof,
+            None => None,
+        };
+        let missing = || {
+            ProofError::Incomplete(format!("the transaction of block {} that wrote the file", file.written))
+        };
+        Ok(*proof.ok_or_else(missing)?)
     }
 
     /// The ends of the epochs from one on, as many as one answer has. Nothing is verified yet.

@@ -6,8 +6,8 @@ use crate::view::Question;
 use quorate_ledger::Tip;
 use quorate_rpc_types::block::TransactionView;
 use quorate_rpc_types::node::{
-    Attest, ConsensusView, Health, NetInfoView, NumUnconfirmedView, PeerView, Status, Trust, UnconfirmedTxs,
-    UnconfirmedView,
+    Attest, AttestSettled, ConsensusView, Health, NetInfoView, NumUnconfirmedView, PeerView, Status, Trust,
+    UnconfirmedTxs, UnconfirmedView,
 };
 use quorate_rpc_types::state::PER_PAGE_MAX;
 use quorate_rpc_types::submit::{BroadcastEvidence, EvidenceView};
@@ -139,6 +139,13 @@ impl Api {
     pub(crate) async fn attest(self, call: Attest) -> Result<SignedAttestation, ApiError> {
         let signed = self.ask(|answer| Question::Attest { challenge: call.challenge, answer }).await?;
         signed.ok_or(ApiError::NotAValidator)
+    }
+
+    /// A block that any node has committed was voted for by a quorum, each of which has it in flight or committed.
+    pub(crate) async fn attest_settled(self, call: AttestSettled) -> Result<SignedAttestation, ApiError> {
+        let in_flight = self.ask(|answer| Question::InFlight { answer }).await?;
+        self.reach(in_flight.iter().map(|one| one.height).max().unwrap_or_default()).await?;
+        self.attest(Attest { challenge: call.challenge }).await
     }
 
     pub(crate) async fn evidence(self, call: BroadcastEvidence) -> Result<EvidenceView, ApiError> {

@@ -4,9 +4,12 @@ use super::{Api, now};
 use crate::errors::ApiError;
 use quorate_ledger::{LedgerError, Reader, StateAt};
 use quorate_rpc_types::At;
-use quorate_rpc_types::state::{After, ReadOptions, StateAnswer, StateCall};
+use quorate_rpc_types::state::{After, DataMany, DataManyView, ReadOptions, StateAnswer, StateCall};
 use quorate_types::TimestampMs;
 use quorate_types::proof::Proof;
+
+/// So many entries are read in less time than another thread takes to wake.
+const FEW_KEYS: usize = 2;
 
 /// What was read at one height, and what proves it.
 struct Read<T> {
@@ -26,6 +29,22 @@ impl Api {
             self.reach(height).await?;
         }
         self.reads.now(|reader| answer(reader, &call, options))
+    }
+
+    /// The same for a call that may read hundreds of entries.
+    pub(crate) async fn much_state<C: StateCall<Value: Send> + Send + 'static>(
+        self,
+        call: C,
+    ) -> Result<StateAnswer<C::Value>, ApiError> {
+        let options = call.options();
+        if let Some(height) = options.min_height {
+            self.reach(height).await?;
+        }
+        self.reads.run(move |reader| answer(reader, &call, options)).await
+    }
+
+    pub(crate) async fn data_many(self, call: DataMany) -> Result<StateAnswer<DataManyView>, ApiError> {
+        if call.keys.len() <= FEW_KEYS { self.state(call).await } else { self.much_state(call).await }
     }
 }
 

@@ -4,7 +4,7 @@ use super::layout::{number, table, text};
 use super::steps::{role_names, state};
 use super::transactions::{PageQuery, history};
 use super::words::{amount, asset_link, block_link, full, organisation_link};
-use super::{Asked, Explorer, PageError, layout, verify};
+use super::{Asked, Explorer, PageError, folder, layout, verify};
 use crate::api::Api;
 use crate::rest::{Segment, parse_id};
 use axum::extract::State;
@@ -31,6 +31,9 @@ pub(super) async fn page(
         "Account",
         &html! {
             h1 { "Account" @if let Some(name) = api.names.of_account(address) { " " q { (shown(name)) } } }
+            @if folder::is_folder(&api.view.reader, address) {
+                p { "It is a shared folder: " a href={ "/explorer/folders/" (address) } { "its files" } "." }
+            }
             (facts(account, answer.height))
             p.neighbours {
                 a href={ "/v1/accounts/" (address) } { "JSON" }

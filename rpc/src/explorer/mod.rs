@@ -8,6 +8,7 @@
 //! | `transaction.rs` | `/explorer/transactions/{id}`: what it did and how it ended |
 //! | `account.rs` | `/explorer/accounts/{address}`: balances, rights and history |
 //! | `entries.rs` | `/explorer/organisations/…`, `/assets/…`, `/data/…` |
+//! | `folder.rs` | `/explorer/folders/{address}?path=`: a shared folder, its files and their history |
 //! | `validators.rs` `consensus.rs` `mempool.rs` `network.rs` `recovery.rs` | what the node sees of the others, live |
 //! | `before.rs` | `/explorer/before`: the chain that this one succeeds, its blocks and transactions |
 //! | `epochs.rs` | `/explorer/epochs?before=`: the history of the seats |
@@ -31,6 +32,7 @@ mod charts;
 mod consensus;
 mod entries;
 mod epochs;
+mod folder;
 mod layout;
 mod lists;
 mod live;
@@ -136,6 +138,8 @@ pub(crate) fn routes(calls: &Arc<Calls>, explorer: Explorer) -> Router<Api> {
         .route("/assets/{id}", get(entries::asset))
         .route("/data/{namespace}/{key}", get(entries::data))
         .route("/data/{namespace}/", get(entries::unnamed_data))
+        .route("/folders/{address}", get(folder::page))
+        .route("/folders/{address}/download", get(folder::download))
         .route("/validators", get(validators::page))
         .route("/epochs", get(epochs::page))
         .route("/consensus", get(consensus::page))

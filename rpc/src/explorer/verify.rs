@@ -13,8 +13,8 @@ use axum::http::{HeaderName, header};
 use axum::response::{IntoResponse, Response};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use maud::{DOCTYPE, Markup, PreEscaped, html};
-use quorate_rpc_types::block::Light;
-use quorate_rpc_types::{RpcError, SavedProof};
+use quorate_rpc_types::block::{HeaderAt, Light, Tx};
+use quorate_rpc_types::{At, RpcError, SavedProof};
 use serde_json::{Value, json};
 use std::sync::{Arc, LazyLock};
 
@@ -43,6 +43,18 @@ pub(super) async fn proof(
         Err(error) => Err(refusal(error)?),
     };
     let mut saved = SavedProof::new(&method, Value::Object(params), answer);
+    if let Some((folder, file)) = saved.file() {
+        // Says so if the block is pruned, where a search would find nothing.
+        api.clone().header(HeaderAt { height: At::Height(file.written), prove: false }).await?;
+        let found = api.clone().tx_search(file.search()).await?;
+        let missing = || ApiError::NotFound {
+            what: "transaction that wrote the file".to_owned(),
+            height: file.written,
+            proof: None,
+        };
+        let id = file.written_by(folder, &found.transactions).ok_or_else(missing)?;
+        saved.add_writer(*api.clone().transaction(Tx { id, prove: true }).await?.proof.ok_or_else(missing)?);
+    }
     while let Some(from) = saved.lacks_end_of() {
         let ends = api.clone().light(Light { from }).await?.ends;
         if ends.is_empty() {

@@ -405,14 +405,6 @@ impl TransactionAnswer {
     }
 }
 
-fn check_height(at: At, proof: &Proof) -> Result<(), ProofError> {
-    let found = proof.block.header.height;
-    match at.height() {
-        Some(height) if height != found => Err(ProofError::Other(format!("height {found}, not {height}"))),
-        _ => Ok(()),
-    }
-}
-
 fn whole_block(proof: &Proof) -> Result<BlockView, ProofError> {
     match &proof.content {
         Content::Transactions(all) => Ok(BlockView::new(proof.block.clone(), all.iter().map(|one| &one.0))),
@@ -432,7 +424,7 @@ impl BlockCall for Block {
     }
 
     fn replay(&self, proof: &Proof) -> Result<BlockView, ProofError> {
-        check_height(self.height, proof)?;
+        self.height.check(proof)?;
         whole_block(proof)
     }
 }
@@ -465,7 +457,7 @@ impl BlockCall for BlockResults {
     }
 
     fn replay(&self, proof: &Proof) -> Result<ResultsView, ProofError> {
-        check_height(self.height, proof)?;
+        self.height.check(proof)?;
         match &proof.content {
             Content::Receipts(all) => Ok(ResultsView::new(&proof.block.header, all.iter().map(|one| &one.0))),
             _ => Err(ProofError::Other("no receipts".to_owned())),
@@ -485,7 +477,7 @@ impl BlockCall for HeaderAt {
     }
 
     fn replay(&self, proof: &Proof) -> Result<HeaderView, ProofError> {
-        check_height(self.height, proof)?;
+        self.height.check(proof)?;
         Ok((&proof.block).into())
     }
 }

@@ -1,7 +1,7 @@
 //! What a call is, and the parameters that many share.
 
 use quorate_types::Height;
-use quorate_types::proof::Proof;
+use quorate_types::proof::{Proof, ProofError};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::Value;
@@ -49,6 +49,18 @@ impl At {
         match self {
             Self::Latest => None,
             Self::Height(height) => Some(height),
+        }
+    }
+
+    /// Fails if a proof is of another height.
+    #[inline(never)]
+    pub(crate) fn check(self, proof: &Proof) -> Result<(), ProofError> {
+        let found = proof.block.header.height;
+        match self.height() {
+            Some(height) if height != found => {
+                Err(ProofError::Other(format!("height {found}, not {height}")))
+            }
+            _ => Ok(()),
         }
     }
 }

@@ -5,6 +5,7 @@
 //! | `call.rs` | [`Call`], and the parameters that many share |
 //! | `state/` | reads of the state: each is one function, which the node runs on its state and the client on the proven entries |
 //! | `block.rs` | reads of blocks, transactions and receipts, likewise |
+//! | `folder/` | shared folders: their entries, and evidence of a file |
 //! | `proven.rs` | answers that are believed only as far as their proofs go |
 //! | `saved.rs` | a question, its answer and all that proves it, in a file |
 //! | `fork.rs` | evidence of a fork, in a file |
@@ -25,6 +26,7 @@ pub mod block;
 pub mod call;
 pub mod epochs;
 mod error;
+pub mod folder;
 mod fork;
 pub mod json;
 mod known;

@@ -71,6 +71,14 @@ call! {
     }
 }
 
+call! {
+    /// As `attest`, once the blocks that are being decided on are committed here: who asks a quorum misses no block.
+    AttestSettled = "attest_settled" -> SignedAttestation {
+        /// Random bytes of the asker's.
+        challenge: Digest,
+    }
+}
+
 /// Whether the node does its work.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]

@@ -28,6 +28,7 @@ impl<T> Verified<T> {
     }
 }
 
+#[inline(never)]
 fn other(what: &str) -> ProofError {
     ProofError::Other(what.to_owned())
 }

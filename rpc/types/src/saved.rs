@@ -4,16 +4,17 @@
 use crate::Call;
 use crate::block::{Block, BlockByHash, BlockCall, BlockResults, HeaderAt, Tx};
 use crate::error::{RpcError, Unproven};
+use crate::folder::{FileAt, FileView};
 use crate::json;
 use crate::proven::{Verified, agreed, nothing, replay_state};
 use crate::state::{
     Account, Asset, ConsensusParams, Data, Document, Organisation, QueryState, Rules, SeatOf, StateCall,
     Validators,
 };
-use quorate_types::Epoch;
 use quorate_types::proof::{EpochEnd, LightClient, Proof};
+use quorate_types::{AccountId, Epoch};
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 /// The only form of the file so far.
 const FORMAT: u32 = 1;
@@ -39,6 +40,9 @@ pub struct SavedProof {
     error: Option<RpcError>,
     /// The ends of all epochs before the answer's.
     light: Vec<EpochEnd>,
+    /// Of a file: the transaction that wrote it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    signed: Option<Proof>,
 }
 
 /// Reads the value of one kind of answer off its proof.
@@ -53,7 +57,19 @@ impl SavedProof {
             Err(error) => (None, Some(error)),
         };
         let light = Vec::new();
-        Self { quorate_proof: FORMAT, method: method.to_owned(), params, result, error, light }
+        Self { quorate_proof: FORMAT, method: method.to_owned(), params, result, error, light, signed: None }
+    }
+
+    /// The folder and the file, if that is what it answers. Nothing is verified.
+    #[must_use]
+    pub fn file(&self) -> Option<(AccountId, FileView)> {
+        let call = self.call::<FileAt>().ok().filter(|_| self.method == FileAt::METHOD)?;
+        Some((call.folder, call.replay(&self.proof().ok()?).ok()??))
+    }
+
+    /// Adds the proof of the transaction that wrote [`Self::file`].
+    pub fn add_writer(&mut self, proof: Proof) {
+        self.signed = Some(proof);
     }
 
     /// The epoch whose end it needs next, of those before the answer's; `None`: it has all.
@@ -106,6 +122,7 @@ impl SavedProof {
             Asset::METHOD => (Self::state::<Asset>, true),
             Organisation::METHOD => (Self::state::<Organisation>, true),
             Data::METHOD => (Self::state::<Data>, true),
+            FileAt::METHOD => (Self::state::<FileAt>, true),
             Document::METHOD => (Self::state::<Document>, true),
             QueryState::METHOD => (Self::state::<QueryState>, true),
             ConsensusParams::METHOD => (Self::state::<ConsensusParams>, true),
@@ -122,7 +139,22 @@ impl SavedProof {
         let proof = self.proof()?;
         proof.verify(trusted)?;
         let proven = Verified::new(read(self, &proof)?, &proof);
-        self.agreed(proven, of_state)
+        let mut proven = self.agreed(proven, of_state)?;
+        if let Some(signed) = &self.signed {
+            signed.verify(trusted)?;
+            let (folder, file) =
+                self.file().ok_or_else(|| Unproven::Saved("only a file has a writer".to_owned()))?;
+            let transaction = file.writer(trusted.chain(), folder, signed)?;
+            let mut signers = Vec::new();
+            transaction.signers().for_each(|key| signers.push(json!(key)));
+            let (id, time) = (json!(transaction.id()), signed.block.header.timestamp_ms.0.into());
+            for (name, value) in
+                [("transaction", id), ("written_ms", time), ("signers", Value::Array(signers))]
+            {
+                proven.value.as_object_mut().and_then(|file| file.insert(name.to_owned(), value));
+            }
+        }
+        Ok(proven)
     }
 
     fn call<C: Call>(&self) -> Result<C, Unproven> {
@@ -179,6 +211,7 @@ pub(crate) fn parse(text: &str) -> Result<Value, Unproven> {
     json::parse(text).map_err(unsound)
 }
 
+#[inline(never)]
 pub(crate) fn unsound(error: serde_json::Error) -> Unproven {
     Unproven::Saved(error.to_string())
 }

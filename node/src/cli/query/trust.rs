@@ -6,7 +6,7 @@ use crate::files::write_out;
 use clap::Args;
 use quorate_genesis::Genesis;
 use quorate_rpc_client::types::fork_in_words;
-use quorate_rpc_client::{ClientError, Saved, SavedFork, TrustFile, VerifyingClient};
+use quorate_rpc_client::{Client, ClientError, Saved, SavedFork, TrustFile, VerifyingClient};
 use quorate_types::proof::{Fork, LightClient, Pin, ProofError};
 use std::path::{Path, PathBuf};
 
@@ -24,9 +24,19 @@ impl Trust {
     /// A client that believes only what is proven; `None`: the node is believed. With a file it first learns who the validators
     /// are by now.
     pub(crate) fn client(&self, node: &NodeAddress) -> Result<Option<VerifyingClient>, NodeError> {
+        if self.genesis.is_none() { Ok(None) } else { self.verifying(node.client()?) }
+    }
+
+    /// The document that is believed.
+    pub(crate) fn genesis(&self) -> Option<&Path> {
+        self.genesis.as_deref()
+    }
+
+    /// As [`Self::client`], of any node.
+    pub(crate) fn verifying(&self, node: Client) -> Result<Option<VerifyingClient>, NodeError> {
         let Some(genesis) = &self.genesis else { return Ok(None) };
         let (trusted, file) = self.anchors.load(genesis)?;
-        let mut client = VerifyingClient::new(node.client()?, trusted);
+        let mut client = VerifyingClient::new(node, trusted);
         if let Some(file) = file {
             client = client.keeping(file);
             self.ask(&mut client, VerifyingClient::learn_all)?;

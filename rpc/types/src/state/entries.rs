@@ -1,12 +1,15 @@
 //! Data, documents, and any entry by its key.
 
 use super::read::{After, state_call};
-use quorate_types::codec::Bytes;
+use quorate_types::codec::{Bytes, List};
 use quorate_types::instruction::{DATA_KEY_BYTES_MAX, DATA_VALUE_BYTES_MAX, METADATA_BYTES_MAX};
 use quorate_types::proof::Hexed;
 use quorate_types::state::{StateError, StateKey, StateReader, StateValue};
 use quorate_types::{AccountId, Digest, Height, TimestampMs};
 use serde::{Deserialize, Serialize};
+
+/// Most keys of `data_many`.
+pub const DATA_KEYS_MAX: usize = 32;
 
 state_call! {
     /// A data entry.
@@ -18,6 +21,18 @@ state_call! {
     }
     named |this| format!("such data entry in the namespace of {}", this.namespace);
     read data
+}
+
+state_call! {
+    /// Up to 32 data entries of one namespace, at one height and with one proof.
+    DataMany = "data_many" -> DataManyView {
+        /// The account whose namespace the keys are in.
+        namespace: AccountId,
+        /// The keys within the namespace, hex.
+        keys: List<Bytes<DATA_KEY_BYTES_MAX>, 1, DATA_KEYS_MAX>,
+    }
+    named |this| format!("namespace {}", this.namespace);
+    read data_many
 }
 
 state_call! {
@@ -58,6 +73,24 @@ pub struct DataView {
     pub written: Height,
 }
 
+/// Of `data_many`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct DataManyView {
+    /// One for each key, in their order; `null`: there is none.
+    pub entries: Vec<Option<Written>>,
+}
+
+/// A data entry's value.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Written {
+    /// Its bytes.
+    pub value: Bytes<DATA_VALUE_BYTES_MAX>,
+    /// The height at which it was last written.
+    pub written: Height,
+}
+
 /// Of `document`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -90,6 +123,19 @@ fn data<S: StateReader>(call: &Data, state: &S, _: After) -> Result<Option<DataV
     let Some(entry) = state.data_entry(call.namespace, &call.key)? else { return Ok(None) };
     let (namespace, key) = (call.namespace, call.key.clone());
     Ok(Some(DataView { namespace, key, value: entry.value, owner: entry.owner, written: entry.height }))
+}
+
+fn data_many<S: StateReader>(
+    call: &DataMany,
+    state: &S,
+    _: After,
+) -> Result<Option<DataManyView>, StateError> {
+    let mut entries = Vec::new();
+    for key in call.keys.iter() {
+        let entry = state.data_entry(call.namespace, key)?;
+        entries.push(entry.map(|entry| Written { value: entry.value, written: entry.height }));
+    }
+    Ok(Some(DataManyView { entries }))
 }
 
 fn document<S: StateReader>(

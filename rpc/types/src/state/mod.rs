@@ -18,8 +18,12 @@ mod read;
 pub use accounts::{
     Account, AccountView, Asset, AssetView, BalanceView, Organisation, OrganisationView, QuotaView,
 };
-pub use entries::{Data, DataView, Document, DocumentView, EntryView, QueryState};
+pub use entries::{
+    DATA_KEYS_MAX, Data, DataMany, DataManyView, DataView, Document, DocumentView, EntryView, QueryState,
+    Written,
+};
 pub use governance::{ConsensusParams, Rules, RulesView, Seat, SeatOf, SeatView, Validators, ValidatorsView};
 pub use page::PER_PAGE_MAX;
 pub(crate) use page::{first_page, from_one, per_page};
+pub(crate) use read::state_call;
 pub use read::{After, ReadOptions, StateAnswer, StateCall};

@@ -62,15 +62,20 @@ pub trait StateCall: Call<Answer = StateAnswer<Self::Value>> {
     /// # Errors
     /// When it is no proof of what this call asks for.
     fn replay(&self, proof: &Proof) -> Result<Option<Self::Value>, ProofError> {
-        let header = &proof.block.header;
-        if let At::Height(height) = self.options().height
-            && height != header.height
-        {
-            return Err(ProofError::Other(format!("height {}, not {height}", header.height)));
-        }
-        self.read(&ProvenState::of(proof)?, header.into())
-            .map_err(|error| ProofError::Incomplete(error.to_string()))
+        self.read(&state_at(self.options().height, proof)?, (&proof.block.header).into()).map_err(incomplete)
     }
+}
+
+// These two are the same for all calls, and browsers load them once.
+#[inline(never)]
+fn state_at(at: At, proof: &Proof) -> Result<ProvenState<'_>, ProofError> {
+    at.check(proof)?;
+    ProvenState::of(proof)
+}
+
+#[inline(never)]
+fn incomplete(error: StateError) -> ProofError {
+    ProofError::Incomplete(error.to_string())
 }
 
 /// What a read of the state answers.
@@ -155,4 +160,4 @@ macro_rules! state_call {
         }
     };
 }
-pub(super) use state_call;
+pub(crate) use state_call;

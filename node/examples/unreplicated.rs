@@ -1,0 +1,22 @@
+//! The relay of `quorate files mount` without a chain: each change is synced to one file of this machine. It is what
+//! `tests/files/measure.py` holds the real one against, and forgets everything when it ends.
+//!
+//! `unreplicated DIRECTORY LOG`; it ends with its standard input.
+
+use quorate_files::{Folder, Plain, Relay, Store, fuse};
+use std::sync::Arc;
+
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
+fn main() -> Result<(), Box<dyn std::error::Error>> {
+    let [_, place, log] = &std::env::args().collect::<Vec<_>>()[..] else {
+        return Err("unreplicated DIRECTORY LOG".into());
+    };
+    let store = Plain::syncing(std::fs::File::create_new(log)?);
+    store.commit(&mut std::iter::once(Folder::first_change()))?;
+    let mounted = fuse::mount(Relay::new(Folder::new(Arc::new(store), None)), place.as_ref())?;
+    println!("ready");
+    std::io::copy(&mut std::io::stdin(), &mut std::io::sink())?;
+    Ok(mounted.unmount()?)
+}

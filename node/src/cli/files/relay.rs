@@ -1,0 +1,182 @@
+//! `quorate files mount` and `serve`: a relay, until it is told to stop.
+
+use super::FolderArgs;
+use crate::cli::log::Log;
+use crate::config::ConfigFile;
+use crate::error::NodeError;
+use crate::files::read_text;
+use crate::output::{Output, quoted, table};
+use crate::signals::{LEFT_OVER_TIMEOUT, end_soon, stop_signals};
+use clap::Args;
+use quorate_files::{Age, FileError, Relay, dav, fuse, nfs};
+use serde_json::json;
+use std::net::{SocketAddr, SocketAddrV4};
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+use tokio::runtime::Runtime;
+
+/// An upload that was begun so long ago is taken for dead; a relay looks that often.
+const SWEEP_AFTER: Duration = Duration::from_secs(30 * 60);
+/// How often it is looked whether somebody else has unmounted it.
+const LOOK_EVERY: Duration = Duration::from_millis(200);
+
+#[derive(Debug, Args)]
+struct RelayArgs {
+    #[command(flatten)]
+    folder: FolderArgs,
+    /// Opening sees whatever was committed before, anywhere. Name a quorum of the validators, better all, by --rpc.
+    #[arg(long)]
+    strict: bool,
+    /// Encrypt what is written, and decrypt what is read, with this identity of the program `age`. Names stay readable.
+    #[arg(long, value_name = "FILE")]
+    age: Option<PathBuf>,
+    /// Somebody else who can decrypt it; repeat it.
+    #[arg(long, value_name = "age1…", requires = "age")]
+    age_to: Vec<String>,
+    /// What is logged, as in warn or debug.
+    #[arg(
+        long,
+        env = "QUORATE_LOG",
+        value_name = "FILTER",
+        default_value = "info,fuser=error,nfs3_server=off"
+    )]
+    log: String,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct MountArgs {
+    /// An empty directory; it is made if it is not there.
+    place: PathBuf,
+    #[command(flatten)]
+    relay: RelayArgs,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct ServeArgs {
+    /// Where WebDAV and the pages listen. Whoever is served writes with your key.
+    #[arg(long, value_name = "ADDRESS:PORT", default_value = "127.0.0.1:26900")]
+    listen: SocketAddr,
+    /// Ask for the password in this file, with any name. Needed where others can reach the address.
+    #[arg(long, value_name = "FILE")]
+    password_file: Option<PathBuf>,
+    /// Serve NFS version 3 as well, to every user of this machine, as in 127.0.0.1:26949.
+    #[arg(long, value_name = "ADDRESS:PORT")]
+    nfs: Option<SocketAddrV4>,
+    #[command(flatten)]
+    relay: RelayArgs,
+}
+
+impl RelayArgs {
+    /// Runs `work` with the relay, and a log.
+    fn run(
+        &self,
+        work: impl FnOnce(&Runtime, Relay, String) -> Result<(), NodeError>,
+    ) -> Result<(), NodeError> {
+        let _log = Log::start(&ConfigFile { log: Some(self.log.clone()), ..ConfigFile::default() })?;
+        let age = self.age.clone().map(|identity| Age { identity, recipients: self.age_to.clone() });
+        age.iter().try_for_each(Age::check).map_err(|error| match error {
+            FileError::Encrypted(why) => NodeError::Usage(format!("--age: {why}")),
+            error => error.into(),
+        })?;
+        let relay = Relay::new(self.folder.open(self.strict, age)?);
+        let rights = match relay.folder().may_write() {
+            Ok(()) => "to read and write".to_owned(),
+            Err(_) if self.folder.keys.is_empty() => "to read; with --key also to write".to_owned(),
+            Err(why) => format!("only to read: {why}"),
+        };
+        let sweeper = relay.clone();
+        let sweep = move || {
+            loop {
+                match sweeper.folder().sweep(SWEEP_AFTER) {
+                    Ok(0) | Err(FileError::NotWriter | FileError::Frozen) => {}
+                    Ok(count) => tracing::info!(count, "gave back the space of unfinished uploads"),
+                    Err(error) => tracing::warn!(%error, "unfinished uploads stay until the next sweep"),
+                }
+                std::thread::sleep(SWEEP_AFTER);
+            }
+        };
+        std::thread::Builder::new()
+            .name("sweep".into())
+            .spawn(sweep)
+            .map_err(NodeError::system("cannot start a thread"))?;
+        let runtime = Runtime::new().map_err(NodeError::system("cannot start threads"))?;
+        let done = work(&runtime, relay, rights);
+        runtime.shutdown_timeout(LEFT_OVER_TIMEOUT);
+        done
+    }
+}
+
+/// Makes it, unless it would hide something.
+fn prepare(place: &Path) -> Result<(), NodeError> {
+    match place.read_dir().map(|mut names| names.next().is_none()) {
+        Ok(true) => Ok(()),
+        Ok(false) => {
+            Err(NodeError::Usage(format!("{} is not empty: name another directory", place.display())))
+        }
+        Err(error) if error.kind() == std::io::ErrorKind::NotConnected => Err(NodeError::Usage(format!(
+            "a relay that has died is still mounted there: fusermount3 -u {}",
+            quoted(place)
+        ))),
+        Err(_) => std::fs::create_dir_all(place).map_err(NodeError::file("make the directory", place)),
+    }
+}
+
+pub(super) fn mount(MountArgs { place, relay: args }: &MountArgs, output: Output) -> Result<(), NodeError> {
+    args.run(|runtime, relay, rights| {
+        prepare(place)?;
+        let signals = runtime.block_on(async { stop_signals() })?;
+        let mounted = fuse::mount(relay, place).map_err(|error| {
+            NodeError::Usage(format!(
+                "cannot mount {}: {error}. It needs /dev/fuse and fusermount3 (Debian: apt-get install fuse3); \
+                 quorate files serve needs neither",
+                place.display()
+            ))
+        })?;
+        let text = format!("ready: {} is the folder, {rights}; Ctrl-C unmounts it", place.display());
+        output.answer(&text, &json!({ "folder": args.folder.folder, "mounted": place.to_string_lossy() }))?;
+        runtime.block_on(async {
+            let unmounted = async {
+                while !mounted.has_ended() {
+                    tokio::time::sleep(LOOK_EVERY).await;
+                }
+            };
+            tokio::select! { () = signals.received() => (), () = unmounted => () }
+        });
+        end_soon();
+        mounted.unmount().map_err(NodeError::system("it was still in use; what was not closed is not written"))
+    })
+}
+
+pub(super) fn serve(args: &ServeArgs, output: Output) -> Result<(), NodeError> {
+    let password = args.password_file.as_deref().map(read_password).transpose()?;
+    let refused =
+        |address: SocketAddr| move |error| NodeError::Usage(format!("cannot listen at {address}: {error}"));
+    args.relay.run(|runtime, relay, rights| {
+        runtime.block_on(async {
+            let signals = stop_signals()?;
+            let stop = async {
+                signals.received().await;
+                end_soon();
+            };
+            let (address, webdav) = dav::bind(relay.clone(), args.listen, password.as_deref(), stop).await.map_err(refused(args.listen))?;
+            let mut rows = vec![("WebDAV, browser", format!("http://{address}/"))];
+            if let Some(at) = args.nfs {
+                let nfs = nfs::bind(relay, at).await.map_err(refused(at.into()))?;
+                tokio::spawn(async move { nfs.await.inspect_err(|error| tracing::error!(%error, "NFS is not served any more")) });
+                let (port, host) = (at.port(), at.ip());
+                rows.push(("NFS", format!("mount -t nfs -o vers=3,proto=tcp,port={port},mountport={port},mountproto=tcp,nolock {host}:/ DIR")));
+            }
+            let text = format!("{}ready: the folder is served, {rights}; Ctrl-C stops that", table(&rows));
+            output.answer(&text, &json!({ "folder": args.relay.folder.folder, "url": format!("http://{address}/"), "nfs": args.nfs }))?;
+            webdav.await.map_err(NodeError::system("cannot serve"))
+        })
+    })
+}
+
+fn read_password(path: &Path) -> Result<String, NodeError> {
+    let text = read_text(path)?;
+    let password = text.lines().next().filter(|line| !line.is_empty());
+    password
+        .map(str::to_owned)
+        .ok_or_else(|| NodeError::in_file(path, "its first line is the password, and is empty"))
+}

@@ -1,0 +1,222 @@
+//! What was proven. Events are not proven, so all that they can do is make it forget.
+
+use crate::store::Step;
+use hashlink::LruCache;
+use quorate_rpc_types::folder::{Entry, Key, digest};
+use quorate_types::{Digest, Height, TimestampMs, TransactionId};
+
+/// Inodes and buckets that are kept, of 16 KiB at worst and mostly 200 bytes; as many times of blocks.
+pub(crate) const CACHED_ENTRIES_MAX: usize = 16 * 1024;
+/// Chunks that are kept: 56 MiB.
+pub(crate) const CACHED_CHUNKS_MAX: usize = 4 * 1024;
+/// Own transactions whose events may still come.
+const OWN: usize = 64;
+
+#[derive(Debug)]
+pub(super) struct Cache {
+    /// Each with a height up to which nobody had changed it.
+    entries: LruCache<Key, (Option<Entry>, Height)>,
+    /// By their digests, so they are never out of date.
+    chunks: LruCache<Digest, Vec<u8>>,
+    times: LruCache<Height, Option<TimestampMs>>,
+    own: LruCache<TransactionId, ()>,
+    /// The highest height that was proven. No read goes back below it.
+    floor: Height,
+    /// The last change that an event has told of, and the last by somebody else.
+    heard: Height,
+    heard_of_others: Height,
+    /// What is not known to hold up to here is read again.
+    valid_from: Height,
+    /// Nothing has changed from `valid_from` up to here.
+    checked: Height,
+}
+
+impl Default for Cache {
+    fn default() -> Self {
+        Self {
+            entries: LruCache::new(CACHED_ENTRIES_MAX),
+            chunks: LruCache::new(CACHED_CHUNKS_MAX),
+            times: LruCache::new(CACHED_ENTRIES_MAX),
+            own: LruCache::new(OWN),
+            floor: Height::ZERO,
+            heard: Height::ZERO,
+            heard_of_others: Height::ZERO,
+            valid_from: Height::ZERO,
+            checked: Height::ZERO,
+        }
+    }
+}
+
+/// No event tells of the others.
+const fn is_kept(key: Key) -> bool {
+    matches!(key, Key::Inode(_) | Key::Bucket(..))
+}
+
+impl Cache {
+    pub(super) const fn floor(&self) -> Height {
+        self.floor
+    }
+
+    /// `None`: it is not known.
+    pub(super) fn entry(&mut self, key: Key) -> Option<Option<Entry>> {
+        self.entries.get(&key).filter(|(_, holds)| *holds >= self.valid_from).map(|(entry, _)| entry.clone())
+    }
+
+    pub(super) fn chunk(&mut self, digest: &Digest) -> Option<Vec<u8>> {
+        self.chunks.get(digest).cloned()
+    }
+
+    pub(super) fn keep_chunk(&mut self, digest: Digest, bytes: Vec<u8>) {
+        self.chunks.insert(digest, bytes);
+    }
+
+    pub(super) fn time(&mut self, height: Height) -> Option<Option<TimestampMs>> {
+        self.times.get(&height).copied()
+    }
+
+    pub(super) fn keep_time(&mut self, height: Height, time: Option<TimestampMs>) {
+        self.times.insert(height, time);
+    }
+
+    pub(super) fn forget(&mut self, keys: impl Iterator<Item = Key>) {
+        keys.for_each(|key| drop(self.entries.remove(&key)));
+    }
+
+    /// Entries were proven. A change that came between question and answer has found nothing to forget.
+    pub(super) fn read<'a>(
+        &mut self,
+        height: Height,
+        entries: impl Iterator<Item = (Key, &'a Option<Entry>)>,
+    ) {
+        if height >= self.floor.max(self.heard_of_others) {
+            for (key, entry) in entries.filter(|(key, _)| is_kept(*key)) {
+                self.entries.insert(key, (entry.clone(), height));
+            }
+        }
+        self.floor = self.floor.max(height);
+    }
+
+    /// Its event will say nothing new, unless [`Self::disown`] follows.
+    pub(super) fn sending(&mut self, id: TransactionId) {
+        self.own.insert(id, ());
+    }
+
+    /// What became of the own transactions is not known, and their events may have been passed over.
+    pub(super) fn disown(&mut self, steps: &[Step]) {
+        self.own.clear();
+        self.forget(steps.iter().map(Step::key));
+    }
+
+    /// An own transaction is proven to be in a block, and to have taken effect or not.
+    pub(super) fn committed(&mut self, height: Height, time: TimestampMs, steps: &[Step], has_effect: bool) {
+        self.floor = self.floor.max(height);
+        self.keep_time(height, Some(time));
+        let is_current = has_effect && self.heard_of_others < height;
+        for step in steps {
+            let entry = match step {
+                Step::Require(..) if has_effect => continue,
+                Step::Put(Key::Chunk(..), bytes) => {
+                    self.keep_chunk(digest(bytes), bytes.clone());
+                    continue;
+                }
+                Step::Put(_, value) => Some(Entry { value: value.clone(), written: height }),
+                _ => None,
+            };
+            self.entries.remove(&step.key());
+            if is_current && is_kept(step.key()) {
+                // Somebody else may follow in the same block.
+                self.entries.insert(step.key(), (entry, height.previous()));
+            }
+        }
+    }
+
+    /// An event says that a transaction has changed these.
+    pub(super) fn heard(&mut self, id: TransactionId, height: Height, keys: impl Iterator<Item = Key>) {
+        self.heard = height;
+        if self.own.remove(&id).is_none() {
+            self.heard_of_others = height;
+            self.forget(keys);
+        }
+    }
+
+    /// It is proven at `height` that the folder was last changed at `changed`. Unless `trusts_events` and they have told of
+    /// that, all from before is read again.
+    pub(super) fn marked(&mut self, height: Height, changed: Height, trusts_events: bool) {
+        if !trusts_events || self.heard < changed {
+            self.valid_from = self.valid_from.max(changed);
+            self.checked = self.checked.max(height);
+        }
+    }
+
+    /// Whether all that is valid holds at a height, whatever events say.
+    pub(super) fn holds_at(&self, height: Height) -> bool {
+        self.checked >= height
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_rpc_types::folder::InodeNumber;
+
+    const KEY: Key = Key::Inode(InodeNumber(2));
+    const OWN_ID: TransactionId = TransactionId([1; 32]);
+    const OTHER_ID: TransactionId = TransactionId([2; 32]);
+
+    fn read_at(cache: &mut Cache, height: u64) -> bool {
+        cache.read(Height(height), [(KEY, &None)].into_iter());
+        cache.entry(KEY).is_some()
+    }
+
+    fn commit_at(cache: &mut Cache, height: u64) -> bool {
+        cache.committed(Height(height), TimestampMs(1), &[Step::Put(KEY, vec![7])], true);
+        cache.entry(KEY).is_some()
+    }
+
+    #[test]
+    fn an_answer_that_an_event_has_overtaken_is_not_kept() {
+        let mut cache = Cache::default();
+        assert!(read_at(&mut cache, 4));
+        cache.heard(OTHER_ID, Height(6), [KEY].into_iter());
+        assert_eq!(cache.entry(KEY), None);
+        assert!(!read_at(&mut cache, 5) && !commit_at(&mut cache, 6));
+        assert!(read_at(&mut cache, 6));
+    }
+
+    #[test]
+    fn an_own_change_is_kept_through_its_event_unless_its_fate_was_unknown() {
+        let mut cache = Cache::default();
+        cache.sending(OWN_ID);
+        assert!(commit_at(&mut cache, 3));
+        cache.heard(OWN_ID, Height(3), [KEY].into_iter());
+        assert!(cache.entry(KEY).is_some());
+        cache.sending(OWN_ID);
+        cache.disown(&[]);
+        cache.heard(OWN_ID, Height(4), [KEY].into_iter());
+        assert_eq!(cache.entry(KEY), None);
+    }
+
+    #[test]
+    fn a_change_without_an_event_ends_all_that_is_older() {
+        let mut cache = Cache::default();
+        read_at(&mut cache, 4);
+        cache.heard(OTHER_ID, Height(5), std::iter::empty());
+        cache.marked(Height(9), Height(5), true);
+        assert!(cache.entry(KEY).is_some() && !cache.holds_at(Height(9)));
+        cache.marked(Height(9), Height(5), false);
+        assert!(cache.entry(KEY).is_none() && cache.holds_at(Height(9)));
+        read_at(&mut cache, 9);
+        cache.marked(Height(12), Height(10), true);
+        assert_eq!(cache.entry(KEY), None);
+    }
+
+    #[test]
+    fn it_keeps_so_many_entries_and_chunks() {
+        let mut cache = Cache::default();
+        for number in 0..=CACHED_ENTRIES_MAX as u64 {
+            cache.read(Height(1), [(Key::Inode(InodeNumber(number)), &None)].into_iter());
+            cache.keep_chunk(digest(&number.to_le_bytes()), Vec::new());
+        }
+        assert_eq!((cache.entries.len(), cache.chunks.len()), (CACHED_ENTRIES_MAX, CACHED_CHUNKS_MAX));
+    }
+}

@@ -1,0 +1,80 @@
+//! Making a folder: an account named after a key that is thrown away, once the writers' keys have taken its place.
+
+use super::nodes::{Node, Nodes};
+use super::sender::{Fate, unsendable};
+use crate::error::{FileError, Result};
+use crate::folder::Folder;
+use quorate_types::codec::List;
+use quorate_types::crypto::SecretKey;
+use quorate_types::proof::LightClient;
+use quorate_types::state::{AccountKey, Roles};
+use quorate_types::{AccountId, Instruction, OrganisationId, PublicKey, Transaction, TransactionBody};
+use std::collections::BTreeSet;
+use std::time::{Duration, Instant};
+
+/// Who may write to a new folder.
+#[derive(Clone, Debug)]
+pub struct Writers {
+    /// At most 16.
+    pub keys: BTreeSet<PublicKey>,
+    /// How many of them must sign each change.
+    pub threshold: u16,
+    /// Whose quota the folder counts against, and whose admins manage it.
+    pub organisation: Option<OrganisationId>,
+}
+
+impl Writers {
+    /// Makes their folder, registered by `founder`'s account; gives its address.
+    ///
+    /// # Errors
+    /// When the founder may make no such account, the writers are unsound, or no node answers in time.
+    pub fn found(
+        &self,
+        founder: &SecretKey,
+        nodes: Vec<Node>,
+        trusted: LightClient,
+        patience: Duration,
+    ) -> Result<AccountId> {
+        let (nodes, first_key) = (Nodes::new(nodes, trusted, patience)?, SecretKey::generate());
+        let account = AccountId::from(first_key.public());
+        let keys = List::new(self.keys.iter().map(|key| AccountKey { key: *key, weight: 1 }).collect());
+        let steps = Folder::first_change();
+        let mut second: Vec<_> = steps
+            .iter()
+            .map(|step| step.instruction(account))
+            .collect::<Result<_, _>>()
+            .map_err(unsendable)?;
+        second.push(Instruction::SetAccountKeys {
+            account,
+            keys: keys.map_err(unsendable)?,
+            threshold: self.threshold,
+        });
+        nodes.check_index()?;
+        let register =
+            Instruction::RegisterAccount { account, organisation: self.organisation, roles: Roles::MEMBER };
+        nodes.transact(founder, &[register], "the folder's account cannot be made")?;
+        nodes.transact(&first_key, &second, "the folder cannot be given to its writers")?;
+        Ok(account)
+    }
+}
+
+impl Nodes {
+    fn transact(&self, key: &SecretKey, instructions: &[Instruction], otherwise: &str) -> Result<()> {
+        let (account, deadline) = (AccountId::from(key.public()), Instant::now() + self.patience);
+        let failed = |why: &dyn std::fmt::Display| FileError::Node(format!("{otherwise}: {why}"));
+        while Instant::now() < deadline {
+            let nonce = self.once(|node| node.client.account(account)).map_err(|error| failed(&error))?.nonce;
+            let body = TransactionBody::new(self.chain(), account, nonce, instructions.to_vec());
+            let transaction =
+                body.and_then(|body| Transaction::sign(body, self.chain(), &[key])).map_err(unsendable)?;
+            match self.deliver(&[transaction], deadline)? {
+                Fate::Committed(found) => {
+                    return found.committed.receipt.error.map_or(Ok(()), |error| Err(failed(&error)));
+                }
+                Fate::Refused(error) => return Err(failed(&error)),
+                Fate::Overtaken => std::thread::sleep(super::nodes::PAUSE),
+            }
+        }
+        Err(FileError::Waiting)
+    }
+}

@@ -1,0 +1,98 @@
+//! Strict reads. A block is committed by the votes of a quorum, and any other quorum has an honest one of these voters. A
+//! validator answers `attest_settled` only once it has committed what it had voted for. So a state that is as high as the
+//! answers of a quorum has every block that anybody was told of before the question.
+
+use super::Chain;
+use super::nodes::{Nodes, PAUSE, named};
+use crate::error::{FileError, Result};
+use crate::lock;
+use quorate_rpc_client::VerifyingClient;
+use quorate_rpc_types::node::AttestSettled;
+use quorate_types::Digest;
+use quorate_types::proof::{LightClient, SignedAttestation};
+use std::collections::BTreeSet;
+use std::sync::{Arc, mpsc};
+use std::time::Instant;
+
+/// Questions that wait for one node; one that hangs is not asked more.
+const UNANSWERED: usize = 64;
+
+impl Nodes {
+    pub(super) fn check_quorum(&self) -> Result<()> {
+        let needed = quorum(&self.trusted());
+        if self.all.len() >= needed {
+            return Ok(());
+        }
+        Err(FileError::Node(format!(
+            "--strict asks a quorum: name at least {needed} validators, each by --rpc"
+        )))
+    }
+
+    /// Asks all at once; the answers as they come, each with its node's place.
+    fn attestations(&self, challenge: Digest) -> mpsc::Receiver<(usize, SignedAttestation)> {
+        let (answer, answers) = mpsc::channel();
+        for (place, node) in self.all.iter().enumerate() {
+            let (answer, client, attesting) =
+                (answer.clone(), node.client.clone(), Arc::clone(&node.attesting));
+            if Arc::strong_count(&attesting) <= UNANSWERED {
+                let ask = move || {
+                    let _ =
+                        client.ask(&AttestSettled { challenge }).map(|signed| answer.send((place, signed)));
+                    drop(attesting);
+                };
+                // Without a thread it is as if the node had not answered.
+                let _ = std::thread::Builder::new().name("attest".into()).spawn(ask);
+            }
+        }
+        answers
+    }
+}
+
+fn quorum(trusted: &LightClient) -> usize {
+    trusted.validators(trusted.epoch()).map_or(usize::MAX, |set| set.quorum().q())
+}
+
+impl Chain {
+    pub(super) fn reach_quorum(&self) -> Result<()> {
+        let deadline = Instant::now() + self.nodes.patience;
+        while !self.has_reached_quorum() {
+            if Instant::now() >= deadline {
+                let what =
+                    "no quorum of the validators says where it is, and reads are strict. Ask: quorate why";
+                return Err(FileError::Node(what.to_owned()));
+            }
+            std::thread::sleep(PAUSE);
+        }
+        Ok(())
+    }
+
+    fn has_reached_quorum(&self) -> bool {
+        let (challenge, trusted, mut reached) =
+            (Digest(rand::random()), self.nodes.trusted(), BTreeSet::new());
+        let Ok(set) = trusted.validators(trusted.epoch()) else { return false };
+        for (place, signed) in self.nodes.attestations(challenge) {
+            let (node, attested) = (&self.nodes.all[place], signed.attestation);
+            if attested.epoch > trusted.epoch() {
+                // For the next try.
+                let _ = self.nodes.verifying(node, VerifyingClient::learn_all);
+            }
+            if attested.epoch != trusted.epoch() || signed.verify(challenge, set, trusted.chain()).is_err() {
+                continue;
+            }
+            // Who names a height must prove it; else the others make the quorum.
+            let is_known = lock(&self.cache).holds_at(attested.height);
+            if is_known
+                || self
+                    .read_mark(node, false)
+                    .map_err(|error| named(node, error))
+                    .is_ok_and(|at| at >= attested.height)
+            {
+                reached.insert(signed.validator);
+            }
+            if reached.len() >= set.quorum().q() {
+                return true;
+            }
+        }
+        false
+    }
+}

@@ -1,0 +1,254 @@
+//! A folder's entries on a chain. Nothing that a node says is believed without its proof, but that it refuses.
+//!
+//! | file | what |
+//! | --- | --- |
+//! | `nodes.rs` | asking one node after the other until an answer is proven |
+//! | `cache.rs` | what was proven, until something says that it has changed |
+//! | `watch.rs` | hears of changes; looks once a second for those that it has not heard of |
+//! | `fresh.rs` | strict reads: where a quorum of the validators is now |
+//! | `sender.rs` | transactions, until it is known what became of them |
+//! | `found.rs` | making a folder |
+
+mod cache;
+mod found;
+mod fresh;
+mod nodes;
+mod sender;
+mod watch;
+
+pub use found::Writers;
+pub use nodes::Node;
+
+use crate::error::{FileError, Result};
+use crate::lock;
+use crate::store::{Change, Space, Store};
+use cache::Cache;
+use nodes::Nodes;
+use quorate_rpc_client::ClientError;
+use quorate_rpc_types::At;
+use quorate_rpc_types::block::HeaderAt;
+use quorate_rpc_types::folder::{Entry, Key, MARK, digest};
+use quorate_rpc_types::state::{Account, AccountView, ConsensusParams, DATA_KEYS_MAX, DataMany, Written};
+use quorate_types::codec::List;
+use quorate_types::crypto::SecretKey;
+use quorate_types::proof::{LightClient, ProofError};
+use quorate_types::state::AccountStatus;
+use quorate_types::{AccountId, Digest, Height, PublicKey, TimestampMs};
+use sender::Sender;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+/// Which folder, by whom, through which nodes.
+#[derive(Debug)]
+pub struct Settings {
+    /// The folder's account.
+    pub folder: AccountId,
+    /// One is asked; the next when that fails.
+    pub nodes: Vec<Node>,
+    /// The validators, by the genesis document.
+    pub trusted: LightClient,
+    /// What signs; without any the folder is only read.
+    pub keys: Vec<SecretKey>,
+    /// Whether opening sees all that was committed before. A quorum of the validators must be among the nodes.
+    pub strict: bool,
+    /// How long an operation waits for a node, or for a quorum.
+    pub patience: Duration,
+}
+
+/// The store on a chain.
+#[derive(Debug)]
+pub struct Chain {
+    folder: AccountId,
+    nodes: Nodes,
+    keys: Vec<SecretKey>,
+    strict: bool,
+    cache: Mutex<Cache>,
+    standing: Mutex<Standing>,
+    sender: Sender,
+}
+
+/// What the folder's account says.
+#[derive(Clone, Debug)]
+struct Standing {
+    /// Those of the own keys that count.
+    signers: Result<Vec<PublicKey>>,
+    space: Space,
+}
+
+impl Chain {
+    /// Proves that the account is a folder, and follows its changes from now on.
+    ///
+    /// # Errors
+    /// When it is none, or the nodes cannot give what the settings need.
+    pub fn open(settings: Settings) -> Result<Arc<Self>> {
+        let Settings { folder, nodes, trusted, keys, strict, patience } = settings;
+        let (nodes, cache, sender) =
+            (Nodes::new(nodes, trusted, patience)?, Mutex::default(), Sender::default());
+        let standing = Mutex::new(Standing { signers: Err(FileError::NotWriter), space: Space::default() });
+        let chain = Arc::new(Self { folder, nodes, keys, strict, cache, standing, sender });
+        let (height, mark) = chain.nodes.once(|node| chain.proven(node, &[Key::Mark]))?;
+        if !matches!(&mark[..], [Some(mark)] if mark.value == MARK) {
+            return Err(FileError::Node(format!("{folder} is no folder; quorate files init makes one")));
+        }
+        chain.look_at_account()?;
+        if !chain.keys.is_empty() {
+            chain.nodes.check_index()?;
+        }
+        if strict {
+            chain.nodes.check_quorum()?;
+        }
+        watch::start(&chain, height).map_err(|error| FileError::Node(error.to_string()))?;
+        Ok(chain)
+    }
+
+    fn call(&self, keys: impl Iterator<Item = Key>) -> Result<DataMany, ClientError> {
+        let keys = List::new(keys.map(Key::bytes).collect()).map_err(|error| ProofError::Other(error.0))?;
+        Ok(DataMany { min_height: Some(lock(&self.cache).floor()), ..DataMany::new(self.folder, keys) })
+    }
+
+    /// Some entries from one node, no older than anything that was seen before.
+    fn proven(&self, node: &Node, keys: &[Key]) -> Result<(Height, Vec<Option<Entry>>), ClientError> {
+        let call = self.call(keys.iter().copied())?;
+        let found = self.nodes.verifying(node, |client| client.state(call))?;
+        let entries = found.value.into_iter().flat_map(|view| view.entries);
+        let entry =
+            |one: Option<_>| one.map(|Written { value, written }| Entry { value: value.to_vec(), written });
+        let entries: Vec<_> = entries.map(entry).collect();
+        lock(&self.cache).read(found.height, keys.iter().copied().zip(&entries));
+        Ok((found.height, entries))
+    }
+
+    /// Chunks need no proof while they fit their digests.
+    fn fetch_chunks(
+        &self,
+        node: &Node,
+        wanted: &[(Key, Digest)],
+    ) -> Result<Vec<Option<Vec<u8>>>, ClientError> {
+        let fitting = |values: Vec<Option<Vec<u8>>>| -> Vec<_> {
+            let values = values.into_iter().chain(std::iter::repeat(None));
+            wanted
+                .iter()
+                .zip(values)
+                .map(|((_, one), bytes)| bytes.filter(|bytes| digest(bytes) == *one))
+                .collect()
+        };
+        let keys: Vec<_> = wanted.iter().map(|(key, _)| *key).collect();
+        let said = node.client.ask(&self.call(keys.iter().copied())?)?.value.entries;
+        let said = fitting(said.into_iter().map(|one| one.map(|one| one.value.to_vec())).collect());
+        if said.iter().all(Option::is_some) {
+            return Ok(said);
+        }
+        let proven =
+            fitting(self.proven(node, &keys)?.1.into_iter().map(|one| one.map(|one| one.value)).collect());
+        if proven.iter().zip(&said).any(|(proven, said)| proven.is_some() && said.is_none()) {
+            return Err(ProofError::Other("other chunks than it has sent".to_owned()).into());
+        }
+        Ok(proven)
+    }
+
+    /// Learns who may write, and how full the folder is.
+    fn look_at_account(&self) -> Result<()> {
+        let (account, parameters) = self.nodes.once(|node| {
+            let floor = Some(lock(&self.cache).floor());
+            self.nodes.verifying(node, |client| {
+                let account = client.state(Account { min_height: floor, ..Account::new(self.folder) })?;
+                Ok((account.value, client.state(ConsensusParams::new())?.value))
+            })
+        })?;
+        let used = account.as_ref().map_or(0, |account| account.quota.state_bytes);
+        let space =
+            Space { used, total: parameters.map_or(0, |parameters| parameters.account_state_bytes_max) };
+        let signers = account.map_or(Err(FileError::NotWriter), |account| signers(&account, &self.keys));
+        *lock(&self.standing) = Standing { signers, space };
+        Ok(())
+    }
+}
+
+/// Those of some keys that act for an account, if they are enough.
+fn signers(account: &AccountView, keys: &[SecretKey]) -> Result<Vec<PublicKey>> {
+    if account.status != AccountStatus::Active {
+        return Err(FileError::Frozen);
+    }
+    let mut known: Vec<_> = account.keys.iter().map(|one| (one.key, u32::from(one.weight))).collect();
+    if known.is_empty() {
+        known.push((PublicKey(account.address.0), u32::MAX));
+    }
+    known.retain(|(public, _)| keys.iter().any(|key| key.public() == *public));
+    let weight: u32 = known.iter().map(|(_, weight)| weight).sum();
+    let is_enough = weight >= account.threshold.max(1).into() && account.roles.transact();
+    if is_enough { Ok(known.into_iter().map(|(key, _)| key).collect()) } else { Err(FileError::NotWriter) }
+}
+
+impl Store for Chain {
+    fn entries(&self, keys: &[Key]) -> Result<Vec<Option<Entry>>> {
+        let known = keys.iter().map(|key| lock(&self.cache).entry(*key)).collect();
+        fill(known, keys, |some| Ok(self.nodes.ask(|node| self.proven(node, some))?.1))
+    }
+
+    fn chunks(&self, wanted: &[(Key, Digest)]) -> Result<Vec<Option<Vec<u8>>>> {
+        let known = wanted.iter().map(|(_, digest)| lock(&self.cache).chunk(digest).map(Some)).collect();
+        fill(known, wanted, |some| {
+            let chunks = self.nodes.ask(|node| self.fetch_chunks(node, some))?;
+            let found =
+                some.iter().zip(&chunks).filter_map(|((_, digest), bytes)| Some((*digest, bytes.clone()?)));
+            found.for_each(|(digest, bytes)| lock(&self.cache).keep_chunk(digest, bytes));
+            Ok(chunks)
+        })
+    }
+
+    fn time_of(&self, height: Height) -> Result<Option<TimestampMs>> {
+        if let Some(known) = lock(&self.cache).time(height) {
+            return Ok(known);
+        }
+        let time = self.nodes.ask(|node| {
+            match self
+                .nodes
+                .verifying(node, |client| client.block(HeaderAt { height: At::Height(height), prove: true }))
+            {
+                Err(ClientError::Proof(ProofError::BeforePin { .. })) => Ok(None),
+                Err(error) if error.reason() == Some("pruned") => Ok(None),
+                header => header.map(|header| Some(header.timestamp_ms)),
+            }
+        })?;
+        lock(&self.cache).keep_time(height, time);
+        Ok(time)
+    }
+
+    fn commit(&self, changes: &mut dyn Iterator<Item = Change>) -> Result<()> {
+        self.send_all(changes)
+    }
+
+    fn may_write(&self) -> Result<()> {
+        lock(&self.standing).signers.clone().map(drop)
+    }
+
+    fn space(&self) -> Space {
+        lock(&self.standing).space
+    }
+
+    fn forget(&self, keys: &[Key]) {
+        lock(&self.cache).forget(keys.iter().copied());
+    }
+
+    fn is_strict(&self) -> bool {
+        self.strict
+    }
+
+    fn catch_up(&self) -> Result<()> {
+        if self.strict { self.reach_quorum() } else { Ok(()) }
+    }
+}
+
+/// What is known, and the rest from `fetch`: as many at once as one call takes.
+fn fill<K: Copy, V>(
+    mut known: Vec<Option<Option<V>>>,
+    keys: &[K],
+    fetch: impl Fn(&[K]) -> Result<Vec<Option<V>>>,
+) -> Result<Vec<Option<V>>> {
+    let missing: Vec<_> = (0..keys.len()).filter(|place| known[*place].is_none()).collect();
+    for places in missing.chunks(DATA_KEYS_MAX) {
+        let found = fetch(&places.iter().map(|place| keys[*place]).collect::<Vec<_>>())?;
+        places.iter().zip(found).for_each(|(place, value)| known[*place] = Some(value));
+    }
+    Ok(known.into_iter().map(Option::flatten).collect())
+}

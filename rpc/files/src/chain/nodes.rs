@@ -1,0 +1,179 @@
+//! The nodes that a relay asks. It stays with one until that fails it.
+
+use crate::error::{FileError, Result};
+use crate::lock;
+use quorate_rpc_client::{Access, Client, ClientError, VerifyingClient};
+use quorate_types::proof::{LightClient, ProofError};
+use quorate_types::{ChainId, TransactionId};
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex};
+use std::time::{Duration, Instant};
+
+/// For a read: more than a node waits for a height. For a transaction: more than it waits for a block.
+const READ_TIMEOUT: Duration = Duration::from_secs(8);
+const COMMIT_TIMEOUT: Duration = Duration::from_secs(18);
+/// After all nodes have failed.
+pub(super) const PAUSE: Duration = Duration::from_millis(100);
+
+/// One node.
+#[derive(Debug)]
+pub struct Node {
+    pub(super) url: String,
+    pub(super) client: Client,
+    pub(super) for_commits: Client,
+    /// One for each thread that has asked at once.
+    verifiers: Mutex<Vec<VerifyingClient>>,
+    /// Shared with the threads that wait for its attestations.
+    pub(super) attesting: Arc<()>,
+}
+
+impl Node {
+    /// Nothing is sent yet.
+    ///
+    /// # Errors
+    /// As [`Client::with_access`].
+    pub fn new(url: &str, access: Access) -> Result<Self, ClientError> {
+        let client = Client::with_access(url, access)?;
+        let (client, for_commits) = (client.within(READ_TIMEOUT)?, client.within(COMMIT_TIMEOUT)?);
+        Ok(Self {
+            url: url.to_owned(),
+            client,
+            for_commits,
+            verifiers: Mutex::default(),
+            attesting: Arc::default(),
+        })
+    }
+}
+
+#[derive(Debug)]
+pub(super) struct Nodes {
+    pub(super) all: Vec<Node>,
+    current: AtomicUsize,
+    /// The most that any answer has taught.
+    trusted: Mutex<Arc<LightClient>>,
+    pub(super) patience: Duration,
+}
+
+impl Nodes {
+    pub(super) fn new(all: Vec<Node>, trusted: LightClient, patience: Duration) -> Result<Self> {
+        if all.is_empty() {
+            return Err(FileError::Node("no node is named".to_owned()));
+        }
+        Ok(Self { all, current: AtomicUsize::new(0), trusted: Mutex::new(Arc::new(trusted)), patience })
+    }
+
+    pub(super) fn trusted(&self) -> Arc<LightClient> {
+        Arc::clone(&lock(&self.trusted))
+    }
+
+    pub(super) fn chain(&self) -> ChainId {
+        self.trusted().chain()
+    }
+
+    pub(super) fn verifying<T>(
+        &self,
+        node: &Node,
+        call: impl FnOnce(&mut VerifyingClient) -> Result<T, ClientError>,
+    ) -> Result<T, ClientError> {
+        let trusted = self.trusted();
+        let idle = lock(&node.verifiers).pop().filter(|client| client.trusted().epoch() == trusted.epoch());
+        let mut client =
+            idle.unwrap_or_else(|| VerifyingClient::new(node.client.clone(), (*trusted).clone()));
+        let answer = call(&mut client);
+        let mut known = lock(&self.trusted);
+        if client.trusted().epoch() > known.epoch() && client.trusted().continues(&known) {
+            *known = Arc::new(client.trusted().clone());
+        }
+        lock(&node.verifiers).push(client);
+        answer
+    }
+
+    /// The first good answer, from each node at most once; else all errors.
+    pub(super) fn round<T>(
+        &self,
+        mut call: impl FnMut(&Node) -> Result<T, ClientError>,
+    ) -> Result<T, Failures> {
+        let (first, mut failures) = (self.current.load(Ordering::Relaxed), Vec::new());
+        for place in (first..).take(self.all.len()).map(|place| place % self.all.len()) {
+            let node = &self.all[place];
+            match call(node) {
+                Ok(answer) => {
+                    if place != first {
+                        self.current.store(place, Ordering::Relaxed);
+                        tracing::info!(node = node.url, "asking another node from now on");
+                    }
+                    return Ok(answer);
+                }
+                Err(error) => failures.push((node.url.clone(), named(node, error))),
+            }
+        }
+        Err(Failures(failures))
+    }
+
+    pub(super) fn once<T>(&self, call: impl FnMut(&Node) -> Result<T, ClientError>) -> Result<T> {
+        Ok(self.round(call)?)
+    }
+
+    /// Round after round, while some node may yet answer.
+    pub(super) fn ask<T>(&self, mut call: impl FnMut(&Node) -> Result<T, ClientError>) -> Result<T> {
+        let deadline = Instant::now() + self.patience;
+        loop {
+            match self.round(&mut call) {
+                Err(failures) if failures.may_pass() && Instant::now() < deadline => {
+                    std::thread::sleep(PAUSE)
+                }
+                done => return Ok(done?),
+            }
+        }
+    }
+
+    /// A commit is proven by the transaction's id.
+    pub(super) fn check_index(&self) -> Result<()> {
+        self.once(|node| match node.client.tx(TransactionId([0; 32])) {
+            Err(error) if error.reason() != Some("not_found") => Err(error),
+            _ => Ok(()),
+        })
+    }
+}
+
+/// Logs an answer that no honest node gives.
+pub(super) fn named(node: &Node, error: ClientError) -> ClientError {
+    if is_lie(&error) {
+        tracing::error!(node = node.url, %error, "this node has lied, or its answer was changed on the way");
+    }
+    error
+}
+
+fn is_lie(error: &ClientError) -> bool {
+    match error {
+        ClientError::Proof(error) => !matches!(error, ProofError::Outdated { .. }),
+        error => matches!(error, ClientError::NotANode { status: 200, .. }),
+    }
+}
+
+/// Each node's address, and why its answer was none.
+#[derive(Debug)]
+pub(super) struct Failures(Vec<(String, ClientError)>);
+
+impl Failures {
+    pub(super) fn may_pass(&self) -> bool {
+        self.0.iter().any(|(_, error)| {
+            error.is_transient()
+                || matches!(error, ClientError::Proof(ProofError::Outdated { .. }))
+                || matches!(error.reason(), Some("behind" | "stopping" | "timeout" | "not_provable"))
+        })
+    }
+}
+
+impl From<Failures> for FileError {
+    fn from(Failures(all): Failures) -> Self {
+        let said = all.iter().map(|(url, error)| match error {
+            ClientError::Unreachable { .. } | ClientError::NotANode { .. } => error.to_string(),
+            error if error.reason() == Some("unknown_method") => {
+                format!("{url} is too old for folders: upgrade it")
+            }
+            error => format!("{url}: {error}"),
+        });
+        Self::Node(said.collect::<Vec<_>>().join("; "))
+    }
+}

@@ -1,0 +1,135 @@
+//! The folder by WebDAV, for the file managers of Windows, macOS and Linux, and as pages for a browser.
+//!
+//! | file | what |
+//! | --- | --- |
+//! | `mod.rs` | who is served, and what an error says |
+//! | `filesystem.rs` | paths and properties, for `dav-server` |
+//! | `file.rs` | a download or an upload |
+//! | `page.rs`, `page.js`, `page.css` | a directory in a browser |
+//!
+//! Locks hold among the clients of one relay. Between relays, the second of two who change one version is refused.
+
+mod file;
+mod filesystem;
+mod page;
+
+use crate::error::FileError;
+use crate::relay::Relay;
+use axum::Router;
+use axum::body::Body;
+use axum::extract::{Request, State};
+use axum::http::uri::Authority;
+use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, header};
+use axum::response::{IntoResponse, Response};
+use base64::prelude::{BASE64_STANDARD, Engine};
+use dav_server::memls::MemLs;
+use dav_server::{DavConfig, DavHandler};
+use filesystem::Filesystem;
+use std::io;
+use std::net::{IpAddr, SocketAddr};
+use tokio::net::TcpListener;
+
+/// Bytes that are read for a download at once.
+const READ_BYTES: usize = 256 * 1024;
+
+#[derive(Clone)]
+struct Server {
+    relay: Relay,
+    handler: DavHandler,
+    /// Hashes compare in constant time.
+    password: Option<blake3::Hash>,
+}
+
+/// Listens; gives where, and what serves until `stop`. Whoever is served writes with the relay's keys.
+///
+/// # Errors
+/// When the address is taken, or others could reach it without a password.
+pub async fn bind(
+    relay: Relay,
+    address: SocketAddr,
+    password: Option<&str>,
+    stop: impl Future<Output = ()> + Send + 'static,
+) -> io::Result<(SocketAddr, impl Future<Output = io::Result<()>>)> {
+    if password.is_none() && !address.ip().is_loopback() {
+        return Err(io::Error::other("others can reach that address, so it needs --password-file"));
+    }
+    let handler =
+        DavHandler::builder().locksystem(MemLs::new()).read_buf_size(READ_BYTES).hide_symlinks(true);
+    let password = password.map(|text| blake3::hash(text.as_bytes()));
+    let routes = Router::new().fallback(answer).with_state(Server {
+        relay,
+        handler: handler.build_handler(),
+        password,
+    });
+    let listener = TcpListener::bind(address).await?;
+    let address = listener.local_addr()?;
+    let listener = axum::serve::ListenerExt::tap_io(listener, |stream| drop(stream.set_nodelay(true)));
+    Ok((address, axum::serve(listener, routes).with_graceful_shutdown(stop).into_future()))
+}
+
+impl Server {
+    fn refusal(&self, headers: &HeaderMap) -> Option<Response> {
+        let text = |name| headers.get(name).and_then(|value: &HeaderValue| value.to_str().ok());
+        let Some(password) = self.password else {
+            // A web page can have its own name lead here.
+            let host = text(header::HOST).and_then(|host| host.parse::<Authority>().ok());
+            let is_own =
+                |host: &str| host == "localhost" || host.trim_matches(['[', ']']).parse::<IpAddr>().is_ok();
+            let refused = (
+                StatusCode::FORBIDDEN,
+                "call this relay localhost or 127.0.0.1, or give it --password-file\n",
+            );
+            return (!host.is_some_and(|host| is_own(host.host()))).then(|| refused.into_response());
+        };
+        let given = text(header::AUTHORIZATION)
+            .and_then(|text| BASE64_STANDARD.decode(text.strip_prefix("Basic ")?).ok());
+        let given = given.and_then(|both| both.splitn(2, |byte| *byte == b':').nth(1).map(blake3::hash));
+        let asked = [(header::WWW_AUTHENTICATE, "Basic realm=\"Quorate\", charset=\"UTF-8\"")];
+        (given != Some(password)).then(|| {
+            (StatusCode::UNAUTHORIZED, asked, "any name, and the relay's password\n").into_response()
+        })
+    }
+}
+
+async fn answer(State(server): State<Server>, request: Request) -> Response {
+    if let Some(refusal) = server.refusal(request.headers()) {
+        return refusal;
+    }
+    let filesystem = Filesystem::new(server.relay);
+    let mut response = match filesystem.run(|relay| relay.folder().store().catch_up()).await {
+        Err(_) => StatusCode::INTERNAL_SERVER_ERROR.into_response(),
+        Ok(()) if request.method() == Method::GET && request.uri().path().ends_with('/') => {
+            page::answer(&filesystem, request.uri()).await
+        }
+        Ok(()) => {
+            let config = DavConfig::new().filesystem(Box::new(filesystem.clone()));
+            server.handler.handle_with(config, request).await.map(Body::new)
+        }
+    };
+    // The library knows few errors, and tells nobody why.
+    if let Some(error) = filesystem.failure().filter(|_| response.status().as_u16() >= 400) {
+        response = (status(&error), [(header::CONNECTION, "close")], format!("{error}\n")).into_response();
+    }
+    // What others have put into the folder must not run here, where it could write with this relay's keys.
+    let headers = response.headers_mut();
+    headers
+        .entry(header::CONTENT_SECURITY_POLICY)
+        .or_insert(HeaderValue::from_static("sandbox; default-src 'none'"));
+    headers.insert(header::X_CONTENT_TYPE_OPTIONS, HeaderValue::from_static("nosniff"));
+    headers.insert("cross-origin-resource-policy", HeaderValue::from_static("same-origin"));
+    headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("no-cache"));
+    response
+}
+
+const fn status(error: &FileError) -> StatusCode {
+    match error {
+        FileError::BadName => StatusCode::BAD_REQUEST,
+        FileError::TooLong => StatusCode::URI_TOO_LONG,
+        FileError::TooBig => StatusCode::PAYLOAD_TOO_LARGE,
+        FileError::NoRoom(_) | FileError::Quota => StatusCode::INSUFFICIENT_STORAGE,
+        FileError::NotWriter | FileError::Encrypted(_) | FileError::Frozen => StatusCode::FORBIDDEN,
+        FileError::Damaged(_) | FileError::Node(_) => StatusCode::BAD_GATEWAY,
+        FileError::Waiting | FileError::Unknown(_) => StatusCode::GATEWAY_TIMEOUT,
+        _ => StatusCode::CONFLICT,
+    }
+}

@@ -1,0 +1,228 @@
+//! Chunks that no file has. The chain cannot list keys, so a slot names them from before the first is written until the last
+//! is removed: whenever a relay dies, any other can give the space back.
+
+use super::Folder;
+use super::attempt::Attempt;
+use crate::error::{FileError, Result};
+use crate::now;
+use crate::store::Step;
+use borsh::{BorshDeserialize, BorshSerialize};
+use quorate_rpc_types::folder::{Contents, Entries, InodeNumber, Key, PIECES_IN_LIST, Piece, digest};
+use quorate_types::codec::{decode, encode};
+use quorate_types::{Digest, TimestampMs};
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+/// Chunks that go in the transaction that drops them, and in each later one.
+const DELETES_AT_ONCE: usize = 24;
+const DELETES_LATER: usize = 60;
+/// Slots that are looked at together.
+const SLOTS_AT_ONCE: u8 = 16;
+
+/// The value of [`Key::Loose`].
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(super) struct Loose {
+    pub(super) inode: InodeNumber,
+    /// By the writer's clock.
+    pub(super) since_ms: TimestampMs,
+    pub(super) what: What,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(super) enum What {
+    /// A version is on its way, and so many of its transactions are committed. Each of them requires the count before it.
+    Upload { generation: u64, chunks: u16, done: u32 },
+    /// It will not come: no more of its transactions can take effect.
+    Abandoned { generation: u64, chunks: u16 },
+    /// A version is over. What the present one does not have of it goes.
+    Replaced(Contents),
+}
+
+/// What a change leaves behind.
+#[derive(Debug, Default)]
+pub(super) struct Dropped {
+    /// The slot that names them, what it says, and the keys.
+    later: Option<(Key, Loose, Vec<Key>)>,
+    attempts: u32,
+}
+
+impl Dropped {
+    /// Before each attempt.
+    pub(super) fn begin(&mut self) {
+        (self.later, self.attempts) = (None, self.attempts + 1);
+    }
+
+    /// Whether there was an attempt before this one.
+    pub(super) const fn is_again(&self) -> bool {
+        self.attempts > 1
+    }
+
+    pub(super) fn all(
+        &mut self,
+        attempt: &mut Attempt<'_>,
+        inode: InodeNumber,
+        old: &Contents,
+    ) -> Result<()> {
+        let keys = attempt.keys_of(inode, old)?;
+        self.some(attempt, inode, old, keys, None)
+    }
+
+    /// Removes a few at once, and notes more in a slot: in `own`, which is freed otherwise.
+    pub(super) fn some(
+        &mut self,
+        attempt: &mut Attempt<'_>,
+        inode: InodeNumber,
+        old: &Contents,
+        keys: Vec<Key>,
+        own: Option<Key>,
+    ) -> Result<()> {
+        // A chunk that is missing would fail every attempt; the sweep looks before it removes.
+        if keys.is_empty() || (keys.len() <= DELETES_AT_ONCE && self.attempts <= 2) {
+            keys.into_iter().chain(own).for_each(|key| attempt.delete(key));
+            return Ok(());
+        }
+        let slot = own.map_or_else(|| attempt.free_slot(), Ok)?;
+        let loose = Loose { inode, since_ms: now(), what: What::Replaced(old.clone()) };
+        attempt.put(slot, &loose);
+        self.later = Some((slot, loose, keys));
+        Ok(())
+    }
+}
+
+impl Attempt<'_> {
+    pub(super) fn free_slot(&mut self) -> Result<Key> {
+        let first: u8 = rand::random();
+        let slots: Vec<_> = (0..=u8::MAX).map(|count| Key::Loose(first.wrapping_add(count))).collect();
+        for some in slots[..1].chunks(1).chain(slots[1..].chunks(SLOTS_AT_ONCE.into())) {
+            self.foresee(some)?;
+            for slot in some {
+                if self.get(*slot)?.is_none() {
+                    return Ok(*slot);
+                }
+            }
+        }
+        Err(FileError::NoRoom("256 uploads are unfinished; quorate files fsck --repair ends them"))
+    }
+
+    pub(super) fn loose(&mut self, slot: Key) -> Result<Option<Loose>> {
+        self.get(slot)?.map(|entry| decode(&entry.value).map_err(|_| FileError::Damaged(slot))).transpose()
+    }
+
+    /// The keys of a version, its lists last. What a missing list has named went before it, or is another slot's to remove.
+    pub(super) fn keys_of(&mut self, inode: InodeNumber, contents: &Contents) -> Result<Vec<Key>> {
+        let pieces = contents.pieces.iter().enumerate();
+        if !contents.has_lists() {
+            return Ok(pieces.map(|(place, chunk)| chunk.as_chunk(inode, place)).collect());
+        }
+        let mut keys = Vec::new();
+        for (place, list) in pieces.clone() {
+            let listed = match self.piece(list.as_list(inode, place), *list) {
+                Err(FileError::Damaged(_)) => None,
+                bytes => contents.listed(place, &bytes?),
+            };
+            let chunks = (place * PIECES_IN_LIST..).zip(listed.unwrap_or_default());
+            keys.extend(chunks.map(|(place, chunk)| chunk.as_chunk(inode, place)));
+        }
+        keys.extend(pieces.map(|(place, list)| list.as_list(inode, place)));
+        Ok(keys)
+    }
+
+    /// What may be there of a slot's chunks, and belongs to no file.
+    fn unused(&mut self, Loose { inode, what, .. }: Loose) -> Result<Vec<Key>> {
+        let mut keys = match what {
+            What::Upload { .. } => return Err(FileError::Stale),
+            What::Abandoned { generation, chunks } => {
+                let (piece, chunks) = (Piece { generation, digest: Digest::default() }, usize::from(chunks));
+                let lists = (0..chunks.div_ceil(PIECES_IN_LIST)).map(|place| piece.as_list(inode, place));
+                (0..chunks).map(|place| piece.as_chunk(inode, place)).chain(lists).collect()
+            }
+            What::Replaced(old) => self.keys_of(inode, &old)?,
+        };
+        if let Some((present, _)) = self.inode(inode)? {
+            let chunks = self.chunks(inode, &present.contents)?.into_iter().enumerate();
+            let lists =
+                present.contents.pieces.iter().enumerate().map(|(place, list)| list.as_list(inode, place));
+            let used: BTreeSet<_> =
+                chunks.map(|(place, chunk)| chunk.as_chunk(inode, place)).chain(lists).collect();
+            keys.retain(|key| !used.contains(key));
+        }
+        Ok(keys)
+    }
+}
+
+impl Folder {
+    /// Removes what a committed change has left behind. The change stands whatever comes of this.
+    pub(super) fn finish(&self, dropped: Dropped) {
+        let Some((slot, loose, keys)) = dropped.later else { return };
+        let deleted = match self.delete_all(slot, &loose, &keys, None) {
+            Err(FileError::Stale) => self.sweep_slot(slot, |_| false),
+            deleted => deleted,
+        };
+        if let Err(error) = deleted {
+            tracing::warn!(%error, "old chunks stay until the next sweep");
+        }
+    }
+
+    /// Removes keys, and with the last of them their slot.
+    fn delete_all(&self, slot: Key, loose: &Loose, keys: &[Key], condition: Option<&Step>) -> Result<()> {
+        let conditions =
+            [Step::Require(slot, Some(digest(&encode(loose))))].into_iter().chain(condition.cloned());
+        for some in [keys, &[slot]].concat().chunks(DELETES_LATER) {
+            let change = conditions.clone().chain(some.iter().copied().map(Step::Delete)).collect();
+            self.store.commit(&mut std::iter::once(change))?;
+        }
+        Ok(())
+    }
+
+    /// Frees a slot. An upload in it is ended first if `ends` says so, and else left alone.
+    pub(super) fn sweep_slot(&self, slot: Key, ends: impl Fn(&Loose) -> bool) -> Result<()> {
+        self.attempting(|attempt| {
+            let Some(mut loose) = attempt.loose(slot)? else { return Ok(()) };
+            if let What::Upload { generation, chunks, .. } = loose.what {
+                if !ends(&loose) {
+                    return Ok(());
+                }
+                loose.what = What::Abandoned { generation, chunks };
+                attempt.put(slot, &loose);
+                self.store.commit(&mut attempt.change().into_iter())?;
+            }
+            let inode = Key::Inode(loose.inode);
+            let present = Step::Require(inode, attempt.get(inode)?.map(|entry| digest(&entry.value)));
+            let mut there = Vec::new();
+            for some in attempt.unused(loose.clone())?.chunks(DELETES_LATER) {
+                let found = some.iter().zip(self.store.entries(some)?);
+                there.extend(found.filter_map(|(key, entry)| entry.map(|_| *key)));
+            }
+            self.delete_all(slot, &loose, &there, Some(&present))
+        })
+    }
+
+    /// The slots that are taken, each since when.
+    pub(super) fn taken_slots(&self) -> Result<Vec<(Key, TimestampMs)>> {
+        let slots: Vec<_> = (0..=u8::MAX).map(Key::Loose).collect();
+        let since = |bytes: &[u8]| decode::<Loose>(bytes).map_or(TimestampMs(0), |loose| loose.since_ms);
+        let found = slots.iter().zip(self.store.entries(&slots)?);
+        Ok(found.filter_map(|(slot, entry)| Some((*slot, since(&entry?.value)))).collect())
+    }
+
+    /// Gives back the space of all that was begun at least so long ago and not finished; says how many these were. A relay
+    /// that is still at it begins again.
+    ///
+    /// # Errors
+    /// When this relay may not write, or no node answers.
+    pub fn sweep(&self, age: Duration) -> Result<usize> {
+        self.store.may_write()?;
+        let is_old = |since: TimestampMs| u128::from(now().0.abs_diff(since.0)) >= age.as_millis();
+        let old: Vec<_> = self.taken_slots()?.into_iter().filter(|(_, since)| is_old(*since)).collect();
+        for (slot, _) in &old {
+            match self.sweep_slot(*slot, |loose| is_old(loose.since_ms)) {
+                Err(FileError::Damaged(key)) if key == *slot => self.changing(|attempt| {
+                    attempt.get(key)?.inspect(|_| attempt.delete(key));
+                    Ok(())
+                })?,
+                swept => swept?,
+            }
+        }
+        Ok(old.len())
+    }
+}

@@ -1,0 +1,106 @@
+//! A store that replicates and proves nothing: what the same relay costs without a chain.
+
+use crate::error::{FileError, Result};
+use crate::store::{Change, Space, Step, Store};
+use crate::{lock, now};
+use quorate_rpc_types::folder::{Entry, Key, digest};
+use quorate_types::codec::encode;
+use quorate_types::{Digest, Height, TimestampMs};
+use std::collections::BTreeMap;
+use std::fs::File;
+use std::io::Write;
+use std::sync::Mutex;
+
+/// Entries in memory. Each change is appended to a file and synced, as a file server must do; nothing reads that file again.
+#[derive(Debug, Default)]
+pub struct Plain(Mutex<State>);
+
+#[derive(Debug, Default)]
+struct State {
+    entries: BTreeMap<Key, Entry>,
+    /// Of each change.
+    times: Vec<TimestampMs>,
+    log: Option<File>,
+}
+
+impl Plain {
+    /// An empty one that syncs each change into this file.
+    #[must_use]
+    pub fn syncing(log: File) -> Self {
+        Self(Mutex::new(State { log: Some(log), ..State::default() }))
+    }
+
+    /// All keys that have an entry.
+    #[must_use]
+    pub fn keys(&self) -> Vec<Key> {
+        lock(&self.0).entries.keys().copied().collect()
+    }
+}
+
+impl State {
+    fn holds(&self, step: &Step) -> bool {
+        let found = self.entries.get(&step.key());
+        match step {
+            Step::Require(_, wanted) => found.map(|entry| digest(&entry.value)) == *wanted,
+            Step::Put(..) => true,
+            Step::Delete(_) => found.is_some(),
+        }
+    }
+
+    fn apply(&mut self, change: Change, logged: &mut Vec<u8>) {
+        self.times.push(now());
+        let written = Height(self.times.len() as u64);
+        for step in change {
+            logged.extend(encode(&step.key()));
+            match step {
+                Step::Require(..) => {}
+                Step::Put(key, value) => {
+                    logged.extend(&value);
+                    self.entries.insert(key, Entry { value, written });
+                }
+                Step::Delete(key) => drop(self.entries.remove(&key)),
+            }
+        }
+    }
+}
+
+impl Store for Plain {
+    fn entries(&self, keys: &[Key]) -> Result<Vec<Option<Entry>>> {
+        let state = lock(&self.0);
+        Ok(keys.iter().map(|key| state.entries.get(key).cloned()).collect())
+    }
+
+    fn chunks(&self, wanted: &[(Key, Digest)]) -> Result<Vec<Option<Vec<u8>>>> {
+        let state = lock(&self.0);
+        let chunk = |(key, wanted): &(Key, Digest)| {
+            state.entries.get(key).map(|entry| entry.value.clone()).filter(|bytes| digest(bytes) == *wanted)
+        };
+        Ok(wanted.iter().map(chunk).collect())
+    }
+
+    fn time_of(&self, height: Height) -> Result<Option<TimestampMs>> {
+        Ok(lock(&self.0).times.get(height.previous().0 as usize).copied())
+    }
+
+    fn commit(&self, changes: &mut dyn Iterator<Item = Change>) -> Result<()> {
+        let (mut state, mut logged) = (lock(&self.0), Vec::new());
+        for change in changes {
+            if !change.iter().all(|step| state.holds(step)) {
+                return Err(FileError::Stale);
+            }
+            state.apply(change, &mut logged);
+        }
+        let synced =
+            state.log.as_mut().map_or(Ok(()), |log| log.write_all(&logged).and_then(|()| log.sync_data()));
+        synced.map_err(|error| FileError::Node(error.to_string()))
+    }
+
+    fn may_write(&self) -> Result<()> {
+        Ok(())
+    }
+
+    fn space(&self) -> Space {
+        let used = lock(&self.0).entries.values().map(|entry| entry.value.len() as u64).sum();
+        Space { used, total: u64::from(u32::MAX) }
+    }
+}

@@ -1,0 +1,169 @@
+//! Evidence: that a path names these bytes, and who signed for them.
+
+use super::{BUCKET_DEPTH_MAX, Damage, Entries, InState, Inode, InodeNumber, Key, Kind, Name};
+use crate::block::TransactionAnswer;
+use crate::search::TxSearch;
+use crate::state::{After, state_call};
+use quorate_types::proof::{Content, ENTRIES_MAX, Proof, ProofError};
+use quorate_types::receipt::ReceiptStatus;
+use quorate_types::state::{StateError, StateReader};
+use quorate_types::{AccountId, ChainId, Digest, Height, Instruction, Step, Transaction, TransactionId};
+use serde::{Deserialize, Serialize};
+
+/// Most names of a path that is proven.
+pub const PATH_DEPTH_MAX: usize = 40;
+
+// The longest way fits into one proof: a long value is two entries.
+const _: () = assert!(PATH_DEPTH_MAX * (BUCKET_DEPTH_MAX as usize + 2) + 4 <= ENTRIES_MAX);
+
+/// Names from the root of a folder down. Text: with slashes between them.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(try_from = "String", into = "String")]
+pub struct FolderPath(#[cfg_attr(feature = "schema", schemars(with = "String"))] Vec<Name>);
+
+impl FolderPath {
+    /// Its names; none of the root.
+    #[must_use]
+    pub fn names(&self) -> &[Name] {
+        &self.0
+    }
+}
+
+impl TryFrom<String> for FolderPath {
+    type Error = &'static str;
+
+    fn try_from(text: String) -> Result<Self, Self::Error> {
+        let mut names = Vec::new();
+        for name in text.split('/').filter(|name| !name.is_empty()) {
+            names.push(
+                Name::new(name)
+                    .ok_or("a path has no . or .., no control character, no name above 255 bytes")?,
+            );
+        }
+        if names.len() > PATH_DEPTH_MAX { Err("a path has at most 40 names") } else { Ok(Self(names)) }
+    }
+}
+
+impl From<FolderPath> for String {
+    fn from(path: FolderPath) -> Self {
+        path.to_string()
+    }
+}
+
+impl std::fmt::Display for FolderPath {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        if self.0.is_empty() {
+            return f.write_str("/");
+        }
+        self.0.iter().try_for_each(|name| write!(f, "/{}", name.as_str()))
+    }
+}
+
+state_call! {
+    /// What a path names in a shared folder; its proof has all directories on the way.
+    FileAt = "file" -> FileView {
+        /// The folder's account.
+        folder: AccountId,
+        /// Names with slashes between them.
+        #[serde(default)]
+        path: FolderPath,
+    }
+    named |this| format!("{} in a folder {}", this.path, this.folder);
+    read file
+}
+
+/// Of `file`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct FileView {
+    /// What it is.
+    pub kind: Kind,
+    /// Bytes that are stored.
+    pub size: u64,
+    /// Their BLAKE3, as `b3sum` prints it.
+    pub digest: Digest,
+    /// Whether they are encrypted.
+    pub encrypted: bool,
+    /// The height at which they were written.
+    pub written: Height,
+    /// The key of its inode's data entry, hex.
+    pub key: String,
+}
+
+fn file<S: StateReader>(call: &FileAt, state: &S, _: After) -> Result<Option<FileView>, StateError> {
+    let found = InState::read(state, call.folder, |entries| -> Result<_, Damage> {
+        let number = if entries.is_folder()? { entries.walk(call.path.names())? } else { None };
+        let Some(number) = number else { return Ok(None) };
+        Ok(entries.inode(number)?.map(|(inode, written)| FileView::new(number, &inode, written)))
+    })?;
+    // No reader gets a file out of a damaged directory.
+    Ok(found.unwrap_or_default())
+}
+
+impl FileView {
+    fn new(number: InodeNumber, inode: &Inode, written: Height) -> Self {
+        let (kind, contents, key) = (inode.kind, &inode.contents, hex::encode(&*Key::Inode(number).bytes()));
+        Self {
+            kind,
+            size: contents.size,
+            digest: contents.digest,
+            encrypted: contents.plain_size.is_some(),
+            written,
+            key,
+        }
+    }
+
+    /// Finds, among others, the transaction that wrote it; needs no index.
+    #[must_use]
+    pub fn search(&self) -> TxSearch {
+        let query = format!("data = {} AND height = {}", self.key, self.written);
+        TxSearch { query, page: 1, per_page: crate::state::PER_PAGE_MAX, before: None }
+    }
+
+    /// Which of those that were found it is.
+    #[must_use]
+    pub fn written_by(&self, folder: AccountId, found: &[TransactionAnswer]) -> Option<TransactionId> {
+        found
+            .iter()
+            .find(|one| self.is_written_by(folder, &one.transaction.instructions))
+            .map(|one| one.committed.id)
+    }
+
+    /// Whether these steps write these very contents into this inode. Who only changes its mode does not.
+    fn is_written_by(&self, folder: AccountId, steps: &[Step]) -> bool {
+        steps.iter().any(|step| match &step.instruction {
+            Instruction::PutData { namespace, key, value } if *namespace == folder => {
+                let is_it = |Inode { contents, contents_height, .. }| {
+                    contents_height.is_none() && (contents.size, contents.digest) == (self.size, self.digest)
+                };
+                hex::encode(&**key) == self.key && Inode::from_bytes(value).is_some_and(is_it)
+            }
+            _ => false,
+        })
+    }
+
+    /// The transaction that wrote it, by a proof that has been verified. Its signatures are verified here: not even all
+    /// validators together can say that somebody has signed.
+    ///
+    /// # Errors
+    /// When the proof is of another one.
+    pub fn writer<'a>(
+        &self,
+        chain: ChainId,
+        folder: AccountId,
+        proof: &'a Proof,
+    ) -> Result<&'a Transaction, ProofError> {
+        match &proof.content {
+            Content::Transaction(one)
+                if proof.block.header.height == self.written
+                    && one.receipt.0.status == ReceiptStatus::Success
+                    && self.is_written_by(folder, &one.transaction.0.body().instructions)
+                    && one.transaction.0.verify_signatures(chain) =>
+            {
+                Ok(&one.transaction.0)
+            }
+            _ => Err(ProofError::Other("another transaction than the one that wrote the file".to_owned())),
+        }
+    }
+}
