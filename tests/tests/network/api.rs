@@ -29,9 +29,9 @@ const fn case(good: Value, bad: Value, reason: &'static str) -> Case {
     Case { good, bad, reason }
 }
 
-/// Sends what the chain is asked for afterwards: an asset, a data entry, a document.
+/// Sends what the chain is asked for afterwards: an asset, a data entry, a document, a folder.
 fn fill(node: &Client, wallet: &mut Wallet) -> Transaction {
-    let instructions = vec![
+    let mut instructions = vec![
         Instruction::CreateAsset {
             symbol: Text::new("EUR").unwrap(),
             decimals: 2,
@@ -46,6 +46,8 @@ fn fill(node: &Client, wallet: &mut Wallet) -> Transaction {
         },
         Instruction::AnchorDocument { digest: Digest([5; 32]), size: 1, metadata: Bytes::default() },
     ];
+    let folder = quorate_files::Folder::first_change();
+    instructions.extend(folder.iter().map(|step| step.instruction(wallet.address()).unwrap()));
     let body = TransactionBody::new(wallet.chain, wallet.address(), wallet.nonce, instructions).unwrap();
     let transaction = wallet.sign(body);
     wallet.nonce = wallet.nonce.next();
@@ -136,7 +138,18 @@ fn cases(
         ),
     ]);
     all.extend(of_members(node));
+    all.extend(of_folders(address));
     all
+}
+
+/// Of the methods that a folder's relay calls.
+fn of_folders(address: AccountId) -> [(&'static str, Case); 3] {
+    let keys = |keys: &[&str]| json!({ "namespace": address, "keys": keys });
+    [
+        ("data_many", case(keys(&["6b", "6c"]), keys(&[]), "bad_parameters")),
+        ("file", case(json!({ "folder": address }), json!({ "folder": address, "path": "a" }), "not_found")),
+        ("attest_settled", case(json!({ "challenge": Digest([3; 32]) }), json!({}), "bad_parameters")),
+    ]
 }
 
 /// Of the methods about members and their seats.

@@ -2,9 +2,12 @@
 
 use crate::browser::{Browser, DARK, Look, PHONE, WIDE};
 use crate::devnet::Devnet;
+use crate::files::{Shared, name};
 use crate::light::Theft;
-use crate::program::{succeed, wait_for, wait_until};
+use crate::program::{assert_says, succeed, wait_for, wait_until};
 use crate::wallet::Wallet;
+use quorate_files::dav;
+use quorate_rpc_client::types::folder::InodeNumber;
 use quorate_rpc_client::types::submit::BroadcastTxCommit;
 use quorate_types::codec::{Bytes, Text};
 use quorate_types::instruction::Instruction;
@@ -126,6 +129,50 @@ fn every_page_is_sound_on_every_screen() {
             scene.check(name, look);
         }
     }
+}
+
+#[test]
+#[ignore = "needs Chromium and axe-core: tests/run browser"]
+fn a_browser_uploads_to_a_folder_downloads_from_it_and_verifies_the_evidence() {
+    const NAME: &str = "deed #1 & <i>ü.txt";
+    let scene = Scene::new();
+    let (browser, shared) = (&scene.browser, Shared::on(&scene.devnet, "1"));
+    let (relay, runtime) = (shared.relay(&[1]), tokio::runtime::Runtime::new().unwrap());
+    relay.make_directory(InodeNumber::ROOT, &name("minutes"), 0o755).unwrap();
+    let bind = dav::bind(relay, ([127, 0, 0, 1], 0).into(), None, std::future::pending());
+    let (address, serve) = runtime.block_on(bind).unwrap();
+    runtime.spawn(serve);
+    let (own, bytes) = (scene.devnet.beside(NAME), "signed and sealed\n".repeat(5_000));
+    std::fs::write(&own, &bytes).unwrap();
+    browser.open(&format!("http://{address}/"));
+    browser.fill("#files", own.to_str().unwrap());
+    browser.wait_for_text("tbody", NAME);
+    let downloaded = browser.download("a[download]", &NAME.replace(['<', '>'], "_"));
+    assert!(std::fs::read_to_string(downloaded).unwrap() == bytes);
+
+    let folder = format!("{}/explorer/folders/{}", scene.root, shared.folder);
+    browser.open(&folder);
+    browser.click("tbody a");
+    browser.wait_for_text("h1", NAME);
+    let file = browser.url();
+    for look in [DARK, PHONE, WIDE] {
+        browser.look(look);
+        for (name, url) in [("relay", &format!("http://{address}/")), ("folder", &folder), ("file", &file)] {
+            browser.open(url);
+            browser.keep_screenshot(&format!("{name}-{}", look.name));
+            scene.check(name, look);
+        }
+    }
+    browser.click("main a[href^='/explorer/verify']");
+    browser.wait_for_text("#verdict", "Not checked yet");
+    browser.click("#verify button");
+    browser.wait_for_text("#verdict", "Proven");
+    let proven = browser.text("#value").unwrap();
+    assert_says(
+        &proven,
+        &[&scene.wallets[1].address().to_string(), &blake3::hash(bytes.as_bytes()).to_hex()],
+    );
+    browser.keep_screenshot("evidence");
 }
 
 #[test]

@@ -11,7 +11,7 @@
 //! | `browser.rs` | headless Chromium, for `explorer.rs` |
 //! | `light.rs` | proofs of before and after a change of seats, true and forged, and the commands that check them |
 //! | `load.rs` | clients that send until the nodes are killed, and what must be there afterwards |
-//! | `agreement.rs` `api.rs` `events.rs` `again.rs` `bases.rs` `bench.rs` `outages.rs` `crashes.rs` `decisions.rs` `disks.rs` `explorer.rs` `power.rs` `rejections.rs` `refusals.rs` `recovery.rs` `observer.rs` `guard.rs` `instructions.rs` `keep.rs` `monitoring.rs` `payments.rs` `seats.rs` `signer.rs` `succession.rs` `last_blocks.rs` `tools.rs` `way.rs` | the tests |
+//! | `agreement.rs` `api.rs` `events.rs` `again.rs` `bases.rs` `bench.rs` `outages.rs` `crashes.rs` `decisions.rs` `disks.rs` `explorer.rs` `files.rs` `power.rs` `rejections.rs` `refusals.rs` `recovery.rs` `observer.rs` `guard.rs` `instructions.rs` `keep.rs` `monitoring.rs` `payments.rs` `seats.rs` `signer.rs` `succession.rs` `last_blocks.rs` `tools.rs` `way.rs` | the tests |
 //!
 //! The devnets take turns, so that each has the machine for itself. `QUORATE_PROGRAM` names another binary to be
 //! tested than the one beside these tests.
@@ -31,6 +31,7 @@ mod devnet;
 mod disks;
 mod events;
 mod explorer;
+mod files;
 mod guard;
 mod instructions;
 mod keep;

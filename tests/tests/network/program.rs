@@ -13,7 +13,8 @@ pub(crate) const DEADLINE: Duration = Duration::from_secs(60);
 /// How often it is looked at.
 const LOOK_EVERY: Duration = Duration::from_millis(20);
 /// The crates whose code is in the binary.
-const CRATES: [&str; 8] = ["chain", "consensus", "p2p", "rpc", "rpc/client", "rpc/types", "genesis", "node"];
+const CRATES: [&str; 9] =
+    ["chain", "consensus", "p2p", "rpc", "rpc/client", "rpc/files", "rpc/types", "genesis", "node"];
 
 /// Waits until `look` gives something.
 pub(crate) fn wait_for<T>(what: &str, mut look: impl FnMut() -> Option<T>) -> T {
