@@ -87,7 +87,7 @@ def speed(network):
 
 parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
 parser.add_argument("--runs", type=int, default=11)
-parser.add_argument("--rate", type=int, default=500, help="transfers a second of the other clients")
+parser.add_argument("--rate", type=int, default=200, help="transfers a second of the other clients")
 parser.add_argument("program")
 parser.add_argument("story", choices=["against", "postmark", "speed"])
 parser.add_argument("command", nargs="*")

@@ -17,6 +17,7 @@
 //! | `chain/` | [`Chain`]: the store on a chain |
 //! | `plain.rs` | [`Plain`]: the store on one disk, to measure the other against |
 //! | `age.rs` | [`Age`]: encrypted contents |
+//! | `threads.rs` | threads for what waits |
 //! | `error.rs` | how all of it fails, and how file systems name that |
 //!
 //! The layout of the entries is in [`quorate_rpc_types::folder`]. All but `dav` and `nfs` blocks.
@@ -33,6 +34,7 @@ mod relay;
 mod store;
 #[cfg(test)]
 mod tests;
+mod threads;
 
 pub use age::Age;
 pub use chain::{Chain, Node, Settings, Writers};

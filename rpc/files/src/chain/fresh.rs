@@ -6,6 +6,7 @@ use super::Chain;
 use super::nodes::{Nodes, PAUSE, named};
 use crate::error::{FileError, Result};
 use crate::lock;
+use crate::threads::apart;
 use quorate_rpc_client::VerifyingClient;
 use quorate_rpc_types::node::AttestSettled;
 use quorate_types::Digest;
@@ -35,13 +36,11 @@ impl Nodes {
             let (answer, client, attesting) =
                 (answer.clone(), node.client.clone(), Arc::clone(&node.attesting));
             if Arc::strong_count(&attesting) <= UNANSWERED {
-                let ask = move || {
+                apart(move || {
                     let _ =
                         client.ask(&AttestSettled { challenge }).map(|signed| answer.send((place, signed)));
                     drop(attesting);
-                };
-                // Without a thread it is as if the node had not answered.
-                let _ = std::thread::Builder::new().name("attest".into()).spawn(ask);
+                });
             }
         }
         answers

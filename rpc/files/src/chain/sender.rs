@@ -6,6 +6,7 @@ use super::{Chain, Node};
 use crate::error::{FileError, Result};
 use crate::lock;
 use crate::store::{Change, Step};
+use crate::threads::apart;
 use quorate_rpc_client::ClientError;
 use quorate_rpc_types::block::{TransactionAnswer, Tx};
 use quorate_types::codec::{DecodeError, List, encode};
@@ -17,14 +18,20 @@ use quorate_types::{AccountId, Height, Nonce, Transaction, TransactionBody};
 use std::sync::{Mutex, mpsc};
 use std::time::{Duration, Instant};
 
-/// Transactions that are sent before their block is waited for. Their 460 KB are what other clients may find before them.
-const WINDOW: usize = 16;
+/// Transactions of 29 KB that are sent before their block is waited for: other clients may find them before their own. So
+/// there are few for a while after any other client was seen.
+const WINDOW_ALONE: usize = 24;
+const WINDOW_SHARED: usize = 3;
+const GIVE_WAY_FOR: Duration = Duration::from_secs(1);
 /// After so long the log says that a write waits.
 const TELL_AFTER: Duration = Duration::from_secs(2);
 
-/// Whose transactions these are, and its next nonce, as far as that is known. Who holds it may send.
 #[derive(Debug, Default)]
-pub(super) struct Sender(Mutex<Option<(AccountId, Nonce)>>);
+pub(super) struct Sender {
+    /// Whose transactions these are, and its next nonce, as far as that is known. Who holds it may send.
+    next: Mutex<Option<(AccountId, Nonce)>>,
+    others_seen: Mutex<Option<Instant>>,
+}
 
 /// What became of a transaction.
 pub(super) enum Fate {
@@ -43,15 +50,28 @@ pub(super) fn unsendable(error: DecodeError) -> FileError {
 impl Chain {
     pub(super) fn send_all(&self, changes: &mut dyn Iterator<Item = Change>) -> Result<()> {
         loop {
-            let window: Vec<_> = changes.take(WINDOW).collect();
+            let is_shared = lock(&self.sender.others_seen).is_some_and(|at| at.elapsed() < GIVE_WAY_FOR);
+            let window: Vec<_> = changes.take(if is_shared { WINDOW_SHARED } else { WINDOW_ALONE }).collect();
             let Some(last) = window.last() else { return Ok(()) };
+            let before = lock(&self.cache).floor();
             self.send(&window, last)?;
+            if window.len() >= WINDOW_SHARED {
+                self.look_for_others(before, window.len());
+            }
+        }
+    }
+
+    /// Notes whether the blocks above a height have more than the own transactions, by a node's word.
+    fn look_for_others(&self, above: Height, own: usize) {
+        let blocks = self.nodes.once(|node| node.client.outcomes(above.next(), Duration::ZERO));
+        if blocks.iter().flatten().map(|block| block.transactions.len()).sum::<usize>() > own {
+            *lock(&self.sender.others_seen) = Some(Instant::now());
         }
     }
 
     fn send(&self, window: &[Change], last: &Change) -> Result<()> {
         let deadline = Instant::now() + self.nodes.patience;
-        let mut next = lock(&self.sender.0);
+        let mut next = lock(&self.sender.next);
         while Instant::now() < deadline {
             let signers = lock(&self.standing).signers.clone()?;
             let keys: Vec<_> = self.keys.iter().filter(|key| signers.contains(&key.public())).collect();
@@ -230,12 +250,10 @@ impl Nodes {
 /// Says that it waits, unless what is given is dropped before.
 fn tell_later(transaction: &Transaction) -> mpsc::Sender<()> {
     let ((done, waits), id) = (mpsc::channel::<()>(), transaction.id());
-    let tell = move || {
+    apart(move || {
         if waits.recv_timeout(TELL_AFTER) == Err(mpsc::RecvTimeoutError::Timeout) {
             tracing::warn!(transaction = %id, "a write waits for its commit; reads go on. Ask: quorate why");
         }
-    };
-    // Without a thread it waits in silence.
-    let _ = std::thread::Builder::new().name("waiting".into()).spawn(tell);
+    });
     done
 }

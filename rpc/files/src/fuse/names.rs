@@ -4,7 +4,7 @@
 use crate::error::{FileError, Result};
 use crate::lock;
 use crate::relay::Relay;
-use quorate_rpc_types::folder::{InodeNumber, Name};
+use quorate_rpc_types::folder::{InodeNumber, Key, Name};
 use std::collections::HashMap;
 use std::sync::Mutex;
 
@@ -43,13 +43,14 @@ impl Names {
     }
 
     /// `Stale` unless each name on the way to an inode still names the same. At that the kernel looks the path up anew.
-    pub(super) fn check(&self, relay: &Relay, mut number: InodeNumber) -> Result<()> {
+    pub(super) fn check(&self, relay: &Relay, opened: InodeNumber) -> Result<()> {
+        let way = self.way_to(opened);
+        // After a change all of it is read anew: in one call, not one for each name.
+        let above =
+            way.iter().flat_map(|(_, directory, _)| [Key::Inode(*directory), Key::Bucket(*directory, 1)]);
+        relay.folder().store().entries(&above.chain([Key::Inode(opened)]).collect::<Vec<_>>())?;
         let mut verdict = Ok(());
-        for _ in 0..DEEPEST {
-            let Some((directory, name)) = lock(&self.0).get(&number).and_then(|known| known.place.clone())
-            else {
-                break;
-            };
+        for (number, directory, name) in way {
             match relay.number(directory, &name) {
                 Ok(found) if found == Some(number) => {}
                 Ok(_) | Err(FileError::NotFound) => {
@@ -58,8 +59,15 @@ impl Names {
                 }
                 Err(error) => return Err(error),
             }
-            number = directory;
         }
         verdict
+    }
+
+    /// From an inode upwards: each with its directory and name.
+    fn way_to(&self, number: InodeNumber) -> Vec<(InodeNumber, InodeNumber, Name)> {
+        let all = lock(&self.0);
+        let step =
+            |number| all.get(&number)?.place.clone().map(|(directory, name)| (number, directory, name));
+        std::iter::successors(step(number), |(_, directory, _)| step(*directory)).take(DEEPEST).collect()
     }
 }

@@ -1,6 +1,7 @@
 //! The kernel reports the closing of every descriptor, and does not say which is the last. A shell closes one before the first
 //! byte of `>`, and each child closes those of its parent: publishing then would show half a file.
 
+use crate::threads::apart;
 use quorate_rpc_types::folder::InodeNumber;
 use std::fs;
 use std::sync::mpsc;
@@ -14,13 +15,12 @@ const PATIENCE: Duration = Duration::from_millis(200);
 /// Whether a process is seen to have a descriptor that writes to an inode. Numbers are random, so no other file has this one.
 pub(super) fn still_writes(process: u32, number: InodeNumber) -> bool {
     let (answer, answered) = mpsc::channel();
-    let look = move || {
+    apart(move || {
         let all = fs::read_dir(format!("/proc/{process}/fdinfo")).into_iter().flatten().flatten();
         let mut all = all.take(DESCRIPTORS).filter_map(|one| fs::read_to_string(one.path()).ok());
-        answer.send(all.any(|info| writes(&info, number)))
-    };
-    std::thread::Builder::new().name("opener".into()).spawn(look).is_ok()
-        && answered.recv_timeout(PATIENCE) == Ok(true)
+        let _ = answer.send(all.any(|info| writes(&info, number)));
+    });
+    answered.recv_timeout(PATIENCE) == Ok(true)
 }
 
 fn writes(info: &str, number: InodeNumber) -> bool {

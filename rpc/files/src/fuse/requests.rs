@@ -4,6 +4,7 @@ use super::{BLOCK_BYTES, Mount, attr, file_type, opener};
 use crate::error::{FileError, Result, name};
 use crate::folder::Attributes;
 use crate::relay::{Access, Amendment};
+use crate::threads::apart;
 use crate::{lock, now, timestamp};
 use fuser::{
     BsdFileFlags, Errno, FileHandle, FileType, Filesystem, FopenFlags, Generation, INodeNo, InitFlags,
@@ -64,13 +65,6 @@ fn data(result: Result<Vec<u8>>, reply: ReplyData) {
     match result {
         Ok(bytes) => reply.data(&bytes),
         Err(error) => reply.error(stale(error)),
-    }
-}
-
-/// Runs what may wait for a quorum apart, so that reads go on. A reply that is dropped says `EIO`.
-fn apart(work: impl FnOnce() + Send + 'static) {
-    if let Err(error) = std::thread::Builder::new().name("sync".into()).spawn(work) {
-        tracing::error!(%error, "cannot start a thread");
     }
 }
 
@@ -312,6 +306,7 @@ impl Filesystem for Mount {
         if open.handle.is_only_writer() && opener::still_writes(open.opener, inode(number)) {
             return reply.ok();
         }
+        // It may wait for a quorum, and reads are to go on.
         apart(move || done(open.sync(), reply));
     }
 
