@@ -42,7 +42,8 @@ pub async fn bind(relay: Relay, address: SocketAddrV4) -> io::Result<impl Future
     let publish = async move {
         loop {
             tokio::time::sleep(LEFT_ALONE / 4).await;
-            let _ = server.run(|server| Ok(server.publish_idle())).await;
+            let server = server.clone();
+            let _ = tokio::task::spawn_blocking(move || server.publish_idle()).await;
         }
     };
     Ok(async move {

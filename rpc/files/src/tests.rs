@@ -219,7 +219,10 @@ fn an_upload_that_is_swept_at_any_moment_begins_again() {
 fn a_small_file_is_one_commit_and_an_append_writes_only_its_end() {
     let (store, sent) = (empty(), Arc::new(Mutex::new(0)));
     let counted = Arc::clone(&sent);
-    let relay = hooked(&store, move |count| Ok(*lock(&counted) = count + 1));
+    let relay = hooked(&store, move |count| {
+        *lock(&counted) = count + 1;
+        Ok(())
+    });
     let handle = relay.create(ROOT, &name("small"), 0o600).unwrap();
     handle.write(None, &noise(1, 16 * 1024)).unwrap();
     relay.amend(handle.number(), Amendment { mode: Some(0o755), ..Amendment::default() }).unwrap();

@@ -37,8 +37,9 @@ impl Nodes {
                 (answer.clone(), node.client.clone(), Arc::clone(&node.attesting));
             if Arc::strong_count(&attesting) <= UNANSWERED {
                 apart(move || {
-                    let _ =
-                        client.ask(&AttestSettled { challenge }).map(|signed| answer.send((place, signed)));
+                    if let Ok(signed) = client.ask(&AttestSettled { challenge }) {
+                        let _ = answer.send((place, signed));
+                    }
                     drop(attesting);
                 });
             }
