@@ -53,10 +53,12 @@ impl Events {
         self.cursor
     }
 
-    /// The next notice, however long that takes. Fails when the node refuses: the query is wrong, or the node does not know
-    /// where to go on.
-    fn wait(&mut self) -> Result<Notice, ClientError> {
-        loop {
+    /// The next notice, however long that takes; `None` once `is_wanted` says no, which is asked at least once a minute.
+    ///
+    /// # Errors
+    /// When the node refuses: the query is wrong, or the node does not know where to go on.
+    pub fn next_while(&mut self, is_wanted: impl Fn() -> bool) -> Result<Option<Notice>, ClientError> {
+        while is_wanted() {
             let Some(stream) = &mut self.stream else {
                 match self.connect() {
                     Ok(stream) => self.stream = Some(stream),
@@ -83,8 +85,9 @@ impl Events {
             let notice: Notice = serde_json::from_str(&message.data)
                 .map_err(|error| self.client.not_a_node(200, error.to_string()))?;
             self.cursor = Some(notice.cursor());
-            return Ok(notice);
+            return Ok(Some(notice));
         }
+        Ok(None)
     }
 
     fn connect(&self) -> Result<BufReader<Box<dyn Read + Send>>, ClientError> {
@@ -103,7 +106,7 @@ impl Iterator for Events {
     type Item = Result<Notice, ClientError>;
 
     fn next(&mut self) -> Option<Self::Item> {
-        Some(self.wait())
+        self.next_while(|| true).transpose()
     }
 }
 

@@ -27,8 +27,8 @@ pub(super) fn start(chain: &Arc<Chain>, height: Height) -> std::io::Result<()> {
 }
 
 fn listen(chain: &Weak<Chain>, mut height: Height) {
-    while let Some(events) = chain.upgrade().map(|chain| chain.events(height)) {
-        for notice in events.into_iter().flatten().map_while(Result::ok) {
+    while let Some(Ok(mut events)) = chain.upgrade().map(|chain| chain.events(height)) {
+        while let Ok(Some(notice)) = events.next_while(|| chain.strong_count() > 0) {
             let (Some(chain), Notice::Transaction { transaction: found, .. }) = (chain.upgrade(), notice)
             else {
                 return;
