@@ -24,10 +24,7 @@ impl Api {
         self,
         call: C,
     ) -> Result<StateAnswer<C::Value>, ApiError> {
-        let options = call.options();
-        if let Some(height) = options.min_height {
-            self.reach(height).await?;
-        }
+        let options = self.when_reached(call.options()).await?;
         self.reads.now(|reader| answer(reader, &call, options))
     }
 
@@ -36,11 +33,16 @@ impl Api {
         self,
         call: C,
     ) -> Result<StateAnswer<C::Value>, ApiError> {
-        let options = call.options();
+        let options = self.when_reached(call.options()).await?;
+        self.reads.run(move |reader| answer(reader, &call, options)).await
+    }
+
+    /// Gives the options back once the node is as far as they want.
+    async fn when_reached(&self, options: ReadOptions) -> Result<ReadOptions, ApiError> {
         if let Some(height) = options.min_height {
             self.reach(height).await?;
         }
-        self.reads.run(move |reader| answer(reader, &call, options)).await
+        Ok(options)
     }
 
     pub(crate) async fn data_many(self, call: DataMany) -> Result<StateAnswer<DataManyView>, ApiError> {
