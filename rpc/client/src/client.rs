@@ -2,6 +2,7 @@
 
 use crate::access::Access;
 use crate::error::ClientError;
+use crate::resolver::Remembering;
 use quorate_rpc_types::block::{Block, BlockAnswer, BlockView, CommittedView, TransactionAnswer, Tx};
 use quorate_rpc_types::node::{Health, HealthOf, Status, StatusOf};
 use quorate_rpc_types::state::{Account, AccountView};
@@ -14,6 +15,7 @@ use serde_json::{Value, json};
 use std::io::{BufReader, Read};
 use std::time::Duration;
 use ureq::http::Response;
+use ureq::unversioned::transport::DefaultConnector;
 use ureq::{Agent, Body, RequestBuilder};
 use url::Url;
 
@@ -111,7 +113,8 @@ impl Client {
             .proxy(None)
             .tls_config(access.tls()?)
             .build();
-        Ok(Self { agent: config.into(), url, access })
+        let agent = Agent::with_parts(config, DefaultConnector::default(), Remembering::default());
+        Ok(Self { agent, url, access })
     }
 
     /// The same node, for answers that do not end by themselves.

@@ -26,6 +26,7 @@ mod client;
 mod error;
 mod events;
 mod link;
+mod resolver;
 mod saved;
 mod trust_file;
 mod verified;

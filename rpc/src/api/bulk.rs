@@ -3,7 +3,7 @@
 
 use super::{Api, submission};
 use crate::errors::ApiError;
-use quorate_ledger::Reader;
+use quorate_ledger::{CommittedBlock, Reader};
 use quorate_types::codec::{Bytes, List, decode, encode};
 use quorate_types::receipt::ReceiptStatus;
 use quorate_types::rejection::Rejection;
@@ -104,8 +104,19 @@ impl Api {
                 Err(_) => return Ok(encode(&Vec::<BlockOutcomes>::new())),
             }
         }
+        // Who follows the chain is at its tip, which is in memory.
+        let is_last = *committed.borrow() == from;
+        if let Some(block) = self.view.reader.recent_block(from).filter(|_| is_last) {
+            return Ok(encode(&vec![outcomes_of(&block)]));
+        }
         self.reads.run(move |reader| collect(reader, from).map(|blocks| encode(&blocks))).await
     }
+}
+
+fn outcomes_of(CommittedBlock { block, receipts, .. }: &CommittedBlock) -> BlockOutcomes {
+    let succeeded = receipts.iter().map(|receipt| receipt.status == ReceiptStatus::Success);
+    let outcomes = block.transactions.iter().map(|transaction| transaction.id()).zip(succeeded);
+    (block.header.height, block.header.timestamp_ms, outcomes.collect())
 }
 
 fn collect(reader: &Reader, from: Height) -> Result<Vec<BlockOutcomes>, ApiError> {
@@ -113,12 +124,8 @@ fn collect(reader: &Reader, from: Height) -> Result<Vec<BlockOutcomes>, ApiError
     let (mut height, mut transactions) = (from, 0);
     while blocks.len() < OUTCOME_BLOCKS_MAX && transactions < OUTCOME_TRANSACTIONS_MAX {
         let Some(found) = reader.block(height)? else { break };
-        let outcomes = found.block.transactions.iter().zip(&found.receipts);
-        let outcomes: Vec<_> = outcomes
-            .map(|(transaction, receipt)| (transaction.id(), receipt.status == ReceiptStatus::Success))
-            .collect();
-        transactions += outcomes.len();
-        blocks.push((height, found.block.header.timestamp_ms, outcomes));
+        transactions += found.block.transactions.len();
+        blocks.push(outcomes_of(&found));
         height = height.next();
     }
     Ok(blocks)
