@@ -29,6 +29,9 @@ const QUICK_DIALS: u32 = 12;
 const PAUSE_MAX: Duration = Duration::from_secs(2);
 /// How long the side with the larger key leaves the dialling to the other.
 const OTHER_SIDE_FIRST: Duration = Duration::from_secs(3);
+/// When a node that has just started tries once all the same. Peers that have started with it have dialled by then; those that have
+/// waited for it for long may not for seconds.
+const AFTER_START: Duration = Duration::from_millis(200);
 /// How long a name may take to resolve. The system asks its second server after five seconds, and a third after ten.
 const RESOLVE_TIMEOUT: Duration = Duration::from_secs(15);
 /// Addresses of one name that are tried.
@@ -41,6 +44,8 @@ struct Target {
     /// Dials that are left before the pauses grow.
     quick: u32,
     due: Instant,
+    /// One dial before that.
+    early: Option<Instant>,
     /// Its name is being looked up.
     looked_up: bool,
 }
@@ -51,12 +56,14 @@ pub(crate) struct Dialer {
     local: NetworkKey,
     /// As many as there are peers with an address.
     targets: BTreeMap<NetworkKey, Target>,
+    /// Whether it has been given peers before.
+    has_started: bool,
     random: RandomState,
 }
 
 impl Dialer {
     pub(crate) fn new(local: NetworkKey) -> Self {
-        Self { local, targets: BTreeMap::new(), random: RandomState::new() }
+        Self { local, targets: BTreeMap::new(), has_started: false, random: RandomState::new() }
     }
 
     fn first_pause(&self, key: NetworkKey) -> Duration {
@@ -75,11 +82,13 @@ impl Dialer {
                     pause: PAUSE_MIN,
                     quick: QUICK_DIALS,
                     due: now + self.first_pause(peer.key),
+                    early: (!self.has_started && self.local > peer.key).then(|| now + AFTER_START),
                     looked_up: false,
                 },
             };
             targets.insert(peer.key, target);
         }
+        self.has_started |= !targets.is_empty();
         self.targets = targets;
     }
 
@@ -88,7 +97,7 @@ impl Dialer {
     pub(crate) fn succeeded(&mut self, now: Instant, key: NetworkKey) {
         if let Some(target) = self.targets.get_mut(&key) {
             (target.pause, target.quick) = (PAUSE_MIN, 0);
-            target.due = now;
+            (target.due, target.early) = (now, None);
         }
     }
 
@@ -115,8 +124,13 @@ impl Dialer {
     ) -> Vec<(NetworkKey, String)> {
         let mut due = Vec::new();
         for (key, target) in &mut self.targets {
-            if target.due <= now && !target.looked_up && !connected(*key) {
-                target.looked_up = true;
+            let is_early = target.early.take_if(|early| *early <= now).is_some();
+            if !(is_early || target.due <= now) || target.looked_up || connected(*key) {
+                continue;
+            }
+            target.looked_up = true;
+            due.push((*key, target.address.clone()));
+            if target.due <= now {
                 // Up to a quarter: peers that start together should not dial in step for ever.
                 let part = (self.random.hash_one((key, now)) % 256) as u32;
                 target.due = now + target.pause + target.pause / 1_024 * part;
@@ -124,7 +138,6 @@ impl Dialer {
                     Some(left) => target.quick = left,
                     None => target.pause = (target.pause * 2).min(PAUSE_MAX),
                 }
-                due.push((*key, target.address.clone()));
             }
         }
         due
@@ -208,7 +221,10 @@ mod tests {
     #[test]
     fn the_smaller_key_dials_first() {
         assert_eq!(Clocked::new(SMALL, LARGE).wait(), Duration::ZERO);
-        assert_eq!(Clocked::new(LARGE, SMALL).wait(), OTHER_SIDE_FIRST);
+        let mut larger = Clocked::new(LARGE, SMALL);
+        assert_eq!([larger.wait(), larger.wait()], [AFTER_START, OTHER_SIDE_FIRST - AFTER_START]);
+        larger.set_peers(&[PeerAddress { key: SMALL, address: Some("localhost:2".into()) }]);
+        assert_eq!(larger.wait(), OTHER_SIDE_FIRST, "only after its start");
     }
 
     #[test]
