@@ -138,10 +138,16 @@ fn reason(error: &LedgerError) -> String {
     }
 }
 
-/// A base has time until the next one is due, for which the journal grows by about twice its work. Finding out whether one is due
-/// has none.
+/// Finding out whether a base is due has no time.
 fn hurries(reader: &Reader) -> bool {
-    reader.shelf().status().work.is_none_or(|work| reader.bytes_since(work.height) > Some(work.total / 2))
+    let work = reader.shelf().status().work;
+    work.is_none_or(|work| reader.bytes_since(work.height) > Some(growth_allowed(work.done, work.total)))
+}
+
+/// By how many bytes the journal may have grown when so much of a base's work is done. It has time until the next one is due, at about
+/// twice its work, and hurries only while it is behind that: all validators hurry together, and near the peak there is no room for it.
+const fn growth_allowed(done: u64, total: u64) -> u64 {
+    total / 2 + done + done / 2
 }
 
 impl Thread {
@@ -295,5 +301,15 @@ impl Thread {
         };
         self.scrub_at = Instant::now().checked_add(pause);
         false
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_base_earns_time_by_its_work_and_is_done_when_the_next_is_due() {
+        assert_eq!([0, 50, 100].map(|done| growth_allowed(done, 100)), [50, 125, 200]);
     }
 }
