@@ -1,0 +1,183 @@
+#!/usr/bin/env python3
+"""How fast a devnet is: medians of several runs, each on a new chain, in turn with another program if one is named.
+
+    measure.py PROGRAM lone       one transfer at a time, and the floor under it
+    measure.py PROGRAM restart    the first payment after all validators were stopped, and after all were killed
+    measure.py PROGRAM rates      `quorate bench` at each of --rates
+    measure.py PROGRAM way        when a lone transfer has come how far, by the validators' logs
+
+The examples `lone` and `floor` must lie in examples/ beside each program, as cargo puts them:
+
+    cargo build --release && cargo build --release -p quorate-tests --example lone --example floor
+"""
+import argparse
+import json
+import os
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+import urllib.request
+from collections import defaultdict
+from datetime import datetime
+from pathlib import Path
+from statistics import median
+
+
+def said(*command):
+    done = subprocess.run(list(map(str, command)), capture_output=True, text=True)
+    if done.returncode:
+        sys.exit(f"FAILED: {' '.join(map(str, command))}\n{done.stdout}{done.stderr}")
+    return json.loads(done.stdout)
+
+
+class Devnet:
+    def __init__(self, program, **environment):
+        self.program, self.environment = program, {**os.environ, **environment}
+
+    def __enter__(self):
+        self.dir = Path(tempfile.mkdtemp(prefix="quorate-speed-"))
+        self.start()
+        return self
+
+    def __exit__(self, failure, *_):
+        self.stop()
+        if failure in (None, KeyboardInterrupt):
+            shutil.rmtree(self.dir)
+        else:
+            print(f"the logs are in {self.dir}", file=sys.stderr)
+
+    def start(self):
+        """Until the devnet says that it is ready."""
+        command = [self.program, "devnet", "--dir", self.dir, "--base-port", options.port, "--validators", options.validators]
+        self.process = subprocess.Popen(list(map(str, command)), stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True,
+                                        env=self.environment)
+        if not any(line.startswith("ready") for line in self.process.stdout):
+            sys.exit(f"FAILED: {' '.join(map(str, command))}")
+        self.seats = json.loads((self.dir / "devnet.json").read_text())["validators"]
+
+    def stop(self):
+        self.process.terminate()
+        self.process.wait()
+
+    def kill(self):
+        for seat in self.seats:
+            os.kill(seat["pid"], signal.SIGKILL)
+        self.stop()
+
+    def lone(self, count):
+        return said(self.program.parent / "examples/lone", "--network", self.dir / "devnet.json", "--count", count, "--json")
+
+    def bytes_received(self):
+        """By all validators, of each other."""
+        lines = (line for seat in self.seats for line in urllib.request.urlopen(seat["rpc"] + "/metrics").read().decode().splitlines())
+        return sum(float(line.split()[-1]) for line in lines if line.startswith("quorate_p2p_") and "received_bytes_total" in line)
+
+
+def in_turn(contenders, unit=""):
+    """Each contender gives figures by name; prints their medians, and the range of the first."""
+    figures = defaultdict(list)
+    for run in range(options.runs):
+        for name, measure in sorted(contenders.items(), reverse=run % 2):
+            figures[name].append(measure())
+    for name, runs in figures.items():
+        first = [next(iter(run.values())) for run in runs]
+        cells = [f"{key} {median(run[key] for run in runs):.2f}" for key in runs[0]]
+        print(f"| {name}{unit} | {cells[0]} ({min(first):.2f} to {max(first):.2f}) | {' | '.join(cells[1:])} |", flush=True)
+    print(f"medians of {options.runs}, {options.validators} validators, load average {os.getloadavg()[0]:.1f}", flush=True)
+
+
+def programs(measure):
+    return {name: lambda program=program: measure(program) for name, program in [("this", options.program), ("old", options.old)] if program}
+
+
+def lone():
+    def measure(program):
+        with Devnet(program) as devnet:
+            # All connect, and the first block takes a lease.
+            time.sleep(1), devnet.lone(10)
+            return devnet.lone(options.count)
+    floor = [options.program.parent / "examples/floor", "--validators", options.validators, "--count", options.count, "--json"]
+    in_turn({**programs(measure), "floor": lambda: said(*floor)})
+
+
+def restart():
+    def measure(program):
+        figures = {}
+        with Devnet(program) as devnet:
+            for name, end in [("stopped_ms", devnet.stop), ("killed_ms", devnet.kill)]:
+                devnet.lone(10), end(), devnet.start()
+                figures[name] = devnet.lone(1)["max_ms"]
+        return figures
+    in_turn(programs(measure))
+
+
+def rates():
+    def measure(program, rate):
+        with Devnet(program) as devnet:
+            time.sleep(1)
+            bench = [program, "bench", "--network", devnet.dir, "--clients", options.validators, "--accounts", 2000, "--json"]
+            # The first run funds the accounts.
+            said(*bench, "--rate", 100, "--duration", 1)
+            before, run = devnet.bytes_received(), said(*bench, "--rate", rate, "--duration", options.seconds)
+            validators = [process for process in run["processes"] if process["name"].startswith("validator")]
+            return {**{key: run[key] for key in ["p50_ms", "p99_ms", "max_ms", "committed_per_s", "lost"]},
+                    "of_signatures": run["committed_per_s"] / run["signatures_per_s"],
+                    "cpu_us": median(process["cpu_us_per_committed"] for process in validators),
+                    "rss_mib": max(process["rss_mib_max"] for process in validators),
+                    "bytes_received": (devnet.bytes_received() - before) / run["committed"] / (options.validators - 1)}
+    for rate in options.rates:
+        in_turn(programs(lambda program: measure(program, rate)), f", {rate}/s")
+
+
+def way():
+    with Devnet(options.program, QUORATE_LOG="warn,quorate::way=trace", QUORATE_LOG_JSON="true") as devnet:
+        time.sleep(1)
+        whole = devnet.lone(options.count)["p50_ms"]
+        time.sleep(1)
+        events = []
+        for index in range(options.validators):
+            for line in (devnet.dir / f"validator-{index}/node.log").read_text().splitlines():
+                event = json.loads(line)
+                if event["target"] == "quorate::way":
+                    at = datetime.fromisoformat(event["timestamp"].replace("Z", "+00:00")).timestamp()
+                    events.append((at, index, event.get("fields", event)["stage"]))
+    times, began, seen = defaultdict(list), None, set()
+    for at, index, stage in sorted(events):
+        if (index, stage) == (0, "received"):
+            began, seen = at, set()
+        stage += " again" * ((index, stage) in seen)
+        seen.add((index, stage))
+        times["backup" if index else "primary", stage].append(1000 * (at - (began or at)))
+    for (who, stage), all_ms in sorted(times.items(), key=lambda entry: median(entry[1])):
+        if len(all_ms) > options.count / 2:
+            print(f"| {median(all_ms):.2f} ms | {who} | {stage} |")
+    print(f"the client waits {whole:.2f} ms, with this log; load average {os.getloadavg()[0]:.1f}")
+
+
+def program(text):
+    path = Path(text).resolve()
+    if not (path.parent / "examples/lone").exists():
+        raise argparse.ArgumentTypeError(f"there is no examples/lone beside {text}: see --help")
+    return path
+
+
+stories = {story.__name__: story for story in [lone, restart, rates, way]}
+parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+parser.add_argument("program", type=program)
+parser.add_argument("story", choices=stories)
+parser.add_argument("--old", type=program, help="another version, measured in turn")
+parser.add_argument("--validators", type=int, default=4)
+parser.add_argument("--runs", type=int, default=5)
+parser.add_argument("--count", type=int, default=200, help="lone transfers of a run")
+parser.add_argument("--rates", type=int, nargs="+", default=[100, 1000], help="transfers a second")
+parser.add_argument("--seconds", type=int, default=6, help="of a run at a rate")
+parser.add_argument("--port", type=int, default=27700, help="the first of the devnet's")
+options = parser.parse_args()
+signal.signal(signal.SIGTERM, signal.default_int_handler)
+try:
+    stories[options.story]()
+except KeyboardInterrupt:
+    sys.exit(130)
