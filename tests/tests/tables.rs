@@ -117,7 +117,7 @@ const FAULTS_COUNT: usize = 38;
 const BOUNDS: [&str; 4] = ["bound", "unit", "value", "test"];
 
 fn rules() -> Vec<String> {
-    let numbers = (1..=58).map(|number| format!("R{number}"));
+    let numbers = (1..=59).map(|number| format!("R{number}"));
     numbers.chain(["R46b", "R47b"].map(str::to_owned)).collect()
 }
 

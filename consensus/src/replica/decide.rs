@@ -147,7 +147,11 @@ impl Replica {
         }
         self.drop_overridden();
         let accepted = self.view.accepted_at.get(&height).copied();
-        self.epoch.timeout.committed(accepted.map(|accepted| self.now.time.0.saturating_sub(accepted.0)));
+        let latency_ms = accepted.map(|accepted| self.now.time.0.saturating_sub(accepted.0));
+        self.epoch.timeout.committed(latency_ms);
+        if let Some(latency_ms) = latency_ms {
+            self.epoch.overlap.committed(latency_ms, self.view.accepted_up_to() > height);
+        }
         self.weigh(block, accepted.is_some());
         self.forget(height);
         self.decisions.retain(|block, _| self.epoch.blocks.get(*block).is_some());

@@ -3,6 +3,8 @@
 use super::asks::Asks;
 use super::blocks::{Blocks, Broken};
 use super::fairness::PassedOver;
+use super::late::LateVotes;
+use super::overlap::Overlap;
 use super::rate::Rates;
 use super::recall::{Recalling, Recorded, Seen};
 use super::sync::Sent;
@@ -60,6 +62,8 @@ pub(super) struct EpochState {
     pub(super) early: BTreeMap<ValidatorIndex, Arc<Proposal>>,
     /// Prepares and Commits.
     pub(super) votes: Votes,
+    /// R59: those that nobody has verified yet.
+    pub(super) late: LateVotes,
     /// Who wants which view.
     pub(super) asks: Asks,
 
@@ -73,6 +77,8 @@ pub(super) struct EpochState {
     pub(super) timers: Timers,
     /// When the last block was proposed, for batching.
     pub(super) proposed_at: Time,
+    /// Whether blocks in flight together pay.
+    pub(super) overlap: Overlap,
     /// R30: what was sent lately, and is not sent again so soon.
     pub(super) sent: Sent,
 }
@@ -107,12 +113,14 @@ impl EpochState {
             blocks: Blocks::default(),
             early: BTreeMap::new(),
             votes: Votes::default(),
+            late: LateVotes::default(),
             asks: Asks::default(),
             passed_over: PassedOver::default(),
             rates: Rates::new(settings.timeout_base_ms, quorum.n()),
             timeout: Timeout::new(settings.timeout_base_ms, settings.timeout_max_ms, quorum.f()),
             timers: Timers::default(),
             proposed_at: now,
+            overlap: Overlap::default(),
             sent: Sent::default(),
             tip,
         }

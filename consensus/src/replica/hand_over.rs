@@ -1,4 +1,4 @@
-//! A primary that is about to stop gives its view up, so that nobody waits for a time-out (R58).
+//! A primary that is about to stop, or that may not propose after a crash, gives its view up, so that nobody waits for a time-out (R58).
 
 use super::{Effect, Input, Phase, Replica};
 use crate::message::{Signed, Suspect, Unsigned};
@@ -12,6 +12,11 @@ impl Replica {
     /// Before a planned stop: a primary gives its view up, any other replica does nothing. The effects are to be carried out as
     /// those of a step; the driver then goes on for a moment, while [`Self::is_handing_over`].
     pub fn hand_over(&mut self, now: Now) -> Vec<Effect> {
+        self.give_view_up();
+        self.step(now, Input::Tick)
+    }
+
+    pub(super) fn give_view_up(&mut self) {
         if self.is_primary() && self.votes_now() && !self.view.is_given_up {
             let suspect =
                 Suspect { epoch: self.epoch(), view: self.view.number, transaction: NO_TRANSACTION };
@@ -20,7 +25,6 @@ impl Replica {
             self.out.push(Effect::RelayTransactions { first: None });
             self.broadcast(Unsigned::Suspect(suspect));
         }
-        self.step(now, Input::Tick)
     }
 
     /// Whether its view was given up, and the next one has not begun: others may need this replica's ViewChange.

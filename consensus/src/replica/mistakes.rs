@@ -94,6 +94,10 @@ pub enum Mistake {
     ErasesUnseatedKey,
     /// R46: a new key votes only once its epoch has a C.
     NewKeyWaits,
+    /// R10: a lease is given back down to the tip, whatever is in flight.
+    GivesBackTooMuch,
+    /// R59: the vote that would complete a quorum is taken for a late one.
+    SetsNeededVoteAside,
 }
 
 /// Whether a test build makes this mistake; `false` in every other build.

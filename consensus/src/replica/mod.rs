@@ -13,7 +13,9 @@
 //! | `suspect.rs` | a primary that keeps transactions waiting, or is not heard of: R39, R41 |
 //! | `fairness.rs` | a primary that passes a transaction over: R38, R40 |
 //! | `rate.rs` | a primary that is much slower than those before: R41 |
-//! | `hand_over.rs` | a primary that is about to stop: R58 |
+//! | `hand_over.rs` | a primary that is about to stop, or may not propose: R58 |
+//! | `overlap.rs` | how long a batch waits behind a block in flight |
+//! | `late.rs` | votes that need not be verified yet: R59 |
 //! | `sync.rs` | status, resending, helping others, timers: R28–R34, R48 |
 //! | `wires.rs` | hints of the transport: R33 |
 //! | `recall.rs` | what was signed before the start: R42, R47 |
@@ -35,10 +37,12 @@ mod epoch_state;
 mod epochs;
 mod fairness;
 mod hand_over;
+mod late;
 mod new_view;
 mod normal;
 mod observe;
 mod outbox;
+mod overlap;
 mod primary;
 mod rate;
 mod recall;

@@ -78,7 +78,13 @@ impl Replica {
     #[must_use]
     pub fn in_flight(&self) -> Vec<InFlight> {
         let one = |view: View, height: Height, block: BlockHash| {
-            let (prepared, committed) = self.epoch.votes.cast(view, height, block);
+            let (mut prepared, committed) = self.epoch.votes.cast(view, height, block);
+            // They are for the block that has a quorum.
+            if prepared.len() >= self.q() {
+                prepared.extend(self.epoch.late.prepares(view, height));
+                prepared.sort_unstable();
+                prepared.dedup();
+            }
             InFlight { height, block, prepared, committed }
         };
         let above = self.view.chain.range(self.epoch.tip.height.next()..);
@@ -117,6 +123,12 @@ impl Replica {
             self.epoch.timers,
             self.epoch.votes,
         )
+    }
+
+    /// What the last block that it voted on took from its acceptance to its commit, milliseconds; 0 before an epoch's first.
+    #[must_use]
+    pub fn commit_ms(&self) -> u64 {
+        self.epoch.timeout.latency_ms()
     }
 
     /// The present time-out of a view, milliseconds.

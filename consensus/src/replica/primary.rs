@@ -11,8 +11,7 @@ use quorate_types::block::transactions_root;
 use quorate_types::codec::List;
 use quorate_types::{Block, BlockHash, Header, Height, Transaction, View};
 
-/// Heights that one lease covers. A restarted primary proposes none of them again, so it should be small; it
-/// costs one record in so many heights.
+/// Heights that one lease covers; it costs one record in so many.
 const LEASE_HEIGHTS: u64 = 64;
 
 /// What the primary of a view has proposed, and may propose.
@@ -24,6 +23,8 @@ pub(super) struct Proposing {
     pub(super) lease_asked: Option<(Height, PersistId)>,
     /// Nothing up to here is proposed again: it was, or after a restart may have been (R10).
     pub(super) proposed_up_to: Height,
+    /// The lease that the last start has left.
+    pub(super) inherited: Height,
     /// The block for whose child transactions were asked for.
     pub(super) batch_requested: Option<BlockHash>,
 }
@@ -41,10 +42,21 @@ impl Replica {
         (self.within_window(height) && free).then_some(parent)
     }
 
+    /// R58: whether somebody waits for a block that an earlier start may have proposed.
+    fn is_barred(&self) -> bool {
+        let (inherited, is_wanted) = (self.view.proposing.inherited, self.pending != Pending::Nothing);
+        inherited > self.epoch.tip.height
+            && (is_wanted || self.is_opening())
+            && self.parent().is_some_and(|parent| parent.height < inherited)
+    }
+
     /// Proposes the next block when it may and is due: with nothing in flight whatever waits, at once; else
     /// when a batch is full or has waited.
     pub(super) fn propose(&mut self) {
         self.epoch.timers.next_block = None;
+        if self.is_barred() {
+            return self.give_view_up();
+        }
         let Some(parent) = self.next_parent() else { return };
         if self.view.proposing.batch_requested == Some(parent.block) {
             return;
@@ -75,11 +87,10 @@ impl Replica {
         }
     }
 
-    /// How long a batch that is not full waits behind a block in flight: half of what the last commit took, so that
-    /// two or three are in flight. With more, each would wait for all those before it, and be small; but never a
-    /// quarter of the time-out, which a timer of the others runs for.
+    /// How long a batch that is not full waits behind a block in flight: never more than a quarter of the time-out, which a
+    /// timer of the others runs for.
     fn batch_wait_ms(&self) -> u64 {
-        let paced = (self.epoch.timeout.latency_ms() / 2).min(self.settings.timeout_base_ms / 4);
+        let paced = self.epoch.overlap.wait_ms(self.commit_ms()).min(self.settings.timeout_base_ms / 4);
         self.settings.batch_wait_ms.max(paced)
     }
 
@@ -109,6 +120,19 @@ impl Replica {
         height <= self.view.proposing.lease
     }
 
+    /// Before a planned stop: a primary records that it has used no more of its lease than it has, so that it may go on in its view
+    /// after the start (R10). The effects are to be carried out as those of a step; the driver ends once the record is durable.
+    pub fn give_lease_back(&mut self) -> Vec<Effect> {
+        let Proposing { lease, lease_asked, proposed_up_to, inherited, .. } = self.view.proposing;
+        if lease > proposed_up_to || lease_asked.is_some() {
+            // A batch that is on its way was asked for under that lease.
+            self.view.proposing = Proposing { proposed_up_to, inherited, ..Proposing::default() };
+            let used = if mistaken!(self, GivesBackTooMuch) { self.epoch.tip.height } else { proposed_up_to };
+            self.persist(Record::Lease(self.epoch.context.epoch, self.view.number, used));
+        }
+        std::mem::take(&mut self.out)
+    }
+
     pub(super) fn on_batch(&mut self, parent: BlockHash, transactions: Vec<Transaction>) {
         if self.view.proposing.batch_requested != Some(parent) {
             return;
@@ -131,6 +155,8 @@ impl Replica {
                 // The batch was chosen by the same rules on the same state.
                 entry.valid = Asked::Answer(true);
             }
+            // What was said to wait is in it now; whatever comes next is told.
+            self.nothing_on = (!self.pending.is_full()).then(|| block.hash());
             self.broadcast(Unsigned::Proposal(self.epoch.context.epoch, self.view.number, block));
         }
     }

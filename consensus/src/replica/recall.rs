@@ -149,12 +149,11 @@ impl Replica {
         }
     }
 
-    /// An epoch's first block waits for the answers, and a question is lost on whoever is still in the epoch before, or is
-    /// changing its network key. So it goes again as soon as that one shows up.
+    /// The next block may wait for the answers, and a question is lost on whoever is not connected yet, is still in the epoch
+    /// before, or is changing its network key. So it goes again as soon as that one shows up.
     pub(super) fn repeat_recall(&mut self, peer: ValidatorIndex, why: Help) {
         let open = self.epoch.recalling.as_ref().filter(|recalling| !recalling.answered.contains(&peer));
         if let Some(question) = open.map(|recalling| recalling.question)
-            && self.is_opening()
             && self.may_help(peer, why)
         {
             self.out.push(Effect::Send(peer, Outgoing::Own(Unsigned::Recall(question))));
@@ -232,13 +231,11 @@ impl Replica {
         }
     }
 
-    /// A new wire carries one way before the other, so the answer to a question that came over it may be lost. An epoch's
-    /// first block would wait two `status_ms` for that.
+    /// A new wire carries one way before the other, so the answer to a question that came over it may be lost. The next
+    /// block would wait two `status_ms` for that.
     pub(super) fn repeat_answer(&mut self, asker: ValidatorIndex) {
         let Some(&(clock, start)) = self.epoch.seen.recalls.get(&asker) else { return };
-        if self.is_opening() {
-            self.answer_recall(asker, Recall { epoch: self.epoch(), start, clock }, Help::NewestOnNewWire);
-        }
+        self.answer_recall(asker, Recall { epoch: self.epoch(), start, clock }, Help::NewestOnNewWire);
     }
 
     pub(super) fn on_newest(&mut self, newest: &Signed<Newest>) {
@@ -250,7 +247,10 @@ impl Replica {
         recalling.answered.insert(newest.signer);
         match self.epoch.recorded.misses(seen) {
             Some(lost) => self.lose_record(lost),
-            None => self.settle_recall(),
+            None => {
+                self.settle_recall();
+                self.resend_now();
+            }
         }
     }
 

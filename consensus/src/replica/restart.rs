@@ -146,7 +146,7 @@ impl Replica {
 
     /// The view that the record was left in, but for the own votes.
     fn recorded_view(&self, durable: &DurableState) -> ViewState {
-        let on_disk = PersistId(0);
+        let (on_disk, lease) = (PersistId(0), durable.lease.unwrap_or(Height::ZERO));
         let anchor = durable.new_view.as_ref().and_then(|new_view| self.anchor_of(new_view));
         let anchor = anchor.unwrap_or(self.view.anchor);
         // R14: the view asked for is kept.
@@ -158,10 +158,7 @@ impl Replica {
             new_view: durable.new_view.clone().map(|new_view| (new_view, on_disk)),
             forgotten_up_to: durable.forgotten_up_to(),
             // R10: after a restart nothing that the lease covers is proposed in this view.
-            proposing: Proposing {
-                proposed_up_to: durable.lease.unwrap_or(Height::ZERO),
-                ..Proposing::default()
-            },
+            proposing: Proposing { proposed_up_to: lease, inherited: lease, ..Proposing::default() },
             ..ViewState::new(durable.view, anchor, self.now.time, self.pending.is_full())
         }
     }

@@ -150,6 +150,14 @@ impl Replica {
         }
     }
 
+    /// R29, R48: own votes or a wish for a view may have reached nobody; they do not wait for their time.
+    pub(super) fn resend_now(&mut self) {
+        let wants_view = self.view.phase != Phase::Normal || self.view.is_given_up;
+        if self.may_sign() && (wants_view || self.view.accepted_up_to() > self.epoch.tip.height) {
+            self.epoch.timers.resend = Some(self.now.time);
+        }
+    }
+
     /// R29, R48: what has not been answered is sent again.
     fn resend(&mut self) {
         let waiting = self.waits_for().is_some();

@@ -1,7 +1,7 @@
 //! Votes by height and validator: the latest view's only, so that nobody can fill more than its place.
 
 use crate::evidence::Evidence;
-use crate::message::Signed;
+use crate::message::{Message, Signed};
 use quorate_types::certificate::{CommitVote, PrepareVote, Signatures, ValidatorSignature};
 use quorate_types::codec::List;
 use quorate_types::quorum::Quorum;
@@ -107,6 +107,30 @@ impl Votes {
         };
         let signatures = self.signatures(votes.filter(counts), quorum)?;
         Some(CommitCertificate::new(*vote, signatures))
+    }
+
+    /// R59: whether so many validators have cast just this vote, and its signer none of its kind at its height.
+    pub(super) fn has_enough_of(&self, vote: &Message, quorum: usize) -> bool {
+        match vote {
+            Message::Prepare(vote) => {
+                self.has_enough(vote.payload.height, vote, |slot| &slot.prepare, quorum)
+            }
+            Message::Commit(vote) => self.has_enough(vote.payload.height, vote, |slot| &slot.commit, quorum),
+            _ => false,
+        }
+    }
+
+    fn has_enough<T: PartialEq>(
+        &self,
+        height: Height,
+        vote: &Signed<T>,
+        of_kind: fn(&Slot) -> &Option<Signed<T>>,
+        quorum: usize,
+    ) -> bool {
+        let mut cast =
+            self.slots.get(&height).into_iter().flatten().filter_map(|slot| of_kind(slot).as_ref());
+        cast.clone().filter(|one| one.payload == vote.payload).count() >= quorum
+            && cast.all(|one| one.signer != vote.signer)
     }
 
     /// R37: the Commits of one view for one block, if no result among them can reach a quorum any more.

@@ -20,6 +20,7 @@ impl Replica {
         let mute = self.view.phase != Phase::Normal && mistaken!(self, MuteRelaysNothing);
         if self.epoch.me.is_some() && !mute && self.may_help(peer, Help::NewWire) {
             self.look_up_to(peer);
+            self.resend_now();
         }
         self.repeat_recall(peer, Help::RecallOnNewWire);
         self.repeat_answer(peer);

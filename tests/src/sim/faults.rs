@@ -19,6 +19,8 @@ use quorate_types::Height;
 const RETRY_MS: u64 = 150;
 /// Its kind, for counting.
 const TRAP: &str = "crash with a message";
+/// The same.
+const LEASE_GIVEN_BACK: &str = "lease given back";
 /// Bytes that fit at most when a node starts on a full disk.
 const NEARLY_FULL_BYTES: u64 = 3_000;
 
@@ -156,12 +158,25 @@ impl World {
         self.crash_with(node, down_ms, loss)
     }
 
+    /// The same; but every other end is planned, so that a lease is given back first (R10). The power may still take that record.
+    pub(super) fn stop(&mut self, node: usize, down_ms: u64) -> Result<bool, Violation> {
+        let is_planned = down_ms.is_multiple_of(2) && self.healed.is_none();
+        if let Some(process) = self.nodes[node].process.as_mut().filter(|_| is_planned) {
+            let effects = process.replica.give_lease_back();
+            if !effects.is_empty() {
+                self.fired(LEASE_GIVEN_BACK);
+            }
+            self.carry_out(node, effects)?;
+        }
+        Ok(self.crash(node, down_ms))
+    }
+
     /// A process ends in the middle of what it does.
     pub(super) fn spring(&mut self, trap: &Trap) -> Result<(), Violation> {
         if let Some(down_ms) = trap.down_ms.filter(|_| trap.all) {
             return self.fault(Fault::PowerLoss { down_ms });
         }
-        let happened = self.crash(trap.node, trap.down_ms.unwrap_or(0));
+        let happened = self.stop(trap.node, trap.down_ms.unwrap_or(1))?;
         if happened && trap.down_ms.is_none() {
             self.silence(trap.node);
         } else if happened {
@@ -194,12 +209,12 @@ impl World {
         self.note(Mark::All, || format!("{fault:?}"));
         let kind = fault.kind();
         let happened = match fault {
-            Fault::Crash { node, down_ms } => self.crash(node, down_ms),
+            Fault::Crash { node, down_ms } => self.stop(node, down_ms)?,
             Fault::CrashPrimary { down_ms } => {
                 let replicas = self.nodes.iter().filter_map(|n| n.replica());
                 let highest = replicas.max_by_key(|replica| (replica.epoch(), replica.view()));
                 let primary = highest.and_then(|r| self.roster.node(r.epoch(), r.primary()));
-                primary.is_some_and(|node| self.crash(node, down_ms))
+                primary.map_or(Ok(false), |node| self.stop(node, down_ms))?
             }
             Fault::PowerLoss { down_ms } => {
                 let mut any = false;

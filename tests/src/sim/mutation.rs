@@ -64,7 +64,7 @@ const fn chain(name: &'static str, rule: &'static str, mistake: ChainMistake) ->
 
 impl Mutation {
     /// All of them: first what `PROTOCOL.md` names, forks and then stalls, then the other gates, then membership.
-    pub const ALL: [Self; 64] = {
+    pub const ALL: [Self; 66] = {
         use {ChainMistake as C, Mistake as M, Story::Years};
         [
             core("votes-after-view-change", "R13", &[M::VotesAfterViewChange]),
@@ -104,6 +104,8 @@ impl Mutation {
             slip("restart-forgets-prepared", "R19", Slip::ForgetsPrepared),
             slip("restart-forgets-view", "R12", Slip::ForgetsView).scripted(2),
             slip("restart-forgets-lease", "R10", Slip::ForgetsLease),
+            core("lease-given-back-too-far", "R10", &[M::GivesBackTooMuch]),
+            core("needed-vote-set-aside", "R59", &[M::SetsNeededVoteAside]),
             core("silent-asker", "R26", &[M::SilentAsker]).scripted(6),
             core("never-withdraws", "R26", &[M::NeverWithdraws]).scripted(11),
             core("old-epoch-view-counts", "R18", &[M::OldEpochViewCounts]).scripted(8),

@@ -122,7 +122,7 @@ impl World {
                 self.liar_hears(from, to, message.get())?;
                 let epoch = message.get().epoch();
                 if self.epoch(to) == epoch {
-                    self.step(to, Input::Message(Arc::unwrap_or_clone(message)))
+                    self.hear(from, to, Arc::unwrap_or_clone(message))
                 } else {
                     self.step(to, Input::OtherEpoch { peer: Peer(from as u64), epoch })
                 }
@@ -170,6 +170,19 @@ impl World {
                 self.step(to, if is_new { Input::Connected(peer) } else { Input::Disconnected(peer) })
             }
         }
+    }
+
+    /// R59, as a node does it. What was set aside needs no check here: it was verified when it was sent.
+    fn hear(&mut self, from: usize, to: usize, message: Verified<Message>) -> Result<(), Violation> {
+        let sender = self.own_seat(from, self.epoch(to));
+        let Some(process) = &mut self.nodes[to].process else { return Ok(()) };
+        if sender.is_some_and(|sender| process.replica.set_aside(sender, message.get())) {
+            return Ok(());
+        }
+        for vote in process.replica.needs_first(message.get()) {
+            self.step(to, Input::Message(Verified::vouched(vote)))?;
+        }
+        self.step(to, Input::Message(message))
     }
 
     /// The others notice that a node's wires are new, or gone: some of them, sooner or later.

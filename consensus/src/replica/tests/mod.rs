@@ -6,6 +6,7 @@ mod decided;
 mod epochs;
 mod fixture;
 mod hostile;
+mod late;
 mod new_view;
 mod normal;
 mod old_record;

@@ -1,6 +1,8 @@
 //! After a crash: R10, R12, R14, R18, R26, and that no second vote is ever cast.
 
 use super::fixture::*;
+use super::primary::full;
+use super::suspect::given_up;
 use super::view_change::record;
 use crate::Evidence;
 use crate::message::{Message, Unsigned};
@@ -102,18 +104,55 @@ fn r09_a_vote_whose_ancestors_body_was_lost_waits_for_that() {
 }
 
 #[test]
-fn r10_after_a_restart_nothing_under_the_lease_is_proposed_in_its_view() {
+fn r10_r58_after_a_crash_a_primary_proposes_nothing_under_its_lease_and_says_so() {
     let mut rig = Rig::new(0, 1);
     let effects = rig.step(pending());
     rig.settle(effects);
     let (mut rig, _) = rig.restart();
-    rig.persisted(1);
-    assert_eq!(rig.step(pending()), []);
+    assert_eq!(rig.persisted(1), [], "while nothing waits it keeps its view");
+    assert_eq!(rig.step(pending()), [relayed(None), sent(given_up(0))]);
+    assert_eq!(rig.say(0, given_up(0)), [sent(ask(1, 2, 0))]);
     let fourth = new_view_of(4, None, None);
     let effects = rig.enter(&fourth);
     let batch = Effect::RequestBatch { parent: CHAIN.genesis_block(), height: Height(1) };
     assert!(effects.contains(&persist(3, Record::Lease(EPOCH, View(4), Height(65)))), "{effects:?}");
     assert_eq!(effects.last(), Some(&batch));
+}
+
+#[test]
+fn r10_after_a_planned_stop_a_primary_goes_on_above_what_it_has_proposed() {
+    let (mut rig, tip) = (Rig::new(0, 4), first(0, 1));
+    rig.commit(&tip, &c(0, &tip));
+    assert_eq!(rig.give_lease_back(), [], "it has none");
+    let effects = rig.step(pending());
+    rig.settle(effects);
+    let effects = rig.step(Input::Batch { parent: tip.hash(), transactions: vec![transaction()] });
+    rig.settle(effects);
+    let parent = rig.replica.view.chain[&Height(2)];
+    let batch = Effect::RequestBatch { parent, height: Height(3) };
+    assert_eq!(rig.step(full()), std::slice::from_ref(&batch));
+    let effects = rig.give_lease_back();
+    assert_eq!(effects, [persist(4, Record::Lease(EPOCH, View(0), Height(2)))]);
+    let late = rig.step(Input::Batch { parent, transactions: vec![transaction()] });
+    assert_eq!(late, [persist(5, Record::Lease(EPOCH, View(0), Height(67)))], "no proposal without a lease");
+    rig.persisted(4);
+    let (mut rig, effects) = rig.restart();
+    rig.settle(effects);
+    let effects = rig.step(full());
+    assert_eq!(rig.settle(effects).last(), Some(&batch));
+}
+
+/// Whoever was not connected has missed them, and the block in flight would wait for `status_ms`.
+#[test]
+fn r48_after_a_start_and_on_a_new_wire_votes_are_sent_again_at_once() {
+    let (mut rig, block) = (Rig::new(1, 1), first(0, 1));
+    rig.accept(&block);
+    let ((mut rig, _), prepare) = (rig.restart(), sent(Unsigned::Prepare(prepare_vote(0, &block))));
+    assert!(rig.wait(0).contains(&prepare));
+    for is_sent in [true, false] {
+        rig.step(Input::Connected(ValidatorIndex(2)));
+        assert_eq!(rig.wait(0).contains(&prepare), is_sent, "once a `status_ms` for each wire");
+    }
 }
 
 #[test]

@@ -127,6 +127,13 @@ impl Rig {
         Self::boot(self.config, self.now, self.durable, self.tip, self.bodies)
     }
 
+    /// What a driver does before a planned stop.
+    pub(super) fn give_lease_back(&mut self) -> Vec<Effect> {
+        let effects = self.replica.give_lease_back();
+        self.note(&effects);
+        effects
+    }
+
     fn note(&mut self, effects: &[Effect]) {
         for effect in effects {
             match effect {

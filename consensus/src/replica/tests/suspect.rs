@@ -105,7 +105,7 @@ fn r38_blocks_that_come_late_count_as_well() {
     }
 }
 
-fn given_up(view: u64) -> Unsigned {
+pub(super) fn given_up(view: u64) -> Unsigned {
     Unsigned::Suspect(Suspect { epoch: EPOCH, view: View(view), transaction: TransactionId([0; 32]) })
 }
 

@@ -1,0 +1,89 @@
+//! Votes that come when they decide nothing any more stay unverified until somebody needs them (R59).
+//!
+//! Of the n − 1 votes that a replica gets in each phase, n − q come after its certificate. They are good for two things only: as the
+//! newest thing that their signer signed (R42), and as half of a proof that it voted twice (R37).
+
+use super::Replica;
+use crate::message::Message;
+use quorate_types::{Height, ValidatorIndex, View};
+use std::collections::BTreeMap;
+
+/// Which vote of a validator: an honest one casts one for each.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Slot {
+    is_commit: bool,
+    view: View,
+    height: Height,
+}
+
+impl Slot {
+    /// With the signer; `None` for what is no vote.
+    const fn of(message: &Message) -> Option<(ValidatorIndex, Self)> {
+        let (signer, is_commit, view, height) = match message {
+            Message::Prepare(vote) => (vote.signer, false, vote.payload.view, vote.payload.height),
+            Message::Commit(vote) => (vote.signer, true, vote.payload.view, vote.payload.height),
+            _ => return None,
+        };
+        Some((signer, Self { is_commit, view, height }))
+    }
+}
+
+/// Bounded by validators × 2 × (heights of the window + 1).
+#[derive(Debug, Default)]
+pub(super) struct LateVotes(BTreeMap<ValidatorIndex, BTreeMap<Slot, Message>>);
+
+impl LateVotes {
+    /// Of a signer's votes those stay that are of this view and above the tip, and the newest of each kind.
+    fn keep(&mut self, signer: ValidatorIndex, (slot, vote): (Slot, Message), (view, tip): (View, Height)) {
+        let kept = self.0.entry(signer).or_default();
+        kept.insert(slot, vote);
+        let newest = [false, true].map(|kind| kept.keys().rfind(|slot| slot.is_commit == kind).copied());
+        kept.retain(|slot, _| slot.view == view && slot.height > tip || newest.contains(&Some(*slot)));
+    }
+
+    /// Whose Prepares were set aside for a height of a view.
+    pub(super) fn prepares(&self, view: View, height: Height) -> impl Iterator<Item = ValidatorIndex> {
+        let slot = Slot { is_commit: false, view, height };
+        self.0.iter().filter(move |(_, kept)| kept.contains_key(&slot)).map(|(signer, _)| *signer)
+    }
+
+    #[cfg(test)]
+    pub(super) fn len(&self) -> usize {
+        self.0.values().map(BTreeMap::len).sum()
+    }
+}
+
+impl Replica {
+    /// Keeps a vote that nobody has verified, if it cannot decide anything; false if it is to be verified and taken in as ever.
+    /// `sender` is whom the transport has authenticated: only a validator's own votes are set aside, so a forged one can take the
+    /// place of none but the forger's. A driver that calls this must call [`Self::needs_first`] for every other message.
+    pub fn set_aside(&mut self, sender: ValidatorIndex, vote: &Message) -> bool {
+        let Some((signer, slot)) = Slot::of(vote) else { return false };
+        let (view, tip) = (self.view.number, self.epoch.tip.height);
+        let is_usual = signer == sender
+            && self.epoch.context.set.get(signer).is_some()
+            && (vote.epoch(), slot.view) == (self.epoch(), view)
+            // R17: there a vote counts even below the tip.
+            && slot.height != self.view.anchor.height
+            && slot.height.0 <= tip.0 + self.settings.window;
+        let quorum = self.q() - usize::from(mistaken!(self, SetsNeededVoteAside));
+        let is_late = is_usual && (slot.height <= tip || self.epoch.votes.has_enough_of(vote, quorum));
+        if is_late {
+            self.epoch.late.keep(signer, (slot, vote.clone()), (view, tip));
+        }
+        is_late
+    }
+
+    /// Votes that were set aside, and that the driver now verifies and gives to [`Self::step`] before this verified message: all of
+    /// a validator that asks what it signed (R47), and the one that another vote may contradict (R37).
+    pub fn needs_first(&mut self, message: &Message) -> Vec<Message> {
+        let late = &mut self.epoch.late.0;
+        if let Message::Recall(recall) = message {
+            return late.remove(&recall.signer).into_iter().flat_map(BTreeMap::into_values).collect();
+        }
+        Slot::of(message)
+            .and_then(|(signer, slot)| late.get_mut(&signer)?.remove(&slot))
+            .into_iter()
+            .collect()
+    }
+}
