@@ -12,6 +12,7 @@
 use super::known::{Named, Verdict, VerifiedTransactions};
 use super::metrics::{Arrived, Metrics};
 use super::sync;
+use super::tempo::Tempo;
 use super::verifier::{PeerNews, hand_over};
 use super::wire::{Found, Frame, Places, Request};
 use bytes::Bytes;
@@ -28,6 +29,8 @@ use tokio::sync::{Semaphore, mpsc};
 
 /// Transactions with no more bytes are sent with their proposal: a look for them costs more.
 const WHOLE_BYTES_MAX: usize = 2_048;
+/// The same while transactions come to the primary alone: everybody would have to ask for them.
+const UNTOLD_BYTES_MAX: usize = 256 * 1024;
 /// Proposals of one peer that are being made whole, beside the thread that reads them; it has no more in flight, and
 /// further ones are dropped.
 const ASKED_MAX: usize = 16;
@@ -39,16 +42,23 @@ const GIVEN_UP_FOR: Duration = Duration::from_secs(1);
 const FORGED: &str = "a proposal with forged transactions";
 
 /// What goes to all validators for an own message that is sent for the first time.
-pub(super) fn first(message: Message, known: &VerifiedTransactions) -> Frame {
-    if let Message::Proposal(proposal) = &message {
-        let block = proposal.block.block();
-        let bytes: usize = block.transactions.iter().map(|one| one.bytes().len()).sum();
-        if let Some(compact) = (bytes > WHOLE_BYTES_MAX).then(|| CompactProposal::of(proposal)).flatten() {
-            known.proposed(proposal.block.hash(), block);
-            return Frame::Proposal(compact);
-        }
+pub(super) fn first(message: Message, known: &VerifiedTransactions, tempo: &Tempo) -> Frame {
+    let has_untold = || tempo.alone_for().is_some_and(|alone_for| known.has_untold(alone_for));
+    if let Message::Proposal(proposal) = &message
+        && let Some(compact) = compact_of(&message, has_untold())
+    {
+        known.proposed(proposal.block.hash(), proposal.block.block());
+        return Frame::Proposal(compact);
     }
     Frame::Consensus(message)
+}
+
+/// `None` for what is better sent whole.
+fn compact_of(message: &Message, has_untold: bool) -> Option<CompactProposal> {
+    let Message::Proposal(proposal) = message else { return None };
+    let bytes: usize = proposal.block.block().transactions.iter().map(|one| one.bytes().len()).sum();
+    let whole_max = if has_untold { UNTOLD_BYTES_MAX } else { WHOLE_BYTES_MAX };
+    (bytes > whole_max).then(|| CompactProposal::of(proposal)).flatten()
 }
 
 /// Makes proposals whole.
@@ -233,7 +243,9 @@ mod tests {
     use tokio::time::timeout;
 
     fn compact(message: &Message) -> Verified<CompactProposal> {
-        let Frame::Proposal(compact) = first(message.clone(), &VerifiedTransactions::default()) else {
+        let Frame::Proposal(compact) =
+            first(message.clone(), &VerifiedTransactions::default(), &Tempo::default())
+        else {
             panic!("it is sent whole")
         };
         let read: CompactProposal = decode(&encode(&compact)).unwrap();
@@ -305,8 +317,20 @@ mod tests {
         for (bytes, whole) in [(WHOLE_BYTES_MAX / 2, true), (WHOLE_BYTES_MAX / 2 + 1, false)] {
             let ((message, block), known) =
                 (proposal(transactions(0..2, bytes)), VerifiedTransactions::default());
-            assert_eq!(first(message.clone(), &known) == Frame::Consensus(message), whole, "{bytes}");
+            assert_eq!(
+                first(message.clone(), &known, &Tempo::default()) == Frame::Consensus(message),
+                whole,
+                "{bytes}"
+            );
             assert_eq!(known.of_proposal(block.hash(), &[0]).is_none(), whole);
+        }
+    }
+
+    #[test]
+    fn more_bytes_are_sent_with_it_while_others_are_not_told_of_transactions() {
+        for (bytes, whole) in [(UNTOLD_BYTES_MAX / 32, true), (UNTOLD_BYTES_MAX / 32 + 1, false)] {
+            let (message, _) = proposal(transactions(0..32, bytes));
+            assert_eq!(compact_of(&message, true).is_none(), whole, "{bytes}");
         }
     }
 

@@ -2,6 +2,7 @@
 
 mod fetched;
 mod hand_over;
+mod hearing;
 mod own_keys;
 
 use super::compact;
@@ -13,9 +14,11 @@ use super::known::VerifiedTransactions;
 use super::outlet::Outlet;
 use super::seats::Seats;
 use super::sync::SyncJob;
+use super::tempo::Tempo;
 use super::trust::check_trust;
-use super::verifier::PeerNews;
+use super::verifier::{Judge, PeerNews};
 use super::votes::Votes;
+use super::way;
 use super::wire::Frame;
 use crate::clock;
 use bytes::Bytes;
@@ -105,6 +108,8 @@ pub(super) struct Core {
     /// Peers that have sent something of another epoch, by the number that the core knows them by. Only
     /// peers on the allow-list get through, so these are few.
     pub(super) peers: Vec<NetworkKey>,
+    pub(super) judge: Judge,
+    pub(super) tempo: Tempo,
     pub(super) reader: Reader,
     /// Where evidence is kept.
     pub(super) evidence: PathBuf,
@@ -132,6 +137,8 @@ pub(super) enum Look {
     InFlight(oneshot::Sender<(CommittedTip, Vec<InFlight>)>),
     /// Whether it is needed for a hand-over; a primary begins one (R58).
     HandOver(oneshot::Sender<bool>),
+    /// Nothing but that a primary's lease is on its way back (R10).
+    GiveLeaseBack(oneshot::Sender<()>),
 }
 
 impl Look {
@@ -140,6 +147,7 @@ impl Look {
             Self::Summary(answer) => drop(answer.send(replica.summary())),
             Self::InFlight(answer) => drop(answer.send((replica.tip().clone(), replica.in_flight()))),
             Self::HandOver(answer) => drop(answer.send(replica.is_handing_over())),
+            Self::GiveLeaseBack(answer) => drop(answer.send(())),
         }
     }
 }
@@ -207,51 +215,28 @@ impl Core {
                 }
             }
             let deadline = self.replica.deadline().map(|time| self.clock.instant(time));
-            let input = tokio::select! {
+            tokio::select! {
                 biased;
                 _ = &mut stop => return,
-                Some(answer) = answers.recv() => answer,
+                Some(answer) = answers.recv() => self.step(answer).await,
                 Ok(()) = self.disk_low.changed() => continue,
-                Some(heard) = messages.recv() => match self.input(heard) {
-                    Some(input) => input,
-                    None => continue,
-                },
+                Some(heard) = messages.recv() => self.hear(heard).await,
                 Some(look) = self.looks.recv() => {
-                    if matches!(look, Look::HandOver(_)) {
-                        let effects = self.replica.hand_over(self.clock.now());
-                        self.carry_out(effects).await;
-                    }
+                    let effects = match look {
+                        Look::HandOver(_) => self.replica.hand_over(self.clock.now()),
+                        Look::GiveLeaseBack(_) => self.replica.give_lease_back(),
+                        Look::Summary(_) | Look::InFlight(_) => Vec::new(),
+                    };
+                    self.carry_out(effects).await;
                     look.answer(&self.replica);
-                    match self.own.pop_front() {
-                        Some(own) => own,
-                        None => continue,
-                    }
                 }
-                () = sleep_until(deadline) => Input::Tick,
-            };
-            self.step(input).await;
+                () = sleep_until(deadline) => self.step(Input::Tick).await,
+            }
             while let Some(own) = self.own.pop_front() {
                 self.step(own).await;
             }
             self.show();
         }
-    }
-
-    /// `None` for what concerns no validator.
-    fn input(&mut self, heard: PeerNews) -> Option<Input> {
-        Some(match heard {
-            PeerNews::Message(message) => Input::Message(message),
-            PeerNews::Connected(peer) => Input::Connected(self.seats.seat_of(peer)?),
-            PeerNews::Disconnected(peer) => Input::Disconnected(self.seats.seat_of(peer)?),
-            PeerNews::OtherEpoch(from, epoch) => {
-                let known = self.peers.iter().position(|peer| *peer == from);
-                let number = known.unwrap_or_else(|| {
-                    self.peers.push(from);
-                    self.peers.len() - 1
-                });
-                Input::OtherEpoch { peer: Peer(number as u64), epoch }
-            }
-        })
     }
 
     async fn step(&mut self, input: Input) {
@@ -265,8 +250,14 @@ impl Core {
             }
             other => (other, None),
         };
+        way::tell_input(&input);
         self.fetched.note(&input, self.replica.tip().height);
+        let was_given_up = self.replica.is_handing_over();
         let effects = self.replica.step(self.clock.now(), input);
+        if !was_given_up && self.replica.is_handing_over() {
+            let (view, primary) = (self.replica.view().0, self.replica.primary().0);
+            tracing::info!(view, primary, "the primary gives its view up: it stops, or has crashed in it");
+        }
         if let Some(context) = started.filter(|context| context.epoch == self.replica.epoch()) {
             self.seats = Seats::of(&context.set);
             self.context.send_replace(context);
@@ -277,6 +268,7 @@ impl Core {
     /// A channel that is closed belongs to a thread that has ended; the node is stopping then.
     async fn carry_out(&mut self, effects: Vec<Effect>) {
         for effect in effects {
+            way::tell_effect(&effect);
             match effect {
                 Effect::Persist(id, record) => self.votes.persist(id, record),
                 // Its commit stores it, and the core waits for nothing else of it.
@@ -295,9 +287,10 @@ impl Core {
                 }
                 Effect::Broadcast(outgoing) => {
                     let frame = match outgoing {
-                        Outgoing::Own(unsigned) => {
-                            self.sign(unsigned).await.map(|message| compact::first(message, &self.known))
-                        }
+                        Outgoing::Own(unsigned) => self
+                            .sign(unsigned)
+                            .await
+                            .map(|message| compact::first(message, &self.known, &self.tempo)),
                         // Sent again, as not all may have had it: whole.
                         Outgoing::Signed(message) => Some(Frame::Consensus(message)),
                     };
@@ -395,6 +388,7 @@ impl Core {
     }
 
     fn show(&self) {
+        self.tempo.set(self.replica.tip().height, self.replica.seat().map(|_| self.replica.commit_ms()));
         let disk_low = self.disk_low.borrow().clone();
         let status = CoreStatus::of(&self.replica, self.seats.clone(), disk_low);
         self.status.send_if_modified(|shown| {

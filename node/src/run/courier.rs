@@ -1,40 +1,69 @@
 //! Clients' transactions on their way to the other nodes.
 //!
 //! ```text
-//!   ingest ──► few? ──► the primary, whose proposal has them whole ──┐
-//!               │                                                    ├─ not committed soon ──► gossip
-//!               │          (the primary itself sends nothing) ───────┘
-//!               └─ more ──► gossip at once: proposals only name them
+//!   few, and commits not slow?  ──► the primary, whose proposal has them whole ──┐
+//!               │                                                                ├─ not committed soon ──► gossip
+//!               │                      (the primary itself sends nothing) ───────┘
+//!               └─ else ──► gossip at once: proposals only name them
 //! ```
+//!
+//! The first way costs one message instead of n − 1, and the others verify a block's signatures together. The second spreads the
+//! bytes over all wires, and has the signatures verified before the block comes.
 
 use super::core::CoreStatus;
 use super::fatal::Fatal;
 use super::known::VerifiedTransactions;
 use super::outlet::Outlet;
+use super::tempo::Tempo;
 use super::wire::{Batch, Frame};
 use quorate_p2p::Network;
 use quorate_types::Transaction;
 use quorate_types::codec::encode;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep_until};
 
 /// Batches that may be on their way to the primary alone.
-const ALONE_MAX: usize = 4;
-/// Bytes of such a batch. A few of them fit a proposal that carries its transactions.
-const ALONE_BYTES_MAX: usize = 512;
-/// After so long everybody is told of what is not committed: several times what a block takes while there are few, and
-/// little beside the time-out, which then runs for all.
-const ALONE_FOR: Duration = Duration::from_millis(50);
+const ALONE_MAX: usize = 512;
+/// What a batch counts for, and as much again for each [`SHARE_BYTES`]: less than half of what the primary lets a peer send
+/// (`dispatch/spending.rs`). Beyond some 500 transfers a second batches are large enough for gossip to be quicker.
+const SHARE: Duration = Duration::from_micros(1_250);
+const SHARE_BYTES: usize = 256;
+/// So much of that may come at once.
+const BURST: Duration = Duration::from_millis(100);
+/// So long after a flood, at most, batches go to the primary alone again.
+const REMEMBERED_FOR: Duration = Duration::from_secs(1);
 
 /// Sent to the primary alone, until then.
 type Alone = (Instant, Vec<Transaction>);
+
+/// When what clients have brought would all be sent, at the rate that the primary takes (GCRA, ITU-T I.371). What is gossiped counts
+/// too, so that a steady load goes all one way.
+#[derive(Debug, Default)]
+struct Load(Option<Instant>);
+
+impl Load {
+    /// Whether with this batch it is still little.
+    fn add(&mut self, bytes: usize, now: Instant) -> bool {
+        let shares = u32::try_from(1 + bytes / SHARE_BYTES).unwrap_or(u32::MAX);
+        let before = self.0.map_or(Duration::ZERO, |until| until - now);
+        let ahead = before + SHARE * shares;
+        // A load at the border would else change its way with every batch.
+        let crosses = before <= BURST && ahead > BURST;
+        self.0 = Some(now + if crosses { REMEMBERED_FOR } else { ahead.min(REMEMBERED_FOR) });
+        ahead <= BURST
+    }
+}
 
 /// Sends what this node's clients bring. A clone is another handle.
 #[derive(Clone)]
 pub(super) struct Courier {
     outlet: Outlet,
     core: watch::Receiver<CoreStatus>,
+    known: VerifiedTransactions,
+    tempo: Tempo,
+    load: Arc<Mutex<Load>>,
     alone: mpsc::Sender<Alone>,
 }
 
@@ -44,10 +73,12 @@ impl Courier {
         outlet: Outlet,
         core: watch::Receiver<CoreStatus>,
         known: VerifiedTransactions,
+        tempo: Tempo,
         fatal: &Fatal,
     ) -> Self {
         let (alone, mut sent) = mpsc::channel::<Alone>(ALONE_MAX);
-        let this = Self { outlet: outlet.clone(), core, alone };
+        let this =
+            Self { outlet: outlet.clone(), core, known: known.clone(), tempo, load: Arc::default(), alone };
         tokio::spawn(fatal.task("courier", async move {
             while let Some((until, transactions)) = sent.recv().await {
                 sleep_until(until).await;
@@ -66,14 +97,16 @@ impl Courier {
         if transactions.is_empty() {
             return;
         }
-        let bytes: usize = transactions.iter().map(|transaction| transaction.bytes().len()).sum();
+        let (bytes, now) = (transactions.iter().map(|one| one.bytes().len()).sum(), Instant::now());
+        let is_little = self.load.lock().unwrap_or_else(PoisonError::into_inner).add(bytes, now);
         let is_common = transactions.iter().all(|transaction| transaction.readable_since() <= 1);
-        if bytes <= ALONE_BYTES_MAX
+        if is_little
+            && let Some(alone_for) = self.tempo.alone_for()
             && is_common
             && let Ok(place) = self.alone.try_reserve()
             && self.to_primary(&transactions)
         {
-            place.send((Instant::now() + ALONE_FOR, transactions));
+            place.send((now + alone_for, transactions));
         } else {
             self.outlet.publish(transactions);
         }
@@ -82,15 +115,15 @@ impl Courier {
     /// Whether there is a primary that is told of them.
     fn to_primary(&self, transactions: &[Transaction]) -> bool {
         let core = self.core.borrow();
-        let primary = core.seats.key(core.primary);
         // A validator that does not vote is between two views, or stands still.
-        let Some(primary) = primary.filter(|_| core.voting || core.me.is_none()) else { return false };
-        if primary != self.network().present_key()
-            && let Ok(batch) = Batch::new(transactions.to_vec())
-        {
-            self.network().send(primary, encode(&Frame::Transactions(batch)).into());
+        let Some(primary) = core.seats.key(core.primary).filter(|_| core.voting) else { return false };
+        if primary == self.network().present_key() {
+            self.known.note_untold();
+            return true;
         }
-        true
+        let batch =
+            Batch::new(transactions.to_vec()).ok().filter(|_| self.network().connected().contains(&primary));
+        batch.map(|batch| self.network().send(primary, encode(&Frame::Transactions(batch)).into())).is_some()
     }
 }
 
@@ -102,6 +135,7 @@ mod tests {
     use super::super::metrics::Metrics;
     use super::*;
     use quorate_p2p::Event;
+    use quorate_types::Height;
     use quorate_types::codec::decode;
     use tokio::time::timeout;
 
@@ -125,7 +159,8 @@ mod tests {
     async fn few_go_to_the_primary_and_to_all_if_they_are_not_committed_soon() {
         let [own, mut other] = pair().await;
         let (known, core) = (VerifiedTransactions::default(), watch::channel(primary(other.0.local_key())));
-        let courier = Courier::start(outlet(&own.0), core.1.clone(), known.clone(), &Fatal::new().0);
+        let courier =
+            Courier::start(outlet(&own.0), core.1.clone(), known.clone(), Tempo::default(), &Fatal::new().0);
         let all = transactions(0..2, 200);
         known.verify(CHAIN, &all.iter().collect::<Vec<_>>(), &Metrics::new());
         known.committed(&all[..1]);
@@ -141,30 +176,52 @@ mod tests {
         until("at once", || gossiped(&own.0) == 2).await;
     }
 
-    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-    async fn so_many_batches_go_to_the_primary_alone_and_the_next_to_all() {
-        let own = lone().await;
-        // The node itself is the primary, and nobody looks at what was sent.
-        let core = watch::channel(primary(own.0.local_key())).1;
-        let (alone, _sent) = mpsc::channel(ALONE_MAX);
-        let courier = Courier { outlet: outlet(&own.0), core, alone };
-        for nonce in 0..ALONE_MAX as u64 {
-            courier.send(vec![transaction(nonce, 1)]);
-        }
-        assert_eq!(courier.alone.capacity(), 0);
-        assert_eq!(gossiped(&own.0), 0);
-        courier.send(vec![transaction(9, 1)]);
-        until("the next is gossiped", || gossiped(&own.0) == 1).await;
+    /// One of the primary itself, for which nobody looks at what was sent alone.
+    fn unwatched(own: &Wire) -> (Courier, mpsc::Receiver<Alone>) {
+        let (core, (alone, sent)) = (watch::channel(primary(own.0.local_key())).1, mpsc::channel(ALONE_MAX));
+        let (known, tempo, load) = Default::default();
+        (Courier { outlet: outlet(&own.0), core, known, tempo, load, alone }, sent)
     }
 
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-    async fn so_many_bytes_go_to_the_primary_alone() {
-        let (own, known) = (lone().await, VerifiedTransactions::default());
-        let core = watch::channel(primary(own.0.local_key())).1;
-        let courier = Courier::start(outlet(&own.0), core, known, &Fatal::new().0);
-        courier.send(transactions(0..2, ALONE_BYTES_MAX / 2));
-        courier.send(transactions(2..4, ALONE_BYTES_MAX / 2 + 1));
-        until("the longer ones are gossiped", || gossiped(&own.0) == 1).await;
-        assert!(courier.alone.capacity() >= ALONE_MAX - 1, "and not the others");
+    async fn so_many_batches_go_to_the_primary_alone_and_the_next_to_all() {
+        let own = lone().await;
+        let (courier, sent) = unwatched(&own);
+        for nonce in 0..=ALONE_MAX as u64 {
+            assert_eq!((sent.len() as u64, gossiped(&own.0)), (nonce, 0));
+            *courier.load.lock().unwrap() = Load::default();
+            courier.send(vec![transaction(nonce, 1)]);
+        }
+        until("the last is gossiped", || gossiped(&own.0) == 1).await;
+        assert!(courier.known.has_untold(PATIENCE), "its proposals carry them");
+    }
+
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn where_commits_are_slow_all_are_told_at_once() {
+        let own = lone().await;
+        let (courier, sent) = unwatched(&own);
+        for (nonce, commit_ms) in [(0, Some(200)), (1, Some(201)), (2, None)] {
+            courier.tempo.set(Height(1), commit_ms);
+            courier.send(vec![transaction(nonce, 1)]);
+            assert_eq!(sent.len(), 1, "{commit_ms:?}");
+        }
+        until("the others are gossiped", || gossiped(&own.0) == 2).await;
+    }
+
+    #[test]
+    fn a_steady_load_goes_all_one_way_and_a_flood_is_forgotten() {
+        let (mut load, mut now) = (Load::default(), Instant::now());
+        let mut little = |count: usize, bytes: usize, every: Duration| {
+            let mut one = || {
+                now += every;
+                load.add(bytes, now)
+            };
+            (0..count).filter(|_| one()).count()
+        };
+        assert_eq!(little(10_000, SHARE_BYTES - 1, SHARE), 10_000);
+        assert!(little(10_000, SHARE_BYTES, SHARE) <= 80, "twice as much");
+        assert_eq!(little(1, 1, REMEMBERED_FOR), 1);
+        assert_eq!(little(1, 80 * SHARE_BYTES, REMEMBERED_FOR), 0, "just too much at once");
+        assert_eq!(little(1, 1, 2 * BURST), 0, "the way does not change back at once");
     }
 }

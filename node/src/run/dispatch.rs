@@ -2,7 +2,8 @@
 //! looked at yet waits in a lane of its peer, and the network bounds what one peer has waiting.
 //!
 //! ```text
-//!   votes, and what else is short ──verified here──► core
+//!   votes; what else is short, verified here ──► core
+//!   a few transactions ──► a lane a peer ──► ingest
 //!   proposals, relayed transactions, who sends too much ──► frames, a lane a peer ──► verifier
 //!   gossip ──► transactions that nobody has checked, a lane a peer ──► ingest
 //!   requests ──► serve
@@ -17,6 +18,7 @@ use super::fatal::Fatal;
 use super::ingest::Inlet;
 use super::known::{Delivery, VerifiedTransactions};
 use super::serve::Server;
+use super::tempo::Tempo;
 use super::verifier::{Frames, Judge, PeerNews, Verifier};
 use super::wire::{Batch, Frame};
 use crate::error::NodeError;
@@ -40,6 +42,7 @@ pub(super) struct Dispatcher {
     inlet: Inlet,
     server: Server,
     spending: Spending,
+    tempo: Tempo,
     network: Network,
 }
 
@@ -51,6 +54,7 @@ impl Dispatcher {
         server: Server,
         known: VerifiedTransactions,
         wants_gossip: WantsGossip,
+        tempo: Tempo,
         fatal: &Fatal,
     ) -> Result<(), NodeError> {
         let Verifier { judge, core, ingest, filler } = &verifier;
@@ -58,7 +62,7 @@ impl Dispatcher {
         let (judge, core, network) = (judge.clone(), core.clone(), filler.network().clone());
         let frames = verifier.start(inlet.clone(), fatal)?;
         let spending = Spending::default();
-        let this = Self { wants_gossip, judge, frames, core, inlet, server, spending, network };
+        let this = Self { wants_gossip, judge, frames, core, inlet, server, spending, tempo, network };
         tokio::spawn(fatal.task("dispatcher", this.run(events)));
         Ok(())
     }
@@ -90,6 +94,7 @@ impl Dispatcher {
     /// False when there is nobody left to hear of it.
     fn direct(&mut self, from: NetworkKey, frame: Bytes) -> bool {
         let work = spending::signatures(&frame);
+        self.spending.committed(self.tempo.tip());
         let credit = self.spending.charge(from, work, Instant::now());
         if credit == Credit::Lost {
             self.network.refuse(from, "more messages than an honest validator sends");
@@ -107,6 +112,13 @@ impl Dispatcher {
                 Err(TrySendError::Full(())) => {}
                 Err(TrySendError::Closed(())) => return false,
             }
+        }
+        if credit == Credit::Good
+            && Frame::is_short_batch(&frame)
+            && let Ok(Frame::Transactions(batch)) = decode(&frame)
+        {
+            self.inlet.told(from, batch, frame);
+            return true;
         }
         self.frames.push(from, work, frame)
     }

@@ -7,9 +7,12 @@ use super::executor::{Insertion, Job, pool_limits};
 use super::fatal::Fatal;
 use super::known::{Delivery, Verdict, VerifiedTransactions};
 use super::metrics::{Metrics, Outcome, Stage};
+use super::tempo::Tempo;
 use super::way;
+use super::wire::Batch;
 use crate::clock::now;
 use crate::error::NodeError;
+use bytes::Bytes;
 use quorate_ledger::Reader;
 use quorate_p2p::NetworkKey;
 use quorate_rpc::{Rejection, Submission};
@@ -17,16 +20,13 @@ use quorate_types::execution::{Admission, InvalidTransaction, Rules, check_form}
 use quorate_types::parameters::Parameters;
 use quorate_types::state::{StateError, StateReader};
 use quorate_types::{Nonce, Transaction};
-use std::time::{Duration, Instant};
+use std::time::Instant;
 use tokio::runtime::Handle;
 use tokio::sync::{mpsc, oneshot, watch};
 
 /// Signatures after which no more transactions are checked with them: one among so many costs an eighth less than among
 /// 140, and whoever comes next waits for all of them.
 const TOGETHER_MAX: usize = 512;
-/// While one group follows the other, so long is waited for more: what comes alone is checked at once, and what comes in
-/// numbers in groups that are worth the threads that they wake.
-const GATHER: Duration = Duration::from_millis(10);
 /// Batches that this node kept over a restart and that wait to be checked, and signs that peers have brought something.
 pub(super) const WAITING_MAX: usize = 4;
 /// Submissions of clients that wait to be checked; more are refused at the door. At their longest they are 30 MiB.
@@ -61,6 +61,12 @@ impl Inlet {
         room
     }
 
+    /// Transactions that did not come by gossip, so that others may lack them.
+    pub(super) fn told(&self, from: NetworkKey, batch: Batch, bytes: Bytes) {
+        self.known.note_untold();
+        self.bring(Delivery { from, transactions: batch.into_inner(), verdict: None, bytes });
+    }
+
     /// Drops them if the peer's lane is full.
     pub(super) fn bring(&self, delivery: Delivery) {
         if self.known.arrived(delivery) {
@@ -84,6 +90,7 @@ pub(super) struct Ingest {
     /// While it says why, clients are refused.
     pub(super) disk_low: watch::Receiver<DiskLow>,
     pub(super) known: VerifiedTransactions,
+    pub(super) tempo: Tempo,
     pub(super) metrics: Metrics,
 }
 
@@ -216,8 +223,9 @@ impl Ingest {
             if nothing && !runtime.block_on(doors.wait()) {
                 return;
             }
-            if last.is_some_and(|last| last.elapsed() < GATHER) && self.is_worth_waiting(&doors) {
-                std::thread::sleep(GATHER);
+            let wait = self.tempo.gather_for();
+            if last.is_some_and(|last| last.elapsed() < wait) && self.is_worth_waiting(&doors) {
+                std::thread::sleep(wait);
             }
             let together = self.gather(&mut doors);
             if together.candidates.is_empty() {
@@ -283,6 +291,7 @@ impl Ingest {
         let height = self.reader.tip().height.next();
         let laid_down = (self.reader.parameters(), Rules::after(&self.reader));
         let _span = way::span(Stage::Check, None).entered();
+        way::tell(candidates.iter().map(|candidate| &candidate.transaction), "received", None);
         let (count, began) = (candidates.len(), Instant::now());
         let mut checked = Vec::with_capacity(candidates.len());
         for candidate in candidates {

@@ -4,6 +4,7 @@ use super::super::executor::INSERTS_WAITING_MAX;
 use super::super::fixture::{Chain, PATIENCE, Wire, forged, lone, outlet, primary, transaction, until};
 use super::*;
 use std::sync::mpsc::{Receiver, SyncSender, TrySendError};
+use std::time::Duration;
 
 /// The checks, the executor's end of their queue, and the places in it.
 struct Bench {
@@ -25,8 +26,9 @@ impl Bench {
         let (low, disk_low) = watch::channel(None);
         let (inserting, known) = (places.clone(), VerifiedTransactions::default());
         let (metrics, core) = (Metrics::new(), watch::channel(primary(wire.0.local_key())).1);
-        let courier = Courier::start(outlet(&wire.0), core, known.clone(), &Fatal::new().0);
+        let courier = Courier::start(outlet(&wire.0), core, known.clone(), Tempo::default(), &Fatal::new().0);
         let ingest = Ingest {
+            tempo: Tempo::default(),
             reader,
             runtime: Handle::current(),
             courier,

@@ -18,7 +18,7 @@ use quorate_types::instruction::Step;
 use quorate_types::{Block, BlockHash, ChainId, ShortId, Transaction, TransactionId};
 use std::collections::{HashSet, VecDeque};
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 use verified::Verified;
 
 /// Own proposals that others may ask about: the window, and those that a slow one is still at.
@@ -73,6 +73,8 @@ struct Inner {
     /// What some thread is verifying now.
     verifying: HashSet<TransactionId>,
     proposed: VecDeque<(BlockHash, Arc<Block>)>,
+    /// When this node last got a transaction that was not gossiped.
+    untold_at: Option<Instant>,
 }
 
 /// What is known of the transactions that a proposal names.
@@ -202,6 +204,16 @@ impl VerifiedTransactions {
     pub(super) fn uncommitted(&self, transactions: Vec<Transaction>) -> Vec<Transaction> {
         let inner = self.inner();
         transactions.into_iter().filter(|transaction| inner.verified.has(transaction)).collect()
+    }
+
+    /// This node has just got a transaction of which the others have not been told.
+    pub(super) fn note_untold(&self) {
+        self.inner().untold_at = Some(Instant::now());
+    }
+
+    /// Whether it has got any such within so long.
+    pub(super) fn has_untold(&self, within: Duration) -> bool {
+        self.inner().untold_at.is_some_and(|at| at.elapsed() < within)
     }
 
     /// Keeps an own proposal.

@@ -16,10 +16,11 @@
 //! | `executor.rs` | ledger and pool, on a thread |
 //! | `votes.rs` | the signer with the vote journal, on a thread |
 //! | `dispatch.rs` | what comes from the network, to whoever it is for |
-//! | `verifier.rs` | decoding and verifying frames: votes where they are read, longer ones on a thread |
+//! | `verifier.rs` | decoding and verifying frames: short ones where they are read, longer ones on a thread |
 //! | `compact.rs` | making proposals whole that name their transactions |
 //! | `ingest.rs` `known.rs` | checking transactions, on a thread; which need no check again |
 //! | `courier.rs` | clients' transactions to the other nodes |
+//! | `tempo.rs` | what a commit takes at present, by which these two batch |
 //! | `regossip.rs` | gossip again of what waits for long |
 //! | `sync.rs` `serve.rs` | fetching from peers, answering them |
 //! | `bases/` | making bases, pruning, state transfer and repair, on a thread |
@@ -74,6 +75,7 @@ mod serve;
 mod start;
 mod status;
 mod sync;
+mod tempo;
 #[cfg(test)]
 mod tests;
 mod trust;
@@ -126,6 +128,7 @@ use std::sync::Arc;
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 use sync::Fetcher;
+use tempo::Tempo;
 use tokio::runtime::Handle;
 use tokio::sync::{mpsc, watch};
 use verifier::{Judge, PeerNews, Verifier};
@@ -200,6 +203,7 @@ pub(crate) async fn run_node(
     }
     if reason.is_none() {
         node.core.hand_over(&node.network).await;
+        node.core.give_lease_back().await;
     }
     node.stop(config.keep_pool.then(|| config.pool_file())).await;
     match reason {
@@ -296,16 +300,17 @@ impl Node {
         let votes = Votes::start(votes, chain, voter, fatal)?;
         let disk = FolderDisk(config.home.join("data"));
         let disk_low = watch_disk(disk, config.disk_reserve_bytes, &metrics, fatal);
-        let shown = CoreStatus::of(&replica, seats.clone(), None);
-        let (core_status_tx, core_status) = watch::channel(shown);
+        let (core_status_tx, core_status) = watch::channel(CoreStatus::of(&replica, seats.clone(), None));
+        let (tempo, judge) = (Tempo::default(), Judge { context: context.clone(), metrics: metrics.clone() });
         let ingest = Ingest {
             reader: reader.clone(),
             runtime: Handle::current(),
-            courier: Courier::start(outlet.clone(), core_status.clone(), known.clone(), fatal),
+            courier: Courier::start(outlet.clone(), core_status.clone(), known.clone(), tempo.clone(), fatal),
             executor: executor.clone(),
             inserting,
             disk_low: disk_low.clone(),
             known: known.clone(),
+            tempo: tempo.clone(),
             metrics: metrics.clone(),
         };
         let (looking, looks) = mpsc::channel(1);
@@ -326,6 +331,8 @@ impl Node {
             seats,
             context: context_tx,
             peers: Vec::new(),
+            judge,
+            tempo,
             reader: reader.clone(),
             evidence: config.home.join(EVIDENCE),
             outlet,
@@ -419,8 +426,8 @@ fn start_intake(
 ) -> Result<(mpsc::Sender<Submission>, mpsc::Receiver<PeerNews>), NodeError> {
     let (submit, submitted) = mpsc::channel(ingest::SUBMISSIONS_WAITING_MAX);
     let (core, messages) = mpsc::channel(verifier::MESSAGES_WAITING_MAX);
-    let Ingest { reader, executor, known, metrics, .. } = &ingest;
-    let (known, metrics) = (known.clone(), metrics.clone());
+    let Ingest { reader, executor, known, tempo, metrics, .. } = &ingest;
+    let (known, tempo, metrics) = (known.clone(), tempo.clone(), metrics.clone());
     let sources = Sources {
         chain: reader.chain(),
         known: known.clone(),
@@ -433,6 +440,6 @@ fn start_intake(
     tokio::spawn(keep::bring(kept, ingest.clone()));
     let context = fetcher.context.clone();
     let verifier = Verifier { judge: Judge { context, metrics }, core, ingest, filler };
-    Dispatcher::start(verifier, events, server, known, Box::new(fetcher.wants_gossip()), fatal)?;
+    Dispatcher::start(verifier, events, server, known, Box::new(fetcher.wants_gossip()), tempo, fatal)?;
     Ok((submit, messages))
 }

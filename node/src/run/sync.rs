@@ -128,6 +128,10 @@ impl Fetcher {
         let (mut neighbours, mut last_commit) = (None, Instant::now());
         let mut plan = Plan::new(*self.committed.borrow_and_update(), Instant::now());
         loop {
+            let tip = *self.committed.borrow_and_update();
+            if plan.committed(tip, Instant::now()) {
+                last_commit = Instant::now();
+            }
             self.go_on(&mut plan, &mut asking);
             tokio::select! {
                 job = jobs.recv() => match job {
@@ -142,10 +146,8 @@ impl Fetcher {
                         let _ = self.core.send(Input::Block(block));
                     }
                 }
-                Ok(()) = self.committed.changed() => {
-                    last_commit = Instant::now();
-                    plan.committed(*self.committed.borrow_and_update(), last_commit);
-                }
+                // Who lacks nothing is not woken for each block.
+                Ok(()) = self.committed.changed(), if plan.wants() || self.is_supervised => {}
                 Ok(()) = self.context.changed() => plan.epoch_began(),
                 _ = look.tick(), if plan.wants() => {}
                 _ = follow.tick(), if self.follows() || self.is_supervised => {

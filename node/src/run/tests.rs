@@ -71,8 +71,16 @@ impl Between {
         let (filler, to_core) = (Filler::new(sources, core.clone()), core.clone());
         let judge = Judge { context, metrics: metrics.clone() };
         let verifier = Verifier { judge, core, ingest: to_ingest, filler };
-        Dispatcher::start(verifier, incoming, server, known.clone(), Box::new(|| true), &Fatal::new().0)
-            .unwrap();
+        Dispatcher::start(
+            verifier,
+            incoming,
+            server,
+            known.clone(),
+            Box::new(|| true),
+            Default::default(),
+            &Fatal::new().0,
+        )
+        .unwrap();
         Self { events, messages, ingest, core: to_core, known, metrics, _wire: wire, _chain: chain }
     }
 
@@ -158,7 +166,7 @@ async fn all_that_a_peer_says_is_heard() {
 async fn nobody_but_its_primary_sends_a_proposal_for_the_first_time() {
     let mut between = Between::start().await;
     let (message, block) = proposal(transactions(0..20, 200));
-    let frame = compact::first(message.clone(), &VerifiedTransactions::default());
+    let frame = compact::first(message.clone(), &VerifiedTransactions::default(), &Default::default());
     let transactions = block.transactions.to_vec();
     let (verdict, bytes) = (None, Bytes::new());
     assert!(between.known.arrived(Delivery { from: OTHER, transactions, verdict, bytes }));

@@ -1,12 +1,11 @@
-//! Frames from the network, decoded and verified. Short messages for the core, votes above all, are verified by the task
-//! that reads them: a thread that is woken for one costs as much as its signature. What takes longer is checked by a
+//! Frames from the network, decoded and verified. Short messages for the core are verified by the task that reads them, and
+//! votes by the core's, on the same thread: another that is woken costs as much as a signature. What takes longer is checked by a
 //! thread, in the order in which it came.
 
 use super::compact::Filler;
 use super::dispatch::lanes::{Lanes, Load};
 use super::fatal::Fatal;
 use super::ingest::{Incoming, Inlet};
-use super::known::Delivery;
 use super::metrics::{Metrics, Stage};
 use super::wire::{BATCH_BYTES_MAX, Frame};
 #[cfg(test)]
@@ -24,7 +23,7 @@ use tokio::runtime::Handle;
 use tokio::sync::mpsc::error::{SendError, TrySendError};
 use tokio::sync::{mpsc, watch};
 
-/// Verified messages that wait for the core.
+/// Messages that wait for the core.
 pub(super) const MESSAGES_WAITING_MAX: usize = 4_096;
 /// Those among them that may be as long as a block.
 pub(super) const LONG_WAITING_MAX: usize = 16;
@@ -35,6 +34,8 @@ const RELAYED_BYTES_MAX: usize = BATCH_BYTES_MAX + 5;
 pub(super) enum PeerNews {
     /// A message that holds.
     Message(Verified<Message>),
+    /// A Prepare or Commit from this peer that nobody has verified: it may have come too late to count.
+    Vote(NetworkKey, Box<Message>),
     /// This peer has sent something of another epoch (R46).
     OtherEpoch(NetworkKey, Epoch),
     /// The wire to this peer is new.
@@ -88,13 +89,22 @@ impl Judge {
     pub(super) fn short(&self, from: NetworkKey, frame: &[u8]) -> Result<PeerNews, Dismissal> {
         let began = Instant::now();
         match decode::<Frame>(frame) {
+            Ok(Frame::Consensus(vote @ (Message::Prepare(_) | Message::Commit(_)))) => {
+                Ok(PeerNews::Vote(from, Box::new(vote)))
+            }
             Ok(Frame::Consensus(message)) => self.message(from, message, began),
             Ok(_) => Err(Dismissal::Useless),
             Err(error) => Err(Dismissal::Odd(error.to_string())),
         }
     }
 
-    fn message(&self, from: NetworkKey, message: Message, began: Instant) -> Result<PeerNews, Dismissal> {
+    /// The same of any message.
+    pub(super) fn message(
+        &self,
+        from: NetworkKey,
+        message: Message,
+        began: Instant,
+    ) -> Result<PeerNews, Dismissal> {
         let context = Arc::clone(&self.context.borrow());
         let signer = message.signer(&context).and_then(|index| context.set.get(index));
         let own = signer.is_some_and(|seat| seat.network.0 == from.0);
@@ -204,8 +214,7 @@ impl Verifier {
             Ok(Frame::Proposal(proposal)) => self.proposal(from, proposal, began),
             // With a full lane they are dropped: whoever waits for them sends them again.
             Ok(Frame::Transactions(batch)) => {
-                let (transactions, bytes) = (batch.into_inner(), frame.clone());
-                inlet.bring(Delivery { from, transactions, verdict: None, bytes });
+                inlet.told(from, batch, frame.clone());
                 Err(Dismissal::Useless)
             }
             Err(error) => Err(Dismissal::Odd(error.to_string())),

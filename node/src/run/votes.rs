@@ -68,6 +68,11 @@ impl Votes {
         answered.await.ok()
     }
 
+    /// Waits until all records so far are durable.
+    pub(super) async fn durable(&self) {
+        self.ask(|_| Ok(())).await;
+    }
+
     /// The key that votes.
     pub(super) fn key(&self) -> Option<PublicKey> {
         self.key.borrow().as_ref().map(|(key, _)| *key)

@@ -1,7 +1,8 @@
 //! A transaction's way through a node, told by events of the target `quorate::way` at level `trace`: where it has come
-//! to, by its id. Costs a look at a flag while nobody listens.
+//! to, by its id, and what the core hears and does for its block. Costs a look at a flag while nobody listens.
 
 use super::metrics::Stage;
+use quorate_consensus::{Effect, Input, Message, Outgoing, Record, Unsigned};
 use quorate_types::{Height, Transaction, TransactionId};
 use tracing::{Level, Span};
 
@@ -29,4 +30,33 @@ pub(super) fn tell<'a>(
 pub(super) fn tell_one(id: TransactionId, stage: &'static str, height: Option<Height>) {
     let height = height.map(|height| height.0);
     tracing::trace!(target: "quorate::way", transaction = %id, stage, height);
+}
+
+/// What the core hears on a block's way.
+pub(super) fn tell_input(input: &Input) {
+    let stage = match input {
+        Input::Batch { .. } => "batch made",
+        Input::Message(message) if matches!(message.get(), Message::Proposal(_)) => "Proposal heard",
+        Input::Validated { .. } => "block valid",
+        Input::BodyStored(_) => "body durable",
+        Input::Persisted(_) => "vote durable",
+        _ => return,
+    };
+    tracing::trace!(target: "quorate::way", stage);
+}
+
+/// What it does for a block.
+pub(super) fn tell_effect(effect: &Effect) {
+    let (stage, height) = match effect {
+        Effect::RequestBatch { height, .. } => ("batch wanted", *height),
+        Effect::Broadcast(Outgoing::Own(Unsigned::Proposal(_, _, block))) => {
+            ("Proposal sent", block.height())
+        }
+        Effect::Broadcast(Outgoing::Own(Unsigned::Prepare(vote))) => ("Prepare sent", vote.height),
+        Effect::Persist(_, Record::Commit(vote, _)) => ("prepared", vote.height),
+        Effect::Broadcast(Outgoing::Own(Unsigned::Commit(vote))) => ("Commit sent", vote.height),
+        Effect::Commit { block, .. } => ("certified", block.height()),
+        _ => return,
+    };
+    tracing::trace!(target: "quorate::way", stage, height = height.0);
 }

@@ -43,6 +43,12 @@ impl Frame {
         const CONSENSUS: u8 = 1;
         frame.len() <= SHORT_BYTES_MAX && frame.first() == Some(&CONSENSUS)
     }
+
+    /// Whether it has transactions, and so few that decoding them takes less than waking a thread for it.
+    pub(super) fn is_short_batch(frame: &[u8]) -> bool {
+        const TRANSACTIONS: u8 = 2;
+        frame.len() <= SHORT_BYTES_MAX && frame.first() == Some(&TRANSACTIONS)
+    }
 }
 
 /// What one node asks another.

@@ -201,3 +201,23 @@ fn r58_a_primary_that_is_stopped_hands_its_view_over() {
     let log = fs::read_to_string(devnet.home(primary).join("node.log")).unwrap();
     assert_says(log.split_once("handing the view over").unwrap().1, &[&format!("view={} ", view + 1)]);
 }
+
+/// One validator: there is nobody to hand the view over to, as when all are stopped together.
+#[test]
+fn r10_r58_a_primary_goes_on_after_a_stop_and_gives_its_view_up_after_a_crash() {
+    let mut devnet = Devnet::start(1);
+    let log = devnet.home(0).join("node.log");
+    let has_given_up = || fs::read_to_string(&log).unwrap().contains("the primary gives its view up");
+    devnet.pay();
+    devnet.stop();
+    devnet.start_again();
+    devnet.pay();
+    assert!(!has_given_up());
+    // Again, if a slow machine has let it time out into a view without a lease.
+    wait_until("it gives its view up", || {
+        devnet.kill_all();
+        devnet.start_again();
+        devnet.pay();
+        has_given_up()
+    });
+}

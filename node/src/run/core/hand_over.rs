@@ -1,4 +1,4 @@
-//! A planned stop costs no time-out (R58).
+//! A planned stop costs no time-out (R10, R58).
 
 use super::{Look, RunningCore};
 use quorate_p2p::Network;
@@ -39,5 +39,16 @@ impl RunningCore {
             }
         };
         let _ = timeout(PATIENCE, stay).await;
+    }
+
+    /// Where nobody has taken its view over, a primary goes on in it after the start.
+    pub(in crate::run) async fn give_lease_back(&self) {
+        let (answer, answered) = oneshot::channel();
+        let give = async {
+            if self.looks.send(Look::GiveLeaseBack(answer)).await.is_ok() && answered.await.is_ok() {
+                self.votes.durable().await;
+            }
+        };
+        let _ = timeout(PATIENCE, give).await;
     }
 }

@@ -47,7 +47,8 @@ impl Node {
         let ingest = Ingest {
             reader: chain.reader.clone(),
             runtime: Handle::current(),
-            courier: Courier::start(outlet(&network), status, known.clone(), &fatal),
+            courier: Courier::start(outlet(&network), status, known.clone(), Tempo::default(), &fatal),
+            tempo: Tempo::default(),
             executor: executor.clone(),
             inserting,
             disk_low,
@@ -68,6 +69,7 @@ impl Node {
             server,
             known,
             wants_gossip,
+            Tempo::default(),
             &fatal,
         )
         .unwrap();

@@ -1,8 +1,9 @@
 //! What peers make this node do, beside bringing transactions by gossip: each may use a tenth of a core. Who has used more
-//! for a moment is looked at in turn with others; who goes on like that is refused. An honest validator needs a tenth of
-//! this, and whatever waited while this node stood still may come at once.
+//! for a moment is looked at in turn with others; who goes on like that is refused. What a committed block
+//! takes of each validator is free, however fast blocks come; and whatever waited while this node stood still may come at once.
 
 use quorate_p2p::NetworkKey;
+use quorate_types::Height;
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
 
@@ -12,6 +13,9 @@ const EACH: Duration = Duration::from_micros(500);
 const AHEAD_MAX: Duration = Duration::from_millis(250);
 /// So far ahead of its time a peer may be at all: the work of ten seconds.
 const AHEAD_AT_ALL_MAX: Duration = Duration::from_secs(100);
+
+/// What an honest validator sends for a block: two votes, and the primary its proposal.
+const SIGNATURES_A_BLOCK: u32 = 3;
 
 /// What looking at a frame takes, in signatures: those that it has, or the decoding of as much.
 pub(super) fn signatures(frame: &[u8]) -> u32 {
@@ -44,12 +48,24 @@ pub(super) enum Credit {
 /// When each peer will have made up for what it has used (GCRA, ITU-T I.371). Only peers on the allow-list get through,
 /// so these are few.
 #[derive(Debug, Default)]
-pub(super) struct Spending(HashMap<NetworkKey, Instant>);
+pub(super) struct Spending {
+    even_at: HashMap<NetworkKey, Instant>,
+    tip: Height,
+}
 
 impl Spending {
+    /// Gives everybody back what the blocks up to this height have cost. Nobody saves any up: [`Self::charge`] begins now.
+    pub(super) fn committed(&mut self, tip: Height) {
+        let blocks = tip.0.saturating_sub(std::mem::replace(&mut self.tip, tip).0);
+        if blocks > 0 {
+            let cost = (EACH * SIGNATURES_A_BLOCK).saturating_mul(u32::try_from(blocks).unwrap_or(u32::MAX));
+            self.even_at.values_mut().for_each(|even| *even = even.checked_sub(cost).unwrap_or(*even));
+        }
+    }
+
     /// Charges a peer for what came now.
     pub(super) fn charge(&mut self, peer: NetworkKey, signatures: u32, now: Instant) -> Credit {
-        let even = self.0.entry(peer).or_insert(now);
+        let even = self.even_at.entry(peer).or_insert(now);
         let after = (*even).max(now) + EACH * signatures;
         let ahead = after - now;
         if ahead > AHEAD_AT_ALL_MAX {
@@ -78,6 +94,17 @@ mod tests {
         assert_eq!(spending.charge(PEER, 1, now), Credit::Lost);
         assert_eq!(spending.charge(NetworkKey([2; 32]), 1, now), Credit::Good, "another has its own");
         assert_eq!(spending.charge(PEER, 1, now + AHEAD_AT_ALL_MAX), Credit::Good, "it has made up for it");
+    }
+
+    /// On good hardware a block takes less than its three signatures are charged.
+    #[test]
+    fn a_primary_is_not_refused_for_a_fast_chain() {
+        let (mut spending, start) = (Spending::default(), Instant::now());
+        for height in 1..200_000 {
+            let now = start + EACH * height;
+            assert_eq!(spending.charge(PEER, SIGNATURES_A_BLOCK, now), Credit::Good, "{height}");
+            spending.committed(Height(height.into()));
+        }
     }
 
     #[test]

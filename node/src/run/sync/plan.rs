@@ -153,13 +153,16 @@ impl<B: Clone> Plan<B> {
         self.peers.values_mut().for_each(Peer::may_have_more);
     }
 
-    pub(super) fn committed(&mut self, tip: Height, now: Instant) {
-        if tip > self.tip {
+    /// Whether that is news.
+    pub(super) fn committed(&mut self, tip: Height, now: Instant) -> bool {
+        let is_new = tip > self.tip;
+        if is_new {
             self.tip = tip;
             self.handed = self.handed.max(tip);
             self.waiting = self.waiting.split_off(&tip.next());
             self.again = (now + AGAIN_AFTER, AGAIN_AFTER);
         }
+        is_new
     }
 
     /// Whether there may be more than the tip.

@@ -1,0 +1,54 @@
+//! What the core hears of its peers. Votes are verified here, where it is known whether they still count (R59).
+
+use super::Core;
+use crate::run::verifier::PeerNews;
+use quorate_consensus::{Input, Message, Peer};
+use quorate_p2p::NetworkKey;
+use std::time::Instant;
+
+impl Core {
+    pub(super) async fn hear(&mut self, heard: PeerNews) {
+        let heard = match heard {
+            PeerNews::Vote(from, vote) => {
+                let is_late =
+                    self.seats.seat_of(from).is_some_and(|seat| self.replica.set_aside(seat, &vote));
+                if is_late { None } else { self.verify(from, *vote) }
+            }
+            other => Some(other),
+        };
+        if let Some(PeerNews::Message(message)) = &heard {
+            for vote in self.replica.needs_first(message.get()) {
+                let signer = vote.signer(&self.context.borrow()).and_then(|seat| self.seats.key(seat));
+                if let Some(PeerNews::Message(vote)) = signer.and_then(|from| self.verify(from, vote)) {
+                    self.step(Input::Message(vote)).await;
+                }
+            }
+        }
+        if let Some(input) = heard.and_then(|heard| self.input(heard)) {
+            self.step(input).await;
+        }
+    }
+
+    fn verify(&self, from: NetworkKey, vote: Message) -> Option<PeerNews> {
+        let verdict = self.judge.message(from, vote, Instant::now());
+        verdict.map_err(|unheard| unheard.blame(from, &self.outlet.network)).ok()
+    }
+
+    /// `None` for what concerns no validator, or is not verified.
+    fn input(&mut self, heard: PeerNews) -> Option<Input> {
+        Some(match heard {
+            PeerNews::Vote(..) => return None,
+            PeerNews::Message(message) => Input::Message(message),
+            PeerNews::Connected(peer) => Input::Connected(self.seats.seat_of(peer)?),
+            PeerNews::Disconnected(peer) => Input::Disconnected(self.seats.seat_of(peer)?),
+            PeerNews::OtherEpoch(from, epoch) => {
+                let known = self.peers.iter().position(|peer| *peer == from);
+                let number = known.unwrap_or_else(|| {
+                    self.peers.push(from);
+                    self.peers.len() - 1
+                });
+                Input::OtherEpoch { peer: Peer(number as u64), epoch }
+            }
+        })
+    }
+}
