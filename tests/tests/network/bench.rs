@@ -23,8 +23,10 @@ fn a_load_is_accounted_for_and_proposals_name_its_transactions() {
     let (dir, report) = (devnet.dir(), devnet.beside("report.html"));
     let (dir, report) = (dir.to_str().unwrap(), report.to_str().unwrap());
     let load = ["bench", "--network", dir, "--rate", RATE, "--accounts", "100", "--clients", "4", "--json"];
-    for mix in ["transfer", "data,atomic"] {
-        let more = ["--duration", "3", "--mix", mix, "--report", report, "--hostile", "1"];
+    // The last has more bytes than go to the primary alone, so it is gossiped.
+    for (mix, bytes) in [("transfer", "0"), ("data,atomic", "0"), ("data", "2048")] {
+        let more =
+            ["--duration", "3", "--mix", mix, "--payload", bytes, "--report", report, "--hostile", "1"];
         let said: Value = serde_json::from_str(&succeed(&[&load[..], &more].concat())).unwrap();
         let number = |name: &str| said[name].as_u64().unwrap_or_else(|| panic!("{name}: {said}"));
         assert_eq!(number("lost"), 0, "{said}");

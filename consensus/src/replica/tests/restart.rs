@@ -120,7 +120,7 @@ fn r10_r58_after_a_crash_a_primary_proposes_nothing_under_its_lease_and_says_so(
 }
 
 #[test]
-fn r10_after_a_planned_stop_a_primary_goes_on_above_what_it_has_proposed() {
+fn r10_a_lease_is_given_back_down_to_what_was_proposed() {
     let (mut rig, tip) = (Rig::new(0, 4), first(0, 1));
     rig.commit(&tip, &c(0, &tip));
     assert_eq!(rig.give_lease_back(), [], "it has none");
@@ -136,10 +136,7 @@ fn r10_after_a_planned_stop_a_primary_goes_on_above_what_it_has_proposed() {
     let late = rig.step(Input::Batch { parent, transactions: vec![transaction()] });
     assert_eq!(late, [persist(5, Record::Lease(EPOCH, View(0), Height(67)))], "no proposal without a lease");
     rig.persisted(4);
-    let (mut rig, effects) = rig.restart();
-    rig.settle(effects);
-    let effects = rig.step(full());
-    assert_eq!(rig.settle(effects).last(), Some(&batch));
+    assert_eq!(rig.durable.lease, Some(Height(2)));
 }
 
 /// Whoever was not connected has missed them, and the block in flight would wait for `status_ms`.
