@@ -120,9 +120,10 @@ fn r10_r58_after_a_crash_a_primary_proposes_nothing_under_its_lease_and_says_so(
 }
 
 #[test]
-fn r10_a_lease_is_given_back_down_to_what_was_proposed() {
+fn r10_after_a_planned_stop_a_primary_goes_on_above_what_it_has_proposed() {
     let (mut rig, tip) = (Rig::new(0, 4), first(0, 1));
-    rig.commit(&tip, &c(0, &tip));
+    // Signed by the others: an own Commit that the record lacks would show it lost at the start (R47).
+    rig.commit(&tip, &certificate(commit_vote(0, &tip), &[1, 2, 3]));
     assert_eq!(rig.give_lease_back(), [], "it has none");
     let effects = rig.step(pending());
     rig.settle(effects);
@@ -137,6 +138,10 @@ fn r10_a_lease_is_given_back_down_to_what_was_proposed() {
     assert_eq!(late, [persist(5, Record::Lease(EPOCH, View(0), Height(67)))], "no proposal without a lease");
     rig.persisted(4);
     assert_eq!(rig.durable.lease, Some(Height(2)));
+    let (mut rig, effects) = rig.restart();
+    rig.settle(effects);
+    let effects = rig.step(full());
+    assert_eq!(rig.settle(effects).last(), Some(&batch));
 }
 
 /// Whoever was not connected has missed them, and the block in flight would wait for `status_ms`.
