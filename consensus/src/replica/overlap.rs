@@ -21,10 +21,12 @@ impl Overlap {
     /// A block was committed so long after it was accepted; `is_followed`: its child is in flight.
     pub(super) fn committed(&mut self, latency_ms: u64, is_followed: bool) {
         self.held_for = self.held_for.saturating_sub(1);
-        if !std::mem::replace(&mut self.has_followed, is_followed) && !is_followed {
+        let was_alone = !self.has_followed && !is_followed;
+        self.has_followed = is_followed;
+        if was_alone {
             self.alone_ms = Some(latency_ms);
-        // With two in flight a transaction waits for a quarter of a commit instead of a half: a fifth more undoes that.
         } else if self.alone_ms.is_none_or(|alone_ms| latency_ms > alone_ms + alone_ms / 5) {
+            // With two in flight a transaction waits for a quarter of a commit instead of a half: a fifth more undoes that.
             self.held_for = ONE_BY_ONE_FOR;
         }
     }

@@ -16,7 +16,7 @@ use super::tempo::Tempo;
 use super::verifier::{PeerNews, hand_over};
 use super::wire::{Found, Frame, Places, Request};
 use bytes::Bytes;
-use quorate_consensus::message::CompactProposal;
+use quorate_consensus::message::{CompactProposal, Proposal};
 use quorate_consensus::{Message, Verified};
 use quorate_p2p::{Network, NetworkKey};
 use quorate_types::codec::{List, decode, encode};
@@ -45,7 +45,7 @@ const FORGED: &str = "a proposal with forged transactions";
 pub(super) fn first(message: Message, known: &VerifiedTransactions, tempo: &Tempo) -> Frame {
     let has_untold = || tempo.alone_for().is_some_and(|alone_for| known.has_untold(alone_for));
     if let Message::Proposal(proposal) = &message
-        && let Some(compact) = compact_of(&message, has_untold())
+        && let Some(compact) = compact_of(proposal, has_untold())
     {
         known.proposed(proposal.block.hash(), proposal.block.block());
         return Frame::Proposal(compact);
@@ -54,8 +54,7 @@ pub(super) fn first(message: Message, known: &VerifiedTransactions, tempo: &Temp
 }
 
 /// `None` for what is better sent whole.
-fn compact_of(message: &Message, has_untold: bool) -> Option<CompactProposal> {
-    let Message::Proposal(proposal) = message else { return None };
+fn compact_of(proposal: &Proposal, has_untold: bool) -> Option<CompactProposal> {
     let bytes: usize = proposal.block.block().transactions.iter().map(|one| one.bytes().len()).sum();
     let whole_max = if has_untold { UNTOLD_BYTES_MAX } else { WHOLE_BYTES_MAX };
     (bytes > whole_max).then(|| CompactProposal::of(proposal)).flatten()
@@ -329,8 +328,10 @@ mod tests {
     #[test]
     fn more_bytes_are_sent_with_it_while_others_are_not_told_of_transactions() {
         for (bytes, whole) in [(UNTOLD_BYTES_MAX / 32, true), (UNTOLD_BYTES_MAX / 32 + 1, false)] {
-            let (message, _) = proposal(transactions(0..32, bytes));
-            assert_eq!(compact_of(&message, true).is_none(), whole, "{bytes}");
+            let Message::Proposal(proposal) = proposal(transactions(0..32, bytes)).0 else {
+                panic!("no proposal")
+            };
+            assert_eq!(compact_of(&proposal, true).is_none(), whole, "{bytes}");
         }
     }
 

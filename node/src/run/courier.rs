@@ -121,9 +121,12 @@ impl Courier {
             self.known.note_untold();
             return true;
         }
-        let batch =
-            Batch::new(transactions.to_vec()).ok().filter(|_| self.network().connected().contains(&primary));
-        batch.map(|batch| self.network().send(primary, encode(&Frame::Transactions(batch)).into())).is_some()
+        if !self.network().connected().contains(&primary) {
+            return false;
+        }
+        let Ok(batch) = Batch::new(transactions.to_vec()) else { return false };
+        self.network().send(primary, encode(&Frame::Transactions(batch)).into());
+        true
     }
 }
 

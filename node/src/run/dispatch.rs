@@ -117,7 +117,7 @@ impl Dispatcher {
             && Frame::is_short_batch(&frame)
             && let Ok(Frame::Transactions(batch)) = decode(&frame)
         {
-            self.inlet.told(from, batch, frame);
+            self.inlet.bring_untold(from, batch, frame);
             return true;
         }
         self.frames.push(from, work, frame)

@@ -62,7 +62,7 @@ impl Inlet {
     }
 
     /// Transactions that did not come by gossip, so that others may lack them.
-    pub(super) fn told(&self, from: NetworkKey, batch: Batch, bytes: Bytes) {
+    pub(super) fn bring_untold(&self, from: NetworkKey, batch: Batch, bytes: Bytes) {
         self.known.note_untold();
         self.bring(Delivery { from, transactions: batch.into_inner(), verdict: None, bytes });
     }

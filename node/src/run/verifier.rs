@@ -199,8 +199,7 @@ impl Verifier {
     }
 
     fn hear(&mut self, from: NetworkKey, frame: &Bytes, inlet: &Inlet) -> Result<PeerNews, Dismissal> {
-        const TRANSACTIONS: u8 = 2;
-        if frame.first() == Some(&TRANSACTIONS) {
+        if frame.first() == Some(&Frame::TRANSACTIONS) {
             if frame.len() > RELAYED_BYTES_MAX {
                 return Err(Dismissal::Odd(format!("{} bytes of transactions at once", frame.len())));
             }
@@ -214,7 +213,7 @@ impl Verifier {
             Ok(Frame::Proposal(proposal)) => self.proposal(from, proposal, began),
             // With a full lane they are dropped: whoever waits for them sends them again.
             Ok(Frame::Transactions(batch)) => {
-                inlet.told(from, batch, frame.clone());
+                inlet.bring_untold(from, batch, frame.clone());
                 Err(Dismissal::Useless)
             }
             Err(error) => Err(Dismissal::Odd(error.to_string())),

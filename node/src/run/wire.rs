@@ -38,6 +38,9 @@ pub(super) enum Frame {
 const SHORT_BYTES_MAX: usize = 4 * 1024;
 
 impl Frame {
+    /// The first byte of [`Self::Transactions`].
+    pub(super) const TRANSACTIONS: u8 = 2;
+
     /// Whether this frame is a message for the core that takes no longer than a few signatures.
     pub(super) fn is_short_message(frame: &[u8]) -> bool {
         const CONSENSUS: u8 = 1;
@@ -46,8 +49,7 @@ impl Frame {
 
     /// Whether it has transactions, and so few that decoding them takes less than waking a thread for it.
     pub(super) fn is_short_batch(frame: &[u8]) -> bool {
-        const TRANSACTIONS: u8 = 2;
-        frame.len() <= SHORT_BYTES_MAX && frame.first() == Some(&TRANSACTIONS)
+        frame.len() <= SHORT_BYTES_MAX && frame.first() == Some(&Self::TRANSACTIONS)
     }
 }
 

@@ -8,15 +8,8 @@ use std::time::Instant;
 
 impl Core {
     pub(super) async fn hear(&mut self, heard: PeerNews) {
-        let heard = match heard {
-            PeerNews::Vote(from, vote) => {
-                let is_late =
-                    self.seats.seat_of(from).is_some_and(|seat| self.replica.set_aside(seat, &vote));
-                if is_late { None } else { self.verify(from, *vote) }
-            }
-            other => Some(other),
-        };
-        if let Some(PeerNews::Message(message)) = &heard {
+        let Some(input) = self.input(heard) else { return };
+        if let Input::Message(message) = &input {
             for vote in self.replica.needs_first(message.get()) {
                 let signer = vote.signer(&self.context.borrow()).and_then(|seat| self.seats.key(seat));
                 if let Some(PeerNews::Message(vote)) = signer.and_then(|from| self.verify(from, vote)) {
@@ -24,9 +17,7 @@ impl Core {
                 }
             }
         }
-        if let Some(input) = heard.and_then(|heard| self.input(heard)) {
-            self.step(input).await;
-        }
+        self.step(input).await;
     }
 
     fn verify(&self, from: NetworkKey, vote: Message) -> Option<PeerNews> {
@@ -34,10 +25,15 @@ impl Core {
         verdict.map_err(|unheard| unheard.blame(from, &self.outlet.network)).ok()
     }
 
-    /// `None` for what concerns no validator, or is not verified.
+    /// `None` for what concerns no validator, and for a vote that is set aside or does not hold.
     fn input(&mut self, heard: PeerNews) -> Option<Input> {
         Some(match heard {
-            PeerNews::Vote(..) => return None,
+            PeerNews::Vote(from, vote) => {
+                if self.seats.seat_of(from).is_some_and(|seat| self.replica.set_aside(seat, &vote)) {
+                    return None;
+                }
+                self.input(self.verify(from, *vote)?)?
+            }
             PeerNews::Message(message) => Input::Message(message),
             PeerNews::Connected(peer) => Input::Connected(self.seats.seat_of(peer)?),
             PeerNews::Disconnected(peer) => Input::Disconnected(self.seats.seat_of(peer)?),

@@ -2,6 +2,7 @@
 //! for a moment is looked at in turn with others; who goes on like that is refused. What a committed block
 //! takes of each validator is free, however fast blocks come; and whatever waited while this node stood still may come at once.
 
+use crate::run::wire::Frame;
 use quorate_p2p::NetworkKey;
 use quorate_types::Height;
 use std::collections::HashMap;
@@ -21,12 +22,11 @@ const SIGNATURES_A_BLOCK: u32 = 3;
 pub(super) fn signatures(frame: &[u8]) -> u32 {
     /// The first bytes of the frames that are no votes.
     const PROPOSAL: [u8; 2] = [1, 1];
-    const TRANSACTIONS: u8 = 2;
     const COMPACT_PROPOSAL: u8 = 3;
     /// Bytes that surround the signatures of a message: those of most votes.
     const SURROUNDING: usize = 160;
     let more = match frame {
-        [TRANSACTIONS, ..] => frame.len() / 512,
+        [Frame::TRANSACTIONS, ..] => frame.len() / 512,
         [COMPACT_PROPOSAL, ..] => frame.len() / 8_192,
         _ if frame.starts_with(&PROPOSAL) => frame.len() / 8_192,
         _ => frame.len().saturating_sub(SURROUNDING) / 64,
