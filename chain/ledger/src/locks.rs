@@ -16,6 +16,10 @@ pub(super) enum Rank {
     Walk,
     /// The right to write into the store: held while a slice is written.
     Pen,
+    /// The right to write the state into sled, and to fold it.
+    Hand,
+    /// The pages of the state: held while entries are read, or one page is written.
+    Pages,
     /// A store's own. Before `Commits`: who holds what all readers need never waits for the store.
     Store,
     /// What changes with each commit.

@@ -2,17 +2,20 @@
 
 use super::{PROGRESS_HEIGHTS, REPLAY_BATCH_BYTES, Truth, Watch, damaged, write};
 use crate::apply::{Commit, epoch_entry, holding, state_entry};
-use crate::base::{Base, Item, Row, Shelf, Task};
+use crate::base::{Base, Row, Shelf, Task};
 use crate::error::{LedgerError, StoreError};
 use crate::options::IndexLevel;
 use crate::record::{self, front, read_body};
 use crate::runs::Writer;
-use crate::store::{Applied, Manifest, Store, Table, TreeFile};
+use crate::store::{Applied, Manifest, Store, TreeFile};
 use crate::tail::Batch;
 use borsh::BorshDeserialize;
-use quorate_types::state::tree::{KeyHash, Tree};
+use quorate_types::state::tree::{KeyHash, Pair, Tree};
 use quorate_types::state::{StateError, StateKey};
 use quorate_types::{Epoch, Header, Height, ValidatorSet};
+
+/// Entries of genesis that go into the store at once.
+const GENESIS_ENTRIES: usize = 4_096;
 
 pub(super) fn begin(
     truth: Truth<'_>,
@@ -45,8 +48,8 @@ fn at_genesis(
     // In the order of the table: sled then has at hand what it adds to, however many there are.
     let mut entries: Vec<_> = genesis.entries.iter().map(|entry| (entry.0.hash(), entry)).collect();
     entries.sort_unstable_by_key(|(hash, _)| *hash);
-    for (hash, (key, value)) in entries {
-        set_entry(store, hash, &state_entry(key, value))?;
+    for some in entries.chunks(GENESIS_ENTRIES) {
+        fill(store, some.iter().map(|(hash, (key, value))| (*hash, state_entry(key, value))))?;
     }
     set_epoch(store, Epoch::ZERO, Height::ZERO, &genesis.validators)?;
     let applied = Applied { height: Height::ZERO, scan_from: journal.first(), index };
@@ -54,12 +57,14 @@ fn at_genesis(
     Ok(applied)
 }
 
-fn set_entry(store: &dyn Store, hash: KeyHash, entry: &[u8]) -> Result<(), StoreError> {
-    store.set(Table::State, &hash.0, Some(entry))?;
-    match StateKey::deserialize(&mut &*entry).ok().and_then(|key| holding(&key, true)) {
-        Some(((table, key), held)) => store.set(table, &key, held.as_deref()),
-        None => Ok(()),
+/// The next entries in the order of their hashes, and who holds what by them.
+fn fill(store: &dyn Store, entries: impl Iterator<Item = (KeyHash, Vec<u8>)>) -> Result<(), StoreError> {
+    let entries: Vec<_> = entries.map(|(hash, entry)| (hash.0.to_vec(), entry)).collect();
+    let keys = entries.iter().filter_map(|(_, entry)| StateKey::deserialize(&mut &entry[..]).ok());
+    for ((table, key), held) in keys.filter_map(|key| holding(&key, true)) {
+        store.set(table, &key, held.as_deref())?;
     }
+    store.fill(entries)
 }
 
 fn set_epoch(store: &dyn Store, epoch: Epoch, after: Height, set: &ValidatorSet) -> Result<(), StoreError> {
@@ -97,16 +102,17 @@ fn go_on(watch: Watch<'_>, height: Height) -> Result<(), LedgerError> {
 fn load(shelf: &Shelf, base: &Base, store: &dyn Store, watch: Watch<'_>) -> Result<Tree, LedgerError> {
     let file = base.judge(shelf.file(base))?;
     let working = shelf.begin(Task::Loading, base.id.height, base.id.bytes);
-    let mut load = |row: &Row| -> Result<Vec<Item>, LedgerError> {
+    let mut load = |row: &Row| -> Result<Vec<Pair>, LedgerError> {
         go_on(watch, shelf.first().previous())?;
         let items = base.judge(file.items(row))?;
-        items.iter().try_for_each(|item| set_entry(store, item.pair.0, &item.bytes))?;
+        let pairs = items.iter().map(|item| item.pair).collect();
+        fill(store, items.into_iter().map(|item| (item.pair.0, item.bytes)))?;
         working.advance(row.length.into());
-        Ok(items)
+        Ok(pairs)
     };
     let (rows, mut failed) = (base.judge(file.table())?, None);
     let ranges = rows.iter().map_while(|row| load(row).map_err(|error| failed = Some(error)).ok());
-    let tree = Tree::build(ranges.fuse().flatten().map(|item| item.pair)).map_err(StateError::from)?;
+    let tree = Tree::build(ranges.fuse().flatten()).map_err(StateError::from)?;
     failed.map_or(Ok(tree), Err)
 }
 

@@ -80,6 +80,14 @@ pub trait Store: Send + Sync {
     /// When the store fails.
     fn set(&self, table: Table, key: &[u8], value: Option<&[u8]>) -> Result<(), StoreError>;
 
+    /// Adds entries to [`Table::State`] that ascend and lie above all that it has; a store may know a quicker way for that.
+    ///
+    /// # Errors
+    /// When the store fails.
+    fn fill(&self, entries: Vec<Pair>) -> Result<(), StoreError> {
+        entries.iter().try_for_each(|(key, value)| self.set(Table::State, key, Some(value)))
+    }
+
     /// The pairs from `first` to `last`, both included, ascending, at most `max`.
     ///
     /// # Errors

@@ -3,6 +3,7 @@
 //! What is done about what it does (measured):
 //!
 //! - Values are small and inserted one by one, as large batches leak.
+//! - An insertion costs the same whatever its size, so a large state lies in pages (`state.rs`).
 //! - Its `flush` never syncs, so the files are synced through handles of our own and only then is the applied height
 //!   written.
 //! - It writes over the parts of its log that nothing needs any more as soon as what replaces them is written. A loss of
@@ -14,20 +15,23 @@
 //! - Who waits for a write that fails may wait for ever (`waker.rs`).
 
 mod files;
+mod state;
 mod waker;
 
 use super::{Applied, Manifest, Pair, Store, StoreError, Table, TreeFile, guarded, open, seal};
 use crate::error::LedgerError;
-use crate::locks::{Guard, Mutex, Rank};
-use files::{APPLIED, found, replace};
+use crate::locks::{Mutex, Rank, RwLock};
+use files::{APPLIED, Note, found, replace};
 use quorate_journal::Lack;
+use sled::IVec;
+use state::{Hand, Layer, Layers};
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{self, BufReader, BufWriter, Read, Write};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
 use std::sync::atomic::{AtomicI64, Ordering};
-use std::sync::{MutexGuard, OnceLock};
 use waker::Waker;
 
 /// While it is there the store is open, or was not closed.
@@ -36,10 +40,14 @@ const OPEN: &str = "open";
 const DAMAGED: &str = "damaged";
 /// The kept tree.
 const TREE: &str = "tree";
+/// The table of the state's pages.
+const PAGES: &str = "pages";
 /// Most bytes of the note on what is damaged.
 const DAMAGED_BYTES_MAX: usize = 1_000;
 /// Bytes of a segment of sled's log, as it makes them if nothing else is said. A database keeps its own.
 const SEGMENT_BYTES: i64 = 512 * 1024;
+
+type Tables = BTreeMap<&'static str, sled::Tree>;
 
 /// The store of a node.
 #[derive(Debug)]
@@ -47,13 +55,17 @@ pub struct SledStore {
     folder: PathBuf,
     /// `None` only while this is dropped.
     database: Option<sled::Db>,
-    tables: BTreeMap<Table, sled::Tree>,
+    /// By their names.
+    tables: Tables,
+    hand: Mutex<Hand>,
+    /// Who reads the state sees no page change.
+    pages: RwLock<()>,
     /// The file of sled's log.
     log: File,
     /// Up to where the log was written when it was synced last.
     synced: AtomicI64,
     /// What the last checkpoint noted.
-    noted: Mutex<Option<(Applied, Manifest)>>,
+    noted: Mutex<Note>,
     /// What the system refused first.
     refused: OnceLock<io::Error>,
     waker: Waker,
@@ -128,7 +140,7 @@ impl SledStore {
         }
         fs::write(folder.join(OPEN), b"")?;
         files::remove_unfinished_snapshots(&path)?;
-        let noted = Mutex::new(Rank::Store, files::read_applied(folder)?);
+        let noted = Mutex::new(Rank::Store, files::read_note(folder)?);
         // Whether there is a note on damage must not depend on it either.
         found(File::open(folder.join(DAMAGED)))?;
         let (database, tables) = open_sled(&path, cache_bytes)?;
@@ -136,7 +148,37 @@ impl SledStore {
         let waker = Waker::start(&database)?;
         let (synced, refused) = (AtomicI64::new(-1), OnceLock::new());
         let folder = folder.to_path_buf();
-        Ok(Self { folder, database: Some(database), tables, log, synced, noted, refused, waker })
+        // The other half is for pages, indexes, and what sled keeps of a node's past.
+        let (hand, pages) =
+            (Mutex::new(Rank::Hand, Hand::new(cache_bytes / 2)), RwLock::new(Rank::Pages, ()));
+        let store = Self {
+            folder,
+            database: Some(database),
+            tables,
+            hand,
+            pages,
+            log,
+            synced,
+            noted,
+            refused,
+            waker,
+        };
+        match guarded(|| store.settle_pages()) {
+            Ok(()) => Ok(store),
+            Err(error) => Err(store.refusal().map_or(Unopened::Damaged(error), Unopened::Refused)),
+        }
+    }
+
+    /// Pages that a checkpoint does not name were left by an older program, which has made the store again without them.
+    fn settle_pages(&self) -> Result<(), StoreError> {
+        let has_pages = self.scan(Layer::Pages, &[]).next().transpose()?.is_some();
+        let mut noted = self.noted.lock();
+        if has_pages && noted.checkpoint.is_some() && !noted.is_paged {
+            self.table(PAGES)?.clear().map_err(|error| self.failed(error))?;
+            return self.sync();
+        }
+        noted.is_paged = has_pages;
+        Ok(())
     }
 
     /// Whether the store in `folder` was left open: by a crash, or by a process that still runs.
@@ -148,7 +190,7 @@ impl SledStore {
     /// The last checkpoint of the store in `folder`, which stays closed.
     #[must_use]
     pub fn noted_in(folder: &Path) -> Option<Applied> {
-        files::read_applied(folder).ok()?.map(|(applied, _)| applied)
+        files::read_note(folder).ok()?.checkpoint.map(|(applied, _)| applied)
     }
 
     /// Moves a folder that does not open aside, keeping it for inspection; gives its new name.
@@ -174,12 +216,43 @@ impl SledStore {
         self.database.as_ref().ok_or_else(|| failed("the store is closed"))
     }
 
-    fn table(&self, table: Table) -> Result<&sled::Tree, StoreError> {
-        self.tables.get(&table).ok_or_else(|| failed("no such table"))
+    fn table(&self, name: &str) -> Result<&sled::Tree, StoreError> {
+        self.tables.get(name).ok_or_else(|| failed("no such table"))
     }
 
-    fn noted(&self) -> Guard<MutexGuard<'_, Option<(Applied, Manifest)>>> {
-        self.noted.lock()
+    /// Sets or removes a value as it is stored; whether there was one.
+    fn write(&self, table: &str, key: &[u8], sealed: Option<Vec<u8>>) -> Result<bool, StoreError> {
+        let tree = self.table(table)?;
+        let old = sealed.map_or_else(|| tree.remove(key), |sealed| tree.insert(key, sealed));
+        Ok(old.map_err(|error| self.failed(error))?.is_some())
+    }
+
+    /// Makes everything so far durable.
+    fn sync(&self) -> Result<(), StoreError> {
+        let database = self.database()?;
+        guarded(|| database.flush().map_err(|error| self.failed(error)))?;
+        files::sync_folder(&self.folder.join("sled")).map_err(|error| self.denied(error))
+    }
+
+    /// Changes the note, durably.
+    fn note(&self, checkpoint: Option<(Applied, Manifest)>, is_paged: bool) -> Result<(), StoreError> {
+        let note = Note { checkpoint, is_paged };
+        files::write_note(&self.folder, &note).map_err(|error| self.denied(error))?;
+        *self.noted.lock() = note;
+        Ok(())
+    }
+
+    /// What the system refused, us or a thread of sled's.
+    fn refusal(&self) -> Option<io::Error> {
+        let first = self.refused.get().map(|error| {
+            error
+                .raw_os_error()
+                .map_or_else(|| io::Error::new(error.kind(), error.to_string()), io::Error::from_raw_os_error)
+        });
+        first.or_else(|| match self.database.as_ref()?.context.global_error() {
+            Err(sled::Error::Io(error)) => Some(original(error)).filter(|error| Lack::of(error).is_some()),
+            _ => None,
+        })
     }
 
     /// An error of the system; what it refused is remembered.
@@ -197,7 +270,7 @@ impl SledStore {
         if let sled::Error::Io(error) = error { self.denied(error) } else { failed(error) }
     }
 
-    fn opened(&self, table: Table, pair: sled::Result<(sled::IVec, sled::IVec)>) -> Result<Pair, StoreError> {
+    fn opened(&self, table: Table, pair: sled::Result<(IVec, IVec)>) -> Result<Pair, StoreError> {
         let (key, sealed) = pair.map_err(|error| self.failed(error))?;
         let value = open(table, &key, &sealed)?;
         Ok((key.to_vec(), value))
@@ -214,7 +287,7 @@ impl SledStore {
     }
 }
 
-fn open_sled(path: &Path, cache_bytes: u64) -> Result<(sled::Db, BTreeMap<Table, sled::Tree>), Unopened> {
+fn open_sled(path: &Path, cache_bytes: u64) -> Result<(sled::Db, Tables), Unopened> {
     let config = sled::Config::new()
         .path(path)
         .cache_capacity(cache_bytes)
@@ -223,8 +296,8 @@ fn open_sled(path: &Path, cache_bytes: u64) -> Result<(sled::Db, BTreeMap<Table,
     let open = || -> Result<_, sled::Error> {
         let database = config.open()?;
         let mut tables = BTreeMap::new();
-        for table in Table::ALL {
-            tables.insert(table, database.open_tree(table.name())?);
+        for name in Table::ALL.map(Table::name).into_iter().chain([PAGES]) {
+            tables.insert(name, database.open_tree(name)?);
         }
         Ok((database, tables))
     };
@@ -234,55 +307,93 @@ fn open_sled(path: &Path, cache_bytes: u64) -> Result<(sled::Db, BTreeMap<Table,
     Ok(opened.map_err(|_| Unopened::Damaged(failed("sled panicked while opening")))??)
 }
 
+const fn name(layer: Layer) -> &'static str {
+    match layer {
+        Layer::Recent => Table::State.name(),
+        Layer::Pages => PAGES,
+    }
+}
+
+impl Layers for SledStore {
+    fn scan(&self, layer: Layer, from: &[u8]) -> impl Iterator<Item = Result<(IVec, IVec), StoreError>> {
+        let rows = self.tables.get(name(layer)).map(|tree| tree.range(from..));
+        rows.into_iter().flatten().map(|row| row.map_err(|error| self.failed(error)))
+    }
+
+    fn page_before(&self, key: &[u8]) -> Result<Option<IVec>, StoreError> {
+        let before = self.table(PAGES)?.get_lt(key).map_err(|error| self.failed(error))?;
+        Ok(before.map(|(key, _)| key))
+    }
+
+    fn put(&self, layer: Layer, key: &[u8], value: Option<Vec<u8>>) -> Result<bool, StoreError> {
+        if layer == Layer::Pages && !self.noted.lock().is_paged {
+            let checkpoint = self.noted.lock().checkpoint.clone();
+            self.note(checkpoint, true)?;
+        }
+        let unread = (layer == Layer::Pages).then(|| self.pages.write());
+        let was_there = self.write(name(layer), key, value)?;
+        drop(unread);
+        self.keep_floor().map(|()| was_there)
+    }
+}
+
 impl Store for SledStore {
     fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
-        let tree = self.table(table)?;
+        if table == Table::State {
+            return Ok(self.range(table, key, key, 1)?.pop().map(|(_, value)| value));
+        }
+        let tree = self.table(table.name())?;
         let sealed = guarded(|| tree.get(key).map_err(|error| self.failed(error)))?;
         sealed.map(|sealed| open(table, key, &sealed)).transpose()
     }
 
     fn set(&self, table: Table, key: &[u8], value: Option<&[u8]>) -> Result<(), StoreError> {
-        let tree = self.table(table)?;
         guarded(|| {
-            let set = match value {
-                Some(value) => tree.insert(key, seal(table, key, value)),
-                None => tree.remove(key),
-            };
-            set.map_err(|error| self.failed(error))?;
+            if table == Table::State {
+                return self.hand.lock().set(self, key, value);
+            }
+            self.write(table.name(), key, value.map(|value| seal(table, key, value)))?;
             self.keep_floor()
         })
     }
 
+    fn fill(&self, entries: Vec<Pair>) -> Result<(), StoreError> {
+        guarded(|| self.hand.lock().fill(self, entries))
+    }
+
     fn range(&self, table: Table, first: &[u8], last: &[u8], max: usize) -> Result<Vec<Pair>, StoreError> {
-        let tree = self.table(table)?;
+        if table == Table::State {
+            let _steady = self.pages.read();
+            return guarded(|| state::entries(self, first, last).take(max).collect());
+        }
+        let tree = self.table(table.name())?;
         let pairs = || tree.range(first.to_vec()..=last.to_vec()).take(max);
         guarded(|| pairs().map(|pair| self.opened(table, pair)).collect())
     }
 
     fn last(&self, table: Table, first: &[u8], last: &[u8], max: usize) -> Result<Vec<Pair>, StoreError> {
-        let tree = self.table(table)?;
+        // The ledger never reads it backwards.
+        if table == Table::State {
+            return Ok(self.range(table, first, last, usize::MAX)?.into_iter().rev().take(max).collect());
+        }
+        let tree = self.table(table.name())?;
         let pairs = || tree.range(first.to_vec()..=last.to_vec()).rev().take(max);
         guarded(|| pairs().map(|pair| self.opened(table, pair)).collect())
     }
 
     fn checkpoint(&self, applied: Applied, manifest: &Manifest) -> Result<(), StoreError> {
-        let database = self.database()?;
-        guarded(|| database.flush().map_err(|error| self.failed(error)))?;
-        let sync = || {
-            files::sync_folder(&self.folder.join("sled"))?;
-            files::write_applied(&self.folder, applied, manifest)
-        };
-        sync().map_err(|error| self.denied(error))?;
-        *self.noted() = Some((applied, manifest.clone()));
-        Ok(())
+        let _no_first_page = self.hand.lock();
+        let is_paged = self.noted.lock().is_paged;
+        self.sync()?;
+        self.note(Some((applied, manifest.clone())), is_paged)
     }
 
     fn applied(&self) -> Option<Applied> {
-        self.noted().as_ref().map(|(applied, _)| *applied)
+        self.noted.lock().checkpoint.as_ref().map(|(applied, _)| *applied)
     }
 
     fn manifest(&self) -> Manifest {
-        self.noted().as_ref().map(|(_, manifest)| manifest.clone()).unwrap_or_default()
+        self.noted.lock().checkpoint.as_ref().map(|(_, manifest)| manifest.clone()).unwrap_or_default()
     }
 
     fn save_tree(&self, tree: &TreeFile) -> Result<(), StoreError> {
@@ -316,24 +427,14 @@ impl Store for SledStore {
 
     fn clear(&self) -> Result<(), StoreError> {
         self.remove(APPLIED)?;
-        *self.noted() = None;
+        *self.noted.lock() = Note::default();
         self.remove(TREE)?;
         self.tables.values().try_for_each(|tree| tree.clear().map_err(|error| self.failed(error)))?;
         self.remove(DAMAGED)
     }
 
     fn refused(&self) -> Option<LedgerError> {
-        let first = self.refused.get().map(|error| {
-            error
-                .raw_os_error()
-                .map_or_else(|| io::Error::new(error.kind(), error.to_string()), io::Error::from_raw_os_error)
-        });
-        let of_sled = || match self.database.as_ref()?.context.global_error() {
-            Err(sled::Error::Io(error)) => Some(original(error)).filter(|error| Lack::of(error).is_some()),
-            _ => None,
-        };
-        let source = first.or_else(of_sled)?;
-        Some(LedgerError::Io { path: self.folder.clone(), source })
+        Some(LedgerError::Io { path: self.folder.clone(), source: self.refusal()? })
     }
 }
 

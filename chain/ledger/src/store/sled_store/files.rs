@@ -1,12 +1,25 @@
 //! The files of a store, beside what sled does with its own.
 
 use crate::store::{Applied, Manifest};
+use borsh::BorshDeserialize;
+use quorate_types::codec::encode;
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Write};
 use std::path::Path;
 
 /// The note of the last checkpoint.
 pub(super) const APPLIED: &str = "applied";
+
+/// Behind the note of a store with pages. Programs that know none cannot read it then, and make the store again.
+const PAGED: &[u8] = b"paged";
+
+/// What a checkpoint notes.
+#[derive(Debug, Default)]
+pub(super) struct Note {
+    pub(super) checkpoint: Option<(Applied, Manifest)>,
+    /// Whether the state has pages.
+    pub(super) is_paged: bool,
+}
 
 /// `None` where there is nothing.
 pub(super) fn found<T>(result: io::Result<T>) -> io::Result<Option<T>> {
@@ -51,8 +64,10 @@ pub(super) fn sync_folder(folder: &Path) -> io::Result<()> {
     File::open(folder)?.sync_all()
 }
 
-pub(super) fn write_applied(folder: &Path, applied: Applied, manifest: &Manifest) -> io::Result<()> {
-    let body = quorate_types::codec::encode(&(applied, manifest));
+/// Without a checkpoint there is no file.
+pub(super) fn write_note(folder: &Path, note: &Note) -> io::Result<()> {
+    let Some(checkpoint) = &note.checkpoint else { return Ok(()) };
+    let body = [&encode(checkpoint)[..], if note.is_paged { PAGED } else { &[] }].concat();
     let bytes = [&body[..], blake3::hash(&body).as_bytes()].concat();
     replace(folder, APPLIED, |mut file| file.write_all(&bytes))
 }
@@ -61,15 +76,16 @@ pub(super) fn write_applied(folder: &Path, applied: Applied, manifest: &Manifest
 ///
 /// # Errors
 /// When it is there and can't be read.
-pub(super) fn read_applied(folder: &Path) -> io::Result<Option<(Applied, Manifest)>> {
-    let bytes = found(fs::read(folder.join(APPLIED)))?;
-    Ok(bytes.and_then(|bytes| {
-        let (body, sum) = bytes.split_at_checked(bytes.len().checked_sub(blake3::OUT_LEN)?)?;
+pub(super) fn read_note(folder: &Path) -> io::Result<Note> {
+    let read = |bytes: Vec<u8>| {
+        let (mut body, sum) = bytes.split_at_checked(bytes.len().checked_sub(blake3::OUT_LEN)?)?;
         if blake3::hash(body).as_bytes() != sum {
             return None;
         }
-        quorate_types::codec::decode(body).ok()
-    }))
+        let checkpoint = Some(BorshDeserialize::deserialize(&mut body).ok()?);
+        (body.is_empty() || body == PAGED).then_some(Note { checkpoint, is_paged: body == PAGED })
+    };
+    Ok(found(fs::read(folder.join(APPLIED)))?.and_then(read).unwrap_or_default())
 }
 
 /// Writes a file durably, whole or not at all.
