@@ -20,6 +20,7 @@ use quorate_consensus::message::{CompactProposal, Proposal};
 use quorate_consensus::{Message, Verified};
 use quorate_p2p::{Network, NetworkKey};
 use quorate_types::codec::{List, decode, encode};
+use quorate_types::parameters::WINDOW_MAX;
 use quorate_types::{BlockHash, ChainId, Transaction};
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -34,6 +35,8 @@ const UNTOLD_BYTES_MAX: usize = 256 * 1024;
 /// Proposals of one peer that are being made whole, beside the thread that reads them; it has no more in flight, and
 /// further ones are dropped.
 const ASKED_MAX: usize = 16;
+/// Heights above the tip for which the core keeps a proposal, whatever the window is.
+const REACH: u64 = WINDOW_MAX as u64 + 16;
 /// Transactions of a proposal whose signatures that thread verifies itself: others wait for it.
 const VERIFIED_HERE_MAX: usize = 256;
 /// How long a proposal that can't be made whole takes up its peer's place.
@@ -64,6 +67,7 @@ fn compact_of(proposal: &Proposal, has_untold: bool) -> Option<CompactProposal> 
 pub(super) struct Filler {
     runtime: Handle,
     sources: Sources,
+    tempo: Tempo,
     core: mpsc::Sender<PeerNews>,
     /// Of each peer; only peers on the allow-list get through, so these are few.
     shares: HashMap<NetworkKey, Share>,
@@ -94,8 +98,8 @@ enum Lacking {
 
 impl Filler {
     /// On the async runtime that asks others.
-    pub(super) fn new(sources: Sources, core: mpsc::Sender<PeerNews>) -> Self {
-        Self { runtime: Handle::current(), sources, core, shares: HashMap::new() }
+    pub(super) fn new(sources: Sources, tempo: Tempo, core: mpsc::Sender<PeerNews>) -> Self {
+        Self { runtime: Handle::current(), sources, tempo, core, shares: HashMap::new() }
     }
 
     pub(super) const fn network(&self) -> &Network {
@@ -109,6 +113,10 @@ impl Filler {
         proposal: Verified<CompactProposal>,
     ) -> Option<Verified<Message>> {
         let Sources { known, metrics, .. } = &self.sources;
+        // A node that catches up would fetch and verify all that is committed meanwhile, for nothing. The votes tell it how far it is.
+        if proposal.get().header.height.0.saturating_sub(self.tempo.tip().0) > REACH {
+            return None;
+        }
         let Named { transactions: found, unverified } = known.find(&proposal.get().transactions);
         let missing = found.iter().filter(|transaction| transaction.is_none()).count();
         if missing == 0 && unverified <= VERIFIED_HERE_MAX {
@@ -233,12 +241,12 @@ impl Sources {
 #[cfg(test)]
 mod tests {
     use super::super::fixture::{
-        CHAIN, PATIENCE, Wire, context, pair, proposal, request, transactions, until,
+        CHAIN, PATIENCE, Wire, context, pair, proposal, proposal_at, request, transactions, until,
     };
     use super::super::known::Delivery;
     use super::*;
     use quorate_types::block::BLOCK_TRANSACTIONS_MAX;
-    use quorate_types::{Signature, TimestampMs, View};
+    use quorate_types::{Height, Signature, TimestampMs, View};
     use tokio::time::timeout;
 
     fn compact(message: &Message) -> Verified<CompactProposal> {
@@ -272,7 +280,7 @@ mod tests {
                 metrics: Metrics::new(),
             };
             sources.known.verify(CHAIN, &known.iter().collect::<Vec<_>>(), &sources.metrics);
-            let filler = Filler::new(sources, core);
+            let filler = Filler::new(sources, Tempo::default(), core);
             Self { filler, heard, peer, _own: own }
         }
 
@@ -333,6 +341,18 @@ mod tests {
             };
             assert_eq!(compact_of(&proposal, true).is_none(), whole, "{bytes}");
         }
+    }
+
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn nothing_is_asked_for_a_proposal_that_the_core_would_drop() {
+        let (mut bench, all) = (Bench::start(&[]).await, transactions(0..20, 200));
+        bench.filler.tempo.set(Height(1_000), None);
+        let (far, _) = proposal_at(Height(1_001 + REACH), all.clone());
+        let (near, block) = proposal_at(Height(1_000 + REACH), all.clone());
+        assert_eq!((bench.fill(&far), bench.filler.sources.metrics.missing.get()), (None, 0));
+        assert_eq!(bench.fill(&near), None);
+        assert_eq!(places(bench.asked(&found(&all)).await, block.hash()).len(), all.len());
+        assert_eq!(bench.heard().await, near);
     }
 
     #[test]

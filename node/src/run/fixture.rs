@@ -114,9 +114,13 @@ impl Chain {
 
 /// A proposal of the first primary.
 pub(super) fn proposal(transactions: Vec<Transaction>) -> (Message, Block) {
+    proposal_at(Height(1), transactions)
+}
+
+pub(super) fn proposal_at(height: Height, transactions: Vec<Transaction>) -> (Message, Block) {
     let header = Header {
         version: 1,
-        height: Height(1),
+        height,
         epoch: Epoch(0),
         parent: CHAIN.genesis_block(),
         timestamp_ms: TimestampMs(2),

@@ -301,7 +301,8 @@ impl Node {
         let disk = FolderDisk(config.home.join("data"));
         let disk_low = watch_disk(disk, config.disk_reserve_bytes, &metrics, fatal);
         let (core_status_tx, core_status) = watch::channel(CoreStatus::of(&replica, seats.clone(), None));
-        let (tempo, judge) = (Tempo::default(), Judge { context: context.clone(), metrics: metrics.clone() });
+        let (tempo, judge) =
+            (Tempo::at(height), Judge { context: context.clone(), metrics: metrics.clone() });
         let ingest = Ingest {
             reader: reader.clone(),
             runtime: Handle::current(),
@@ -434,7 +435,7 @@ fn start_intake(
         network: outlet.network.clone(),
         metrics: metrics.clone(),
     };
-    let filler = Filler::new(sources, core.clone());
+    let filler = Filler::new(sources, tempo.clone(), core.clone());
     tokio::spawn(fatal.task("regossip", regossip::run(executor.clone(), outlet.clone())));
     let ingest = ingest.start(submitted, fatal)?;
     tokio::spawn(keep::bring(kept, ingest.clone()));

@@ -24,6 +24,11 @@ struct Said {
 }
 
 impl Tempo {
+    /// Until the core says something.
+    pub(super) fn at(tip: Height) -> Self {
+        Self(Arc::new(Said { tip: tip.0.into(), ..Said::default() }))
+    }
+
     /// `commit_ms` is `None` on a node that does not vote, and so cannot tell.
     pub(super) fn set(&self, tip: Height, commit_ms: Option<u64>) {
         self.0.tip.store(tip.0, Ordering::Relaxed);

@@ -68,7 +68,7 @@ impl Between {
         let metrics = Metrics::new();
         let network = wire.0.clone();
         let sources = Sources { chain: CHAIN, known: known.clone(), network, metrics: metrics.clone() };
-        let (filler, to_core) = (Filler::new(sources, core.clone()), core.clone());
+        let (filler, to_core) = (Filler::new(sources, Default::default(), core.clone()), core.clone());
         let judge = Judge { context, metrics: metrics.clone() };
         let verifier = Verifier { judge, core, ingest: to_ingest, filler };
         Dispatcher::start(

@@ -60,7 +60,7 @@ impl Node {
         let (core, messages) = mpsc::channel(MESSAGES_WAITING_MAX);
         let (of, sources) = (metrics.clone(), (known.clone(), network.clone()));
         let sources = Sources { chain: CHAIN, known: sources.0, network: sources.1, metrics: of.clone() };
-        let filler = Filler::new(sources, core.clone());
+        let filler = Filler::new(sources, Tempo::default(), core.clone());
         let judge = Judge { context: watch::channel(Arc::new(context())).1, metrics: of };
         let server = Server::new(chain.reader.clone(), executor, known.clone());
         Dispatcher::start(

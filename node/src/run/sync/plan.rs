@@ -243,8 +243,8 @@ impl<B: Clone> Plan<B> {
         while from <= end {
             if let Some((_, to)) = ranges().find(|(first, last)| (*first..=*last).contains(&from)) {
                 from = to.next();
-            } else if self.waiting.contains_key(&from) {
-                from = from.next();
+            } else if let Some(last) = self.here_up_to(from) {
+                from = last.next();
             } else {
                 let asked = ranges().map(|(first, _)| first).filter(|first| *first > from);
                 let waiting = self.waiting.range(from..).next().map(|(height, _)| *height);
@@ -254,6 +254,12 @@ impl<B: Clone> Plan<B> {
             }
         }
         None
+    }
+
+    /// The last of the blocks that follow each other from this height on.
+    fn here_up_to(&self, from: Height) -> Option<Height> {
+        let heights = self.waiting.range(from..).map(|(height, _)| *height).zip(from.0..);
+        heights.take_while(|(height, next)| height.0 == *next).last().map(|(height, _)| height)
     }
 
     /// Takes in what came of an ask.
