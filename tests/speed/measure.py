@@ -4,6 +4,7 @@
     measure.py PROGRAM lone       one transfer at a time, and the floor under it
     measure.py PROGRAM restart    the first payment after all validators were stopped, and after all were killed
     measure.py PROGRAM rates      `quorate bench` at each of --rates
+    measure.py PROGRAM copies     how often a validator receives a transaction, at each of --rates
     measure.py PROGRAM way        when a lone transfer has come how far, by the validators' logs
 
 The examples `lone` and `floor` must lie in examples/ beside each program, as cargo puts them:
@@ -70,6 +71,15 @@ class Devnet:
     def lone(self, count):
         return said(self.program.parent / "examples/lone", "--network", self.dir / "devnet.json", "--count", count, "--json")
 
+    def bench(self, rate, *more):
+        """With the bytes that a validator has received for a transaction of another's client."""
+        time.sleep(1)
+        bench = [self.program, "bench", "--network", self.dir, "--clients", options.validators, "--json", *more]
+        # The first run funds the accounts.
+        said(*bench, "--rate", min(rate, 100), "--duration", 1)
+        before, run = self.bytes_received(), said(*bench, "--rate", rate, "--duration", options.seconds)
+        return {**run, "bytes_received": (self.bytes_received() - before) / run["committed"] / (options.validators - 1)}
+
     def bytes_received(self):
         """By all validators, of each other."""
         lines = (line for seat in self.seats for line in urllib.request.urlopen(seat["rpc"] + "/metrics").read().decode().splitlines())
@@ -91,6 +101,11 @@ def in_turn(contenders, unit=""):
 
 def programs(measure):
     return {name: lambda program=program: measure(program) for name, program in [("this", options.program), ("old", options.old)] if program}
+
+
+def at_each_rate(measure):
+    for rate in options.rates:
+        in_turn(programs(lambda program: measure(program, rate)), f", {rate}/s")
 
 
 def lone():
@@ -117,19 +132,24 @@ def restart():
 def rates():
     def measure(program, rate):
         with Devnet(program) as devnet:
-            time.sleep(1)
-            bench = [program, "bench", "--network", devnet.dir, "--clients", options.validators, "--accounts", 2000, "--json"]
-            # The first run funds the accounts.
-            said(*bench, "--rate", 100, "--duration", 1)
-            before, run = devnet.bytes_received(), said(*bench, "--rate", rate, "--duration", options.seconds)
+            run = devnet.bench(rate, "--accounts", 2000)
             validators = [process for process in run["processes"] if process["name"].startswith("validator")]
             return {**{key: run[key] for key in ["p50_ms", "p99_ms", "max_ms", "committed_per_s", "lost"]},
                     "of_signatures": run["committed_per_s"] / run["signatures_per_s"],
                     "cpu_us": median(process["cpu_us_per_committed"] for process in validators),
                     "rss_mib": max(process["rss_mib_max"] for process in validators),
-                    "bytes_received": (devnet.bytes_received() - before) / run["committed"] / (options.validators - 1)}
-    for rate in options.rates:
-        in_turn(programs(lambda program: measure(program, rate)), f", {rate}/s")
+                    "bytes_received": run["bytes_received"]}
+    at_each_rate(measure)
+
+
+def copies():
+    """Votes come with every block, whatever it holds. So it counts what a byte more in each transaction adds."""
+    def measure(program, rate):
+        with Devnet(program) as devnet:
+            small, large = (devnet.bench(rate, "--accounts", 200, "--mix", "data", "--payload", size) for size in (1, 1025))
+            return {"copies": (large["bytes_received"] - small["bytes_received"]) / 1024, "bytes_received": large["bytes_received"],
+                    "p50_ms": large["p50_ms"]}
+    at_each_rate(measure)
 
 
 def way():
@@ -164,7 +184,7 @@ def program(text):
     return path
 
 
-stories = {story.__name__: story for story in [lone, restart, rates, way]}
+stories = {story.__name__: story for story in [lone, restart, rates, copies, way]}
 parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
 parser.add_argument("program", type=program)
 parser.add_argument("story", choices=stories)
