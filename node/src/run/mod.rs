@@ -285,14 +285,13 @@ impl Node {
         let Stored { opened, genesis, context, signer, voter, kept, .. } = stored;
         let recovery = Recovery::start(config, &opened, &network, fatal)?;
         let upkeep = Upkeep::new(&opened.ledger, genesis, config.keeping.upkeep);
-        let (reader, chain) = (opened.reader.clone(), context.chain);
+        let (reader, chain, height) = (opened.reader.clone(), context.chain, opened.ledger.tip().height);
         let seats = Seats::of(&context.set);
         let (context_tx, context) = watch::channel(Arc::new(context));
         let (answer, answers) = mpsc::unbounded_channel();
         let neighbours = neighbours::start(network.clone(), fatal);
         let readers = Readers::new(neighbours.clone());
         let outlet = Outlet::new(network.clone(), readers.clone());
-        let height = reader.tip().height;
         let (links, ends) = Links::new(answer.clone(), height, known.clone(), readers, metrics.clone());
         let Ends { committed, progress, inserting } = ends;
         let (executor, executor_thread) = Executor::new(opened.ledger, links).start(fatal)?;

@@ -89,12 +89,12 @@ fn apply(model: &mut Model, (key, value): Change) {
     };
 }
 
-/// Every third change is cut short after some writes.
+/// Every third change is cut short after some writes. The state grows, so that pages are being divided then.
 #[test]
 fn it_reads_as_one_table_wherever_a_fold_has_stopped() {
     let (maps, mut model, mut hand, mut stops) = (Maps::default(), Model::new(), Hand::new(ROOM), 0);
     for seed in 0..30_000 {
-        let (key, value) = drawn(seed, 2_000);
+        let (key, value) = drawn(seed, 2_000 + seed / 3);
         maps.writes_left.set((seed % 3 == 0).then_some(1 + seed as usize % 23));
         let stopped = hand.set(&maps, &key, value.as_deref()).is_err();
         apply(&mut model, (key, value));
