@@ -24,6 +24,8 @@ const PATIENCE: Duration = Duration::from_secs(600);
 const BYTES_PER_SECOND: u64 = 4 * 1024 * 1024;
 /// How often it is looked whether it has ended.
 const POLL: Duration = Duration::from_millis(10);
+/// How often the log says that the node waits for it.
+const TELL_EVERY: Duration = Duration::from_secs(5);
 
 /// Opens the store in `folder`, in this process. Its end is the answer.
 ///
@@ -115,8 +117,18 @@ impl Limits {
 
     /// Waits for its end, and ends it if it takes more.
     fn wait(self, mut child: Child) -> Ended {
-        let began = Instant::now();
+        let (began, mut told) = (Instant::now(), Duration::ZERO);
         let ended = loop {
+            if began.elapsed() >= told + TELL_EVERY {
+                told = began.elapsed();
+                let (process, seconds, at_most) = (child.id(), told.as_secs(), self.patience.as_secs());
+                tracing::info!(
+                    process,
+                    seconds,
+                    at_most,
+                    "the store was not closed; another process tries it first"
+                );
+            }
             match child.try_wait() {
                 Ok(Some(status)) => return Ended::By(status),
                 Ok(None) if began.elapsed() >= self.patience => break Ended::Time,

@@ -2,7 +2,7 @@
 
 use crate::program::command;
 use quorate_tests::power_loss::{Loss, preload, restore};
-use std::fs::OpenOptions;
+use std::fs::{self, OpenOptions};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Stdio};
 
@@ -78,8 +78,25 @@ impl Node {
 impl Drop for Node {
     fn drop(&mut self) {
         if let Some(mut child) = self.running.take() {
+            if std::thread::panicking() {
+                eprintln!("--- {}: {}", self.home.display(), doing(&mut child));
+            }
             let _ = child.kill();
             let _ = child.wait();
         }
     }
+}
+
+/// How it has ended, or where its threads wait: the log of a node that hangs or is killed says neither.
+fn doing(child: &mut Child) -> String {
+    if let Ok(Some(status)) = child.try_wait() {
+        return status.to_string();
+    }
+    let threads = fs::read_dir(format!("/proc/{}/task", child.id())).into_iter().flatten().flatten();
+    let threads = threads.map(|thread| {
+        let [name, waits] =
+            ["comm", "wchan"].map(|file| fs::read_to_string(thread.path().join(file)).unwrap_or_default());
+        format!("{} ({waits})", name.trim())
+    });
+    threads.collect::<Vec<_>>().join(", ")
 }
