@@ -77,7 +77,7 @@ use std::collections::BTreeSet;
 use view_state::ViewState;
 
 /// Heights above the window for which proposals and votes are buffered.
-const AHEAD_MAX: u64 = 16;
+pub const AHEAD_MAX: u64 = 16;
 /// Committed heights whose hash and result are remembered, for anchors below the tip (R17, R36).
 const RECENT_MAX: usize = 128;
 /// Certificates above the tip that wait for their blocks.

@@ -17,6 +17,7 @@ use super::verifier::{PeerNews, hand_over};
 use super::wire::{Found, Frame, Places, Request};
 use bytes::Bytes;
 use quorate_consensus::message::{CompactProposal, Proposal};
+use quorate_consensus::replica::AHEAD_MAX;
 use quorate_consensus::{Message, Verified};
 use quorate_p2p::{Network, NetworkKey};
 use quorate_types::codec::{List, decode, encode};
@@ -36,7 +37,7 @@ const UNTOLD_BYTES_MAX: usize = 256 * 1024;
 /// further ones are dropped.
 const ASKED_MAX: usize = 16;
 /// Heights above the tip for which the core keeps a proposal, whatever the window is.
-const REACH: u64 = WINDOW_MAX as u64 + 16;
+const REACH: u64 = WINDOW_MAX as u64 + AHEAD_MAX;
 /// Transactions of a proposal whose signatures that thread verifies itself: others wait for it.
 const VERIFIED_HERE_MAX: usize = 256;
 /// How long a proposal that can't be made whole takes up its peer's place.

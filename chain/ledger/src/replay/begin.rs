@@ -45,7 +45,7 @@ fn at_genesis(
     index: IndexLevel,
 ) -> Result<Applied, LedgerError> {
     store.clear()?;
-    // In the order of the table: sled then has at hand what it adds to, however many there are.
+    // A store is filled in the order of its table.
     let mut entries: Vec<_> = genesis.entries.iter().map(|entry| (entry.0.hash(), entry)).collect();
     entries.sort_unstable_by_key(|(hash, _)| *hash);
     for some in entries.chunks(GENESIS_ENTRIES) {
