@@ -110,29 +110,61 @@ fn sled_with_a_sync_of_our_own_keeps_it() {
     }
 }
 
+fn store_writer(machine: &Machine, keys: usize, value_bytes: usize) -> Command {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_store_writer"));
+    command.arg(&machine.root).args([keys, value_bytes].map(|number| number.to_string()));
+    command
+}
+
 /// sled writes over what its log does not need any more. What replaces it must be durable by then: a checkpoint is a
 /// floor, however much was written since.
 #[test]
 fn a_checkpoint_of_the_store_is_a_floor_however_much_is_written_behind_it() {
-    const KEYS: usize = 6_000;
+    check_floor(6_000, 150);
+}
+
+/// Nodes with such values lie in files beside sled's log.
+#[test]
+fn a_checkpoint_of_the_store_is_a_floor_under_large_values() {
+    check_floor(300, 40_000);
+}
+
+/// sled removes the old snapshot as it writes a new one, and may not find its way without either.
+#[test]
+fn the_snapshot_that_an_opening_writes_is_durable_before_any_checkpoint() {
+    let machine = Machine::new();
+    let snapshots = || -> Vec<_> {
+        let files = fs::read_dir(machine.root.join("state/sled")).unwrap().map(|file| file.unwrap().path());
+        files.filter(|file| file.file_stem().unwrap() == "snap").collect()
+    };
+    machine.run_until(store_writer(&machine, 100, 150), 1, Duration::ZERO);
+    let mut opens = Command::new(env!("CARGO_BIN_EXE_store_writer"));
+    opens.arg(&machine.root).args(["0", "0"]);
+    preload(&mut opens, &machine.root, &machine.shadow).unwrap();
+    assert!(opens.status().unwrap().success());
+    let written = snapshots();
+    machine.power_loss(Loss::Drop);
+    assert_eq!((written.len(), snapshots()), (1, written));
+}
+
+fn check_floor(keys: usize, value_bytes: usize) {
     let machine = Machine::new();
     for seed in 0..LOSSES_OF_THE_STORE {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_store_writer"));
-        command.arg(&machine.root).arg(KEYS.to_string());
+        let command = store_writer(&machine, keys, value_bytes);
         // Somewhere on the way to the next checkpoint.
         let noted = machine.run_until(command, 1, Duration::from_millis(seed * 97 % 700));
         machine.power_loss(Loss::Tear { seed });
         let store = SledStore::open(&machine.root.join("state"), 1 << 20)
             .unwrap_or_else(|error| panic!("loss {seed}: {error}"));
         assert!(store.applied().is_some_and(|applied| applied.height.0 >= noted));
-        let found = store.range(Table::State, &[], &[u8::MAX; 32], KEYS + 1);
+        let found = store.range(Table::State, &[], &[u8::MAX; 32], keys + 1);
         let found = found.unwrap_or_else(|error| panic!("loss {seed}: {error}"));
         let rounds: Vec<_> =
             found.iter().map(|(_, value)| u64::from_le_bytes(*value.first_chunk().unwrap())).collect();
         let old = rounds.iter().filter(|round| **round < noted).count();
         assert_eq!(
             (rounds.len(), old),
-            (KEYS, 0),
+            (keys, 0),
             "loss {seed}: keys, and how many are older than round {noted}"
         );
     }

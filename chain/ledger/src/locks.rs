@@ -36,6 +36,8 @@ pub(super) enum Rank {
     Bases,
     /// The version of the folder: held while it is written.
     Format,
+    /// Which calls into sled are under way.
+    Calls,
 }
 
 thread_local! {

@@ -29,10 +29,11 @@ mod why;
 use crate::VERSION;
 use crate::error::NodeError;
 use crate::output::{self, Output};
-use crate::run::{PROBE_COMMAND, look_at_store};
+use crate::run::{PROBE_COMMAND, begin_anew, look_at_store};
 use crate::supervise::CHORE_COMMAND;
 use clap::builder::Resettable;
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
+use quorate_ledger::{LedgerError, SledStore};
 use serde_json::json;
 use std::io::Write;
 use std::path::PathBuf;
@@ -143,6 +144,14 @@ fn parse() -> Result<Cli, ExitCode> {
     })
 }
 
+/// Nothing else ends a call that is stuck in a damaged store. A node begins anew, and makes the store again.
+fn end_when_stuck(is_node: bool, output: Output) {
+    SledStore::when_stuck(move |error| {
+        output.error(&if is_node { begin_anew() } else { LedgerError::from(error).into() });
+        std::process::exit(1);
+    });
+}
+
 /// Does what the arguments say.
 pub(crate) fn run() -> ExitCode {
     let cli = match parse() {
@@ -150,6 +159,7 @@ pub(crate) fn run() -> ExitCode {
         Err(code) => return code,
     };
     let output = Output::new(cli.json);
+    end_when_stuck(matches!(cli.command, Command::Node(_)), output);
     let done = match cli.command {
         Command::Node(args) => node::run(args),
         Command::Supervise(args) => supervise::run(args, output),

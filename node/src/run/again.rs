@@ -104,7 +104,7 @@ pub(super) async fn when_possible(fatal: &Fatal) -> NodeError {
 }
 
 /// Replaces this process by a new one of the same program; comes back only if that fails.
-pub(super) fn begin() -> NodeError {
+pub(crate) fn begin() -> NodeError {
     tracing::info!("this node begins anew");
     std::thread::sleep(LOG_PAUSE);
     let mut arguments = std::env::args_os();

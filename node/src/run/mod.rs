@@ -86,6 +86,7 @@ mod wire;
 #[cfg(test)]
 mod world;
 
+pub(crate) use again::begin as begin_anew;
 pub(crate) use outlet::reads as program_reads;
 pub(crate) use probe::{COMMAND as PROBE_COMMAND, look as look_at_store};
 pub(crate) use questions::SetLog;

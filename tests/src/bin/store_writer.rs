@@ -1,7 +1,8 @@
 //! Writes into a ledger's store until it is killed, and prints what it believes to be durable.
 //!
-//! `store_writer DIRECTORY KEYS`. A round sets every key once, in another order than the last; its number is the value's
-//! first eight bytes. After some rounds comes a checkpoint, then the number is printed.
+//! `store_writer DIRECTORY KEYS BYTES`. A round sets every key once, in another order than the last; its number is the value's
+//! first eight bytes, and up to `BYTES` follow. After some rounds comes a checkpoint, then the number is printed. Without keys the store
+//! is only opened.
 
 use quorate_journal::Position;
 use quorate_ledger::{Applied, IndexLevel, Manifest, SledStore, Store, Table};
@@ -17,18 +18,21 @@ const ROUNDS: u64 = 4;
 
 fn main() -> Result<(), Box<dyn Error>> {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
-    let [directory, keys] = arguments.as_slice() else {
-        return Err("usage: store_writer DIRECTORY KEYS".into());
+    let [directory, keys, bytes] = arguments.as_slice() else {
+        return Err("usage: store_writer DIRECTORY KEYS BYTES".into());
     };
-    let keys: u64 = keys.parse()?;
+    let (keys, bytes): (u64, u64) = (keys.parse()?, bytes.parse()?);
     let store = SledStore::open(&Path::new(directory).join("state"), CACHE_BYTES)?;
+    if keys == 0 {
+        return Ok(());
+    }
     let newest = store.range(Table::State, &[], &[u8::MAX; 32], 1)?;
     let newest = newest.first().and_then(|(_, value)| value.first_chunk().copied());
     for round in newest.map_or(0, u64::from_le_bytes) + 1.. {
         for place in 0..keys {
             let number = (place * 7_919 + round * 104_729) % keys;
             let mut value = round.to_le_bytes().to_vec();
-            value.resize(8 + (number % 150) as usize, number as u8);
+            value.resize(8 + (number * 7_919 % bytes) as usize, number as u8);
             store.set(Table::State, blake3::hash(&number.to_le_bytes()).as_bytes(), Some(&value))?;
         }
         if round % ROUNDS == 0 {

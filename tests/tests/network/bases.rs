@@ -202,6 +202,39 @@ fn damage_that_the_scrub_finds_is_mended_by_the_same_process() {
     devnet.pay();
 }
 
+/// Has sled merge two nodes, and takes from its log the record that the merge is done.
+fn leave_a_merge_unfinished(sled: &Path) {
+    /// Behind its checksum: a link of one byte, then segment, node and that byte.
+    const LINK: [u8; 2] = [10, 1];
+    const MERGE_IS_DONE: u8 = 3;
+    const NODE_IS_MERGED: u8 = 4;
+    let database = sled::Config::new().path(sled).mode(sled::Mode::HighThroughput).open().unwrap();
+    let runs = database.open_tree("runs").unwrap();
+    (0..60).for_each(|key| drop(runs.insert([0xfe, key], "page").unwrap()));
+    let merge = (20..60).find_map(|key| {
+        runs.remove([0xfe, key]).and_then(|_| database.flush()).unwrap();
+        let log = fs::read(sled.join("db")).unwrap();
+        let last = |what| log.windows(9).rposition(|record| record[4..6] == LINK && record[8] == what);
+        Some((last(NODE_IS_MERGED)?, last(MERGE_IS_DONE)?, log))
+    });
+    drop((runs, database));
+    let (merged, done, mut log) = merge.unwrap();
+    log.copy_within(merged..merged + 9, done);
+    fs::write(sled.join("db"), log).unwrap();
+}
+
+#[test]
+fn a_store_in_which_sled_computes_for_ever_is_made_again_by_the_same_process() {
+    let mut devnet = Devnet::start(4);
+    devnet.pay();
+    devnet.stop();
+    leave_a_merge_unfinished(&devnet.home(3).join("data/state/sled"));
+    let _nodes = [0, 1, 3].map(|index| Node::start(&devnet.home(index)));
+    wait_until("it is up", || devnet.node(3).status().is_ok());
+    assert_says(&devnet.log(3), &["without an end", "begins anew", "making it again"]);
+    devnet.pay();
+}
+
 #[test]
 fn r47_a_backup_of_a_running_node_has_no_key_and_brings_a_validator_back() {
     let devnet = Devnet::pruned();

@@ -8,15 +8,18 @@
 //!   written.
 //! - It writes over the parts of its log that nothing needs any more as soon as what replaces them is written. A loss of
 //!   power could then take both, and with them what the last checkpoint stands on. So its log is synced each time that it
-//!   has filled another segment: what was replaced is written over one segment later at the earliest.
+//!   has filled another segment: what was replaced is written over one segment later at the earliest. The same goes for
+//!   the files of large nodes (*blobs*), and for the name of the snapshot that it writes at opening: it syncs neither.
 //! - A left-over `snap.*.generating` makes every later `open` fail, so it is removed.
 //! - It writes at nearly every opening, so a full disk keeps it from opening. What the system refuses is told apart from
 //!   damage everywhere (`refused`); only what is damaged is moved aside by the caller and made again from the journal.
 //! - Who waits for a write that fails may wait for ever (`waker.rs`).
+//! - Some damage makes a call compute for ever (`watch.rs`).
 
 mod files;
 mod state;
 mod waker;
+mod watch;
 
 use super::{Applied, Manifest, Pair, Store, StoreError, Table, TreeFile, guarded, open, seal};
 use crate::error::LedgerError;
@@ -27,12 +30,13 @@ use sled::IVec;
 use state::{Hand, Layer, Layers};
 use std::collections::BTreeMap;
 use std::fs::{self, File};
-use std::io::{self, BufReader, BufWriter, Read, Write};
+use std::io::{self, BufReader, BufWriter, Read};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
-use std::sync::OnceLock;
 use std::sync::atomic::{AtomicI64, Ordering};
+use std::sync::{Arc, OnceLock};
 use waker::Waker;
+use watch::Watch;
 
 /// While it is there the store is open, or was not closed.
 const OPEN: &str = "open";
@@ -48,6 +52,10 @@ const DAMAGED_BYTES_MAX: usize = 1_000;
 const SEGMENT_BYTES: i64 = 512 * 1024;
 
 type Tables = BTreeMap<&'static str, sled::Tree>;
+type Stuck = Box<dyn Fn(StoreError) + Send + Sync>;
+
+/// See [`SledStore::when_stuck`].
+static WHEN_STUCK: OnceLock<Stuck> = OnceLock::new();
 
 /// The store of a node.
 #[derive(Debug)]
@@ -68,6 +76,7 @@ pub struct SledStore {
     noted: Mutex<Note>,
     /// What the system refused first.
     refused: OnceLock<io::Error>,
+    watch: Arc<Watch>,
     waker: Waker,
 }
 
@@ -129,6 +138,12 @@ impl SledStore {
         }
     }
 
+    /// Says what this process does when a call into a damaged store never comes back. The store is noted as damaged by then, and
+    /// the next opening makes it again; but only the end of the process ends that call. What is said first counts.
+    pub fn when_stuck(then: impl Fn(StoreError) + Send + Sync + 'static) {
+        let _ = WHEN_STUCK.set(Box::new(then));
+    }
+
     /// The same as [`Self::open`], telling damage from everything else.
     pub(crate) fn try_open(folder: &Path, cache_bytes: u64) -> Result<Self, Unopened> {
         let path = folder.join("sled");
@@ -144,8 +159,12 @@ impl SledStore {
         // Whether there is a note on damage must not depend on it either.
         found(File::open(folder.join(DAMAGED)))?;
         let (database, tables) = open_sled(&path, cache_bytes)?;
-        let log = File::open(path.join("db"))?;
-        let waker = Waker::start(&database)?;
+        // The names of its new snapshot and, if the store is new, of the store itself.
+        for names in [&path, &folder.join("..")] {
+            File::open(names)?.sync_all()?;
+        }
+        let (log, watch) = (File::open(path.join("db"))?, Arc::new(Watch::new()));
+        let waker = Waker::start(&database, lookout(Arc::clone(&watch), folder.to_path_buf()))?;
         let (synced, refused) = (AtomicI64::new(-1), OnceLock::new());
         let folder = folder.to_path_buf();
         // The other half is for pages, indexes, and what sled keeps of a node's past.
@@ -161,6 +180,7 @@ impl SledStore {
             synced,
             noted,
             refused,
+            watch,
             waker,
         };
         match guarded(|| store.settle_pages()) {
@@ -171,7 +191,7 @@ impl SledStore {
 
     /// Pages that a checkpoint does not name were left by an older program, which has made the store again without them.
     fn settle_pages(&self) -> Result<(), StoreError> {
-        let has_pages = self.scan(Layer::Pages, &[]).next().transpose()?.is_some();
+        let has_pages = self.call(|| self.scan(Layer::Pages, &[]).next().transpose())?.is_some();
         let mut noted = self.noted.lock();
         if has_pages && noted.checkpoint.is_some() && !noted.is_paged {
             self.table(PAGES)?.clear().map_err(|error| self.failed(error))?;
@@ -218,6 +238,11 @@ impl SledStore {
 
     fn table(&self, name: &str) -> Result<&sled::Tree, StoreError> {
         self.tables.get(name).ok_or_else(|| failed("no such table"))
+    }
+
+    /// Reads or writes a bounded amount; on damaged files that may panic, or never end.
+    fn call<T>(&self, call: impl FnOnce() -> Result<T, StoreError>) -> Result<T, StoreError> {
+        self.watch.over(|| guarded(call))
     }
 
     /// Sets or removes a value as it is stored; whether there was one.
@@ -279,11 +304,33 @@ impl SledStore {
     /// Syncs sled's log if it has filled a segment since the last time.
     fn keep_floor(&self) -> Result<(), StoreError> {
         let written = self.database()?.context.pagecache.log.stable_offset();
-        if written / SEGMENT_BYTES != self.synced.load(Ordering::Relaxed) / SEGMENT_BYTES {
+        let synced = self.synced.load(Ordering::Relaxed);
+        if written / SEGMENT_BYTES != synced / SEGMENT_BYTES {
+            files::sync_blobs(&self.folder.join("sled/blobs"), synced).map_err(|error| self.denied(error))?;
             self.log.sync_data().map_err(|error| self.denied(error))?;
             self.synced.store(written, Ordering::Relaxed);
         }
         Ok(())
+    }
+}
+
+/// Looks whether a call is stuck; the first time that one is, notes the damage and tells the process.
+fn lookout(watch: Arc<Watch>, folder: PathBuf) -> impl FnMut() + Send {
+    let mut told = false;
+    move || {
+        if told || watch.look() < watch::PATIENCE {
+            return;
+        }
+        told = true;
+        let what =
+            format!("a call into {} has computed for {:?} without an end", folder.display(), watch::PATIENCE);
+        tracing::error!(what, "the store is damaged; the next opening makes it again");
+        if let Err(error) = files::write_damaged(&folder, &what) {
+            tracing::error!(%error, "cannot note that the store is damaged");
+        }
+        if let Some(then) = WHEN_STUCK.get() {
+            then(failed(what));
+        }
     }
 }
 
@@ -343,12 +390,12 @@ impl Store for SledStore {
             return Ok(self.range(table, key, key, 1)?.pop().map(|(_, value)| value));
         }
         let tree = self.table(table.name())?;
-        let sealed = guarded(|| tree.get(key).map_err(|error| self.failed(error)))?;
+        let sealed = self.call(|| tree.get(key).map_err(|error| self.failed(error)))?;
         sealed.map(|sealed| open(table, key, &sealed)).transpose()
     }
 
     fn set(&self, table: Table, key: &[u8], value: Option<&[u8]>) -> Result<(), StoreError> {
-        guarded(|| {
+        self.call(|| {
             if table == Table::State {
                 return self.hand.lock().set(self, key, value);
             }
@@ -358,17 +405,17 @@ impl Store for SledStore {
     }
 
     fn fill(&self, entries: Vec<Pair>) -> Result<(), StoreError> {
-        guarded(|| self.hand.lock().fill(self, entries))
+        self.call(|| self.hand.lock().fill(self, entries))
     }
 
     fn range(&self, table: Table, first: &[u8], last: &[u8], max: usize) -> Result<Vec<Pair>, StoreError> {
         if table == Table::State {
             let _steady = self.pages.read();
-            return guarded(|| state::entries(self, first, last).take(max).collect());
+            return self.call(|| state::entries(self, first, last).take(max).collect());
         }
         let tree = self.table(table.name())?;
         let pairs = || tree.range(first.to_vec()..=last.to_vec()).take(max);
-        guarded(|| pairs().map(|pair| self.opened(table, pair)).collect())
+        self.call(|| pairs().map(|pair| self.opened(table, pair)).collect())
     }
 
     fn last(&self, table: Table, first: &[u8], last: &[u8], max: usize) -> Result<Vec<Pair>, StoreError> {
@@ -378,7 +425,7 @@ impl Store for SledStore {
         }
         let tree = self.table(table.name())?;
         let pairs = || tree.range(first.to_vec()..=last.to_vec()).rev().take(max);
-        guarded(|| pairs().map(|pair| self.opened(table, pair)).collect())
+        self.call(|| pairs().map(|pair| self.opened(table, pair)).collect())
     }
 
     fn checkpoint(&self, applied: Applied, manifest: &Manifest) -> Result<(), StoreError> {
@@ -412,9 +459,7 @@ impl Store for SledStore {
             tracing::error!(%error, "the store is not damaged, so it is not made again");
             return Ok(());
         }
-        let note: String = what.chars().take(DAMAGED_BYTES_MAX / 4).collect();
-        let noted = replace(&self.folder, DAMAGED, |mut file| file.write_all(note.as_bytes()));
-        noted.map_err(|error| self.denied(error))
+        files::write_damaged(&self.folder, what).map_err(|error| self.denied(error))
     }
 
     fn damaged(&self) -> Option<String> {

@@ -1,5 +1,6 @@
 //! The files of a store, beside what sled does with its own.
 
+use super::{DAMAGED, DAMAGED_BYTES_MAX};
 use crate::store::{Applied, Manifest};
 use borsh::BorshDeserialize;
 use quorate_types::codec::encode;
@@ -62,6 +63,26 @@ pub(super) fn sync_folder(folder: &Path) -> io::Result<()> {
         }
     }
     File::open(folder)?.sync_all()
+}
+
+/// Syncs the files in which sled keeps what is too large for its log, those from a place in the log on: that is their name.
+pub(super) fn sync_blobs(folder: &Path, from: i64) -> io::Result<()> {
+    let mut any = false;
+    for entry in fs::read_dir(folder)? {
+        let entry = entry?;
+        let place = entry.file_name().to_str().and_then(|name| name.parse::<i64>().ok());
+        if place.is_some_and(|place| place >= from) {
+            found(File::open(entry.path()))?.map(|file| file.sync_data()).transpose()?;
+            any = true;
+        }
+    }
+    if any { File::open(folder)?.sync_all() } else { Ok(()) }
+}
+
+/// Notes, durably, that the store must be made again.
+pub(super) fn write_damaged(folder: &Path, what: &str) -> io::Result<()> {
+    let note: String = what.chars().take(DAMAGED_BYTES_MAX / 4).collect();
+    replace(folder, DAMAGED, |mut file| file.write_all(note.as_bytes()))
 }
 
 /// Without a checkpoint there is no file.

@@ -21,15 +21,16 @@ pub(super) struct Waker {
 }
 
 impl Waker {
-    /// Starts it.
+    /// Starts it. It calls `also` each time that it looks.
     ///
     /// # Errors
     /// When the system refuses a thread.
-    pub(super) fn start(database: &sled::Db) -> io::Result<Self> {
+    pub(super) fn start(database: &sled::Db, mut also: impl FnMut() + Send + 'static) -> io::Result<Self> {
         let (stop, stopped) = channel::<()>();
         let database = database.clone();
         let run = move || {
             while stopped.recv_timeout(LOOK_EVERY) == Err(RecvTimeoutError::Timeout) {
+                also();
                 if database.context.global_error().is_err() {
                     // Its answer is known.
                     let _ = database.flush();

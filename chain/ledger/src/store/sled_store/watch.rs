@@ -1,0 +1,122 @@
+//! Finds a call into sled that will never end.
+//!
+//! Where its log has lost a record in the middle of a merge of two nodes, sled opens without complaint, and whoever comes to
+//! these nodes tries to finish the merge for ever. So each call is noted, and one that computes for long is taken for that.
+//! Waiting does not count, so a slow disk, a busy machine or a paused one never make a good store look damaged.
+
+use crate::locks::{Mutex, Rank};
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+
+/// Processor time that one call may take; the longest take milliseconds.
+pub(super) const PATIENCE: Duration = Duration::from_secs(10);
+/// The unit of times in `/proc`.
+const TICK_MS: u64 = 10;
+/// What counts between two looks, at most: the clock of a machine that was paused may leap.
+const STEP: Duration = Duration::from_millis(500);
+
+thread_local! {
+    /// Where the system tells of this thread; nowhere, if it does not.
+    static THREAD: Arc<Path> = {
+        let thread = fs::canonicalize("/proc/thread-self");
+        thread.map_or_else(|_| PathBuf::new(), |thread| thread.join("stat")).into()
+    };
+}
+
+#[derive(Debug)]
+struct Call {
+    thread: Arc<Path>,
+    /// Its thread's processor time at the last look.
+    seen: Option<Duration>,
+    taken: Duration,
+}
+
+/// The calls that are under way.
+#[derive(Debug)]
+pub(super) struct Watch {
+    calls: Mutex<Vec<Call>>,
+}
+
+/// Ends a call, also one that panics.
+struct UnderWay<'a>(&'a Watch, Arc<Path>);
+
+impl Drop for UnderWay<'_> {
+    fn drop(&mut self) {
+        let mut calls = self.0.calls.lock();
+        if let Some(at) = calls.iter().rposition(|call| Arc::ptr_eq(&call.thread, &self.1)) {
+            calls.remove(at);
+        }
+    }
+}
+
+impl Watch {
+    pub(super) fn new() -> Self {
+        Self { calls: Mutex::new(Rank::Calls, Vec::new()) }
+    }
+
+    pub(super) fn over<T>(&self, call: impl FnOnce() -> T) -> T {
+        // A thread that ends may drop something that reads.
+        let Ok(thread) = THREAD.try_with(Arc::clone) else { return call() };
+        self.calls.lock().push(Call { thread: Arc::clone(&thread), seen: None, taken: Duration::ZERO });
+        let _under_way = UnderWay(self, thread);
+        call()
+    }
+
+    /// The most processor time that a call under way has taken since the first look that met it.
+    pub(super) fn look(&self) -> Duration {
+        let mut longest = Duration::ZERO;
+        for call in &mut *self.calls.lock() {
+            let now = computed(&call.thread);
+            if let (Some(before), Some(now)) = (call.seen, now) {
+                call.taken += now.saturating_sub(before).min(STEP);
+            }
+            call.seen = now;
+            longest = longest.max(call.taken);
+        }
+        longest
+    }
+}
+
+/// A thread's processor time outside the kernel: field 14 in proc_pid_stat(5). The second is a name that may hold anything.
+fn computed(stat: &Path) -> Option<Duration> {
+    let stat = fs::read_to_string(stat).ok()?;
+    let ticks: u64 = stat.rsplit_once(") ")?.1.split(' ').nth(11)?.parse().ok()?;
+    Some(Duration::from_millis(ticks.saturating_mul(TICK_MS)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Computes until this thread's clock has gone on by so much.
+    fn compute(lasts: Duration) {
+        let now = || THREAD.with(|stat| computed(stat)).unwrap();
+        let until = now() + lasts;
+        while now() < until {
+            std::hint::black_box(blake3::hash(std::hint::black_box(&[0; 65_536])));
+        }
+    }
+
+    #[test]
+    fn a_call_is_charged_with_what_it_computes_and_with_nothing_else() {
+        let (watch, some) = (Watch::new(), Duration::from_millis(100));
+        watch.over(|| {
+            watch.look();
+            std::thread::scope(|scope| drop(scope.spawn(|| compute(2 * some))));
+            assert!(watch.look() < some, "it has waited for another thread");
+            compute(some);
+            assert!(watch.look() >= some);
+        });
+        assert_eq!(watch.over(|| watch.look()), Duration::ZERO, "the next call begins anew");
+    }
+
+    #[test]
+    fn a_call_that_panics_is_over() {
+        let watch = Watch::new();
+        let panics = std::panic::AssertUnwindSafe(|| watch.over(|| panic!("as sled does")));
+        assert!(std::panic::catch_unwind(panics).is_err());
+        assert!(watch.calls.lock().is_empty());
+    }
+}
