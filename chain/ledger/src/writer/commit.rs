@@ -15,6 +15,7 @@ use quorate_types::certificate::{CommitCertificate, PATH_HEADERS_MAX, check_path
 use quorate_types::codec::List;
 use quorate_types::ids::{BlockHash, Height, ResultHash};
 use quorate_types::mistakes::Mistake;
+use quorate_types::state::Version;
 use std::sync::Arc;
 
 /// Fetched blocks that share a sync. Only after one can the store take them, or make the writer wait.
@@ -81,27 +82,34 @@ impl Ledger {
         // Before anything is written: waiting here keeps the tail of what the store lacks bounded.
         self.write_behind.make_room()?;
         let before = self.shared.before(&overlay.version)?;
-        let Some(overlay) = self.overlays.remove(&hash) else { return Err(LedgerError::NotExecuted(hash)) };
+        let Some(mut overlay) = self.overlays.remove(&hash) else {
+            return Err(LedgerError::NotExecuted(hash));
+        };
         let write = |ledger: &mut Self| {
             let body = ledger.write_body(hash, &overlay.block)?;
             let record = record(hash, body, &overlay, (&path, &certificate));
-            let (position, bytes) = append_commit(&mut ledger.journal, &record)?;
-            Ok::<_, LedgerError>((record, position, bytes))
+            Ok::<_, LedgerError>((body, append_commit(&mut ledger.journal, &record)?))
         };
-        let (record, position, bytes) = match write(self) {
+        let (body, (position, bytes)) = match write(self) {
             Ok(written) => written,
             Err(error) => {
                 self.overlays.insert(hash, overlay);
                 return Err(error);
             }
         };
+        self.shared.keep_leaves(self.version.tree(), &overlay.version);
+        // Blocks that are executed on it give back the leaves that they share with it.
+        let loaded = (!self.overlays.is_empty()).then(|| overlay.version.clone());
+        overlay.version = overlay.version.into_evicted();
         let (version, block) = (&overlay.version, &overlay.block);
+        let record = record(hash, body, &overlay, (&path, &certificate));
         self.context = overlay.context.clone();
         self.tip = self.tip.after(&block.header, &record);
         self.bodies.retain(|_, (at, _)| *at > record.height);
-        self.shared.keep_leaves(self.version.tree(), version);
-        self.version = version.evicted();
-        self.rebase_overlays(version);
+        self.version = Version::stored(version.tree().clone());
+        if let Some(loaded) = loaded {
+            self.rebase_overlays(&loaded);
+        }
         let body = length(block);
         // What changed goes into the store too, and of the receipts about as much into its indexes.
         self.written = body + 2 * bytes.saturating_sub(length(&(&path, &certificate)));

@@ -146,6 +146,7 @@ pub trait StateReader {
 #[derive(Clone)]
 pub struct Version(Arc<Inner>);
 
+#[derive(Clone)]
 struct Inner {
     /// `None` for the version that the store holds.
     parent: Option<Version>,
@@ -219,6 +220,15 @@ impl Version {
     #[must_use]
     pub fn evicted(&self) -> Self {
         Self::stored(self.without_leaves_of(self))
+    }
+
+    /// As [`Self::evicted`], but it still tells what it changed. The ways to these keys are not copied again unless another
+    /// version shares them.
+    #[must_use]
+    pub fn into_evicted(self) -> Self {
+        let Inner { changed, mut tree, .. } = Arc::unwrap_or_clone(self.0);
+        tree.evict_own(&changed.hashed.iter().map(|(hash, _)| *hash).collect::<Vec<_>>());
+        Self(Arc::new(Inner { parent: None, changed, tree }))
     }
 
     /// The tree without the leaves that `flushed` changed and that are still the same.

@@ -31,6 +31,21 @@ pub(super) fn evict(node: &Node, flushed: &Node, depth: usize, keys: &[KeyHash])
     with_children(node, children)
 }
 
+/// As [`evict`] where `flushed` is the node itself. Only what another version shares is copied.
+pub(super) fn evict_own(node: &mut Node, depth: usize, keys: &[KeyHash]) {
+    let Node::Inner(inner) = node else {
+        *node = node.stored();
+        return;
+    };
+    let children = &mut Arc::make_mut(inner).children;
+    for child in children.iter_mut().filter(|child| matches!(child, Node::Loaded(_))) {
+        *child = child.stored();
+    }
+    for group in keys.chunk_by(|a, b| a.nibble(depth) == b.nibble(depth)) {
+        evict_own(&mut children[group[0].nibble(depth)], depth + 1, group);
+    }
+}
+
 /// The very leaf of `flushed`, so unchanged since then. Equal content would not do: a leaf that was changed
 /// and changed back differs from the store while the change between is flushed.
 fn evict_leaf(node: &Node, flushed: &Node) -> Node {

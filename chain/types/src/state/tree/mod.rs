@@ -193,6 +193,13 @@ impl Tree {
         Self { root: evict::evict(&self.root, &flushed.root, 0, &keys) }
     }
 
+    /// As [`Self::evict`] with this version as `flushed`, in place; `keys` ascend.
+    pub(super) fn evict_own(&mut self, keys: &[KeyHash]) {
+        if !keys.is_empty() {
+            evict::evict_own(&mut self.root, 0, keys);
+        }
+    }
+
     /// This version with every loaded leaf given back. Legal only when the store holds exactly this version's
     /// content (after genesis or a state transfer was written); walks the whole tree.
     #[must_use]

@@ -44,7 +44,7 @@ impl Deref for Pairs<'_> {
 }
 
 /// More than [`LEAF_KEYS_MAX`] keys.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Inner {
     pub(super) digest: Digest,
     /// Keys below.

@@ -162,3 +162,22 @@ proptest! {
         prop_assert_eq!(tip.root(), specified_root(&plain));
     }
 }
+
+#[test]
+fn evicting_in_place_copies_only_what_another_version_shares() {
+    let root = |tree: &Tree| match &tree.root {
+        node::Node::Inner(inner) => std::sync::Arc::as_ptr(inner),
+        _ => panic!("inner"),
+    };
+    // Leaves of the root are split, which loads those beside the ways to the keys.
+    let store = Store(content(300));
+    let more: Vec<Change> = (300..500).map(|i| (pair(i).0, Some(pair(i).1))).collect();
+    let mut changed: Vec<_> = keys(&more).collect();
+    changed.sort_unstable();
+    let mut own = updated(&Tree::build(pairs(&store.0)).unwrap(), &store, more.iter().copied()).unwrap();
+    let (mut other, place, loaded) = (own.clone(), root(&own), loaded_leaves(&own.root));
+    other.evict_own(&changed);
+    assert_eq!((loaded_leaves(&other.root), loaded_leaves(&own.root)), (0, loaded));
+    own.evict_own(&changed);
+    assert_eq!((loaded_leaves(&own.root), root(&own), own.root()), (0, place, other.root()));
+}
