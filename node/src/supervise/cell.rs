@@ -13,6 +13,8 @@ use std::str::FromStr;
 
 /// How those variables begin that the node inherits. The rest may be what the signing command needs.
 const INHERITED: [&str; 7] = ["QUORATE_", "MIMALLOC_", "OTEL_", "RUST_", "LD_", "PATH", "TZ"];
+/// The program that starts a node in a fresh root folder.
+pub(super) const SANDBOX: &str = "bwrap";
 /// The supervisor's own among them.
 const WITHHELD: [&str; 2] = ["QUORATE_TOKEN", "QUORATE_VIA_TOKEN"];
 /// Where the node's folder and the clean copies are in a fresh root folder.
@@ -80,7 +82,7 @@ impl Cell {
     pub(crate) fn prepare(&self, folder: &Folder) -> Result<(), NodeError> {
         let refuse = |why: String| Err(NodeError::Usage(why));
         let owner = self.home.metadata().map_err(NodeError::file("look at", &self.home))?.uid();
-        if self.root.is_some() && Command::new("bwrap").arg("--version").output().is_err() {
+        if self.root.is_some() && Command::new(SANDBOX).arg("--version").output().is_err() {
             return refuse("--root needs the program bwrap (Debian: apt-get install bubblewrap)".to_owned());
         }
         let user = match (self.other_user(), geteuid().is_root()) {
@@ -138,7 +140,7 @@ impl Cell {
 
     /// Nothing can be written there but the node's folder, and `/tmp`, which goes with the process.
     fn in_fresh(&self, root: &Path, folder: &Folder) -> std::io::Result<Command> {
-        let mut command = Command::new("bwrap");
+        let mut command = Command::new(SANDBOX);
         command.args([
             "--unshare-pid",
             "--unshare-ipc",

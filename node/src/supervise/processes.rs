@@ -1,5 +1,6 @@
 //! The node's process, and all that it starts: whatever detaches itself comes back to the supervisor as its child.
 
+use super::cell::SANDBOX;
 use crate::error::NodeError;
 use rustix::process::{
     Pid, Signal, WaitOptions, getpid, kill_process, kill_process_group, set_child_subreaper, wait, waitpid,
@@ -35,17 +36,21 @@ pub(super) struct Processes {
     node: Option<Child>,
     /// Children that the supervisor had from its own start, as a shell's pipe to a log.
     spared: Vec<Pid>,
+    /// All that the node starts then ends with the sandbox's first process. That one outlives the sandbox by a moment and may die of
+    /// a signal, whatever the node has done.
+    is_sandboxed: bool,
 }
 
 impl Processes {
     pub(super) fn new() -> Result<Self, NodeError> {
         set_child_subreaper(Some(getpid()))
             .map_err(|error| NodeError::system("cannot adopt processes")(error.into()))?;
-        Ok(Self { node: None, spared: children() })
+        Ok(Self { node: None, spared: children(), is_sandboxed: false })
     }
 
     /// The node stops when its standard input ends, so it does not outlive the supervisor.
     pub(super) fn start(&mut self, mut command: Command) -> Result<(), NodeError> {
+        self.is_sandboxed = command.get_program() == SANDBOX;
         let node = self.node.insert(spawn(command.arg("--stop-on-stdin-eof").stdout(Stdio::null()))?);
         tracing::info!(pid = node.id(), "started the node");
         Ok(())
@@ -80,7 +85,7 @@ impl Processes {
                 kill_process(left, Signal::KILL).and_then(|()| waitpid(Some(left), WaitOptions::empty()));
             let killed = killed
                 .map_err(|error| NodeError::system("cannot kill what the node has left")(error.into()))?;
-            if found.is_empty() && killed.is_some_and(|(_, status)| status.signaled()) {
+            if !self.is_sandboxed && found.is_empty() && killed.is_some_and(|(_, status)| status.signaled()) {
                 found.push("the node had left processes behind, which were killed".to_owned());
             }
         }
