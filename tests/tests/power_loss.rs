@@ -138,8 +138,7 @@ fn the_snapshot_that_an_opening_writes_is_durable_before_any_checkpoint() {
         files.filter(|file| file.file_stem().unwrap() == "snap").collect()
     };
     machine.run_until(store_writer(&machine, 100, 150), 1, Duration::ZERO);
-    let mut opens = Command::new(env!("CARGO_BIN_EXE_store_writer"));
-    opens.arg(&machine.root).args(["0", "0"]);
+    let mut opens = store_writer(&machine, 0, 0);
     preload(&mut opens, &machine.root, &machine.shadow).unwrap();
     assert!(opens.status().unwrap().success());
     let written = snapshots();

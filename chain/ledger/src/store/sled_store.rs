@@ -36,7 +36,7 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::sync::{Arc, OnceLock};
 use waker::Waker;
-use watch::Watch;
+use watch::{WHEN_STUCK, Watch, lookout};
 
 /// While it is there the store is open, or was not closed.
 const OPEN: &str = "open";
@@ -52,10 +52,6 @@ const DAMAGED_BYTES_MAX: usize = 1_000;
 const SEGMENT_BYTES: i64 = 512 * 1024;
 
 type Tables = BTreeMap<&'static str, sled::Tree>;
-type Stuck = Box<dyn Fn(StoreError) + Send + Sync>;
-
-/// See [`SledStore::when_stuck`].
-static WHEN_STUCK: OnceLock<Stuck> = OnceLock::new();
 
 /// The store of a node.
 #[derive(Debug)]
@@ -311,26 +307,6 @@ impl SledStore {
             self.synced.store(written, Ordering::Relaxed);
         }
         Ok(())
-    }
-}
-
-/// Looks whether a call is stuck; the first time that one is, notes the damage and tells the process.
-fn lookout(watch: Arc<Watch>, folder: PathBuf) -> impl FnMut() + Send {
-    let mut told = false;
-    move || {
-        if told || watch.look() < watch::PATIENCE {
-            return;
-        }
-        told = true;
-        let what =
-            format!("a call into {} has computed for {:?} without an end", folder.display(), watch::PATIENCE);
-        tracing::error!(what, "the store is damaged; the next opening makes it again");
-        if let Err(error) = files::write_damaged(&folder, &what) {
-            tracing::error!(%error, "cannot note that the store is damaged");
-        }
-        if let Some(then) = WHEN_STUCK.get() {
-            then(failed(what));
-        }
     }
 }
 

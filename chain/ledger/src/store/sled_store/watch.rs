@@ -4,18 +4,23 @@
 //! these nodes tries to finish the merge for ever. So each call is noted, and one that computes for long is taken for that.
 //! Waiting does not count, so a slow disk, a busy machine or a paused one never make a good store look damaged.
 
+use super::{StoreError, failed, files};
 use crate::locks::{Mutex, Rank};
+use rustix::param::clock_ticks_per_second;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 /// Processor time that one call may take; the longest take milliseconds.
-pub(super) const PATIENCE: Duration = Duration::from_secs(10);
-/// The unit of times in `/proc`.
-const TICK_MS: u64 = 10;
+const PATIENCE: Duration = Duration::from_secs(10);
 /// What counts between two looks, at most: the clock of a machine that was paused may leap.
 const STEP: Duration = Duration::from_millis(500);
+
+type Stuck = Box<dyn Fn(StoreError) + Send + Sync>;
+
+/// See [`super::SledStore::when_stuck`].
+pub(super) static WHEN_STUCK: OnceLock<Stuck> = OnceLock::new();
 
 thread_local! {
     /// Where the system tells of this thread; nowhere, if it does not.
@@ -65,7 +70,7 @@ impl Watch {
     }
 
     /// The most processor time that a call under way has taken since the first look that met it.
-    pub(super) fn look(&self) -> Duration {
+    fn look(&self) -> Duration {
         let mut longest = Duration::ZERO;
         for call in &mut *self.calls.lock() {
             let now = computed(&call.thread);
@@ -79,11 +84,30 @@ impl Watch {
     }
 }
 
+/// Looks whether a call is stuck; the first time that one is, notes the damage and tells the process.
+pub(super) fn lookout(watch: Arc<Watch>, folder: PathBuf) -> impl FnMut() + Send {
+    let mut told = false;
+    move || {
+        if told || watch.look() < PATIENCE {
+            return;
+        }
+        told = true;
+        let what = format!("a call into {} has computed for {:?} without an end", folder.display(), PATIENCE);
+        tracing::error!(what, "the store is damaged; the next opening makes it again");
+        if let Err(error) = files::write_damaged(&folder, &what) {
+            tracing::error!(%error, "cannot note that the store is damaged");
+        }
+        if let Some(then) = WHEN_STUCK.get() {
+            then(failed(what));
+        }
+    }
+}
+
 /// A thread's processor time outside the kernel: field 14 in proc_pid_stat(5). The second is a name that may hold anything.
 fn computed(stat: &Path) -> Option<Duration> {
     let stat = fs::read_to_string(stat).ok()?;
     let ticks: u64 = stat.rsplit_once(") ")?.1.split(' ').nth(11)?.parse().ok()?;
-    Some(Duration::from_millis(ticks.saturating_mul(TICK_MS)))
+    Some(Duration::from_millis(ticks.saturating_mul(1_000) / clock_ticks_per_second().max(1)))
 }
 
 #[cfg(test)]
