@@ -34,6 +34,8 @@ pub enum Loss {
         /// The same seed on the same files gives the same result.
         seed: u64,
     },
+    /// All that was written into files, but no change of a name.
+    Names,
 }
 
 /// Path of the shim, built on first use.
@@ -118,7 +120,7 @@ pub fn baseline(root: &Path, shadow: &Path) -> io::Result<()> {
 /// Those of the file system; `InvalidData` for a damaged shadow. The tree may then be incomplete.
 pub fn restore(live: &Path, shadow: &Path, loss: Loss) -> io::Result<()> {
     let random = match loss {
-        Loss::Drop => None,
+        Loss::Drop | Loss::Names => None,
         Loss::Tear { seed } => Some(seed),
     };
     let mut index = BTreeMap::new();
@@ -140,7 +142,7 @@ pub fn restore(live: &Path, shadow: &Path, loss: Loss) -> io::Result<()> {
     }
     let root = key_of(live)?;
     index.insert(root, live.to_path_buf());
-    Restore { shadow, live: index, random }.directory(root, &after)?;
+    Restore { shadow, live: index, random, keeps_content: loss == Loss::Names }.directory(root, &after)?;
     fs::remove_dir_all(live)?;
     fs::rename(&after, live)?;
     baseline(live, shadow)
@@ -152,6 +154,8 @@ struct Restore<'a> {
     live: BTreeMap<Key, PathBuf>,
     /// State of the random choices; `None` drops everything unsynced.
     random: Option<u64>,
+    /// Files stay as a process would see them.
+    keeps_content: bool,
 }
 
 impl Restore<'_> {
@@ -204,6 +208,9 @@ impl Restore<'_> {
     }
 
     fn file(&mut self, key: Key, out: &Path) -> io::Result<()> {
+        if let Some(path) = self.live.get(&key).filter(|_| self.keeps_content) {
+            return fs::copy(path, out).map(drop);
+        }
         let durable = match fs::read(durable_file(self.shadow, key)) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => Vec::new(),
             other => other?,

@@ -64,7 +64,7 @@ impl Machine {
     }
 }
 
-/// Losses of power that a store goes through in one test.
+/// Losses of power that a store goes through in one test, unless `QUORATE_STORE_LOSSES` says more.
 const LOSSES_OF_THE_STORE: u64 = 12;
 const LOSSES: [Loss; 4] =
     [Loss::Drop, Loss::Tear { seed: 1 }, Loss::Tear { seed: 2 }, Loss::Tear { seed: 3 }];
@@ -120,13 +120,19 @@ fn store_writer(machine: &Machine, keys: usize, value_bytes: usize) -> Command {
 /// floor, however much was written since.
 #[test]
 fn a_checkpoint_of_the_store_is_a_floor_however_much_is_written_behind_it() {
-    check_floor(6_000, 150);
+    check_floor(6_000, 150, |seed| Loss::Tear { seed });
 }
 
 /// Nodes with such values lie in files beside sled's log.
 #[test]
 fn a_checkpoint_of_the_store_is_a_floor_under_large_values() {
-    check_floor(300, 40_000);
+    check_floor(300, 40_000, |seed| Loss::Tear { seed });
+}
+
+/// sled skips a record of its log whose file is missing, and applies those behind it.
+#[test]
+fn a_checkpoint_of_the_store_is_a_floor_when_the_log_outlives_the_files_that_it_names() {
+    check_floor(300, 40_000, |_| Loss::Names);
 }
 
 /// sled removes the old snapshot as it writes a new one, and may not find its way without either.
@@ -146,13 +152,14 @@ fn the_snapshot_that_an_opening_writes_is_durable_before_any_checkpoint() {
     assert_eq!((written.len(), snapshots()), (1, written));
 }
 
-fn check_floor(keys: usize, value_bytes: usize) {
+fn check_floor(keys: usize, value_bytes: usize, loss: impl Fn(u64) -> Loss) {
     let machine = Machine::new();
-    for seed in 0..LOSSES_OF_THE_STORE {
+    let asked = std::env::var("QUORATE_STORE_LOSSES").ok();
+    for seed in 0..asked.map_or(LOSSES_OF_THE_STORE, |losses| losses.parse().unwrap()) {
         let command = store_writer(&machine, keys, value_bytes);
         // Somewhere on the way to the next checkpoint.
         let noted = machine.run_until(command, 1, Duration::from_millis(seed * 97 % 700));
-        machine.power_loss(Loss::Tear { seed });
+        machine.power_loss(loss(seed));
         let store = SledStore::open(&machine.root.join("state"), 1 << 20)
             .unwrap_or_else(|error| panic!("loss {seed}: {error}"));
         assert!(store.applied().is_some_and(|applied| applied.height.0 >= noted));

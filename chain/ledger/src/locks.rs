@@ -22,6 +22,8 @@ pub(super) enum Rank {
     Pages,
     /// A store's own. Before `Commits`: who holds what all readers need never waits for the store.
     Store,
+    /// Up to where sled's log is durable: held while it is synced.
+    Floor,
     /// What changes with each commit.
     Commits,
     /// The tip for those who want nothing else.

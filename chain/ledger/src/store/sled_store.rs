@@ -6,10 +6,8 @@
 //! - An insertion costs the same whatever its size, so a large state lies in pages (`state.rs`).
 //! - Its `flush` never syncs, so the files are synced through handles of our own and only then is the applied height
 //!   written.
-//! - It writes over the parts of its log that nothing needs any more as soon as what replaces them is written. A loss of
-//!   power could then take both, and with them what the last checkpoint stands on. So its log is synced each time that it
-//!   has filled another segment: what was replaced is written over one segment later at the earliest. The same goes for
-//!   the files of large nodes (*blobs*), and for the name of the snapshot that it writes at opening: it syncs neither.
+//! - It does not sync the name of the snapshot that it writes at opening, and a loss of power can leave holes in its log
+//!   (`floor.rs`).
 //! - A left-over `snap.*.generating` makes every later `open` fail, so it is removed.
 //! - It writes at nearly every opening, so a full disk keeps it from opening. What the system refuses is told apart from
 //!   damage everywhere (`refused`); only what is damaged is moved aside by the caller and made again from the journal.
@@ -17,6 +15,9 @@
 //! - Some damage makes a call compute for ever (`watch.rs`).
 
 mod files;
+mod floor;
+#[cfg(test)]
+mod floor_tests;
 mod state;
 mod waker;
 mod watch;
@@ -25,6 +26,7 @@ use super::{Applied, Manifest, Pair, Store, StoreError, Table, TreeFile, guarded
 use crate::error::LedgerError;
 use crate::locks::{Mutex, Rank, RwLock};
 use files::{APPLIED, Note, found, replace};
+use floor::Floor;
 use quorate_journal::Lack;
 use sled::IVec;
 use state::{Hand, Layer, Layers};
@@ -33,7 +35,6 @@ use std::fs::{self, File};
 use std::io::{self, BufReader, BufWriter, Read};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicI64, Ordering};
 use std::sync::{Arc, OnceLock};
 use waker::Waker;
 use watch::{WHEN_STUCK, Watch, lookout};
@@ -48,8 +49,6 @@ const TREE: &str = "tree";
 const PAGES: &str = "pages";
 /// Most bytes of the note on what is damaged.
 const DAMAGED_BYTES_MAX: usize = 1_000;
-/// Bytes of a segment of sled's log, as it makes them if nothing else is said. A database keeps its own.
-const SEGMENT_BYTES: i64 = 512 * 1024;
 
 type Tables = BTreeMap<&'static str, sled::Tree>;
 
@@ -64,10 +63,7 @@ pub struct SledStore {
     hand: Mutex<Hand>,
     /// Who reads the state sees no page change.
     pages: RwLock<()>,
-    /// The file of sled's log.
-    log: File,
-    /// Up to where the log was written when it was synced last.
-    synced: AtomicI64,
+    floor: Floor,
     /// What the last checkpoint noted.
     noted: Mutex<Note>,
     /// What the system refused first.
@@ -154,15 +150,15 @@ impl SledStore {
         let noted = Mutex::new(Rank::Store, files::read_note(folder)?);
         // Whether there is a note on damage must not depend on it either.
         found(File::open(folder.join(DAMAGED)))?;
+        floor::cut_back(folder)?;
         let (database, tables) = open_sled(&path, cache_bytes)?;
         // The names of its new snapshot and, if the store is new, of the store itself.
         for names in [&path, &folder.join("..")] {
             File::open(names)?.sync_all()?;
         }
-        let (log, watch) = (File::open(path.join("db"))?, Arc::new(Watch::new()));
+        let (floor, watch) = (Floor::new(folder, written(&database))?, Arc::new(Watch::new()));
         let waker = Waker::start(&database, lookout(Arc::clone(&watch), folder.to_path_buf()))?;
-        let (synced, refused) = (AtomicI64::new(-1), OnceLock::new());
-        let folder = folder.to_path_buf();
+        let (folder, refused) = (folder.to_path_buf(), OnceLock::new());
         // The other half is for pages, indexes, and what sled keeps of a node's past.
         let (hand, pages) =
             (Mutex::new(Rank::Hand, Hand::new(cache_bytes / 2)), RwLock::new(Rank::Pages, ()));
@@ -172,8 +168,7 @@ impl SledStore {
             tables,
             hand,
             pages,
-            log,
-            synced,
+            floor,
             noted,
             refused,
             watch,
@@ -260,7 +255,7 @@ impl SledStore {
         let note = Note { checkpoint, is_paged };
         files::write_note(&self.folder, &note).map_err(|error| self.denied(error))?;
         *self.noted.lock() = note;
-        Ok(())
+        self.raise_floor()
     }
 
     /// What the system refused, us or a thread of sled's.
@@ -297,17 +292,18 @@ impl SledStore {
         Ok((key.to_vec(), value))
     }
 
-    /// Syncs sled's log if it has filled a segment since the last time.
     fn keep_floor(&self) -> Result<(), StoreError> {
-        let written = self.database()?.context.pagecache.log.stable_offset();
-        let synced = self.synced.load(Ordering::Relaxed);
-        if written / SEGMENT_BYTES != synced / SEGMENT_BYTES {
-            files::sync_blobs(&self.folder.join("sled/blobs"), synced).map_err(|error| self.denied(error))?;
-            self.log.sync_data().map_err(|error| self.denied(error))?;
-            self.synced.store(written, Ordering::Relaxed);
-        }
-        Ok(())
+        self.floor.keep(written(self.database()?)).map_err(|error| self.denied(error))
     }
+
+    fn raise_floor(&self) -> Result<(), StoreError> {
+        self.floor.raise(written(self.database()?)).map_err(|error| self.denied(error))
+    }
+}
+
+/// The place behind what sled has handed to the system.
+fn written(database: &sled::Db) -> u64 {
+    floor::behind(database.context.pagecache.log.stable_offset())
 }
 
 fn open_sled(path: &Path, cache_bytes: u64) -> Result<(sled::Db, Tables), Unopened> {
@@ -463,6 +459,7 @@ impl Drop for SledStore {
     fn drop(&mut self) {
         // When that has come back, nothing is left to be written, or sled has given up: nothing below waits for ever.
         let flushed = self.database().map(|database| guarded(|| database.flush().map_err(failed)));
+        let flushed = flushed.map(|flushed| flushed.and_then(|_| self.raise_floor()));
         self.waker.stop();
         let (tables, database) = (std::mem::take(&mut self.tables), self.database.take());
         let closed = guarded::<_, StoreError>(|| {

@@ -66,11 +66,11 @@ pub(super) fn sync_folder(folder: &Path) -> io::Result<()> {
 }
 
 /// Syncs the files in which sled keeps what is too large for its log, those from a place in the log on: that is their name.
-pub(super) fn sync_blobs(folder: &Path, from: i64) -> io::Result<()> {
+pub(super) fn sync_blobs(folder: &Path, from: u64) -> io::Result<()> {
     let mut any = false;
     for entry in fs::read_dir(folder)? {
         let entry = entry?;
-        let place = entry.file_name().to_str().and_then(|name| name.parse::<i64>().ok());
+        let place = entry.file_name().to_str().and_then(|name| name.parse::<u64>().ok());
         if place.is_some_and(|place| place >= from) {
             found(File::open(entry.path()))?.map(|file| file.sync_data()).transpose()?;
             any = true;

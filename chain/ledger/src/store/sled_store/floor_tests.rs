@@ -1,0 +1,79 @@
+use super::files::{Note, write_note};
+use super::*;
+use crate::options::IndexLevel;
+use quorate_journal::Position;
+use quorate_types::Height;
+use tempfile::TempDir;
+
+const TABLE: Table = Table::Blocks;
+
+fn opened(folder: &TempDir) -> SledStore {
+    SledStore::open(folder.path(), 1 << 20).unwrap()
+}
+
+fn applied(height: u64) -> Applied {
+    Applied { height: Height(height), scan_from: Position::default(), index: IndexLevel::None }
+}
+
+/// Writes keys past the floor's back, as a program does that knows none.
+fn write(database: &sled::Db, keys: std::ops::Range<u16>) {
+    let tree = database.open_tree(TABLE.name()).unwrap();
+    for key in keys.map(u16::to_be_bytes) {
+        tree.insert(key, seal(TABLE, &key, &[7; 1_000])).unwrap();
+    }
+    database.flush().unwrap();
+}
+
+fn keys(store: &SledStore) -> usize {
+    store.range(TABLE, &[], &[u8::MAX; 2], usize::MAX).unwrap().len()
+}
+
+/// What `kill -9` would leave.
+fn killed(folder: &TempDir) -> TempDir {
+    let image = TempDir::new().unwrap();
+    let copy = std::process::Command::new("cp").arg("-rT").args([folder.path(), image.path()]).status();
+    assert!(copy.unwrap().success());
+    image
+}
+
+#[test]
+fn opening_takes_what_lies_above_the_floor_and_nothing_else() {
+    let folder = TempDir::new().unwrap();
+    let store = opened(&folder);
+    write(store.database().unwrap(), 0..700);
+    store.checkpoint(applied(1), &Manifest::default()).unwrap();
+    write(store.database().unwrap(), 700..710);
+    assert_eq!(keys(&opened(&killed(&folder))), 700);
+    drop(store);
+    assert_eq!(keys(&opened(&folder)), 710, "closing raises it");
+}
+
+#[test]
+fn a_floor_that_the_log_has_left_behind_is_not_gone_back_to() {
+    let folder = TempDir::new().unwrap();
+    let store = opened(&folder);
+    for from in (0..3_000).step_by(100) {
+        write(store.database().unwrap(), from..from + 100);
+    }
+    assert_eq!(keys(&opened(&killed(&folder))), 3_000);
+}
+
+#[test]
+fn what_a_program_without_a_floor_has_built_on_stays() {
+    for by_a_checkpoint in [true, false] {
+        let folder = TempDir::new().unwrap();
+        opened(&folder).checkpoint(applied(1), &Manifest::default()).unwrap();
+        // The snapshot is at the end of the log now, so the next opening writes none.
+        drop(opened(&folder));
+        let older =
+            || sled::Config::new().path(folder.path().join("sled")).flush_every_ms(None).open().unwrap();
+        write(&older(), 0..10);
+        if by_a_checkpoint {
+            let checkpoint = Some((applied(2), Manifest::default()));
+            write_note(folder.path(), &Note { checkpoint, is_paged: false }).unwrap();
+        } else {
+            drop(older());
+        }
+        assert_eq!(keys(&opened(&folder)), 10, "by a checkpoint: {by_a_checkpoint}");
+    }
+}
