@@ -70,15 +70,38 @@ impl<V: Keyed> Cache<V> {
     pub(super) fn insert(&mut self, value: V, bytes: usize) {
         let (hash, bytes) = (self.hashes.hash_one(value.key()), bytes + ENTRY_BYTES);
         if let Some(at) = self.place(hash, value.key()) {
-            self.bytes = self.bytes - self.slots[at].bytes + bytes;
-            self.slots[at] = Slot { hash, value, bytes, used: true };
-            self.make_room(0);
+            self.put(at, Slot { hash, value, bytes, used: true });
         } else if bytes <= self.bytes_max {
             // Before it is there: what has not been used yet would go first.
             self.make_room(bytes);
             self.places.insert_unique(hash, self.slots.len(), |at| self.slots[*at].hash);
             self.slots.push(Slot { hash, value, bytes, used: false });
             self.bytes += bytes;
+        }
+    }
+
+    /// Keeps a value in the slot of one with another key, which has just been read: no third slot is touched.
+    pub(super) fn replace(&mut self, old: &V::Key, value: V, bytes: usize) {
+        let hash = self.hashes.hash_one(value.key());
+        let slot = self.place(self.hashes.hash_one(old), old);
+        let Some(at) = slot.filter(|_| self.place(hash, value.key()).is_none()) else {
+            self.remove(old);
+            return self.insert(value, bytes);
+        };
+        self.unlist(at);
+        self.places.insert_unique(hash, at, |at| self.slots[*at].hash);
+        self.put(at, Slot { hash, value, bytes: bytes + ENTRY_BYTES, used: true });
+    }
+
+    fn put(&mut self, at: usize, slot: Slot<V>) {
+        self.bytes = self.bytes - self.slots[at].bytes + slot.bytes;
+        self.slots[at] = slot;
+        self.make_room(0);
+    }
+
+    fn unlist(&mut self, at: usize) {
+        if let Ok(place) = self.places.find_entry(self.slots[at].hash, |place| *place == at) {
+            place.remove();
         }
     }
 
@@ -111,11 +134,8 @@ impl<V: Keyed> Cache<V> {
 
     /// Takes a slot out; the last one comes to its place.
     fn take(&mut self, at: usize) {
-        let slot = self.slots.swap_remove(at);
-        if let Ok(place) = self.places.find_entry(slot.hash, |place| *place == at) {
-            place.remove();
-        }
-        self.bytes -= slot.bytes;
+        self.unlist(at);
+        self.bytes -= self.slots.swap_remove(at).bytes;
         if let Some(moved) = self.slots.get(at)
             && let Some(place) = self.places.find_mut(moved.hash, |place| *place == self.slots.len())
         {
@@ -139,6 +159,19 @@ mod tests {
         fn key(&self) -> &u32 {
             &self.0
         }
+    }
+
+    #[test]
+    fn what_is_replaced_goes_and_what_replaces_it_is_there_once() {
+        let mut cache = Cache::new(100 * (ENTRY_BYTES + 10));
+        (0..3).for_each(|key| cache.insert((key, key), 10));
+        // By a new key, by one that is there, by itself, and what is not there.
+        for (old, new) in [(0, 5), (1, 2), (5, 5), (9, 6)] {
+            cache.replace(&old, (new, 7), 20);
+        }
+        let kept: Vec<_> = (0..10).filter_map(|key| cache.get(&key).copied()).collect();
+        assert_eq!(kept, [(2, 7), (5, 7), (6, 7)]);
+        assert_eq!((cache.bytes(), cache.places.len(), cache.slots.len()), (3 * (ENTRY_BYTES + 20), 3, 3));
     }
 
     #[test]

@@ -268,13 +268,18 @@ impl Shared {
 
     /// Keeps the leaves that a version is about to give back, in the place of those that it replaces.
     pub(super) fn keep_leaves(&self, replaced: &Tree, version: &Version) {
+        // The walks first, one after the other: the processor then waits for several nodes at once.
+        let both =
+            |(hash, _): &(KeyHash, u32)| (replaced.leaf_digest(hash), version.tree().loaded_leaf(hash));
+        let changed: Vec<_> = version.places().iter().map(both).collect();
         let mut leaves = self.leaves.lock();
-        for (hash, _) in version.places() {
-            if let Some(digest) = replaced.leaf_digest(hash) {
-                leaves.remove(&digest);
-            }
-            if let Some((digest, pairs)) = version.tree().loaded_leaf(hash) {
-                leaves.insert((*digest, Arc::clone(pairs)), size_of_val::<[Pair]>(pairs));
+        for (old, new) in changed {
+            let new = new.map(|(digest, pairs)| ((*digest, Arc::clone(pairs)), size_of_val::<[Pair]>(pairs)));
+            match (old, new) {
+                (Some(old), Some((leaf, bytes))) => leaves.replace(&old, leaf, bytes),
+                (None, Some((leaf, bytes))) => leaves.insert(leaf, bytes),
+                (Some(old), None) => leaves.remove(&old),
+                (None, None) => {}
             }
         }
     }

@@ -43,8 +43,9 @@ impl Deref for Pairs<'_> {
     }
 }
 
-/// More than [`LEAF_KEYS_MAX`] keys.
+/// More than [`LEAF_KEYS_MAX`] keys. In this order all that a parent needs lies in one cache line, with the counts of the `Arc`.
 #[derive(Clone, Debug)]
+#[repr(C)]
 pub(super) struct Inner {
     pub(super) digest: Digest,
     /// Keys below.
@@ -52,7 +53,18 @@ pub(super) struct Inner {
     pub(super) children: [Node; 16],
 }
 
+impl Drop for Inner {
+    fn drop(&mut self) {
+        self.fetch_children();
+    }
+}
+
 impl Inner {
+    /// Has the processor fetch them all at once. Counting a reference up or down waits for memory, one child after the other.
+    pub(super) fn fetch_children(&self) {
+        std::hint::black_box(self.children.iter().map(Node::count).sum::<u64>());
+    }
+
     pub(super) fn child_digests(&self) -> [Digest; 16] {
         std::array::from_fn(|nibble| self.children[nibble].digest())
     }

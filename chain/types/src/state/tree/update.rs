@@ -20,6 +20,7 @@ pub(super) fn apply(
         // Unchanged content stays as it is: a stored leaf needs no memory.
         return Ok(if *new == *old { node.clone() } else { Node::of(new, depth) });
     };
+    inner.fetch_children();
     let mut children = inner.children.clone();
     for group in changes.chunk_by(|a, b| a.0.nibble(depth) == b.0.nibble(depth)) {
         let child = &mut children[group[0].0.nibble(depth)];
