@@ -31,8 +31,14 @@ fn keys(store: &SledStore) -> usize {
 /// What `kill -9` would leave.
 fn killed(folder: &TempDir) -> TempDir {
     let image = TempDir::new().unwrap();
-    let copy = std::process::Command::new("cp").arg("-rT").args([folder.path(), image.path()]).status();
-    assert!(copy.unwrap().success());
+    for part in ["", "sled", "sled/blobs"] {
+        let to = image.path().join(part);
+        fs::create_dir_all(&to).unwrap();
+        let entries = fs::read_dir(folder.path().join(part)).unwrap().map(Result::unwrap);
+        for file in entries.filter(|entry| entry.path().is_file()) {
+            fs::copy(file.path(), to.join(file.file_name())).unwrap();
+        }
+    }
     image
 }
 
