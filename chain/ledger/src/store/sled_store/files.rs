@@ -4,9 +4,10 @@ use super::{DAMAGED, DAMAGED_BYTES_MAX};
 use crate::store::{Applied, Manifest};
 use borsh::BorshDeserialize;
 use quorate_types::codec::encode;
-use std::fs::{self, File};
+use std::fs::{self, File, TryLockError};
 use std::io::{self, ErrorKind, Write};
 use std::path::Path;
+use std::time::Duration;
 
 /// The note of the last checkpoint.
 pub(super) const APPLIED: &str = "applied";
@@ -43,12 +44,18 @@ pub(super) fn remove_unfinished_snapshots(sled: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Refuses files that another process has open: sled calls that an error like any other.
+/// Refuses files that another process has open: sled calls that an error like any other. Of a store that was just closed a
+/// thread of sled's may hold the lock a little longer; that is waited for.
 pub(super) fn check_unlocked(sled: &Path) -> io::Result<()> {
-    match found(File::open(sled.join("db")))? {
-        Some(file) => Ok(file.try_lock()?),
-        None => Ok(()),
+    const TRIES: u32 = 100;
+    let Some(file) = found(File::open(sled.join("db")))? else { return Ok(()) };
+    for _ in 1..TRIES {
+        match file.try_lock() {
+            Err(TryLockError::WouldBlock) => std::thread::sleep(Duration::from_millis(10)),
+            tried => return Ok(tried?),
+        }
     }
+    Ok(file.try_lock()?)
 }
 
 /// Syncs every file below a folder, and the folders.

@@ -71,8 +71,11 @@ fn what_a_program_without_a_floor_has_built_on_stays() {
         opened(&folder).checkpoint(applied(1), &Manifest::default()).unwrap();
         // The snapshot is at the end of the log now, so the next opening writes none.
         drop(opened(&folder));
-        let older =
-            || sled::Config::new().path(folder.path().join("sled")).flush_every_ms(None).open().unwrap();
+        let path = folder.path().join("sled");
+        let older = || {
+            files::check_unlocked(&path).unwrap();
+            sled::Config::new().path(&path).flush_every_ms(None).open().unwrap()
+        };
         write(&older(), 0..10);
         if by_a_checkpoint {
             let checkpoint = Some((applied(2), Manifest::default()));
