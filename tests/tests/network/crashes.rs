@@ -1,8 +1,10 @@
 //! `kill -9`: of the primary, of all, of the only one.
 
+use crate::chain::block;
 use crate::devnet::Devnet;
 use crate::load::{ACKNOWLEDGED, Load, check_nothing_lost};
 use crate::program::{fail, is_alive, succeed, wait_until};
+use crate::proof::Answer;
 use quorate_types::ValidatorIndex;
 use rustix::process::Signal;
 use std::time::Instant;
@@ -55,8 +57,9 @@ fn a_killed_primary_is_replaced_and_catches_up() {
     devnet.signal(stopped, Signal::STOP);
     let height = chain.transfer(killed, &mut wallets[0], receiver, 1).height;
     devnet.signal(stopped, Signal::CONT);
-    let blocks = chain.check_all_blocks();
-    let block = blocks.iter().find(|block| block.header.height == height).unwrap();
+    chain.check_all_blocks();
+    // Its own certificate: the one that was stopped makes another afterwards, with a late vote.
+    let block: Answer = serde_json::from_value(block(&chain.nodes[killed], height.0)).unwrap();
     let voter = ValidatorIndex(u16::try_from(killed).unwrap());
     assert!(block.signers().contains(&voter), "{:?}", block.commit);
 
