@@ -47,6 +47,20 @@ fn id(i: u8) -> AccountId {
     IDS[usize::from(i)]
 }
 
+/// Copies a folder with everything below.
+pub(crate) fn copy_folder(from: &Path, to: &Path) {
+    std::fs::create_dir_all(to).unwrap();
+    for entry in std::fs::read_dir(from).unwrap() {
+        let path = entry.unwrap().path();
+        let target = to.join(path.file_name().unwrap());
+        if path.is_dir() {
+            copy_folder(&path, &target);
+        } else {
+            std::fs::copy(&path, &target).unwrap();
+        }
+    }
+}
+
 fn genesis() -> GenesisState {
     let mut entries = BTreeMap::new();
     for i in 1..=ACCOUNTS {

@@ -210,20 +210,6 @@ fn a_store_that_was_not_closed_is_probed() {
     assert_eq!(summary(&opened), whole);
 }
 
-/// Copies a folder with everything below.
-fn copy_folder(from: &Path, to: &Path) {
-    std::fs::create_dir_all(to).unwrap();
-    for entry in std::fs::read_dir(from).unwrap() {
-        let path = entry.unwrap().path();
-        let target = to.join(path.file_name().unwrap());
-        if path.is_dir() {
-            copy_folder(&path, &target);
-        } else {
-            std::fs::copy(&path, &target).unwrap();
-        }
-    }
-}
-
 /// With a snapshot in place sled opens without reading its log: damage shows later, while the state is read,
 /// and such a database can't even be emptied.
 #[test]

@@ -1,6 +1,7 @@
 use super::files::{Note, write_note};
 use super::*;
 use crate::options::IndexLevel;
+use crate::tests::copy_folder;
 use quorate_journal::Position;
 use quorate_types::Height;
 use tempfile::TempDir;
@@ -31,14 +32,7 @@ fn keys(store: &SledStore) -> usize {
 /// What `kill -9` would leave.
 fn killed(folder: &TempDir) -> TempDir {
     let image = TempDir::new().unwrap();
-    for part in ["", "sled", "sled/blobs"] {
-        let to = image.path().join(part);
-        fs::create_dir_all(&to).unwrap();
-        let entries = fs::read_dir(folder.path().join(part)).unwrap().map(Result::unwrap);
-        for file in entries.filter(|entry| entry.path().is_file()) {
-            fs::copy(file.path(), to.join(file.file_name())).unwrap();
-        }
-    }
+    copy_folder(folder.path(), image.path());
     image
 }
 
