@@ -24,7 +24,7 @@ pub(super) fn limit_per_s(validators: usize) -> f64 {
 /// Transactions that one thread signs and verifies until the time is over.
 fn count(validators: usize, start: Instant) -> usize {
     let (chain, key) = (ChainId([1; 32]), |number: usize| SecretKey::from_seed(&[number as u8; 32]));
-    // As many keys as a batch has signatures: accounts differ.
+    // As many keys as a batch has signatures: accounts differ. They are remembered, as a node remembers those of the load.
     let keys: Vec<_> = (0..TOGETHER).map(key).collect();
     let public: Vec<_> = keys.iter().map(SecretKey::public).collect();
     let mut counted = 0;

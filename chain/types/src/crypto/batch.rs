@@ -1,10 +1,16 @@
 //! Transaction signatures in batches: the verdict of a batch is the verdict of its members.
 
+use super::points::point_of;
 use super::transactions::{SignedMessage, verify_zip215};
-use ed25519_zebra::{Signature as ZebraSignature, VerificationKeyBytes, batch};
+use curve25519_dalek::constants::ED25519_BASEPOINT_POINT;
+use curve25519_dalek::edwards::CompressedEdwardsY;
+use curve25519_dalek::traits::{IsIdentity, VartimeMultiscalarMul};
+use curve25519_dalek::{EdwardsPoint, Scalar};
+use hashbrown::HashMap;
+use sha2::{Digest, Sha512};
 
-/// The verdict on each of `signed`, in order. One multi-scalar multiplication if all are valid (12–16 µs a
-/// signature from 64 on, against 32 one by one); if not, halves are tried, so a bad one among many costs about as much
+/// The verdict on each of `signed`, in order. One multi-scalar multiplication if all are valid (from 64 on less
+/// than half of what they take one by one); if not, halves are tried, so a bad one among many costs about as much
 /// as two batches more. Where both halves have bad ones there are many, and all between them are verified one by one.
 #[must_use]
 pub fn verify_batch(signed: &[SignedMessage<'_>]) -> Vec<bool> {
@@ -38,12 +44,29 @@ fn holds(signed: &[SignedMessage<'_>]) -> bool {
     if signed.len() <= SINGLY_MAX {
         return signed.iter().all(|one| verify_zip215(*one));
     }
-    let mut verifier = batch::Verifier::new();
-    for one in signed {
-        let key = VerificationKeyBytes::from(one.key.0);
-        verifier.queue((key, ZebraSignature::from_bytes(&one.signature.0), &one.message));
+    weighted_sum(signed).is_some_and(|sum| sum.mul_by_cofactor().is_identity())
+}
+
+/// The sum of z·(R + k·A − S·B) over all, each with a secret z of 128 random bits: eight times that is zero if each holds by
+/// ZIP-215, and else once in 2^128 tries. `None` if some key or signature is none. ed25519-zebra, which judges single ones, has
+/// this sum too, but takes no keys that are points already.
+fn weighted_sum(signed: &[SignedMessage<'_>]) -> Option<EdwardsPoint> {
+    let (mut terms, mut of_base) = (Vec::with_capacity(2 * signed.len() + 1), Scalar::ZERO);
+    let mut of_keys = HashMap::with_capacity(signed.len());
+    for SignedMessage { key, message, signature } in signed {
+        let (r, s) = (signature.0.first_chunk()?, signature.0.last_chunk()?);
+        let k = Scalar::from_hash(Sha512::new_with_prefix(r).chain_update(key.0).chain_update(message));
+        let z = Scalar::from(rand::random::<u128>());
+        terms.push((z, CompressedEdwardsY(*r).decompress()?));
+        *of_keys.entry(key).or_insert(Scalar::ZERO) += z * k;
+        of_base -= z * Scalar::from_canonical_bytes(*s).into_option()?;
     }
-    verifier.verify(rand::rng()).is_ok()
+    for (key, factor) in of_keys {
+        terms.push((factor, point_of(key)?));
+    }
+    terms.push((of_base, ED25519_BASEPOINT_POINT));
+    let (factors, points) = (terms.iter().map(|term| &term.0), terms.iter().map(|term| &term.1));
+    Some(EdwardsPoint::vartime_multiscalar_mul(factors, points))
 }
 
 #[cfg(test)]
@@ -79,6 +102,25 @@ mod tests {
             some[from..=to].fill(signed[3]);
             assert_eq!(verify_batch(&some), some.map(verify_zip215), "{from} to {to}");
         }
+    }
+
+    /// A batch that wrongly fails is verified one by one, so no verdict would show it.
+    #[test]
+    fn valid_ones_hold_together_and_two_mistakes_do_not_make_up_for_each_other() {
+        let (chain, keys) = (ChainId([1; 32]), [1, 2, 3].map(|seed| SecretKey::from_seed(&[seed; 32])));
+        let message = signed_bytes(Domain::Transaction, chain, &7u64);
+        let mut signed = [0, 1, 2, 0, 1, 0].map(|at| SignedMessage {
+            key: keys[at].public(),
+            message: &message,
+            signature: keys[at].sign(Domain::Transaction, chain, &7u64),
+        });
+        assert!(holds(&signed), "with keys that are new");
+        assert!(holds(&signed), "with keys that are remembered");
+        for (one, more) in signed.iter_mut().zip([Scalar::ONE, -Scalar::ONE]) {
+            let s = one.signature.0.last_chunk_mut().unwrap();
+            *s = (Scalar::from_bytes_mod_order(*s) + more).to_bytes();
+        }
+        assert_eq!(verify_batch(&signed), [false, false, true, true, true, true]);
     }
 
     /// A small-order key and R with S = 0: valid by ZIP-215, alone and in a batch; never by the strict

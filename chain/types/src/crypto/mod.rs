@@ -6,6 +6,7 @@
 //! | `compress.rs` | several keyed hashes side by side |
 //! | `domain.rs` | the table of tags; the bytes that are signed and hashed |
 //! | `keys.rs` | secret keys; the check that a registered key is a sound one |
+//! | `points.rs` | the keys that have signed of late, as points of the curve |
 //! | `strict.rs` | votes, cards, certificates: `verify_strict` |
 //! | `transactions.rs` | transaction signatures: ZIP-215, one by one |
 //!
@@ -18,6 +19,8 @@ mod batch;
 pub(crate) mod compress;
 mod domain;
 mod keys;
+#[cfg(feature = "random")]
+mod points;
 mod strict;
 mod transactions;
 
