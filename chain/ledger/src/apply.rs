@@ -15,6 +15,7 @@ use quorate_types::receipt::accounts_of;
 use quorate_types::state::tree::{KeyHash, Pair, ValueHash};
 use quorate_types::state::{Changes, StateKey, StateValue};
 use quorate_types::validator::ValidatorSet;
+use std::cmp::Ordering;
 
 /// A key of the index tables.
 pub(super) type IndexKey = (Table, Vec<u8>);
@@ -23,9 +24,9 @@ pub(super) const RUN_KEY_BYTES_MAX: usize = 44;
 /// Longest value there: a height, an index in the block.
 const RUN_VALUE_BYTES_MAX: usize = 12;
 
-/// A key of the indexes whose entries are set once. There are several a transaction, so keys and values lie in the map
-/// itself.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+/// A key of the indexes whose entries are set once. There are several a transaction, so neither keys nor values lie behind
+/// pointers.
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct RunKey {
     pub(super) index: Index,
     pub(super) key: ArrayVec<u8, RUN_KEY_BYTES_MAX>,
@@ -37,6 +38,22 @@ impl RunKey {
     /// Of at most [`RUN_KEY_BYTES_MAX`] bytes.
     pub(super) fn new(index: Index, key: &[u8]) -> Self {
         Self { index, key: key.iter().copied().collect() }
+    }
+}
+
+/// By index, then by bytes. Keys begin with a hash, so mostly one word decides.
+impl Ord for RunKey {
+    fn cmp(&self, other: &Self) -> Ordering {
+        let words = self.key.first_chunk().zip(other.key.first_chunk());
+        let by_word =
+            words.map_or(Ordering::Equal, |(a, b)| u64::from_be_bytes(*a).cmp(&u64::from_be_bytes(*b)));
+        self.index.cmp(&other.index).then(by_word).then_with(|| self.key.cmp(&other.key))
+    }
+}
+
+impl PartialOrd for RunKey {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
     }
 }
 

@@ -8,11 +8,14 @@
 //! A key that several blocks change is written once a batch. At most one batch is sealed: what comes
 //! meanwhile goes into the active one, and commits wait when that is full.
 
+mod entered;
+
 use crate::apply::{Commit, IndexKey, RunKey, RunValue, holding, index_entries, run_entries, state_entry};
 use crate::error::StoreError;
 use crate::options::IndexLevel;
 use crate::runs::Writer;
 use crate::store::{Applied, Index, Store, Table};
+use entered::{Entered, Row, Taken};
 use quorate_types::state::tree::{KeyHash, Tree};
 use quorate_types::state::{Changes, Entry, StateKey, StateValue};
 use std::collections::BTreeMap;
@@ -23,8 +26,6 @@ use std::sync::Arc;
 const STATE_BYTES: usize = 64;
 /// Memory of an index entry.
 const INDEX_BYTES: usize = 160;
-/// Memory of an entry that is set once: nodes of the map are two thirds full.
-const RUN_BYTES: usize = (size_of::<RunKey>() + size_of::<RunValue>()) * 3 / 2;
 
 /// A block's changes, and the place of one among them.
 struct Changed(Arc<Changes>, u32);
@@ -63,7 +64,7 @@ pub(super) struct Batch {
     pub(super) bytes: usize,
     state: BTreeMap<KeyHash, Changed>,
     index: BTreeMap<IndexKey, Option<Vec<u8>>>,
-    runs: BTreeMap<RunKey, RunValue>,
+    runs: Entered,
 }
 
 /// Where the writing of a batch has come to.
@@ -73,12 +74,12 @@ pub(super) enum Cursor {
     Start,
     State(KeyHash),
     Index(IndexKey),
-    Run(RunKey),
+    Runs(Taken),
 }
 
 impl Batch {
     pub(super) fn new(applied: Applied, tree: Tree, journal_bytes: u64) -> Self {
-        let (state, index, runs) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
+        let (state, index, runs) = (BTreeMap::new(), BTreeMap::new(), Entered::default());
         Self { applied, tree, journal_bytes, heights: 0, bytes: 0, state, index, runs }
     }
 
@@ -114,10 +115,9 @@ impl Batch {
 
     /// Adds what the block of one height is entered as.
     pub(super) fn enter(&mut self, entries: impl IntoIterator<Item = (RunKey, RunValue)>) {
-        for (key, value) in entries {
-            self.bytes += RUN_BYTES;
-            self.runs.insert(key, value);
-        }
+        let rows: Vec<Row> = entries.into_iter().collect();
+        self.bytes += size_of_val(&*rows);
+        self.runs.add(rows);
         self.heights += 1;
     }
 
@@ -149,15 +149,10 @@ impl Batch {
         self.runs.get(key)
     }
 
-    /// The keys of an index from `first` to `last`, both included.
-    pub(super) fn entered_range(
-        &self,
-        index: Index,
-        first: &[u8],
-        last: &[u8],
-    ) -> impl DoubleEndedIterator<Item = &[u8]> {
-        let range = RunKey::new(index, first)..=RunKey::new(index, last);
-        self.runs.range(range).map(|(row, _)| row.key.as_slice())
+    /// The keys of an account in [`Index::History`] from `first` to `last`, both included, descending.
+    pub(super) fn latest(&self, first: &[u8], last: &[u8]) -> impl Iterator<Item = &[u8]> {
+        let [first, last] = [first, last].map(|key| RunKey::new(Index::History, key));
+        self.runs.latest(first, last).map(|row| row.key.as_slice())
     }
 
     fn entries(&self, range: (Bound<KeyHash>, Bound<KeyHash>)) -> impl Iterator<Item = (&KeyHash, &Entry)> {
@@ -185,7 +180,7 @@ impl Batch {
                 left -= 1;
             }
         }
-        if !matches!(at, Cursor::Run(_)) {
+        if !matches!(at, Cursor::Runs(_)) {
             let from = match at {
                 Cursor::Index(key) => Bound::Excluded(key.clone()),
                 _ => Bound::Unbounded,
@@ -196,32 +191,17 @@ impl Batch {
                 left -= 1;
             }
         }
-        self.write_runs(store, runs, at, left)
-    }
-
-    fn write_runs(
-        &self,
-        store: &dyn Store,
-        runs: &mut Writer,
-        at: &mut Cursor,
-        max: usize,
-    ) -> Result<bool, StoreError> {
-        let from = match at {
-            Cursor::Run(row) => Bound::Excluded(row.clone()),
-            _ => Bound::Unbounded,
-        };
-        let mut rest = self.runs.range((from, Bound::Unbounded));
-        let mut last = None;
-        for _ in 0..max {
+        if left > 0 && !matches!(at, Cursor::Runs(_)) {
+            *at = Cursor::Runs(Taken::default());
+        }
+        let Cursor::Runs(taken) = at else { return Ok(false) };
+        let mut rest = self.runs.rest(taken);
+        for _ in 0..left {
             let Some((row, value)) = rest.next() else {
                 runs.seal(store, self.applied.index, self.applied.height)?;
                 return Ok(true);
             };
             runs.push(store, self.applied.height, row.index, &row.key, value)?;
-            last = Some(row);
-        }
-        if let Some(row) = last {
-            *at = Cursor::Run(row.clone());
         }
         Ok(false)
     }

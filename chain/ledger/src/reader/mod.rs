@@ -26,7 +26,6 @@ use crate::options::IndexLevel;
 use crate::record::{CommitRecord, read_body, read_commit};
 use crate::scrub::{Scrub, ScrubStatus};
 use crate::shared::Shared;
-use crate::store::Index;
 use crate::tip::Tip;
 use blocks::RecentBlocks;
 use quorate_types::ids::{AccountId, BlockHash, ChainId, Epoch, Height, TransactionId};
@@ -253,7 +252,7 @@ impl Reader {
         {
             let inner = self.shared.inner();
             for batch in inner.batches() {
-                let newest = batch.entered_range(Index::History, &first, &last).rev().take(limit);
+                let newest = batch.latest(&first, &last).take(limit);
                 places.extend(newest.filter_map(history_place));
             }
         }
