@@ -12,7 +12,7 @@ mod storage;
 mod verifying;
 
 use super::journal::{Disk, Journal, MemDisk, Options, Owner, PowerLoss};
-use super::reader::blocks::{CACHED_BLOCK_TRANSACTIONS_MAX, CACHED_BLOCKS_MAX};
+use super::reader::blocks::{CACHED_BLOCKS_MAX, CACHED_BYTES_MAX};
 use super::*;
 use quorate_types::block::{Block, BlockResult, Header, PROTOCOL_VERSION, transactions_root};
 use quorate_types::certificate::fixture::commit_certificate;
@@ -419,21 +419,24 @@ fn the_cache_of_blocks_is_filled_and_keeps_the_latest() {
 }
 
 #[test]
-fn a_block_with_too_many_transactions_is_not_cached() {
-    for (count, cached) in [(CACHED_BLOCK_TRANSACTIONS_MAX, 1), (CACHED_BLOCK_TRANSACTIONS_MAX + 1, 0)] {
-        let mut opened = memory(&MemDisk::new(42), &MemoryStore::default()).unwrap();
-        let tip = opened.ledger.tip().clone();
-        let transactions: Vec<_> = (0..count as u64).map(|nonce| transfer(1, nonce, 2)).collect();
-        let mut block = block(1, tip.block, &tip.result);
-        block.header.transactions_root = transactions_root(&transactions);
-        block.header.transaction_count = count as u32;
-        block.transactions = List::new(transactions).unwrap();
-        assert_eq!(opened.ledger.validate(&block, |_| false), Ok(()));
-        opened.ledger.append_body(&block).unwrap();
-        let result = opened.ledger.execute(&block).unwrap().result;
-        opened.ledger.commit(block.hash(), List::default(), certify(&block, &result)).unwrap();
-        assert_eq!(opened.reader.cached(), cached);
-    }
+fn large_blocks_are_cached_as_far_as_their_bytes_allow() {
+    let mut opened = memory(&MemDisk::new(42), &MemoryStore::default()).unwrap();
+    commit_next(&mut opened.ledger).unwrap();
+    let (reader, small) = (&opened.reader, opened.reader.recent_block(Height(1)).unwrap());
+    let transaction = &small.block.transactions[0];
+    let remember = |height, bytes: usize| {
+        let mut large = CommittedBlock { receipts: Vec::new(), ..(*small).clone() };
+        large.block.header.height = Height(height);
+        large.block.transactions =
+            List::new(vec![transaction.clone(); bytes / transaction.footprint()]).unwrap();
+        reader.remember(&Arc::new(large));
+        (1..=height).filter(|height| reader.recent_block(Height(*height)).is_some()).collect::<Vec<_>>()
+    };
+    assert_eq!(remember(2, CACHED_BYTES_MAX / 2), [1, 2]);
+    assert_eq!(remember(3, CACHED_BYTES_MAX / 2), [2, 3]);
+    assert_eq!(remember(4, CACHED_BYTES_MAX / 2), [3, 4]);
+    assert_eq!(remember(5, CACHED_BYTES_MAX), [5]);
+    assert_eq!(remember(6, CACHED_BYTES_MAX + transaction.footprint()), [0; 0]);
 }
 
 #[test]

@@ -169,6 +169,13 @@ impl Transaction {
         self.0.id
     }
 
+    /// What it takes in memory, at most: its bytes, what they were decoded to, and what surrounds both.
+    #[must_use]
+    pub fn footprint(&self) -> usize {
+        const SURROUNDING: usize = 512;
+        SURROUNDING + 2 * self.bytes().len() + size_of_val(&*self.body().instructions)
+    }
+
     /// The wire form.
     #[must_use]
     pub fn bytes(&self) -> &[u8] {

@@ -12,11 +12,11 @@ use super::metrics::{Metrics, Stage};
 #[cfg(test)]
 use super::world::{Mistake, makes};
 use arrived::Arrived;
+use hashbrown::HashSet;
 use quorate_p2p::NetworkKey;
 use quorate_types::crypto::verify_batch;
-use quorate_types::instruction::Step;
 use quorate_types::{Block, BlockHash, ChainId, ShortId, Transaction, TransactionId};
-use std::collections::{HashSet, VecDeque};
+use std::collections::VecDeque;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 use verified::Verified;
@@ -26,13 +26,6 @@ const PROPOSED_MAX: usize = 16;
 
 /// Which peer has brought a transaction; `None` is this node, for a client.
 pub(super) type By = Option<NetworkKey>;
-
-/// What a transaction takes in memory, at most: its bytes, what they were decoded to, and what surrounds both.
-fn footprint(transaction: &Transaction) -> usize {
-    const SURROUNDING: usize = 512;
-    let steps = transaction.body().instructions.len() * size_of::<Step>();
-    SURROUNDING + 2 * transaction.bytes().len() + steps
-}
 
 /// What became of a transaction's signatures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -302,11 +295,11 @@ mod tests {
     fn so_much_of_a_peer_waits_and_nobody_else_notices() {
         let (known, long) = (VerifiedTransactions::default(), transactions(0..100, 16_384));
         let deliver = |from, some: &[Transaction]| known.arrived(delivery(from, some));
-        let fit = ARRIVED_BYTES_MAX / (100 * footprint(&long[0]));
+        let fit = ARRIVED_BYTES_MAX / (100 * long[0].footprint());
         assert_eq!((0..=fit).filter(|_| deliver(PEERS[0], &long)).count(), fit);
-        let (short, rest) = (transactions(200..201, 200), ARRIVED_BYTES_MAX % (100 * footprint(&long[0])));
+        let (short, rest) = (transactions(200..201, 200), ARRIVED_BYTES_MAX % (100 * long[0].footprint()));
         let fill = (0..=rest).take_while(|_| deliver(PEERS[0], &short)).count();
-        assert_eq!(fill, rest / footprint(&short[0]));
+        assert_eq!(fill, rest / short[0].footprint());
         assert!(known.has_room(PEERS[1]) && deliver(PEERS[1], &short));
         assert_eq!([(); 2].map(|()| known.next().unwrap().from), PEERS);
         known.forget(PEERS[0]);

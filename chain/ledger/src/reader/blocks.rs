@@ -14,8 +14,8 @@ use std::sync::Arc;
 
 /// Committed blocks kept in memory.
 pub(crate) const CACHED_BLOCKS_MAX: usize = 64;
-/// Transactions above which a block is not kept in memory.
-pub(crate) const CACHED_BLOCK_TRANSACTIONS_MAX: usize = 2_000;
+/// What they may take together: some 12,000 transfers, a second or two of a busy chain.
+pub(crate) const CACHED_BYTES_MAX: usize = 16 * 1024 * 1024;
 
 /// A final block with everything that proves it and followed from it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -81,33 +81,44 @@ pub struct TransactionRecord {
     pub receipt: Receipt,
 }
 
-/// The last blocks, unless they are large.
-pub(super) struct RecentBlocks(Mutex<VecDeque<Arc<CommittedBlock>>>);
+/// The last blocks, as many as there is room for; each with its [`weight`].
+pub(super) struct RecentBlocks(Mutex<VecDeque<(Arc<CommittedBlock>, usize)>>);
 
 impl RecentBlocks {
     pub(super) const fn new() -> Self {
         Self(Mutex::new(Rank::Blocks, VecDeque::new()))
     }
 
-    /// Keeps a block in memory, unless it is large.
+    /// Adds the next block, and lets go of those that there is no room for.
     pub(super) fn remember(&self, block: &Arc<CommittedBlock>) {
-        if block.block.transactions.len() > CACHED_BLOCK_TRANSACTIONS_MAX {
-            return;
-        }
-        let mut blocks = self.0.lock();
-        if blocks.len() >= CACHED_BLOCKS_MAX {
-            blocks.pop_front();
-        }
-        blocks.push_back(Arc::clone(block));
+        let newest = (Arc::clone(block), weight(block));
+        let (mut blocks, mut bytes) = (self.0.lock(), 0);
+        blocks.push_back(newest);
+        let latest = blocks.iter().rev().take(CACHED_BLOCKS_MAX).take_while(|(_, of_one)| {
+            bytes += of_one;
+            bytes <= CACHED_BYTES_MAX
+        });
+        let too_many = blocks.len() - latest.count();
+        let oldest: Vec<_> = blocks.drain(..too_many).collect();
+        // Readers need not wait until these are freed.
+        drop(blocks);
+        drop(oldest);
     }
 
     /// A block that is in memory.
     pub(super) fn at(&self, height: Height) -> Option<Arc<CommittedBlock>> {
-        self.0.lock().iter().rev().find(|block| block.block.header.height == height).cloned()
+        let blocks = self.0.lock();
+        blocks.iter().rev().map(|(block, _)| block).find(|block| block.block.header.height == height).cloned()
     }
 
     #[cfg(test)]
     pub(super) fn count(&self) -> usize {
         self.0.lock().len()
     }
+}
+
+/// What a block takes in memory, about.
+fn weight(CommittedBlock { block, receipts, .. }: &CommittedBlock) -> usize {
+    let of_receipt = |receipt: &Receipt| size_of::<Receipt>() + size_of_val(&*receipt.events);
+    block.transactions.iter().map(Transaction::footprint).chain(receipts.iter().map(of_receipt)).sum()
 }

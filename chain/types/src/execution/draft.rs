@@ -126,7 +126,8 @@ impl<'a, R: StateReader> Draft<'a, R> {
     /// Keeps everything since [`Self::begin`]; gives its events.
     pub(super) fn finish(&mut self) -> Vec<Event> {
         self.undo.clear();
-        std::mem::take(&mut self.events)
+        // Without room to spare, as receipts stay in memory for a while.
+        self.events.drain(..).collect()
     }
 
     pub(super) fn into_changes(self) -> Changes {

@@ -1,11 +1,10 @@
 //! What peers have sent and nobody has checked yet: a lane for each. A proposal that names it is made whole from here.
 
-use super::footprint;
 use crate::run::dispatch::lanes::{Lanes, Load};
 use bytes::Bytes;
+use hashbrown::HashMap;
 use quorate_p2p::{GossipVerdict, NetworkKey};
 use quorate_types::{ShortId, Transaction};
-use std::collections::HashMap;
 
 /// What a peer's transactions that wait to be checked may take in memory; more are dropped.
 pub(in crate::run) const ARRIVED_BYTES_MAX: usize = 32 * 1024 * 1024;
@@ -51,7 +50,7 @@ impl Arrived {
     /// Puts it into its peer's lane, if there is room.
     pub(super) fn add(&mut self, delivery: Delivery) -> bool {
         let (from, transactions) = (delivery.from, &delivery.transactions);
-        let bytes = delivery.bytes.len() + transactions.iter().map(footprint).sum::<usize>();
+        let bytes = delivery.bytes.len() + transactions.iter().map(Transaction::footprint).sum::<usize>();
         if !self.lanes.has_room(from, bytes) {
             return false;
         }

@@ -1,9 +1,10 @@
 //! Transactions whose signatures were found to hold: the last that each peer has brought, and this node's clients. Nobody
 //! makes this node forget what others have brought.
 
-use super::{By, footprint};
+use super::By;
+use hashbrown::HashMap;
 use quorate_types::{ShortId, Transaction};
-use std::collections::{HashMap, VecDeque};
+use std::collections::VecDeque;
 
 /// The last transactions of each, of which those that are not committed are remembered: more than a pool holds.
 const EACH_MAX: usize = 131_072;
@@ -39,14 +40,18 @@ impl Verified {
         self.remove(id);
         self.all.insert(id, (by, transaction.clone()));
         let share = self.shares.entry(by).or_default();
-        share.bytes += footprint(transaction);
+        share.bytes += transaction.footprint();
         share.order.push_back(id);
         while let Some(share) = self.shares.get_mut(&by)
-            && (share.bytes > EACH_BYTES_MAX || share.order.len() > EACH_MAX)
-            && let Some(oldest) = share.order.pop_front()
+            && let Some(oldest) = share.order.front().copied()
         {
-            // Unless it has been removed, and then brought by another.
-            if self.all.get(&oldest).is_some_and(|(of, _)| *of == by) {
+            // It may have been removed, and then brought by another.
+            let is_there = self.all.get(&oldest).is_some_and(|(of, _)| *of == by);
+            if is_there && share.bytes <= EACH_BYTES_MAX && share.order.len() <= EACH_MAX {
+                return;
+            }
+            share.order.pop_front();
+            if is_there {
                 self.remove(oldest);
             }
         }
@@ -56,7 +61,7 @@ impl Verified {
         if let Some((by, transaction)) = self.all.remove(&id)
             && let Some(share) = self.shares.get_mut(&by)
         {
-            share.bytes -= footprint(&transaction);
+            share.bytes -= transaction.footprint();
         }
     }
 }
@@ -83,7 +88,17 @@ mod tests {
         assert!(verified.has(&all[1]), "with it there are just as many");
         verified.add(PEER, &all[2]);
         assert_eq!([0, 1, 2].map(|at| verified.has(&all[at])), [true, false, true], "its own goes first");
-        assert_eq!(verified.shares[&PEER].bytes, footprint(&all[2]));
+        assert_eq!(verified.shares[&PEER].bytes, all[2].footprint());
+    }
+
+    #[test]
+    fn what_is_committed_in_its_order_takes_no_room() {
+        let (all, mut verified) = (transactions(0..100, 180), Verified::default());
+        for (one, committed) in all[1..].iter().zip(&all) {
+            verified.add(PEER, one);
+            verified.remove(committed.id().short());
+        }
+        assert_eq!(verified.shares[&PEER].order.len(), 2);
     }
 
     #[test]
@@ -96,7 +111,7 @@ mod tests {
             verified.add(PEER, one);
             assert!(verified.shares[&PEER].bytes <= EACH_BYTES_MAX);
         }
-        let each = footprint(&all[0]);
+        let each = all[0].footprint();
         assert_eq!(verified.all.len(), EACH_BYTES_MAX / each + 1);
         assert!(verified.has(&all[0]) && !verified.has(&all[1]));
     }
