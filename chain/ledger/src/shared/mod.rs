@@ -13,10 +13,12 @@
 //! | --- | --- |
 //! | `history.rs` | the last states: trees, and what blocks overwrote |
 //! | `cache.rs` | a cache bounded in bytes |
+//! | `changed.rs` | how much the last blocks have changed |
 //! | `leaves.rs` | reading the tree at a height, leaf by leaf |
 //! | `indexes.rs` | reading the indexes; that what the store does not have was never there |
 
 mod cache;
+pub(super) mod changed;
 pub(super) mod history;
 pub(super) mod indexes;
 pub(super) mod leaves;
@@ -30,6 +32,7 @@ use crate::store::{Applied, Manifest, Store};
 use crate::tail::{Batch, weight};
 use crate::tip::Tip;
 use cache::Cache;
+use changed::{ChangedBytes, changed_bytes};
 use history::{Before, History, Past};
 use leaves::Seeing;
 use quorate_journal as journal;
@@ -62,6 +65,7 @@ pub(super) struct Shared {
 /// What changes with each commit, as a whole.
 pub(super) struct Inner {
     pub(super) history: History,
+    pub(super) changed: ChangedBytes,
     pub(super) active: Option<Batch>,
     /// Commits that are not durable yet. While there are any, nothing of the active batch may go into the store, which
     /// must never hold what the journal lost.
@@ -98,6 +102,7 @@ impl Shared {
         let (value_bytes, leaf_bytes) = (options.value_cache_bytes(), options.leaf_cache_bytes());
         let inner = Inner {
             history: History::new(Arc::clone(&tip), tree, options.states()),
+            changed: ChangedBytes::default(),
             active: None,
             unsynced: 0,
             sealed: None,
@@ -245,10 +250,11 @@ impl Shared {
     /// Shows a commit, whole and at once.
     pub(super) fn publish(&self, new: Publication<'_>) {
         let Publication { commit, version, tree, before, tip, applied, journal_bytes } = new;
-        let tip = Arc::new(tip);
+        let (tip, changed) = (Arc::new(tip), changed_bytes(version.changes()));
         let mut inner = self.inner();
         let inner = &mut *inner;
         inner.unsynced += 1;
+        inner.changed.push(tip.height, changed);
         let batch = inner.active.get_or_insert_with(|| Batch::new(applied, tree.clone(), journal_bytes));
         (batch.applied, batch.tree, batch.journal_bytes) = (applied, tree.clone(), journal_bytes);
         let (mut old_bytes, mut removed) = (0, Vec::new());

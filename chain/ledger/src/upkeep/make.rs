@@ -2,7 +2,7 @@
 
 use super::cut::Cutter;
 use super::sort::{Sorted, Sorter};
-use super::{Stretch, Upkeep, changed_bytes};
+use super::{Stretch, Upkeep};
 use crate::apply::state_entry;
 use crate::base::{
     Base, BaseFile, BaseId, EARLIER_MAX, End, Item, Kind, Note, Pace, Task, Working, ends_digest, rest,
@@ -10,6 +10,7 @@ use crate::base::{
 };
 use crate::error::LedgerError;
 use crate::replay::damaged;
+use crate::shared::changed::changed_bytes;
 use quorate_types::codec::List;
 use quorate_types::state::Entry;
 use quorate_types::state::tree::KeyHash;

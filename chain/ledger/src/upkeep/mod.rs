@@ -18,6 +18,7 @@ use crate::reader::Reader;
 use crate::record::read_long_commit;
 use crate::replay::damaged;
 use crate::shared::Shared;
+use crate::shared::changed::changed_bytes;
 use crate::writer::Ledger;
 use prune::Pruning;
 use quorate_types::Height;
@@ -100,11 +101,6 @@ fn length(value: &impl borsh::BorshSerialize) -> u64 {
     borsh::object_length(value).unwrap_or(0) as u64
 }
 
-/// The same however many records they are in.
-fn changed_bytes(changes: &Changes) -> u64 {
-    length(changes) - size_of::<u32>() as u64
-}
-
 impl Upkeep {
     /// A ledger has one at most.
     #[must_use]
@@ -159,17 +155,28 @@ impl Upkeep {
             self.counted = Stretch { after, last: after, changed: 0 };
         }
         while self.counted.changed + (self.counted.last.0 - after.0) * BLOCK_BYTES < due {
-            let Stretch { last, mut changed, .. } = self.counted;
+            let Stretch { last, changed, .. } = self.counted;
             if last >= tip {
                 return Ok(false);
             }
-            self.changes(last.next(), |changes| {
-                changed += changed_bytes(changes);
-                rest(pace)
-            })?;
+            let changed = changed + self.changed_at(last.next(), pace)?;
             self.counted = Stretch { after, last: last.next(), changed };
         }
         Ok(true)
+    }
+
+    /// Bytes of a block's changes.
+    fn changed_at(&self, height: Height, pace: Pace<'_>) -> Result<u64, LedgerError> {
+        let known = self.shared.inner().changed.at(height);
+        if let Some(bytes) = known {
+            return Ok(bytes);
+        }
+        let mut bytes = 0;
+        self.changes(height, |changes| {
+            bytes += changed_bytes(changes);
+            rest(pace)
+        })?;
+        Ok(bytes)
     }
 
     /// What a block changed, record by record.
