@@ -135,6 +135,7 @@ def rates():
             run = devnet.bench(rate, "--accounts", 2000)
             validators = [process for process in run["processes"] if process["name"].startswith("validator")]
             return {**{key: run[key] for key in ["p50_ms", "p99_ms", "max_ms", "committed_per_s", "lost"]},
+                    **{key: run[key] for key in run.keys() & {"pause_ms"}},
                     "of_signatures": run["committed_per_s"] / run["signatures_per_s"],
                     "cpu_us": median(process["cpu_us_per_committed"] for process in validators),
                     "rss_mib": max(process["rss_mib_max"] for process in validators),

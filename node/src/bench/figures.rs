@@ -49,6 +49,10 @@ impl Figures {
         seconds.iter().map(|second| second.committed as f64).sum::<f64>() / seconds.len().max(1) as f64
     }
 
+    fn pause_ms(&self) -> f64 {
+        self.timeline.pause.as_secs_f64() * 1_000.0
+    }
+
     /// Processor time of this program for each submitted transaction, µs; signing was before.
     fn own_cpu_us(&self) -> f64 {
         let own = self
@@ -72,6 +76,7 @@ impl Figures {
             ("  p99", ms(99.0)),
             ("  p99.9", ms(99.9)),
             ("  max", format!("{:.1} ms", all.max_ms())),
+            ("pause", format!("{:.1} ms at most without a commit while one was due", self.pause_ms())),
             (
                 "submitted",
                 format!(
@@ -157,6 +162,7 @@ impl Figures {
             "p99_ms": all.percentile_ms(99.0),
             "p999_ms": all.percentile_ms(99.9),
             "max_ms": all.max_ms(),
+            "pause_ms": round(self.pause_ms()),
             "submitted": account.submitted,
             "committed": account.committed,
             "failed": account.failed,
@@ -246,6 +252,7 @@ pub(super) mod tests {
             "1 expired",
             "1.0 tx/s, in 2 blocks",
             "5.0 ms",
+            "1000.0 ms at most without a commit",
             "20 % of a core, 9 MiB",
             "100000.0 µs",
             "4 tx/s here; this is 0.25 of it",
@@ -265,7 +272,7 @@ pub(super) mod tests {
         );
         assert_eq!((&json["rejected_by_reason"]["expired"], &json["sustained"]), (&json!(1), &json!(false)));
         assert!(json["p50_ms"].as_f64() < json["p99_ms"].as_f64());
-        assert_eq!(json["steps"][0]["rate"], 2);
+        assert_eq!((&json["steps"][0]["rate"], &json["pause_ms"]), (&json!(2), &json!(1_000.0)));
         let sum =
             ["committed", "rejected", "lost"].map(|name| json[name].as_u64().unwrap()).iter().sum::<u64>();
         assert_eq!(json["submitted"], sum);

@@ -73,15 +73,20 @@ pub(super) struct Timeline {
     pub(super) seconds: Vec<Second>,
     /// Commits that were seen within the run's duration.
     pub(super) in_time: u64,
+    /// The longest time in which a transaction was due and no commit was seen. Latencies far above it were spent in a queue.
+    pub(super) pause: Duration,
     window: Duration,
     current: Latencies,
+    /// When the block before the last was seen, and the last.
+    blocks_seen: [Duration; 2],
 }
 
 impl Timeline {
     /// Of a run of this duration.
     pub(super) fn new(window: Duration) -> Self {
         let (all, current) = (Latencies::new(), Latencies::new());
-        Self { all, seconds: Vec::new(), in_time: 0, window, current }
+        let (pause, blocks_seen) = Default::default();
+        Self { all, seconds: Vec::new(), in_time: 0, pause, window, current, blocks_seen }
     }
 
     /// A transaction that was due at `due` was seen in a block at `seen`, both from the start. Instants come in
@@ -92,6 +97,10 @@ impl Timeline {
         self.all.record(latency);
         self.current.record(latency);
         self.in_time += u64::from(seen <= self.window);
+        if seen > self.blocks_seen[1] {
+            self.blocks_seen = [self.blocks_seen[1], seen];
+        }
+        self.pause = self.pause.max(seen.saturating_sub(due.max(self.blocks_seen[0])));
     }
 
     /// The run is stopped at this instant; what is seen later was not in time.
@@ -133,6 +142,18 @@ mod tests {
         let median = timeline.all.percentile_ms(50.0);
         assert!((495.0..=505.0).contains(&median), "{median}");
         assert!(timeline.all.mean_ms() > 500.0);
+    }
+
+    #[test]
+    fn neither_a_queue_nor_a_time_without_work_is_a_pause() {
+        let mut timeline = Timeline::new(ms(9_000));
+        (1..=50).for_each(|block| timeline.record(ms(0), ms(20 * block)));
+        assert_eq!(timeline.pause, ms(20), "the last has waited for a second");
+        timeline.record(ms(5_000), ms(5_010));
+        assert_eq!(timeline.pause, ms(20), "nothing was due for four");
+        timeline.record(ms(7_000), ms(7_010));
+        timeline.record(ms(6_000), ms(7_010));
+        assert_eq!(timeline.pause, ms(1_010), "whichever of the block has waited longest");
     }
 
     #[test]
