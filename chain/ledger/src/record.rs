@@ -127,6 +127,11 @@ pub(super) fn append_commit(
     Ok((journal.append(LONG_COMMIT, &bytes)?, written + bytes.len() as u64))
 }
 
+/// Bytes of an encoding.
+pub(super) fn length(value: &impl BorshSerialize) -> u64 {
+    borsh::object_length(value).unwrap_or(0) as u64
+}
+
 /// How many of the first entries fit into so many bytes; at least one.
 fn fitting(entries: &[Entry], bytes_max: u64) -> usize {
     let mut bytes = size_of::<u32>();

@@ -1,5 +1,6 @@
 //! How much each of the last blocks has changed. Bases are due by that, and else every commit would be read again to count it.
 
+use crate::record::length;
 use quorate_types::ids::Height;
 use quorate_types::state::Changes;
 use std::collections::VecDeque;
@@ -9,7 +10,7 @@ const HEIGHTS_MAX: usize = 16_384;
 
 /// Bytes of changes: the same however many records they are in.
 pub(crate) fn changed_bytes(changes: &Changes) -> u64 {
-    borsh::object_length(changes).map_or(0, |bytes| (bytes - size_of::<u32>()) as u64)
+    length(changes) - size_of::<u32>() as u64
 }
 
 /// Of consecutive heights, the tip's last.

@@ -15,7 +15,7 @@ mod sort;
 use crate::base::{Base, Pace, RANGE_BYTES_MAX, file_bytes, rest};
 use crate::error::LedgerError;
 use crate::reader::Reader;
-use crate::record::read_long_commit;
+use crate::record::{length, read_long_commit};
 use crate::replay::damaged;
 use crate::shared::Shared;
 use crate::shared::changed::changed_bytes;
@@ -95,10 +95,6 @@ impl std::fmt::Debug for Upkeep {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("Upkeep").field("options", &self.options).field("counted", &self.counted).finish()
     }
-}
-
-fn length(value: &impl borsh::BorshSerialize) -> u64 {
-    borsh::object_length(value).unwrap_or(0) as u64
 }
 
 impl Upkeep {

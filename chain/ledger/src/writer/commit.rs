@@ -5,10 +5,9 @@ use super::overlay::Overlay;
 use crate::apply::Commit;
 use crate::error::LedgerError;
 use crate::reader::CommittedBlock;
-use crate::record::{CommitRef, append_commit};
+use crate::record::{CommitRef, append_commit, length};
 use crate::shared::Publication;
 use crate::store::Applied;
-use borsh::BorshSerialize;
 use quorate_journal::Position;
 use quorate_types::block::Header;
 use quorate_types::certificate::{CommitCertificate, PATH_HEADERS_MAX, check_path};
@@ -169,11 +168,6 @@ impl Ledger {
         let ended_before = overlay.executed.ends_epoch && !path.is_empty();
         if follows && !ended_before { Ok(()) } else { Err(unfit) }
     }
-}
-
-/// Bytes of an encoding.
-fn length<T: BorshSerialize>(value: &T) -> u64 {
-    borsh::object_length(value).unwrap_or(0) as u64
 }
 
 /// What makes an executed block final.
