@@ -38,8 +38,7 @@ pub(super) fn set_organisation_status<R: StateReader>(
 ) -> Outcome {
     may_organise(draft, actor)?;
     let mut entry = draft.organisation_entry(organisation)?.ok_or(ExecutionError::UnknownOrganisation)?;
-    // Its accounts may hold money: by version 2 it can be opened again.
-    let may_change = draft.rules.is_second() || entry.status != AccountStatus::Closed;
+    let may_change = draft.rules.switches().reopen_organisations || entry.status != AccountStatus::Closed;
     ensure(may_change, ExecutionError::OrganisationClosed)?;
     entry.status = status;
     draft.put_organisation(organisation, entry)?;
@@ -69,13 +68,11 @@ pub(super) fn register<R: StateReader>(
     ensure(draft.account_entry(id)?.is_none(), ExecutionError::AccountExists)?;
     let admin = is_chain_admin(&account);
     make(draft, actor, id, account)?;
-    if !draft.rules.is_second() {
-        return Ok(());
-    }
-    if organisation.is_some() && transaction.signers().any(|key| key.0 == id.0) {
+    let records_consent = draft.rules.switches().organisation_consent;
+    if records_consent && organisation.is_some() && transaction.signers().any(|key| key.0 == id.0) {
         agree(draft, id)?;
     }
-    if admin { admins::seen(draft, id) } else { Ok(()) }
+    if admin && draft.rules.switches().protect_last_admin { admins::seen(draft, id) } else { Ok(()) }
 }
 
 /// Fails if somebody can't be of this organisation.
@@ -99,7 +96,7 @@ pub(super) fn make<R: StateReader>(
     mut account: Account,
 ) -> Outcome {
     sound_key(PublicKey(id.0))?;
-    if draft.rules.is_second() {
+    if draft.rules.switches().new_accounts_start_without_quota {
         // Else whoever makes accounts would have as many full buckets.
         account.quota = Limits::of_account(draft.parameters).empty(draft.timestamp_ms);
     }
@@ -150,7 +147,7 @@ pub(super) fn set_keys<R: StateReader>(
     let before = std::mem::replace(&mut account.keys, keys.clone());
     account.threshold = threshold;
     put_managed(draft, id, account, Event::AccountKeysSet { account: id })?;
-    if !draft.rules.is_second() {
+    if !draft.rules.switches().charge_for_account_keys {
         return Ok(());
     }
     // Whoever made the account has paid for it without keys.
@@ -175,7 +172,7 @@ pub(super) fn set_roles<R: StateReader>(
     account.roles = roles;
     let admin = is_chain_admin(&account);
     put_managed(draft, id, account, Event::AccountRolesSet { account: id, roles })?;
-    if admin && draft.rules.is_second() { admins::seen(draft, id) } else { Ok(()) }
+    if admin && draft.rules.switches().protect_last_admin { admins::seen(draft, id) } else { Ok(()) }
 }
 
 pub(super) fn set_status<R: StateReader>(
@@ -197,7 +194,7 @@ pub(super) fn set_status<R: StateReader>(
     if status != AccountStatus::Active {
         admins::ensure_another(draft, actor, id)?;
     }
-    if draft.rules.is_second() && account.organisation.is_some() {
+    if draft.rules.switches().record_chain_admin_freezes && account.organisation.is_some() {
         let standing = draft.standing(id)?;
         let by_chain = standing.frozen_by_chain || is_chain_admin(&acting(draft, actor)?);
         let frozen_by_chain = status == AccountStatus::Frozen && by_chain;

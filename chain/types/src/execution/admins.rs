@@ -50,7 +50,7 @@ pub(super) fn ensure_another<R: StateReader>(
     ceases: AccountId,
 ) -> Outcome {
     // Who does it to another one is itself one.
-    if actor != ceases || !draft.rules.is_second() || !is_active(draft, ceases)? {
+    if actor != ceases || !draft.rules.switches().protect_last_admin || !is_active(draft, ceases)? {
         return Ok(());
     }
     for other in known(draft)?.into_iter().filter(|other| *other != ceases) {

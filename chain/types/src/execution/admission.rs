@@ -279,7 +279,7 @@ impl<'a, R: StateReader> Admission<'a, R> {
             }
             _ => false,
         };
-        self.rules.is_some_and(Rules::is_second)
+        self.rules.is_some_and(|rules| rules.switches().organisation_consent)
             && transaction.body().instructions.iter().any(|step| asked(&step.instruction))
     }
 

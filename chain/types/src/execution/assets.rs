@@ -86,7 +86,7 @@ pub(super) fn freeze_holder<R: StateReader>(
     holder: AccountId,
     frozen: bool,
 ) -> Outcome {
-    let payer = if draft.rules.is_second() {
+    let payer = if draft.rules.switches().chain_admins_thaw_holders {
         may_freeze(draft, actor, id, frozen)?
     } else {
         ensure(issued_by(draft, actor, id)?.rules.freeze, ExecutionError::AgainstRules)?;
@@ -195,7 +195,7 @@ fn put_holding<R: StateReader>(
 ) -> Outcome {
     let key = StateKey::Balance(holder, asset);
     let was = draft.get(&key)?.is_some();
-    if draft.rules.is_second() {
+    if draft.rules.switches().holding_notes {
         return put_paid_holding(draft, payer, (holder, asset), was, holding);
     }
     let is = holding != Holding::default();
@@ -223,8 +223,8 @@ fn count_holding<R: StateReader>(draft: &mut Draft<'_, R>, holder: AccountId, mo
     Ok(())
 }
 
-/// The same by version 2: who made a balance gets its bytes back when it goes. A note beside it says who that was, if not
-/// the holder; and it says that somebody is frozen who holds nothing, so that this keeps no account from being closed.
+/// Stores a holding when `holding_notes` is on. The account that paid for a balance entry is refunded when the entry is
+/// removed. A note names that payer if it is not the holder, and records a freeze of an account that holds nothing.
 fn put_paid_holding<R: StateReader>(
     draft: &mut Draft<'_, R>,
     payer: AccountId,

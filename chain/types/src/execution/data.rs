@@ -56,8 +56,9 @@ fn may<R: StateReader>(
     if actor == owner {
         return Ok(());
     }
+    let reclaimable = draft.rules.switches().reclaim_data_of_closed_accounts;
     let closed = match draft.account_entry(owner)? {
-        Some(account) if draft.rules.is_second() && account.status == AccountStatus::Closed => account,
+        Some(account) if reclaimable && account.status == AccountStatus::Closed => account,
         _ => return Err(ExecutionError::NotDataOwner.into()),
     };
     let actor_entry = acting(draft, actor)?;
@@ -100,7 +101,7 @@ fn store<R: StateReader>(
     let payer = entry.as_ref().map(|entry| entry.payer).or(paid).unwrap_or(namespace);
     let (mut value, was_apart) = (None, matches!(before, Some(Found::Head(_))));
     let entry = entry.map(|entry| {
-        if !draft.rules.is_second() || entry.value.len() <= TOGETHER_BYTES_MAX {
+        if !draft.rules.switches().store_long_values_separately || entry.value.len() <= TOGETHER_BYTES_MAX {
             return StateValue::Data(entry);
         }
         let DataEntry { owner, payer, value: bytes, height } = entry;
@@ -144,7 +145,7 @@ pub(super) fn transfer<R: StateReader>(
         Found::Head(head) => draft.put(place, Some(StateValue::DataHead(DataHead { owner: to, ..head })))?,
         Found::Whole(entry) => {
             let entry = DataEntry { owner: to, ..entry };
-            if draft.rules.is_second() && entry.value.len() > TOGETHER_BYTES_MAX {
+            if draft.rules.switches().store_long_values_separately && entry.value.len() > TOGETHER_BYTES_MAX {
                 // Written by version 1: from now on it costs less to give it away.
                 store(draft, namespace, key, Some(Found::Whole(entry.clone())), Some(entry))?;
             } else {

@@ -211,8 +211,8 @@ impl<'a, R: StateReader> Draft<'a, R> {
         if let Some(StateValue::Balance(holding)) = self.get(&StateKey::Balance(account, asset))? {
             return Ok(holding);
         }
-        let frozen =
-            self.rules.is_second() && self.holding_note(account, asset)?.is_some_and(|note| note.frozen);
+        let frozen = self.rules.switches().holding_notes
+            && self.holding_note(account, asset)?.is_some_and(|note| note.frozen);
         Ok(Holding { frozen, ..Holding::default() })
     }
 

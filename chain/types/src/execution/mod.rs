@@ -5,6 +5,7 @@
 //! | `admission.rs` | may this transaction execute at this height: chain, nonce, expiry, authority |
 //! | `validity.rs` | R6 for a whole block, against its parent's state |
 //! | `rules.rs` | the versions of the rules: costs, limits, instructions |
+//! | `switches.rs` | the named differences in behaviour between protocol versions |
 //! | `quota.rs` | the buckets that pay for what a transaction costs |
 //! | `writes.rs` | how much a transaction makes every node write |
 //! | `draft.rs` | the entries that a block is changing, transaction by transaction |
@@ -27,6 +28,7 @@ pub mod fixture;
 mod permission;
 mod quota;
 mod rules;
+mod switches;
 #[cfg(feature = "random")]
 mod validity;
 mod writes;
@@ -100,11 +102,11 @@ fn execute_transaction<R: StateReader>(
     Ok(Receipt { transaction: transaction.id(), status, events })
 }
 
-/// Whose quota pays. A sponsor who has lost what it needs to act since the block began does not, by version 2.
+/// Returns the account whose quota pays. With `recheck_sponsor`, a sponsor that has lost its authority in this block does not.
 fn payer<R: StateReader>(draft: &Draft<'_, R>, transaction: &Transaction) -> Result<AccountId, StateError> {
     let body = transaction.body();
     let Some(sponsor) = body.sponsor else { return Ok(body.account) };
-    let looks = draft.rules.is_second() && draft.authority_changed;
+    let looks = draft.rules.switches().recheck_sponsor && draft.authority_changed;
     let pays = !looks || admission::may_still_act(draft, transaction, sponsor)?;
     Ok(if pays { sponsor } else { body.account })
 }
@@ -117,12 +119,13 @@ fn lost_authority<R: StateReader>(
     if !draft.authority_changed {
         return Ok(None);
     }
-    let (body, second) = (transaction.body(), draft.rules.is_second());
-    let sponsor = body.sponsor.filter(|_| second);
+    let body = transaction.body();
+    let switches = draft.rules.switches();
+    let sponsor = body.sponsor.filter(|_| switches.recheck_sponsor);
     for id in [body.account].into_iter().chain(body.parties()).chain(sponsor) {
         if !admission::may_still_act(draft, transaction, id)? {
             let first = body.instructions.iter().position(|step| body.actor(step) == id);
-            return Ok(Some(first.filter(|_| second).unwrap_or(0)));
+            return Ok(Some(first.filter(|_| switches.blame_unauthorised_step).unwrap_or(0)));
         }
     }
     Ok(None)
@@ -149,16 +152,18 @@ fn execute_steps<R: StateReader>(
     Ok(Ok(()))
 }
 
-/// What version 2 asks before each step: steps before it may have closed or frozen its actor. Whoever acts in another's
-/// transaction agrees to its own organisation by that.
+/// Checks that no earlier step has closed or frozen the actor. Also records the actor's consent to its organisation, which
+/// it gives by acting in another account's transaction.
 fn begin_step<R: StateReader>(draft: &mut Draft<'_, R>, actor: AccountId, account: AccountId) -> Outcome {
-    if !draft.rules.is_second() {
-        return Ok(());
-    }
-    if draft.authority_changed && !admission::is_active(draft, actor)? {
+    let switches = draft.rules.switches();
+    if switches.recheck_actor_before_each_step
+        && draft.authority_changed
+        && !admission::is_active(draft, actor)?
+    {
         return Err(ExecutionError::Unauthorised.into());
     }
-    let new = actor != account
+    let new = switches.organisation_consent
+        && actor != account
         && draft.account(actor)?.is_some_and(|found| found.nonce.0 == 0 && found.organisation.is_some());
     if new { accounts::agree(draft, actor) } else { Ok(()) }
 }

@@ -198,16 +198,25 @@ pub(super) fn may<R: StateReader>(
     account: &Account,
 ) -> Outcome {
     let acting = acting(draft, actor)?;
-    if !draft.rules.is_second() {
-        return ensure(first(act, &acting, actor == id, account.organisation), ExecutionError::NotPermitted);
+    if !draft.rules.switches().rights_table {
+        return ensure(
+            permitted_in_version_1(act, &acting, actor == id, account.organisation),
+            ExecutionError::NotPermitted,
+        );
     }
     let case = Case { actor: &acting, itself: actor == id, account, standing: draft.standing(id)? };
     ensure(permitted(act, |who| case.is(who)), ExecutionError::NotPermitted)?;
-    if is_chain_admin(&acting) { admins::seen(draft, actor) } else { Ok(()) }
+    let records_admin = draft.rules.switches().protect_last_admin && is_chain_admin(&acting);
+    if records_admin { admins::seen(draft, actor) } else { Ok(()) }
 }
 
-/// What version 1 lets somebody do to an account of an organisation.
-fn first(act: Act, actor: &Account, itself: bool, organisation: Option<OrganisationId>) -> bool {
+/// Returns whether the actor may do this to an account when `rights_table` is off.
+fn permitted_in_version_1(
+    act: Act,
+    actor: &Account,
+    itself: bool,
+    organisation: Option<OrganisationId>,
+) -> bool {
     let manages = is_chain_admin(actor) || is_admin_of(actor, organisation);
     match act {
         Act::SetKeys | Act::Close => itself || manages,
@@ -221,7 +230,7 @@ pub(super) fn may_organise<R: StateReader>(draft: &mut Draft<'_, R>, actor: Acco
     let acting = acting(draft, actor)?;
     let is = |who| who == Who::ChainAdmin && is_chain_admin(&acting);
     ensure(permitted(Act::Organisations, is), ExecutionError::NotPermitted)?;
-    if draft.rules.is_second() { admins::seen(draft, actor) } else { Ok(()) }
+    if draft.rules.switches().protect_last_admin { admins::seen(draft, actor) } else { Ok(()) }
 }
 
 pub(super) fn is_chain_admin(account: &Account) -> bool {

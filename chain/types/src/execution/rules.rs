@@ -3,6 +3,7 @@
 //! What a block does follows from its header's version, its bytes and its parent's state (R51). So a version never changes
 //! once a chain has gone by it, and blocks of old versions are executed for ever.
 
+use super::switches::Switches;
 use crate::instruction::{INSTRUCTIONS_MAX, Instruction};
 use crate::limits::TRANSACTION_WORK_MAX;
 use crate::parameters::{ParameterError, Parameters};
@@ -115,7 +116,7 @@ pub fn check_parameters(rules: u16, parameters: &Parameters) -> Result<(), Param
     parameters.check()?;
     let value = parameters.block_work_max;
     let in_time = WORK_PER_MS * u64::from(parameters.timeout_max_ms);
-    if rules < 2 || value <= in_time.max(TRANSACTION_WORK_MAX) {
+    if !Switches::of(rules).block_work_fits_timeout || value <= in_time.max(TRANSACTION_WORK_MAX) {
         return Ok(());
     }
     Err(ParameterError { name: "block_work_max", value, allowed: "16000 to 250 times timeout_max_ms" })
@@ -148,9 +149,9 @@ impl Rules {
         Self::of(version).ok_or(StateError::Rules(version))
     }
 
-    /// Whether nobody has power over an account that has not agreed to it, and state is charged as long as it is stored.
-    pub(super) const fn is_second(&self) -> bool {
-        self.version >= 2
+    /// Returns the behaviour that this protocol version turns on.
+    pub(super) const fn switches(&self) -> &'static Switches {
+        Switches::of(self.version)
     }
 
     /// Whether blocks of this version may hold an instruction.

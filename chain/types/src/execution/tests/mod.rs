@@ -8,7 +8,7 @@ mod data;
 mod property;
 mod quotas;
 mod seats;
-mod second;
+mod versions;
 
 use super::*;
 use crate::block::{Block, Header, PROTOCOL_VERSION, transactions_root};

@@ -1,0 +1,97 @@
+//! The differences in behaviour between protocol versions, as named switches with one table per version.
+//!
+//! Execution code tests a switch and never compares version numbers. To change behaviour in a new version, add a switch
+//! that is off in every released table. A released table never changes, because old blocks are executed by it for ever
+//! (R51). Costs are in `rules.rs`.
+
+/// The behaviour that one protocol version turns on.
+///
+/// These are not fields of [`Rules`](super::Rules), because that struct is released and callers can construct it.
+#[derive(Debug)]
+pub(super) struct Switches {
+    /// The table [`RIGHTS`](super::RIGHTS) decides who may manage an account. When off, the admins of an account's
+    /// organisation may do everything to it except change the issuer role.
+    pub(super) rights_table: bool,
+    /// An account's consent to its organisation is recorded when its key signs the registration, or when it acts in
+    /// another account's transaction. Admission accepts the extra signature that gives the consent.
+    pub(super) organisation_consent: bool,
+    /// A closed organisation can be reopened, so that the funds of its accounts are not locked for ever.
+    pub(super) reopen_organisations: bool,
+    /// The state lists known chain admins, and the last active one cannot give up its role, freeze or close itself.
+    pub(super) protect_last_admin: bool,
+    /// The state records that a chain admin froze an account, so that an organisation's admin cannot thaw it.
+    pub(super) record_chain_admin_freezes: bool,
+    /// Chain admins may thaw the holders of any asset, and the issuer pays for the entries that freezing or thawing
+    /// stores. When off, only the issuer freezes and thaws.
+    pub(super) chain_admins_thaw_holders: bool,
+    /// A holding note records who paid for a balance entry, so that its bytes are refunded when it is removed. The note
+    /// also records that an account without a balance is frozen, so that the account can still be closed.
+    pub(super) holding_notes: bool,
+    /// The data entries of a closed account can be overwritten by the namespace's account, and removed by that account or
+    /// by an admin of the closed one.
+    pub(super) reclaim_data_of_closed_accounts: bool,
+    /// A data value above 1 KiB is stored in an entry of its own, so that a change of owner does not write it again.
+    pub(super) store_long_values_separately: bool,
+    /// An account's keys count towards its state quota.
+    pub(super) charge_for_account_keys: bool,
+    /// A new account starts with an empty work quota. When off, it starts with a full one.
+    pub(super) new_accounts_start_without_quota: bool,
+    /// If a sponsor has lost its authority earlier in the block, the transaction fails and its own account pays.
+    pub(super) recheck_sponsor: bool,
+    /// A step fails if an earlier step of the same transaction has frozen or closed its actor.
+    pub(super) recheck_actor_before_each_step: bool,
+    /// If an actor has lost its authority earlier in the block, the receipt names that actor's first step. When off, it
+    /// names step 0.
+    pub(super) blame_unauthorised_step: bool,
+    /// `block_work_max` must be low enough for a full block to execute within `timeout_max_ms`.
+    pub(super) block_work_fits_timeout: bool,
+}
+
+const VERSION_1: Switches = Switches {
+    rights_table: false,
+    organisation_consent: false,
+    reopen_organisations: false,
+    protect_last_admin: false,
+    record_chain_admin_freezes: false,
+    chain_admins_thaw_holders: false,
+    holding_notes: false,
+    reclaim_data_of_closed_accounts: false,
+    store_long_values_separately: false,
+    charge_for_account_keys: false,
+    new_accounts_start_without_quota: false,
+    recheck_sponsor: false,
+    recheck_actor_before_each_step: false,
+    blame_unauthorised_step: false,
+    block_work_fits_timeout: false,
+};
+
+const VERSION_2: Switches = Switches {
+    rights_table: true,
+    organisation_consent: true,
+    reopen_organisations: true,
+    protect_last_admin: true,
+    record_chain_admin_freezes: true,
+    chain_admins_thaw_holders: true,
+    holding_notes: true,
+    reclaim_data_of_closed_accounts: true,
+    store_long_values_separately: true,
+    charge_for_account_keys: true,
+    new_accounts_start_without_quota: true,
+    recheck_sponsor: true,
+    recheck_actor_before_each_step: true,
+    blame_unauthorised_step: true,
+    block_work_fits_timeout: true,
+};
+
+impl Switches {
+    /// Returns the table of a protocol version.
+    ///
+    /// An unknown version gets the nearest table, because a governance proposal's parameters are checked even if it
+    /// names a version that this program cannot execute.
+    pub(super) const fn of(version: u16) -> &'static Self {
+        match version {
+            ..=1 => &VERSION_1,
+            2.. => &VERSION_2,
+        }
+    }
+}
