@@ -27,6 +27,7 @@
 //! | `replay.rs` | the store brought to the journal's last commit, or made anew |
 //! | | |
 //! | `shared/` | what readers and writer share: the last states, the tail, caches; reading an entry at a height |
+//! | `executor.rs` | [`BlockExecutor`]: the interface that validates and executes blocks |
 //! | `write_behind.rs` | the tail into the store, checkpoints |
 //! | `scrub.rs` | a walk over everything that is stored |
 //! | `reader/` | [`Reader`] and [`StateAt`], for any thread |
@@ -45,6 +46,7 @@
 mod apply;
 mod base;
 mod error;
+mod executor;
 pub mod fixture;
 mod folder;
 mod locks;
@@ -68,6 +70,7 @@ mod writer;
 
 pub use base::{BaseId, BaseStatus, Pace, Shelf, Task, Work};
 pub use error::{LedgerError, StoreError};
+pub use executor::{BlockExecutor, NativeExecutor, ParentState, WithExecutor};
 pub use options::{IndexLevel, LAG_BYTES_MAX, LAG_HEIGHTS_MAX, LedgerOptions, Probe, RETAIN_STATES_MAX};
 pub use quorate_journal as journal;
 pub use quorate_journal::Lack;
@@ -77,9 +80,10 @@ pub use reader::{
     AccountRecord, CommittedBlock, HISTORY_PAGE_MAX, Reader, Recorded, StateAt, StateProof, TransactionRecord,
 };
 pub use scrub::ScrubStatus;
+pub use shared::VersionReader;
 pub use store::{Applied, Index, Manifest, MemoryStore, Run, SledStore, Store, Table, TreeFile};
 pub use tip::Tip;
 pub use upkeep::{Upkeep, UpkeepOptions};
 /// What [`ExecutedBlock`] was called.
 pub use writer::ExecutedBlock as Executed;
-pub use writer::{BODIES_MAX, ExecutedBlock, Ledger, OVERLAYS_MAX, OpenReport, Opened, VersionReader};
+pub use writer::{BODIES_MAX, ExecutedBlock, Ledger, OVERLAYS_MAX, OpenReport, Opened};

@@ -4,6 +4,7 @@ mod archives;
 mod commit;
 mod damage;
 mod epochs;
+mod executor;
 mod history;
 mod opening;
 mod overlays;

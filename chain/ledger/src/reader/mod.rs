@@ -22,6 +22,7 @@ pub use state_at::{AccountRecord, StateAt, StateProof};
 
 use crate::apply::{history_key, history_place};
 use crate::error::LedgerError;
+use crate::executor::BlockExecutor;
 use crate::options::IndexLevel;
 use crate::record::{CommitRecord, read_body, read_commit};
 use crate::scrub::{Scrub, ScrubStatus};
@@ -45,6 +46,7 @@ pub struct Reader {
     shared: Arc<Shared>,
     recent: Arc<RecentBlocks>,
     scrub: Arc<Scrub>,
+    executor: Arc<dyn BlockExecutor>,
 }
 
 impl std::fmt::Debug for Reader {
@@ -60,8 +62,8 @@ impl Reader {
         self.recent.count()
     }
 
-    pub(super) fn new(shared: Arc<Shared>, scrub: Arc<Scrub>) -> Self {
-        Self { shared, recent: Arc::new(RecentBlocks::new()), scrub }
+    pub(super) fn new(shared: Arc<Shared>, scrub: Arc<Scrub>, executor: Arc<dyn BlockExecutor>) -> Self {
+        Self { shared, recent: Arc::new(RecentBlocks::new()), scrub, executor }
     }
 
     /// Keeps the block that was committed last at hand.
@@ -73,6 +75,13 @@ impl Reader {
     #[must_use]
     pub fn chain(&self) -> ChainId {
         self.shared.chain
+    }
+
+    /// Returns the ledger's block executor. Use it with [`ParentState::new`](crate::ParentState::new) to simulate a block
+    /// on any thread without changing the ledger.
+    #[must_use]
+    pub fn executor(&self) -> &dyn BlockExecutor {
+        self.executor.as_ref()
     }
 
     /// The committed tip. Does not wait for the disk.

@@ -15,6 +15,7 @@
 //! | `cache.rs` | a cache bounded in bytes |
 //! | `changed.rs` | how much the last blocks have changed |
 //! | `leaves.rs` | reading the tree at a height, leaf by leaf |
+//! | `version_reader.rs` | reading the state after an executed block |
 //! | `indexes.rs` | reading the indexes; that what the store does not have was never there |
 
 mod cache;
@@ -22,6 +23,9 @@ pub(super) mod changed;
 pub(super) mod history;
 pub(super) mod indexes;
 pub(super) mod leaves;
+mod version_reader;
+
+pub use version_reader::VersionReader;
 
 use crate::apply::{Commit, IndexKey, RunKey, RunValue, state_value, state_value_hash};
 use crate::base::Shelf;

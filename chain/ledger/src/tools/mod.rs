@@ -27,7 +27,7 @@ pub use archive::{
     ARCHIVE_MAGIC, ARCHIVE_RECORD_BYTES_MAX, ARCHIVE_VERSION, ArchiveError, ArchiveFault, ArchiveReader,
     ArchiveWriter, ArchivedBlock, Exported, Imported, Range, export, import, resume_export,
 };
-pub use backup::{Backup, BackupError, create_backup, restore_backup};
+pub use backup::{Backup, BackupError, create_backup, restore_backup, restore_backup_with_executor};
 pub use end::{End, end};
 pub use error::ToolError;
 pub use history::{History, HistoryError, LastBlock, PastBlock, write_history};

@@ -65,7 +65,8 @@ pub fn repair_index(
     // Opening takes the lock itself. A node that gets in between does the same.
     drop(survey);
     let mut watch = |height: Height| progress.at(Stage::Rebuild, height.0, blocks);
-    let opened = open_watched(data, genesis, &LedgerOptions::default(), &mut watch);
+    // Rebuilding replays stored changes and executes no block, so it works whichever executor the chain uses.
+    let opened = open_watched(data, genesis, &LedgerOptions::default().with_native_executor(), &mut watch);
     let opened = opened.map_err(ToolError::of_long_work)?;
     let tip = opened.ledger.tip().height;
     Ok(Repaired { tip, aside, report: opened.report })

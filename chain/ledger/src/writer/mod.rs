@@ -16,7 +16,7 @@ mod threads;
 
 pub(super) use open::open_watched;
 pub use open::{OpenReport, Opened};
-pub use overlay::{ExecutedBlock, OVERLAYS_MAX, VersionReader};
+pub use overlay::{ExecutedBlock, OVERLAYS_MAX};
 
 use crate::error::LedgerError;
 use crate::folder;

@@ -5,6 +5,7 @@ use super::overlay::Context;
 use super::threads::Threads;
 use crate::base::Shelf;
 use crate::error::{LedgerError, StoreError};
+use crate::executor::{BlockExecutor, NativeExecutor, WithExecutor};
 use crate::folder::{self, journal_folder};
 use crate::options::{IndexLevel, LedgerOptions};
 use crate::reader::Reader;
@@ -84,13 +85,50 @@ impl LedgerOptions {
     /// # Errors
     /// As there.
     pub fn open(&self, data: &Path, genesis: &GenesisState) -> Result<Opened, LedgerError> {
-        open_watched(data, genesis, self, &mut |_| ControlFlow::Continue(()))
+        self.clone().with_native_executor().open(data, genesis)
     }
 
     /// Opens a ledger on any disk and store, as [`Ledger::open_with`] does.
     ///
     /// # Errors
     /// As there.
+    pub fn open_with(
+        &self,
+        disk: Arc<dyn Disk>,
+        folder: &Path,
+        store: Box<dyn Store>,
+        genesis: &GenesisState,
+    ) -> Result<Opened, LedgerError> {
+        self.clone().with_native_executor().open_with(disk, folder, store, genesis)
+    }
+
+    /// Sets the executor that validates and executes blocks, in place of [`NativeExecutor`].
+    ///
+    /// The choice is not stored, so pass the same executor every time you open the ledger. Opening itself executes
+    /// nothing, because recovery replays the state changes stored in the journal.
+    #[must_use]
+    pub fn with_executor(self, executor: Arc<dyn BlockExecutor>) -> WithExecutor<Self> {
+        WithExecutor { options: self, executor }
+    }
+
+    pub(crate) fn with_native_executor(self) -> WithExecutor<Self> {
+        self.with_executor(Arc::new(NativeExecutor))
+    }
+}
+
+impl WithExecutor<LedgerOptions> {
+    /// Opens or creates the ledger in a node's data directory.
+    ///
+    /// # Errors
+    /// Returns the same errors as [`Ledger::open`].
+    pub fn open(&self, data: &Path, genesis: &GenesisState) -> Result<Opened, LedgerError> {
+        open_watched(data, genesis, self, &mut |_| ControlFlow::Continue(()))
+    }
+
+    /// Opens a ledger on any disk and store, for example in memory.
+    ///
+    /// # Errors
+    /// Returns the same errors as [`Ledger::open`].
     pub fn open_with(
         &self,
         disk: Arc<dyn Disk>,
@@ -106,9 +144,10 @@ impl LedgerOptions {
 pub(crate) fn open_watched(
     data: &Path,
     genesis: &GenesisState,
-    options: &LedgerOptions,
+    setup: &WithExecutor<LedgerOptions>,
     watch: Watch<'_>,
 ) -> Result<Opened, LedgerError> {
+    let options = &setup.options;
     std::fs::create_dir_all(data).map_err(|source| io(data, source))?;
     let claimed = folder::is_of(data, genesis.chain)?;
     let folder = data.join("state");
@@ -143,7 +182,7 @@ pub(crate) fn open_watched(
         });
         Ok(Box::new(new_store(&folder, cache_bytes)?))
     };
-    let mut opened = start(journal, Box::new(store), remake, (genesis, shelf), options, watch)?;
+    let mut opened = start(journal, Box::new(store), remake, (genesis, shelf), setup, watch)?;
     opened.report.torn_tail = recovered.torn_tail;
     opened.report.rebuilt = rebuilt.or(opened.report.rebuilt);
     Ok(opened)
@@ -168,9 +207,10 @@ fn open_with(
     folder: &Path,
     store: Box<dyn Store>,
     genesis: &GenesisState,
-    options: &LedgerOptions,
+    setup: &WithExecutor<LedgerOptions>,
 ) -> Result<Opened, LedgerError> {
-    let (journal, recovered) = Journal::open(Arc::clone(&disk), folder, owner(genesis), options.segments)?;
+    let (journal, recovered) =
+        Journal::open(Arc::clone(&disk), folder, owner(genesis), setup.options.segments)?;
     let shelf = Shelf::open_with(disk, folder, genesis)?;
     shelf.settle()?;
     let remake = |store: Box<dyn Store>| {
@@ -178,7 +218,7 @@ fn open_with(
         Ok(store)
     };
     let from = (genesis, shelf);
-    let mut opened = start(journal, store, remake, from, options, &mut |_| ControlFlow::Continue(()))?;
+    let mut opened = start(journal, store, remake, from, setup, &mut |_| ControlFlow::Continue(()))?;
     opened.report.torn_tail = recovered.torn_tail;
     Ok(opened)
 }
@@ -188,7 +228,7 @@ fn start(
     store: Box<dyn Store>,
     remake: impl FnOnce(Box<dyn Store>) -> Result<Box<dyn Store>, LedgerError>,
     (genesis, shelf): (&GenesisState, Shelf),
-    options: &LedgerOptions,
+    WithExecutor { options, executor }: &WithExecutor<LedgerOptions>,
     watch: Watch<'_>,
 ) -> Result<Opened, LedgerError> {
     let level = options.index;
@@ -213,7 +253,7 @@ fn start(
     let shared = Arc::new(shared);
     let write_behind = Arc::new(WriteBehind::new(Arc::clone(&shared), runs));
     let scrub = Arc::new(Scrub::new(Arc::clone(&shared)));
-    let reader = Reader::new(Arc::clone(&shared), Arc::clone(&scrub));
+    let reader = Reader::new(Arc::clone(&shared), Arc::clone(&scrub), Arc::clone(executor));
     let mut positions: Vec<_> = bodies.values().copied().collect();
     positions.sort_unstable();
     let uncommitted: Result<Vec<_>, _> =

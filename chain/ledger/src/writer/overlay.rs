@@ -3,15 +3,16 @@
 use super::Ledger;
 use crate::apply::next_epoch;
 use crate::error::LedgerError;
-use crate::shared::Shared;
+use crate::executor::ParentState;
+use crate::shared::VersionReader;
 use quorate_types::block::{Block, BlockResult};
-use quorate_types::execution::{BlockError, Parent, execute_block, validate_block};
+use quorate_types::execution::{BlockError, Parent};
 use quorate_types::ids::{
     BlockHash, Epoch, Height, ResultHash, TimestampMs, TransactionId, ValidatorSetHash,
 };
 use quorate_types::parameters::{Parameters, WINDOW_MAX};
 use quorate_types::receipt::{Receipt, receipts_root};
-use quorate_types::state::{Changes, StateError, StateKey, StateReader, StateValue, Version};
+use quorate_types::state::{Changes, StateError, StateKey, StateValue, Version};
 use quorate_types::validator::ValidatorSet;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -99,21 +100,6 @@ pub(super) struct Base<'a> {
     ending: bool,
 }
 
-/// Reads entries of a version: what it and its unstored ancestors changed, else the store.
-pub struct VersionReader<'a> {
-    pub(crate) version: &'a Version,
-    pub(super) shared: &'a Shared,
-}
-
-impl StateReader for VersionReader<'_> {
-    fn get(&self, key: &StateKey) -> Result<Option<StateValue>, StateError> {
-        match self.version.overlaid(key) {
-            Some(change) => Ok(change.value.clone()),
-            None => self.shared.read(None, key),
-        }
-    }
-}
-
 impl Ledger {
     fn base(&self, block: BlockHash) -> Option<Base<'_>> {
         let (version, context, height, timestamp_ms, executed) = if block == self.tip.block {
@@ -126,6 +112,11 @@ impl Ledger {
         };
         let parent = Parent { height, block, timestamp_ms, result: executed.hash(), epoch: context.epoch };
         Some(Base { version, context, parent, ending: executed.ends_epoch })
+    }
+
+    fn parent_state<'a>(&'a self, base: &Base<'a>) -> ParentState<'a> {
+        let reader = VersionReader { version: base.version, shared: &self.shared };
+        ParentState::of_version(reader, &base.context.parameters, self.chain)
     }
 
     /// The parameters in the state after the tip or an executed block: those of its children.
@@ -159,8 +150,7 @@ impl Ledger {
         let Some(base) = self.base(block.header.parent) else {
             return Err(BlockError::Header("parent"));
         };
-        let reader = VersionReader { version: base.version, shared: &self.shared };
-        validate_block(&reader, &base.context.parameters, self.chain, &base.parent, block, authentic)?;
+        self.reader.executor().validate(&self.parent_state(&base), &base.parent, block, &authentic)?;
         if base.ending { Err(BlockError::EpochEnd(block.header.parent)) } else { Ok(()) }
     }
 
@@ -170,6 +160,9 @@ impl Ledger {
     /// # Errors
     /// [`LedgerError::NotExecuted`] when the parent was not, [`LedgerError::EpochEnd`] when the parent ends
     /// its epoch and is not committed, [`LedgerError::OverlaysFull`] when there is no room; else the disk's.
+    ///
+    /// # Panics
+    /// Panics if a custom [`BlockExecutor`](crate::BlockExecutor) does not return one receipt per transaction.
     pub fn execute(&mut self, block: &Block) -> Result<ExecutedBlock, LedgerError> {
         let (hash, parent) = (block.hash(), block.header.parent);
         self.executions += 1;
@@ -183,8 +176,12 @@ impl Ledger {
             return Err(LedgerError::EpochEnd(parent));
         }
         let displaced = self.displaced(parent)?;
-        let reader = VersionReader { version: base.version, shared: &self.shared };
-        let execution = execute_block(&reader, &base.context.parameters, block)?;
+        let execution = self.reader.executor().execute(&self.parent_state(&base), block)?;
+        assert_eq!(
+            execution.receipts.len(),
+            block.transactions.len(),
+            "the block executor must return one receipt per transaction"
+        );
         let version = self.child(base.version, execution.changes)?;
         let context = base.context.after(version.changes());
         let result = BlockResult {

@@ -16,7 +16,7 @@ mod restore;
 
 pub use create::create_backup;
 pub(super) use restore::plant;
-pub use restore::restore_backup;
+pub use restore::{restore_backup, restore_backup_with_executor};
 
 use super::error::ToolError;
 use crate::base::BaseId;

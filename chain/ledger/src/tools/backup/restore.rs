@@ -3,6 +3,7 @@
 use super::{Backup, BackupError, MAGIC, refused};
 use crate::base::{BaseId, Shelf};
 use crate::error::LedgerError;
+use crate::executor::{BlockExecutor, NativeExecutor};
 use crate::folder::{self, journal_folder};
 use crate::options::LedgerOptions;
 use crate::tools::{Progress, Stage, ToolError, import, tell};
@@ -15,6 +16,7 @@ use quorate_types::proof::Pin;
 use std::io::Read;
 use std::ops::ControlFlow;
 use std::path::Path;
+use std::sync::Arc;
 
 /// Bytes of a part of a backup: more than any answer has.
 const PART_BYTES_MAX: usize = 2 * 1024 * 1024;
@@ -41,8 +43,23 @@ fn part(source: &mut impl Read) -> Result<Vec<u8>, BackupError> {
 pub fn restore_backup(
     data: &Path,
     genesis: &GenesisState,
+    source: impl Read,
+    trust: Option<Pin>,
+    progress: &mut dyn Progress,
+) -> Result<Backup, BackupError> {
+    restore_backup_with_executor(data, genesis, source, trust, Arc::new(NativeExecutor), progress)
+}
+
+/// Restores a backup as [`restore_backup`] does, and executes its blocks with the given executor.
+///
+/// # Errors
+/// Returns the same errors as [`restore_backup`].
+pub fn restore_backup_with_executor(
+    data: &Path,
+    genesis: &GenesisState,
     mut source: impl Read,
     trust: Option<Pin>,
+    executor: Arc<dyn BlockExecutor>,
     progress: &mut dyn Progress,
 ) -> Result<Backup, BackupError> {
     if journal_folder(data).exists() {
@@ -66,8 +83,8 @@ pub fn restore_backup(
             part(&mut source).inspect(|part| done += part.len() as u64)
         })?;
     }
-    let mut opened =
-        open_watched(data, genesis, &LedgerOptions::default(), &mut |_| progress.at(Stage::Rebuild, 0, 0))?;
+    let setup = LedgerOptions::default().with_executor(executor);
+    let mut opened = open_watched(data, genesis, &setup, &mut |_| progress.at(Stage::Rebuild, 0, 0))?;
     import(&mut opened.ledger, source, 0, progress)?;
     let tip = opened.ledger.tip();
     if let Some(pin) = trust {

@@ -6,6 +6,7 @@ use super::store::StoreCheck;
 use super::{ToolError, VerifyOptions};
 use crate::apply::next_epoch;
 use crate::base::Shelf;
+use crate::executor::WithExecutor;
 use crate::record::{self, CommitRecord, LongCommit, read_body};
 use crate::tip::Tip;
 use crate::tools::link::{Link, Proof};
@@ -41,7 +42,7 @@ impl Blocks {
     pub(super) fn new(
         genesis: &GenesisState,
         shelf: &Shelf,
-        options: &VerifyOptions,
+        WithExecutor { options, executor }: &WithExecutor<VerifyOptions>,
         journal: journal::Reader,
     ) -> Result<Self, ToolError> {
         let (first, mut tip) = (shelf.first(), Tip::genesis(genesis)?);
@@ -69,7 +70,7 @@ impl Blocks {
             execution: options
                 .execute_in
                 .as_deref()
-                .map(|folder| Execution::new(folder, genesis, shelf))
+                .map(|folder| Execution::new(folder, genesis, shelf, executor))
                 .transpose()?,
         })
     }

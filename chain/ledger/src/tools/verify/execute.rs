@@ -3,18 +3,22 @@
 use super::ToolError;
 use crate::base::Shelf;
 use crate::error::LedgerError;
+use crate::executor::{BlockExecutor, WithExecutor};
+use crate::options::LedgerOptions;
 use crate::record::CommitRecord;
 use crate::tools::backup::{BackupError, plant};
-use crate::writer::{Ledger, Opened};
+use crate::writer::Opened;
 use quorate_types::block::Block;
 use quorate_types::genesis::GenesisState;
 use quorate_types::ids::Height;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 /// A ledger beside the one that is verified. It needs as much room on the disk.
 pub(super) struct Execution {
     folder: PathBuf,
     genesis: GenesisState,
+    setup: WithExecutor<LedgerOptions>,
     opened: Option<Opened>,
     height: Height,
     stopped: bool,
@@ -22,7 +26,12 @@ pub(super) struct Execution {
 
 impl Execution {
     /// Of a ledger that is pruned it begins at the oldest base.
-    pub(super) fn new(folder: &Path, genesis: &GenesisState, shelf: &Shelf) -> Result<Self, ToolError> {
+    pub(super) fn new(
+        folder: &Path,
+        genesis: &GenesisState,
+        shelf: &Shelf,
+        executor: &Arc<dyn BlockExecutor>,
+    ) -> Result<Self, ToolError> {
         let (folder, mut height) = (scratch(folder), Height::ZERO);
         remove(&folder)?;
         if let Some(base) = shelf.good().first().filter(|_| shelf.is_pruned()) {
@@ -32,7 +41,8 @@ impl Execution {
                 other => LedgerError::Damaged { height, what: other.to_string() }.into(),
             })?;
         }
-        Ok(Self { folder, genesis: genesis.clone(), opened: None, height, stopped: shelf.is_bare() })
+        let setup = LedgerOptions::default().with_executor(Arc::clone(executor));
+        Ok(Self { folder, genesis: genesis.clone(), setup, opened: None, height, stopped: shelf.is_bare() })
     }
 
     /// Up to where execution gave what is certified.
@@ -56,7 +66,7 @@ impl Execution {
         }
         let opened = match &mut self.opened {
             Some(opened) => opened,
-            None => self.opened.insert(Ledger::open(&self.folder, &self.genesis)?),
+            None => self.opened.insert(self.setup.open(&self.folder, &self.genesis)?),
         };
         let ledger = &mut opened.ledger;
         let done = ledger

@@ -27,6 +27,7 @@ use super::error::ToolError;
 use super::{Progress, Stage, pages, store_folder, survey, survey_on, tell};
 use crate::base::Shelf;
 use crate::error::StoreError;
+use crate::executor::{BlockExecutor, NativeExecutor, WithExecutor};
 use crate::store::{SledStore, Store};
 use blocks::Blocks;
 use quorate_journal::{Disk, Found, Survey, TornTail};
@@ -84,24 +85,7 @@ pub fn verify(
     options: &VerifyOptions,
     progress: &mut dyn Progress,
 ) -> Result<Verified, ToolError> {
-    let survey = survey(data, genesis)?;
-    let folder = store_folder(data);
-    let store = if folder.join("sled").is_dir() {
-        SledStore::open(&folder, super::CACHE_BYTES).map(|store| Box::new(store) as Box<dyn Store>)
-    } else {
-        Err(StoreError::Failed(format!("there is no store in {}", folder.display())))
-    };
-    let verified = walk(
-        (survey, Shelf::open(data, genesis)?),
-        store.map_err(|error| error.to_string()),
-        genesis,
-        options,
-        progress,
-    );
-    if let Some(scratch) = &options.execute_in {
-        execute::remove(&execute::scratch(scratch))?;
-    }
-    verified
+    options.clone().with_executor(Arc::new(NativeExecutor)).verify(data, genesis, progress)
 }
 
 /// Verifies a ledger on any disk and store.
@@ -116,15 +100,73 @@ pub fn verify_with(
     options: &VerifyOptions,
     progress: &mut dyn Progress,
 ) -> Result<Verified, ToolError> {
-    let survey = survey_on(Arc::clone(&disk), folder, genesis.chain)?;
-    walk((survey, Shelf::open_with(disk, folder, genesis)?), Ok(store), genesis, options, progress)
+    options
+        .clone()
+        .with_executor(Arc::new(NativeExecutor))
+        .verify_with(disk, folder, store, genesis, progress)
+}
+
+impl VerifyOptions {
+    /// Sets the executor that executes the blocks again if [`Self::execute_in`] is set, in place of [`NativeExecutor`].
+    #[must_use]
+    pub fn with_executor(self, executor: Arc<dyn BlockExecutor>) -> WithExecutor<Self> {
+        WithExecutor { options: self, executor }
+    }
+}
+
+impl WithExecutor<VerifyOptions> {
+    /// Verifies the ledger in a node's data directory, as [`verify`] does.
+    ///
+    /// # Errors
+    /// Fails if the ledger cannot be read. Damage is reported in the result.
+    pub fn verify(
+        &self,
+        data: &Path,
+        genesis: &GenesisState,
+        progress: &mut dyn Progress,
+    ) -> Result<Verified, ToolError> {
+        let survey = survey(data, genesis)?;
+        let folder = store_folder(data);
+        let store = if folder.join("sled").is_dir() {
+            SledStore::open(&folder, super::CACHE_BYTES).map(|store| Box::new(store) as Box<dyn Store>)
+        } else {
+            Err(StoreError::Failed(format!("there is no store in {}", folder.display())))
+        };
+        let verified = walk(
+            (survey, Shelf::open(data, genesis)?),
+            store.map_err(|error| error.to_string()),
+            genesis,
+            self,
+            progress,
+        );
+        if let Some(scratch) = &self.options.execute_in {
+            execute::remove(&execute::scratch(scratch))?;
+        }
+        verified
+    }
+
+    /// Verifies a ledger on any disk and store, as [`verify_with`] does.
+    ///
+    /// # Errors
+    /// Fails if the ledger cannot be read. Damage is reported in the result.
+    pub fn verify_with(
+        &self,
+        disk: Arc<dyn Disk>,
+        folder: &Path,
+        store: Box<dyn Store>,
+        genesis: &GenesisState,
+        progress: &mut dyn Progress,
+    ) -> Result<Verified, ToolError> {
+        let survey = survey_on(Arc::clone(&disk), folder, genesis.chain)?;
+        walk((survey, Shelf::open_with(disk, folder, genesis)?), Ok(store), genesis, self, progress)
+    }
 }
 
 fn walk(
     (mut survey, shelf): (Survey, Shelf),
     store: Result<Box<dyn Store>, String>,
     genesis: &GenesisState,
-    options: &VerifyOptions,
+    setup: &WithExecutor<VerifyOptions>,
     progress: &mut dyn Progress,
 ) -> Result<Verified, ToolError> {
     let mut findings = Findings::default();
@@ -135,7 +177,7 @@ fn walk(
     }
     let first = (shelf.first(), shelf.validators_at(shelf.first())?.0);
     let mut store = StoreCheck::new(store, first, &mut findings);
-    let mut blocks = Blocks::new(genesis, &shelf, options, survey.reader())?;
+    let mut blocks = Blocks::new(genesis, &shelf, setup, survey.reader())?;
     let mut torn_tail = None;
     while let Some(found) = survey.next() {
         tell(progress, Stage::Journal, survey.done(), survey.bytes())?;
@@ -149,7 +191,7 @@ fn walk(
         }
     }
     tell(progress, Stage::Journal, survey.bytes(), survey.bytes())?;
-    let to_the_tip = options.to.is_none_or(|to| to >= blocks.tip());
+    let to_the_tip = setup.options.to.is_none_or(|to| to >= blocks.tip());
     let state = if to_the_tip {
         store.finish(blocks.tip_result(), &mut findings, progress)?
     } else {

@@ -1,0 +1,19 @@
+//! [`VersionReader`], which reads the state after the tip or after an executed block that is not committed yet.
+
+use super::Shared;
+use quorate_types::state::{StateError, StateKey, StateReader, StateValue, Version};
+
+/// Reads entries of a version: what it and its unstored ancestors changed, else the store.
+pub struct VersionReader<'a> {
+    pub(crate) version: &'a Version,
+    pub(crate) shared: &'a Shared,
+}
+
+impl StateReader for VersionReader<'_> {
+    fn get(&self, key: &StateKey) -> Result<Option<StateValue>, StateError> {
+        match self.version.overlaid(key) {
+            Some(change) => Ok(change.value.clone()),
+            None => self.shared.read(None, key),
+        }
+    }
+}
