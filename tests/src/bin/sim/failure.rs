@@ -2,15 +2,13 @@
 
 use crate::arguments::Arguments;
 use crate::campaign;
+use crate::commit::commit;
 use crate::shrink::shrink;
 use quorate_tests::sim::{Outcome, Plan};
 use serde_json::{Value, json};
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
-
-/// The commit that this program is of.
-const COMMIT: &str = env!("QUORATE_COMMIT");
 
 /// A smaller run that breaks the same rule.
 #[derive(Clone)]
@@ -100,7 +98,7 @@ impl Failure {
     }
 
     pub(crate) fn print(&self) {
-        println!("\nseed {} of commit {COMMIT}: {}", self.seed, self.text);
+        println!("\nseed {} of commit {}: {}", self.seed, commit(), self.text);
         println!("repeat: {} --trace\ntrace hash {}", self.repeat, self.trace_hash);
         let Some(smaller) = &self.smaller else { return };
         println!(
@@ -120,7 +118,7 @@ impl Failure {
     pub(crate) fn json(&self) -> Value {
         json!({
             "seed": self.seed,
-            "commit": COMMIT,
+            "commit": commit(),
             "text": self.text,
             "trace_hash": self.trace_hash,
             "repeat": self.repeat,

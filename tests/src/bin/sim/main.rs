@@ -10,6 +10,7 @@
 //! | --- | --- |
 //! | `arguments.rs` | the command line, and the command that repeats a run |
 //! | `campaign.rs` | many seeds at once, taken in their order, until there is enough |
+//! | `commit.rs` | the commit that reports name |
 //! | `interrupt.rs` | Ctrl-C |
 //! | `failure.rs` | what is told about a seed that broke a rule |
 //! | `shrink.rs` | the smallest part of a plan that still breaks it |
@@ -18,6 +19,7 @@
 
 mod arguments;
 mod campaign;
+mod commit;
 mod failure;
 mod interrupt;
 mod mutations;
@@ -87,6 +89,8 @@ fn many(arguments: &Arguments, interrupted: &AtomicBool) -> ExitCode {
 }
 
 fn main() -> ExitCode {
+    // Reads the commit now, because the checkout may move on during a long campaign.
+    commit::commit();
     let arguments = Arguments::parse();
     if arguments.mutations {
         return mutations::find(&arguments);

@@ -1,6 +1,7 @@
 //! Totals, as text and as JSON.
 
 use crate::arguments::Arguments;
+use crate::commit::commit;
 use crate::failure::Failure;
 use quorate_tests::sim::{Outcome, Plan, RESUMED_TIMEOUTS, TIMEOUT_BASE_MS};
 use serde_json::{Value, json};
@@ -198,7 +199,7 @@ impl Totals {
             self.faults.iter().map(|(kind, shown)| (*kind, of(shown))).collect::<BTreeMap<_, _>>()
         };
         json!({
-            "commit": env!("QUORATE_COMMIT"),
+            "commit": commit(),
             "seeds": self.seeds,
             "seconds": seconds,
             "seeds_per_second": self.seeds as f64 / seconds,
