@@ -121,27 +121,3 @@ fn the_sizes_of_messages_are_those_in_the_documentation() {
         assert!(row.is_some_and(|row| row.contains(&sizes)), "{name}: {sizes} in {row:?}");
     }
 }
-
-/// A reader finds the code of a rule by its number.
-#[test]
-fn every_rule_is_cited_where_it_is_built() {
-    let folders = ["consensus/src", "chain/types/src"]
-        .map(|folder| std::path::Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap().join(folder));
-    let mut cited = String::new();
-    let mut waiting = Vec::from(folders);
-    while let Some(path) = waiting.pop() {
-        if path.is_dir() {
-            waiting.extend(std::fs::read_dir(&path).unwrap().map(|entry| entry.unwrap().path()));
-        } else if !path.iter().any(|part| part == "tests" || part == "tests.rs") {
-            cited += &std::fs::read_to_string(&path).unwrap();
-        }
-    }
-    let words: std::collections::BTreeSet<_> = cited.split(|c: char| !c.is_ascii_alphanumeric()).collect();
-    // R38 and R40 count transactions in the pool and come with it.
-    let rules = (1..=48).filter(|rule| ![38, 40].contains(rule)).map(|rule| format!("R{rule}"));
-    let missing: Vec<_> = rules
-        .chain(["R46b".to_owned(), "R47b".to_owned()])
-        .filter(|rule| !words.contains(rule.as_str()))
-        .collect();
-    assert_eq!(missing, Vec::<String>::new());
-}

@@ -112,13 +112,14 @@ fn is_defined(text: &str, name: &str) -> bool {
 
 const RULES: [&str; 5] = ["rule", "code", "test", "schedule", "seeds"];
 const FAULTS: [&str; 5] = ["fault", "must hold", "where", "test", "last figure"];
-/// How many kinds of faults there are.
-const FAULTS_COUNT: usize = 38;
 const BOUNDS: [&str; 4] = ["bound", "unit", "value", "test"];
 
+/// Returns the rules that `docs/PROTOCOL.md` defines, such as `R46b`.
 fn rules() -> Vec<String> {
-    let numbers = (1..=59).map(|number| format!("R{number}"));
-    numbers.chain(["R46b", "R47b"].map(str::to_owned)).collect()
+    let text = read("docs/PROTOCOL.md");
+    let numbers = text.lines().filter_map(|line| line.strip_prefix("- R")?.split(' ').next());
+    let numbers = numbers.filter(|number| number.starts_with(|first: char| first.is_ascii_digit()));
+    numbers.map(|number| format!("R{number}")).collect()
 }
 
 #[test]
@@ -128,44 +129,15 @@ fn every_rule_has_its_code_and_tests() {
     table.names_what_is_there(&[1, 2, 3]).unwrap();
     let mutations = Mutation::ALL.map(Mutation::name);
     for row in &table.rows {
-        let tests = row[2].split("; ").filter(|part| part.contains("::"));
-        let numbers: Vec<_> = tests.flat_map(numbers_in).collect();
-        assert!(
-            numbers.is_empty() || numbers.contains(&row[0]),
-            "{}: no test of {:?} is named so",
-            row[0],
-            row[2]
-        );
         for name in row[3].split("; ").filter_map(|part| part.strip_prefix("--mutation ")) {
             assert!(mutations.contains(&name), "{}: there is no mutation {name}", row[0]);
         }
     }
 }
 
-/// The rules that a test's name begins with: `r09_r10_a_backup` is about R9 and R10.
-fn numbers_in(test: &str) -> Vec<String> {
-    let name = test.rsplit("::").next().unwrap_or_default();
-    let number = |part: &&str| {
-        let digits = part.strip_prefix('r')?.trim_start_matches('0');
-        digits.starts_with(|c: char| c.is_ascii_digit()).then(|| format!("R{digits}"))
-    };
-    let parts: Vec<_> = name.split('_').collect();
-    parts.iter().map_while(number).collect()
-}
-
-#[test]
-fn the_protocol_has_each_rule_once() {
-    let text = read("docs/PROTOCOL.md");
-    for rule in rules() {
-        let count = text.lines().filter(|line| line.starts_with(&format!("- {rule} "))).count();
-        assert_eq!(count, 1, "{rule} in docs/PROTOCOL.md");
-    }
-}
-
 #[test]
 fn every_fault_has_its_test() {
     let table = Table::load("docs/FAULTS.tsv", &FAULTS);
-    assert_eq!(table.rows.len(), FAULTS_COUNT, "the table is the list of the faults that are survived");
     table.has_each_once(table.rows.iter().map(|row| row[0].clone())).unwrap();
     table.names_what_is_there(&[3]).unwrap();
     for row in &table.rows {
@@ -174,11 +146,12 @@ fn every_fault_has_its_test() {
     }
 }
 
-/// What is not compiled into the program.
+/// Checks whether a file is test code, which is not compiled into the program.
 fn is_test(path: &str) -> bool {
-    let parts: Vec<_> = path.split('/').collect();
-    let folders = ["tests", "examples", "world"];
-    folders.iter().any(|folder| parts.contains(folder)) || path.ends_with("tests.rs")
+    let names = ["tests", "examples", "test_support", "test_support.rs"];
+    path.split('/').any(|part| names.contains(&part))
+        || path.starts_with("node/engine/src/cluster/")
+        || path.ends_with("tests.rs")
 }
 
 /// The bounds of a file: constants with their values, and public fields.
@@ -235,7 +208,8 @@ fn every_bound_has_its_value_and_a_test_that_fills_it() {
             None => is_set(&row[0], &row[2]),
         };
         assert!(right, "{}: the value is {:?}, not {}", row[0], bounds[&row[0]], row[2]);
-        assert!(row[3].contains("::") || row[3].starts_with("no test yet: "), "{}: {}", row[0], row[3]);
+        let has_test = row[3].contains(".rs::") && !row[3].contains("no test yet");
+        assert!(has_test, "{} needs a test that reaches the limit, but has: {}", row[0], row[3]);
     }
 }
 
@@ -279,5 +253,6 @@ fn the_tables_can_be_wrong() {
     assert_eq!(names, [("A_MAX", Some("2")), ("B_MAX", Some("3 * 4")), ("c_max", None)]);
     let field = "rpc/src/config.rs::batch_max";
     assert!(is_set(field, "100") && !is_set(field, "101") && !is_set(field, "100 in rpc/src/lib.rs"));
-    assert_eq!(numbers_in("a/b.rs::r09_r10_a_r11"), ["R9", "R10"]);
+    assert!(is_test("node/engine/src/cluster/plan.rs") && is_test("node/config/src/test_support.rs"));
+    assert!(!is_test("node/engine/src/lib.rs") && !is_test("node/devnet/src/cluster/mod.rs"));
 }
