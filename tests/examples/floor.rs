@@ -4,7 +4,7 @@
 //! request, the Proposal and the votes that it waits for, and syncs once before each of its two votes. Nothing is encrypted, parsed,
 //! executed or kept, and no thread hands anything to another.
 //!
-//! `cargo run --release -p quorate-tests --example floor -- --validators 4`
+//! `cargo run --profile dist -p quorate-tests --example floor -- --validators 4`
 
 mod latencies;
 

@@ -1,6 +1,6 @@
 //! How long a lone transaction takes from submission to its commit, as a client sees it.
 //!
-//! `cargo run --release -p quorate-tests --example lone -- --network .quorate/devnet/devnet.json`
+//! `cargo run --profile dist -p quorate-tests --example lone -- --network .quorate/devnet/devnet.json`
 
 mod latencies;
 

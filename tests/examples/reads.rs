@@ -1,6 +1,6 @@
 //! How fast a node answers reads at a fixed rate, latencies from the time at which each was due.
 //!
-//!     cargo run --release -p quorate-tests --example reads -- --rpc URL --path '/v1/accounts/ADDRESS?prove=true' --rate 5000
+//!     cargo run --profile dist -p quorate-tests --example reads -- --rpc URL --path '/v1/accounts/ADDRESS?prove=true' --rate 5000
 //!
 //! Each connection has a thread that sends one request after the other; who is late sends at once, and the delay counts.
 

@@ -1,7 +1,7 @@
 //! Opens many streams of events at one node, has something committed, and says when the last subscriber heard of it, and
 //! what the node needs for them.
 //!
-//!     cargo run --release -p quorate-tests --example subscribers -- --network .quorate/devnet --count 1000
+//!     cargo run --profile dist -p quorate-tests --example subscribers -- --network .quorate/devnet --count 1000
 
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a tool for developers")]
 

@@ -1,6 +1,7 @@
 //! What the tests of the workspace share: a simulated network of consensus cores, scripted schedules, simulated
 //! power loss.
 
+pub mod artifacts;
 pub mod bases;
 pub mod damage;
 mod forge;

@@ -38,35 +38,21 @@ pub enum Loss {
     Names,
 }
 
-/// Path of the shim, built on first use.
+/// Returns the path of the shim. It is built on first use, unless `QUORATE_TEST_SHIM` names it, as `tests/run` does.
 ///
 /// # Errors
 /// When cargo can't be run or the build fails.
 pub fn shim_library() -> io::Result<PathBuf> {
     static LIBRARY: OnceLock<Result<PathBuf, String>> = OnceLock::new();
-    let library = LIBRARY.get_or_init(|| build_shim().map_err(|error| error.to_string()));
+    let library = LIBRARY.get_or_init(|| find_or_build_shim().map_err(|error| error.to_string()));
     library.clone().map_err(io::Error::other)
 }
 
-fn build_shim() -> io::Result<PathBuf> {
-    // target/<profile>/deps/<test> or target/<profile>/<binary>
-    let program = std::env::current_exe()?;
-    let mut folder = program.parent().ok_or(io::ErrorKind::NotFound)?;
-    if folder.ends_with("deps") {
-        folder = folder.parent().ok_or(io::ErrorKind::NotFound)?;
+fn find_or_build_shim() -> io::Result<PathBuf> {
+    match std::env::var_os("QUORATE_TEST_SHIM") {
+        Some(library) => fs::canonicalize(library),
+        None => fs::canonicalize(crate::artifacts::build("quorate-shim")?.join("libquorate_shim.so")),
     }
-    let target = folder.parent().ok_or(io::ErrorKind::NotFound)?;
-    let mut cargo = Command::new(env!("CARGO"));
-    cargo.args(["build", "--quiet", "--package", "quorate-shim", "--target-dir"]).arg(target);
-    cargo.current_dir(env!("CARGO_MANIFEST_DIR"));
-    if folder.ends_with("release") {
-        cargo.arg("--release");
-    }
-    let built = cargo.output()?;
-    if !built.status.success() {
-        return Err(io::Error::other(String::from_utf8_lossy(&built.stderr).into_owned()));
-    }
-    fs::canonicalize(folder.join("libquorate_shim.so"))
 }
 
 /// Makes `command` run under the shim: it follows the files below `root` in `shadow`. Both are made when they are

@@ -35,8 +35,9 @@ fn tell(opened: &mut Opened, story: &Story, until: u64) -> Result<(), LedgerErro
 }
 
 #[test]
+#[ignore = "needs root, to mount a small file system"]
 fn a_store_on_a_full_disk_is_as_good_as_before() {
-    let Some(disk) = SmallDisk::mount(DISK_BYTES) else { return };
+    let disk = SmallDisk::mount(DISK_BYTES);
     let story = story();
     let mut opened = open(&disk, &story).unwrap();
     tell(&mut opened, &story, 100).unwrap();
@@ -55,8 +56,9 @@ fn a_store_on_a_full_disk_is_as_good_as_before() {
 }
 
 #[test]
+#[ignore = "needs root, to mount a small file system"]
 fn a_ledger_whose_disk_fills_up_says_so_and_comes_to_its_end() {
-    let Some(disk) = SmallDisk::mount(DISK_BYTES) else { return };
+    let disk = SmallDisk::mount(DISK_BYTES);
     let story = story();
     for round in 1..=ROUNDS {
         let mut opened = open(&disk, &story).unwrap();

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! cargo test -p quorate-tests --test fuzz                                  what every run of the tests does
-//! QUORATE_WRITE_CORPUS=1 cargo test --release -p quorate-tests --test fuzz write   makes the corpora anew
+//! QUORATE_WRITE_CORPUS=1 cargo test --release -p quorate-tests --test fuzz write -- --ignored   rewrites the corpora
 //! QUORATE_FUZZ=replica_step QUORATE_FUZZ_RUNS=1000000 \
 //!     cargo test --release -p quorate-tests --test fuzz campaign -- --ignored --nocapture
 //! ```
@@ -174,12 +174,11 @@ fn the_corpus_reaches_what_matters() {
     assert!(reached.evidence >= 1 && reached.restarts >= 2 && reached.byzantine_views >= 1, "{reached:?}");
 }
 
-/// Writes the first corpora if asked for; what is there otherwise is left alone.
+/// Writes the seed corpora again. It requires `QUORATE_WRITE_CORPUS`, so that `--ignored` alone changes no files.
 #[test]
+#[ignore = "manual: rewrites the corpora, see the top of this file"]
 fn write_corpus() {
-    if std::env::var_os("QUORATE_WRITE_CORPUS").is_none() {
-        return;
-    }
+    assert!(std::env::var_os("QUORATE_WRITE_CORPUS").is_some(), "skipped: QUORATE_WRITE_CORPUS is not set");
     for (name, target) in TARGETS {
         let folder = folder(name);
         std::fs::create_dir_all(&folder).unwrap();
@@ -194,7 +193,7 @@ fn write_corpus() {
 /// A long search: `QUORATE_FUZZ` names the target, `QUORATE_FUZZ_RUNS` says how many executions, and
 /// `QUORATE_FUZZ_SEED` where to begin. Scripts of replicas that did something new are mutated further.
 #[test]
-#[ignore = "takes minutes; see the top of this file"]
+#[ignore = "manual: a long campaign, see the top of this file"]
 fn campaign() {
     let number = |name, default| std::env::var(name).map_or(default, |text| text.parse().unwrap());
     let name = std::env::var("QUORATE_FUZZ").unwrap_or_else(|_| "replica_step".to_owned());

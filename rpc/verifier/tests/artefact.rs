@@ -16,9 +16,23 @@ fn artefact() -> PathBuf {
     folder().join("../src/explorer/verifier.wasm")
 }
 
-fn output(program: &str, arguments: &[&str]) -> String {
-    let output = Command::new(program).args(arguments).current_dir(folder()).output().unwrap();
-    String::from_utf8(output.stdout).unwrap()
+/// Runs a program with a rustup toolchain, or with the active one. Returns its output, which is empty if it cannot start.
+fn output(toolchain: Option<&str>, program: &str, arguments: &[&str]) -> String {
+    let output = command(toolchain, program).args(arguments).output();
+    output.map(|output| String::from_utf8(output.stdout).unwrap()).unwrap_or_default()
+}
+
+fn command(toolchain: Option<&str>, program: &str) -> Command {
+    let mut command = Command::new(program);
+    command.current_dir(folder()).envs(toolchain.map(|name| ("RUSTUP_TOOLCHAIN", name)));
+    command
+}
+
+/// Checks that a toolchain has the given `rustc --version` and the WebAssembly target.
+fn can_reproduce(toolchain: Option<&str>, version: &str) -> bool {
+    let arguments = ["--print", "target-libdir", "--target", "wasm32-unknown-unknown"];
+    output(toolchain, "rustc", &["--version"]) == version
+        && Path::new(output(toolchain, "rustc", &arguments).trim()).is_dir()
 }
 
 /// The sections of a module, by their ids.
@@ -53,21 +67,18 @@ fn it_is_small_and_imports_nothing() {
 }
 
 #[test]
+#[ignore = "needs the rustc that built the artefact, with the target wasm32-unknown-unknown"]
 fn it_is_what_this_source_gives_byte_for_byte() {
     let made_by = std::fs::read_to_string(artefact().with_extension("wasm.txt")).unwrap();
-    let rustc = output("rustc", &["--version"]);
-    if rustc != made_by {
-        eprintln!("skipped: the artefact was made by {}, this is {}", made_by.trim(), rustc.trim());
-        return;
-    }
-    let libraries = output("rustc", &["--print", "target-libdir", "--target", "wasm32-unknown-unknown"]);
-    if !Path::new(libraries.trim()).is_dir() {
-        eprintln!("skipped: rustc has no wasm32-unknown-unknown");
-        return;
-    }
+    let installed = output(None, "rustup", &["toolchain", "list"]);
+    let names = installed.lines().filter_map(|line| line.split_whitespace().next());
+    let mut toolchains = std::iter::once(None).chain(names.map(Some));
+    let Some(toolchain) = toolchains.find(|toolchain| can_reproduce(*toolchain, &made_by)) else {
+        panic!("skipped: no installed toolchain is {} with wasm32-unknown-unknown", made_by.trim());
+    };
     let target = tempfile::tempdir().unwrap();
     let made = target.path().join("verifier.wasm");
-    let mut build = Command::new("sh");
+    let mut build = command(toolchain, "sh");
     build.arg(folder().join("build.sh")).arg(&made).env("CARGO_TARGET_DIR", target.path());
     assert!(build.status().unwrap().success());
     let same = std::fs::read(&made).unwrap() == std::fs::read(artefact()).unwrap();

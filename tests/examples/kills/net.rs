@@ -135,20 +135,7 @@ fn home(dir: &Path, index: usize) -> PathBuf {
 
 /// Builds the node's program in the profile of this one.
 fn build() -> Result<PathBuf, Failure> {
-    // target/<profile>/examples/kills
-    let own = std::env::current_exe()?;
-    let profile = own.parent().and_then(Path::parent).ok_or("this program is in no target folder")?;
-    let target = profile.parent().ok_or("this program is in no target folder")?;
-    let mut cargo = Command::new(env!("CARGO"));
-    cargo.args(["build", "--quiet", "--package", "quorate", "--target-dir"]).arg(target);
-    cargo.current_dir(env!("CARGO_MANIFEST_DIR"));
-    if profile.ends_with("release") {
-        cargo.arg("--release");
-    }
-    if !cargo.status()?.success() {
-        return Err("cannot build the node's program".into());
-    }
-    Ok(profile.join("quorate"))
+    Ok(quorate_tests::artifacts::build("quorate")?.join("quorate"))
 }
 
 /// The first of so many that are all free; other runs on this machine start to look elsewhere.

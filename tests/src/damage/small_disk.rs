@@ -14,9 +14,14 @@ const CHUNK_BYTES: usize = 64 * 1024;
 pub struct SmallDisk(TempDir);
 
 impl SmallDisk {
-    /// Mounts one of so many bytes. `None` where that is not allowed, which is printed: the test is skipped then.
+    /// Mounts a file system of the given size in bytes.
+    ///
+    /// # Panics
+    /// Panics if this user may not mount one. The message starts with `skipped:`, so `tests/run` reports the test as
+    /// skipped.
     #[must_use]
-    pub fn mount(bytes: u64) -> Option<Self> {
+    #[allow(clippy::expect_used, reason = "a panic is how a test reports that it cannot run")]
+    pub fn mount(bytes: u64) -> Self {
         let mount = || -> io::Result<TempDir> {
             let folder = tempfile::tempdir()?;
             let size = format!("size={bytes}");
@@ -27,9 +32,7 @@ impl SmallDisk {
             let said = String::from_utf8_lossy(&done.stderr).trim().to_owned();
             if done.status.success() { Ok(folder) } else { Err(io::Error::other(said)) }
         };
-        let mounted =
-            mount().inspect_err(|error| println!("skipped: no file system can be mounted here: {error}"));
-        mounted.ok().map(Self)
+        Self(mount().expect("skipped: cannot mount a tmpfs"))
     }
 
     /// Where it is.

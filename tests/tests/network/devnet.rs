@@ -13,15 +13,16 @@ use std::path::{Path, PathBuf};
 use std::process::Child;
 use std::sync::atomic::{AtomicU16, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
 
-/// Where ports are looked for: below those that the system hands out by itself.
-const PORTS: std::ops::Range<u16> = 20_000..32_000;
+/// The ports that devnets use. The scripts in `tests/` use ports from 20,000, and the system assigns those from 32,768.
+const PORTS: std::ops::Range<u16> = 12_000..20_000;
 /// Ports that belong to one devnet, its observers included.
 const PORTS_EACH: u16 = 20;
 /// How much of a log is shown when a test fails, bytes.
 const LOG_TAIL_BYTES: usize = 4_000;
 
-/// One devnet at a time.
+/// Allows one devnet at a time in this process.
 static TURN: Mutex<()> = Mutex::new(());
 
 /// Of `devnet.json`; another field, or one less, is a change of its form.
@@ -58,6 +59,8 @@ pub(crate) struct Devnet {
     pub(crate) base_port: u16,
     validators: u16,
     running: Option<Child>,
+    /// Keeps other test processes out of this devnet's ports, even while its nodes are stopped.
+    _reservation: TcpListener,
     _turn: MutexGuard<'static, ()>,
 }
 
@@ -66,7 +69,9 @@ impl Devnet {
     pub(crate) fn start(validators: u16) -> Self {
         let turn = TURN.lock().unwrap_or_else(PoisonError::into_inner);
         let folder = tempfile::tempdir().unwrap();
-        let mut devnet = Self { folder, base_port: free_ports(), validators, running: None, _turn: turn };
+        let (base_port, reservation) = reserve_ports();
+        let mut devnet =
+            Self { folder, base_port, validators, running: None, _reservation: reservation, _turn: turn };
         devnet.start_again();
         devnet
     }
@@ -189,10 +194,21 @@ impl Drop for Devnet {
             let text = fs::read_to_string(self.dir().join("devnet.json")).unwrap_or_default();
             if let Ok(manifest) = serde_json::from_str::<Manifest>(&text) {
                 manifest.validators.iter().for_each(|seat| signal_node(seat.pid, &seat.home, Signal::KILL));
+                wait_until_reaped(&manifest.validators);
             }
             let _ = child.kill();
             let _ = child.wait();
         }
+    }
+}
+
+/// Gives the devnet a second to collect its killed validators, so that their files and ports are closed and their CPU
+/// time counts for this test.
+fn wait_until_reaped(validators: &[Seat]) {
+    let deadline = Instant::now() + Duration::from_secs(1);
+    let exists = |seat: &Seat| Path::new(&format!("/proc/{}", seat.pid)).exists();
+    while validators.iter().any(exists) && Instant::now() < deadline {
+        std::thread::sleep(Duration::from_millis(10));
     }
 }
 
@@ -203,15 +219,17 @@ fn show(path: &Path) {
     eprintln!("--- the end of {}:\n{}", path.display(), String::from_utf8_lossy(tail));
 }
 
-/// The first of [`PORTS_EACH`] ports that are all free. Other test runs on this machine start elsewhere.
-fn free_ports() -> u16 {
-    static TAKEN: AtomicU16 = AtomicU16::new(0);
-    let places = (PORTS.end - PORTS.start) / PORTS_EACH;
-    let start = u16::try_from(std::process::id() % u32::from(places)).unwrap();
+/// Finds [`PORTS_EACH`] free ports in a row. Returns the first one, and a listener on the port after the last one, which
+/// reserves the range among all test processes on this machine.
+fn reserve_ports() -> (u16, TcpListener) {
+    static TRIED: AtomicU16 = AtomicU16::new(0);
+    let ranges = (PORTS.end - PORTS.start) / (PORTS_EACH + 1);
+    let start = u16::try_from(std::process::id() % u32::from(ranges)).unwrap();
+    let bind = |port| TcpListener::bind(("127.0.0.1", port)).ok();
     wait_for("free ports", || {
-        let place = (start + TAKEN.fetch_add(1, Ordering::Relaxed) % places) % places;
-        let first = PORTS.start + place * PORTS_EACH;
-        let is_free = |port| TcpListener::bind(("127.0.0.1", port)).is_ok();
-        (first..first + PORTS_EACH).all(is_free).then_some(first)
+        let range = (start + TRIED.fetch_add(1, Ordering::Relaxed) % ranges) % ranges;
+        let first = PORTS.start + range * (PORTS_EACH + 1);
+        let reservation = bind(first + PORTS_EACH)?;
+        (first..first + PORTS_EACH).all(|port| bind(port).is_some()).then_some((first, reservation))
     })
 }

@@ -27,8 +27,8 @@ struct Network {
 }
 
 impl Network {
-    fn found(reserve_bytes: u64) -> Option<Self> {
-        let disk = SmallDisk::mount(DISK_BYTES)?;
+    fn found(reserve_bytes: u64) -> Self {
+        let disk = SmallDisk::mount(DISK_BYTES);
         let mut devnet = Devnet::start(4);
         let (chain, wallets, home) = (devnet.chain(), devnet.wallets(), devnet.home(SMALL));
         devnet.stop();
@@ -41,7 +41,7 @@ impl Network {
         let config = home.join("config.toml");
         let settings = fs::read_to_string(&config).unwrap();
         fs::write(&config, format!("disk_reserve_bytes = {reserve_bytes}\n{settings}")).unwrap();
-        Some(Self { devnet, chain, wallets, disk, home })
+        Self { devnet, chain, wallets, disk, home }
     }
 
     fn pay(&mut self) {
@@ -62,9 +62,10 @@ impl Network {
 
 /// With a reserve and without: another program fills the disk faster than anybody looks.
 #[test]
+#[ignore = "needs root, to mount a small file system"]
 fn a_validator_whose_disk_was_full_goes_on_by_itself() {
     for reserve_bytes in [0, 10 * 1024 * 1024] {
-        let Some(mut net) = Network::found(reserve_bytes) else { return };
+        let mut net = Network::found(reserve_bytes);
         let mut nodes: Vec<_> = (0..4).map(|index| Node::start(&net.devnet.home(index))).collect();
         net.chain.wait_until_voting();
         for _ in 0..2 {
@@ -89,8 +90,9 @@ fn a_validator_whose_disk_was_full_goes_on_by_itself() {
 }
 
 #[test]
+#[ignore = "needs root, to mount a small file system"]
 fn a_node_on_a_full_disk_waits_for_space_and_ends_when_it_is_told() {
-    let Some(mut net) = Network::found(0) else { return };
+    let mut net = Network::found(0);
     let mut nodes: Vec<_> = (0..4).map(|index| Node::start(&net.devnet.home(index))).collect();
     net.chain.wait_until_voting();
     net.pay();
@@ -163,15 +165,13 @@ fn a_node_that_may_open_too_few_files_says_so_and_damages_nothing() {
 
 /// A tool that ran as another user leaves files that the node can't use.
 #[test]
+#[ignore = "needs root, to run the node as another user"]
 fn a_store_of_another_user_is_not_taken_for_damaged() {
     const NOBODY: u32 = 65_534;
-    let (devnet, home) = lone();
     let as_nobody = ["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"];
     let may = Command::new(as_nobody[0]).args(&as_nobody[1..]).arg(program()).arg("--version").output();
-    if !may.is_ok_and(|done| done.status.success()) {
-        println!("skipped: nothing can be run as another user here");
-        return;
-    }
+    assert!(may.is_ok_and(|done| done.status.success()), "skipped: cannot run the node as another user");
+    let (devnet, home) = lone();
     let mut folders = vec![devnet.dir()];
     while let Some(folder) = folders.pop() {
         chown(&folder, Some(NOBODY), Some(NOBODY)).unwrap();

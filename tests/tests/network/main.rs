@@ -13,8 +13,8 @@
 //! | `load.rs` | clients that send until the nodes are killed, and what must be there afterwards |
 //! | `agreement.rs` `api.rs` `events.rs` `again.rs` `bases.rs` `bench.rs` `outages.rs` `crashes.rs` `decisions.rs` `disks.rs` `explorer.rs` `files.rs` `power.rs` `rejections.rs` `refusals.rs` `recovery.rs` `observer.rs` `guard.rs` `instructions.rs` `keep.rs` `monitoring.rs` `payments.rs` `seats.rs` `signer.rs` `succession.rs` `last_blocks.rs` `tools.rs` `way.rs` | the tests |
 //!
-//! The devnets take turns, so that each has the machine for itself. `QUORATE_PROGRAM` names another binary to be
-//! tested than the one beside these tests.
+//! Within one test process the devnets run one at a time. `tests/run` starts a process for each test, and runs a few of
+//! them side by side. `QUORATE_PROGRAM` names the binary to test. The default is the one built beside these tests.
 
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
 

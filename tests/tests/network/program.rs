@@ -1,5 +1,6 @@
 //! The binary: finding it, running it, ending what was started, waiting for what it does.
 
+use quorate_tests::artifacts;
 use rustix::process::{Pid, Signal, kill_process};
 use std::ffi::OsStr;
 use std::fs;
@@ -12,9 +13,8 @@ use std::time::{Duration, Instant, SystemTime};
 pub(crate) const DEADLINE: Duration = Duration::from_secs(60);
 /// How often it is looked at.
 const LOOK_EVERY: Duration = Duration::from_millis(20);
-/// The crates whose code is in the binary.
-const CRATES: [&str; 9] =
-    ["chain", "consensus", "p2p", "rpc", "rpc/client", "rpc/files", "rpc/types", "genesis", "node"];
+/// The directories whose crates, at any depth, are compiled into the binary.
+const SOURCES: [&str; 6] = ["chain", "consensus", "p2p", "rpc", "genesis", "node"];
 
 /// Waits until `look` gives something.
 pub(crate) fn wait_for<T>(what: &str, mut look: impl FnMut() -> Option<T>) -> T {
@@ -40,30 +40,23 @@ pub(crate) fn program() -> &'static Path {
 }
 
 fn find_or_build() -> PathBuf {
-    // target/<profile>/deps/<test>
-    let test = std::env::current_exe().unwrap();
-    let profile = test.parent().and_then(Path::parent).unwrap();
-    let program = profile.join("quorate");
+    let program = artifacts::profile_directory().unwrap().join("quorate");
     let built = fs::metadata(&program).and_then(|metadata| metadata.modified()).ok();
     let workspace = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
-    let changed = CRATES.iter().filter_map(|name| newest(&workspace.join(name).join("src"))).max();
+    let changed = SOURCES.iter().filter_map(|name| newest(&workspace.join(name))).max();
     if built < changed {
-        let mut cargo = Command::new(env!("CARGO"));
-        cargo.args(["build", "--quiet", "--package", "quorate", "--target-dir"]);
-        cargo.arg(profile.parent().unwrap()).current_dir(workspace);
-        if profile.ends_with("release") {
-            cargo.arg("--release");
-        }
-        let done = cargo.output().unwrap();
-        assert!(done.status.success(), "cannot build quorate: {}", String::from_utf8_lossy(&done.stderr));
+        artifacts::build("quorate").unwrap();
     }
     program
 }
 
-/// When something in the folder was last changed.
+/// Returns the time of the last change in a directory, leaving out code that is not compiled into the binary.
 fn newest(folder: &Path) -> Option<SystemTime> {
     let times = fs::read_dir(folder).ok()?.filter_map(|entry| {
         let entry = entry.ok()?;
+        if ["tests", "examples", "benches"].iter().any(|name| entry.file_name() == *name) {
+            return None;
+        }
         let metadata = entry.metadata().ok()?;
         if metadata.is_dir() { newest(&entry.path()) } else { metadata.modified().ok() }
     });

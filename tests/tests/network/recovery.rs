@@ -158,13 +158,31 @@ fn a_port_that_is_taken_costs_no_ledger() {
     assert!(!supervisor.said().contains("has found something") && secret(&devnet.home(3)) == old);
 }
 
+/// The command prefix that runs a program as the node's user.
+const AS_NODE: &str = "setpriv --reuid 54321 --regid 54321 --clear-groups";
+
+fn runs(line: String) -> bool {
+    Command::new("sh").args(["-c", &line]).status().unwrap().success()
+}
+
 #[test]
+#[ignore = "needs root, to run the node as another user"]
+fn r54_as_another_user_with_the_key_elsewhere_nothing_warns() {
+    recover_as_another_user(&[]);
+}
+
+#[test]
+#[ignore = "needs root and bubblewrap, to run the node as another user in a fresh root directory"]
 fn r54_as_another_user_in_a_fresh_root_with_the_key_elsewhere_nothing_warns() {
-    if !geteuid().is_root() {
-        return eprintln!("skipped: only root can start a node as another user");
-    }
+    let has_sandbox = runs(format!("{AS_NODE} bwrap --unshare-pid --ro-bind / / --proc /proc true"));
+    assert!(has_sandbox, "skipped: cannot run bwrap as another user");
+    recover_as_another_user(&["--root", "/"]);
+}
+
+/// Supervises a node that runs as another user, with more options for the supervisor, and recovers it once.
+fn recover_as_another_user(more_options: &[&str]) {
+    assert!(geteuid().is_root(), "skipped: only root can start a node as another user");
     let (devnet, vault) = devnet();
-    let runs = |line: String| Command::new("sh").args(["-c", &line]).status().unwrap().success();
     assert!(runs(format!("chown -R 54321:54321 {}", path(devnet.home(3)))));
     for folder in devnet.dir().ancestors().take(2) {
         fs::set_permissions(folder, Permissions::from_mode(0o755)).unwrap();
@@ -172,16 +190,11 @@ fn r54_as_another_user_in_a_fresh_root_with_the_key_elsewhere_nothing_warns() {
     devnet.furnish(&devnet.home(3), 3, "");
     let sign = format!("{} keys sign --identity {vault}", path(program()));
     let mut options = vec!["--sign-with", &sign, "--user", "54321:54321"];
-    let as_node = "setpriv --reuid 54321 --regid 54321 --clear-groups";
-    if runs(format!("{as_node} bwrap --unshare-pid --ro-bind / / --proc /proc true")) {
-        options.extend(["--root", "/"]);
-    } else {
-        eprintln!("skipped: --root, as bwrap does not run here");
-    }
+    options.extend(more_options);
     let supervisor = Supervisor::start(&devnet, program(), &options);
     devnet.wait_until_it_votes(3, 0);
     assert!(runs(format!(
-        "cd {}/clean && {as_node} sh -c '! [ -w . -o -w .. -o -w quorate -o -w config.toml ]'",
+        "cd {}/clean && {AS_NODE} sh -c '! [ -w . -o -w .. -o -w quorate -o -w config.toml ]'",
         supervisor.dir
     )));
     assert_says(&supervisor.ask("--now"), &["found      nothing"]);

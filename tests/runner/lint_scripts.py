@@ -1,0 +1,77 @@
+"""Runs Ruff and mypy on the repository's Python files, and ShellCheck on its shell scripts.
+
+Files in `unlinted.txt` are left out. Ruff and mypy are installed under `target/`, in the versions of `requirements.txt`.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+from steps import ROOT, TARGET
+from verdicts import SKIPPED_STATUS
+
+HERE = Path(__file__).resolve().parent
+VENV = TARGET / "tools" / "linters"
+
+
+def succeeds(*command: str | Path) -> bool:
+    """Prints and runs a command, and returns whether it succeeded."""
+    print("==", *command, flush=True)
+    return subprocess.run(command, check=False).returncode == 0
+
+
+def candidates() -> list[Path]:
+    """Returns the tracked and the new files of the checkout, without those in `unlinted.txt`."""
+    command = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]
+    names = set(subprocess.check_output(command, text=True).split("\0"))
+    names -= set((HERE / "unlinted.txt").read_text().splitlines())
+    return [Path(name) for name in sorted(names) if Path(name).is_file()]
+
+
+def is_script(path: Path, suffix: str, interpreter: bytes) -> bool:
+    """Checks whether a file has the suffix, or a shebang line that matches the interpreter's pattern."""
+    with path.open("rb") as file:
+        return path.suffix == suffix or re.match(rb"#!.*\b" + interpreter + rb"\b", file.readline(200)) is not None
+
+
+def check_python(files: list[Path]) -> bool:
+    """Runs Ruff and mypy, and returns whether both passed."""
+    results = [succeeds(VENV / "bin/ruff", "check", "--no-cache", "--target-version", "py39", *files)]
+    mypy = ["--strict", "--allow-untyped-calls", "--follow-imports=silent", "--scripts-are-modules"]
+    # Scripts import their neighbours by name, and two directories may use the same name.
+    for directory in sorted({file.parent for file in files}):
+        neighbours = [file for file in files if file.parent == directory]
+        results.append(succeeds(VENV / "bin/mypy", *mypy, "--cache-dir", VENV / "cache" / directory, *neighbours))
+    return all(results)
+
+
+def main() -> int:
+    """Runs the linters that are available, and returns the exit status."""
+    os.chdir(ROOT)
+    if not (ROOT / ".git").exists():
+        print("skipped: the scripts are found with git, and this is not a git checkout")
+        return SKIPPED_STATUS
+    files = candidates()
+    results = []
+    has_venv = (VENV / "bin/pip").exists() or succeeds(sys.executable, "-m", "venv", VENV)
+    if has_venv and succeeds(VENV / "bin/pip", "install", "--quiet", "--requirement", HERE / "requirements.txt"):
+        results.append(check_python([file for file in files if is_script(file, ".py", rb"python3?")]))
+    else:
+        print("Python is skipped: Ruff and mypy cannot be installed with pip")
+    if shutil.which("shellcheck"):
+        results.append(succeeds("shellcheck", *(file for file in files if is_script(file, ".sh", rb"(ba)?sh"))))
+    else:
+        print("Shell is skipped: ShellCheck is needed (Debian: apt-get install shellcheck)")
+    if not results:
+        print("skipped: none of Ruff, mypy and ShellCheck is available")
+        return SKIPPED_STATUS
+    return 0 if all(results) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())

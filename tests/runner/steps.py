@@ -1,0 +1,134 @@
+"""Defines the steps of `tests/run`: their commands, their tiers and the lanes that they run in."""
+
+from __future__ import annotations
+
+import os
+import shlex
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from scheduler import Job
+
+ROOT = Path(__file__).resolve().parents[2]
+TARGET = ROOT / os.environ.get("CARGO_TARGET_DIR", "target")
+
+
+def lanes(cores: int) -> dict[str, int]:
+    """Returns how many jobs of each lane run at once."""
+    return {
+        # Cargo locks its output directory, and uses all cores by itself.
+        "cargo": 1,
+        "release": 1,
+        # These scripts call apt and use fixed ports, so they take turns.
+        "tools": 1,
+        # Tests with real nodes wait for much of their time.
+        "clusters": max(2, cores // 2),
+        "tests": cores,
+    }
+
+
+@dataclass(frozen=True)
+class Step:
+    """A named part of a run."""
+
+    #: `quick`, `full`, or `named` for a step that only runs when it is named.
+    tier: str
+    summary: str
+    #: `{quorate}` and `{sim}` stand for binaries of the test build. A step without a command is made of Rust tests.
+    command: str = ""
+    lane: str = "tools"
+    #: Whether the step uses the test build, and is not started if that fails.
+    needs_build: bool = False
+    #: Work that only needs CPU time gets a higher value, so that it does not delay tests with time-outs.
+    nice: int = 0
+    deadline_seconds: int = 1800
+    environment: dict[str, str] = field(default_factory=dict)
+
+    def job(self, name: str, artifacts: dict[str, str]) -> Job:
+        """Returns the step's job, given the paths of the test build's binaries."""
+        command = [word.format_map(artifacts) for word in shlex.split(self.command)]
+        return Job(name, name, command, self.lane, self.deadline_seconds, self.nice, environment=self.environment)
+
+
+#: Within a lane, the steps run in this order.
+STEPS = {
+    "fmt": Step("quick", "formatting", "cargo fmt --all --check", "tests"),
+    "build": Step(
+        "quick",
+        "one debug build of all binaries, examples and tests",
+        "cargo build --locked --workspace --lib --bins --examples --tests --message-format=json-render-diagnostics",
+        "cargo",
+        deadline_seconds=3600,
+    ),
+    "clippy": Step(
+        "quick",
+        "lints, with all features",
+        "cargo clippy --locked --workspace --all-targets --all-features -- -D warnings",
+        "cargo",
+        nice=10,
+        deadline_seconds=3600,
+    ),
+    "vectors": Step("quick", "golden vectors, recomputed in Python", "python3 -B tests/vectors/check.py", "tests"),
+    "runner": Step("quick", "tests of this runner", "python3 -B -m unittest discover -s tests/runner", "tests"),
+    "sim": Step("quick", "200 simulated seeds", "{sim} --seeds 200 --from 1", "tests", needs_build=True, nice=10),
+    "test": Step("quick", "the tier's Rust tests, or those of both tiers when it is named", needs_build=True),
+    "tools": Step("full", "installs bubblewrap, ShellCheck and the WebAssembly target", "tests/runner/install-tools.sh"),
+    "scripts": Step("full", "Ruff, mypy and ShellCheck", "python3 -B tests/runner/lint_scripts.py"),
+    "doctest": Step(
+        "full", "examples in doc comments", "cargo test --locked --workspace --doc", "cargo", needs_build=True, nice=10
+    ),
+    "doc": Step(
+        "full",
+        "rustdoc without warnings",
+        "cargo doc --locked --workspace --no-deps --all-features",
+        "cargo",
+        nice=10,
+        environment={"RUSTDOCFLAGS": "-D warnings"},
+    ),
+    "release": Step(
+        "full",
+        "the release build, and a smoke test of its binary",
+        "cargo build --locked --release",
+        "release",
+        needs_build=True,
+        nice=19,
+        deadline_seconds=4500,
+    ),
+    "api": Step("full", "a devnet against its OpenAPI document", "tests/api/check.sh {quorate}", needs_build=True),
+    "proxy": Step("full", "a node behind nginx", "tests/proxy/check.sh {quorate}", needs_build=True),
+    "alerts": Step("full", "Prometheus alert rules", "tests/alerts/check.sh"),
+    "kubernetes": Step("full", "Kubernetes manifests", "tests/kubernetes/check.sh {quorate}", needs_build=True),
+    "files": Step(
+        "full",
+        "shared folders with WebDAV, FUSE and NFS",
+        "tests/files/check.sh {quorate}",
+        needs_build=True,
+        deadline_seconds=900,
+    ),
+    "browser": Step("full", "the explorer in Chromium", "tests/browser/check.sh", needs_build=True),
+    # This step has fewer scenarios and less load than the script's default, because the binary is not optimised.
+    "hosts": Step(
+        "full",
+        "hosts that fail under load",
+        "tests/hosts/check.sh {quorate} --rate 50 killed 'two are cut' upgraded decide",
+        needs_build=True,
+        deadline_seconds=900,
+    ),
+    "package": Step("full", "the Debian package", "tests/package/check.sh {quorate}", needs_build=True),
+    "otel": Step(
+        "named",
+        "lints of the node alone, with OpenTelemetry",
+        "cargo clippy --locked -p quorate --features otel -- -D warnings",
+        "cargo",
+    ),
+    "recovery": Step(
+        "named",
+        "intrusions into each validator in turn, with and without recovery",
+        """sh -c 'tests/hosts/recovery.py "$0" intruded && tests/hosts/recovery.py "$0" unguarded' {quorate}""",
+        needs_build=True,
+        deadline_seconds=1000,
+    ),
+    "platforms": Step(
+        "named", "compilation for macOS and ARM Linux", "tests/platforms/check.sh", deadline_seconds=3600
+    ),
+}

@@ -1,0 +1,38 @@
+//! Locates and builds other artifacts of the workspace, such as the node, in the profile of the running program.
+
+use std::io;
+use std::path::PathBuf;
+use std::process::Command;
+
+/// Returns the directory `target/<profile>` that the running test, example or binary was built in.
+///
+/// # Errors
+/// Fails if the path of the running program cannot be read.
+pub fn profile_directory() -> io::Result<PathBuf> {
+    let mut directory = std::env::current_exe()?;
+    directory.pop();
+    if directory.ends_with("deps") || directory.ends_with("examples") {
+        directory.pop();
+    }
+    Ok(directory)
+}
+
+/// Builds a package into [`profile_directory`], and returns that directory.
+///
+/// # Errors
+/// Fails if cargo cannot be started, or with the compiler's messages if the build fails.
+pub fn build(package: &str) -> io::Result<PathBuf> {
+    let directory = profile_directory()?;
+    let (target, profile) = directory.parent().zip(directory.file_name()).ok_or(io::ErrorKind::NotFound)?;
+    let mut cargo = Command::new(env!("CARGO"));
+    cargo.args(["build", "--quiet", "--package", package, "--target-dir"]).arg(target);
+    if profile != "debug" {
+        cargo.arg("--profile").arg(profile);
+    }
+    let output = cargo.current_dir(env!("CARGO_MANIFEST_DIR")).output()?;
+    if !output.status.success() {
+        let messages = String::from_utf8_lossy(&output.stderr);
+        return Err(io::Error::other(format!("cannot build {package}: {messages}")));
+    }
+    Ok(directory)
+}
