@@ -16,6 +16,7 @@
 //! | `options.rs` | [`LedgerOptions`], what an operator chooses |
 //! | `error.rs` | [`LedgerError`], [`StoreError`] |
 //! | `folder.rs` | whose the data folder is |
+//! | `consumers/` | the durable positions of the block stream's consumers |
 //! | `store/` | the store's interface; sled and memory behind it |
 //! | `runs/` | indexes whose entries are set once |
 //! | | |
@@ -45,6 +46,7 @@
 
 mod apply;
 mod base;
+mod consumers;
 mod error;
 mod executor;
 pub mod fixture;
@@ -69,6 +71,7 @@ mod write_behind;
 mod writer;
 
 pub use base::{BaseId, BaseStatus, Pace, Shelf, Task, Work};
+pub use consumers::{CONSUMER_NAME_BYTES_MAX, CONSUMERS_MAX, Consumer, StreamError};
 pub use error::{LedgerError, StoreError};
 pub use executor::{BlockExecutor, NativeExecutor, ParentState, WithExecutor};
 pub use options::{IndexLevel, LAG_BYTES_MAX, LAG_HEIGHTS_MAX, LedgerOptions, Probe, RETAIN_STATES_MAX};
@@ -77,13 +80,14 @@ pub use quorate_journal::Lack;
 pub use quorate_types::genesis::{GenesisState, NATIVE_SYMBOL};
 pub use quorate_types::receipt::accounts_of;
 pub use reader::{
-    AccountRecord, CommittedBlock, HISTORY_PAGE_MAX, Reader, Recorded, StateAt, StateProof, TransactionRecord,
+    AccountRecord, BlockWithChanges, CommittedBlock, Consumers, HISTORY_PAGE_MAX, Reader, Recorded, StateAt,
+    StateProof, TransactionRecord,
 };
 pub use scrub::ScrubStatus;
 pub use shared::VersionReader;
 pub use store::{Applied, Index, Manifest, MemoryStore, Run, SledStore, Store, Table, TreeFile};
 pub use tip::Tip;
-pub use upkeep::{Upkeep, UpkeepOptions};
+pub use upkeep::{CONSUMER_LAG_BLOCKS_MAX, CONSUMER_LAG_BYTES_MAX, Upkeep, UpkeepOptions};
 /// What [`ExecutedBlock`] was called.
 pub use writer::ExecutedBlock as Executed;
 pub use writer::{BODIES_MAX, ExecutedBlock, Ledger, OVERLAYS_MAX, OpenReport, Opened};

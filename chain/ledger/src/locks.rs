@@ -12,6 +12,8 @@ use std::time::Duration;
 /// The locks, in the order in which a thread may take them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Rank {
+    /// The right to change the set of consumers: held while their positions are written, and while pruning decides.
+    ConsumerFiles,
     /// The scrub's walk: held while a leaf or a block is read.
     Walk,
     /// The right to write into the store: held while a slice is written.
@@ -38,6 +40,8 @@ pub(super) enum Rank {
     Bases,
     /// The version of the folder: held while it is written.
     Format,
+    /// The positions of consumers in memory.
+    ConsumerPositions,
     /// Which calls into sled are under way.
     Calls,
 }

@@ -2,14 +2,17 @@
 
 mod archives;
 mod commit;
+mod consumers;
 mod damage;
 mod epochs;
 mod executor;
 mod history;
 mod opening;
 mod overlays;
+mod retention;
 mod sent;
 mod storage;
+mod stream;
 mod verifying;
 
 use super::journal::{Disk, Journal, MemDisk, Options, Owner, PowerLoss};

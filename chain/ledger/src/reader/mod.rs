@@ -3,6 +3,8 @@
 //! | file | what |
 //! | --- | --- |
 //! | `blocks.rs` | committed blocks, and the last ones in memory |
+//! | `stream.rs` | [`BlockWithChanges`]: durable blocks with their state changes, for indexers |
+//! | `consumers.rs` | [`Consumers`]: registering as a consumer of those blocks, and acknowledging them |
 //! | `audit.rs` | all of it against genesis and the certificates |
 //! | `kept.rs` | what is still known of blocks that are pruned |
 //! | `state_at.rs` | [`StateAt`]: the state at one height |
@@ -11,14 +13,18 @@
 
 mod audit;
 pub(super) mod blocks;
+mod consumers;
 mod kept;
 mod recorded;
 mod sent;
 mod state_at;
+mod stream;
 
 pub use blocks::{CommittedBlock, TransactionRecord};
+pub use consumers::Consumers;
 pub use recorded::Recorded;
 pub use state_at::{AccountRecord, StateAt, StateProof};
+pub use stream::BlockWithChanges;
 
 use crate::apply::{history_key, history_place};
 use crate::error::LedgerError;

@@ -29,6 +29,7 @@ pub use version_reader::VersionReader;
 
 use crate::apply::{Commit, IndexKey, RunKey, RunValue, state_value, state_value_hash};
 use crate::base::Shelf;
+use crate::consumers::Registry;
 use crate::error::{LedgerError, StoreError};
 use crate::locks::{Guard, Mutex, Rank, RwLock};
 use crate::options::LedgerOptions;
@@ -49,6 +50,7 @@ use std::sync::{Arc, Condvar, MutexGuard, OnceLock};
 pub(super) struct Shared {
     pub(super) chain: ChainId,
     pub(super) shelf: Shelf,
+    pub(super) consumers: Arc<Registry>,
     pub(super) store: Box<dyn Store>,
     pub(super) journal: journal::Reader,
     pub(super) options: LedgerOptions,
@@ -94,7 +96,7 @@ pub(super) struct Publication<'a> {
 
 impl Shared {
     pub(super) fn new(
-        shelf: Shelf,
+        (shelf, consumers): (Shelf, Registry),
         store: Box<dyn Store>,
         manifest: Arc<Manifest>,
         journal: journal::Reader,
@@ -115,6 +117,7 @@ impl Shared {
         Self {
             chain: shelf.chain(),
             shelf,
+            consumers: Arc::new(consumers),
             store,
             journal,
             options,
@@ -134,6 +137,12 @@ impl Shared {
 
     pub(super) fn tip(&self) -> Arc<Tip> {
         Arc::clone(&self.tip.read())
+    }
+
+    /// Returns the height of the last commit that is synced to the journal.
+    pub(super) fn durable_height(&self) -> Height {
+        let inner = self.inner();
+        Height(inner.history.last().0 - inner.unsynced)
     }
 
     /// Why the ledger must not be used any more, if so.

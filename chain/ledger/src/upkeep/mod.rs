@@ -6,11 +6,15 @@
 //! | `cut.rs` | sorted entries into ranges |
 //! | `make.rs` | a base from the one before and the journal |
 //! | `prune.rs` | R56: which blocks go |
+//! | `retention.rs` | the blocks that are retained for registered consumers |
 
 mod cut;
 mod make;
 mod prune;
+mod retention;
 mod sort;
+
+pub use retention::{CONSUMER_LAG_BLOCKS_MAX, CONSUMER_LAG_BYTES_MAX};
 
 use crate::base::{Base, Pace, RANGE_BYTES_MAX, file_bytes, rest};
 use crate::error::LedgerError;
@@ -24,6 +28,7 @@ use prune::Pruning;
 use quorate_types::Height;
 use quorate_types::genesis::GenesisState;
 use quorate_types::state::Changes;
+use retention::Saving;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -46,6 +51,14 @@ pub struct UpkeepOptions {
     pub range_bytes: usize,
     /// Memory in which changes are sorted, bytes.
     pub sort_bytes: usize,
+    /// Maximum number of unacknowledged blocks that are retained for a registered consumer. Pruning ignores a consumer
+    /// that is further behind the tip. The default is [`CONSUMER_LAG_BLOCKS_MAX`].
+    pub consumer_lag_blocks_max: u64,
+    /// Maximum size of the journal after a consumer's first unacknowledged block, in bytes. Pruning ignores a consumer
+    /// that is further behind. The default is [`CONSUMER_LAG_BYTES_MAX`].
+    pub consumer_lag_bytes_max: u64,
+    /// Minimum time between two periodic writes of the consumers' positions. The default is one second.
+    pub consumer_save_interval: Duration,
 }
 
 impl Default for UpkeepOptions {
@@ -57,6 +70,9 @@ impl Default for UpkeepOptions {
             distance_bytes: 64 * 1024 * 1024,
             range_bytes: RANGE_BYTES_MAX,
             sort_bytes: 16 * 1024 * 1024,
+            consumer_lag_blocks_max: CONSUMER_LAG_BLOCKS_MAX,
+            consumer_lag_bytes_max: CONSUMER_LAG_BYTES_MAX,
+            consumer_save_interval: Duration::from_secs(1),
         }
     }
 }
@@ -87,6 +103,7 @@ pub struct Upkeep {
     genesis: Option<(Arc<GenesisState>, u64)>,
     counted: Stretch,
     pruning: Pruning,
+    saving: Saving,
     /// The base that the scrub is at, and its next range.
     scrubbed: (Height, u32),
 }
@@ -109,20 +126,20 @@ impl Upkeep {
             genesis: Some((genesis, bytes)),
             counted: Stretch::default(),
             pruning: Pruning::new(ledger),
+            saving: Saving::new(),
             scrubbed: (Height::ZERO, 0),
         }
     }
 
-    /// Prunes what may go, and makes the next base if it is due; whether it has made one.
+    /// Saves the consumers' positions, prunes old blocks, and makes the next snapshot if it is due. Returns whether it
+    /// made one.
     ///
     /// # Errors
     /// None of them harms the ledger, and the next call tries again. A full disk is one.
     pub fn step(&mut self, pace: Pace<'_>) -> Result<bool, LedgerError> {
         self.shared.check()?;
-        let durable = {
-            let inner = self.shared.inner();
-            Height(inner.history.last().0 - inner.unsynced)
-        };
+        self.save_positions_if_due();
+        let durable = self.shared.durable_height();
         self.shared.shelf.trim(durable)?;
         let mut good = self.shared.shelf.good();
         good.retain(|base| base.id.height <= durable);

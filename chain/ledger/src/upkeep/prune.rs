@@ -1,5 +1,5 @@
 //! R56: blocks go only below the older of two good bases, below every kept or uncommitted body and below what the last checkpoint
-//! needs; pruning waits for nobody.
+//! needs. Pruning waits for no peer, but it waits for local consumers of the block stream (`retention.rs`).
 //!
 //! First the shelf says durably where the blocks begin. All else follows from that, and is done again after a crash.
 
@@ -45,7 +45,7 @@ impl Upkeep {
             rest(pace)?;
         }
         if let Some(older) = older {
-            shelf.keep_from(self.first_to_keep(older.id.height, applied.height)?)?;
+            self.raise_first_block(older.id.height, applied.height)?;
         }
         let (first, pruning) = (shelf.first(), &mut self.pruning);
         pruning.highest.retain(|_, highest| *highest >= first);
@@ -66,15 +66,14 @@ impl Upkeep {
         Ok(())
     }
 
-    /// It rises only where that frees a segment, and to the older base.
-    fn first_to_keep(&self, older: Height, checkpoint: Height) -> Result<Height, LedgerError> {
+    /// Returns the first block to keep, which is raised no further than `limit`. It rises only to a height that frees a
+    /// journal segment, or to the older snapshot.
+    pub(super) fn first_to_keep(&self, older: Height, limit: Height) -> Result<Height, LedgerError> {
         let (tip, mut first) = (self.reader.tip(), self.reader.first_block());
         let counted = Height(tip.height.next().0.saturating_sub(self.options.retain_blocks.unwrap_or(0)));
         let steps: BTreeSet<_> =
             self.pruning.highest.values().map(|last| last.next()).chain([older]).collect();
-        for step in
-            steps.range(first.next()..).take_while(|step| **step <= older.min(checkpoint).min(counted))
-        {
+        for step in steps.range(first.next()..).take_while(|step| **step <= older.min(limit).min(counted)) {
             if let Some(time) = self.options.retain_time
                 && let Some(last) = self.reader.header(step.previous())?
                 && u128::from(tip.timestamp_ms.0.saturating_sub(last.timestamp_ms.0)) <= time.as_millis()

@@ -18,6 +18,7 @@ pub(super) use open::open_watched;
 pub use open::{OpenReport, Opened};
 pub use overlay::{ExecutedBlock, OVERLAYS_MAX};
 
+use crate::consumers::CloseOnDrop;
 use crate::error::LedgerError;
 use crate::folder;
 use crate::reader::Reader;
@@ -47,6 +48,8 @@ const _: () = assert!(BODIES_MAX >= 4 * WINDOW_MAX as usize, "several windows, a
 pub struct Ledger {
     /// First, so that they have ended when the journal's lock is let go.
     _threads: Threads,
+    /// Declared before the journal, so that the positions are saved while its lock is still held.
+    _consumers: CloseOnDrop,
     pub(super) chain: ChainId,
     /// What the tip lays down for its children.
     pub(super) context: Context,

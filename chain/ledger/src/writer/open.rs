@@ -4,6 +4,7 @@ use super::Ledger;
 use super::overlay::Context;
 use super::threads::Threads;
 use crate::base::Shelf;
+use crate::consumers::{self, CloseOnDrop, Registry};
 use crate::error::{LedgerError, StoreError};
 use crate::executor::{BlockExecutor, NativeExecutor, WithExecutor};
 use crate::folder::{self, journal_folder};
@@ -153,12 +154,15 @@ pub(crate) fn open_watched(
     let folder = data.join("state");
     let disk: Arc<dyn Disk> = Arc::new(FsDisk);
     // The journal's lock comes first: it guards the store too.
-    let (journal, recovered) = Journal::open(disk, &journal_folder(data), owner(genesis), options.segments)?;
+    let (journal, recovered) =
+        Journal::open(Arc::clone(&disk), &journal_folder(data), owner(genesis), options.segments)?;
     if !claimed {
         folder::claim(data, genesis.chain)?;
     }
     let shelf = Shelf::open(data, genesis)?;
     shelf.settle()?;
+    // The positions lie outside the journal's directory, so that they survive when the ledger is replaced.
+    let consumers = Registry::open(disk, data.join(consumers::DIRECTORY), genesis.chain)?;
     // After a state transfer: nothing is wrong with it, and nobody will want to look at it.
     if SledStore::noted_in(&folder).is_some_and(|applied| applied.height.next() < shelf.first()) {
         std::fs::remove_dir_all(&folder).map_err(|source| io(&folder, source))?;
@@ -182,7 +186,7 @@ pub(crate) fn open_watched(
         });
         Ok(Box::new(new_store(&folder, cache_bytes)?))
     };
-    let mut opened = start(journal, Box::new(store), remake, (genesis, shelf), setup, watch)?;
+    let mut opened = start(journal, Box::new(store), remake, (genesis, shelf, consumers), setup, watch)?;
     opened.report.torn_tail = recovered.torn_tail;
     opened.report.rebuilt = rebuilt.or(opened.report.rebuilt);
     Ok(opened)
@@ -211,13 +215,14 @@ fn open_with(
 ) -> Result<Opened, LedgerError> {
     let (journal, recovered) =
         Journal::open(Arc::clone(&disk), folder, owner(genesis), setup.options.segments)?;
+    let consumers = Registry::open(Arc::clone(&disk), folder.join(consumers::DIRECTORY), genesis.chain)?;
     let shelf = Shelf::open_with(disk, folder, genesis)?;
     shelf.settle()?;
     let remake = |store: Box<dyn Store>| {
         store.clear()?;
         Ok(store)
     };
-    let from = (genesis, shelf);
+    let from = (genesis, shelf, consumers);
     let mut opened = start(journal, store, remake, from, setup, &mut |_| ControlFlow::Continue(()))?;
     opened.report.torn_tail = recovered.torn_tail;
     Ok(opened)
@@ -227,7 +232,7 @@ fn start(
     journal: Journal,
     store: Box<dyn Store>,
     remake: impl FnOnce(Box<dyn Store>) -> Result<Box<dyn Store>, LedgerError>,
-    (genesis, shelf): (&GenesisState, Shelf),
+    (genesis, shelf, consumers): (&GenesisState, Shelf, Registry),
     WithExecutor { options, executor }: &WithExecutor<LedgerOptions>,
     watch: Watch<'_>,
 ) -> Result<Opened, LedgerError> {
@@ -249,7 +254,8 @@ fn start(
     }
     let Replayed { tip, tree, runs, bodies, .. } = replayed;
     let (manifest, from) = (Arc::clone(runs.manifest()), journal.reader());
-    let shared = Shared::new(shelf, store, manifest, from, tip.clone(), tree.clone(), options.clone());
+    let shared =
+        Shared::new((shelf, consumers), store, manifest, from, tip.clone(), tree.clone(), options.clone());
     let shared = Arc::new(shared);
     let write_behind = Arc::new(WriteBehind::new(Arc::clone(&shared), runs));
     let scrub = Arc::new(Scrub::new(Arc::clone(&shared)));
@@ -273,6 +279,7 @@ fn start(
         skips_bucket: false,
         bodies,
         _threads: Threads::start(options, &write_behind, &scrub)?,
+        _consumers: CloseOnDrop(Arc::clone(&shared.consumers)),
         shared,
         write_behind,
         scrub,
