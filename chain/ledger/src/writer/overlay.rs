@@ -12,7 +12,7 @@ use quorate_types::ids::{
 };
 use quorate_types::parameters::{Parameters, WINDOW_MAX};
 use quorate_types::receipt::{Receipt, receipts_root};
-use quorate_types::state::{Changes, StateError, StateKey, StateValue, Version};
+use quorate_types::state::{Changes, StateKey, StateValue, Version};
 use quorate_types::validator::ValidatorSet;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -207,7 +207,7 @@ impl Ledger {
     }
 
     #[cfg(not(feature = "mistakes"))]
-    fn child(&self, parent: &Version, changes: Changes) -> Result<Version, StateError> {
+    fn child(&self, parent: &Version, changes: Changes) -> Result<Version, quorate_types::state::StateError> {
         parent.child(&crate::shared::leaves::Leaves { shared: &self.shared, height: None }, changes)
     }
 
