@@ -15,8 +15,10 @@
 //! | `errors/` | every error with its code, reason and HTTP status; the table of them |
 //! | `calls.rs` | the table of calls: JSON-RPC, REST and `describe.rs` follow from it |
 //! | `api/` | one function a call |
-//! | `json_rpc.rs` `ws.rs` `rest.rs` `events.rs` `explorer/` | the doors |
-//! | `before.rs` | the chain that this one succeeds, for the explorer |
+//! | `json_rpc.rs` `ws.rs` `rest.rs` `events.rs` | JSON-RPC, WebSocket, REST and server-sent events |
+//! | `explorer_backend.rs` | supplies data to the explorer, whose pages are in the crate `quorate-explorer` |
+//! | `saved_proof.rs` | builds the proof files that the explorer offers for download |
+//! | `previous_chain.rs` | opens the history of the chain that this one replaced in a disaster recovery |
 //! | `metrics.rs` `probes.rs` | `/metrics`, `/livez`, `/readyz` |
 //! | `admin.rs` | the operator's listener |
 //! | `server.rs` `guard.rs` `tokens.rs` `permission.rs` `tls.rs` | sockets, limits, who may do what |
@@ -29,7 +31,6 @@
 
 mod admin;
 mod api;
-mod before;
 mod body;
 mod calls;
 mod config;
@@ -37,13 +38,15 @@ mod connections;
 mod describe;
 mod errors;
 mod events;
-mod explorer;
+mod explorer_backend;
 mod guard;
 mod json_rpc;
 mod metrics;
 mod permission;
+mod previous_chain;
 mod probes;
 mod rest;
+mod saved_proof;
 mod server;
 mod tls;
 mod tokens;
@@ -54,13 +57,13 @@ pub use api::bulk::{
     BlockOutcomes, MANY_MAX, OUTCOME_BLOCKS_MAX, OUTCOME_TRANSACTIONS_MAX, OUTCOME_WAIT_MAX,
 };
 pub use api::{QUERY_BYTES_MAX, SEARCH_TIME_MAX};
-pub use before::Before;
 pub use config::{DemoAccount, ServerConfig};
 pub use describe::call_table;
 #[deprecated = "it is called `Fate`"]
 #[doc(hidden)]
 pub use errors::Fate as Known;
 pub use errors::{ApiError, ErrorKind, Fate, error_table};
+pub use previous_chain::Before;
 pub use quorate_rpc_types::node::{InFlightView, PeerSaid};
 pub use quorate_rpc_types::submit::EvidenceView;
 pub use quorate_types::rejection::Rejection;

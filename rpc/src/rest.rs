@@ -9,8 +9,7 @@ use crate::events;
 use crate::permission::{Allowed, Scope};
 use axum::body::Bytes;
 use axum::extract::rejection::{BytesRejection, QueryRejection, RawPathParamsRejection};
-use axum::extract::{FromRequestParts, Path, Query, RawPathParams, RawQuery, State};
-use axum::http::request::Parts;
+use axum::extract::{Query, RawPathParams, RawQuery, State};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
@@ -19,7 +18,6 @@ use quorate_types::Height;
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use serde_json::{Map, Value};
-use std::str::FromStr;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -162,22 +160,6 @@ fn lasting(answer: &RawValue, keep: HeaderValue, known: Option<&HeaderValue>) ->
         return (StatusCode::NOT_MODIFIED, headers).into_response();
     }
     (headers, json(answer.get().to_owned())).into_response()
-}
-
-/// A piece of the path. Bytes that are no text are refused in the form that all errors have.
-pub(crate) struct Segment(pub(crate) String);
-
-impl<S: Send + Sync> FromRequestParts<S> for Segment {
-    type Rejection = ApiError;
-
-    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, ApiError> {
-        let path = Path::<String>::from_request_parts(parts, state).await;
-        path.map(|Path(text)| Self(text)).map_err(|error| ApiError::BadParameters(error.body_text()))
-    }
-}
-
-pub(crate) fn parse_id<T: FromStr<Err: std::fmt::Display>>(name: &str, text: &str) -> Result<T, ApiError> {
-    text.parse().map_err(|error| ApiError::BadParameters(format!("{name}: {error}")))
 }
 
 /// The body is a borsh list of transactions' bytes.

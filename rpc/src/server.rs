@@ -2,19 +2,18 @@
 
 use crate::api::Api;
 use crate::api::recent;
-use crate::before::Before;
 use crate::calls::Calls;
 use crate::config::ServerConfig;
 use crate::connections::{Connection, Connections};
 use crate::describe::Documents;
 use crate::errors::ApiError;
-use crate::explorer::{self, Explorer};
 use crate::guard::{self, Client, Guard};
 use crate::json_rpc::JsonRpc;
+use crate::previous_chain::Before;
 use crate::tls::{self, Tls, TlsError};
 use crate::view::{NodeView, Recoveries};
 use crate::ws::{self, Door};
-use crate::{admin, json_rpc, metrics, probes, rest};
+use crate::{admin, explorer_backend, json_rpc, metrics, probes, rest};
 use axum::Router;
 use axum::extract::DefaultBodyLimit;
 use axum::http::Uri;
@@ -283,7 +282,7 @@ fn routes(
         .route("/websocket", get(ws::upgrade).with_state(Door::new(config, json_rpc)))
         .nest("/v1", rest::routes(&calls, documents, config.body_bytes_max))
         .route("/explorer/", get(|| async { Redirect::to("/explorer") }))
-        .nest("/explorer", explorer::routes(&calls, Explorer::start(config, api, before)))
+        .nest("/explorer", explorer_backend::routes(config, api, &calls, before))
         .merge(metrics::routes())
         .merge(probes::routes())
         .fallback(|uri: Uri| async move { ApiError::UnknownMethod(uri.path().to_owned()) }))

@@ -1,10 +1,10 @@
 #!/bin/sh
-# Builds rpc/src/explorer/verifier.wasm, or the file that is named instead. The same source and the same rustc give the
+# Builds rpc/explorer/assets/verifier.wasm, or the file that is named instead. The same source and the same rustc give the
 # same bytes on every machine: nothing in them says where checkout, registry and compiler are.
 set -eu
 
 root=$(cd "$(dirname "$0")/../.." && pwd -P)
-out=${1:-$root/rpc/src/explorer/verifier.wasm}
+out=${1:-$root/rpc/explorer/assets/verifier.wasm}
 target=${CARGO_TARGET_DIR:-$root/target}
 cargo_home=${CARGO_HOME:-$HOME/.cargo}
 sysroot=$(rustc --print sysroot)

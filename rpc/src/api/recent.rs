@@ -29,7 +29,7 @@ pub(crate) struct Signers {
     pub(crate) epoch: Epoch,
     pub(crate) proposer: ValidatorIndex,
     /// A bit for each seat; a set has at most 128.
-    seats: u128,
+    pub(crate) seats: u128,
 }
 
 impl Signers {

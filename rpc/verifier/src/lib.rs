@@ -1,5 +1,5 @@
 //! Verifies a saved proof by a genesis document, for people who have neither a node nor the command line: browsers run
-//! this as WebAssembly. `build.sh` makes `rpc/src/explorer/verifier.wasm` of it, and `verifier.js` beside that calls it.
+//! this as WebAssembly. `build.sh` makes `rpc/explorer/assets/verifier.wasm` of it, and `verifier.js` beside that calls it.
 //!
 //! | file | what |
 //! | --- | --- |

@@ -1,0 +1,39 @@
+//! Display names of accounts, read from the genesis document. The chain's state stores no account names.
+
+use quorate_types::AccountId;
+use serde::Deserialize;
+
+/// Names by account.
+#[derive(Debug, Default, Deserialize)]
+pub(crate) struct Names {
+    #[serde(default)]
+    accounts: Vec<Named>,
+}
+
+#[derive(Debug, Deserialize)]
+struct Named {
+    #[serde(default)]
+    name: Option<String>,
+    address: AccountId,
+}
+
+impl Names {
+    /// Of a genesis document.
+    pub(crate) fn of(genesis: &str) -> Self {
+        serde_json::from_str(genesis).unwrap_or_default()
+    }
+
+    pub(crate) fn of_account(&self, account: AccountId) -> Option<&str> {
+        self.accounts.iter().find(|one| one.address == account)?.name.as_deref()
+    }
+
+    /// The account with a name, whatever its case.
+    pub(crate) fn account(&self, name: &str) -> Option<AccountId> {
+        let same = |one: &&Named| one.name.as_ref().is_some_and(|known| known.eq_ignore_ascii_case(name));
+        self.accounts.iter().find(same).map(|one| one.address)
+    }
+
+    pub(crate) fn accounts(&self) -> impl Iterator<Item = AccountId> {
+        self.accounts.iter().map(|one| one.address)
+    }
+}

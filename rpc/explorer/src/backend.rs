@@ -1,0 +1,199 @@
+//! The interface through which the explorer gets its data from the API server.
+
+use crate::error::ExplorerError;
+use axum::http::Extensions;
+use axum::response::Response;
+use futures::future::BoxFuture;
+use quorate_ledger::tools::{History, HistoryError};
+use quorate_ledger::{CommittedBlock, Reader, Tip, TransactionRecord};
+use quorate_rpc_types::epochs::{Epochs, EpochsView};
+use quorate_rpc_types::node::{ConsensusView, Health, NetInfoView, Status, UnconfirmedTxs, UnconfirmedView};
+use quorate_rpc_types::recovery::RecoveryView;
+use quorate_rpc_types::search::{FoundTransactions, TxSearch};
+use quorate_rpc_types::state::{Account, Asset, ConsensusParams, Data, Organisation, Rules};
+use quorate_rpc_types::submit::EvidenceView;
+use quorate_rpc_types::sync::SyncView;
+use quorate_rpc_types::{At, Call, SavedProof};
+use quorate_types::{Epoch, TimestampMs, Transaction, TransactionId, ValidatorIndex, ValidatorSet};
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::{OwnedSemaphorePermit, watch};
+
+/// The future that an asynchronous [`Backend`] method returns.
+pub type Pending<'a, T> = BoxFuture<'a, Result<T, ExplorerError>>;
+
+/// A blocking read of the ledger.
+pub type LedgerJob = Box<dyn FnOnce(&Reader) + Send>;
+
+/// A blocking read of the previous chain's history. Its argument is the opened file, or the reason why opening failed.
+pub type HistoryJob = Box<dyn FnOnce(Result<Arc<History>, Arc<HistoryError>>) + Send>;
+
+/// Validator sets by epoch. A validator index identifies a validator only together with its epoch.
+pub type ValidatorSets = BTreeMap<Epoch, ValidatorSet>;
+
+/// The source of all data that the explorer shows.
+///
+/// The implementation owns the limits on concurrent reads and streams, so the explorer shares them with the API. Methods
+/// that return no future must not block.
+///
+/// # Errors
+/// A method returns [`ExplorerError::NotFound`] if the requested item does not exist, and [`ExplorerError::BadParameters`]
+/// if the visitor's input is invalid. Pages treat these two specially. Any other error is shown to the visitor as it is.
+pub trait Backend: Send + Sync + 'static {
+    /// Returns the ledger, for reads that take microseconds.
+    fn reader(&self) -> &Reader;
+
+    /// Runs `job` on a blocking thread, and completes after the job has returned.
+    fn read_ledger(&self, job: LedgerJob) -> Pending<'_, ()>;
+
+    /// Opens the previous chain's history and runs `job` on a blocking thread. Completes after the job has returned.
+    fn read_history(&self, job: HistoryJob) -> Pending<'_, ()>;
+
+    /// Returns a committed block.
+    fn block(&self, at: At) -> Pending<'_, Arc<CommittedBlock>>;
+
+    /// Returns a committed transaction, and the timestamp of its block if the node still stores that block.
+    fn transaction(&self, id: TransactionId) -> Pending<'_, (TransactionRecord, Option<TimestampMs>)>;
+
+    /// Searches committed transactions, newest first. After `time` it returns the results so far and a cursor to resume.
+    fn search(&self, call: TxSearch, time: Duration) -> Pending<'_, FoundTransactions>;
+
+    /// Reads an account from the state.
+    fn account(&self, call: Account) -> Pending<'_, <Account as Call>::Answer>;
+
+    /// Reads an organisation from the state.
+    fn organisation(&self, call: Organisation) -> Pending<'_, <Organisation as Call>::Answer>;
+
+    /// Reads an asset from the state.
+    fn asset(&self, call: Asset) -> Pending<'_, <Asset as Call>::Answer>;
+
+    /// Reads a data entry from the state.
+    fn data(&self, call: Data) -> Pending<'_, <Data as Call>::Answer>;
+
+    /// Reads the chain's current parameters.
+    fn parameters(&self) -> Pending<'_, <ConsensusParams as Call>::Answer>;
+
+    /// Reads the chain's current protocol version.
+    fn rules(&self) -> Pending<'_, <Rules as Call>::Answer>;
+
+    /// Returns one page of the history of validator set changes.
+    fn epochs(&self, call: Epochs) -> Pending<'_, EpochsView>;
+
+    /// Returns the validator sets of the given epochs. Epochs that have not begun are left out.
+    fn validator_sets(&self, epochs: BTreeSet<Epoch>) -> Pending<'_, ValidatorSets>;
+
+    /// Runs the API call `method` with the parameters in the URL query string `query`, and returns its answer with proof.
+    fn proof<'a>(&'a self, method: &'a str, query: &'a str) -> Pending<'a, SavedProof>;
+
+    /// Returns the node's status, with height and hashes taken from `tip`.
+    fn status(&self, tip: &Tip) -> Status;
+
+    /// Returns whether the chain is committing blocks, and the reason if it is not.
+    fn health(&self) -> Health;
+
+    /// Returns the current validator set and which of its members are reachable.
+    fn validator_status(&self) -> ValidatorStatus;
+
+    /// Returns the connected peers.
+    fn net_info(&self) -> NetInfoView;
+
+    /// Returns the blocks and state snapshots that the node stores, and its sync progress.
+    fn sync(&self) -> SyncView;
+
+    /// Returns the state of proactive recovery for every validator.
+    fn recovery(&self) -> Result<RecoveryView, ExplorerError>;
+
+    /// Returns the current view, the votes for uncommitted heights, and recent view changes.
+    fn consensus_state(&self) -> Pending<'_, ConsensusView>;
+
+    /// Returns one page of the mempool, oldest transaction first.
+    fn mempool(&self, call: UnconfirmedTxs) -> Pending<'_, UnconfirmedView>;
+
+    /// Returns the stored evidence of double signing.
+    fn evidence(&self) -> Pending<'_, Vec<EvidenceView>>;
+
+    /// Returns the signers of up to 1,000 recent blocks, newest first.
+    fn recent_signers(&self) -> Vec<BlockSigners>;
+
+    /// Returns the statistics of each completed second of the last minute, oldest first.
+    fn recent_seconds(&self) -> Vec<SecondStats>;
+
+    /// Checks that the request with these extensions is authorised to submit transactions.
+    fn check_may_submit(&self, request: &Extensions) -> Result<(), ExplorerError>;
+
+    /// Submits a transaction and waits for its commit. Fails with [`ExplorerError::NonceConflict`] if the nonce was taken.
+    fn submit(&self, transaction: Transaction) -> Pending<'_, ()>;
+
+    /// Reserves one of the server's event streams until the permit is dropped. Fails if all are in use.
+    fn reserve_stream(&self) -> Result<OwnedSemaphorePermit, ExplorerError>;
+
+    /// Returns a channel that becomes true, or closes, when the server stops. Live updates end then.
+    fn stopping(&self) -> watch::Receiver<bool>;
+
+    /// Builds the response to a request whose path is not valid UTF-8.
+    fn reject_path(&self, message: String) -> Response;
+}
+
+/// The validator set of the epoch that consensus is in, and the node's view of its members.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct ValidatorStatus {
+    pub(crate) tip: Arc<Tip>,
+    pub(crate) reachable: Vec<bool>,
+    pub(crate) primary: ValidatorIndex,
+    pub(crate) me: Option<ValidatorIndex>,
+}
+
+impl ValidatorStatus {
+    /// Creates a status whose indexes refer to the validator set of `tip`. `reachable` has one entry per validator. `me` is
+    /// this node's index, or `None` for an observer.
+    #[must_use]
+    pub const fn new(
+        tip: Arc<Tip>,
+        reachable: Vec<bool>,
+        primary: ValidatorIndex,
+        me: Option<ValidatorIndex>,
+    ) -> Self {
+        Self { tip, reachable, primary, me }
+    }
+}
+
+/// The proposer of a block and the validators that signed its commit certificate.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct BlockSigners {
+    pub(crate) epoch: Epoch,
+    pub(crate) proposer: ValidatorIndex,
+    signers: u128,
+}
+
+impl BlockSigners {
+    /// Describes a block of `epoch`. Bit `i` of `signers` is set if validator `i` signed the certificate.
+    #[must_use]
+    pub const fn new(epoch: Epoch, proposer: ValidatorIndex, signers: u128) -> Self {
+        Self { epoch, proposer, signers }
+    }
+
+    /// Returns whether the validator signed the certificate.
+    pub(crate) fn has(self, index: ValidatorIndex) -> bool {
+        self.signers.checked_shr(index.0.into()).unwrap_or(0) & 1 == 1
+    }
+}
+
+/// The throughput and commit latency during one second.
+#[derive(Clone, Copy, Debug, Default)]
+#[non_exhaustive]
+pub struct SecondStats {
+    pub(crate) transactions: u64,
+    pub(crate) latency_ms: Option<u64>,
+}
+
+impl SecondStats {
+    /// Describes a second by its number of committed transactions and the mean time from a block's timestamp to its commit.
+    /// `latency_ms` is `None` if no block was committed.
+    #[must_use]
+    pub const fn new(transactions: u64, latency_ms: Option<u64>) -> Self {
+        Self { transactions, latency_ms }
+    }
+}

@@ -1,0 +1,40 @@
+//! Bar charts as inline SVG. They need no scripts or inline styles, which the content security policy forbids.
+
+use maud::{Markup, html};
+use std::fmt::Write;
+
+/// Height of a chart, in its own units.
+const HEIGHT: u64 = 20;
+
+/// Bars from nothing to `most`, side by side. `label` says in words what they show.
+pub(crate) fn bars(label: &str, values: &[u64], most: u64) -> Markup {
+    let mut path = String::new();
+    let mut from = 0;
+    // Neighbours of the same height are one bar.
+    let heights: Vec<_> =
+        values.iter().map(|value| (value * HEIGHT).div_ceil(most.max(1)).min(HEIGHT)).collect();
+    for same in heights.chunk_by(|a, b| a == b) {
+        if let Some(height @ 1..) = same.first() {
+            let _ = write!(path, "M{from} {HEIGHT}v-{height}h{}v{height}z", same.len());
+        }
+        from += same.len();
+    }
+    html! {
+        svg.chart viewBox={ "0 0 " (values.len()) " " (HEIGHT) } preserveAspectRatio="none" role="img" aria-label=(label) {
+            path d=(path) {}
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn equal_neighbours_are_one_bar_and_the_smallest_is_seen() {
+        let svg = bars("<b>", &[0, 3, 3, 1, 1000], 1000).into_string();
+        assert!(svg.contains(r#"d="M1 20v-1h3v1zM4 20v-20h1v20z""#), "{svg}");
+        assert!(svg.contains("&lt;b&gt;") && svg.contains("0 0 5 20"));
+        assert!(bars("", &[0, 0], 0).into_string().contains(r#"d="""#));
+    }
+}

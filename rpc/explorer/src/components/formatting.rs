@@ -1,0 +1,167 @@
+//! Formats hashes, amounts, timestamps and bytes for display, and builds links to other pages.
+
+use maud::{Markup, html};
+use quorate_ledger::Reader;
+use quorate_types::genesis::NATIVE_SYMBOL;
+use quorate_types::state::{StateKey, StateValue};
+use quorate_types::text::{shown, shown_lines};
+use quorate_types::{
+    AccountId, Amount, AssetId, Height, OrganisationId, TimestampMs, TransactionId, ValidatorIndex,
+    ValidatorSet,
+};
+
+/// Digits of a hash that are shown at each end.
+const ENDS: usize = 8;
+/// Characters of a memo or key that are shown.
+const SHOWN_MAX: usize = 256;
+
+/// Both ends of a hash; all of it as a tool tip.
+pub(crate) fn short(hash: &str) -> Markup {
+    html! { code.hash title=(hash) { (shortened(hash)) } }
+}
+
+/// All of a hash.
+pub(crate) fn full(hash: &str) -> Markup {
+    html! { code.hash { (hash) } }
+}
+
+fn shortened(hash: &str) -> String {
+    match (hash.get(..ENDS), hash.len().checked_sub(ENDS).and_then(|from| hash.get(from..))) {
+        (Some(head), Some(tail)) if hash.len() > 2 * ENDS + 1 => format!("{head}…{tail}"),
+        _ => hash.to_owned(),
+    }
+}
+
+pub(crate) fn account_link(account: AccountId) -> Markup {
+    let address = account.to_string();
+    html! { a href={ "/explorer/accounts/" (address) } { (short(&address)) } }
+}
+
+pub(crate) fn transaction_link(id: TransactionId) -> Markup {
+    let id = id.to_string();
+    html! { a href={ "/explorer/transactions/" (id) } { (short(&id)) } }
+}
+
+pub(crate) fn block_link(height: Height) -> Markup {
+    html! { a href={ "/explorer/blocks/" (height) } { (height) } }
+}
+
+/// Names the block after which a value was read, or genesis.
+pub(crate) fn as_of(height: Height) -> Markup {
+    match height {
+        Height::ZERO => html! { "genesis" },
+        height => html! { "block " (block_link(height)) },
+    }
+}
+
+/// An asset, as opposed to an amount of it.
+pub(crate) fn asset_link(asset: AssetId) -> Markup {
+    let id = asset.to_string();
+    html! {
+        a href={ "/explorer/assets/" (id) } {
+            @if asset == AssetId::NATIVE { "the native asset" } @else { (short(&id)) }
+        }
+    }
+}
+
+/// An amount as people count it, and what it is of. What an asset is called never changes.
+pub(crate) fn amount(reader: &Reader, amount: Amount, asset: AssetId) -> Markup {
+    match reader.get(&StateKey::Asset(asset)) {
+        Ok(Some(StateValue::Asset(known))) => html! {
+            strong { (amount.with_decimals(known.decimals)) } " " a href={ "/explorer/assets/" (asset) } { (shown(&known.symbol)) }
+        },
+        _ if asset == AssetId::NATIVE => html! { strong { (amount) } " " (NATIVE_SYMBOL) },
+        // Nothing is there of it.
+        _ => html! { strong { (amount) } " units of " (asset_link(asset)) },
+    }
+}
+
+pub(crate) fn organisation_link(organisation: OrganisationId) -> Markup {
+    let id = organisation.to_string();
+    html! { a href={ "/explorer/organisations/" (id) } { (short(&id)) } }
+}
+
+/// A data entry: its key, and the account whose namespace it is in.
+pub(crate) fn data_link(namespace: AccountId, key: &[u8]) -> Markup {
+    html! {
+        a href={ "/explorer/data/" (namespace) "/" (hex::encode(key)) } { q.bytes { (readable(key)) } }
+        " in the namespace of " (account_link(namespace))
+    }
+}
+
+/// A sentence that has commands between backticks.
+pub(crate) fn with_commands(sentence: &str) -> Markup {
+    html! { @for (place, part) in sentence.split('`').enumerate() { @if place % 2 == 1 { code { (part) } } @else { (part) } } }
+}
+
+/// "1 transaction", "2 transactions".
+pub(crate) fn count(number: usize, one: &str) -> String {
+    format!("{number} {one}{}", if number == 1 { "" } else { "s" })
+}
+
+/// A time in UTC, to the millisecond.
+pub(crate) fn time(at: TimestampMs) -> Markup {
+    let text = at.utc();
+    html! { time datetime=(text.replacen(' ', "T", 1).replace(" UTC", "Z")) { (text) } }
+}
+
+/// The same to the second, for tables.
+pub(crate) fn moment(at: TimestampMs) -> Markup {
+    let text = at.utc();
+    let second = text.split_once('.').map_or(text.as_str(), |(second, _)| second);
+    html! { time datetime=(text.replacen(' ', "T", 1).replace(" UTC", "Z")) { (second) } }
+}
+
+/// A validator by its name where the set of its epoch is at hand, by its seat otherwise.
+pub(crate) fn validator(index: ValidatorIndex, set: Option<&ValidatorSet>) -> Markup {
+    match set.and_then(|set| set.get(index)) {
+        Some(validator) => html! { span title={ "validator " (index) } { (shown(&validator.name)) } },
+        None => html! { "validator " (index) },
+    }
+}
+
+/// Bytes as text if they are UTF-8, with whatever is hidden in it written out, and as hex otherwise.
+pub(crate) fn readable(bytes: &[u8]) -> String {
+    let text = match std::str::from_utf8(bytes) {
+        Ok(text)
+            if !text
+                .chars()
+                .any(|character| character.is_control() && !matches!(character, '\n' | '\r' | '\t')) =>
+        {
+            format!("“{}”", shown_lines(text))
+        }
+        _ => format!("0x{}", hex::encode(bytes)),
+    };
+    if text.chars().count() <= SHOWN_MAX {
+        return text;
+    }
+    text.chars().take(SHOWN_MAX).chain(['…']).collect()
+}
+
+/// From which height on a node looks that does not have all blocks.
+pub(crate) fn looked_from(reader: &Reader) -> Option<String> {
+    let first = reader.shelf().is_pruned().then(|| reader.first_block())?;
+    Some(format!("This node keeps the blocks from height {first} on; an archive node has the older ones."))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn bytes_are_text_only_where_they_can_be_shown() {
+        assert_eq!(readable(b"rent <May>"), "“rent <May>”");
+        assert_eq!(readable(&[0, 0xff]), "0x00ff");
+        assert_eq!(readable(b"{\n\t\"a\": 'b'}\r\n"), "“{\n\t\"a\": 'b'}\\r\n”");
+        assert_eq!(readable("a\u{202e}b".as_bytes()), "“a\\u{202e}b”");
+        assert_eq!(readable(&[b'x'; 999]).chars().count(), SHOWN_MAX + 1);
+    }
+
+    #[test]
+    fn hashes_are_shortened_and_kept() {
+        let hash = "ab".repeat(32);
+        let html = short(&hash).into_string();
+        assert!(html.contains("abababab…abababab") && html.contains(&hash));
+        assert_eq!(shortened("abc"), "abc");
+    }
+}

@@ -1,0 +1,121 @@
+//! The HTML frame of every page, with navigation, search box and footer, and the generic sections and tables.
+
+use crate::live_pages::Live;
+use crate::static_files;
+use maud::{DOCTYPE, Markup, html};
+use std::time::{SystemTime, UNIX_EPOCH};
+
+/// The pages that each page leads to: title and path. A page marks its own.
+const PLACES: [(&str, &str); 10] = [
+    ("Overview", "/explorer"),
+    ("Transactions", "/explorer/transactions"),
+    ("Validators", "/explorer/validators"),
+    ("Consensus", "/explorer/consensus"),
+    ("Mempool", "/explorer/mempool"),
+    ("Network", "/explorer/network"),
+    ("Recovery", "/explorer/recovery"),
+    ("Parameters", "/explorer/parameters"),
+    ("Verify", "/explorer/verify"),
+    ("API", "/explorer/api"),
+];
+
+/// A page: head, navigation, search, `body`.
+pub(crate) fn page(title: &str, body: &Markup) -> Markup {
+    html! {
+        (DOCTYPE)
+        html lang="en" data-now=(now_ms()) {
+            head {
+                meta charset="utf-8";
+                meta name="viewport" content="width=device-width, initial-scale=1";
+                meta name="color-scheme" content="light dark";
+                title { (title) " · Quorate" }
+                link rel="icon" href="data:,";
+                link rel="stylesheet" href=(static_files::STYLE.path());
+                script src=(static_files::LIVE.path()) defer {}
+            }
+            body {
+                a.skip href="#main" { "To the content" }
+                header {
+                    a.brand href="/explorer" { "Quorate" }
+                    form role="search" action="/explorer/search" method="get" {
+                        input type="search" name="q" required maxlength="128" autocomplete="off"
+                            spellcheck="false" aria-label="Search"
+                            placeholder="Height, hash, address, asset or name";
+                        button { "Search" }
+                    }
+                    nav aria-label="Explorer" { ul { @for (name, path) in PLACES { li {
+                        a href=(path) aria-current=[(name == title).then_some("page")] { (name) }
+                    } } } }
+                }
+                main #main { (body) }
+                footer { "Served by this node from its own ledger; times are UTC." }
+            }
+        }
+    }
+}
+
+/// Returns the node's clock in milliseconds since 1970. The script uses it to show how long ago something happened.
+fn now_ms() -> u128 {
+    SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis()
+}
+
+/// A page whose parts are renewed while somebody looks at it.
+pub(crate) fn live_page(title: &str, live: Live, parts: &Markup) -> Markup {
+    page(title, &html! { h1 { (title) } div data-live={ "/explorer/live/" (live.name()) } { (parts) } })
+}
+
+/// A part of a live page; it is renewed when it has changed.
+pub(crate) fn part(id: &str, title: &str, body: &Markup) -> Markup {
+    let heading = format!("{id}-title");
+    html! { section id=(id) aria-labelledby=(heading) { h2 id=(heading) { (title) } (body) } }
+}
+
+/// A page that only says something.
+pub(crate) fn message_page(title: &str, message: &str) -> Markup {
+    page(title, &html! { h1 { (title) } p { (message) } p { a href="/explorer" { "Back to the overview" } } })
+}
+
+/// Rows of names and values.
+pub(crate) fn facts(rows: &[(&str, Markup)]) -> Markup {
+    html! {
+        dl.facts {
+            @for (name, value) in rows { div { dt { (name) } dd { (value) } } }
+        }
+    }
+}
+
+/// The head of a column.
+#[derive(Clone, Copy)]
+pub(crate) struct Column {
+    name: &'static str,
+    class: Option<&'static str>,
+}
+
+/// A column of text.
+pub(crate) const fn text(name: &'static str) -> Column {
+    Column { name, class: None }
+}
+
+/// A column of numbers.
+pub(crate) const fn number(name: &'static str) -> Column {
+    Column { name, class: Some("number") }
+}
+
+/// A table. Each cell knows its column, as on a narrow screen each row becomes a list.
+pub(crate) fn table<const N: usize>(
+    caption: &str,
+    columns: [Column; N],
+    rows: impl IntoIterator<Item = [Markup; N]>,
+) -> Markup {
+    html! {
+        table {
+            @if !caption.is_empty() { caption { (caption) } }
+            thead { tr { @for column in columns { th scope="col" class=[column.class] { (column.name) } } } }
+            tbody { @for row in rows { tr {
+                @for (column, cell) in columns.iter().zip(row) {
+                    td class=[column.class] data-column=(column.name) { (cell) }
+                }
+            } } }
+        }
+    }
+}

@@ -1,0 +1,41 @@
+//! The block explorer that every Quorate node serves at `/explorer`.
+//!
+//! Pages are rendered on the server and are readable without scripts. All static files are compiled into the program, so
+//! there is no front-end build and no request to another host.
+//!
+//! This crate opens no sockets. The API server in `quorate-rpc` implements [`Backend`], calls [`router`] and nests the
+//! result under `/explorer`. To run a node with its explorer, use `quorate_rpc::Server`.
+//!
+//! # How a request passes through
+//!
+//! 1. The API server checks the request's host, origin, token and rate.
+//! 2. `routes.rs` selects a handler in `pages/`, which has one file per page. `extractors.rs` parses the path and query.
+//! 3. The handler reads committed data from the ledger, and gets everything else from the [`Backend`]. It reaches both
+//!    through the shared state in `context.rs`.
+//! 4. The handler renders HTML with the building blocks in `components/`. If it fails with an [`ExplorerError`], the
+//!    visitor receives an error page with the matching HTTP status.
+//! 5. `security_headers.rs` adds the content security policy. The templates already escape all text from the chain, so
+//!    the policy is a second defence against script injection.
+//!
+//! On the pages listed in `live_pages.rs`, the browser then opens an event stream, which `live_updates.rs` serves.
+
+mod account_names;
+mod backend;
+mod components;
+mod config;
+mod context;
+mod error;
+mod extractors;
+mod live_pages;
+mod live_updates;
+mod pages;
+mod routes;
+mod security_headers;
+mod static_files;
+
+pub use backend::{
+    Backend, BlockSigners, HistoryJob, LedgerJob, Pending, SecondStats, ValidatorSets, ValidatorStatus,
+};
+pub use config::{CallDescription, DemoAccount, ExplorerConfig, PreviousChain};
+pub use error::ExplorerError;
+pub use routes::router;

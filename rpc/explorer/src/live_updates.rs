@@ -1,0 +1,102 @@
+//! Sends updates of live pages to browsers as server-sent events, at `/explorer/live/{name}`.
+//!
+//! One background task renders each page that has subscribers. All subscribers share that rendering, and receive it only
+//! when it has changed. `assets/live.js` applies the update in the browser.
+
+use crate::components::error_page::PageError;
+use crate::context::Explorer;
+use crate::error::ExplorerError;
+use crate::extractors::Segment;
+use crate::live_pages::Live;
+use crate::pages::{consensus, mempool, network, overview, recovery, validators};
+use axum::extract::State;
+use axum::response::sse::{Event, KeepAlive, Sse};
+use axum::response::{IntoResponse, Response};
+use futures::stream;
+use maud::Markup;
+use std::convert::Infallible;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::watch;
+use tokio::time::{MissedTickBehavior, interval, timeout};
+
+/// How often the pages are made while somebody looks at them.
+const EVERY: Duration = Duration::from_millis(500);
+
+/// How long one of them may take, so that the others go on.
+const PARTS_TIMEOUT: Duration = Duration::from_secs(2);
+
+async fn render(live: Live, explorer: &Explorer) -> Result<Markup, ExplorerError> {
+    match live {
+        Live::Overview => overview::parts(explorer).await,
+        Live::Validators => validators::parts(explorer).await,
+        Live::Consensus => consensus::parts(explorer).await,
+        Live::Mempool => mempool::parts(explorer, 1).await,
+        Live::Network => Ok(network::parts(explorer)),
+        Live::Recovery => recovery::parts(explorer),
+    }
+}
+
+/// Returns when the server stops.
+async fn stopped(stopping: &mut watch::Receiver<bool>) {
+    let _ = stopping.wait_for(|stopping| *stopping).await;
+}
+
+/// Makes the pages that somebody looks at, until the node stops.
+pub(crate) async fn render_while_watched(explorer: Explorer) {
+    let (mut ticks, mut stopping) = (interval(EVERY), explorer.backend.stopping());
+    ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    loop {
+        tokio::select! {
+            () = stopped(&mut stopping) => return,
+            _ = ticks.tick() => {}
+        }
+        for live in Live::ALL {
+            let rendering = explorer.renderings.of(live);
+            if rendering.receiver_count() == 0 {
+                // The next who looks is not shown what was.
+                rendering.send_replace(Arc::default());
+                continue;
+            }
+            match timeout(PARTS_TIMEOUT, render(live, &explorer)).await {
+                Ok(Ok(parts)) => {
+                    let new = serde_json::json!(parts.into_string()).to_string();
+                    rendering.send_if_modified(|old| {
+                        let modified = **old != *new;
+                        if modified {
+                            *old = new.into();
+                        }
+                        modified
+                    });
+                }
+                Ok(Err(error)) => tracing::debug!(%error, page = live.name(), "a live page cannot be made"),
+                Err(_) => tracing::warn!(page = live.name(), "a live page takes too long"),
+            }
+        }
+    }
+}
+
+/// What a page's script listens to.
+pub(crate) async fn stream(
+    State(explorer): State<Explorer>,
+    Segment(name): Segment,
+) -> Result<Response, PageError> {
+    let live = Live::ALL.into_iter().find(|live| live.name() == name);
+    let live = live.ok_or_else(|| ExplorerError::UnknownPage(format!("live page {name}")))?;
+    let place = explorer.backend.reserve_stream()?;
+    let (mut parts, stopping) = (explorer.renderings.of(live).subscribe(), explorer.backend.stopping());
+    if !parts.borrow().is_empty() {
+        parts.mark_changed();
+    }
+    let events = stream::unfold((parts, stopping, place), |(mut parts, mut stopping, place)| async {
+        tokio::select! {
+            () = stopped(&mut stopping) => return None,
+            changed = parts.changed() => changed.ok()?,
+        }
+        let event = Event::default().data(&*parts.borrow_and_update());
+        Some((Ok::<_, Infallible>(event), (parts, stopping, place)))
+    });
+    // The header stops nginx from buffering the events.
+    let unbuffered = [("x-accel-buffering", "no")];
+    Ok((unbuffered, Sse::new(events).keep_alive(KeepAlive::default())).into_response())
+}

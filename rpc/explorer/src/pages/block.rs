@@ -1,0 +1,136 @@
+//! The block page, `/explorer/blocks/{height}`.
+//!
+//! It shows the block's header, commit certificate, execution result and transactions.
+
+use crate::components::error_page::PageError;
+use crate::components::formatting::{
+    account_link, block_link, count, full, short, time, transaction_link, validator,
+};
+use crate::components::layout::{self, number, table, text};
+use crate::components::tables;
+use crate::context::Explorer;
+use crate::error::ExplorerError;
+use crate::extractors::Segment;
+use crate::pages::{epochs, verify};
+use axum::extract::State;
+use maud::{Markup, html};
+use quorate_ledger::CommittedBlock;
+use quorate_rpc_types::At;
+use quorate_rpc_types::block::TransactionAnswer;
+use quorate_types::Height;
+use quorate_types::text::shown;
+use quorate_types::validator::ValidatorSet;
+
+/// Transactions on the page; the API has all of them.
+const TRANSACTIONS_MAX: usize = 500;
+
+pub(crate) async fn page(
+    State(explorer): State<Explorer>,
+    Segment(at): Segment,
+) -> Result<Markup, PageError> {
+    let at: At = at.parse().map_err(ExplorerError::BadParameters)?;
+    let committed = explorer.backend.block(at).await?;
+    let tip = explorer.reader().tip();
+    let epoch = committed.block.header.epoch;
+    let sets = explorer.backend.validator_sets([epoch].into()).await?;
+    let set = sets.get(&epoch).ok_or(ExplorerError::Internal)?;
+    let height = committed.block.header.height;
+    Ok(layout::page(
+        &format!("Block {height}"),
+        &html! {
+            h1 { "Block " (height) }
+            (neighbours(height, explorer.reader().first_block(), tip.height))
+            (header(&committed, set))
+            h2 { "Certificate" }
+            (certificate(&committed, set))
+            h2 { "Result" }
+            (result(&committed))
+            h2 { (count(committed.block.transactions.len(), "transaction")) }
+            (transactions(&committed))
+        },
+    ))
+}
+
+fn neighbours(height: Height, first: Height, tip: Height) -> Markup {
+    html! { p.neighbours {
+        @if height > first { a href={ "/explorer/blocks/" (height.previous()) } { "← Block " (height.previous()) } }
+        @if height < tip { a href={ "/explorer/blocks/" (height.next()) } { "Block " (height.next()) " →" } }
+        a href={ "/v1/blocks/" (height) } { "JSON" }
+        (verify::links("block", &format!("height={height}")))
+    } }
+}
+
+fn header(committed: &CommittedBlock, set: &ValidatorSet) -> Markup {
+    let header = &committed.block.header;
+    let bytes: usize = committed.block.transactions.iter().map(|t| t.bytes().len()).sum();
+    layout::facts(&[
+        ("Hash", full(&committed.block.hash().to_string())),
+        ("Parent", full(&header.parent.to_string())),
+        ("Time", time(header.timestamp_ms)),
+        ("Epoch", html! { a href={ "/explorer/" (epochs::place(header.epoch)) } { (header.epoch) } }),
+        ("Proposer", validator(header.proposer, Some(set))),
+        ("Transactions", html! { (header.transaction_count) " (" (count(bytes, "byte")) ")" }),
+        ("Transactions root", full(&header.transactions_root.to_string())),
+        ("Parent result", full(&header.parent_result.to_string())),
+        ("Protocol version", html! { (header.version) }),
+    ])
+}
+
+fn certificate(committed: &CommittedBlock, set: &ValidatorSet) -> Markup {
+    let certificate = &committed.certificate;
+    let signed = |index| certificate.signatures.iter().find(|one| one.validator == index);
+    html! {
+        p {
+            (count(certificate.signatures.len(), "signature")) " in epoch " (certificate.epoch) ", view "
+            (certificate.view) "; " (set.quorum().q()) " make a quorum."
+            @if !committed.path.is_empty() {
+                " It is the certificate of block " (block_link(certificate.height)) ", "
+                (count(committed.path.len(), "header")) " above, which binds this block."
+            }
+        }
+        ul.signers {
+            @for (index, seat) in set.seats() {
+                @match signed(index) {
+                    Some(one) => li.ok { "✓ " (shown(&seat.name)) " signed " (short(&hex::encode(one.signature.0))) },
+                    None => li.warn { "– " (shown(&seat.name)) " is not among the signers" },
+                }
+            }
+        }
+    }
+}
+
+fn result(committed: &CommittedBlock) -> Markup {
+    let result = &committed.result;
+    layout::facts(&[
+        ("Result hash", full(&result.hash().to_string())),
+        ("State root", full(&result.state_root.to_string())),
+        ("Receipts root", full(&result.receipts_root.to_string())),
+        ("Next validator set", full(&result.next_set_hash.to_string())),
+    ])
+}
+
+fn transactions(committed: &CommittedBlock) -> Markup {
+    let all = &committed.block.transactions;
+    if all.is_empty() {
+        return html! { p { "None: a heartbeat, or the first block of an epoch." } };
+    }
+    let columns = [number("Place"), text("Transaction"), text("What"), text("Account"), text("Outcome")];
+    let header = &committed.block.header;
+    let pairs = (0..).zip(all.iter().zip(&committed.receipts)).take(TRANSACTIONS_MAX);
+    let row = |(index, (transaction, receipt))| {
+        let one = TransactionAnswer::new(header, index, transaction, receipt);
+        [
+            html! { (index) },
+            transaction_link(one.committed.id),
+            tables::what(&one.transaction),
+            account_link(one.transaction.account),
+            tables::outcome(&one.committed.receipt),
+        ]
+    };
+    html! {
+        (table("In the order in which they executed", columns, pairs.map(row)))
+        @if all.len() > TRANSACTIONS_MAX {
+            p { "The first " (TRANSACTIONS_MAX) " are shown; the JSON has all." }
+        }
+    }
+}

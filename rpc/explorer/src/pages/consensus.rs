@@ -1,0 +1,86 @@
+//! The consensus page, `/explorer/consensus`.
+//!
+//! This live page shows the current view, the votes that this node holds for uncommitted heights, and recent view changes.
+
+use crate::backend::ValidatorSets;
+use crate::components::error_page::PageError;
+use crate::components::formatting::{count, short, time, validator};
+use crate::components::layout::{self, number, part, table, text};
+use crate::context::Explorer;
+use crate::error::ExplorerError;
+use crate::live_pages::Live;
+use axum::extract::State;
+use maud::{Markup, html};
+use quorate_ledger::Tip;
+use quorate_rpc_types::node::{ConsensusView, EnteredView, InFlightView};
+use quorate_types::ValidatorIndex;
+use quorate_types::validator::ValidatorSet;
+
+pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Markup, PageError> {
+    Ok(layout::live_page("Consensus", Live::Consensus, &parts(&explorer).await?))
+}
+
+pub(crate) async fn parts(explorer: &Explorer) -> Result<Markup, ExplorerError> {
+    let tip = explorer.backend.validator_status().tip;
+    let seen = explorer.backend.consensus_state().await?;
+    let sets = explorer.backend.validator_sets(seen.views.iter().map(|view| view.epoch).collect()).await?;
+    Ok(html! {
+        (part("view", "View", &view(&seen, &tip)))
+        (part("flight", "Heights in flight", &in_flight(&seen, &tip.validators)))
+        (part("changes", "View changes", &changes(&seen.views, &sets, explorer.config.recent_views)))
+        p.neighbours { a href="/v1/consensus_state" { "JSON" } }
+    })
+}
+
+fn view(seen: &ConsensusView, tip: &Tip) -> Markup {
+    let (present, all) = (seen.present.len(), tip.validators.validators().len());
+    layout::facts(&[
+        ("Next height", html! { (seen.height) }),
+        ("Epoch", html! { (seen.epoch) }),
+        ("View", html! { (seen.view) }),
+        ("Primary", validator(seen.primary, Some(&tip.validators))),
+        ("Validators heard", html! { (present) " of " (all) "; " (seen.quorum) " are needed" }),
+        ("This node", html! { @if seen.voting { "votes" } @else { "does not vote now" } }),
+    ])
+}
+
+fn in_flight(seen: &ConsensusView, set: &ValidatorSet) -> Markup {
+    if seen.in_flight.is_empty() {
+        return html! { p { "None: nothing is being decided on at this moment." } };
+    }
+    let row = |one: &InFlightView| {
+        [
+            html! { (one.height) },
+            short(&one.block.to_string()),
+            votes(&one.prepared, seen.quorum, set),
+            votes(&one.committed, seen.quorum, set),
+        ]
+    };
+    let columns = [number("Height"), text("Block"), text("Prepared"), text("Committed")];
+    table("Whose votes this node holds", columns, seen.in_flight.iter().map(row))
+}
+
+/// Who has voted, and whether that is enough.
+fn votes(of: &[ValidatorIndex], quorum: u32, set: &ValidatorSet) -> Markup {
+    html! {
+        @if of.len() >= quorum as usize { "✓ " }
+        (count(of.len(), "vote")) ", " (quorum) " needed"
+        @if !of.is_empty() { ": " }
+        @for (place, index) in of.iter().enumerate() { @if place > 0 { ", " } (validator(*index, Some(set))) }
+    }
+}
+
+fn changes(views: &[EnteredView], sets: &ValidatorSets, views_kept: usize) -> Markup {
+    let row = |one: &EnteredView| {
+        let set = sets.get(&one.epoch);
+        [time(one.since_ms), html! { (one.epoch) }, html! { (one.view) }, validator(one.primary, set)]
+    };
+    let columns = [text("Since"), number("Epoch"), number("View"), text("Led by")];
+    html! {
+        p {
+            "A view is left when its primary is not heard, too slow or unfair. Of those since this node started the last "
+            (views_kept) " are listed."
+        }
+        (table("Views that this node was in, newest first", columns, views.iter().map(row)))
+    }
+}

@@ -1,0 +1,71 @@
+//! The data entry page, `/explorer/data/{namespace}/{key}`.
+//!
+//! It shows the entry's value, owner and history. The key in the URL is hex-encoded and may be empty.
+
+use crate::components::error_page::PageError;
+use crate::components::formatting::{account_link, as_of, readable};
+use crate::components::layout;
+use crate::context::Explorer;
+use crate::error::ExplorerError;
+use crate::extractors::{UrlQuery, parse_id};
+use crate::pages::transaction_list::{PageQuery, history};
+use crate::pages::verify;
+use axum::extract::rejection::PathRejection;
+use axum::extract::{Path, State};
+use maud::{Markup, html};
+use quorate_rpc_types::state::Data;
+use quorate_types::AccountId;
+use quorate_types::codec::Bytes;
+
+/// The entry with the empty key.
+pub(crate) async fn page_for_empty_key(
+    explorer: State<Explorer>,
+    path: Result<Path<String>, PathRejection>,
+    query: UrlQuery<PageQuery>,
+) -> Result<Markup, PageError> {
+    page(explorer, path.map(|Path(namespace)| Path((namespace, String::new()))), query).await
+}
+
+pub(crate) async fn page(
+    State(explorer): State<Explorer>,
+    path: Result<Path<(String, String)>, PathRejection>,
+    UrlQuery(query): UrlQuery<PageQuery>,
+) -> Result<Markup, PageError> {
+    let Path((namespace, key)) = path.map_err(|error| ExplorerError::BadParameters(error.body_text()))?;
+    let namespace: AccountId = parse_id("namespace", &namespace)?;
+    let bytes = hex::decode(&key).map_err(|error| ExplorerError::BadParameters(format!("key: {error}")))?;
+    let shown = readable(&bytes);
+    let bytes = Bytes::new(bytes).map_err(|error| ExplorerError::BadParameters(format!("key: {error}")))?;
+    let answer = explorer.backend.data(Data::new(namespace, bytes)).await;
+    let path = format!("/explorer/data/{namespace}/{key}");
+    let past =
+        history(&explorer, &path, &format!("account = {namespace} AND data = {key}"), query.before).await?;
+    let now = match answer {
+        Ok(answer) => layout::facts(&[
+            (
+                "Value",
+                html! { q.bytes { (readable(&answer.value.value)) } ", " (answer.value.value.len()) " bytes" },
+            ),
+            ("Owner", account_link(answer.value.owner)),
+            ("Written", html! { "in " (as_of(answer.value.written)) }),
+            ("As of", as_of(answer.height)),
+        ]),
+        Err(ExplorerError::NotFound { .. }) => html! { p { "There is no value now." } },
+        Err(error) => return Err(error.into()),
+    };
+    Ok(layout::page(
+        "Data",
+        &html! {
+            h1 { "Data " q.bytes { (shown) } }
+            p { "In the namespace of " (account_link(namespace)) "." }
+            (now)
+            p.neighbours {
+                a href={ "/v1/data/" (namespace) "/" (key) } { "JSON" }
+                (verify::links("data", &format!("namespace={namespace}&key={key}")))
+            }
+            h2 { "History" }
+            p.note { "Of all keys that begin so." }
+            (past)
+        },
+    ))
+}

@@ -1,0 +1,69 @@
+//! The history of validator set changes, `/explorer/epochs?before=`.
+//!
+//! The validators page embeds the first page of this list.
+
+use crate::components::error_page::PageError;
+use crate::components::formatting::{block_link, moment, short};
+use crate::components::layout::{self, number, table, text};
+use crate::context::Explorer;
+use crate::error::ExplorerError;
+use crate::extractors::UrlQuery;
+use axum::extract::State;
+use maud::{Markup, html};
+use quorate_rpc_types::epochs::{EpochView, Epochs};
+use quorate_types::Epoch;
+use serde::Deserialize;
+
+/// Epochs on a page.
+const EPOCHS_MAX: u32 = 20;
+
+#[derive(Debug, Deserialize)]
+pub(crate) struct Older {
+    before: Option<Epoch>,
+}
+
+/// The page that begins with an epoch, under `/explorer/`.
+pub(crate) fn place(epoch: Epoch) -> String {
+    format!("epochs?before={}", epoch.next())
+}
+
+pub(crate) async fn page(
+    State(explorer): State<Explorer>,
+    UrlQuery(asked): UrlQuery<Older>,
+) -> Result<Markup, PageError> {
+    let history = history(&explorer, asked.before).await?;
+    let content = html! {
+        h1 { "History of the seats" }
+        p.neighbours { a href="/explorer/validators" { "The validators now" } }
+        (history)
+    };
+    Ok(layout::page("History of the seats", &content))
+}
+
+/// The epochs before one, or the last; and the way to older ones.
+pub(crate) async fn history(explorer: &Explorer, before: Option<Epoch>) -> Result<Markup, ExplorerError> {
+    let found = explorer.backend.epochs(Epochs { before, per_page: EPOCHS_MAX }).await?;
+    let columns = [
+        number("Epoch"),
+        text("Change"),
+        number("In block"),
+        text("Time"),
+        number("Quorum"),
+        text("Set hash"),
+    ];
+    let row = |one: &EpochView| {
+        let [what, block, time] = match &one.change {
+            Some(change) => [html! { (change) }, block_link(change.height), moment(change.timestamp_ms)],
+            None => [html! { "genesis" }, html! { "–" }, html! { "–" }],
+        };
+        let quorum = html! { (one.quorum) " of " (one.names.len()) };
+        [html! { (one.epoch) }, what, block, time, quorum, short(&one.set_hash.to_string())]
+    };
+    Ok(html! {
+        (table("Each change of a seat begins an epoch; newest first", columns, found.epochs.iter().map(row)))
+        p.neighbours {
+            @if let Some(next) = found.next { a rel="next" href={ "/explorer/" (place(next.previous())) } { "Older →" } }
+            a href={ "/v1/epochs" @if let Some(before) = before { "?before=" (before) } } { "JSON" }
+        }
+    })
+}

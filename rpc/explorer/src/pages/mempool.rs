@@ -1,0 +1,57 @@
+//! The mempool page, `/explorer/mempool?page=`.
+//!
+//! It lists pending transactions, oldest first. Only the first page is updated live.
+
+use crate::components::error_page::PageError;
+use crate::components::formatting::{account_link, count, short};
+use crate::components::layout::{self, number, part, table, text};
+use crate::components::tables;
+use crate::context::Explorer;
+use crate::error::ExplorerError;
+use crate::extractors::UrlQuery;
+use crate::live_pages::Live;
+use axum::extract::State;
+use maud::{Markup, html};
+use quorate_rpc_types::block::TransactionView;
+use quorate_rpc_types::node::UnconfirmedTxs;
+use serde::Deserialize;
+
+/// Transactions on a page.
+const PER_PAGE: u32 = 50;
+
+#[derive(Debug, Deserialize)]
+pub(crate) struct PageQuery {
+    page: Option<u32>,
+}
+
+pub(crate) async fn page(
+    State(explorer): State<Explorer>,
+    UrlQuery(query): UrlQuery<PageQuery>,
+) -> Result<Markup, PageError> {
+    match query.page.unwrap_or(1) {
+        0 | 1 => Ok(layout::live_page("Mempool", Live::Mempool, &parts(&explorer, 1).await?)),
+        // What is further back moves too fast to be renewed.
+        page => Ok(layout::page("Mempool", &html! { h1 { "Mempool" } (parts(&explorer, page).await?) })),
+    }
+}
+
+pub(crate) async fn parts(explorer: &Explorer, page: u32) -> Result<Markup, ExplorerError> {
+    let waiting = explorer.backend.mempool(UnconfirmedTxs { page, per_page: PER_PAGE }).await?;
+    let row = |one: &TransactionView| {
+        [short(&one.id.to_string()), tables::what(one), account_link(one.account), html! { (one.nonce) }]
+    };
+    let columns = [text("Transaction"), text("What"), text("Account"), number("Nonce")];
+    let more = waiting.total > page as usize * PER_PAGE as usize;
+    let body = html! {
+        p { (count(waiting.total, "transaction")) " wait for a block on this node." }
+        @if !waiting.transactions.is_empty() {
+            (table("Longest first", columns, waiting.transactions.iter().map(row)))
+        }
+        p.neighbours {
+            @if page > 1 { a href="/explorer/mempool" { "← First" } }
+            @if more { a rel="next" href={ "/explorer/mempool?page=" (page + 1) } { "Next →" } }
+            a href="/v1/mempool" { "JSON" }
+        }
+    };
+    Ok(part("waiting", "Waiting", &body))
+}

@@ -1,0 +1,56 @@
+//! The network page, `/explorer/network`.
+//!
+//! This live page shows the connected peers, the blocks and state snapshots that the node stores, and its sync progress.
+
+use crate::components::formatting::{count, short, validator};
+use crate::components::layout::{self, number, part, table, text};
+use crate::context::Explorer;
+use crate::live_pages::Live;
+use axum::extract::State;
+use maud::{Markup, html};
+use quorate_rpc_types::node::PeerView;
+
+pub(crate) async fn page(State(explorer): State<Explorer>) -> Markup {
+    layout::live_page("Network", Live::Network, &parts(&explorer))
+}
+
+pub(crate) fn parts(explorer: &Explorer) -> Markup {
+    let peers = explorer.backend.net_info().peers;
+    let tip = explorer.backend.validator_status().tip;
+    let row = |peer: &PeerView| {
+        let said = peer.said.as_ref();
+        [
+            match peer.validator {
+                Some(index) => validator(index, Some(&tip.validators)),
+                None => html! { "observer" },
+            },
+            short(&peer.network.to_string()),
+            html! { @if let Some(said) = said { (said.height) } @else { "–" } },
+            html! { @if let Some(said) = said { (milliseconds(said.round_trip_us)) } @else { "–" } },
+            html! { @if let Some(said) = said { (format!("{:+} ms", said.clock_ahead_ms)) } @else { "–" } },
+            html! { @if let Some(said) = said { (said.version) } @else { "–" } },
+        ]
+    };
+    let columns = [
+        text("Peer"),
+        text("Network key"),
+        number("Height"),
+        number("Round trip"),
+        number("Clock ahead"),
+        text("Version"),
+    ];
+    let body = html! {
+        p { "This node is at height " (tip.height) " and connected to " (count(peers.len(), "peer")) "." }
+        @if !peers.is_empty() { (table("What each said last", columns, peers.iter().map(row))) }
+        p.neighbours { a href="/v1/net_info" { "JSON" } }
+    };
+    let rows: Vec<_> =
+        explorer.backend.sync().rows().into_iter().map(|(name, text)| (name, html! { (text) })).collect();
+    let kept = html! { (layout::facts(&rows)) p.neighbours { a href="/v1/sync" { "JSON" } } };
+    html! { (part("peers", "Peers", &body)) (part("sync", "What this node has", &kept)) }
+}
+
+/// Microseconds as milliseconds, to a tenth.
+fn milliseconds(us: u64) -> String {
+    format!("{}.{} ms", us / 1_000, us % 1_000 / 100)
+}

@@ -1,0 +1,190 @@
+//! The home page, `/explorer`.
+//!
+//! This live page shows the chain's health, throughput, commit latency, validators, and latest blocks and transactions.
+
+use crate::components::charts::bars;
+use crate::components::error_page::PageError;
+use crate::components::formatting::{count, full, moment, organisation_link, validator, with_commands};
+use crate::components::layout::{self, part, table, text};
+use crate::components::tables;
+use crate::context::Explorer;
+use crate::error::ExplorerError;
+use crate::live_pages::Live;
+use crate::pages::previous_chain;
+use axum::extract::State;
+use maud::{Markup, html};
+use quorate_ledger::{CommittedBlock, Reader, Tip};
+use quorate_rpc_types::block::TransactionAnswer;
+use quorate_rpc_types::node::{Health, HealthStatus, Status};
+use quorate_types::state::{StateKey, StateValue};
+use quorate_types::text::shown;
+use quorate_types::validator::Validator;
+use quorate_types::{Height, ValidatorIndex};
+use std::sync::Arc;
+
+/// Blocks on the page.
+const BLOCKS_MAX: u64 = 10;
+/// Transactions on the page.
+const TRANSACTIONS_MAX: usize = 10;
+/// Blocks of which the page shows who signed.
+const SIGNED_MAX: usize = 50;
+
+pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Markup, PageError> {
+    Ok(layout::live_page("Overview", Live::Overview, &parts(&explorer).await?))
+}
+
+pub(crate) async fn parts(explorer: &Explorer) -> Result<Markup, ExplorerError> {
+    let (tip, blocks) = latest(explorer.reader())?;
+    let sets =
+        explorer.backend.validator_sets(blocks.iter().map(|one| one.block.header.epoch).collect()).await?;
+    let organisations = organisations(explorer.reader(), &tip)?;
+    let (status, health) = (explorer.backend.status(&tip), explorer.backend.health());
+    Ok(html! {
+        section #health aria-label="Health" { (sentence(&health, tip.validators.validators().len())) }
+        @if let Some(old) = &explorer.config.previous_chain { section #before aria-label="The old chain" { (previous_chain::mention(old)) } }
+        (part("now", "Now", &figures(explorer, &status)))
+        (part("validators", "Validators", &validators(explorer, &health, &tip, &organisations)))
+        (part("blocks", "Latest blocks", &tables::blocks(&blocks, &sets)))
+        (part("transactions", "Latest transactions", &transactions(&blocks, !explorer.config.demo_accounts.is_empty())))
+        (part("node", "This node", &node(&status, &tip)))
+    })
+}
+
+/// The tip and the latest blocks, newest first.
+fn latest(reader: &Reader) -> Result<(Arc<Tip>, Vec<Arc<CommittedBlock>>), ExplorerError> {
+    let tip = reader.tip();
+    let lowest = tip.height.0.saturating_sub(BLOCKS_MAX) + 1;
+    let mut blocks = Vec::new();
+    for height in (lowest..=tip.height.0).rev() {
+        blocks.extend(reader.block(Height(height))?);
+    }
+    Ok((tip, blocks))
+}
+
+/// Whether all is well, and if not, what is wrong and what is needed.
+fn sentence(health: &Health, seats: usize) -> Markup {
+    let (class, word) = match health.status {
+        HealthStatus::Ok => ("ok", "✓ Healthy"),
+        HealthStatus::Degraded => ("warn", "⚠ Degraded"),
+        HealthStatus::RecordLost => ("warn", "⚠ This node only follows"),
+        HealthStatus::CatchingUp => ("warn", "⚠ This node is catching up"),
+        HealthStatus::NoQuorum => ("bad", "✗ Halted"),
+        HealthStatus::Halted => ("bad", "✗ This node has halted"),
+    };
+    html! {
+        p.badge.(class) {
+            strong { (word) } ": "
+            @match &health.reason {
+                Some(reason) => (reason),
+                None => { "all " (count(seats, "validator")) " take part." },
+            }
+        }
+        @for note in health.notes.iter().filter(|note| Some(*note) != health.reason.as_ref()) {
+            p.badge.warn { (with_commands(note)) }
+        }
+    }
+}
+
+fn figures(explorer: &Explorer, status: &Status) -> Markup {
+    let seconds = explorer.backend.recent_seconds();
+    let rates: Vec<_> = seconds.iter().map(|second| second.transactions).collect();
+    let latencies: Vec<_> = seconds.iter().map(|second| second.latency_ms.unwrap_or(0)).collect();
+    let last = seconds.last().copied().unwrap_or_default();
+    let latency = seconds.iter().rev().find_map(|second| second.latency_ms);
+    html! {
+        div.tiles {
+            (tile("Height", &html! { (status.height) }, &html! {
+                @if status.height == Height::ZERO { "no block yet" } @else { (moment(status.timestamp_ms)) }
+            }))
+            (tile("Waiting transactions", &html! { (status.mempool_transactions) }, &html! {
+                a href="/explorer/mempool" { "in the mempool" }
+            }))
+            (tile("Transactions a second", &html! { (last.transactions) }, &chart("transactions a second", &rates)))
+            (tile("Commit latency", &html! {
+                @match latency { Some(ms) => { (ms) " ms" }, None => "–" }
+            }, &chart("ms from a block's own time to its commit here", &latencies)))
+        }
+    }
+}
+
+fn tile(name: &str, value: &Markup, more: &Markup) -> Markup {
+    html! { div { h3 { (name) } p.figure { (value) } div.more { (more) } } }
+}
+
+/// The last minute.
+fn chart(unit: &str, values: &[u64]) -> Markup {
+    let most = values.iter().copied().max().unwrap_or(0);
+    let label = format!("The last {} seconds, at most {most} {unit}", values.len());
+    html! { (bars(&label, values, most)) small { "last minute, at most " (most) } }
+}
+
+/// Links to the validators' organisations, in the order of the seats.
+fn organisations(reader: &Reader, tip: &Tip) -> Result<Vec<Markup>, ExplorerError> {
+    let link = |seat: &Validator| {
+        let id = seat.organisation;
+        Ok(match reader.get(&StateKey::Organisation(id))? {
+            Some(StateValue::Organisation(known)) => {
+                html! { a href={ "/explorer/organisations/" (id) } { (shown(&known.name)) } }
+            }
+            _ => organisation_link(id),
+        })
+    };
+    tip.validators.validators().iter().map(link).collect()
+}
+
+fn validators(explorer: &Explorer, health: &Health, tip: &Tip, organisations: &[Markup]) -> Markup {
+    let recent = explorer.backend.recent_signers().into_iter();
+    let blocks: Vec<_> = recent.filter(|block| block.epoch == tip.epoch).take(SIGNED_MAX).collect();
+    let columns = [text("Validator"), text("Organisation"), text("Now"), text("Signatures")];
+    let row = |(index, seat): (ValidatorIndex, &Validator)| {
+        let absent = health.absent.iter().any(|absent| absent.validator == index);
+        // Oldest first, as in all charts.
+        let signed: Vec<_> = blocks.iter().rev().map(|block| u64::from(block.has(index))).collect();
+        let count = signed.iter().sum::<u64>();
+        let label = format!("signed {count} of the last {} blocks", signed.len());
+        [
+            html! { (shown(&seat.name)) },
+            organisations.get(usize::from(index.0)).cloned().unwrap_or_default(),
+            html! { @if absent { span.bad { "✗ not heard" } } @else { span.ok { "✓ here" } } },
+            html! { span.strip { (bars(&label, &signed, 1)) (count) " of " (signed.len()) } },
+        ]
+    };
+    html! {
+        (table("Who takes part, and who signed", columns, tip.validators.seats().map(row)))
+        p.note {
+            (tip.validators.quorum().q()) " signatures make a certificate; whose come later may be missing in it. "
+            a href="/explorer/validators" { "More of the validators" }
+        }
+    }
+}
+
+fn transactions(blocks: &[Arc<CommittedBlock>], can_send: bool) -> Markup {
+    let of = |committed: &Arc<CommittedBlock>| {
+        let header = &committed.block.header;
+        let pairs = committed.block.transactions.iter().zip(&committed.receipts);
+        let answer =
+            |(index, (transaction, receipt))| TransactionAnswer::new(header, index, transaction, receipt);
+        (0..header.transaction_count).zip(pairs).rev().take(TRANSACTIONS_MAX).map(answer).collect::<Vec<_>>()
+    };
+    let latest: Vec<_> = blocks.iter().flat_map(of).take(TRANSACTIONS_MAX).collect();
+    html! {
+        @if latest.is_empty() { p { "None in the latest blocks." } } @else { (tables::transactions(&latest)) }
+        p.neighbours {
+            a href="/explorer/transactions" { "All transactions" }
+            @if can_send { a href="/explorer/send" { "Send one" } }
+        }
+    }
+}
+
+fn node(status: &Status, tip: &Tip) -> Markup {
+    layout::facts(&[
+        ("Name", html! { (shown(&status.name)) }),
+        ("Chain", full(&status.chain_id.to_string())),
+        ("State root", full(&status.state_root.to_string())),
+        (
+            "Epoch and view",
+            html! { "epoch " (status.epoch) ", view " (status.view) ", led by " (validator(status.primary, Some(&tip.validators))) },
+        ),
+        ("Version", html! { (status.version) " (" (status.build) ")" }),
+    ])
+}

@@ -1,0 +1,44 @@
+//! The chain parameters page, `/explorer/parameters`.
+//!
+//! It shows the protocol version and every parameter. The descriptions come from the doc comments of `Parameters`.
+
+use crate::components::error_page::PageError;
+use crate::components::formatting::as_of;
+use crate::components::layout::{self, number, table, text};
+use crate::context::Explorer;
+use crate::pages::verify;
+use axum::extract::State;
+use maud::{Markup, html};
+use quorate_types::parameters::Parameters;
+use serde_json::Value;
+
+pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Markup, PageError> {
+    let answer = explorer.backend.parameters().await?;
+    let rules = explorer.backend.rules().await?.value;
+    let values = serde_json::json!(answer.value);
+    let schema = schemars::schema_for!(Parameters);
+    let fields = schema.get("properties").and_then(Value::as_object).into_iter().flatten();
+    let row = |(name, field): (&String, &Value)| {
+        let what = field.get("description").and_then(Value::as_str).unwrap_or_default();
+        let value = &values[name];
+        [html! { code { (name) } }, html! { (value) }, html! { (what.replace('\n', " ")) }]
+    };
+    let columns = [text("Parameter"), number("Value"), text("What")];
+    Ok(layout::page(
+        "Parameters",
+        &html! {
+            h1 { "Parameters" }
+            p { "They are the same for all, part of the state, as of " (as_of(answer.height)) ". Times are milliseconds, sizes bytes." }
+            p {
+                "The chain goes by version " strong { (rules.version) } " of its rules. A quorum of the validators can change both"
+                @if rules.decided_ms.0 > 0 { "; they decided last at " (rules.decided_ms.utc()) }
+                "."
+            }
+            (table("All parameters of the chain", columns, fields.map(row)))
+            p.neighbours {
+                a href="/v1/consensus_params" { "JSON" }
+                (verify::links("consensus_params", ""))
+            }
+        },
+    ))
+}

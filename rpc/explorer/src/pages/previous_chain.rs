@@ -1,0 +1,237 @@
+//! The pages below `/explorer/before`, which show the chain that this one replaced in a disaster recovery.
+//!
+//! They show where the previous chain ended, and read its blocks and transactions from the `genesis.history` file.
+
+use crate::components::error_page::PageError;
+use crate::components::formatting::{account_link, count, full, moment, short, time};
+use crate::components::layout::{self, number, table, text};
+use crate::components::tables;
+use crate::config::PreviousChain;
+use crate::context::Explorer;
+use crate::error::ExplorerError;
+use crate::extractors::{Segment, UrlQuery, parse_id};
+use crate::pages::transaction;
+use axum::extract::State;
+use axum::http::StatusCode;
+use axum::response::{IntoResponse, Redirect, Response};
+use maud::{Markup, html};
+use quorate_ledger::TransactionRecord;
+use quorate_ledger::tools::{History, HistoryError, PastBlock};
+use quorate_rpc_types::block::TransactionAnswer;
+use quorate_types::text::shown;
+use quorate_types::{Header, Height, TransactionId};
+use serde::Deserialize;
+use std::io::ErrorKind;
+
+/// Rows of a page.
+const ROWS: usize = 50;
+
+/// The first height or place of a page.
+#[derive(Debug, Deserialize)]
+pub(crate) struct PageQuery {
+    from: Option<u64>,
+}
+
+fn predecessor(explorer: &Explorer) -> Result<&PreviousChain, ExplorerError> {
+    explorer
+        .config
+        .previous_chain
+        .as_ref()
+        .ok_or_else(|| ExplorerError::UnknownPage("chain before this one".to_owned()))
+}
+
+/// Reads the history; the inner error is for the visitor.
+async fn read<T: Send + 'static>(
+    explorer: &Explorer,
+    read: impl FnOnce(&History) -> Result<T, HistoryError> + Send + 'static,
+) -> Result<Result<T, String>, ExplorerError> {
+    predecessor(explorer)?;
+    let found = explorer.read_history(read).await?;
+    Ok(found.map_err(|error| {
+        let why = match &*error {
+            HistoryError::Io(error) if error.kind() == ErrorKind::NotFound => "it does not have them".to_owned(),
+            other => other.to_string(),
+        };
+        format!("This node cannot show the old chain's blocks: {why}. Its operator can copy genesis.history from a member into the node's folder.")
+    }))
+}
+
+/// The page of the old block or transaction with this hash, if there is one and it can be read.
+pub(crate) async fn place(explorer: &Explorer, id: [u8; 32]) -> Option<String> {
+    let block = read(explorer, move |history| history.find(id)).await.ok()?.ok()??.block;
+    Some(if block.hash().0 == id {
+        format!("before/blocks/{}", block.header.height)
+    } else {
+        format!("before/transactions/{}", TransactionId(id))
+    })
+}
+
+/// A line for the overview.
+pub(crate) fn mention(before: &PreviousChain) -> Markup {
+    html! { p {
+        "This chain goes on from block " (before.last.height) " of " a href="/explorer/before" { "the old chain" } ", "
+        q { (shown(&before.name)) } "."
+        @if !before.is_complete { " Later blocks of that chain may be lost." }
+    } }
+}
+
+fn block_link(height: Height) -> Markup {
+    html! { a href={ "/explorer/before/blocks/" (height) } { (height) } }
+}
+
+pub(crate) async fn page(
+    State(explorer): State<Explorer>,
+    UrlQuery(query): UrlQuery<PageQuery>,
+) -> Result<Markup, PageError> {
+    let before = predecessor(&explorer)?;
+    let last = before.last;
+    let headers =
+        read(&explorer, move |history| history.headers(query.from.map_or(last.height, Height), ROWS)).await?;
+    let row = |header: &Header| {
+        [
+            block_link(header.height),
+            short(&header.hash().to_string()),
+            html! { (header.transaction_count) },
+            moment(header.timestamp_ms),
+        ]
+    };
+    let columns = [number("Height"), text("Hash"), number("Transactions"), text("Time")];
+    let facts = layout::facts(&[
+        ("Name", html! { (shown(&before.name)) }),
+        ("Chain id", full(&last.chain.to_string())),
+        ("Last height", html! { (last.height) }),
+        ("Last block", full(&last.block.to_string())),
+        ("Its result", full(&last.result.to_string())),
+    ]);
+    let body = html! {
+        h1 { "The old chain" }
+        p { "It lost its quorum for good. This chain began with its accounts, balances and data." }
+        @if before.is_complete {
+            p.badge.ok { "✓ Enough validators sealed it: everything that it committed goes on here." }
+        } @else {
+            p.badge.warn { "⚠ Too few validators sealed it: whatever it committed above block " (last.height) " is lost." }
+        }
+        (facts)
+        h2 { "Its blocks" }
+        @match &headers {
+            Err(why) => p { (why) },
+            Ok(headers) if headers.is_empty() => p { "None." },
+            Ok(headers) => {
+                (table("Blocks, newest first", columns, headers.iter().map(row)))
+                @if let Some(oldest) = headers.last().filter(|header| header.height > Height(1)) {
+                    p.neighbours { a href={ "/explorer/before?from=" (oldest.height.previous()) } { "Older blocks" } }
+                }
+            },
+        }
+    };
+    Ok(layout::page("The old chain", &body))
+}
+
+/// The page of something from the history, or why there is none.
+fn answer(title: &str, body: Result<Option<Markup>, String>) -> Response {
+    let (status, page) = match body {
+        Ok(Some(body)) => {
+            let body = html! {
+                h1 { (title) }
+                p { "Of " a href="/explorer/before" { "the old chain" } ". This node has verified it against its genesis document." }
+                (body)
+            };
+            (StatusCode::OK, layout::page(title, &body))
+        }
+        Ok(None) => (
+            StatusCode::NOT_FOUND,
+            layout::message_page("Not found", "That is not in the history of the old chain."),
+        ),
+        Err(why) => (StatusCode::SERVICE_UNAVAILABLE, layout::message_page("That did not work", &why)),
+    };
+    (status, page).into_response()
+}
+
+pub(crate) async fn block(
+    State(explorer): State<Explorer>,
+    Segment(height): Segment,
+    UrlQuery(query): UrlQuery<PageQuery>,
+) -> Result<Response, PageError> {
+    let height = height
+        .parse()
+        .map(Height)
+        .map_err(|_| ExplorerError::BadParameters("a height is a number".to_owned()))?;
+    let (last, from) =
+        (predecessor(&explorer)?.last.height, query.from.unwrap_or(0).try_into().unwrap_or(usize::MAX));
+    let body =
+        read(&explorer, move |history| Ok(history.block(height)?.map(|past| block_body(&past, last, from))))
+            .await?;
+    Ok(answer(&format!("Old block {height}"), body))
+}
+
+fn block_body(PastBlock { block, result, receipts }: &PastBlock, last: Height, from: usize) -> Markup {
+    let (header, height, next) = (&block.header, block.header.height, from.saturating_add(ROWS));
+    let facts = layout::facts(&[
+        ("Hash", full(&block.hash().to_string())),
+        ("Parent", full(&header.parent.to_string())),
+        ("Time", time(header.timestamp_ms)),
+        ("Epoch", html! { (header.epoch) }),
+        ("State root", full(&result.state_root.to_string())),
+    ]);
+    let columns = [number("Place"), text("Transaction"), text("What"), text("Account"), text("Outcome")];
+    let row = |((transaction, receipt), index)| {
+        let one = TransactionAnswer::new(header, index, transaction, receipt);
+        let id = one.committed.id.to_string();
+        [
+            html! { (index) },
+            html! { a href={ "/explorer/before/transactions/" (id) } { (short(&id)) } },
+            tables::what(&one.transaction),
+            account_link(one.transaction.account),
+            tables::outcome(&one.committed.receipt),
+        ]
+    };
+    let rows = block.transactions.iter().zip(receipts).zip(0..).skip(from).take(ROWS).map(row);
+    html! {
+        p.neighbours {
+            @if height > Height(1) { a href={ "/explorer/before/blocks/" (height.previous()) } { "← Block " (height.previous()) } }
+            @if height < last { a href={ "/explorer/before/blocks/" (height.next()) } { "Block " (height.next()) " →" } }
+        }
+        (facts)
+        h2 { (count(receipts.len(), "transaction")) }
+        @if from < receipts.len() { (table("In the order in which they executed", columns, rows)) }
+        @if next < receipts.len() { p.neighbours { a href={ "?from=" (next) } { "Next transactions" } } }
+    }
+}
+
+pub(crate) async fn old_transaction(
+    State(explorer): State<Explorer>,
+    Segment(id): Segment,
+) -> Result<Response, PageError> {
+    let id: TransactionId = parse_id("id", &id)?;
+    let reader = explorer.reader().clone();
+    let body = move |PastBlock { block, receipts, .. }| {
+        let (height, at) = (block.header.height, block.header.timestamp_ms);
+        let mut all = (0..).zip(block.transactions.into_inner().into_iter().zip(receipts));
+        let (index, (transaction, receipt)) = all.find(|(_, (transaction, _))| transaction.id() == id)?;
+        Some(transaction::body(
+            &reader,
+            &TransactionRecord { height, index, transaction, receipt },
+            Some(at),
+            block_link,
+        ))
+    };
+    Ok(answer(
+        "Old transaction",
+        read(&explorer, move |history| Ok(history.find(id.0)?.and_then(body))).await?,
+    ))
+}
+
+/// A transaction of this chain; a link to one of the old chain leads on to that.
+pub(crate) async fn any_transaction(
+    State(explorer): State<Explorer>,
+    Segment(id): Segment,
+) -> Result<Response, PageError> {
+    let sought: TransactionId = parse_id("id", &id)?;
+    match transaction::page(State(explorer.clone()), Segment(id)).await {
+        Ok(page) => Ok(page.into_response()),
+        Err(error) => {
+            let place = place(&explorer, sought.0).await.ok_or(error)?;
+            Ok(Redirect::to(&format!("/explorer/{place}")).into_response())
+        }
+    }
+}

@@ -1,0 +1,281 @@
+//! The shared folder pages, `/explorer/folders/{address}?path=`.
+//!
+//! They list directories, show each file's versions and signers, and serve file downloads.
+
+use crate::components::error_page::PageError;
+use crate::components::formatting::{
+    account_link, block_link, full, looked_from, moment, short, transaction_link,
+};
+use crate::components::layout::{self, number, table, text};
+use crate::context::Explorer;
+use crate::error::ExplorerError;
+use crate::extractors::{Segment, UrlQuery, parse_id};
+use crate::pages::verify;
+use axum::body::Body;
+use axum::extract::State;
+use axum::http::header;
+use axum::response::{IntoResponse, Response};
+use futures::{StreamExt, stream};
+use maud::{Markup, html};
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
+use quorate_ledger::{Reader, StateAt};
+use quorate_rpc_types::block::TransactionAnswer;
+use quorate_rpc_types::folder::{
+    Bucket, CHUNK_BYTES, Child, Damage, Entries, FolderPath, InState, Inode, InodeNumber, Key, Kind, Name,
+};
+use quorate_rpc_types::search::{Cursor, TxSearch};
+use quorate_types::text::shown;
+use quorate_types::{AccountId, Height, Instruction};
+use serde::Deserialize;
+
+/// Names and versions on a page.
+const PER_PAGE: usize = 100;
+const VERSIONS: u32 = 25;
+/// Buckets that are read for a listing: about 25,000 names.
+const BUCKETS: usize = 512;
+
+#[derive(Debug, Deserialize)]
+pub(crate) struct FolderQuery {
+    #[serde(default)]
+    path: FolderPath,
+    /// The last name of the page before.
+    #[serde(default)]
+    after: String,
+    before: Option<Cursor>,
+}
+
+/// Whether an account is one.
+pub(crate) fn is_folder(reader: &Reader, account: AccountId) -> bool {
+    read(reader, account, |entries| entries.is_folder()).unwrap_or(false)
+}
+
+fn read<T>(
+    reader: &Reader,
+    folder: AccountId,
+    read: impl Fn(&mut InState<'_, StateAt>) -> Result<T, Damage>,
+) -> Result<T, ExplorerError> {
+    let found = reader.at_tip(|state| state.judge(InState::read(state, folder, &read)))?;
+    found.map_err(|Damage(key)| missing(reader, format!("sound entry {key:?} in the folder {folder}")))
+}
+
+fn missing(reader: &Reader, what: String) -> ExplorerError {
+    ExplorerError::NotFound { what, height: reader.tip().height }
+}
+
+fn find(
+    reader: &Reader,
+    folder: AccountId,
+    path: &FolderPath,
+) -> Result<(InodeNumber, Inode, Height), ExplorerError> {
+    let found = read(reader, folder, |entries| {
+        let number = if entries.is_folder()? { entries.walk(path.names())? } else { None };
+        let Some(number) = number else { return Ok(None) };
+        Ok(entries.inode(number)?.map(|(inode, height)| (number, inode, height)))
+    })?;
+    found.ok_or_else(|| missing(reader, format!("{path} in a folder {folder}")))
+}
+
+fn query(pairs: &[(&str, &str)]) -> String {
+    serde_urlencoded::to_string(pairs).unwrap_or_default()
+}
+
+fn link(folder: AccountId, path: &str) -> String {
+    format!("/explorer/folders/{folder}?{}", query(&[("path", path)]))
+}
+
+pub(crate) async fn page(
+    State(explorer): State<Explorer>,
+    Segment(address): Segment,
+    UrlQuery(FolderQuery { path, after, before }): UrlQuery<FolderQuery>,
+) -> Result<Markup, PageError> {
+    let (folder, asked) = (parse_id("folder", &address)?, path.clone());
+    let look = move |reader: &Reader| {
+        let (number, inode, height) = find(reader, folder, &asked)?;
+        let is_directory = inode.kind == Kind::Directory;
+        let top = if is_directory {
+            listing(reader, folder, number, &asked, &after)?
+        } else {
+            file(reader, folder, &asked, &inode, height)?
+        };
+        Ok((top, (!is_directory).then_some(number)))
+    };
+    let (top, file) = explorer.read(look).await?;
+    let past = match file {
+        Some(number) => history(&explorer, folder, number, &path, before).await,
+        None => html! {},
+    };
+    let mut way = String::new();
+    let above = path.names().iter().map(|name| {
+        way = format!("{way}/{}", name.as_str());
+        html! { " / " a href=(link(folder, &way)) { (shown(name.as_str())) } }
+    });
+    let title = if file.is_some() { "File" } else { "Folder" };
+    Ok(layout::page(
+        title,
+        &html! {
+            h1 { (title) " " q { (shown(path.names().last().map_or("/", Name::as_str))) } }
+            p { a href=(link(folder, "/")) { "The folder" } " of " (account_link(folder)) @for one in above { (one) } }
+            (top) (past)
+        },
+    ))
+}
+
+/// The names of a directory, if there are not too many to sort.
+fn children(
+    entries: &mut InState<'_, StateAt>,
+    directory: InodeNumber,
+) -> Result<Option<Vec<Child>>, Damage> {
+    let mut waiting = vec![1];
+    for _ in 0..BUCKETS {
+        let Some(number) = waiting.pop() else { return entries.children(directory).map(Some) };
+        if entries.bucket(directory, number)? == Bucket::Split {
+            waiting.extend([2 * number, 2 * number + 1]);
+        }
+    }
+    Ok(None)
+}
+
+fn listing(
+    reader: &Reader,
+    folder: AccountId,
+    directory: InodeNumber,
+    path: &FolderPath,
+    after: &str,
+) -> Result<Markup, ExplorerError> {
+    let page = read(reader, folder, |entries| {
+        let Some(all) = children(entries, directory)? else { return Ok(None) };
+        let some = all.into_iter().filter(|child| child.name.as_str() > after).take(PER_PAGE + 1);
+        Ok(Some(
+            some.map(|child| (entries.inode(child.inode).ok().flatten(), child.name)).collect::<Vec<_>>(),
+        ))
+    })?;
+    let Some(page) = page else {
+        return Ok(html! { p { "It has too many names to be shown here; mount it." } });
+    };
+    let mut rows = Vec::new();
+    for (found, name) in page.iter().take(PER_PAGE) {
+        let slash =
+            if found.as_ref().is_some_and(|(inode, _)| inode.kind == Kind::Directory) { "/" } else { "" };
+        let name = html! { a href=(link(folder, &format!("{path}/{}", name.as_str()))) { (shown(name.as_str())) (slash) } };
+        rows.push(match found {
+            Some(_) if !slash.is_empty() => [name, html! {}, html! {}],
+            Some((inode, height)) => [name, html! { (inode.contents.length()) }, written(reader, *height)?],
+            None => [name, html! {}, html! { span.bad { "✗ damaged" } }],
+        });
+    }
+    let last =
+        page.get(PER_PAGE).and(page.get(PER_PAGE - 1)).map(|(_, name)| query(&[("after", name.as_str())]));
+    Ok(html! {
+        @if rows.is_empty() { p { "It is empty." } } @else { (table("What it holds", [text("Name"), number("Bytes"), text("Written")], rows)) }
+        @if let Some(last) = last { p.neighbours { a rel="next" href={ (link(folder, &path.to_string())) "&" (last) } { "More →" } } }
+    })
+}
+
+fn written(reader: &Reader, height: Height) -> Result<Markup, ExplorerError> {
+    let block = if height >= reader.first_block() { reader.certified(height)? } else { None };
+    Ok(
+        html! { @if let Some(block) = block { (moment(block.header.timestamp_ms)) ", " } "block " (block_link(height)) },
+    )
+}
+
+fn file(
+    reader: &Reader,
+    folder: AccountId,
+    path: &FolderPath,
+    inode: &Inode,
+    height: Height,
+) -> Result<Markup, ExplorerError> {
+    let (contents, path) = (&inode.contents, path.to_string());
+    let rows = [
+        (
+            "Size",
+            html! { (contents.size) " bytes" @if contents.plain_size.is_some() { ", encrypted with age" } },
+        ),
+        ("BLAKE3", full(&contents.digest.to_string())),
+        ("Written", written(reader, height)?),
+        (
+            "Mode",
+            html! { (format!("{:03o}", inode.mode & 0o777)) @if inode.kind == Kind::Link { ", a symbolic link" } },
+        ),
+    ];
+    Ok(html! {
+        (layout::facts(&rows))
+        p.neighbours {
+            a href={ "/explorer/folders/" (folder) "/download?" (query(&[("path", &path)])) } { "Download" }
+            (verify::links("file", &query(&[("folder", &folder.to_string()), ("path", &path)])))
+        }
+        p.note { "The proof is the file's evidence: it shows path, BLAKE3, time and signers to whoever has the genesis document." }
+    })
+}
+
+async fn history(
+    explorer: &Explorer,
+    folder: AccountId,
+    inode: InodeNumber,
+    path: &FolderPath,
+    before: Option<Cursor>,
+) -> Markup {
+    let key = Key::Inode(inode).bytes();
+    let wanted = format!("account = {folder} AND data = {}", hex::encode(&*key));
+    let call = TxSearch { query: wanted, page: 1, per_page: VERSIONS, before };
+    let found = match explorer.backend.search(call, explorer.config.search_time).await {
+        Ok(found) => found,
+        Err(error) => return html! { h2 { "History" } p { "It cannot be shown: " (error) } },
+    };
+    let row = |one: &TransactionAnswer| {
+        let put = one.transaction.instructions.iter().rev().find_map(|step| match &step.instruction {
+            Instruction::PutData { namespace, key: put, value } if (*namespace, put) == (folder, &key) => {
+                Inode::from_bytes(value)
+            }
+            _ => None,
+        })?;
+        let what = match put.contents_height {
+            None => html! { (put.contents.size) " bytes, " (short(&put.contents.digest.to_string())) },
+            Some(_) => html! { "mode, time or properties" },
+        };
+        let signers = html! { @for key in &one.transaction.signers { div { (short(&key.to_string())) } } };
+        Some([moment(one.timestamp_ms), what, signers, transaction_link(one.committed.id)])
+    };
+    let columns = [text("Time"), text("What"), text("Signed by"), text("Transaction")];
+    html! {
+        h2 { "History" }
+        (table("Versions, newest first", columns, found.transactions.iter().filter_map(row)))
+        @if let Some(note) = looked_from(explorer.reader()) { p.note { (note) } }
+        @if let Some(next) = found.next {
+            p.neighbours { a rel="next" href={ (link(folder, &path.to_string())) "&before=" (next) } { "Older →" } }
+        }
+    }
+}
+
+/// The stored bytes, a chunk at a time; it breaks off if the file is replaced meanwhile.
+pub(crate) async fn download(
+    State(explorer): State<Explorer>,
+    Segment(address): Segment,
+    UrlQuery(FolderQuery { path, .. }): UrlQuery<FolderQuery>,
+) -> Result<Response, PageError> {
+    let folder = parse_id("folder", &address)?;
+    let name =
+        utf8_percent_encode(path.names().last().map_or("", Name::as_str), NON_ALPHANUMERIC).to_string();
+    let look = move |reader: &Reader| {
+        let (inode, Inode { kind, contents, .. }, _) = find(reader, folder, &path)?;
+        if kind == Kind::Directory {
+            return Err(ExplorerError::BadParameters(format!("path: {path} is a directory")));
+        }
+        Ok((inode, read(reader, folder, |entries| entries.chunks(inode, &contents))?, contents))
+    };
+    let (inode, chunks, contents) = explorer.read(look).await?;
+    let size = contents.size as usize;
+    let body = stream::iter(chunks.into_iter().enumerate()).map(move |(place, chunk)| {
+        let bytes =
+            read(explorer.reader(), folder, |entries| entries.piece(chunk.as_chunk(inode, place), chunk));
+        let bytes = bytes.ok().filter(|bytes| bytes.len() == CHUNK_BYTES.min(size - place * CHUNK_BYTES));
+        bytes.ok_or_else(|| std::io::Error::other("the file has changed"))
+    });
+    let end = if contents.plain_size.is_some() { ".age" } else { "" };
+    let headers = [
+        (header::CONTENT_TYPE, "application/octet-stream".to_owned()),
+        (header::CONTENT_LENGTH, size.to_string()),
+        (header::CONTENT_DISPOSITION, format!("attachment; filename*=UTF-8''{name}{end}")),
+    ];
+    Ok((headers, Body::from_stream(body)).into_response())
+}

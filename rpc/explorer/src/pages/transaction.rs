@@ -1,0 +1,99 @@
+//! The transaction page, `/explorer/transactions/{id}`.
+//!
+//! It shows one committed transaction with its outcome, instructions and events.
+
+use crate::components::error_page::PageError;
+use crate::components::formatting::{account_link, block_link, full, time};
+use crate::components::instructions_and_events::{event, instruction};
+use crate::components::layout;
+use crate::context::Explorer;
+use crate::extractors::{Segment, parse_id};
+use crate::pages::verify;
+use axum::extract::State;
+use maud::{Markup, html};
+use quorate_ledger::{Reader, TransactionRecord};
+use quorate_types::receipt::ReceiptStatus;
+use quorate_types::{Height, TimestampMs, TransactionId};
+
+pub(crate) async fn page(
+    State(explorer): State<Explorer>,
+    Segment(id): Segment,
+) -> Result<Markup, PageError> {
+    let id: TransactionId = parse_id("id", &id)?;
+    let (record, at) = explorer.backend.transaction(id).await?;
+    let reader = explorer.reader();
+    Ok(layout::page(
+        "Transaction",
+        &html! {
+            h1 { "Transaction" }
+            (body(reader, &record, at, block_link))
+            p.neighbours {
+                a href={ "/v1/transactions/" (id) } { "JSON" }
+                (verify::links("tx", &format!("id={id}")))
+            }
+        },
+    ))
+}
+
+/// What it asked for and did, on this chain or the one before; `link` leads to its block.
+pub(crate) fn body(
+    reader: &Reader,
+    record: &TransactionRecord,
+    at: Option<TimestampMs>,
+    link: fn(Height) -> Markup,
+) -> Markup {
+    html! {
+        (status(record))
+        (origin(record, at, link))
+        h2 { "What it asked for" }
+        ol.steps start="0" {
+            @for step in record.transaction.body().instructions.iter() {
+                li { (instruction(reader, record.transaction.body().actor(step), &step.instruction)) }
+            }
+        }
+        h2 { "What it did" }
+        (events(reader, record))
+    }
+}
+
+fn status(record: &TransactionRecord) -> Markup {
+    match record.receipt.status {
+        ReceiptStatus::Success => html! { p.badge.ok { "✓ Success: every instruction took effect." } },
+        ReceiptStatus::Failed { instruction, error } => html! {
+            p.badge.bad {
+                "✗ Failed at instruction " (instruction) ": " (error) ". None took effect; the nonce is used."
+            }
+        },
+    }
+}
+
+fn origin(record: &TransactionRecord, at: Option<TimestampMs>, link: fn(Height) -> Markup) -> Markup {
+    let (transaction, body) = (&record.transaction, record.transaction.body());
+    let until = match body.valid_until {
+        Height::ZERO => html! { "no limit" },
+        height => html! { "height " (height) },
+    };
+    let mut rows = vec![
+        ("Id", full(&transaction.id().to_string())),
+        ("Block", html! { (link(record.height)) ", position " (record.index) }),
+        ("Account", account_link(body.account)),
+        ("Nonce", html! { (body.nonce) }),
+        ("Valid until", until),
+        ("Signed by", html! { @for key in transaction.signers() { div { (full(&key.to_string())) } } }),
+        ("Size", html! { (transaction.bytes().len()) " bytes" }),
+    ];
+    if let Some(at) = at {
+        rows.insert(2, ("Time", time(at)));
+    }
+    if let Some(sponsor) = body.sponsor {
+        rows.push(("Paid by", account_link(sponsor)));
+    }
+    layout::facts(&rows)
+}
+
+fn events(reader: &Reader, record: &TransactionRecord) -> Markup {
+    if record.receipt.events.is_empty() {
+        return html! { p { "Nothing but using its nonce." } };
+    }
+    html! { ul.steps { @for one in record.receipt.events.iter() { li { (event(reader, one)) } } } }
+}

@@ -1,0 +1,120 @@
+//! Proof downloads, `/explorer/proofs/{method}`, and the page that verifies them in the browser, `/explorer/verify`.
+//!
+//! A dishonest node could also serve a dishonest verifier. `/explorer/verifier.html` therefore offers the verifier as a
+//! single file, which users can obtain from a node that they trust and open from their own disk.
+
+use crate::components::error_page::PageError;
+use crate::components::layout;
+use crate::context::Explorer;
+use crate::extractors::Segment;
+use crate::security_headers::POLICY;
+use crate::static_files::{Asset, MODULE, STYLE, VERIFIER, VERIFY};
+use axum::extract::{RawQuery, State};
+use axum::http::{HeaderName, header};
+use axum::response::{IntoResponse, Response};
+use base64::prelude::{BASE64_STANDARD, Engine};
+use maud::{DOCTYPE, Markup, PreEscaped, html};
+use serde_json::json;
+use std::sync::LazyLock;
+
+/// The ways to an answer's proof.
+pub(crate) fn links(method: &str, query: &str) -> Markup {
+    let proof = format!("/explorer/proofs/{method}?{query}");
+    let verify = serde_urlencoded::to_string([("proof", &proof)]).unwrap_or_default();
+    html! {
+        a href=(proof) download={ "quorate-" (method) ".json" } { "Proof" }
+        a href={ "/explorer/verify?" (verify) } { "Verify" }
+    }
+}
+
+/// `GET /explorer/proofs/{method}?…`: the answer to a call, with all that is needed to verify it but the genesis document.
+pub(crate) async fn proof(
+    State(explorer): State<Explorer>,
+    Segment(method): Segment,
+    RawQuery(query): RawQuery,
+) -> Result<Response, PageError> {
+    let saved = explorer.backend.proof(&method, query.as_deref().unwrap_or_default()).await?;
+    Ok(attachment(&format!("quorate-{method}.json"), "application/json", json!(saved).to_string()))
+}
+
+fn attachment(name: &str, kind: &'static str, content: String) -> Response {
+    let headers = [
+        (header::CONTENT_TYPE, kind.to_owned()),
+        (header::CONTENT_DISPOSITION, format!("attachment; filename=\"{name}\"")),
+    ];
+    (headers, content).into_response()
+}
+
+/// The page, which may run WebAssembly beside the node's own scripts.
+pub(crate) async fn page() -> impl IntoResponse {
+    let policy = POLICY.replace("script-src 'self'", "script-src 'self' 'wasm-unsafe-eval'");
+    let content = html! {
+        h1 { "Verify" }
+        p {
+            "Your browser checks a proof against the genesis document that you trust, by the code that the nodes use. "
+            strong { "But this page comes from the node that you ask." }
+            " Who does not trust it keeps the verifier as a file, from somebody they do trust, and opens it from their "
+            "own disk: " a href="/explorer/verifier.html" download="quorate-verifier.html" { "one file, to keep" }
+            ". The program has it as well: " code { "quorate proof verify" } "."
+        }
+        noscript { p.badge.warn { "⚠ This page needs scripts. " code { "quorate proof verify" } " does the same without." } }
+        (form())
+        script src=(VERIFIER.path()) defer {}
+        script src=(VERIFY.path()) defer data-verifier=(MODULE.path()) {}
+    };
+    (
+        [(header::CONTENT_SECURITY_POLICY, policy)] as [(HeaderName, String); 1],
+        layout::page("Verify", &content),
+    )
+}
+
+/// What both pages share.
+fn form() -> Markup {
+    html! {
+        form.fields #verify {
+            label for="genesis" { "Genesis document, which you trust" }
+            input #genesis type="file" accept=".json,application/json";
+            p.note #pinned role="status" { "None is pinned." }
+            label for="epoch" { "A recent epoch, as a member read it out to you (optional)" }
+            input #epoch type="text" placeholder="EPOCH:HASH" autocomplete="off" spellcheck="false";
+            p.note #known role="status" {}
+            button #forget type="button" hidden { "Forget these validators" }
+            label for="proof" { "Proof, or evidence of a fork" }
+            input #proof type="file" accept=".json,.proof,application/json";
+        }
+        div #verdict role="status" {}
+        pre #value hidden tabindex="0" aria-label="What is proven" {}
+    }
+}
+
+/// The page as one file that needs nothing else.
+pub(crate) async fn standalone() -> Response {
+    static FILE: LazyLock<String> = LazyLock::new(file);
+    attachment("quorate-verifier.html", "text/html; charset=utf-8", FILE.clone())
+}
+
+fn file() -> String {
+    let inline = |asset: &Asset| PreEscaped(String::from_utf8_lossy(asset.content).into_owned());
+    let module = PreEscaped(format!("const quorateModule = \"{}\";", BASE64_STANDARD.encode(MODULE.content)));
+    let page = html! {
+        (DOCTYPE)
+        html lang="en" {
+            head {
+                meta charset="utf-8";
+                meta name="viewport" content="width=device-width, initial-scale=1";
+                title { "Quorate verifier" }
+                link rel="icon" href="data:,";
+                style { (inline(&STYLE)) }
+            }
+            body { main {
+                h1 { "Quorate verifier" }
+                p { "Checks a proof of what is in a ledger against the genesis document that you trust. Nothing leaves this computer." }
+                (form())
+                script { (module) }
+                script { (inline(&VERIFIER)) }
+                script { (inline(&VERIFY)) }
+            } }
+        }
+    };
+    page.into_string()
+}

@@ -1,0 +1,81 @@
+//! Maps the URLs below `/explorer` to page handlers and static files.
+
+use crate::backend::Backend;
+use crate::components::error_page::PageError;
+use crate::config::ExplorerConfig;
+use crate::context::Explorer;
+use crate::error::ExplorerError;
+use crate::extractors::Segment;
+use crate::pages::{
+    account, api_reference, asset, block, consensus, data_entry, epochs, mempool, network, organisation,
+    overview, parameters, previous_chain, recovery, search, send_transfer, shared_folder, transaction_list,
+    validators, verify,
+};
+use crate::static_files::{LIVE, MODULE, STYLE, VERIFIER, VERIFY};
+use crate::{live_updates, security_headers};
+use axum::Router;
+use axum::http::Uri;
+use axum::middleware::map_response;
+use axum::routing::get;
+use maud::PreEscaped;
+use std::sync::Arc;
+
+/// Builds the explorer's routes, and spawns the task that renders live pages until [`Backend::stopping`] fires.
+///
+/// Nest the routes under `/explorer`, because links in the pages start with that path. The routes do not check whether a
+/// visitor may read, so the caller must do that first.
+///
+/// ```
+/// use quorate_explorer::{Backend, ExplorerConfig};
+/// use std::sync::Arc;
+///
+/// fn routes(backend: Arc<dyn Backend>, config: ExplorerConfig) -> axum::Router {
+///     axum::Router::new().nest("/explorer", quorate_explorer::router(backend, config))
+/// }
+/// ```
+///
+/// # Panics
+/// Panics when called outside a Tokio runtime.
+pub fn router<S>(backend: Arc<dyn Backend>, config: ExplorerConfig) -> Router<S> {
+    let calls_page: Arc<str> = api_reference::render(&config.calls, &config.schemas).into();
+    let calls_page = async move || PreEscaped(calls_page.to_string());
+    let explorer = Explorer::new(backend, config);
+    tokio::spawn(live_updates::render_while_watched(explorer.clone()));
+    let mut routes = Router::new()
+        .route("/", get(overview::page))
+        .route("/blocks/{height}", get(block::page))
+        .route("/transactions", get(transaction_list::page))
+        .route("/transactions/{id}", get(previous_chain::any_transaction))
+        .route("/before", get(previous_chain::page))
+        .route("/before/blocks/{height}", get(previous_chain::block))
+        .route("/before/transactions/{id}", get(previous_chain::old_transaction))
+        .route("/accounts/{address}", get(account::page))
+        .route("/organisations/{id}", get(organisation::page))
+        .route("/assets/{id}", get(asset::page))
+        .route("/data/{namespace}/{key}", get(data_entry::page))
+        .route("/data/{namespace}/", get(data_entry::page_for_empty_key))
+        .route("/folders/{address}", get(shared_folder::page))
+        .route("/folders/{address}/download", get(shared_folder::download))
+        .route("/validators", get(validators::page))
+        .route("/epochs", get(epochs::page))
+        .route("/consensus", get(consensus::page))
+        .route("/mempool", get(mempool::page))
+        .route("/network", get(network::page))
+        .route("/recovery", get(recovery::page))
+        .route("/parameters", get(parameters::page))
+        .route("/verify", get(verify::page))
+        .route("/verifier.html", get(verify::standalone))
+        .route("/proofs/{method}", get(verify::proof))
+        .route("/send", get(send_transfer::page).post(send_transfer::send))
+        .route("/api", get(calls_page))
+        .route("/search", get(search::page))
+        .route("/live/{name}", get(live_updates::stream));
+    for file in [&STYLE, &LIVE, &VERIFY, &VERIFIER, &MODULE] {
+        routes = routes.route(&file.route(), get(async move |Segment(version)| file.response(&version)));
+    }
+    routes.fallback(unknown_page).layer(map_response(security_headers::add)).with_state(explorer)
+}
+
+async fn unknown_page(uri: Uri) -> PageError {
+    PageError(ExplorerError::UnknownPage(format!("page {}", uri.path())))
+}

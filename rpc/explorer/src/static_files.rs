@@ -1,0 +1,58 @@
+//! Embeds the stylesheet, scripts and WebAssembly verifier from the `assets/` directory.
+//!
+//! Each URL contains a hash of the file's content, so browsers can cache a file indefinitely.
+
+use axum::http::header;
+use axum::response::{IntoResponse, Response};
+use std::sync::LazyLock;
+
+/// A file of the explorer.
+pub(crate) struct Asset {
+    /// Hex of its content's hash, shortened.
+    version: String,
+    name: &'static str,
+    kind: &'static str,
+    pub(crate) content: &'static [u8],
+}
+
+const SCRIPTS: &str = "text/javascript; charset=utf-8";
+
+pub(crate) static STYLE: LazyLock<Asset> = LazyLock::new(|| {
+    Asset::new("style.css", "text/css; charset=utf-8", include_bytes!("../assets/style.css"))
+});
+pub(crate) static LIVE: LazyLock<Asset> =
+    LazyLock::new(|| Asset::new("live.js", SCRIPTS, include_bytes!("../assets/live.js")));
+/// The page that verifies.
+pub(crate) static VERIFY: LazyLock<Asset> =
+    LazyLock::new(|| Asset::new("verify.js", SCRIPTS, include_bytes!("../assets/verify.js")));
+/// What it calls.
+pub(crate) static VERIFIER: LazyLock<Asset> =
+    LazyLock::new(|| Asset::new("verifier.js", SCRIPTS, include_bytes!("../assets/verifier.js")));
+/// `rpc/verifier`, compiled by its `build.sh`.
+pub(crate) static MODULE: LazyLock<Asset> = LazyLock::new(|| {
+    Asset::new("verifier.wasm", "application/wasm", include_bytes!("../assets/verifier.wasm"))
+});
+
+impl Asset {
+    fn new(name: &'static str, kind: &'static str, content: &'static [u8]) -> Self {
+        let hash = blake3::hash(content).to_hex();
+        Self { version: hash.chars().take(16).collect(), name, kind, content }
+    }
+
+    /// Where it is.
+    pub(crate) fn path(&self) -> String {
+        format!("/explorer/assets/{}/{}", self.version, self.name)
+    }
+
+    /// Returns the route of the file below `/explorer`.
+    pub(crate) fn route(&self) -> String {
+        format!("/assets/{{version}}/{}", self.name)
+    }
+
+    /// Returns the file. A request for another version comes from a page of an older or newer node. It receives this
+    /// version, marked as not cacheable.
+    pub(crate) fn response(&self, version: &str) -> Response {
+        let keep = if version == self.version { "public, max-age=31536000, immutable" } else { "no-store" };
+        ([(header::CONTENT_TYPE, self.kind), (header::CACHE_CONTROL, keep)], self.content).into_response()
+    }
+}

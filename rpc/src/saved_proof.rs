@@ -1,0 +1,54 @@
+//! Builds the proof files that the explorer offers for download.
+//!
+//! A proof file holds the answer to one call and everything that a verifier needs except the genesis document.
+
+use crate::api::Api;
+use crate::calls::{Calls, Params};
+use crate::errors::ApiError;
+use crate::rest::named;
+use quorate_rpc_types::block::{HeaderAt, Light, Tx};
+use quorate_rpc_types::{At, RpcError, SavedProof};
+use serde_json::{Value, json};
+
+/// Runs the call `method` with the parameters in the URL query string `query`, and collects the proof of its answer.
+pub(crate) async fn build(
+    api: &Api,
+    calls: &Calls,
+    method: &str,
+    query: &str,
+) -> Result<SavedProof, ApiError> {
+    let entry = calls.entries.get(method).ok_or_else(|| ApiError::UnknownMethod(method.to_owned()))?;
+    let mut params = named(entry, std::iter::empty(), query)?;
+    params.insert("prove".to_owned(), Value::Bool(true));
+    let answer = match entry.run(api.clone(), Params::Named(params.clone())).await {
+        Ok(answer) => Ok(json!(answer)),
+        Err(error) => Err(refusal(error)?),
+    };
+    let mut saved = SavedProof::new(method, Value::Object(params), answer);
+    if let Some((folder, file)) = saved.file() {
+        // Says so if the block is pruned, where a search would find nothing.
+        api.clone().header(HeaderAt { height: At::Height(file.written), prove: false }).await?;
+        let found = api.clone().tx_search(file.search()).await?;
+        let missing = || ApiError::NotFound {
+            what: "transaction that wrote the file".to_owned(),
+            height: file.written,
+            proof: None,
+        };
+        let id = file.written_by(folder, &found.transactions).ok_or_else(missing)?;
+        saved.add_writer(*api.clone().transaction(Tx { id, prove: true }).await?.proof.ok_or_else(missing)?);
+    }
+    while let Some(from) = saved.lacks_end_of() {
+        let ends = api.clone().light(Light { from }).await?.ends;
+        if ends.is_empty() {
+            break;
+        }
+        saved.add_ends(ends);
+    }
+    Ok(saved)
+}
+
+/// Returns the error as the answer to save if it carries a proof of absence.
+fn refusal(error: ApiError) -> Result<RpcError, ApiError> {
+    let said = serde_json::from_value::<RpcError>(json!(error.object()));
+    said.ok().filter(|said| said.proof().is_some()).ok_or(error)
+}
