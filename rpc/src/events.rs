@@ -190,3 +190,28 @@ fn event(notice: &Notice) -> Event {
     let data = serde_json::to_string(notice).unwrap_or_default();
     Event::default().event(name).id(notice.cursor().to_string()).data(data)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::test_chain::TestChain;
+    use futures::StreamExt;
+    use tokio::time::Instant;
+
+    #[tokio::test(start_paused = true)]
+    async fn an_idle_stream_repeats_its_cursor_after_each_quiet_period() {
+        let mut chain = TestChain::new();
+        let follower = Follower::new(chain.api.clone(), "type = 'block'".parse().unwrap(), None).unwrap();
+        let mut body = Sse::new(events(follower)).into_response().into_body().into_data_stream();
+        let mut next = async || String::from_utf8(body.next().await.unwrap().unwrap().to_vec()).unwrap();
+        assert_eq!(next().await, "id: 0\n: quorate\n\n");
+
+        let started = Instant::now();
+        for periods in 1..=2 {
+            assert_eq!(next().await, "id: 0\n: quiet\n\n");
+            assert_eq!(started.elapsed(), QUIET_MAX * periods);
+        }
+        chain.commit(0);
+        assert!(next().await.starts_with("event: block\nid: 1\n"), "the stream is still open");
+    }
+}

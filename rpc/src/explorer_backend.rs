@@ -239,3 +239,75 @@ impl Backend for ApiBackend {
         ApiError::BadParameters(message).into_response()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::test_chain::TestChain;
+    use hyper_util::rt::{TokioExecutor, TokioIo};
+    use hyper_util::server::conn::auto::Builder;
+    use hyper_util::service::TowerToHyperService;
+    use quorate_ledger::{IndexLevel, LedgerError};
+    use quorate_rpc_types::search::Cursor;
+    use quorate_types::Height;
+    use tokio::io::{AsyncReadExt, AsyncWriteExt};
+
+    /// Requests a page over an in-memory connection, and returns the whole HTTP response.
+    async fn get(router: &Router, path: &str) -> String {
+        let (mut client, server) = tokio::io::duplex(64 * 1024);
+        let service = TowerToHyperService::new(router.clone());
+        let builder = Builder::new(TokioExecutor::new());
+        tokio::spawn(builder.serve_connection(TokioIo::new(server), service).into_owned());
+        let request = format!("GET {path} HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n");
+        client.write_all(request.as_bytes()).await.unwrap();
+        let mut response = String::new();
+        client.read_to_string(&mut response).await.unwrap();
+        response
+    }
+
+    #[tokio::test]
+    async fn the_first_page_of_a_list_stops_searching_early_and_links_to_the_rest() {
+        let mut chain = TestChain::new();
+        chain.api.use_ticking_search_clock();
+        // Each transaction takes one millisecond, and the last tick only detects the deadline.
+        let examined = usize::try_from(PAGE_TIME_MAX.as_millis()).unwrap() - 1;
+        chain.commit(examined + 100);
+        let router =
+            routes(&chain.config, &chain.api, &Arc::new(Calls::new()), None).with_state(chain.api.clone());
+        let path = "/transactions?query=status%3D%27failed%27";
+        let stop = Cursor { height: Height(1), index: Some(100) };
+        let before = serde_urlencoded::to_string([("before", stop.to_string())]).unwrap();
+
+        let first = get(&router, path).await;
+        assert!(first.contains("None so far."), "{first}");
+        assert!(first.contains(&format!("{before}\">Look further back")), "{first}");
+
+        let second = get(&router, &format!("{path}&{before}")).await;
+        assert!(second.contains("<p>None.</p>"), "later pages get the full search time: {second}");
+    }
+
+    #[test]
+    fn the_explorer_reports_errors_with_the_status_and_message_of_the_api() {
+        let pruned = || LedgerError::Pruned { first: Height(5), last: Height(9) };
+        let not_indexed =
+            || LedgerError::NotIndexed { what: "transactions", level: IndexLevel::Tx, own: IndexLevel::None };
+        let mut pairs = vec![
+            (ExplorerError::from(pruned()), ApiError::from(pruned())),
+            (ExplorerError::from(not_indexed()), ApiError::from(not_indexed())),
+            (ExplorerError::Internal, ApiError::Internal),
+            (ExplorerError::UnknownPage("page /x".to_owned()), ApiError::UnknownMethod("page /x".to_owned())),
+        ];
+        let converted = [
+            ApiError::NotFound { what: "block".to_owned(), height: Height(3), proof: None },
+            ApiError::BadParameters("id: too short".to_owned()),
+            Rejection::Internal("/secret/path".into()).into(),
+            Rejection::NonceTaken(quorate_types::Nonce(1)).into(),
+        ];
+        pairs.extend(converted.map(|error| (explorer_error(error.clone()), error)));
+        for (explorer, api) in pairs {
+            assert_eq!(explorer.status(), api.kind().status(), "{api}");
+            assert_eq!(explorer.to_string(), api.object().message());
+            assert_eq!(matches!(explorer, ExplorerError::NonceConflict { .. }), api.is_of_nonce(), "{api}");
+        }
+    }
+}

@@ -262,4 +262,19 @@ mod tests {
         }
         assert_eq!(network("2001:db8::1".parse().unwrap()), network("2001:db8::2".parse().unwrap()));
     }
+
+    #[tokio::test]
+    async fn only_short_answers_are_sent_while_the_response_budget_is_used_up() {
+        let connections = crate::connections::Connections::new(1, 0);
+        let connection = connections.enter(IpAddr::from([127, 0, 0, 1])).await.unwrap();
+        let mut budget = connection.hold(0).unwrap();
+        for step in [1024 * 1024, 1024, 1] {
+            while budget.grow(step).is_ok() {}
+        }
+        let send = async |bytes| hold(vec![0_u8; bytes].into_response(), &connection).await.map(drop);
+        assert_eq!(send(UNCOUNTED_BYTES_MAX).await, Ok(()));
+        assert_eq!(send(UNCOUNTED_BYTES_MAX + 1).await, Err(Rejection::Busy.into()));
+        drop(budget);
+        assert_eq!(send(UNCOUNTED_BYTES_MAX + 1).await, Ok(()));
+    }
 }

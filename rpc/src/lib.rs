@@ -48,6 +48,8 @@ mod probes;
 mod rest;
 mod saved_proof;
 mod server;
+#[cfg(test)]
+mod test_chain;
 mod tls;
 mod tokens;
 mod view;

@@ -153,3 +153,31 @@ fn of_recovery(text: &mut Text, view: &RecoveryView, tip: &Tip) {
         Some(u8::from(seat(index)?.supervised.as_ref()?.unprotected.is_some()))
     });
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::api::recent;
+    use crate::test_chain::TestChain;
+    use std::time::Duration;
+
+    #[tokio::test(start_paused = true)]
+    async fn signatures_are_counted_in_the_latest_blocks_only() {
+        let mut chain = TestChain::new();
+        // Validator 2 signs the last block outside the window and the first one inside it.
+        for block in 0..=SIGNED_MAX {
+            chain.commit_signed_by(0, if block < 2 { &[0, 1, 2] } else { &[0, 1, 3] });
+        }
+        tokio::spawn(recent::follow(chain.api.clone()));
+        // The paused clock advances only after the task has read all blocks and is idle.
+        tokio::time::sleep(Duration::from_secs(1)).await;
+        assert_eq!(chain.api.recent.all_blocks().len(), SIGNED_MAX + 1);
+
+        let body = metrics(State(chain.api.clone())).await.into_body();
+        let text = String::from_utf8(axum::body::to_bytes(body, usize::MAX).await.unwrap().to_vec()).unwrap();
+        let lines = text.lines().filter(|line| line.starts_with("quorate_validator_signed_blocks"));
+        let counts: Vec<usize> =
+            lines.map(|line| line.rsplit(' ').next().unwrap().parse().unwrap()).collect();
+        assert_eq!(counts, [SIGNED_MAX, SIGNED_MAX, 1, SIGNED_MAX - 1]);
+    }
+}

@@ -287,3 +287,75 @@ fn routes(
         .merge(probes::routes())
         .fallback(|uri: Uri| async move { ApiError::UnknownMethod(uri.path().to_owned()) }))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use tokio::io::{AsyncReadExt, AsyncWriteExt, DuplexStream};
+
+    // HTTP/2 frame types, flags and error codes (RFC 9113). A client library would respect the limit under test.
+    const HEADERS: u8 = 1;
+    const RST_STREAM: u8 = 3;
+    const SETTINGS: u8 = 4;
+    const END_STREAM_AND_HEADERS: u8 = 0b101;
+    const REFUSED_STREAM: u32 = 7;
+    /// The HPACK encoding of `GET http://a/`.
+    const GET_ROOT: &[u8] = b"\x82\x86\x84\x01\x01a";
+
+    async fn write_frame(client: &mut DuplexStream, kind: u8, flags: u8, stream: u32, payload: &[u8]) {
+        let length = u32::try_from(payload.len()).unwrap().to_be_bytes();
+        let frame = [&length[1..], &[kind, flags], &stream.to_be_bytes(), payload].concat();
+        client.write_all(&frame).await.unwrap();
+    }
+
+    /// Skips other frames, and returns the stream and payload of the next frame of type `kind`.
+    async fn read_frame(client: &mut DuplexStream, kind: u8) -> (u32, Vec<u8>) {
+        let read = async {
+            loop {
+                let [a, b, c, found] = client.read_u32().await.unwrap().to_be_bytes();
+                let _flags = client.read_u8().await.unwrap();
+                let stream = client.read_u32().await.unwrap();
+                let mut payload = vec![0; u32::from_be_bytes([0, a, b, c]) as usize];
+                client.read_exact(&mut payload).await.unwrap();
+                if found == kind {
+                    return (stream, payload);
+                }
+            }
+        };
+        timeout(Duration::from_secs(1), read).await.expect("the server sends the frame")
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn an_http2_request_beyond_the_stream_limit_is_refused() {
+        let (release, released) = watch::channel(false);
+        let handler = move || {
+            let mut released = released.clone();
+            async move { drop(released.wait_for(|released| *released).await) }
+        };
+        let address = SocketAddr::from(([127, 0, 0, 1], 1));
+        let connection = Connections::new(1, 0).enter(address.ip()).await.unwrap();
+        let service = AddExtension::new(Router::new().route("/", get(handler)), Client(address));
+        let service = AddExtension::new(service, connection);
+        let (mut client, server) = tokio::io::duplex(64 * 1024);
+        let graceful = GracefulShutdown::new();
+        tokio::spawn(serve(server, service, Duration::from_secs(60), true, graceful.watcher()));
+
+        client.write_all(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n").await.unwrap();
+        write_frame(&mut client, SETTINGS, 0, 0, &[]).await;
+        // Clients use odd stream ids.
+        let stream = |request: u32| 2 * request + 1;
+        for request in 0..=STREAMS_MAX {
+            write_frame(&mut client, HEADERS, END_STREAM_AND_HEADERS, stream(request), GET_ROOT).await;
+        }
+        let reset = read_frame(&mut client, RST_STREAM).await;
+        assert_eq!(reset, (stream(STREAMS_MAX), REFUSED_STREAM.to_be_bytes().to_vec()));
+
+        release.send_replace(true);
+        for _ in 0..STREAMS_MAX {
+            assert!(read_frame(&mut client, HEADERS).await.0 < stream(STREAMS_MAX));
+        }
+        let retry = stream(STREAMS_MAX + 1);
+        write_frame(&mut client, HEADERS, END_STREAM_AND_HEADERS, retry, GET_ROOT).await;
+        assert_eq!(read_frame(&mut client, HEADERS).await.0, retry, "the connection is still usable");
+    }
+}

@@ -309,3 +309,37 @@ fn notification(number: u64, name: &str, value: &serde_json::Value) -> String {
 fn parse<T: DeserializeOwned>(params: &str) -> Result<T, ApiError> {
     serde_json::from_str(params).map_err(|error| bad_parameters(&error))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::calls::Calls;
+    use crate::connections::Connections;
+    use crate::describe::Documents;
+    use crate::test_chain::TestChain;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_subscription_waits_while_the_outgoing_queue_is_full_and_loses_nothing() {
+        let mut chain = TestChain::new();
+        let calls = Arc::new(Calls::new());
+        let documents = Arc::new(Documents::new(&calls, "0.0.0").unwrap());
+        let door = Door::new(&chain.config, JsonRpc::new(&chain.config, chain.api.clone(), calls, documents));
+        let connection = Connections::new(1, 0).enter([127, 0, 0, 1].into()).await.unwrap();
+        let mut session = Session::new(door, Allowed { read: true, submit: false }, connection);
+        let reply = session.take(r#"{"jsonrpc":"2.0","id":1,"method":"subscribe","params":{}}"#).unwrap();
+        assert!(reply.contains("\"subscription\":1"), "{reply}");
+
+        let total = OUTGOING_MAX + 5;
+        chain.commit(total);
+        for index in 0..total {
+            // The paused clock advances only when the subscription cannot queue anything more.
+            tokio::time::sleep(Duration::from_millis(1)).await;
+            assert_eq!(session.queue.len(), OUTGOING_MAX.min(total - index));
+            let (text, _) = session.queue.try_recv().unwrap();
+            let message: serde_json::Value = serde_json::from_str(&text).unwrap();
+            let cursor =
+                Cursor { height: quorate_types::Height(1), index: Some(u32::try_from(index).unwrap()) };
+            assert_eq!(message["params"]["result"]["cursor"], json!(cursor));
+        }
+    }
+}

@@ -133,3 +133,49 @@ fn read_message(stream: &mut BufReader<Box<dyn Read + Send>>) -> Option<Message>
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::io::Write;
+    use std::net::TcpListener;
+    use std::sync::mpsc;
+
+    /// Starts a server that sends one block on each connection, and then stays silent without closing it. The block is at
+    /// height 2 if the client resumes after height 1, and at height 1 otherwise.
+    fn serve_one_block_then_nothing() -> String {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let url = format!("http://{}", listener.local_addr().unwrap());
+        std::thread::spawn(move || {
+            let mut open = Vec::new();
+            while let Ok((mut stream, _)) = listener.accept() {
+                let mut request = String::new();
+                let _ = BufReader::new(&stream).read_line(&mut request);
+                let height = if request.contains("since=1") { 2 } else { 1 };
+                let block = serde_json::json!({ "type": "block", "cursor": height.to_string(), "height": height,
+                "hash": "ab".repeat(32), "timestamp_ms": 1, "transactions": 0 });
+                let response =
+                    format!("HTTP/1.1 200 OK\r\nconnection: close\r\n\r\nevent: block\ndata: {block}\n\n");
+                let _ = stream.write_all(response.as_bytes());
+                open.push(stream);
+            }
+        });
+        url
+    }
+
+    #[test]
+    fn a_silent_connection_is_replaced_at_the_time_limit_and_the_stream_resumes() {
+        let client = Client::new(&serve_one_block_then_nothing()).unwrap();
+        let mut events = Events::new(&client, "type = block", None).unwrap();
+        assert_eq!(events.client.agent.config().timeouts().recv_body, Some(CONNECTION_MAX));
+        // The HTTP client uses the real clock, so the rest of the test runs with a shorter limit.
+        events.client = client.with_connections_of(Duration::from_millis(200)).unwrap();
+
+        let (sender, received) = mpsc::channel();
+        std::thread::spawn(move || {
+            let cursors: Vec<_> = events.take(2).map(|notice| notice.unwrap().cursor().to_string()).collect();
+            sender.send(cursors).unwrap();
+        });
+        assert_eq!(received.recv_timeout(CONNECTION_MAX / 2).expect("the client reconnects"), ["1", "2"]);
+    }
+}

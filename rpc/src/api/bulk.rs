@@ -130,3 +130,37 @@ fn collect(reader: &Reader, from: Height) -> Result<Vec<BlockOutcomes>, ApiError
     }
     Ok(blocks)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::test_chain::TestChain;
+
+    #[tokio::test]
+    async fn outcomes_end_with_the_block_that_reaches_the_transaction_limit() {
+        let mut chain = TestChain::new();
+        let half = OUTCOME_TRANSACTIONS_MAX / 2;
+        for count in [half, half - 1, 1, 2] {
+            chain.commit(count);
+        }
+        let sizes_from = async |height| {
+            let answer = chain.api.outcomes(Height(height), Duration::ZERO).await.unwrap();
+            let blocks: Vec<BlockOutcomes> = decode(&answer).unwrap();
+            blocks.iter().map(|block| block.2.len()).collect::<Vec<_>>()
+        };
+        assert_eq!(sizes_from(1).await, [half, half - 1, 1]);
+        assert_eq!(sizes_from(4).await, [2], "the next request returns the rest");
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_longer_wait_for_outcomes_ends_at_the_limit_with_an_empty_answer() {
+        let chain = TestChain::new();
+        let shorter = OUTCOME_WAIT_MAX / 2;
+        for (requested, expected) in [(shorter, shorter), (OUTCOME_WAIT_MAX * 100, OUTCOME_WAIT_MAX)] {
+            let started = Instant::now();
+            let answer = chain.api.outcomes(Height(1), requested).await.unwrap();
+            assert_eq!(started.elapsed(), expected);
+            assert!(decode::<Vec<BlockOutcomes>>(&answer).unwrap().is_empty());
+        }
+    }
+}

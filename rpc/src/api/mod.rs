@@ -84,6 +84,8 @@ pub(crate) struct Shared {
     /// The time of genesis.
     pub(crate) began: Option<TimestampMs>,
     recoveries: watch::Receiver<Recoveries>,
+    /// The clock that limits the duration of searches. Tests replace it.
+    search_clock: fn() -> std::time::Instant,
 }
 
 /// Of a genesis document.
@@ -115,8 +117,19 @@ impl Api {
             genesis: RawValue::from_string(view.genesis_json.to_string())?.into(),
             began: serde_json::from_str(&view.genesis_json).ok().map(|began: Began| began.timestamp_ms),
             recoveries,
+            search_clock: std::time::Instant::now,
             view,
         })))
+    }
+
+    /// Replaces the search clock with one that advances by a millisecond each time it is read.
+    #[cfg(test)]
+    pub(crate) fn use_ticking_search_clock(&mut self) {
+        use std::cell::Cell;
+        // A search runs on one thread, so other tests cannot advance its clock.
+        thread_local!(static NOW: Cell<std::time::Instant> = Cell::new(std::time::Instant::now()));
+        Arc::get_mut(&mut self.0).unwrap().search_clock =
+            || NOW.replace(NOW.get() + Duration::from_millis(1));
     }
 
     pub(crate) fn node(&self) -> NodeStatus {

@@ -56,24 +56,31 @@ struct Places<'a> {
     /// What was looked at last.
     at: Cursor,
     until: Instant,
+    clock: fn() -> Instant,
     /// Places of the account, the newest last.
     found: Vec<(Height, u32)>,
     block: Option<Arc<CommittedBlock>>,
 }
 
 impl<'a> Places<'a> {
-    fn new(reader: &'a Reader, filter: &'a Filter, before: Option<Cursor>, time: Duration) -> Self {
+    fn new(
+        reader: &'a Reader,
+        filter: &'a Filter,
+        before: Option<Cursor>,
+        time: Duration,
+        clock: fn() -> Instant,
+    ) -> Self {
         let top = Cursor { height: filter.last.min(reader.tip().height), index: None };
         // The end of a block is above its transactions.
         let at = before.filter(|before| before.height <= top.height).unwrap_or(top);
-        let until = Instant::now() + time;
-        Self { reader, filter, at, until, found: Vec::new(), block: None }
+        let until = clock() + time;
+        Self { reader, filter, at, until, clock, found: Vec::new(), block: None }
     }
 
     /// The next place that may hold something; `None`: there is none, or the time is over.
     fn next(&mut self) -> Result<Option<(Arc<CommittedBlock>, u32)>, ApiError> {
         loop {
-            if Instant::now() >= self.until {
+            if (self.clock)() >= self.until {
                 return Ok(None);
             }
             // The others are looked for in what the first one took part in.
@@ -151,9 +158,10 @@ impl Api {
         time: Duration,
     ) -> Result<FoundTransactions, ApiError> {
         let filter: Filter = call.query.parse()?;
+        let clock = self.search_clock;
         let read = move |reader: &Reader| {
             let mut page = Page::new(call.page, call.per_page);
-            let mut places = Places::new(reader, &filter, call.before, time);
+            let mut places = Places::new(reader, &filter, call.before, time, clock);
             let mut transactions = Vec::new();
             while !page.is_full()
                 && let Some((block, index)) = places.next()?
@@ -171,9 +179,10 @@ impl Api {
 
     pub(crate) async fn block_search(self, call: BlockSearch) -> Result<FoundBlocks, ApiError> {
         let filter: Filter = call.query.parse()?;
+        let clock = self.search_clock;
         let read = move |reader: &Reader| {
             let mut page = Page::new(call.page, call.per_page);
-            let mut places = Places::new(reader, &filter, call.before, SEARCH_TIME_MAX);
+            let mut places = Places::new(reader, &filter, call.before, SEARCH_TIME_MAX, clock);
             let mut blocks = Vec::new();
             while !page.is_full()
                 && let Some((block, index)) = places.next()?
@@ -210,5 +219,36 @@ impl Api {
             Ok(FoundBlocks { blocks, next, trust: Trust::Node })
         };
         self.reads.run(read).await
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::test_chain::TestChain;
+
+    #[tokio::test]
+    async fn a_search_stops_at_the_time_limit_and_resumes_from_its_cursor() {
+        let mut chain = TestChain::new();
+        chain.api.use_ticking_search_clock();
+        // Each transaction takes one millisecond, and the last tick only detects the deadline.
+        let examined = usize::try_from(SEARCH_TIME_MAX.as_millis()).unwrap() - 1;
+        chain.commit(examined + 10);
+        let query = "status = 'failed'";
+        let search = |before| {
+            chain.api.clone().tx_search(TxSearch { query: query.to_owned(), page: 1, per_page: 1, before })
+        };
+        let stop = Some(Cursor { height: Height(1), index: Some(10) });
+
+        let first = search(None).await.unwrap();
+        assert_eq!((first.transactions.len(), first.next), (0, stop));
+        assert_eq!(
+            search(stop).await.unwrap().next,
+            None,
+            "the second search reaches the start of the chain"
+        );
+
+        let blocks = BlockSearch { query: query.to_owned(), page: 1, per_page: 1, before: None };
+        assert_eq!(chain.api.clone().block_search(blocks).await.unwrap().next, stop);
     }
 }
