@@ -1,13 +1,16 @@
 #!/bin/sh
-# Builds the program as it is published, into target/release. Same commit, same Rust, same C compiler, same bytes: wherever
+# Builds the program as it is published, into target/dist. Same commit, same Rust, same C compiler, same bytes: wherever
 # checkout and cargo's folder are. Arguments go to cargo.
 set -e
 unset RUSTFLAGS
 cd "$(dirname "$0")/.."
 cargo=${CARGO_HOME:-$HOME/.cargo}
+# A new commit alone does not rerun the build script, so the commit is passed explicitly.
+QUORATE_COMMIT=${QUORATE_COMMIT:-$(git rev-parse --short=12 HEAD 2>/dev/null || echo unknown)}
+export QUORATE_COMMIT
 # For the C compiler's __DATE__ and __TIME__, which an allocator has in its messages.
 export SOURCE_DATE_EPOCH=0
-export CARGO_PROFILE_RELEASE_DEBUG=false CARGO_PROFILE_RELEASE_STRIP=symbols
+export CARGO_PROFILE_DIST_DEBUG=false CARGO_PROFILE_DIST_STRIP=symbols
 export CFLAGS="$CFLAGS -ffile-prefix-map=$cargo=/cargo -ffile-prefix-map=$PWD=/quorate"
 flags="'--remap-path-prefix=$cargo=/cargo', '--remap-path-prefix=$PWD=/quorate'"
-exec cargo build --release --locked --package quorate --config "target.'cfg(unix)'.rustflags=[$flags]" "$@"
+exec cargo build --profile dist --locked --package quorate --config "target.'cfg(unix)'.rustflags=[$flags]" "$@"

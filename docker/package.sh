@@ -11,8 +11,9 @@ if ! command -v cargo-deb >/dev/null 2>&1; then
     echo "== building cargo-deb" >&2
     cargo install -q --locked --root "$tools" --version 3.8.0 cargo-deb || exit 77
 fi
-# It takes the program from where a release build leaves it.
+# It takes the program from where a dist build leaves it.
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
-install -D "$program" "$folder/release/quorate"
-CARGO_TARGET_DIR=$folder cargo deb -q --no-build --strip --fast -p quorate --output "$file" >/dev/null
+install -D "$program" "$folder/dist/quorate"
+docker/notices.py "$folder/dist/notices"
+CARGO_TARGET_DIR=$folder cargo deb -q --no-build --profile dist --strip --fast -p quorate --output "$file" >/dev/null

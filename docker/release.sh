@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# All that a release consists of, from the commit that is checked out: program, Debian's package, what it is made of (CycloneDX),
-# sums. The program is built twice, in different folders, and must be the same. Takes a quarter of an hour.
+# All that a release consists of, from the commit that is checked out: program, licence notices, a tarball of both, Debian's
+# package, what it is made of (CycloneDX), sums. The program is built twice, in different folders, and must be the same. Takes
+# about 25 minutes on two cores.
 #
 #   docker/release.sh FOLDER [--without-advisories]     FOLDER: must not be there yet
 set -euo pipefail
@@ -35,16 +36,21 @@ for folder in one another/folder; do
     ln -s "${CARGO_HOME:-$HOME/.cargo}" "$work/$folder.cargo"
     CARGO_HOME=$work/$folder.cargo "$work/$folder/docker/build.sh" -q
 done
-cmp "$work"/{one,another/folder}/target/release/quorate
+cmp "$work"/{one,another/folder}/target/dist/quorate
 made=$work/made
-install -D "$work/one/target/release/quorate" "$made/quorate"
+install -D "$work/one/target/dist/quorate" "$made/quorate"
 { rustc --version; cc --version | head -1; echo "known weaknesses: ${without:+not }checked"; } >"$made/quorate.built-with"
 
 echo "== packing"
 version=$(sed -n '/^\[workspace.package\]/,/^\[/s/^version = "\(.*\)"/\1/p' Cargo.toml)
+docker/notices.py "$made"
+archive=quorate-$version-$(rustc --print host-tuple)
+tar -c -C "$made" --transform "s|^|$archive/|" --owner 0 --group 0 --numeric-owner --mode u=rwX,go=rX \
+    --mtime "@$(git log -1 --format=%ct)" quorate LICENSE THIRD-PARTY-NOTICES.txt RUST-STANDARD-LIBRARY.html |
+    gzip -n >"$made/$archive.tar.gz"
 docker/package.sh "$made/quorate" "$made/quorate_$version-1_$(dpkg --print-architecture).deb"
 SOURCE_DATE_EPOCH=0 cargo cyclonedx -q --manifest-path "$work/one/node/Cargo.toml" -f json --spec-version 1.5 --no-build-deps
 sed "s|$work/one|/quorate|g" "$work/one/node/quorate.cdx.json" >"$made/quorate.cdx.json"
-(cd "$made" && sha256sum quorate* | tee SHA256SUMS)
+(cd "$made" && sha256sum quorate* LICENSE THIRD-PARTY-NOTICES.txt RUST-STANDARD-LIBRARY.html | tee SHA256SUMS)
 mkdir -p "$(dirname "$out")"
 mv "$made" "$out"

@@ -28,8 +28,9 @@ if [ "${1:-}" != debian ] && ! has "$rust" && ! pull "$rust"; then
     trap 'rm -rf "$context" ${folder:+"$folder" "$folder.log"}' EXIT
     printf '%s\n' "FROM $debian" \
         'RUN apt-get update && apt-get install -y --no-install-recommends gcc libc6-dev && rm -rf /var/lib/apt/lists/*' \
-        'COPY bin /usr/local/bin' 'COPY lib /usr/local/lib' >"$context/Dockerfile"
+        'COPY bin /usr/local/bin' 'COPY lib /usr/local/lib' 'COPY share /usr/local/share' >"$context/Dockerfile"
     toolchain=$(rustc --print sysroot)
-    tar -c -C "$context" Dockerfile -C "$toolchain" --exclude=lib/rustlib/wasm32-unknown-unknown bin lib |
+    tar -c -C "$context" Dockerfile -C "$toolchain" --exclude=lib/rustlib/wasm32-unknown-unknown \
+        bin lib share/doc/rust/COPYRIGHT-library.html |
         docker build -q -t "$rust" - >/dev/null
 fi

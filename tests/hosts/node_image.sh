@@ -6,6 +6,8 @@ set -euo pipefail
 cd "$(dirname "$0")/../.."
 context=$(mktemp -d)
 trap 'rm -rf "$context"' EXIT
-strip -o "$context/quorate" "$1"
-sed -n '/^FROM debian/,$ s|^COPY --from=build [^ ]*|COPY quorate|p; /^FROM debian/,$ { /^COPY/!p }' docker/Dockerfile >"$context/Dockerfile"
+mkdir -p "$context/staged/bin"
+strip -o "$context/staged/bin/quorate" "$1"
+docker/notices.py "$context/staged/share/doc/quorate"
+sed -n '/^FROM debian/,$ s|^COPY --from=build [^ ]*|COPY staged|p; /^FROM debian/,$ { /^COPY/!p }' docker/Dockerfile >"$context/Dockerfile"
 docker build -q -t "$2" "$context" >/dev/null

@@ -1,25 +1,32 @@
 #!/usr/bin/env bash
 # Debian's package in a Debian of its own, with systemd: installed, given keys by the commands that it prints, started,
-# killed, stopped, upgraded, removed, purged.
+# killed, stopped, upgraded, removed, purged. The package and the container image must both contain the licence notices.
 #
 #   tests/package/check.sh [BINARY]     BINARY: what is packaged [default: the release build]
 #
-# Exits with 77 without a Docker engine.
+# Without a Docker engine it only checks that the notices can be generated, and then exits with 77.
 set -uo pipefail
 cd "$(dirname "$0")/../.."
 skip() { echo "skipped: $1"; exit 77; }
-docker info >/dev/null 2>&1 || skip "no Docker engine"
 binary=${1:-${CARGO_TARGET_DIR:-target}/release/quorate}
 folder=$(mktemp -d)
 debian=quorate-package-$$
-finish() { docker rm -f "$debian" >/dev/null 2>&1; rm -rf "$folder"; }
+finish() { docker rm -f "$debian" >/dev/null 2>&1; docker rmi "$debian" >/dev/null 2>&1; rm -rf "$folder"; }
 trap finish EXIT
 
+docker/notices.py "$folder/notices" && tests/package/notices.sh "$folder/notices" || exit 1
+echo "every dependency has a licence notice"
+docker info >/dev/null 2>&1 || skip "no Docker engine"
+
 docker/package.sh "$binary" "$folder/quorate.deb" || exit
+dpkg-deb -x "$folder/quorate.deb" "$folder/unpacked" && tests/package/notices.sh "$folder/unpacked/usr/share/doc/quorate" || exit 1
 echo "the package has $(($(stat -c %s "$folder/quorate.deb") / 1000000)) MB"
 
 command -v debootstrap >/dev/null 2>&1 || apt-get install -y -qq debootstrap >/dev/null 2>&1
 tests/hosts/images.sh debian || skip "there is no image of Debian, and none can be made"
+tests/hosts/node_image.sh "$binary" "$debian" || exit 1
+docker run --rm -i --network none --entrypoint sh "$debian" -s /usr/local/share/doc/quorate <tests/package/notices.sh || exit 1
+echo "the package and the image contain the licence notices"
 docker build -q -t quorate-package-test tests/package >/dev/null 2>&1 || skip "Debian with systemd can't be made"
 # systemd wants a writable tree of control groups. Where both versions are mounted, the second is in a folder of its own.
 groups=/sys/fs/cgroup

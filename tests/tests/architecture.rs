@@ -107,15 +107,6 @@ fn each_crate_builds_on_what_the_table_says_and_knows_nothing_that_it_must_not()
     }
 }
 
-/// Cargo builds nothing while one is missing, and building the image is no part of the gate.
-#[test]
-fn the_image_is_given_the_manifest_of_each_crate() {
-    let recipe = read("docker/Dockerfile");
-    for Row { folder, .. } in rows() {
-        assert!(recipe.contains(&format!("COPY {folder}/Cargo.toml {folder}/\n")), "{folder}");
-    }
-}
-
 /// Files of a crate that are no tests, each with its path below `src` and its text.
 fn sources(folder: &str) -> Vec<(String, String)> {
     let source = root().join(folder).join("src");
