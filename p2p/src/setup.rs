@@ -17,6 +17,7 @@ use std::time::Duration;
 
 /// How long a peer may leave unconfirmed what it is sent. After an outage the system's pauses between two attempts are as long
 /// as the outage was, so a connection that was cut off is given up for a new one. A slow one confirms, little by little.
+#[cfg(target_os = "linux")]
 const UNCONFIRMED_TIMEOUT: Duration = Duration::from_secs(4);
 /// How long a dial may take. The system's attempts are further and further apart: better to begin anew.
 const DIAL_TIMEOUT: Duration = Duration::from_secs(5);

@@ -2,6 +2,9 @@
 //!
 //! File content goes through the standard library (and so the C library) only: the power-loss shim of the tests sees
 //! every write. `rustix` calls the kernel directly and is used for what changes no content.
+//!
+//! Syncs must go through the standard library too. On macOS it uses `F_FULLFSYNC`, whereas a plain `fsync` would leave the
+//! data in the drive's volatile cache.
 
 use std::fs::{File, OpenOptions, TryLockError};
 use std::io;
@@ -13,6 +16,9 @@ use rustix::fs::{FallocateFlags, fallocate, statvfs};
 use rustix::io::{Errno, retry_on_intr};
 
 use super::disk::{Disk, DiskFile, DiskLock};
+
+/// Errors from a file system that cannot reserve space. The first two are equal on Linux, but differ on macOS.
+const CANNOT_RESERVE: [Errno; 4] = [Errno::OPNOTSUPP, Errno::NOTSUP, Errno::NOSYS, Errno::INVAL];
 
 /// The file system of the operating system.
 #[derive(Debug, Clone, Copy, Default)]
@@ -55,7 +61,7 @@ impl Disk for FsDisk {
         match retry_on_intr(|| fallocate(&file, FallocateFlags::empty(), 0, bytes)) {
             Ok(()) => {}
             // Some file systems can't reserve; a sparse file works, but may meet a full disk later.
-            Err(Errno::OPNOTSUPP | Errno::NOSYS | Errno::INVAL) => file.set_len(bytes)?,
+            Err(errno) if CANNOT_RESERVE.contains(&errno) => file.set_len(bytes)?,
             Err(errno) => return Err(errno.into()),
         }
         Ok(Arc::new(FsFile(file)))

@@ -27,6 +27,7 @@ mod chain;
 pub mod dav;
 mod error;
 mod folder;
+#[cfg_attr(not(target_os = "linux"), path = "fuse/unsupported.rs")]
 pub mod fuse;
 pub mod nfs;
 mod plain;

@@ -6,6 +6,7 @@
 //! | `requests.rs` | the kernel's requests, one by one |
 //! | `names.rs` | the names that the kernel keeps, for strict opens |
 //! | `opener.rs` | whether a `close` is the last |
+//! | `unsupported.rs` | replaces this module on systems other than Linux |
 
 mod names;
 mod opener;

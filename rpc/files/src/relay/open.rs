@@ -195,6 +195,7 @@ impl Handle {
     }
 
     /// Whether no other handle writes the file.
+    #[cfg(target_os = "linux")]
     pub(crate) fn is_only_writer(&self) -> bool {
         lock(&self.relay.drafts).users(self.number).writers == 1
     }

@@ -3,6 +3,8 @@
 //! Where its log has lost a record in the middle of a merge of two nodes, sled opens without complaint, and whoever comes to
 //! these nodes tries to finish the merge for ever. So each call is noted, and one that computes for long is taken for that.
 //! Waiting does not count, so a slow disk, a busy machine or a paused one never make a good store look damaged.
+//!
+//! The processor time of a thread is read from `/proc`, so stuck calls are detected only on Linux.
 
 use super::{StoreError, failed, files};
 use crate::locks::{Mutex, Rank};
