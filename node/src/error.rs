@@ -1,44 +1,28 @@
-//! Every way in which the binary can fail. The text is what its user reads after `error:`.
+//! The errors of the `quorate` program. Their text is printed after `error:`, or as JSON with `--json`.
 
+use quorate_bench::BenchError;
+use quorate_config::ConfigError;
+use quorate_devnet::DevnetError;
+use quorate_engine::EngineError;
 use quorate_genesis::GenesisError;
+use quorate_governance::GovernanceError;
+use quorate_ledger::LedgerError;
 use quorate_ledger::tools::ToolError;
-use quorate_ledger::{Lack, LedgerError};
-use quorate_rpc::ServeError;
+use quorate_platform::PlatformError;
+use quorate_platform::output::Output;
 use quorate_rpc_client::{ClientError, RpcError};
-use quorate_types::proof::Pin;
-use quorate_types::{ChainId, TransactionId};
-use std::net::SocketAddr;
-use std::path::{Path, PathBuf};
+use quorate_signer::SignerError;
+use quorate_supervisor::SupervisorError;
+use quorate_types::TransactionId;
+use serde_json::{Value, json};
+use std::path::PathBuf;
 
-/// Why a command, or the node, ended.
+/// The reason why a command failed.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum NodeError {
-    /// A file or folder could not be used.
-    #[error("cannot {action} {}: {source}{}", path.display(), Lack::next_step(source))]
-    File {
-        /// What was tried: `read`, `write`, …
-        action: &'static str,
-        /// On which file.
-        path: PathBuf,
-        /// What the system said.
-        source: std::io::Error,
-    },
-    /// Something else of the system: a signal handler, standard output, a socket.
-    #[error("{what}: {source}")]
-    System {
-        /// What was tried.
-        what: &'static str,
-        /// What the system said.
-        source: std::io::Error,
-    },
-    /// The configuration file is not what it should be.
-    #[error("{}: {message}", path.display())]
-    Config {
-        /// The file.
-        path: PathBuf,
-        /// What is wrong, and where.
-        message: String,
-    },
+pub(crate) enum CliError {
+    /// A file or another operating system resource could not be used.
+    #[error(transparent)]
+    Platform(#[from] PlatformError),
     /// An argument, environment variable or combination of them makes no sense.
     #[error("{0}")]
     Usage(String),
@@ -81,65 +65,9 @@ pub(crate) enum NodeError {
     /// A tool did its work and found damage.
     #[error("{0}")]
     LedgerDamaged(String),
-    /// Clients cannot be served.
-    #[error(transparent)]
-    Serve(#[from] ServeError),
     /// The node stopped itself.
     #[error("the node stopped: {0}")]
     Stopped(String),
-    /// Peers can't be served.
-    #[error(transparent)]
-    Network(#[from] quorate_p2p::Error),
-    /// The consensus key was used on another chain.
-    #[error(
-        "this consensus key has voted on the chain {found}; on {expected} it can't. Put the right genesis.json back; \
-         or, if the members begin a new chain, make new keys and a new card (quorate keys new, in another folder)"
-    )]
-    VotedElsewhere {
-        /// Where it has voted.
-        found: String,
-        /// The chain of the genesis document.
-        expected: ChainId,
-    },
-    /// The genesis document has another card in the place of the own one.
-    #[error(
-        "this node's consensus key has no seat in the genesis document, and another member is called {name:?} there: it was \
-         made of another card. Compare them (quorate genesis check genesis.json CARD...). If this node is to take that \
-         member's place, start it with --trust EPOCH:HASH, which `quorate validator status` prints"
-    )]
-    NoSeat {
-        /// On both cards.
-        name: String,
-    },
-    /// The chain is not the one that the node was told to trust (R50).
-    #[error(
-        "this node was told to trust {trusted}, and the chain that it has got has {found}. Ask other members for theirs \
-         (quorate validator status). If they say the first, stolen old keys have made this chain: replace the ledger, and \
-         name a member's node with --peer"
-    )]
-    Untrusted {
-        /// What it was told.
-        trusted: Pin,
-        /// What the ledger has for that epoch.
-        found: Pin,
-    },
-    /// The process that has the keys does not answer, or serves another node.
-    #[error("the signer at {address} is not to be had: {why}")]
-    SignerGone {
-        /// Where it listens.
-        address: String,
-        /// What came of it.
-        why: String,
-    },
-    /// The network key is not the one on the validator's card.
-    #[error(
-        "the consensus key has seat {seat:?} of the genesis document, but the network key is another than on \
-         its card; a node needs the keys that were made together"
-    )]
-    NetworkKey {
-        /// The seat's name.
-        seat: String,
-    },
     /// A transaction was committed, but failed.
     #[error("the transaction was committed at height {height}, but failed: {reason}")]
     ReceiptFailed {
@@ -148,32 +76,39 @@ pub(crate) enum NodeError {
         /// Why it failed.
         reason: String,
     },
-    /// A port is taken.
-    #[error(
-        "{address} is in use by another program (or another devnet); stop that, or choose other ports with \
-         --base-port, and another --dir if the devnet was made before: it keeps its ports"
-    )]
-    PortBusy {
-        /// Which address.
-        address: SocketAddr,
-    },
-    /// A devnet could not be made, started or asked.
-    #[error("{0}")]
-    Devnet(String),
+    /// The node's configuration is invalid or could not be read.
+    #[error(transparent)]
+    Config(#[from] ConfigError),
+    /// A signer failed.
+    #[error(transparent)]
+    Signer(#[from] SignerError),
+    /// The node could not start, or stopped.
+    #[error(transparent)]
+    Engine(#[from] EngineError),
+    /// A library failed for a reason that the command line only prints.
+    #[error(transparent)]
+    Other(Box<dyn std::error::Error + Send + Sync>),
 }
 
-impl NodeError {
-    /// For `map_err` after an operation on `path`.
-    pub(crate) fn file(action: &'static str, path: &Path) -> impl FnOnce(std::io::Error) -> Self {
-        move |source| Self::File { action, path: path.to_owned(), source }
-    }
+/// Converts a library's error. A failed request becomes [`CliError::Client`], because retries and the JSON output depend on
+/// the node's error code.
+macro_rules! from_library {
+    ($($library:ident),*) => {$(
+        impl From<$library> for CliError {
+            fn from(error: $library) -> Self {
+                match error {
+                    $library::Client(error) => Self::Client(error),
+                    error => Self::Other(Box::new(error)),
+                }
+            }
+        }
+    )*};
+}
 
-    /// What is wrong with the content of a file.
-    pub(crate) fn in_file(path: &Path, what: impl std::fmt::Display) -> Self {
-        Self::Config { path: path.to_owned(), message: what.to_string() }
-    }
+from_library!(BenchError, DevnetError, GovernanceError, SupervisorError);
 
-    /// For `map_err` after a call whose answer had to be proven.
+impl CliError {
+    /// Converts the error of a request whose response had to be proven.
     pub(crate) fn unproven(error: ClientError) -> Self {
         match error {
             ClientError::Rpc(said) => Self::Refused(said),
@@ -181,8 +116,33 @@ impl NodeError {
         }
     }
 
-    /// For `map_err` after an operation that has no path.
-    pub(crate) const fn system(what: &'static str) -> impl FnOnce(std::io::Error) -> Self {
-        move |source| Self::System { what, source }
+    /// Prints the error on standard error.
+    pub(crate) fn print(&self, output: Output) {
+        output.error(&self.to_string(), &error_json(self));
     }
+}
+
+fn error_json(error: &CliError) -> Value {
+    let said = |rpc: &RpcError| json!({ "message": rpc.message, "code": rpc.code, "reason": rpc.reason(), "data": rpc.data });
+    let more = match error {
+        CliError::Client(ClientError::Rpc(rpc)) => said(rpc),
+        // This one says itself that nothing is known, and names the transaction.
+        CliError::Unknown { source, .. }
+            if let ClientError::Rpc(rpc) = &**source
+                && rpc.reason() == "commit_timeout" =>
+        {
+            said(rpc)
+        }
+        CliError::Unknown { id, .. } => {
+            json!({ "message": error.to_string(), "reason": "outcome_unknown", "id": id })
+        }
+        CliError::Fork { evidence, .. } => {
+            json!({ "message": error.to_string(), "reason": "fork", "evidence": evidence.as_ref().map(|path| path.to_string_lossy()) })
+        }
+        CliError::Refused(said) => {
+            json!({ "message": error.to_string(), "reason": "proves_nothing", "said": said })
+        }
+        _ => json!({ "message": error.to_string() }),
+    };
+    json!({ "error": more })
 }

@@ -1,15 +1,16 @@
 //! `quorate backup`.
 
 use super::ledger::{Meter, bytes, explain, genesis_state};
-use crate::error::NodeError;
-use crate::files::{folder_of, write_new};
-use crate::output::{Output, quoted, table};
+use crate::error::CliError;
 use clap::{Args, Subcommand};
 use flate2::Compression;
 use flate2::bufread::MultiGzDecoder;
 use flate2::write::GzEncoder;
 use quorate_ledger::GenesisState;
 use quorate_ledger::tools::{ARCHIVE_MAGIC, Backup, BackupError, ToolError, create_backup, restore_backup};
+use quorate_platform::ErrorContext;
+use quorate_platform::files::{folder_of, write_new};
+use quorate_platform::output::{Output, quoted, table};
 use quorate_types::proof::Pin;
 use serde_json::json;
 use std::fs::{self, File};
@@ -66,7 +67,7 @@ pub(crate) struct Source {
     trust: Option<Pin>,
 }
 
-pub(crate) fn run(command: &BackupCommand, output: Output) -> Result<(), NodeError> {
+pub(crate) fn run(command: &BackupCommand, output: Output) -> Result<(), CliError> {
     let (path, backup, last) = match command {
         BackupCommand::Create { home, to } => {
             let genesis = quoted(&home.join("genesis.json"));
@@ -113,14 +114,14 @@ pub(crate) fn run(command: &BackupCommand, output: Output) -> Result<(), NodeErr
         "backup": path.to_string_lossy(), "base_height": base.map(|base| base.height), "blocks": blocks, "height": tip,
         "timestamp_ms": timestamp_ms, "epoch": epoch,
     });
-    output.answer(&text, &json)
+    Ok(output.answer(&text, &json)?)
 }
 
 fn is_piped(path: &Path) -> bool {
     path.as_os_str() == "-"
 }
 
-fn create(home: &Path, to: &Path, output: Output) -> Result<Backup, NodeError> {
+fn create(home: &Path, to: &Path, output: Output) -> Result<Backup, CliError> {
     let (genesis, mut meter) = (genesis_state(&home.join("genesis.json"))?, Meter::new(output)?);
     let mut write = |sink: &mut dyn Write| {
         let mut packed = GzEncoder::new(BufWriter::new(sink), Compression::fast());
@@ -128,14 +129,14 @@ fn create(home: &Path, to: &Path, output: Output) -> Result<Backup, NodeError> {
         meter.clear();
         let made = made.and_then(|made| Ok(packed.finish()?.flush().map(|()| made)?));
         made.map_err(|error| match error {
-            BackupError::Io(error) => NodeError::file("write", to)(error),
+            BackupError::Io(error) => CliError::file("write", to)(error),
             BackupError::Tool(error) => explain(*error),
-            other => NodeError::LedgerDamaged(format!("{other}; run `quorate ledger verify`")),
+            other => CliError::LedgerDamaged(format!("{other}; run `quorate ledger verify`")),
         })
     };
     if is_piped(to) {
         if io::stdout().is_terminal() {
-            return Err(NodeError::Usage(
+            return Err(CliError::Usage(
                 "a backup is not for a terminal: name a file, or pipe it".to_owned(),
             ));
         }
@@ -144,34 +145,34 @@ fn create(home: &Path, to: &Path, output: Output) -> Result<Backup, NodeError> {
     write_new(to, |file| write(file))
 }
 
-fn restore(source: &Source, home: &Path, output: Output) -> Result<Backup, NodeError> {
+fn restore(source: &Source, home: &Path, output: Output) -> Result<Backup, CliError> {
     let (genesis, data) = (genesis_state(&home.join("genesis.json"))?, home.join("data"));
     if LEDGER[1..].iter().any(|part| data.join(part).exists()) {
         let why = "a ledger is there. Stop the node and move journal/chain and state aside; leave the rest where it is";
-        return Err(NodeError::in_file(&data, why.to_owned()));
+        return Err(CliError::in_file(&data, why.to_owned()));
     }
-    fs::create_dir_all(data.join("journal")).map_err(NodeError::file("make", &data))?;
+    fs::create_dir_all(data.join("journal")).map_err(CliError::file("make", &data))?;
     let (backup, scratch) = source.restore(&genesis, &data, output)?;
     for part in LEDGER {
         let to = data.join(part);
         let moved =
             fs::rename(scratch.path().join(part), &to).and_then(|()| File::open(folder_of(&to))?.sync_all());
-        moved.map_err(NodeError::file("make", &to))?;
+        moved.map_err(CliError::file("make", &to))?;
     }
     Ok(backup)
 }
 
 impl Source {
     /// Somebody may have unpacked it.
-    fn open(&self) -> Result<Box<dyn Read>, NodeError> {
+    fn open(&self) -> Result<Box<dyn Read>, CliError> {
         let raw: Box<dyn Read> = match is_piped(&self.from) {
             true => Box::new(io::stdin()),
-            false => Box::new(File::open(&self.from).map_err(NodeError::file("open", &self.from))?),
+            false => Box::new(File::open(&self.from).map_err(CliError::file("open", &self.from))?),
         };
         let mut raw = BufReader::new(raw);
-        match raw.fill_buf().map_err(NodeError::file("read", &self.from))? {
+        match raw.fill_buf().map_err(CliError::file("read", &self.from))? {
             [GZIP, ..] => Ok(Box::new(BufReader::new(MultiGzDecoder::new(raw)))),
-            start if start.starts_with(ARCHIVE_MAGIC) => Err(NodeError::in_file(
+            start if start.starts_with(ARCHIVE_MAGIC) => Err(CliError::in_file(
                 &self.from,
                 "this is an archive of blocks: quorate ledger import takes it".to_owned(),
             )),
@@ -185,10 +186,10 @@ impl Source {
         genesis: &GenesisState,
         within: &Path,
         output: Output,
-    ) -> Result<(Backup, TempDir), NodeError> {
+    ) -> Result<(Backup, TempDir), CliError> {
         let (source, mut meter) = (self.open()?, Meter::new(output)?);
         let scratch =
-            TempDir::with_prefix_in("restoring-", within).map_err(NodeError::file("write into", within))?;
+            TempDir::with_prefix_in("restoring-", within).map_err(CliError::file("write into", within))?;
         let restored = restore_backup(scratch.path(), genesis, source, self.trust, &mut meter);
         meter.clear();
         let why = match restored {
@@ -203,7 +204,7 @@ impl Source {
             }
             Err(error) => error.to_string(),
         };
-        Err(NodeError::in_file(
+        Err(CliError::in_file(
             &self.from,
             format!("{why}. Nothing was restored; any member's backup of this chain will do"),
         ))

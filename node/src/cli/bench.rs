@@ -1,9 +1,9 @@
 //! `quorate bench`.
 
-use crate::bench::{self, HOSTILE_MAX, Kind, Options};
-use crate::error::NodeError;
-use crate::output::Output;
+use crate::error::CliError;
 use clap::Args;
+use quorate_bench::{HOSTILE_MAX, Kind, Options};
+use quorate_platform::output::Output;
 use quorate_types::instruction::{DATA_VALUE_BYTES_MAX, MEMO_BYTES_MAX};
 use std::path::PathBuf;
 use std::time::Duration;
@@ -58,33 +58,32 @@ pub(crate) struct BenchArgs {
     report: Option<PathBuf>,
 }
 
-pub(crate) fn run(args: BenchArgs, output: Output) -> Result<(), NodeError> {
+pub(crate) fn run(args: BenchArgs, output: Output) -> Result<(), CliError> {
     for kind in &args.mix {
         let most = if *kind == Kind::Data { DATA_VALUE_BYTES_MAX } else { MEMO_BYTES_MAX };
         if args.payload > most {
             let (asked, kind) = (args.payload, kind.name());
-            return Err(NodeError::Usage(format!(
+            return Err(CliError::Usage(format!(
                 "--payload {asked}: a transaction of kind {kind} takes at most {most} bytes"
             )));
         }
     }
     let seconds = |seconds: u32| Duration::from_secs(seconds.into());
-    let options = Options {
-        network: args.network,
-        rpc: args.rpc,
-        key: args.key,
-        rate: args.rate,
-        duration: seconds(args.duration),
-        accounts: args.accounts,
-        payload: args.payload,
-        mix: args.mix,
-        clients: args.clients,
-        hostile: args.hostile,
-        settle: seconds(args.settle),
-        find_peak: args.find_peak,
-        report: args.report,
-    };
-    bench::run(&options, output)
+    let mut options = Options::default();
+    options.network = args.network;
+    options.rpc = args.rpc;
+    options.key = args.key;
+    options.rate = args.rate;
+    options.duration = seconds(args.duration);
+    options.accounts = args.accounts;
+    options.payload = args.payload;
+    options.mix = args.mix;
+    options.clients = args.clients;
+    options.hostile = args.hostile;
+    options.settle = seconds(args.settle);
+    options.find_peak = args.find_peak;
+    options.report = args.report;
+    Ok(quorate_bench::run(&options, output)?)
 }
 
 #[cfg(test)]

@@ -1,9 +1,9 @@
 //! `quorate devnet`.
 
-use crate::devnet::{self, Options};
-use crate::error::NodeError;
-use crate::output::Output;
+use crate::error::CliError;
 use clap::Args;
+use quorate_devnet::Options;
+use quorate_platform::output::Output;
 use std::path::PathBuf;
 
 /// Run several validators on this machine, for trying things out.
@@ -33,18 +33,17 @@ pub(crate) struct DevnetArgs {
     join: bool,
 }
 
-pub(crate) fn run(args: &DevnetArgs, output: Output) -> Result<(), NodeError> {
+pub(crate) fn run(args: &DevnetArgs, output: Output) -> Result<(), CliError> {
     if let Some(index) = args.restart {
-        return devnet::restart(&args.dir, index, output);
+        return Ok(quorate_devnet::restart(&args.dir, index, output)?);
     }
     if args.join {
-        return devnet::join(&args.dir, output);
+        return Ok(quorate_devnet::join(&args.dir, output)?);
     }
-    let options = Options {
-        dir: args.dir.clone(),
-        validators: args.validators,
-        base_port: args.base_port,
-        fresh: args.fresh,
-    };
-    devnet::run(&options, output)
+    let mut options = Options::default();
+    options.dir = args.dir.clone();
+    options.validators = args.validators;
+    options.base_port = args.base_port;
+    options.fresh = args.fresh;
+    Ok(quorate_devnet::run(&options, output)?)
 }

@@ -1,11 +1,13 @@
 //! `quorate events`.
 
-use super::query::{NodeAddress, Trust};
-use super::units::Units;
-use crate::error::NodeError;
-use crate::output::Output;
-use crate::output::{end_with_reader, failure};
+use super::amounts::Units;
+use super::node_address::NodeAddress;
+use super::receipts::failure;
+use super::trust::Trust;
+use crate::error::CliError;
 use clap::{Args, Subcommand};
+use quorate_platform::output::Output;
+use quorate_platform::output::end_with_reader;
 use quorate_rpc_client::Events;
 use quorate_rpc_client::types::block::Outcome;
 use quorate_rpc_client::types::search::{Cursor, Notice};
@@ -32,7 +34,7 @@ pub(crate) struct FollowArgs {
     node: NodeAddress,
 }
 
-pub(crate) fn run(command: &EventsCommand, output: Output) -> Result<(), NodeError> {
+pub(crate) fn run(command: &EventsCommand, output: Output) -> Result<(), CliError> {
     let EventsCommand::Follow(args) = command;
     end_with_reader()?;
     let (client, units) = (args.node.client()?, Units::of(&args.node, &Trust::default())?);

@@ -1,21 +1,19 @@
 //! `quorate files`: a folder that the members share.
 
+mod arguments;
 mod relay;
 
 use super::ledger::bytes;
-use super::query::{Credentials, Trust};
-use crate::devnet::program;
-use crate::error::NodeError;
-use crate::files::{check_out, write_out};
-use crate::output::{Output, command_line, table};
+use crate::error::CliError;
+use arguments::{FolderArgs, Network, load_key};
 use clap::{Args, Subcommand};
-use quorate_files::{Age, Chain, Folder, Node, Report, Settings, Writers};
-use quorate_genesis::{KeyFile, KeyKind};
+use quorate_devnet::program;
+use quorate_files::{Report, Writers};
+use quorate_platform::files::{check_out, write_out};
+use quorate_platform::output::{Output, command_line, table};
 use quorate_rpc_client::types::Call;
 use quorate_rpc_client::types::folder::{FileAt, FolderPath};
-use quorate_rpc_client::{Client, ClientError, SavedProof};
-use quorate_types::crypto::SecretKey;
-use quorate_types::proof::LightClient;
+use quorate_rpc_client::{ClientError, SavedProof};
 use quorate_types::state::{ACCOUNT_KEYS_MAX, Roles};
 use quorate_types::{AccountId, PublicKey};
 use serde_json::json;
@@ -37,84 +35,6 @@ pub(crate) enum FilesCommand {
     Evidence(EvidenceArgs),
     /// Read every directory and every byte of a folder.
     Fsck(FsckArgs),
-}
-
-/// Which nodes, and whom to believe.
-#[derive(Debug, Args)]
-#[command(mut_arg("genesis", |genesis| genesis.required(true).env("QUORATE_GENESIS")))]
-struct Network {
-    /// A node to ask. Name several: the next is asked when one fails or lies.
-    #[arg(
-        long,
-        env = "QUORATE_RPC",
-        value_name = "URL",
-        value_delimiter = ',',
-        default_value = "http://127.0.0.1:26600"
-    )]
-    rpc: Vec<String>,
-    #[command(flatten)]
-    credentials: Credentials,
-    #[command(flatten)]
-    trust: Trust,
-    /// How long an operation waits for a node or a quorum. A write that has waited so long may still be committed.
-    #[arg(long, value_name = "TIME", default_value = "60s", value_parser = parse_patience)]
-    patience: Duration,
-}
-
-fn parse_patience(text: &str) -> Result<Duration, String> {
-    let time =
-        humantime::parse_duration(text).map_err(|error| format!("{error}; write it as in 60s or 10m"))?;
-    let is_sound = (1..=86_400).contains(&time.as_secs());
-    if is_sound { Ok(time) } else { Err("at least a second, at most a day".to_owned()) }
-}
-
-impl Network {
-    fn nodes(&self) -> Result<Vec<Node>, NodeError> {
-        let access = self.credentials.access()?;
-        Ok(self.rpc.iter().map(|url| Node::new(url, access.clone())).collect::<Result<_, _>>()?)
-    }
-
-    /// What the first node gives that does not fail.
-    fn first<T>(&self, ask: impl Fn(Client) -> Result<T, NodeError>) -> Result<T, NodeError> {
-        let access = self.credentials.access()?;
-        let mut answers = self.rpc.iter().map(|url| ask(Client::with_access(url, access.clone())?));
-        let first = answers.next().unwrap_or_else(|| Err(NodeError::Usage("--rpc: name a node".to_owned())));
-        first.or_else(|error| answers.find_map(Result::ok).ok_or(error))
-    }
-
-    fn trusted(&self) -> Result<LightClient, NodeError> {
-        let client = self.first(|node| self.trust.verifying(node))?;
-        Ok(client.ok_or_else(|| NodeError::Usage("--genesis is needed".to_owned()))?.trusted().clone())
-    }
-}
-
-/// Which folder, and by which keys.
-#[derive(Debug, Args)]
-struct FolderArgs {
-    /// The folder's address, as `quorate files init` has printed it.
-    #[arg(long, env = "QUORATE_FOLDER", value_name = "ADDRESS")]
-    folder: AccountId,
-    /// A writer's key file; repeat it where several must sign [default: only read].
-    #[arg(long = "key", value_name = "FILE")]
-    keys: Vec<PathBuf>,
-    #[command(flatten)]
-    network: Network,
-}
-
-impl FolderArgs {
-    fn open(&self, strict: bool, age: Option<Age>) -> Result<Folder, NodeError> {
-        let Self { folder, keys, network } = self;
-        let keys = keys.iter().map(|path| load_key(path)).collect::<Result<_, _>>()?;
-        let (nodes, trusted, patience) = (network.nodes()?, network.trusted()?, network.patience);
-        Ok(Folder::new(
-            Chain::open(Settings { folder: *folder, nodes, trusted, keys, strict, patience })?,
-            age,
-        ))
-    }
-}
-
-fn load_key(path: &Path) -> Result<SecretKey, NodeError> {
-    Ok(KeyFile::load(path, KeyKind::Account)?.into_secret())
 }
 
 #[derive(Debug, Args)]
@@ -156,7 +76,7 @@ pub(crate) struct FsckArgs {
     folder: FolderArgs,
 }
 
-pub(crate) fn run(command: &FilesCommand, output: Output) -> Result<(), NodeError> {
+pub(crate) fn run(command: &FilesCommand, output: Output) -> Result<(), CliError> {
     match command {
         FilesCommand::Init(args) => init(args, output),
         FilesCommand::Mount(args) => relay::mount(args, output),
@@ -169,7 +89,7 @@ pub(crate) fn run(command: &FilesCommand, output: Output) -> Result<(), NodeErro
 fn init(
     InitArgs { key: key_file, writers, threshold, network }: &InitArgs,
     output: Output,
-) -> Result<(), NodeError> {
+) -> Result<(), CliError> {
     let key = load_key(key_file)?;
     let keys = writers.iter().map(|writer| PublicKey(writer.0)).chain([key.public()]).collect();
     let mut writers = Writers { keys, threshold: *threshold, organisation: None };
@@ -178,13 +98,13 @@ fn init(
         let what = format!(
             "{count} writers, of whom {threshold} must sign: there are at most {ACCOUNT_KEYS_MAX}, and no fewer than --threshold"
         );
-        return Err(NodeError::Usage(what));
+        return Err(CliError::Usage(what));
     }
     let trusted = network.trusted()?;
     let founder = network.first(|node| match node.status()?.chain_id {
         chain if chain == trusted.chain() => Ok(node.account(key.public().into())?),
         chain => {
-            Err(NodeError::Usage(format!("the node is of chain {chain}, --genesis of {}", trusted.chain())))
+            Err(CliError::Usage(format!("the node is of chain {chain}, --genesis of {}", trusted.chain())))
         }
     })?;
     writers.organisation = founder.organisation.filter(|_| founder.roles.has(Roles::ADMIN));
@@ -213,13 +133,13 @@ fn init(
         program(),
         command_line(&words)
     );
-    output.answer(&text, &json!({ "folder": folder, "writers": writers.keys, "threshold": threshold }))
+    Ok(output.answer(&text, &json!({ "folder": folder, "writers": writers.keys, "threshold": threshold }))?)
 }
 
 fn evidence(
     EvidenceArgs { path, out, folder, network }: &EvidenceArgs,
     output: Output,
-) -> Result<(), NodeError> {
+) -> Result<(), CliError> {
     let params = json!({ "folder": folder, "path": path });
     // A newer one would take the place of what may be the only evidence of an older version.
     check_out(out, |_| false)?;
@@ -230,7 +150,7 @@ fn evidence(
         Ok((saved, verified))
     })?;
     if verified.value.is_null() {
-        return Err(NodeError::Usage(format!(
+        return Err(CliError::Usage(format!(
             "the folder has no {path}: name it from the folder's root. For evidence of that: quorate proof save file folder=… path=…"
         )));
     }
@@ -240,10 +160,10 @@ fn evidence(
         out.display()
     );
     let text = super::proof::file_in_words(&verified.value).unwrap_or_default() + &next;
-    output.answer(&text, &json!({ "file": out, "height": verified.height, "value": verified.value }))
+    Ok(output.answer(&text, &json!({ "file": out, "height": verified.height, "value": verified.value }))?)
 }
 
-fn fsck(args: &FsckArgs, output: Output) -> Result<(), NodeError> {
+fn fsck(args: &FsckArgs, output: Output) -> Result<(), CliError> {
     let folder = args.folder.open(false, None)?;
     if args.repair {
         output.progress(&format!(
@@ -276,5 +196,5 @@ fn fsck(args: &FsckArgs, output: Output) -> Result<(), NodeError> {
         return Ok(());
     }
     let what = "a writer has changed the folder's entries by other means than a relay; the explorer shows who. Remove the files that are named";
-    Err(NodeError::LedgerDamaged(what.to_owned()))
+    Err(CliError::LedgerDamaged(what.to_owned()))
 }

@@ -2,16 +2,16 @@
 
 mod succeed;
 
-use super::units::{AmountArg, Unit};
-use crate::clock::now;
-use crate::error::NodeError;
-use crate::files::read_json;
-use crate::files::write_genesis;
-use crate::output::Output;
-use crate::output::table;
-use crate::succession::Remains;
+use super::amounts::{AmountArg, Unit};
+use crate::error::CliError;
 use clap::{Args, Subcommand};
 use quorate_genesis::{Genesis, GenesisAccount, GenesisError, member};
+use quorate_governance::disaster_recovery::Inputs;
+use quorate_platform::clock::now;
+use quorate_platform::files::read_json;
+use quorate_platform::files::write_genesis;
+use quorate_platform::output::Output;
+use quorate_platform::output::table;
 use quorate_types::execution::{RIGHTS, RULES_LATEST, Right};
 use quorate_types::parameters::{LIMITS, ParameterLimits, Parameters};
 use quorate_types::state::Roles;
@@ -103,7 +103,7 @@ impl FromStr for AccountArg {
     }
 }
 
-pub(crate) fn run(command: GenesisCommand, output: Output) -> Result<(), NodeError> {
+pub(crate) fn run(command: GenesisCommand, output: Output) -> Result<(), CliError> {
     match command {
         GenesisCommand::Merge(args) => merge(args, output),
         GenesisCommand::Succeed(args) => {
@@ -111,7 +111,7 @@ pub(crate) fn run(command: GenesisCommand, output: Output) -> Result<(), NodeErr
             report(&genesis, Some(&found), &args.out, output)
         }
         GenesisCommand::Check { file, cards, old } => {
-            let (genesis, remains) = (Genesis::load(&file)?, Remains::sort(&cards)?);
+            let (genesis, remains) = (Genesis::load(&file)?, Inputs::sort(&cards)?);
             if !remains.cards.is_empty() {
                 made_of(&genesis, &remains.cards)?;
             }
@@ -124,7 +124,7 @@ pub(crate) fn run(command: GenesisCommand, output: Output) -> Result<(), NodeErr
 }
 
 /// What a chain can be given: all of it comes from where the parameters are defined.
-fn parameters(output: Output) -> Result<(), NodeError> {
+fn parameters(output: Output) -> Result<(), CliError> {
     let defaults = json!(Parameters::default());
     let schema = json!(schemars::schema_for!(Parameters));
     let what = |name: &str| {
@@ -140,23 +140,23 @@ fn parameters(output: Output) -> Result<(), NodeError> {
             "name": name, "default": default, "least": least, "greatest": greatest, "unit": unit, "what": what,
         }));
     }
-    output.answer(&table(&rows), &json!({ "parameters": list }))
+    Ok(output.answer(&table(&rows), &json!({ "parameters": list }))?)
 }
 
 /// The table that decides, as docs/LEDGER.md has it.
-fn rights(output: Output) -> Result<(), NodeError> {
+fn rights(output: Output) -> Result<(), CliError> {
     let who = |right: &Right| right.who.iter().map(|who| who.words()).collect::<Vec<_>>();
     let rows: Vec<_> = RIGHTS.iter().map(|right| (right.what, who(right).join("\n"))).collect();
     let list = RIGHTS.iter().map(|right| json!({ "what": right.what, "who": who(right) }));
-    output.answer(&table(&rows), &json!({ "rights": list.collect::<Vec<_>>() }))
+    Ok(output.answer(&table(&rows), &json!({ "rights": list.collect::<Vec<_>>() }))?)
 }
 
-fn load_cards(paths: &[PathBuf]) -> Result<Vec<Card>, NodeError> {
+fn load_cards(paths: &[PathBuf]) -> Result<Vec<Card>, CliError> {
     Ok(paths.iter().map(|path| member::load_card(path)).collect::<Result<_, _>>()?)
 }
 
 /// Whether the document was made of these cards and no other.
-fn made_of(genesis: &Genesis, cards: &[Card]) -> Result<(), NodeError> {
+fn made_of(genesis: &Genesis, cards: &[Card]) -> Result<(), CliError> {
     let only_in = |one: &[Card], other: &[Card], what| {
         let seats = one.iter().filter(|card| !other.contains(card)).map(|card| &card.validator);
         let seats = seats.map(|seat| format!("{}, identity key {}", &*seat.name, seat.identity));
@@ -168,12 +168,12 @@ fn made_of(genesis: &Genesis, cards: &[Card]) -> Result<(), NodeError> {
     if foreign.is_empty() && lacking.is_empty() {
         return Ok(());
     }
-    Err(NodeError::Usage(format!(
+    Err(CliError::Usage(format!(
         "the document is not made of these cards{foreign}{lacking}. Ask those members which are right"
     )))
 }
 
-fn merge(args: MergeArgs, output: Output) -> Result<(), NodeError> {
+fn merge(args: MergeArgs, output: Output) -> Result<(), CliError> {
     let cards = load_cards(&args.cards)?;
     let accounts = args.accounts.into_iter().map(|account| account.0).collect();
     let parameters = args.parameters.as_deref().map(read_json).transpose()?.unwrap_or_default();
@@ -184,7 +184,7 @@ fn merge(args: MergeArgs, output: Output) -> Result<(), NodeError> {
 }
 
 /// The parameters that are not what they are by default.
-fn changed(parameters: &Parameters) -> Result<Vec<(String, Value)>, NodeError> {
+fn changed(parameters: &Parameters) -> Result<Vec<(String, Value)>, CliError> {
     let fields = |of: &Parameters| serde_json::to_value(of).map_err(GenesisError::from);
     let (ours, usual) = (fields(parameters)?, fields(&Parameters::default())?);
     let fields = ours.as_object().into_iter().flatten();
@@ -194,7 +194,7 @@ fn changed(parameters: &Parameters) -> Result<Vec<(String, Value)>, NodeError> {
         .collect())
 }
 
-fn report(genesis: &Genesis, found: Option<&Found>, path: &Path, output: Output) -> Result<(), NodeError> {
+fn report(genesis: &Genesis, found: Option<&Found>, path: &Path, output: Output) -> Result<(), CliError> {
     let quorum = genesis.validator_set().quorum();
     let supply: u128 = genesis.accounts().iter().map(|account| account.balance.0).sum();
     let (accounts, supply) =
@@ -246,7 +246,7 @@ fn report(genesis: &Genesis, found: Option<&Found>, path: &Path, output: Output)
         json["checked"] = json!({ "seals": found.is_derived, "history": found.has_history });
     }
     warn(genesis, output);
-    output.answer(&table(&rows), &json)
+    Ok(output.answer(&table(&rows), &json)?)
 }
 
 fn warn(genesis: &Genesis, output: Output) {

@@ -1,12 +1,13 @@
 //! `quorate keys`.
 
-use crate::clock::now;
-use crate::error::NodeError;
-use crate::output::Output;
-use crate::output::table;
-use crate::supervise::sign_renewal;
+use crate::error::CliError;
 use clap::Subcommand;
 use quorate_genesis::{HotKeys, KeyFile, KeyKind, member};
+use quorate_platform::ErrorContext;
+use quorate_platform::clock::now;
+use quorate_platform::output::Output;
+use quorate_platform::output::table;
+use quorate_supervisor::sign_renewal;
 use quorate_types::{AccountId, OrganisationId};
 use serde_json::{Map, Value, json};
 use std::path::{Path, PathBuf};
@@ -56,11 +57,12 @@ pub(crate) enum KeysCommand {
     },
 }
 
-pub(crate) fn run(command: &KeysCommand, output: Output) -> Result<(), NodeError> {
+pub(crate) fn run(command: &KeysCommand, output: Output) -> Result<(), CliError> {
     match command {
         KeysCommand::New { home, observer: true, .. } => {
             let network = member::create_observer(home)?;
-            output.answer(&table(&[("network key", network.to_string())]), &json!({ "network": network }))
+            Ok(output
+                .answer(&table(&[("network key", network.to_string())]), &json!({ "network": network }))?)
         }
         KeysCommand::New { home, name, address, organisation, .. } => {
             let (name, address) =
@@ -77,19 +79,19 @@ pub(crate) fn run(command: &KeysCommand, output: Output) -> Result<(), NodeError
         KeysCommand::Sign { identity } => {
             let key = KeyFile::load(identity, KeyKind::Identity)?;
             let signature = hex::encode(sign_renewal(key.secret(), std::io::stdin(), now())?.0);
-            output.answer(&signature, &json!({ "signature": signature }))
+            Ok(output.answer(&signature, &json!({ "signature": signature }))?)
         }
         KeysCommand::Account { out } => {
             let key = KeyFile::generate(KeyKind::Account);
             key.write_new(out)?;
             let address = AccountId::from(key.public());
             let text = table(&[("address", address.to_string()), ("key file", out.display().to_string())]);
-            output.answer(&text, &json!({ "address": address, "key_file": out }))
+            Ok(output.answer(&text, &json!({ "address": address, "key_file": out }))?)
         }
     }
 }
 
-fn show(home: &Path, output: Output) -> Result<(), NodeError> {
+fn show(home: &Path, output: Output) -> Result<(), CliError> {
     let (mut rows, mut object) = (Vec::new(), Map::new());
     let (card, mut on_card) = (member::card_path(home), Vec::new());
     if exists(&card)? {
@@ -120,11 +122,11 @@ fn show(home: &Path, output: Output) -> Result<(), NodeError> {
         rows.push((name, key.public().to_string()));
     }
     if rows.is_empty() {
-        return Err(NodeError::Usage(format!("there are neither keys nor a card in {}", home.display())));
+        return Err(CliError::Usage(format!("there are neither keys nor a card in {}", home.display())));
     }
-    output.answer(&table(&rows), &Value::Object(object))
+    Ok(output.answer(&table(&rows), &Value::Object(object))?)
 }
 
-fn exists(path: &Path) -> Result<bool, NodeError> {
-    path.try_exists().map_err(NodeError::file("look for", path))
+fn exists(path: &Path) -> Result<bool, CliError> {
+    path.try_exists().map_err(CliError::file("look for", path))
 }

@@ -3,6 +3,7 @@
 //!
 //! Exit codes: 0 done, 1 failed (a transaction that was committed as failed, or a damaged ledger, too), 2 wrong arguments.
 
+mod amounts;
 mod backup;
 mod bench;
 mod devnet;
@@ -13,29 +14,31 @@ mod keys;
 mod ledger;
 mod log;
 mod node;
+mod node_address;
 #[cfg(feature = "otel")]
 mod otel;
+mod parsing;
 mod proof;
 mod query;
+mod receipts;
 mod signer;
 mod supervise;
 mod support;
 mod token;
+mod trust;
 mod tx;
-mod units;
 mod validator;
 mod why;
 
-use crate::VERSION;
-use crate::error::NodeError;
-use crate::output::{self, Output};
-use crate::run::{PROBE_COMMAND, begin_anew, look_at_store};
-use crate::supervise::CHORE_COMMAND;
-use clap::builder::Resettable;
+use crate::error::CliError;
+use crate::version::VERSION;
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
+use parsing::{gist, without_empty};
+use quorate_engine::process::{PROBE_COMMAND, probe_store, restart_process};
 use quorate_ledger::{LedgerError, SledStore};
+use quorate_platform::output::Output;
+use quorate_supervisor::MAINTENANCE_COMMAND;
 use serde_json::json;
-use std::io::Write;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
@@ -102,29 +105,8 @@ enum Command {
         /// The folder `data/state` of a node that is not running.
         folder: PathBuf,
     },
-    #[command(name = CHORE_COMMAND, hide = true)]
+    #[command(name = MAINTENANCE_COMMAND, hide = true)]
     Chore(supervise::ChoreArgs),
-}
-
-/// An empty variable counts as one that is not set: so do shells and service files leave one out.
-fn without_empty(command: clap::Command) -> clap::Command {
-    let command = command.mut_args(|arg| {
-        let value = arg.get_env().and_then(std::env::var_os);
-        if value.is_some_and(|value| value.is_empty()) { arg.env(Resettable::Reset) } else { arg }
-    });
-    command.mut_subcommands(without_empty)
-}
-
-/// What is wrong, without how to call the program.
-fn gist(error: &clap::Error) -> String {
-    error
-        .render()
-        .to_string()
-        .split("\n\n")
-        .next()
-        .unwrap_or_default()
-        .trim_start_matches("error: ")
-        .to_owned()
 }
 
 /// What the arguments say; else the exit code, once it is said what is wrong with them.
@@ -136,7 +118,7 @@ fn parse() -> Result<Cli, ExitCode> {
     read.map_err(|error| {
         if error.use_stderr() && std::env::args_os().any(|argument| argument == "--json") {
             let json = json!({ "error": { "message": gist(&error), "reason": "arguments" } });
-            let _ = writeln!(std::io::stderr(), "{}", output::plain_json(&json));
+            Output::new(true).error("", &json);
         } else {
             let _ = error.print();
         }
@@ -147,7 +129,9 @@ fn parse() -> Result<Cli, ExitCode> {
 /// Nothing else ends a call that is stuck in a damaged store. A node begins anew, and makes the store again.
 fn end_when_stuck(is_node: bool, output: Output) {
     SledStore::when_stuck(move |error| {
-        output.error(&if is_node { begin_anew() } else { LedgerError::from(error).into() });
+        let error: CliError =
+            if is_node { restart_process().into() } else { LedgerError::from(error).into() };
+        error.print(output);
         std::process::exit(1);
     });
 }
@@ -180,12 +164,12 @@ pub(crate) fn run() -> ExitCode {
         Command::Files(command) => files::run(&command, output),
         Command::Token(command) => token::run(&command, output),
         Command::Validator(command) => validator::run(&command, output),
-        Command::ProbeStore { folder } => look_at_store(&folder).map_err(NodeError::Stopped),
+        Command::ProbeStore { folder } => probe_store(&folder).map_err(CliError::Stopped),
     };
     match done {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
-            output.error(&error);
+            error.print(output);
             ExitCode::FAILURE
         }
     }

@@ -1,16 +1,18 @@
 //! `quorate node`.
 
 use super::log::{self, Log};
-use crate::config::{ConfigFile, NodeConfig};
-use crate::error::NodeError;
-use crate::run::run_node;
-use crate::signals::{LEFT_OVER_TIMEOUT, stop_signals};
+use crate::error::CliError;
+use crate::version::COMMIT;
 use clap::Args;
+use quorate_config::{ConfigFile, NodeConfig};
+use quorate_engine::Options;
+use quorate_engine::process::run_until;
+use quorate_platform::ErrorContext;
+use quorate_platform::signals::{LEFT_OVER_TIMEOUT, stop_signals};
 use quorate_types::proof::Pin;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use std::io::Read;
 use std::net::SocketAddr;
-use std::num::NonZero;
 use std::path::PathBuf;
 use tokio::runtime::Builder;
 use tokio::sync::oneshot;
@@ -133,9 +135,6 @@ const CONNECTIONS_PER_PEER: usize = 2;
 /// Connections of clients, however few files there are.
 const CLIENTS_MIN: usize = 16;
 
-/// Threads for clients on a machine with fewer cores.
-const API_THREADS_MIN: usize = 4;
-
 /// As many files and connections as the system lets this process have; gives how many those are.
 fn raise_file_limit() -> usize {
     let limit = getrlimit(Resource::Nofile);
@@ -159,43 +158,43 @@ fn clients_share(files: usize, peers: usize) -> usize {
 
 /// What flags and environment say.
 pub(super) fn flags(args: NodeArgs) -> ConfigFile {
-    ConfigFile {
-        name: args.name,
-        rpc_listen: args.rpc_listen,
-        p2p_listen: args.p2p_listen,
-        admin_listen: args.admin_listen,
-        probe_listen: args.probe_listen,
-        rpc_hosts: args.rpc_hosts,
-        rpc_origins: args.rpc_origins,
-        rpc_requests_per_second: args.rpc_requests_per_second,
-        tls_certificate: args.tls_certificate,
-        tls_key: args.tls_key,
-        tls_client_ca: args.tls_client_ca,
-        demo_accounts: args.demo_accounts,
-        peers: args.peers,
-        trust: args.trust,
-        signer: args.signer,
-        signer_identity: args.signer_identity,
-        signer_ca: args.signer_ca,
-        retain_states: args.retain_states,
-        retain_blocks: args.retain_blocks,
-        retain_time: args.retain_time,
-        state_transfer: args.state_transfer,
-        verify_all: args.verify_all,
-        transfer_bytes_per_second: args.transfer_bytes_per_second,
-        base_distance_bytes: args.base_distance_bytes,
-        cache_bytes: args.cache_bytes,
-        index: args.index,
-        scrub_interval_s: args.scrub_interval_s,
-        disk_reserve_bytes: args.disk_reserve_bytes,
-        keep_pool: args.keep_pool,
-        log: args.log,
-        log_json: args.log_json,
-    }
+    let mut settings = ConfigFile::default();
+    settings.name = args.name;
+    settings.rpc_listen = args.rpc_listen;
+    settings.p2p_listen = args.p2p_listen;
+    settings.admin_listen = args.admin_listen;
+    settings.probe_listen = args.probe_listen;
+    settings.rpc_hosts = args.rpc_hosts;
+    settings.rpc_origins = args.rpc_origins;
+    settings.rpc_requests_per_second = args.rpc_requests_per_second;
+    settings.tls_certificate = args.tls_certificate;
+    settings.tls_key = args.tls_key;
+    settings.tls_client_ca = args.tls_client_ca;
+    settings.demo_accounts = args.demo_accounts;
+    settings.peers = args.peers;
+    settings.trust = args.trust;
+    settings.signer = args.signer;
+    settings.signer_identity = args.signer_identity;
+    settings.signer_ca = args.signer_ca;
+    settings.retain_states = args.retain_states;
+    settings.retain_blocks = args.retain_blocks;
+    settings.retain_time = args.retain_time;
+    settings.state_transfer = args.state_transfer;
+    settings.verify_all = args.verify_all;
+    settings.transfer_bytes_per_second = args.transfer_bytes_per_second;
+    settings.base_distance_bytes = args.base_distance_bytes;
+    settings.cache_bytes = args.cache_bytes;
+    settings.index = args.index;
+    settings.scrub_interval_s = args.scrub_interval_s;
+    settings.disk_reserve_bytes = args.disk_reserve_bytes;
+    settings.keep_pool = args.keep_pool;
+    settings.log = args.log;
+    settings.log_json = args.log_json;
+    settings
 }
 
 /// Runs until it is told to stop.
-pub(crate) fn run(args: NodeArgs) -> Result<(), NodeError> {
+pub(crate) fn run(args: NodeArgs) -> Result<(), CliError> {
     let (home, clean, stop_on_stdin_eof) = (args.home.clone(), args.clean.clone(), args.stop_on_stdin_eof);
     let files = raise_file_limit();
     let configured_in = clean.clone().unwrap_or_else(|| home.clone());
@@ -204,20 +203,11 @@ pub(crate) fn run(args: NodeArgs) -> Result<(), NodeError> {
     let mut config = NodeConfig::load(&home, clean.as_deref(), &settings)?;
     let share = clients_share(files, config.genesis.members().len() + config.configured.len());
     config.rpc.connections_max = config.rpc.connections_max.min(share);
-    let start = |builder: &mut Builder| {
-        builder.enable_all().build().map_err(NodeError::system("cannot start the threads"))
-    };
-    // Network and consensus have one thread: what wakes another of their tasks then wakes no other thread, which costs
-    // more than most of these tasks do. Clients have threads of their own, so that they keep nobody from voting.
-    let node = start(Builder::new_multi_thread().worker_threads(1).thread_name("node"))?;
-    // Reads of the state are made where they are asked for, so a slow disk must not keep all threads.
-    let threads =
-        std::thread::available_parallelism().map_or(API_THREADS_MIN, NonZero::get).max(API_THREADS_MIN);
-    let api = start(Builder::new_multi_thread().worker_threads(threads).thread_name("api"))?;
-    let clients = api.handle().clone();
-    let ended = node.block_on(async {
+    let options = Options::default().dedicated_process().build(COMMIT).on_set_log(log.setter());
+    let runtime = Builder::new_current_thread().enable_all().build();
+    let runtime = runtime.map_err(CliError::system("cannot start the threads"))?;
+    let ended = runtime.block_on(async {
         let stop = stop_signals()?;
-        let set_log = log.setter();
         tokio::spawn(log.follow(log::signals()?, configured_in));
         let end = stop_on_stdin_eof.then(stdin_end).transpose()?;
         let shutdown = async move {
@@ -227,19 +217,17 @@ pub(crate) fn run(args: NodeArgs) -> Result<(), NodeError> {
             }
             tracing::info!("stopping");
         };
-        Box::pin(run_node(config, &clients, set_log, shutdown)).await
+        Ok(run_until(config, options, shutdown).await?)
     });
     #[cfg(feature = "otel")]
     super::otel::flush();
-    // What is still at work, a start that was interrupted for instance, loses nothing when the process ends.
-    node.shutdown_timeout(LEFT_OVER_TIMEOUT);
-    api.shutdown_timeout(LEFT_OVER_TIMEOUT);
+    runtime.shutdown_timeout(LEFT_OVER_TIMEOUT);
     ended
 }
 
 /// Waits for the end of standard input on a thread of its own: the runtime would wait for its own blocking
 /// reads before it ends.
-fn stdin_end() -> Result<oneshot::Receiver<()>, NodeError> {
+fn stdin_end() -> Result<oneshot::Receiver<()>, CliError> {
     let (sender, receiver) = oneshot::channel();
     let wait = move || {
         let mut buffer = [0; 256];
@@ -248,7 +236,7 @@ fn stdin_end() -> Result<oneshot::Receiver<()>, NodeError> {
         let _ = sender.send(());
     };
     let spawned = std::thread::Builder::new().name("stdin".into()).spawn(wait);
-    spawned.map_err(NodeError::system("cannot start a thread"))?;
+    spawned.map_err(CliError::system("cannot start a thread"))?;
     Ok(receiver)
 }
 

@@ -1,7 +1,7 @@
 //! Spans by OpenTelemetry's protocol over HTTP, for builds with the feature `otel`, where the environment says where to:
 //! `OTEL_EXPORTER_OTLP_ENDPOINT`, as in `http://collector:4318`. The log's filter decides which there are.
 
-use crate::error::NodeError;
+use crate::error::CliError;
 use opentelemetry::trace::TracerProvider;
 use opentelemetry_otlp::{OTEL_EXPORTER_OTLP_ENDPOINT, SpanExporter};
 use opentelemetry_sdk::Resource;
@@ -18,7 +18,7 @@ static PROVIDER: OnceLock<SdkTracerProvider> = OnceLock::new();
 ///
 /// # Errors
 /// When the environment's settings are none.
-pub(super) fn layer<S>(name: Option<&str>) -> Result<Option<impl Layer<S> + use<S>>, NodeError>
+pub(super) fn layer<S>(name: Option<&str>) -> Result<Option<impl Layer<S> + use<S>>, CliError>
 where
     S: Subscriber + for<'a> LookupSpan<'a>,
 {
@@ -26,7 +26,7 @@ where
         return Ok(None);
     }
     let exporter = SpanExporter::builder().with_http().build();
-    let exporter = exporter.map_err(|error| NodeError::Usage(format!("OpenTelemetry: {error}")))?;
+    let exporter = exporter.map_err(|error| CliError::Usage(format!("OpenTelemetry: {error}")))?;
     let name = name.map_or_else(|| "quorate".to_owned(), |name| format!("quorate {name}"));
     let resource = Resource::builder().with_service_name(name).build();
     let provider = SdkTracerProvider::builder().with_batch_exporter(exporter).with_resource(resource).build();

@@ -1,11 +1,14 @@
 //! `quorate proof`.
 
-use super::query::{Anchors, NodeAddress, age};
-use super::units::Units;
-use crate::error::NodeError;
-use crate::files;
-use crate::output::{Output, table};
+use super::amounts::Units;
+use super::node_address::NodeAddress;
+use super::query::age;
+use super::trust::Anchors;
+use crate::error::CliError;
 use clap::{Args, Subcommand};
+use quorate_platform::ErrorContext;
+use quorate_platform::files;
+use quorate_platform::output::{Output, table};
 use quorate_rpc_client::types::folder::{FileView, Kind};
 use quorate_rpc_client::types::fork_in_words;
 use quorate_rpc_client::{ClientError, Saved, SavedFork, SavedProof, Unproven};
@@ -56,22 +59,22 @@ pub(crate) struct VerifyArgs {
     copy: Option<PathBuf>,
 }
 
-pub(crate) fn run(command: &ProofCommand, output: Output) -> Result<(), NodeError> {
+pub(crate) fn run(command: &ProofCommand, output: Output) -> Result<(), CliError> {
     match command {
         ProofCommand::Save(args) => save(args, output),
         ProofCommand::Verify(args) => verify(args, output),
     }
 }
 
-fn save(args: &SaveArgs, output: Output) -> Result<(), NodeError> {
+fn save(args: &SaveArgs, output: Output) -> Result<(), CliError> {
     let mut params = serde_json::Map::new();
     for param in &args.params {
         let Some((name, value)) = param.split_once('=') else {
-            return Err(NodeError::Usage(format!("{param:?} is not NAME=VALUE")));
+            return Err(CliError::Usage(format!("{param:?} is not NAME=VALUE")));
         };
         let number = value.parse::<u64>().ok().filter(|_| NUMBERS.contains(&name)).map(Value::from);
         if params.insert(name.to_owned(), number.unwrap_or_else(|| json!(value))).is_some() {
-            return Err(NodeError::Usage(format!("{name} is given twice")));
+            return Err(CliError::Usage(format!("{name} is given twice")));
         }
     }
     let params = Value::Object(params);
@@ -80,11 +83,11 @@ fn save(args: &SaveArgs, output: Output) -> Result<(), NodeError> {
         |text: &str| SavedProof::from_json(text).is_ok_and(|there| asks_for(&there, &args.method, &params));
     files::check_out(&args.out, is_older)?;
     let saved = args.node.client()?.save_proof(&args.method, params.clone())?;
-    let text = serde_json::to_string_pretty(&saved).map_err(|error| NodeError::Stopped(error.to_string()))?;
+    let text = serde_json::to_string_pretty(&saved).map_err(|error| CliError::Stopped(error.to_string()))?;
     files::write_out(&args.out, text.as_bytes(), is_older)?;
     let path = args.out.display();
     let next = format!("kept in {path}; check it with: quorate proof verify {path} --genesis genesis.json");
-    output.answer(&next, &json!({ "file": args.out }))
+    Ok(output.answer(&next, &json!({ "file": args.out }))?)
 }
 
 /// Parameters that are numbers; all others are text, also where it has digits only.
@@ -101,15 +104,15 @@ fn asks_for(kept: &SavedProof, method: &str, params: &Value) -> bool {
 }
 
 impl VerifyArgs {
-    fn refusal(&self, file: &Path, error: Unproven, trusted: &LightClient) -> NodeError {
+    fn refusal(&self, file: &Path, error: Unproven, trusted: &LightClient) -> CliError {
         match error {
-            Unproven::Saved(_) => NodeError::in_file(file, ClientError::from(error)),
+            Unproven::Saved(_) => CliError::in_file(file, ClientError::from(error)),
             _ => self.anchors.refusal(error.into(), trusted),
         }
     }
 }
 
-fn verify(args: &VerifyArgs, output: Output) -> Result<(), NodeError> {
+fn verify(args: &VerifyArgs, output: Output) -> Result<(), CliError> {
     let json = files::read_text(&args.file)?;
     args.anchors.check_kept()?;
     let (mut trusted, file) = args.anchors.load(&args.genesis)?;
@@ -156,7 +159,7 @@ fn verify(args: &VerifyArgs, output: Output) -> Result<(), NodeError> {
              that out, ask a node: quorate query … --genesis FILE --trust FILE"
         );
     }
-    output.answer(&text, &json)
+    Ok(output.answer(&text, &json)?)
 }
 
 /// What evidence of a file proves, if the value is that.
@@ -175,20 +178,20 @@ pub(super) fn file_in_words(value: &Value) -> Option<String> {
 }
 
 /// Of evidence that has been verified.
-fn check_copy(copy: &Path, saved: &SavedProof) -> Result<(), NodeError> {
+fn check_copy(copy: &Path, saved: &SavedProof) -> Result<(), CliError> {
     let Some((_, file)) = saved.file().filter(|(_, file)| file.kind != Kind::Directory) else {
-        return Err(NodeError::Usage("--file: this proof is not of a file that is there".to_owned()));
+        return Err(CliError::Usage("--file: this proof is not of a file that is there".to_owned()));
     };
     let mut hasher = blake3::Hasher::new();
     std::fs::File::open(copy)
         .and_then(|copy| hasher.update_reader(copy).map(drop))
-        .map_err(NodeError::file("read", copy))?;
+        .map_err(CliError::file("read", copy))?;
     if *hasher.finalize().as_bytes() == file.digest.0 {
         return Ok(());
     }
     let hint =
         if file.encrypted { ". That is encrypted: compare what the explorer gives for download" } else { "" };
-    Err(NodeError::in_file(
+    Err(CliError::in_file(
         copy,
         format!(
             "it is not the file of the evidence, which has {} bytes and the BLAKE3 {}{hint}",
@@ -202,11 +205,11 @@ fn verify_fork(
     fork: &SavedFork,
     trusted: &LightClient,
     output: Output,
-) -> Result<(), NodeError> {
+) -> Result<(), CliError> {
     let forked = fork.verify(trusted.clone()).map_err(|error| match error {
         Unproven::Proof(ProofError::UnknownEpoch(_)) if fork.begins_at().epoch > trusted.epoch() => {
             let pin = fork.begins_at();
-            NodeError::Usage(format!(
+            CliError::Usage(format!(
                 "this evidence begins at epoch {}, not at genesis: ask a member for that epoch's set hash (the explorer's \
                  page Validators has it), and give it as --trust {0}:HASH", pin.epoch
             ))
@@ -227,5 +230,5 @@ fn verify_fork(
             forked.epoch
         ));
     }
-    output.answer(&lines.join("\n"), &json!({ "forked": forked }))
+    Ok(output.answer(&lines.join("\n"), &json!({ "forked": forked }))?)
 }

@@ -1,17 +1,16 @@
 //! `quorate query`. With `--json` it prints what the node answered, unchanged. With `--genesis` it believes only what is
 //! proven.
 
-mod address;
-mod trust;
-mod words;
+mod text_output;
 
-pub(crate) use address::{Credentials, NodeAddress};
-pub(crate) use trust::{Anchors, Trust};
+use super::node_address::NodeAddress;
+use super::trust::Trust;
+use serde::Deserialize;
 
-use super::units::Units;
-use crate::error::NodeError;
-use crate::output::Output;
+use super::amounts::Units;
+use crate::error::CliError;
 use clap::Subcommand;
+use quorate_platform::output::Output;
 use quorate_rpc_client::Verified;
 use quorate_rpc_client::types::block::{Block, BlockCall, BlockView, TransactionAnswer, Tx};
 use quorate_rpc_client::types::call::Provable;
@@ -29,7 +28,6 @@ use quorate_types::instruction::DATA_KEY_BYTES_MAX;
 use quorate_types::proof::LightClient;
 use quorate_types::validator::VALIDATORS_MAX;
 use quorate_types::{AccountId, AssetId, Epoch, Height, TimestampMs, TransactionId};
-use serde::Deserialize;
 use serde_json::{Value, json};
 
 #[derive(Debug, Subcommand)]
@@ -159,65 +157,67 @@ pub(crate) enum QueryCommand {
 
 /// How long ago a block was made, in words.
 pub(crate) fn age(at: TimestampMs) -> String {
-    span(crate::clock::now().0.saturating_sub(at.0))
+    span(quorate_platform::clock::now().0.saturating_sub(at.0))
 }
 
-pub(crate) fn run(command: &QueryCommand, output: Output) -> Result<(), NodeError> {
+pub(crate) fn run(command: &QueryCommand, output: Output) -> Result<(), CliError> {
     match command {
         QueryCommand::Live { node } => {
             node.client()?.live()?;
-            output.answer("it answers", &json!({ "live": true }))
+            Ok(output.answer("it answers", &json!({ "live": true }))?)
         }
-        QueryCommand::Status { node } => ask(node, &StatusOf {}, words::status, output),
-        QueryCommand::Sync { node } => ask(node, &SyncOf {}, words::sync, output),
+        QueryCommand::Status { node } => ask(node, &StatusOf {}, text_output::status, output),
+        QueryCommand::Sync { node } => ask(node, &SyncOf {}, text_output::sync, output),
         QueryCommand::Block { height, node, trust } => {
             let call = Block { height: height.map(Height).into(), prove: false };
             let text = |view: &BlockView, _: &Units, trusted: Option<&LightClient>| {
                 let header = &view.block.header;
-                (header.timestamp_ms, words::block(view, names(node, trusted, header.epoch).as_deref()))
+                (header.timestamp_ms, text_output::block(view, names(node, trusted, header.epoch).as_deref()))
             };
             block(node, trust, call, text, output)
         }
         QueryCommand::Tx { id, node, trust } => {
             let text = |tx: &TransactionAnswer, units: &Units, _: Option<&LightClient>| {
-                (tx.timestamp_ms, words::transaction(tx, units))
+                (tx.timestamp_ms, text_output::transaction(tx, units))
             };
             block(node, trust, Tx { id: *id, prove: false }, text, output)
         }
         QueryCommand::Account { address, node, trust } => {
-            state(node, trust, Account::new(*address), words::account, output)
+            state(node, trust, Account::new(*address), text_output::account, output)
         }
-        QueryCommand::Asset { id, node, trust } => state(node, trust, Asset::new(*id), words::asset, output),
+        QueryCommand::Asset { id, node, trust } => {
+            state(node, trust, Asset::new(*id), text_output::asset, output)
+        }
         QueryCommand::Data { namespace, key, node, trust } => {
             let key = Bytes::<DATA_KEY_BYTES_MAX>::new(key.clone().into_bytes());
-            let key = key.map_err(|error| NodeError::Usage(format!("the key: {error}")))?;
-            state(node, trust, Data::new(*namespace, key), words::data, output)
+            let key = key.map_err(|error| CliError::Usage(format!("the key: {error}")))?;
+            state(node, trust, Data::new(*namespace, key), text_output::data, output)
         }
         QueryCommand::Validators { node, trust } => validators(node, trust, output),
         QueryCommand::Epochs { before, limit, node } => {
-            ask(node, &Epochs { before: before.map(Epoch), per_page: *limit }, words::epochs, output)
+            ask(node, &Epochs { before: before.map(Epoch), per_page: *limit }, text_output::epochs, output)
         }
         QueryCommand::Params { node, trust } => {
-            state(node, trust, ConsensusParams::new(), words::parameters, output)
+            state(node, trust, ConsensusParams::new(), text_output::parameters, output)
         }
-        QueryCommand::Peers { node } => ask(node, &NetInfo {}, words::peers, output),
+        QueryCommand::Peers { node } => ask(node, &NetInfo {}, text_output::peers, output),
         QueryCommand::Mempool { node } => {
             let client = node.client()?;
             let next = |account| client.account(account).ok().map(|account| account.nonce);
             ask(
                 node,
                 &UnconfirmedTxs { page: 1, per_page: 100 },
-                |waiting| words::mempool(waiting, next),
+                |waiting| text_output::mempool(waiting, next),
                 output,
             )
         }
         QueryCommand::Search { query, before, limit, node } => {
             let call = TxSearch { query: query.clone(), page: 1, per_page: *limit, before: *before };
-            ask(node, &Search(call), words::found, output)
+            ask(node, &Search(call), text_output::found, output)
         }
         QueryCommand::Call { method, params, node } => {
             let answer: Value = node.client()?.call(method, params)?;
-            output.answer(&serde_json::to_string_pretty(&answer).unwrap_or_default(), &answer)
+            Ok(output.answer(&serde_json::to_string_pretty(&answer).unwrap_or_default(), &answer)?)
         }
     }
 }
@@ -228,12 +228,12 @@ fn ask<C: Call>(
     call: &C,
     text: impl FnOnce(&C::Answer) -> String,
     output: Output,
-) -> Result<(), NodeError> {
+) -> Result<(), CliError> {
     let node = node.client()?;
     if output.is_json() {
-        return output.answer("", &node.call(C::METHOD, &json!(call))?);
+        return Ok(output.answer("", &node.call(C::METHOD, &json!(call))?)?);
     }
-    output.text(&text(&node.ask(call)?))
+    Ok(output.text(&text(&node.ask(call)?))?)
 }
 
 /// What was read of the state.
@@ -250,7 +250,7 @@ fn read<C: StateCall + Clone>(
     node: &NodeAddress,
     trust: &Trust,
     call: C,
-) -> Result<Read<C::Value>, NodeError> {
+) -> Result<Read<C::Value>, CliError> {
     if let Some(mut client) = trust.client(node)? {
         let Verified { value, height, timestamp_ms } = trust.ask(&mut client, |client| client.state(call))?;
         let json = json!({ "height": height, "timestamp_ms": timestamp_ms, "value": value });
@@ -259,7 +259,7 @@ fn read<C: StateCall + Clone>(
     let json: Value = node.client()?.call(C::METHOD, &json!(call))?;
     let answer = C::Answer::deserialize(&json);
     let answer = answer
-        .map_err(|error| NodeError::Usage(format!("the node's answer has an unexpected form: {error}")))?;
+        .map_err(|error| CliError::Usage(format!("the node's answer has an unexpected form: {error}")))?;
     let StateAnswer { value, height, timestamp_ms, .. } = answer;
     Ok(Read { value: Some(value), height, timestamp_ms, is_proven: false, json })
 }
@@ -271,7 +271,7 @@ fn state<C: StateCall + Clone>(
     call: C,
     text: fn(&C::Value, &Units) -> String,
     output: Output,
-) -> Result<(), NodeError> {
+) -> Result<(), CliError> {
     let read = read(node, trust, call.clone())?;
     show(&read, &call.name(), |value| Ok(text(value, &Units::of(node, trust)?)), output)
 }
@@ -279,23 +279,23 @@ fn state<C: StateCall + Clone>(
 fn show<T>(
     read: &Read<T>,
     name: &str,
-    text: impl FnOnce(&T) -> Result<String, NodeError>,
+    text: impl FnOnce(&T) -> Result<String, CliError>,
     output: Output,
-) -> Result<(), NodeError> {
+) -> Result<(), CliError> {
     if output.is_json() {
-        return output.answer("", &read.json);
+        return Ok(output.answer("", &read.json)?);
     }
     let (height, age) = (read.height, age(read.timestamp_ms));
     let when =
         if read.is_proven { format!("proven for height {height}") } else { format!("at height {height}") };
     match &read.value {
-        Some(value) => output.text(&format!("{}{when}, {age} ago", text(value)?)),
-        None => output.text(&format!("there is no {name}: {when}, {age} ago")),
+        Some(value) => Ok(output.text(&format!("{}{when}, {age} ago", text(value)?))?),
+        None => Ok(output.text(&format!("there is no {name}: {when}, {age} ago"))?),
     }
 }
 
 /// All of them: a page of the API has a hundred.
-fn validators(node: &NodeAddress, trust: &Trust, output: Output) -> Result<(), NodeError> {
+fn validators(node: &NodeAddress, trust: &Trust, output: Output) -> Result<(), CliError> {
     let mut all = read(node, trust, Validators::default())?;
     let mut page = 2;
     while let Some(set) = &mut all.value
@@ -314,7 +314,7 @@ fn validators(node: &NodeAddress, trust: &Trust, output: Output) -> Result<(), N
         }
         page += 1;
     }
-    show(&all, "set of validators", |set| Ok(words::validators(set)), output)
+    show(&all, "set of validators", |set| Ok(text_output::validators(set)), output)
 }
 
 /// Prints what is proven of a block; `text` gives its time as well.
@@ -324,14 +324,14 @@ fn block<C: BlockCall>(
     call: C,
     text: impl FnOnce(&C::Value, &Units, Option<&LightClient>) -> (TimestampMs, String),
     output: Output,
-) -> Result<(), NodeError> {
+) -> Result<(), CliError> {
     let Some(mut client) = trust.client(node)? else {
         if output.is_json() {
-            return output.answer("", &node.client()?.call(C::METHOD, &json!(call))?);
+            return Ok(output.answer("", &node.client()?.call(C::METHOD, &json!(call))?)?);
         }
         let (value, _) = node.client()?.ask(&call)?.split();
         let (at, text) = text(&value, &Units::of(node, trust)?, None);
-        return output.text(&format!("{text}made {} ago", age(at)));
+        return Ok(output.text(&format!("{text}made {} ago", age(at)))?);
     };
     if !output.is_json() {
         client = client.reporting(headers_left);
@@ -339,10 +339,14 @@ fn block<C: BlockCall>(
     let found = trust.ask(&mut client, |client| client.block(call))?;
     let json = json!({ "height": found.height, "timestamp_ms": found.timestamp_ms, "value": found.value });
     if output.is_json() {
-        return output.answer("", &json);
+        return Ok(output.answer("", &json)?);
     }
     let (_, text) = text(&found.value, &Units::of(node, trust)?, Some(client.trusted()));
-    output.text(&format!("{text}proven for height {}, made {} ago", found.height, age(found.timestamp_ms)))
+    Ok(output.text(&format!(
+        "{text}proven for height {}, made {} ago",
+        found.height,
+        age(found.timestamp_ms)
+    ))?)
 }
 
 /// A line for every 10,000 headers; a page has 100.

@@ -1,11 +1,12 @@
 //! `quorate signer`.
 
 use super::log::Log;
-use crate::config::{ConfigFile, load_genesis};
-use crate::error::NodeError;
-use crate::signals::stop_signals;
-use crate::signer::{Keeper, Link, Server, Signer};
+use crate::error::CliError;
 use clap::Args;
+use quorate_config::{ConfigFile, load_genesis};
+use quorate_platform::ErrorContext;
+use quorate_platform::signals::stop_signals;
+use quorate_signer::{LocalSigner, Signer, SignerAddress, SignerServer};
 use std::path::PathBuf;
 
 /// Keep a validator's consensus key and vote record apart from its node, and sign for one node at a time.
@@ -29,19 +30,19 @@ pub(crate) struct SignerArgs {
 }
 
 /// Runs until it is told to stop; all that it has answered is durable by then.
-pub(crate) fn run(args: &SignerArgs) -> Result<(), NodeError> {
+pub(crate) fn run(args: &SignerArgs) -> Result<(), CliError> {
     let (identity, ca) = (args.signer_identity.as_deref(), args.signer_ca.as_deref());
-    let link = Link::new(&args.listen, &args.home, identity, ca)?;
+    let link = SignerAddress::new(&args.listen, &args.home, identity, ca)?;
     let (_log, _written) = Log::start(&ConfigFile::load(&args.home)?)?;
     let chain = load_genesis(&args.home)?.0.chain_id();
-    let keys = Keeper::new(&args.home, chain).keys()?.consensus;
+    let keys = LocalSigner::new(&args.home, chain).keys()?.consensus;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    runtime.map_err(NodeError::system("cannot start the runtime"))?.block_on(async {
-        let (stop, server) = (stop_signals()?, Server::bind(&link, &args.home, chain).await?);
+    runtime.map_err(CliError::system("cannot start the runtime"))?.block_on(async {
+        let (stop, server) = (stop_signals()?, SignerServer::bind(&link, &args.home, chain).await?);
         tracing::info!(%link, %chain, keys = keys.len(), "waiting for a node: quorate node --signer ADDRESS");
         tokio::select! {
             () = stop.received() => Ok(()),
-            failed = server.run() => failed,
+            failed = server.run() => Ok(failed?),
         }
     })
 }

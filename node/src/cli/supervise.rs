@@ -2,16 +2,18 @@
 
 use super::log::Log;
 use super::node::{NodeArgs, flags};
-use super::query::Credentials;
-use crate::clock::now;
-use crate::config::{ConfigFile, Notice};
-use crate::error::NodeError;
-use crate::files::replace;
-use crate::output::{Output, quoted, table};
-use crate::supervise::{Cell, Folder, Identity, Orders, Supervisor, User, do_chore};
+use super::node_address::Credentials;
+use super::parsing::{gist, without_empty};
+use crate::error::CliError;
 use clap::{ArgGroup, Args, FromArgMatches};
+use quorate_config::{ConfigFile, Notice};
 use quorate_genesis::{KeyFile, KeyKind};
+use quorate_platform::ErrorContext;
+use quorate_platform::clock::now;
+use quorate_platform::files::replace;
+use quorate_platform::output::{Output, quoted, table};
 use quorate_rpc_client::{Access, Client};
+use quorate_supervisor::{Directory, Identity, Options, Sandbox, Supervisor, User, run_maintenance};
 use quorate_types::validator::KEYS_KEPT_MS;
 use serde_json::json;
 use std::collections::BTreeMap;
@@ -94,9 +96,9 @@ pub(crate) struct ChoreArgs {
     clean: PathBuf,
 }
 
-pub(crate) fn chore(ChoreArgs { home, clean }: &ChoreArgs) -> Result<(), NodeError> {
+pub(crate) fn chore(ChoreArgs { home, clean }: &ChoreArgs) -> Result<(), CliError> {
     let _log = Log::start(&ConfigFile::load(clean)?)?;
-    Output::new(true).answer("", &do_chore(home, clean)?)
+    Ok(Output::new(true).answer("", &run_maintenance(home, clean)?)?)
 }
 
 fn period(text: &str) -> Result<Duration, String> {
@@ -108,11 +110,11 @@ fn period(text: &str) -> Result<Duration, String> {
     })
 }
 
-pub(crate) fn run(args: SuperviseArgs, output: Output) -> Result<(), NodeError> {
+pub(crate) fn run(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
     let Some(dir) = args.dir.as_ref().filter(|_| args.node.is_empty()) else {
         return supervise(args, output);
     };
-    let folder = Folder::open(dir)?;
+    let folder = Directory::open(dir)?;
     if !args.accept.is_empty() {
         let changed = folder.accept(&args.accept)?;
         let next = if changed.is_empty() {
@@ -120,7 +122,9 @@ pub(crate) fn run(args: SuperviseArgs, output: Output) -> Result<(), NodeError> 
         } else {
             "Restart the supervisor, and the node runs from these."
         };
-        return output.answer(&(table(&changed) + next), &json!({ "changed": BTreeMap::from_iter(changed) }));
+        return Ok(
+            output.answer(&(table(&changed) + next), &json!({ "changed": BTreeMap::from_iter(changed) }))?
+        );
     }
     if args.now {
         recover_now(&folder, output)?;
@@ -130,10 +134,10 @@ pub(crate) fn run(args: SuperviseArgs, output: Output) -> Result<(), NodeError> 
     rows.extend(waits.clone().map(|what| ("waits", what)));
     rows.extend((!runs).then(|| ("warning", "the supervisor does not run".to_owned())));
     (json["running"], json["waits"]) = (json!(runs), json!(waits));
-    output.answer(&table(&rows), &json)
+    Ok(output.answer(&table(&rows), &json)?)
 }
 
-fn recover_now(folder: &Folder, output: Output) -> Result<(), NodeError> {
+fn recover_now(folder: &Directory, output: Output) -> Result<(), CliError> {
     replace(&folder.request(), b"")?;
     let mut told = None;
     while folder.lock()?.is_none() {
@@ -151,13 +155,13 @@ fn recover_now(folder: &Folder, output: Output) -> Result<(), NodeError> {
         std::thread::sleep(LOOK_EVERY);
     }
     let dir = quoted(folder.path());
-    Err(NodeError::Usage(format!(
+    Err(CliError::Usage(format!(
         "the supervisor of {dir} does not run; its log says why. It recovers as soon as it is started"
     )))
 }
 
-fn supervise(args: SuperviseArgs, output: Output) -> Result<(), NodeError> {
-    let refuse = |why: &str| Err(NodeError::Usage(why.to_owned()));
+fn supervise(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
+    let refuse = |why: &str| Err(CliError::Usage(why.to_owned()));
     let identity =
         args.sign_with.clone().map(Identity::Command).or(args.identity.clone().map(Identity::File));
     let (Some(every), Some(identity), Some(key), [program, arguments @ ..]) =
@@ -166,19 +170,16 @@ fn supervise(args: SuperviseArgs, output: Output) -> Result<(), NodeError> {
         return refuse("--every, --key, the identity key and the node's command are needed");
     };
     let (node, account) = (node_arguments(arguments)?, KeyFile::load(key, KeyKind::Account)?);
-    let found = |path: &Path| path.canonicalize().map_err(NodeError::file("find", path));
-    let cell = Cell {
-        home: found(&node.home)?,
-        user: args.user,
-        root: args.root.as_deref().map(found).transpose()?,
-    };
+    let found = |path: &Path| path.canonicalize().map_err(CliError::file("find", path));
+    let home = found(&node.home)?;
+    let cell = Sandbox::new(home.clone(), args.user, args.root.as_deref().map(found).transpose()?);
     let folder =
-        Folder::make(&args.dir.clone().unwrap_or_else(|| cell.home.with_added_extension("supervisor")))?;
+        Directory::make(&args.dir.clone().unwrap_or_else(|| home.with_added_extension("supervisor")))?;
     let Some(_lock) = folder.lock()? else {
         return refuse(&format!("a supervisor runs in {} already", quoted(folder.path())));
     };
     cell.prepare(&folder)?;
-    let taken = folder.adopt(in_path(program.as_ref())?, cell.home.clone())?;
+    let taken = folder.adopt(in_path(program.as_ref())?, home)?;
     let settings = ConfigFile::load(&folder.clean())?.overridden_by(flags(node));
     if settings.signer.is_some() {
         return refuse(
@@ -194,30 +195,29 @@ fn supervise(args: SuperviseArgs, output: Output) -> Result<(), NodeError> {
     let others = Access { token: args.via_token.clone(), ..own.clone() };
     let node = client(&args.rpc.clone().unwrap_or_else(|| own_url(&settings)), own)?;
     let via = args.via.iter().map(|url| client(url, others.clone())).collect::<Result<_, _>>()?;
-    Supervisor::run(
-        Orders { every, arguments: arguments.to_vec(), cell, identity, account, node, via, output },
-        folder,
-    )
+    let mut options = Options::new(every, arguments.to_vec(), cell, identity, account, node, output);
+    options.via = via;
+    Ok(Supervisor::run(options, folder)?)
 }
 
-fn node_arguments(arguments: &[OsString]) -> Result<NodeArgs, NodeError> {
+fn node_arguments(arguments: &[OsString]) -> Result<NodeArgs, CliError> {
     if arguments.first().is_none_or(|first| first != "node") {
-        return Err(NodeError::Usage(
+        return Err(CliError::Usage(
             "after -- comes the node's own command: quorate node --home DIR".to_owned(),
         ));
     }
-    let read = super::without_empty(NodeArgs::augment_args(clap::Command::new("node")))
-        .try_get_matches_from(arguments);
+    let read =
+        without_empty(NodeArgs::augment_args(clap::Command::new("node"))).try_get_matches_from(arguments);
     read.and_then(|matches| NodeArgs::from_arg_matches(&matches))
-        .map_err(|error| NodeError::Usage(format!("in the node's command: {}", super::gist(&error))))
+        .map_err(|error| CliError::Usage(format!("in the node's command: {}", gist(&error))))
 }
 
 /// As a shell finds it. A link stays one: an upgrade may point it elsewhere.
-fn in_path(program: &Path) -> Result<PathBuf, NodeError> {
+fn in_path(program: &Path) -> Result<PathBuf, CliError> {
     let folders = std::env::var_os("PATH").filter(|_| program.components().count() == 1).unwrap_or_default();
     let found =
         std::env::split_paths(&folders).map(|folder| folder.join(program)).find(|path| path.is_file());
-    std::path::absolute(found.as_deref().unwrap_or(program)).map_err(NodeError::file("find", program))
+    std::path::absolute(found.as_deref().unwrap_or(program)).map_err(CliError::file("find", program))
 }
 
 fn own_url(settings: &ConfigFile) -> String {

@@ -1,16 +1,17 @@
 //! `quorate support-bundle`.
 
-use super::query::NodeAddress;
+use super::node_address::NodeAddress;
 use super::why;
-use crate::VERSION;
-use crate::clock::now;
-use crate::error::NodeError;
-use crate::files::{read_text, write_new};
-use crate::output::{Output, table};
+use crate::error::CliError;
+use crate::version::VERSION;
 use clap::Args;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use quorate_journal::{Disk, FsDisk};
+use quorate_platform::ErrorContext;
+use quorate_platform::clock::now;
+use quorate_platform::files::{read_text, write_new};
+use quorate_platform::output::{Output, table};
 use quorate_rpc_client::{Client, ClientError};
 use serde_json::{Value, json};
 use std::fs::{self, File};
@@ -49,8 +50,8 @@ pub(crate) struct SupportArgs {
 /// A file's name, and its text or why there is none.
 type Part = (String, Result<String, String>);
 
-pub(crate) fn run(args: &SupportArgs, output: Output) -> Result<(), NodeError> {
-    fs::read_dir(&args.home).map_err(NodeError::file("read", &args.home))?;
+pub(crate) fn run(args: &SupportArgs, output: Output) -> Result<(), CliError> {
+    fs::read_dir(&args.home).map_err(CliError::file("read", &args.home))?;
     let settings = read_text(&args.home.join("config.toml")).map_err(|error| error.to_string());
     let mut parts: Vec<Part> = vec![
         ("versions.txt".into(), Ok(versions(&args.home))),
@@ -63,15 +64,15 @@ pub(crate) fn run(args: &SupportArgs, output: Output) -> Result<(), NodeError> {
     let missing = parts.iter().filter_map(|(name, text)| Some(format!("{name}: {}", text.as_ref().err()?)));
     let missing: Vec<_> = missing.collect();
     files.extend((!missing.is_empty()).then(|| ("missing.txt", missing.join("\n") + "\n")));
-    write_new(&args.out, |file| pack(&files, file).map_err(NodeError::file("write", &args.out)))?;
+    write_new(&args.out, |file| pack(&files, file).map_err(CliError::file("write", &args.out)))?;
     let names: Vec<_> = files.iter().map(|(name, _)| *name).collect();
     let mut rows = vec![("bundle", args.out.display().to_string()), ("holds", names.join(", "))];
     rows.extend(missing.iter().map(|why| ("lacks", why.clone())));
     rows.push(("next", "look into it before you hand it on: it names peers and their addresses".to_owned()));
-    output.answer(
+    Ok(output.answer(
         &table(&rows),
         &json!({ "bundle": args.out.to_string_lossy(), "files": names, "missing": missing }),
-    )
+    )?)
 }
 
 fn versions(home: &Path) -> String {

@@ -1,9 +1,9 @@
 //! `quorate token`.
 
-use crate::error::NodeError;
-use crate::output::Output;
-use crate::tokens;
+use crate::error::CliError;
 use clap::{Args, Subcommand};
+use quorate_config::api_tokens;
+use quorate_platform::output::Output;
 use serde_json::json;
 use std::path::PathBuf;
 
@@ -44,34 +44,34 @@ pub(crate) struct Home {
     home: PathBuf,
 }
 
-pub(crate) fn run(command: &TokenCommand, output: Output) -> Result<(), NodeError> {
+pub(crate) fn run(command: &TokenCommand, output: Output) -> Result<(), CliError> {
     match command {
         TokenCommand::Add { name, read, submit, home } => {
             if !read && !submit {
-                return Err(NodeError::Usage("say what it may: --read, --submit, or both".to_owned()));
+                return Err(CliError::Usage("say what it may: --read, --submit, or both".to_owned()));
             }
-            let secret = tokens::add(&home.home, name, *read, *submit)?;
-            output.answer(&secret, &json!({ "name": name, "token": secret }))
+            let secret = api_tokens::add(&home.home, name, *read, *submit)?;
+            Ok(output.answer(&secret, &json!({ "name": name, "token": secret }))?)
         }
         TokenCommand::Remove { name, home } => {
-            tokens::remove(&home.home, name)?;
-            if tokens::list(&home.home)?.is_empty() {
+            api_tokens::remove(&home.home, name)?;
+            if api_tokens::list(&home.home)?.is_empty() {
                 output.progress(
                     "that was the last one: once the node is started again it serves no client. To serve everybody, \
                      remove tokens.toml",
                 );
             }
-            output.answer("removed", &json!({ "removed": name }))
+            Ok(output.answer("removed", &json!({ "removed": name }))?)
         }
         TokenCommand::List { home } => {
-            let all = tokens::list(&home.home)?;
+            let all = api_tokens::list(&home.home)?;
             let line = |token: &quorate_rpc::Token| {
                 let may = [(token.read, "read"), (token.submit, "submit")];
                 let may: Vec<_> = may.into_iter().filter(|(may, _)| *may).map(|(_, what)| what).collect();
                 format!("{}  {}", token.name, may.join(", "))
             };
             let text = all.iter().map(line).collect::<Vec<_>>().join("\n");
-            output.answer(&text, &json!({ "tokens": all }))
+            Ok(output.answer(&text, &json!({ "tokens": all }))?)
         }
     }
 }

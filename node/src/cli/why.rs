@@ -1,9 +1,9 @@
 //! `quorate why`.
 
-use super::query::NodeAddress;
-use crate::error::NodeError;
-use crate::output::Output;
+use super::node_address::NodeAddress;
+use crate::error::CliError;
 use clap::Args;
+use quorate_platform::output::Output;
 use quorate_rpc_client::types::node::{Health, HealthStatus};
 use quorate_types::text::shown;
 
@@ -13,9 +13,9 @@ pub(crate) struct WhyArgs {
     node: NodeAddress,
 }
 
-pub(crate) fn run(args: &WhyArgs, output: Output) -> Result<(), NodeError> {
+pub(crate) fn run(args: &WhyArgs, output: Output) -> Result<(), CliError> {
     let health = args.node.client()?.health()?;
-    output.answer(&words(&health), &serde_json::json!(health))
+    Ok(output.answer(&words(&health), &serde_json::json!(health))?)
 }
 
 pub(super) fn words(health: &Health) -> String {

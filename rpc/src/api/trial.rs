@@ -3,11 +3,11 @@
 use super::submission::from_hex;
 use super::{Api, now};
 use crate::errors::ApiError;
-use quorate_ledger::{LedgerError, Reader, StateAt};
+use quorate_ledger::{LedgerError, ParentState, Reader, StateAt};
 use quorate_rpc_types::submit::{CheckTx, CheckedView, SimulateTx, SimulatedView};
 use quorate_types::block::{Block, transactions_root};
 use quorate_types::codec::List;
-use quorate_types::execution::{Admission, InvalidTransaction, Rules, check_form, execute_block};
+use quorate_types::execution::{Admission, InvalidTransaction, Rules, check_form};
 use quorate_types::rejection::Rejection;
 use quorate_types::state::StateReader;
 use quorate_types::{Header, TimestampMs, Transaction};
@@ -26,7 +26,7 @@ impl Api {
             if state.account_entry(account).map_err(LedgerError::from)?.is_none() {
                 return Err(Rejection::UnknownAccount(account).into());
             }
-            simulate(&state, transaction.clone())
+            simulate(reader, &state, transaction.clone())
         };
         self.reads.run(read).await
     }
@@ -54,7 +54,7 @@ fn check(reader: &Reader, transaction: &Transaction) -> Result<CheckedView, ApiE
 }
 
 /// Executes it alone in a block that nobody ever sees.
-fn simulate(state: &StateAt, transaction: Transaction) -> Result<SimulatedView, ApiError> {
+fn simulate(reader: &Reader, state: &StateAt, transaction: Transaction) -> Result<SimulatedView, ApiError> {
     let (tip, id) = (state.tip(), transaction.id());
     let rules = Rules::after(state).map_err(LedgerError::from)?;
     let work = rules.work(&transaction);
@@ -72,7 +72,8 @@ fn simulate(state: &StateAt, transaction: Transaction) -> Result<SimulatedView, 
     };
     let transactions = List::new(transactions).map_err(|_| ApiError::Internal)?;
     let parameters = state.parameters().map_err(LedgerError::from)?;
-    let executed = execute_block(state, &parameters, &Block { header, transactions });
+    let parent = ParentState::new(state, &parameters, reader.chain());
+    let executed = reader.executor().execute(&parent, &Block { header, transactions });
     let executed = executed.map_err(LedgerError::from)?;
     let receipt = executed.receipts.first().ok_or(ApiError::Internal)?;
     Ok(SimulatedView { id, height: tip.height, receipt: receipt.into(), work })

@@ -13,7 +13,7 @@ fn folder() -> &'static Path {
 }
 
 fn artefact() -> PathBuf {
-    folder().join("../src/explorer/verifier.wasm")
+    folder().join("../explorer/assets/verifier.wasm")
 }
 
 /// Runs a program with a rustup toolchain, or with the active one. Returns its output, which is empty if it cannot start.

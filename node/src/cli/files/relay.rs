@@ -1,14 +1,15 @@
 //! `quorate files mount` and `serve`: a relay, until it is told to stop.
 
-use super::FolderArgs;
+use super::arguments::FolderArgs;
 use crate::cli::log::Log;
-use crate::config::ConfigFile;
-use crate::error::NodeError;
-use crate::files::read_text;
-use crate::output::{Output, quoted, table};
-use crate::signals::{LEFT_OVER_TIMEOUT, end_soon, stop_signals};
+use crate::error::CliError;
 use clap::Args;
+use quorate_config::ConfigFile;
 use quorate_files::{Age, FileError, Relay, dav, fuse, nfs};
+use quorate_platform::ErrorContext;
+use quorate_platform::files::read_text;
+use quorate_platform::output::{Output, quoted, table};
+use quorate_platform::signals::{LEFT_OVER_TIMEOUT, end_soon, stop_signals};
 use serde_json::json;
 use std::net::{SocketAddr, SocketAddrV4};
 use std::path::{Path, PathBuf};
@@ -70,12 +71,14 @@ impl RelayArgs {
     /// Runs `work` with the relay, and a log.
     fn run(
         &self,
-        work: impl FnOnce(&Runtime, Relay, String) -> Result<(), NodeError>,
-    ) -> Result<(), NodeError> {
-        let _log = Log::start(&ConfigFile { log: Some(self.log.clone()), ..ConfigFile::default() })?;
+        work: impl FnOnce(&Runtime, Relay, String) -> Result<(), CliError>,
+    ) -> Result<(), CliError> {
+        let mut settings = ConfigFile::default();
+        settings.log = Some(self.log.clone());
+        let _log = Log::start(&settings)?;
         let age = self.age.clone().map(|identity| Age { identity, recipients: self.age_to.clone() });
         age.iter().try_for_each(Age::check).map_err(|error| match error {
-            FileError::Encrypted(why) => NodeError::Usage(format!("--age: {why}")),
+            FileError::Encrypted(why) => CliError::Usage(format!("--age: {why}")),
             error => error.into(),
         })?;
         let relay = Relay::new(self.folder.open(self.strict, age)?);
@@ -98,8 +101,8 @@ impl RelayArgs {
         std::thread::Builder::new()
             .name("sweep".into())
             .spawn(sweep)
-            .map_err(NodeError::system("cannot start a thread"))?;
-        let runtime = Runtime::new().map_err(NodeError::system("cannot start threads"))?;
+            .map_err(CliError::system("cannot start a thread"))?;
+        let runtime = Runtime::new().map_err(CliError::system("cannot start threads"))?;
         let done = work(&runtime, relay, rights);
         runtime.shutdown_timeout(LEFT_OVER_TIMEOUT);
         done
@@ -107,26 +110,26 @@ impl RelayArgs {
 }
 
 /// Makes it, unless it would hide something.
-fn prepare(place: &Path) -> Result<(), NodeError> {
+fn prepare(place: &Path) -> Result<(), CliError> {
     match place.read_dir().map(|mut names| names.next().is_none()) {
         Ok(true) => Ok(()),
         Ok(false) => {
-            Err(NodeError::Usage(format!("{} is not empty: name another directory", place.display())))
+            Err(CliError::Usage(format!("{} is not empty: name another directory", place.display())))
         }
-        Err(error) if error.kind() == std::io::ErrorKind::NotConnected => Err(NodeError::Usage(format!(
+        Err(error) if error.kind() == std::io::ErrorKind::NotConnected => Err(CliError::Usage(format!(
             "a relay that has died is still mounted there: fusermount3 -u {}",
             quoted(place)
         ))),
-        Err(_) => std::fs::create_dir_all(place).map_err(NodeError::file("make the directory", place)),
+        Err(_) => std::fs::create_dir_all(place).map_err(CliError::file("make the directory", place)),
     }
 }
 
-pub(super) fn mount(MountArgs { place, relay: args }: &MountArgs, output: Output) -> Result<(), NodeError> {
+pub(super) fn mount(MountArgs { place, relay: args }: &MountArgs, output: Output) -> Result<(), CliError> {
     args.run(|runtime, relay, rights| {
         prepare(place)?;
         let signals = runtime.block_on(async { stop_signals() })?;
         let mounted = fuse::mount(relay, place).map_err(|error| {
-            NodeError::Usage(format!(
+            CliError::Usage(format!(
                 "cannot mount {}: {error}. It needs /dev/fuse and fusermount3 (Debian: apt-get install fuse3); \
                  quorate files serve needs neither",
                 place.display()
@@ -143,14 +146,14 @@ pub(super) fn mount(MountArgs { place, relay: args }: &MountArgs, output: Output
             tokio::select! { () = signals.received() => (), () = unmounted => () }
         });
         end_soon();
-        mounted.unmount().map_err(NodeError::system("it was still in use; what was not closed is not written"))
+        mounted.unmount().map_err(CliError::system("it was still in use; what was not closed is not written"))
     })
 }
 
-pub(super) fn serve(args: &ServeArgs, output: Output) -> Result<(), NodeError> {
+pub(super) fn serve(args: &ServeArgs, output: Output) -> Result<(), CliError> {
     let password = args.password_file.as_deref().map(read_password).transpose()?;
     let refused =
-        |address: SocketAddr| move |error| NodeError::Usage(format!("cannot listen at {address}: {error}"));
+        |address: SocketAddr| move |error| CliError::Usage(format!("cannot listen at {address}: {error}"));
     args.relay.run(|runtime, relay, rights| {
         runtime.block_on(async {
             let signals = stop_signals()?;
@@ -168,15 +171,15 @@ pub(super) fn serve(args: &ServeArgs, output: Output) -> Result<(), NodeError> {
             }
             let text = format!("{}ready: the folder is served, {rights}; Ctrl-C stops that", table(&rows));
             output.answer(&text, &json!({ "folder": args.relay.folder.folder, "url": format!("http://{address}/"), "nfs": args.nfs }))?;
-            webdav.await.map_err(NodeError::system("cannot serve"))
+            webdav.await.map_err(CliError::system("cannot serve"))
         })
     })
 }
 
-fn read_password(path: &Path) -> Result<String, NodeError> {
+fn read_password(path: &Path) -> Result<String, CliError> {
     let text = read_text(path)?;
     let password = text.lines().next().filter(|line| !line.is_empty());
     password
         .map(str::to_owned)
-        .ok_or_else(|| NodeError::in_file(path, "its first line is the password, and is empty"))
+        .ok_or_else(|| CliError::in_file(path, "its first line is the password, and is empty"))
 }

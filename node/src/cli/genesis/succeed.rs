@@ -1,15 +1,16 @@
 //! `quorate genesis succeed`, and what `quorate genesis check` does with a successor.
 
 use crate::cli::ledger::Meter;
-use crate::clock::now;
-use crate::error::NodeError;
-use crate::files::{check_out, folder_of, unnamed_in, write_out};
-use crate::output::Output;
-use crate::succession::{OldChain, Outcome, Remains, Terms, last_block};
+use crate::error::CliError;
 use clap::Args;
 use quorate_genesis::{Genesis, Predecessor};
+use quorate_governance::disaster_recovery::{ChainEnd, Inputs, OldChain, SealPolicy, last_block};
 use quorate_ledger::GenesisState;
 use quorate_ledger::tools::{History, HistoryError, write_history};
+use quorate_platform::ErrorContext;
+use quorate_platform::clock::now;
+use quorate_platform::files::{check_out, folder_of, unnamed_in, write_out};
+use quorate_platform::output::Output;
 use quorate_types::state::StateValue;
 use quorate_types::validator::Card;
 use quorate_types::{Amount, Height, TimestampMs};
@@ -118,37 +119,33 @@ fn missing(last: Height) -> String {
 }
 
 /// Writes the three files, the document last: without it the others mean nothing.
-pub(super) fn make(args: &SucceedArgs, output: Output) -> Result<(Genesis, Found), NodeError> {
+pub(super) fn make(args: &SucceedArgs, output: Output) -> Result<(Genesis, Found), CliError> {
     let (state_path, history_path) = (args.out.with_extension("state"), args.out.with_extension("history"));
     if [&state_path, &history_path].contains(&&args.out) {
-        return Err(NodeError::Usage("--out names the document, as in genesis.json".to_owned()));
+        return Err(CliError::Usage("--out names the document, as in genesis.json".to_owned()));
     }
     [&args.out, &state_path, &history_path].into_iter().try_for_each(|path| check_out(path, |_| false))?;
-    let remains = Remains::sort(&args.files)?;
+    let remains = Inputs::sort(&args.files)?;
     if remains.cards.is_empty() {
-        return Err(NodeError::Usage(
+        return Err(CliError::Usage(
             "there is no card among the files: each member of the new chain makes one by `quorate keys new`"
                 .to_owned(),
         ));
     }
     let mut meter = Meter::new(output)?;
     let folder = folder_of(&args.out);
-    let new = || unnamed_in(folder, 0o644).map_err(NodeError::file("write into", folder));
+    let new = || unnamed_in(folder, 0o644).map_err(CliError::file("write into", folder));
     let (state_file, history_file) = (new()?, new()?);
     let mut old = OldChain::open(&args.old, &remains, &mut meter, output)?;
-    let outcome = Outcome::of(
-        &mut old,
-        &remains,
-        Terms { liars: args.liars, too_few: args.too_few_seals },
-        &mut meter,
-    )?;
+    let outcome =
+        ChainEnd::of(&mut old, &remains, SealPolicy::new(args.liars, args.too_few_seals), &mut meter)?;
     let warnings = warnings(&outcome, &remains.cards);
-    let Outcome { predecessor, inheritance, above, parameters, timestamp_ms, .. } = outcome;
+    let ChainEnd { predecessor, inheritance, above, parameters, timestamp_ms, .. } = outcome;
     let time = args.timestamp_ms.map_or_else(|| now().max(timestamp_ms.next()), TimestampMs);
     check_time(time, timestamp_ms)?;
     let (name, last) = (args.name.as_deref().unwrap_or(old.genesis.name()), last_block(&predecessor));
     let genesis = Genesis::succeed(remains.cards, predecessor, parameters, name, time)?;
-    inheritance.write(BufWriter::new(&state_file)).map_err(NodeError::file("write", &state_path))?;
+    inheritance.write(BufWriter::new(&state_file)).map_err(CliError::file("write", &state_path))?;
     // A member with an archive node makes the same document, and the history with it.
     let has_history = !old.opened.reader.shelf().is_pruned();
     let found = Found::of(&genesis.inherit(inheritance)?, true, has_history);
@@ -166,14 +163,14 @@ pub(super) fn make(args: &SucceedArgs, output: Output) -> Result<(Genesis, Found
         file.as_file()
             .sync_all()
             .and_then(|()| Ok(file.persist(path)?))
-            .map_err(NodeError::file("write", path))?;
+            .map_err(CliError::file("write", path))?;
     }
     write_out(&args.out, genesis.to_json()?.as_bytes(), |_| false)?;
     warnings.iter().for_each(|warning| output.progress(warning));
     Ok((genesis, found))
 }
 
-fn warnings(outcome: &Outcome, cards: &[Card]) -> Vec<String> {
+fn warnings(outcome: &ChainEnd, cards: &[Card]) -> Vec<String> {
     let moved = outcome.validators.validators().iter().filter(|old| {
         cards
             .iter()
@@ -190,20 +187,20 @@ fn warnings(outcome: &Outcome, cards: &[Card]) -> Vec<String> {
 }
 
 /// Quotas and documents bear the old chain's times.
-fn check_time(time: TimestampMs, last: TimestampMs) -> Result<(), NodeError> {
+fn check_time(time: TimestampMs, last: TimestampMs) -> Result<(), CliError> {
     if time > last {
         return Ok(());
     }
-    Err(NodeError::Usage(format!(
+    Err(CliError::Usage(format!(
         "the new chain's time, {time} ms, must be after the old one's last block, {last} ms: make it with a later --timestamp-ms"
     )))
 }
 
-fn of_history(path: &Path, error: HistoryError, next: &str) -> NodeError {
+fn of_history(path: &Path, error: HistoryError, next: &str) -> CliError {
     match error {
-        HistoryError::Tool(error) => NodeError::LedgerTool(error),
-        HistoryError::Io(error) => NodeError::file("use", path)(error),
-        _ => NodeError::in_file(path, format!("{error}. {next}")),
+        HistoryError::Tool(error) => CliError::LedgerTool(error),
+        HistoryError::Io(error) => CliError::file("use", path)(error),
+        _ => CliError::in_file(path, format!("{error}. {next}")),
     }
 }
 
@@ -211,11 +208,11 @@ fn of_history(path: &Path, error: HistoryError, next: &str) -> NodeError {
 pub(super) fn check(
     genesis: &Genesis,
     path: &Path,
-    remains: &Remains,
+    remains: &Inputs,
     old: Option<&Path>,
     output: Output,
-) -> Result<Option<Found>, NodeError> {
-    let usage = |text: &str| Err(NodeError::Usage(text.to_owned()));
+) -> Result<Option<Found>, CliError> {
+    let usage = |text: &str| Err(CliError::Usage(text.to_owned()));
     let said = match (genesis.predecessor(), old, remains.are_only_cards()) {
         (None, None, true) => return Ok(None),
         (None, ..) => return usage("this document succeeds no chain: it is checked against cards only"),
@@ -234,7 +231,7 @@ pub(super) fn check(
             ));
         }
         // The count is compared with the document's, like all else.
-        let outcome = Outcome::of(&mut old, remains, Terms { liars: said.liars, too_few: true }, &mut meter)?;
+        let outcome = ChainEnd::of(&mut old, remains, SealPolicy::new(said.liars, true), &mut meter)?;
         same(said, &outcome.predecessor)?;
         check_time(genesis.timestamp_ms(), outcome.timestamp_ms)?;
     }
@@ -251,7 +248,7 @@ pub(super) fn check(
     Ok(Some(Found::of(&state, old.is_some(), has_history)))
 }
 
-fn same(said: &Predecessor, own: &Predecessor) -> Result<(), NodeError> {
+fn same(said: &Predecessor, own: &Predecessor) -> Result<(), CliError> {
     if said == own {
         return Ok(());
     }
@@ -259,7 +256,7 @@ fn same(said: &Predecessor, own: &Predecessor) -> Result<(), NodeError> {
     let fields = said.as_object().into_iter().flatten().filter(|(name, value)| own[name] != **value);
     let lines: Vec<_> =
         fields.map(|(name, value)| format!("  {name}: it says {value}, yours give {}", own[name])).collect();
-    Err(NodeError::Usage(format!(
+    Err(CliError::Usage(format!(
         "the document does not follow from these seals and blocks:\n{}\n\
          Do not start from it. Get the seals and archives that its maker had; if you have more, have it made anew from all",
         lines.join("\n")

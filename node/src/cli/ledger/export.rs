@@ -1,13 +1,15 @@
 //! `quorate ledger export`.
 
+use super::arguments::{HomeArgs, height};
 use super::progress::Meter;
-use super::{HomeArgs, bytes, explain, height, locked, tell_opening};
-use crate::error::NodeError;
-use crate::output::Output;
-use crate::output::table;
+use super::reporting::{bytes, explain, locked, tell_opening};
+use crate::error::CliError;
 use clap::Args;
 use quorate_ledger::Ledger;
 use quorate_ledger::tools::{ArchiveError, ArchiveFault, Range, ToolError, export, resume_export};
+use quorate_platform::ErrorContext;
+use quorate_platform::output::Output;
+use quorate_platform::output::table;
 use quorate_types::Height;
 use serde_json::json;
 use std::fs::{File, OpenOptions};
@@ -32,11 +34,11 @@ pub(crate) struct ExportArgs {
     resume: bool,
 }
 
-pub(super) fn run(args: &ExportArgs, output: Output) -> Result<(), NodeError> {
+pub(super) fn run(args: &ExportArgs, output: Output) -> Result<(), CliError> {
     let genesis = args.home.genesis()?;
     let to_stdout = args.to.as_os_str() == "-";
     if to_stdout && args.resume {
-        return Err(NodeError::Usage("standard output can't be resumed; name a file".into()));
+        return Err(CliError::Usage("standard output can't be resumed; name a file".into()));
     }
     let range = Range { from: args.from, to: args.to_height };
     let opened = Ledger::open(&args.home.data(), &genesis).map_err(locked)?;
@@ -73,7 +75,7 @@ pub(super) fn run(args: &ExportArgs, output: Output) -> Result<(), NodeError> {
         "archive": args.to, "first_height": first, "last_height": last, "blocks_written": exported.written,
         "blocks_kept": exported.kept, "bytes": exported.bytes,
     });
-    output.answer(&table(&rows), &json)
+    Ok(output.answer(&table(&rows), &json)?)
 }
 
 /// Whether nobody reads any more.
@@ -83,7 +85,7 @@ fn is_of_closed_pipe(error: &ToolError) -> bool {
 }
 
 /// The archive's file, made unless it is to be resumed.
-fn open(path: &Path, resume: bool) -> Result<File, NodeError> {
+fn open(path: &Path, resume: bool) -> Result<File, CliError> {
     let mut options = OpenOptions::new();
     options.read(true).write(true);
     if resume {
@@ -92,10 +94,10 @@ fn open(path: &Path, resume: bool) -> Result<File, NodeError> {
         options.create_new(true)
     };
     options.open(path).map_err(|error| match error.kind() {
-        ErrorKind::AlreadyExists => NodeError::Usage(format!(
+        ErrorKind::AlreadyExists => CliError::Usage(format!(
             "{} is there already; --resume goes on with it, or name another file",
             path.display()
         )),
-        _ => NodeError::file("make", path)(error),
+        _ => CliError::file("make", path)(error),
     })
 }

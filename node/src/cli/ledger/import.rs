@@ -1,13 +1,15 @@
 //! `quorate ledger import`.
 
+use super::arguments::HomeArgs;
 use super::progress::Meter;
-use super::{HomeArgs, explain, locked, tell_opening};
-use crate::error::NodeError;
-use crate::output::Output;
-use crate::output::table;
+use super::reporting::{explain, locked, tell_opening};
+use crate::error::CliError;
 use clap::Args;
 use quorate_ledger::Ledger;
 use quorate_ledger::tools::import;
+use quorate_platform::ErrorContext;
+use quorate_platform::output::Output;
+use quorate_platform::output::table;
 use serde_json::json;
 use std::fs::File;
 use std::io::BufReader;
@@ -22,13 +24,13 @@ pub(crate) struct ImportArgs {
     from: PathBuf,
 }
 
-pub(super) fn run(args: &ImportArgs, output: Output) -> Result<(), NodeError> {
+pub(super) fn run(args: &ImportArgs, output: Output) -> Result<(), CliError> {
     let genesis = args.home.genesis()?;
     let from_stdin = args.from.as_os_str() == "-";
     let file = if from_stdin {
         None
     } else {
-        Some(File::open(&args.from).map_err(NodeError::file("open", &args.from))?)
+        Some(File::open(&args.from).map_err(CliError::file("open", &args.from))?)
     };
     let mut opened = Ledger::open(&args.home.data(), &genesis).map_err(locked)?;
     tell_opening(&opened.report, output);
@@ -36,7 +38,7 @@ pub(super) fn run(args: &ImportArgs, output: Output) -> Result<(), NodeError> {
     let imported = match file {
         None => import(&mut opened.ledger, std::io::stdin().lock(), 0, &mut meter),
         Some(file) => {
-            let total = file.metadata().map_err(NodeError::file("read", &args.from))?.len();
+            let total = file.metadata().map_err(CliError::file("read", &args.from))?.len();
             import(&mut opened.ledger, BufReader::new(file), total, &mut meter)
         }
     };
@@ -54,5 +56,5 @@ pub(super) fn run(args: &ImportArgs, output: Output) -> Result<(), NodeError> {
         "height": imported.tip, "blocks_committed": imported.committed, "blocks_kept": imported.skipped,
         "transactions": imported.transactions,
     });
-    output.answer(&table(&rows), &json)
+    Ok(output.answer(&table(&rows), &json)?)
 }

@@ -5,22 +5,23 @@
 //! | `verify.rs` `repair.rs` `export.rs` `import.rs` `stats.rs` | one command each |
 //! | `progress.rs` | how far it is, and Ctrl-C |
 
+mod arguments;
 mod export;
 mod import;
 mod progress;
 mod repair;
+mod reporting;
 mod stats;
 mod verify;
 
+pub(super) use arguments::genesis_state;
 pub(super) use progress::Meter;
+pub(super) use reporting::{bytes, explain};
 
-use crate::error::NodeError;
-use crate::output::Output;
-use clap::{Args, Subcommand};
-use quorate_genesis::Genesis;
-use quorate_ledger::{GenesisState, LedgerError, OpenReport, tools::ToolError};
-use quorate_types::Height;
-use std::path::{Path, PathBuf};
+use crate::error::CliError;
+use arguments::HomeArgs;
+use clap::Subcommand;
+use quorate_platform::output::Output;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum LedgerCommand {
@@ -46,29 +47,7 @@ pub(crate) enum LedgerCommand {
     Stats(HomeArgs),
 }
 
-#[derive(Debug, Args)]
-pub(crate) struct HomeArgs {
-    /// The node's folder: genesis.json, data/. The node must not be running.
-    #[arg(long, env = "QUORATE_HOME", value_name = "DIR")]
-    home: PathBuf,
-}
-
-impl HomeArgs {
-    fn data(&self) -> PathBuf {
-        self.home.join("data")
-    }
-
-    fn genesis(&self) -> Result<GenesisState, NodeError> {
-        genesis_state(&self.home.join("genesis.json"))
-    }
-}
-
-/// The state that a genesis document lays down.
-pub(super) fn genesis_state(document: &Path) -> Result<GenesisState, NodeError> {
-    Ok(Genesis::load(document)?.load_state(document)?)
-}
-
-pub(crate) fn run(command: LedgerCommand, output: Output) -> Result<(), NodeError> {
+pub(crate) fn run(command: LedgerCommand, output: Output) -> Result<(), CliError> {
     match command {
         LedgerCommand::Verify(args) => verify::run(&args, output),
         LedgerCommand::RepairIndex(args) => repair::run(&args, output),
@@ -76,47 +55,4 @@ pub(crate) fn run(command: LedgerCommand, output: Output) -> Result<(), NodeErro
         LedgerCommand::Import(args) => import::run(&args, output),
         LedgerCommand::Stats(args) => stats::run(&args, output),
     }
-}
-
-/// A height as an argument: 1 or more.
-fn height(text: &str) -> Result<Height, String> {
-    match text.parse() {
-        Ok(height) if height > 0 => Ok(Height(height)),
-        _ => Err("not a height: heights are numbers from 1".into()),
-    }
-}
-
-/// A tool's error, with what to do about a running node.
-pub(super) fn explain(error: ToolError) -> NodeError {
-    match error {
-        ToolError::Ledger(error) => locked(error),
-        other => NodeError::LedgerTool(Box::new(other)),
-    }
-}
-
-fn locked(error: LedgerError) -> NodeError {
-    match error {
-        LedgerError::Locked(path) => NodeError::Usage(format!(
-            "{} is in use by another process: stop the node first, and start it again afterwards",
-            path.display()
-        )),
-        other => other.into(),
-    }
-}
-
-/// What opening a ledger did beside opening it.
-fn tell_opening(report: &OpenReport, output: Output) {
-    if let Some(why) = &report.rebuilt {
-        output.progress(&format!("the store was made again from the journal: {why}"));
-    } else if report.replayed > 0 {
-        output.progress(&format!("brought {} blocks from the journal into the store", report.replayed));
-    }
-    if let Some(tail) = &report.torn_tail {
-        output.progress(&format!("discarded {} unsynced bytes at {}", tail.bytes, tail.position));
-    }
-}
-
-/// Bytes in words, as in `1.50 MiB`.
-pub(super) fn bytes(count: u64) -> String {
-    indicatif::BinaryBytes(count).to_string()
 }

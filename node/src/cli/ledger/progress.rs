@@ -1,10 +1,10 @@
 //! How far a tool is, on standard error: a bar on a terminal, else a line every few seconds. Ctrl-C stops it.
 
-use crate::error::NodeError;
-use crate::output::Output;
-use crate::signals::stop_at_signal;
+use crate::error::CliError;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use quorate_ledger::tools::{Progress, Stage};
+use quorate_platform::output::Output;
+use quorate_platform::signals::stop_at_signal;
 use std::io::IsTerminal;
 use std::ops::ControlFlow;
 use std::sync::Arc;
@@ -35,7 +35,7 @@ impl Meter {
     ///
     /// # Errors
     /// When the system refuses.
-    pub(crate) fn new(output: Output) -> Result<Self, NodeError> {
+    pub(crate) fn new(output: Output) -> Result<Self, CliError> {
         let kind = if output.is_json() {
             Kind::Silent
         } else if std::io::stderr().is_terminal() {
@@ -95,7 +95,7 @@ const fn words(stage: Stage) -> (&'static str, Unit) {
 fn line(stage: Stage, done: u64, total: u64) -> String {
     let (name, unit) = words(stage);
     let say = |count| match unit {
-        Unit::Bytes => super::bytes(count),
+        Unit::Bytes => super::reporting::bytes(count),
         Unit::Blocks => format!("{count} blocks"),
         Unit::Entries => count.to_string(),
     };

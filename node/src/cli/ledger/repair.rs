@@ -1,14 +1,15 @@
 //! `quorate ledger repair-index`.
 
+use super::arguments::HomeArgs;
 use super::progress::Meter;
-use super::{HomeArgs, explain};
-use crate::error::NodeError;
-use crate::output::Output;
-use crate::output::table;
+use super::reporting::explain;
+use crate::error::CliError;
 use quorate_ledger::tools::repair_index;
+use quorate_platform::output::Output;
+use quorate_platform::output::table;
 use serde_json::json;
 
-pub(super) fn run(args: &HomeArgs, output: Output) -> Result<(), NodeError> {
+pub(super) fn run(args: &HomeArgs, output: Output) -> Result<(), CliError> {
     let genesis = args.genesis()?;
     let mut meter = Meter::new(output)?;
     let repaired = repair_index(&args.data(), &genesis, &mut meter);
@@ -20,5 +21,5 @@ pub(super) fn run(args: &HomeArgs, output: Output) -> Result<(), NodeError> {
         rows.push(("old store", format!("{} (may be removed)", aside.display())));
     }
     let json = json!({ "height": repaired.tip, "blocks_applied": repaired.report.replayed, "old_store": repaired.aside });
-    output.answer(&table(&rows), &json)
+    Ok(output.answer(&table(&rows), &json)?)
 }

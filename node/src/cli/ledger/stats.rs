@@ -1,17 +1,18 @@
 //! `quorate ledger stats`.
 
+use super::arguments::HomeArgs;
 use super::progress::Meter;
-use super::{HomeArgs, bytes, explain};
-use crate::error::NodeError;
-use crate::output::Output;
-use crate::output::table;
+use super::reporting::{bytes, explain};
+use crate::error::CliError;
 use quorate_ledger::tools::{KindStats, Stats, stats};
 use quorate_ledger::{BaseId, Shelf};
+use quorate_platform::output::Output;
+use quorate_platform::output::table;
 use quorate_types::Height;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
-pub(super) fn run(args: &HomeArgs, output: Output) -> Result<(), NodeError> {
+pub(super) fn run(args: &HomeArgs, output: Output) -> Result<(), CliError> {
     let genesis = args.genesis()?;
     let mut meter = Meter::new(output)?;
     let counted = stats(&args.data(), &genesis, &mut meter);
@@ -24,7 +25,7 @@ pub(super) fn run(args: &HomeArgs, output: Output) -> Result<(), NodeError> {
     json["bases"] = bases.iter().map(|id| json!({ "height": id.height, "bytes": id.bytes })).collect();
     output.answer(&text(&counted, shelf.first(), &bases), &json)?;
     if counted.damaged > 0 {
-        return Err(NodeError::LedgerDamaged(format!(
+        return Err(CliError::LedgerDamaged(format!(
             "{} places could not be read and are not counted; `quorate ledger verify` says which",
             counted.damaged
         )));

@@ -1,12 +1,13 @@
 //! `quorate ledger verify`.
 
+use super::arguments::{HomeArgs, height};
 use super::progress::Meter;
-use super::{HomeArgs, explain, height};
-use crate::error::NodeError;
-use crate::output::Output;
-use crate::output::table;
+use super::reporting::explain;
+use crate::error::CliError;
 use clap::Args;
 use quorate_ledger::tools::{Damage, Findings, Part, Remedy, StateVerdict, Verified, VerifyOptions, verify};
+use quorate_platform::output::Output;
+use quorate_platform::output::table;
 use quorate_types::Height;
 use serde_json::{Value, json};
 
@@ -25,9 +26,9 @@ pub(crate) struct VerifyArgs {
     execute: bool,
 }
 
-pub(super) fn run(args: &VerifyArgs, output: Output) -> Result<(), NodeError> {
+pub(super) fn run(args: &VerifyArgs, output: Output) -> Result<(), CliError> {
     if args.from.zip(args.to).is_some_and(|(from, to)| from > to) {
-        return Err(NodeError::Usage("--from is above --to".into()));
+        return Err(CliError::Usage("--from is above --to".into()));
     }
     let (genesis, data) = (args.home.genesis()?, args.home.data());
     let execute_in = args.execute.then(|| data.clone());
@@ -39,7 +40,7 @@ pub(super) fn run(args: &VerifyArgs, output: Output) -> Result<(), NodeError> {
     let whole = verified.findings.count() == 0;
     output.answer(&text(&verified), &to_json(&verified))?;
     let count = verified.findings.count();
-    if whole { Ok(()) } else { Err(NodeError::LedgerDamaged(format!("{count} things are damaged"))) }
+    if whole { Ok(()) } else { Err(CliError::LedgerDamaged(format!("{count} things are damaged"))) }
 }
 
 fn text(verified: &Verified) -> String {

@@ -1,7 +1,8 @@
 //! What is logged, as people write it. The library takes any word for a part of the program, and then logs nothing else: a slip
 //! in a level would silence the node.
 
-use crate::error::NodeError;
+use super::old_targets;
+use crate::error::CliError;
 use tracing_subscriber::EnvFilter;
 
 const LEVELS: [&str; 6] = ["off", "error", "warn", "info", "debug", "trace"];
@@ -55,19 +56,19 @@ fn unknown(word: &str) -> String {
 fn directive(text: &str) -> Result<String, String> {
     if let Some((part, word)) = text.rsplit_once('=') {
         let level = level(word.trim()).ok_or_else(|| unknown(word.trim()))?;
-        return Ok(format!("{}={level}", part.trim()));
+        return Ok(format!("{}={level}", old_targets::current(part.trim())));
     }
     let is_part = text.contains("::") || PARTS.iter().any(|part| text.starts_with(part));
     match level(text) {
         Some(level) => Ok(level.to_owned()),
-        None if is_part => Ok(text.to_owned()),
+        None if is_part => Ok(old_targets::current(text).to_owned()),
         None => Err(unknown(text)),
     }
 }
 
 /// Reads a filter, as in `info,quorate=debug`.
-pub(super) fn parse(text: &str) -> Result<EnvFilter, NodeError> {
-    let refused = |error: &dyn std::fmt::Display| NodeError::Usage(format!("log = {text:?}: {error}"));
+pub(super) fn parse(text: &str) -> Result<EnvFilter, CliError> {
+    let refused = |error: &dyn std::fmt::Display| CliError::Usage(format!("log = {text:?}: {error}"));
     // With spans and fields it is the library's own language, in which commas may mean something else.
     let filter = if text.contains('[') {
         text.to_owned()
@@ -93,6 +94,8 @@ mod tests {
             ("verbose", "debug"),
             ("info,quorate::way=trace", "quorate::way=trace,info"),
             ("error, libp2p = Warning", "libp2p=warn,error"),
+            ("quorate::run=debug", "quorate_engine=debug"),
+            ("quorate::run::sync::ask", "quorate_engine::sync::block_sync=trace"),
             ("quorate_p2p", "quorate_p2p=trace"),
         ] {
             assert_eq!(read(text).as_deref(), Ok(same), "{text}");

@@ -1,23 +1,24 @@
 //! What a node logs, and how that changes while it runs: at SIGUSR1 it reads `log` of its config.toml again.
 //!
 //! A thread of its own writes the lines: where nobody reads them, as at a terminal that was stopped, lines are lost and the
-//! node goes on. `budget.rs` bounds what others can make it log, `filter.rs` reads what is to be logged.
+//! node goes on. `rate_limit.rs` bounds what others can make it log, `filter.rs` reads what is to be logged.
 
-mod budget;
 mod filter;
+mod old_targets;
+mod rate_limit;
 
-use crate::config::ConfigFile;
-use crate::error::NodeError;
-use crate::run::SetLog;
-use budget::{Budget, LeftOut};
+use crate::error::CliError;
 use filter::parse;
+use quorate_config::ConfigFile;
+use quorate_platform::ErrorContext;
+use rate_limit::{Budget, LeftOut};
 use std::backtrace::{Backtrace, BacktraceStatus};
+use std::io::Write;
 use std::panic::PanicHookInfo;
 use std::path::PathBuf;
-use std::sync::Arc;
 use std::time::Duration;
 use tokio::signal::unix::{Signal, SignalKind, signal};
-use tracing_appender::non_blocking::{ErrorCounter, NonBlockingBuilder, WorkerGuard};
+use tracing_appender::non_blocking::{ErrorCounter, NonBlocking, NonBlockingBuilder, WorkerGuard};
 use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::util::SubscriberInitExt;
 use tracing_subscriber::{EnvFilter, Layer, Registry, reload};
@@ -42,11 +43,10 @@ impl Log {
     ///
     /// # Errors
     /// When the filter is none, or this process logs already.
-    pub(super) fn start(settings: &ConfigFile) -> Result<(Self, WorkerGuard), NodeError> {
+    pub(super) fn start(settings: &ConfigFile) -> Result<(Self, WorkerGuard), CliError> {
         let first = settings.log().to_owned();
         let (filtered, filter) = reload::Layer::new(parse(&first)?);
-        let lines = NonBlockingBuilder::default().buffered_lines_limit(LINES_WAITING_MAX).thread_name("log");
-        let (lines, written) = lines.finish(std::io::stderr());
+        let (lines, written) = background_writer(std::io::stderr());
         let (budget, lost) = (Budget::default(), lines.error_counter());
         let text = tracing_subscriber::fmt::layer().with_writer(lines);
         let json = settings.log_json.unwrap_or(false);
@@ -55,20 +55,20 @@ impl Log {
         #[cfg(feature = "otel")]
         let log = log.with(super::otel::layer(settings.name.as_deref())?);
         let started = log.try_init();
-        started.map_err(|error| NodeError::Usage(format!("cannot start the log: {error}")))?;
+        started.map_err(|error| CliError::Usage(format!("cannot start the log: {error}")))?;
         std::panic::set_hook(Box::new(panicked));
         Ok((Self { filter, first, budget, lost }, written))
     }
 
     /// Changes it, for the operator's door.
-    pub(super) fn setter(&self) -> SetLog {
+    pub(super) fn setter(&self) -> impl Fn(&str) -> Result<(), String> + use<> {
         let filter = self.filter.clone();
-        Arc::new(move |text| {
+        move |text| {
             let new = parse(text).map_err(|error| error.to_string())?;
             filter.reload(new).map_err(|error| error.to_string())?;
             tracing::info!(log = text, "what is logged has changed");
             Ok(())
-        })
+        }
     }
 
     /// Reads config.toml again at every signal, and tells now and then what was left out.
@@ -99,7 +99,7 @@ impl Log {
         let read = tokio::task::spawn_blocking(move || ConfigFile::load(&home)).await;
         let Ok(read) = read else { return };
         let text = read.map(|file| file.log.unwrap_or_else(|| self.first.clone()));
-        let changed = text.and_then(|text| Ok((parse(&text)?, text)));
+        let changed = text.map_err(CliError::from).and_then(|text| Ok((parse(&text)?, text)));
         match changed {
             Ok((filter, text)) => match self.filter.reload(filter) {
                 Ok(()) => tracing::info!(log = text, "what is logged has changed"),
@@ -108,6 +108,11 @@ impl Log {
             Err(error) => tracing::error!(%error, "what is logged stays as it is"),
         }
     }
+}
+
+/// Starts the thread that writes log lines to `sink`. If the sink blocks, lines are dropped instead of blocking their authors.
+fn background_writer(sink: impl Write + Send + 'static) -> (NonBlocking, WorkerGuard) {
+    NonBlockingBuilder::default().buffered_lines_limit(LINES_WAITING_MAX).thread_name("log").finish(sink)
 }
 
 /// Panics are told where everything else is: to standard error directly they could wait for ever.
@@ -128,6 +133,46 @@ fn panicked(panic: &PanicHookInfo<'_>) {
 ///
 /// # Errors
 /// When the system refuses.
-pub(super) fn signals() -> Result<Signal, NodeError> {
-    signal(SignalKind::user_defined1()).map_err(NodeError::system("cannot listen for signals"))
+pub(super) fn signals() -> Result<Signal, CliError> {
+    signal(SignalKind::user_defined1()).map_err(CliError::system("cannot listen for signals"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::sync::mpsc::{Receiver, Sender, channel};
+
+    /// A sink that reports its first write and then blocks until the test drops the other end.
+    struct Blocked {
+        entered: Sender<()>,
+        released: Receiver<()>,
+    }
+
+    impl Write for Blocked {
+        fn write(&mut self, bytes: &[u8]) -> std::io::Result<usize> {
+            let _ = self.entered.send(());
+            let _ = self.released.recv();
+            Ok(bytes.len())
+        }
+
+        fn flush(&mut self) -> std::io::Result<()> {
+            Ok(())
+        }
+    }
+
+    #[test]
+    fn lines_beyond_the_queue_are_dropped_and_counted_while_the_sink_blocks() {
+        let (entered, is_blocked) = channel();
+        let (release, released) = channel();
+        let (mut lines, _guard) = background_writer(Blocked { entered, released });
+        lines.write_all(b"taken by the writer thread").unwrap();
+        is_blocked.recv().unwrap();
+        for _ in 0..LINES_WAITING_MAX {
+            lines.write_all(b"queued").unwrap();
+        }
+        assert_eq!(lines.error_counter().dropped_lines(), 0);
+        lines.write_all(b"dropped").unwrap();
+        assert_eq!(lines.error_counter().dropped_lines(), 1);
+        drop(release);
+    }
 }

@@ -1,9 +1,10 @@
 //! One command an instruction.
 
-use super::{SigningArgs, bad};
-use crate::cli::units::{AmountArg, Unit, Units};
-use crate::error::NodeError;
+use super::arguments::{SigningArgs, bad};
+use crate::cli::amounts::{AmountArg, Unit, Units};
+use crate::error::CliError;
 use clap::{Subcommand, ValueEnum};
+use quorate_platform::ErrorContext;
 use quorate_types::codec::{Bytes, List, Text};
 use quorate_types::instruction::Instruction;
 use quorate_types::state::{AccountKey, AccountStatus, AssetRules, Roles};
@@ -274,7 +275,7 @@ fn all(roles: &[Roles]) -> Roles {
 }
 
 /// Makes the instruction, given the account that acts, and what assets are counted in.
-pub(super) type Make = Box<dyn FnOnce(AccountId, &Units) -> Result<Instruction, NodeError>>;
+pub(super) type Make = Box<dyn FnOnce(AccountId, &Units) -> Result<Instruction, CliError>>;
 
 fn fixed(instruction: Instruction) -> Make {
     Box::new(move |_, _| Ok(instruction))
@@ -369,7 +370,7 @@ impl InstructionCommand {
             Self::Put { data_key, value, file, namespace, signing } => {
                 let make = move |account, _: &Units| {
                     let value = match file {
-                        Some(path) => std::fs::read(&path).map_err(NodeError::file("read", &path))?,
+                        Some(path) => std::fs::read(&path).map_err(CliError::file("read", &path))?,
                         None => value.unwrap_or_default().into_bytes(),
                     };
                     let (key, value) =
@@ -401,15 +402,15 @@ impl InstructionCommand {
 
 fn data_key_bytes(
     text: String,
-) -> Result<Bytes<{ quorate_types::instruction::DATA_KEY_BYTES_MAX }>, NodeError> {
+) -> Result<Bytes<{ quorate_types::instruction::DATA_KEY_BYTES_MAX }>, CliError> {
     Bytes::new(text.into_bytes()).map_err(bad("--data-key"))
 }
 
 /// Hashes the document piece by piece: it may be longer than memory.
-fn anchor(path: &Path, metadata: Option<String>) -> Result<Instruction, NodeError> {
+fn anchor(path: &Path, metadata: Option<String>) -> Result<Instruction, CliError> {
     let mut hasher = blake3::Hasher::new();
     let hashed = std::fs::File::open(path).and_then(|file| hasher.update_reader(file).map(|_| ()));
-    hashed.map_err(NodeError::file("read", path))?;
+    hashed.map_err(CliError::file("read", path))?;
     let name = || path.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
     let metadata = Bytes::new(metadata.unwrap_or_else(name).into_bytes()).map_err(bad("--metadata"))?;
     Ok(Instruction::AnchorDocument {

@@ -1,12 +1,13 @@
 //! A transaction on its way from one signer to the next: a JSON file with the body's bytes, the signatures so far,
 //! and what the body says. Who signs believes the bytes, and is shown what they say.
 
-use super::bad;
-use crate::cli::units::Units;
-use crate::error::NodeError;
-use crate::files::{read_text, replace, write_out};
-use crate::output::{Output, table};
+use super::arguments::bad;
+use crate::cli::amounts::Units;
+use crate::error::CliError;
 use quorate_genesis::KeyFile;
+use quorate_platform::ErrorContext;
+use quorate_platform::files::{read_text, replace, write_out};
+use quorate_platform::output::{Output, table};
 use quorate_rpc_client::Client;
 use quorate_types::codec::{List, decode, encode};
 use quorate_types::crypto::{Domain, SignedMessage, signed_bytes, verify_zip215};
@@ -58,7 +59,7 @@ impl Draft {
     }
 
     /// Without signatures that are not needed: whoever passes the transaction on could cut them off, and so change its id.
-    pub(super) fn needed(mut self, node: &Client) -> Result<Self, NodeError> {
+    pub(super) fn needed(mut self, node: &Client) -> Result<Self, CliError> {
         if self.signatures.len() < 2 {
             return Ok(self);
         }
@@ -81,17 +82,17 @@ impl Draft {
     }
 
     /// Refuses to go on with a signature that does not hold: the transaction was changed after it.
-    fn check(&self) -> Result<(), NodeError> {
+    fn check(&self) -> Result<(), CliError> {
         match self.signers().1.first() {
             None => Ok(()),
-            Some(key) => Err(NodeError::Usage(format!(
+            Some(key) => Err(CliError::Usage(format!(
                 "the signature of {key} is not valid: the transaction was changed after it was signed. Ask for a new signature"
             ))),
         }
     }
 
     /// The transaction with the signatures that it has.
-    pub(super) fn signed(&self) -> Result<Transaction, NodeError> {
+    pub(super) fn signed(&self) -> Result<Transaction, CliError> {
         let signatures = self.signatures.iter().map(|(key, signature)| (*key, *signature)).collect();
         Transaction::with_signatures(self.body.clone(), signatures).map_err(bad("the transaction"))
     }
@@ -108,14 +109,14 @@ impl Draft {
     }
 }
 
-pub(super) fn read(path: &Path) -> Result<Draft, NodeError> {
+pub(super) fn read(path: &Path) -> Result<Draft, CliError> {
     Ok(read_with_words(path)?.0)
 }
 
 /// With what the file says beside the bytes.
-fn read_with_words(path: &Path) -> Result<(Draft, Value), NodeError> {
+fn read_with_words(path: &Path) -> Result<(Draft, Value), CliError> {
     let text = read_text(path)?;
-    let unsound = |message: String| NodeError::Config { path: path.to_owned(), message };
+    let unsound = |message: String| CliError::in_file(path, message);
     let form: Form = serde_json::from_str(&text).map_err(|error| unsound(error.to_string()))?;
     let bytes = hex::decode(&form.body).map_err(|error| unsound(format!("body: {error}")))?;
     let body: TransactionBody = decode(&bytes).map_err(|error| unsound(format!("body: {error}")))?;
@@ -131,25 +132,25 @@ fn read_with_words(path: &Path) -> Result<(Draft, Value), NodeError> {
 }
 
 /// The file's text.
-fn text(draft: &Draft) -> Result<String, NodeError> {
+fn text(draft: &Draft) -> Result<String, CliError> {
     let form = Form {
         chain_id: draft.chain,
         body: hex::encode(encode(&draft.body)),
         signatures: draft.signatures.iter().map(|(key, signature)| (key.to_string(), *signature)).collect(),
         says: draft.says(),
     };
-    Ok(serde_json::to_string_pretty(&form).map_err(|error| NodeError::Usage(error.to_string()))? + "\n")
+    Ok(serde_json::to_string_pretty(&form).map_err(|error| CliError::Usage(error.to_string()))? + "\n")
 }
 
 /// Makes the file, and says what is in it and what to do next.
-pub(super) fn write(path: &Path, draft: &Draft, units: &Units, output: Output) -> Result<(), NodeError> {
+pub(super) fn write(path: &Path, draft: &Draft, units: &Units, output: Output) -> Result<(), CliError> {
     // An older one may have signatures that nobody else has.
     write_out(path, text(draft)?.as_bytes(), |_| false)?;
     show(path, draft, units, output)
 }
 
 /// Adds signatures; without any, shows what the file says.
-pub(super) fn sign(path: &Path, keys: &[KeyFile], output: Output) -> Result<(), NodeError> {
+pub(super) fn sign(path: &Path, keys: &[KeyFile], output: Output) -> Result<(), CliError> {
     let ((mut draft, says), units) = (read_with_words(path)?, Units::unknown());
     if says != draft.says() {
         output.progress(&format!(
@@ -166,7 +167,7 @@ pub(super) fn sign(path: &Path, keys: &[KeyFile], output: Output) -> Result<(), 
     draft.check()
 }
 
-fn show(path: &Path, draft: &Draft, units: &Units, output: Output) -> Result<(), NodeError> {
+fn show(path: &Path, draft: &Draft, units: &Units, output: Output) -> Result<(), CliError> {
     let (says, file) = (draft.says(), path.display());
     let (sound, unsound) = draft.signers();
     let names = |keys: &[PublicKey]| keys.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n");
@@ -187,5 +188,5 @@ fn show(path: &Path, draft: &Draft, units: &Units, output: Output) -> Result<(),
     if !unsound.is_empty() {
         json["not_signed_by"] = json!(unsound);
     }
-    output.answer(&(table(&rows) + &next), &json)
+    Ok(output.answer(&(table(&rows) + &next), &json)?)
 }

@@ -3,22 +3,23 @@
 //! Where several must sign, one writes the transaction into a file (`--out`), the others look at it and add their
 //! signatures (`tx sign`), and anybody sends it (`tx submit`).
 
+mod arguments;
 mod commands;
 mod file;
 mod send;
 
-use super::query::{NodeAddress, Trust};
-use super::units::{Unit, Units};
-use crate::error::NodeError;
-use crate::files::{check_out, read_json};
-use crate::output::Output;
-use clap::{Args, Subcommand};
+use super::amounts::{Unit, Units};
+use crate::error::CliError;
+use arguments::{SendingArgs, SigningArgs, bad};
+use clap::Subcommand;
 use commands::InstructionCommand;
 use quorate_genesis::{KeyFile, KeyKind};
+use quorate_platform::files::{check_out, read_json};
+use quorate_platform::output::Output;
 use quorate_rpc_client::Client;
-use quorate_types::codec::{DecodeError, List};
+use quorate_types::codec::List;
 use quorate_types::transaction::ChainTag;
-use quorate_types::{AccountId, ChainId, Height, Instruction, Nonce, Step, Transaction, TransactionBody};
+use quorate_types::{AccountId, Height, Instruction, Nonce, Step, Transaction, TransactionBody};
 use send::Signed;
 pub(super) use send::may_pass;
 use std::path::PathBuf;
@@ -54,54 +55,13 @@ pub(crate) enum TxCommand {
     },
 }
 
-/// How a transaction is sent.
-#[derive(Debug, Args)]
-pub(crate) struct SendingArgs {
-    #[command(flatten)]
-    node: NodeAddress,
-    /// Wait until it is committed, and print its place in the chain and its outcome.
-    #[arg(long)]
-    wait: bool,
-}
-
-/// How a transaction is signed.
-#[derive(Debug, Args)]
-pub(crate) struct SigningArgs {
-    /// The key file of the account that acts. Repeat it for every other key that must sign: of the same account, of
-    /// other accounts that steps act for, of the sponsor.
-    #[arg(long = "key", value_name = "FILE", required = true)]
-    keys: Vec<PathBuf>,
-    /// The account that acts [default: the one named after the first key].
-    #[arg(long, value_name = "ADDRESS")]
-    account: Option<AccountId>,
-    /// The account whose quota pays instead.
-    #[arg(long, value_name = "ADDRESS")]
-    sponsor: Option<AccountId>,
-    /// The last height at which it may execute; 0 is no limit.
-    #[arg(long, value_name = "H", default_value_t = 0)]
-    valid_until: u64,
-    /// The account's nonce [default: asked of the node].
-    #[arg(long, value_name = "N")]
-    nonce: Option<u64>,
-    /// Sign for this chain only [default: the node's].
-    #[arg(long, value_name = "ID")]
-    chain_id: Option<ChainId>,
-    /// Write the transaction to this file instead of sending it, for others to sign.
-    #[arg(long, value_name = "FILE", conflicts_with = "wait")]
-    out: Option<PathBuf>,
-    #[command(flatten)]
-    trust: Trust,
-    #[command(flatten)]
-    sending: SendingArgs,
-}
-
-pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), NodeError> {
+pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), CliError> {
     match command {
         TxCommand::Instruction(command) => {
             let (signing, instruction) = command.split();
             make(&signing, output, |account, units| Ok(vec![instruction(account, units)?.into()]))
         }
-        TxCommand::Steps { file, signing } => make(&signing, output, |_, _| read_json(&file)),
+        TxCommand::Steps { file, signing } => make(&signing, output, |_, _| Ok(read_json(&file)?)),
         TxCommand::Sign { file, keys } => file::sign(&file, &load_keys(&keys)?, output),
         TxCommand::Submit { file, sending } => {
             let (node, draft) = (sending.node.client()?, file::read(&file)?);
@@ -110,32 +70,27 @@ pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), NodeError> {
     }
 }
 
-fn load_keys(files: &[PathBuf]) -> Result<Vec<KeyFile>, NodeError> {
+fn load_keys(files: &[PathBuf]) -> Result<Vec<KeyFile>, CliError> {
     Ok(files.iter().map(|path| KeyFile::load(path, KeyKind::Account)).collect::<Result<_, _>>()?)
-}
-
-/// For `map_err`: names what was too long or too many.
-fn bad(what: &'static str) -> impl FnOnce(DecodeError) -> NodeError {
-    move |error| NodeError::Usage(format!("{what}: {}", error.0))
 }
 
 /// Makes and signs a transaction, then sends it or writes it to a file.
 fn make(
     args: &SigningArgs,
     output: Output,
-    steps: impl FnOnce(AccountId, &Units) -> Result<Vec<Step>, NodeError>,
-) -> Result<(), NodeError> {
+    steps: impl FnOnce(AccountId, &Units) -> Result<Vec<Step>, CliError>,
+) -> Result<(), CliError> {
     let keys = load_keys(&args.keys)?;
     let first = keys.first().map(|key| AccountId::from(key.public()));
     let Some(account) = args.account.or(first) else {
-        return Err(NodeError::Usage("--key: at least one key signs".to_owned()));
+        return Err(CliError::Usage("--key: at least one key signs".to_owned()));
     };
     args.out.as_deref().map_or(Ok(()), |path| check_out(path, |_| false))?;
     let (node, units) = (args.sending.node.client()?, Units::of(&args.sending.node, &args.trust)?);
     let chain = node.status()?.chain_id;
     let mut expected = [args.chain_id, units.proven_chain()].into_iter().flatten();
     if let Some(expected) = expected.find(|expected| *expected != chain) {
-        return Err(NodeError::Usage(format!("the node is of chain {chain}, not of {expected}")));
+        return Err(CliError::Usage(format!("the node is of chain {chain}, not of {expected}")));
     }
     let steps = steps(account, &units)?;
     for moved in steps.iter().filter_map(|step| moves(step, account, &units)) {
@@ -157,7 +112,7 @@ fn make(
         };
         let mut draft = file::Draft::new(chain, body);
         keys.iter().for_each(|key| draft.sign(key));
-        Ok::<_, NodeError>(draft)
+        Ok::<_, CliError>(draft)
     };
     match &args.out {
         Some(path) => file::write(path, &sign()?, &units, output),
@@ -175,7 +130,7 @@ pub(super) fn send_alone(
     key: &KeyFile,
     instruction: &Instruction,
     output: Output,
-) -> Result<(), NodeError> {
+) -> Result<(), CliError> {
     send::anew(node, || alone(node, key, instruction.clone()), true, output)
 }
 
@@ -185,11 +140,11 @@ pub(super) fn commit_alone(
     key: &KeyFile,
     instruction: &Instruction,
     output: Output,
-) -> Result<(), NodeError> {
+) -> Result<(), CliError> {
     send::commit(node, || alone(node, key, instruction.clone()), output)
 }
 
-fn alone(node: &Client, key: &KeyFile, instruction: Instruction) -> Result<Transaction, NodeError> {
+fn alone(node: &Client, key: &KeyFile, instruction: Instruction) -> Result<Transaction, CliError> {
     let (account, chain) = (AccountId::from(key.public()), node.status()?.chain_id);
     let body = TransactionBody::new(chain, account, node.account(account)?.nonce, vec![instruction]);
     let mut draft = file::Draft::new(chain, body.map_err(bad("the step"))?);

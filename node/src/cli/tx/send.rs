@@ -3,9 +3,11 @@
 //! The same bytes may be sent again and again: they are one transaction, and are committed once. Another transaction is made
 //! only when it is certain that the one before can never be committed, as its nonce went to somebody else.
 
-use crate::error::NodeError;
-use crate::output::Output;
-use crate::output::{failure, table};
+use crate::cli::receipts::failure;
+use crate::error::CliError;
+use quorate_platform::ErrorContext;
+use quorate_platform::output::Output;
+use quorate_platform::output::table;
 use quorate_rpc_client::types::block::{CommittedView, Outcome};
 use quorate_rpc_client::{Client, ClientError};
 use quorate_types::{Transaction, TransactionId};
@@ -22,22 +24,22 @@ const PAUSE: Duration = Duration::from_millis(20);
 /// Makes a transaction and sends it; another one whenever its nonce was used by somebody else first.
 pub(super) fn anew(
     node: &Client,
-    make: impl Fn() -> Result<Transaction, NodeError>,
+    make: impl Fn() -> Result<Transaction, CliError>,
     wait: bool,
     output: Output,
-) -> Result<(), NodeError> {
+) -> Result<(), CliError> {
     with_next_nonce(|| send(node, &make()?, Signed::Now, wait, output))
 }
 
 /// The same until it is committed, without a word of that.
 pub(super) fn commit(
     node: &Client,
-    make: impl Fn() -> Result<Transaction, NodeError>,
+    make: impl Fn() -> Result<Transaction, CliError>,
     output: Output,
-) -> Result<(), NodeError> {
+) -> Result<(), CliError> {
     with_next_nonce(|| match deliver(node, &make()?, Signed::Now, true, output)? {
         Some(CommittedView { height, receipt, .. }) if receipt.status != Outcome::Success => {
-            Err(NodeError::ReceiptFailed {
+            Err(CliError::ReceiptFailed {
                 height: height.0,
                 reason: receipt.error.map(failure).unwrap_or_default(),
             })
@@ -46,21 +48,21 @@ pub(super) fn commit(
     })
 }
 
-fn with_next_nonce(send: impl Fn() -> Result<(), NodeError>) -> Result<(), NodeError> {
+fn with_next_nonce(send: impl Fn() -> Result<(), CliError>) -> Result<(), CliError> {
     let deadline = Instant::now() + TRY_FOR;
     loop {
         match send() {
-            Err(NodeError::Client(error)) if is_of_nonce(&error) && Instant::now() < deadline => sleep(PAUSE),
+            Err(CliError::Client(error)) if is_of_nonce(&error) && Instant::now() < deadline => sleep(PAUSE),
             done => return done,
         }
     }
 }
 
 /// Whether a transaction failed only for now, or may yet be committed.
-pub(crate) fn may_pass(error: &NodeError) -> bool {
+pub(crate) fn may_pass(error: &CliError) -> bool {
     match error {
-        NodeError::Client(error) => is_of_nonce(error) || error.is_transient(),
-        error => matches!(error, NodeError::Unknown { .. }),
+        CliError::Client(error) => is_of_nonce(error) || error.is_transient(),
+        error => matches!(error, CliError::Unknown { .. }),
     }
 }
 
@@ -80,16 +82,16 @@ pub(super) fn send(
     signed: Signed,
     wait: bool,
     output: Output,
-) -> Result<(), NodeError> {
+) -> Result<(), CliError> {
     let id = transaction.id();
     match deliver(node, transaction, signed, wait, output) {
-        Ok(None) => output.answer(&id.to_string(), &json!({ "id": id })),
+        Ok(None) => Ok(output.answer(&id.to_string(), &json!({ "id": id }))?),
         Ok(Some(committed)) => {
             output.text(&id.to_string())?;
             report(&committed, output)
         }
         Err(error) => {
-            if matches!(error, NodeError::Unknown { .. }) {
+            if matches!(error, CliError::Unknown { .. }) {
                 output.text(&id.to_string())?;
             }
             Err(error)
@@ -104,7 +106,7 @@ fn deliver(
     signed: Signed,
     wait: bool,
     output: Output,
-) -> Result<Option<CommittedView>, NodeError> {
+) -> Result<Option<CommittedView>, CliError> {
     let id = transaction.id();
     let nowhere = || is_nowhere(node, id);
     if wait {
@@ -122,7 +124,7 @@ fn deliver(
 }
 
 /// Says it after a second, unless what is given is dropped before.
-fn tell_later(text: String, output: Output) -> Result<mpsc::Sender<()>, NodeError> {
+fn tell_later(text: String, output: Output) -> Result<mpsc::Sender<()>, CliError> {
     let (done, waits) = mpsc::channel::<()>();
     let tell = move || {
         if waits.recv_timeout(Duration::from_secs(1)) == Err(RecvTimeoutError::Timeout) {
@@ -130,7 +132,7 @@ fn tell_later(text: String, output: Output) -> Result<mpsc::Sender<()>, NodeErro
         }
     };
     let spawned = std::thread::Builder::new().name("waiting".into()).spawn(tell);
-    spawned.map(|_| done).map_err(NodeError::system("cannot start a thread"))
+    spawned.map(|_| done).map_err(CliError::system("cannot start a thread"))
 }
 
 /// Calls again while nobody can say what became of the call before. From then on others may have the transaction, whatever
@@ -139,7 +141,7 @@ fn until_known(
     id: TransactionId,
     is_nowhere: impl Fn() -> bool,
     call: impl Fn() -> Result<Option<CommittedView>, ClientError>,
-) -> Result<Option<CommittedView>, NodeError> {
+) -> Result<Option<CommittedView>, CliError> {
     let deadline = Instant::now() + TRY_FOR;
     let mut again = false;
     loop {
@@ -154,7 +156,7 @@ fn until_known(
             return Err(error.into());
         }
         if error.known() == Some("pending") || Instant::now() >= deadline {
-            return Err(NodeError::Unknown { id, source: Box::new(error) });
+            return Err(CliError::Unknown { id, source: Box::new(error) });
         }
         sleep(PAUSE);
     }
@@ -185,7 +187,7 @@ fn is_of_nonce(error: &ClientError) -> bool {
     matches!(error.reason(), Some("nonce_taken" | "wrong_nonce")) || error.known() == Some("never")
 }
 
-fn report(committed: &CommittedView, output: Output) -> Result<(), NodeError> {
+fn report(committed: &CommittedView, output: Output) -> Result<(), CliError> {
     let CommittedView { height, index, receipt, .. } = committed;
     let failed = (receipt.status == Outcome::Failed)
         .then(|| receipt.error.map_or_else(|| "no reason given".to_owned(), failure));
@@ -193,7 +195,7 @@ fn report(committed: &CommittedView, output: Output) -> Result<(), NodeError> {
     let rows = [("height", height.to_string()), ("index", index.to_string()), ("receipt", status)];
     output.answer(&table(&rows), &json!(committed))?;
     match failed {
-        Some(reason) => Err(NodeError::ReceiptFailed { height: height.0, reason }),
+        Some(reason) => Err(CliError::ReceiptFailed { height: height.0, reason }),
         None => Ok(()),
     }
 }
@@ -227,7 +229,7 @@ mod tests {
             };
             let known = until_known(TransactionId([0; 32]), || true, call);
             let known = known.map(drop).map_err(|error| match error {
-                NodeError::Client(error) => error.reason().unwrap_or_default().to_owned(),
+                CliError::Client(error) => error.reason().unwrap_or_default().to_owned(),
                 error => error.to_string(),
             });
             assert_eq!(known, expected.map_err(str::to_owned), "{told:?}");

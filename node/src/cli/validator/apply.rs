@@ -2,14 +2,14 @@
 
 use super::approval::{self, seat_change, sent_by};
 use super::decided::Decided;
-use crate::cli::query::NodeAddress;
+use crate::cli::node_address::NodeAddress;
 use crate::cli::tx;
-use crate::clock::now;
-use crate::error::NodeError;
-use crate::members::chain::Chain;
-use crate::output::{Output, table};
+use crate::error::CliError;
 use clap::Args;
 use quorate_genesis::{KeyFile, KeyKind};
+use quorate_governance::ChainState;
+use quorate_platform::clock::now;
+use quorate_platform::output::{Output, table};
 use std::path::PathBuf;
 
 #[derive(Debug, Args)]
@@ -24,8 +24,8 @@ pub(crate) struct ApplyArgs {
     node: NodeAddress,
 }
 
-pub(super) fn run(args: &ApplyArgs, output: Output) -> Result<(), NodeError> {
-    let chain = Chain::ask(&args.node.client()?)?;
+pub(super) fn run(args: &ApplyArgs, output: Output) -> Result<(), CliError> {
+    let chain = ChainState::ask(&args.node.client()?)?;
     let decided = Decided::of(&chain, &approval::read_all(&args.approvals, &chain)?, now())?;
     let shown = table(&decided.rows(&chain)?);
     let next = match (decided.complete(), &args.key) {
@@ -41,8 +41,8 @@ pub(super) fn run(args: &ApplyArgs, output: Output) -> Result<(), NodeError> {
     };
     // Who only looks has seen what there is to see.
     if args.key.is_none() {
-        return output.answer(&format!("{shown}\n{next}\n"), &decided.json());
+        return Ok(output.answer(&format!("{shown}\n{next}\n"), &decided.json())?);
     }
     output.answer(&shown, &decided.json())?;
-    Err(NodeError::Usage(next))
+    Err(CliError::Usage(next))
 }

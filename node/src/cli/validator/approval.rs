@@ -1,11 +1,12 @@
 //! A validator's approval in a file: the instruction that it is for, with this one signature.
 
-use crate::clock::now;
-use crate::error::NodeError;
-use crate::files::read_json;
-use crate::members::chain::Chain;
-use crate::output::{Output, quoted};
+use crate::error::CliError;
 use quorate_genesis::{HotKeys, KeyFile, KeyKind, member};
+use quorate_governance::ChainState;
+use quorate_platform::ErrorContext;
+use quorate_platform::clock::now;
+use quorate_platform::files::read_json;
+use quorate_platform::output::{Output, quoted};
 use quorate_types::codec::List;
 use quorate_types::decision::{Approval, Approvals, Decision};
 use quorate_types::validator::{SeatChange, Validator};
@@ -22,31 +23,31 @@ pub(super) struct Approved {
     pub(super) instruction: Instruction,
 }
 
-pub(super) fn read(path: &Path, chain: &Chain) -> Result<Approved, NodeError> {
+pub(super) fn read(path: &Path, chain: &ChainState) -> Result<Approved, CliError> {
     let read: Approved = read_json(path)?;
     if read.instruction.decision().is_none() {
-        return Err(NodeError::in_file(path, "instruction: not one that validators approve"));
+        return Err(CliError::in_file(path, "instruction: not one that validators approve"));
     }
     if read.chain_id != chain.id {
         let (who, other, chain) = (read.validator, read.chain_id, chain.id);
-        return Err(NodeError::Usage(format!(
+        return Err(CliError::Usage(format!(
             "the approval of {who} is for chain {other}, the node is of {chain}"
         )));
     }
     Ok(read)
 }
 
-pub(super) fn read_all(paths: &[PathBuf], chain: &Chain) -> Result<Vec<(PathBuf, Approved)>, NodeError> {
+pub(super) fn read_all(paths: &[PathBuf], chain: &ChainState) -> Result<Vec<(PathBuf, Approved)>, CliError> {
     paths.iter().map(|path| Ok((path.clone(), read(path, chain)?))).collect()
 }
 
 /// Those of one change of seats: `*.yes` may also name what is left of earlier decisions.
 pub(super) fn read_those(
     paths: &[PathBuf],
-    chain: &Chain,
+    chain: &ChainState,
     output: Output,
     is_wanted: impl Fn(SeatChange<'_>) -> bool,
-) -> Result<Vec<(PathBuf, Approved)>, NodeError> {
+) -> Result<Vec<(PathBuf, Approved)>, CliError> {
     let mut files = read_all(paths, chain)?;
     for (path, _) in files.extract_if(.., |(_, file)| !seat_change(&file.instruction).is_ok_and(&is_wanted)) {
         output.progress(&format!("{} approves something else and is passed over", path.display()));
@@ -54,7 +55,7 @@ pub(super) fn read_those(
     if files.is_empty() {
         let why =
             "none of these files approves this change; `quorate validator apply FILE` shows what one does";
-        return Err(NodeError::Usage(why.to_owned()));
+        return Err(CliError::Usage(why.to_owned()));
     }
     Ok(files)
 }
@@ -66,32 +67,32 @@ pub(super) fn is_one(text: &str) -> bool {
 
 /// A member's identity key, from its file or the member's folder, and its seat.
 pub(super) fn own_seat(
-    chain: &Chain,
+    chain: &ChainState,
     file: Option<&Path>,
     home: Option<&Path>,
-) -> Result<(KeyFile, Validator), NodeError> {
+) -> Result<(KeyFile, Validator), CliError> {
     let in_home =
         home.map(|home| KeyKind::Identity.path(home)).filter(|path| path.try_exists().unwrap_or(true));
     let path = file.or(in_home.as_deref()).ok_or_else(|| {
-        NodeError::Usage(
+        CliError::Usage(
             "the folder has no keys/identity.json: say where that key is with --identity FILE".to_owned(),
         )
     })?;
     let identity = KeyFile::load(path, KeyKind::Identity)?;
     let (_, seat) = chain.set.seat_of(identity.public()).ok_or_else(|| {
-        NodeError::Usage(format!("{} is the identity key of no validator of this chain", path.display()))
+        CliError::Usage(format!("{} is the identity key of no validator of this chain", path.display()))
     })?;
     Ok((identity, seat.clone()))
 }
 
 /// Refuses the folder of another member than this one.
-pub(super) fn check_home(home: &Path, own: &Validator, chain: &Chain) -> Result<(), NodeError> {
+pub(super) fn check_home(home: &Path, own: &Validator, chain: &ChainState) -> Result<(), CliError> {
     let card = member::load_card(&member::card_path(home)).ok().map(|card| card.validator);
     let keys = HotKeys::found(home).unwrap_or_default();
     let seated = keys.iter().filter_map(|keys| chain.set.get(chain.set.index_of(keys.consensus().public())?));
     match seated.chain(&card).find(|member| member.identity != own.identity) {
         None => Ok(()),
-        Some(other) => Err(NodeError::Usage(format!(
+        Some(other) => Err(CliError::Usage(format!(
             "{} is the folder of {}, but the identity key is that of {}: give --home and --identity of one member",
             home.display(),
             &*other.name,
@@ -100,17 +101,17 @@ pub(super) fn check_home(home: &Path, own: &Validator, chain: &Chain) -> Result<
     }
 }
 
-fn list(approvals: Vec<Approval>) -> Result<Approvals, NodeError> {
-    List::new(approvals).map_err(|error| NodeError::Usage(format!("approvals: {}", error.0)))
+fn list(approvals: Vec<Approval>) -> Result<Approvals, CliError> {
+    List::new(approvals).map_err(|error| CliError::Usage(format!("approvals: {}", error.0)))
 }
 
 /// In the place of approvals to come.
-pub(super) fn nobody() -> Result<Approvals, NodeError> {
+pub(super) fn nobody() -> Result<Approvals, CliError> {
     list(vec![Approval::default()])
 }
 
 /// The same instruction with these approvals, and no other signature.
-pub(super) fn with(instruction: &Instruction, approvals: Vec<Approval>) -> Result<Instruction, NodeError> {
+pub(super) fn with(instruction: &Instruction, approvals: Vec<Approval>) -> Result<Instruction, CliError> {
     let approvals = list(approvals)?;
     Ok(match instruction.clone() {
         Instruction::SetParameters { parameters, rules, .. } => {
@@ -124,10 +125,10 @@ pub(super) fn with(instruction: &Instruction, approvals: Vec<Approval>) -> Resul
     })
 }
 
-pub(super) fn seat_change(instruction: &Instruction) -> Result<SeatChange<'_>, NodeError> {
+pub(super) fn seat_change(instruction: &Instruction) -> Result<SeatChange<'_>, CliError> {
     match instruction.decision() {
         Some((Decision::Seat(change), _)) => Ok(change),
-        _ => Err(NodeError::Usage("what was approved is no change of seats".to_owned())),
+        _ => Err(CliError::Usage("what was approved is no change of seats".to_owned())),
     }
 }
 
@@ -136,7 +137,7 @@ pub(super) fn attended(
     mut instruction: Instruction,
     chain: ChainId,
     keys: &HotKeys,
-) -> Result<Instruction, NodeError> {
+) -> Result<Instruction, CliError> {
     let signed = seat_change(&instruction)?.attend(chain, now(), keys.consensus().secret());
     if let Instruction::ChangeSeat { presence, .. } = &mut instruction {
         *presence = Some(signed);
@@ -145,7 +146,7 @@ pub(super) fn attended(
 }
 
 /// The command that sends what a quorum has approved.
-pub(super) fn sent_by(chain: &Chain, instruction: &Instruction) -> String {
+pub(super) fn sent_by(chain: &ChainState, instruction: &Instruction) -> String {
     let change = seat_change(instruction).ok();
     let command = match change.and_then(|change| chain.set.seat_of(change.leaves?)) {
         _ if change.is_some_and(|change| change.card.is_some()) => "join *.yes --home DIR".to_owned(),
@@ -157,11 +158,11 @@ pub(super) fn sent_by(chain: &Chain, instruction: &Instruction) -> String {
 
 impl Approved {
     pub(super) fn sign(
-        chain: &Chain,
+        chain: &ChainState,
         instruction: &Instruction,
         identity: &KeyFile,
-    ) -> Result<Self, NodeError> {
-        let lost = || NodeError::Usage("this member has lost its seat".to_owned());
+    ) -> Result<Self, CliError> {
+        let lost = || CliError::Usage("this member has lost its seat".to_owned());
         let (index, seat) = chain.set.seat_of(identity.public()).ok_or_else(lost)?;
         let approval =
             instruction.decision().map(|(what, _)| what.approve(chain.id, index, now(), identity.secret()));
@@ -170,13 +171,13 @@ impl Approved {
     }
 
     /// Its signatures, by the seats that their keys have now: seats close up when one goes.
-    pub(super) fn approvals(&self, chain: &Chain) -> Result<Vec<Approval>, NodeError> {
+    pub(super) fn approvals(&self, chain: &ChainState) -> Result<Vec<Approval>, CliError> {
         let Some((decision, approvals)) = self.instruction.decision() else { return Ok(Vec::new()) };
         let reseated = |approval: &Approval| {
             let seats = std::iter::once(approval.seat).chain(chain.set.seats().map(|(index, _)| index));
             let mut tries = seats.map(|seat| Approval { seat, ..approval.clone() });
             tries.find(|one| decision.is_approved_by(one, chain.id, &chain.set)).ok_or_else(|| {
-                NodeError::Usage(format!(
+                CliError::Usage(format!(
                     "the approval of {} was changed after it was signed, or its member has no seat any more: leave it out",
                     self.validator
                 ))
@@ -185,7 +186,7 @@ impl Approved {
         approvals.iter().map(reseated).collect()
     }
 
-    pub(super) fn to_text(&self) -> Result<String, NodeError> {
-        Ok(serde_json::to_string_pretty(self).map_err(|error| NodeError::Usage(error.to_string()))? + "\n")
+    pub(super) fn to_text(&self) -> Result<String, CliError> {
+        Ok(serde_json::to_string_pretty(self).map_err(|error| CliError::Usage(error.to_string()))? + "\n")
     }
 }

@@ -2,14 +2,15 @@
 
 use super::approval::{self, Approved, check_home, nobody, own_seat, seat_change, sent_by};
 use super::decided::decision_json;
-use crate::cli::query::NodeAddress;
-use crate::config::newcomers_folder;
-use crate::error::NodeError;
-use crate::files::{check_out, read_json, replace, write_out};
-use crate::members::chain::Chain;
-use crate::output::{Output, command_line, quoted, table};
+use crate::cli::node_address::NodeAddress;
+use crate::error::CliError;
 use clap::Args;
+use quorate_config::newcomers_folder;
 use quorate_genesis::{GenesisError, member};
+use quorate_governance::ChainState;
+use quorate_platform::ErrorContext;
+use quorate_platform::files::{check_out, read_json, replace, write_out};
+use quorate_platform::output::{Output, command_line, quoted, table};
 use quorate_types::decision::Decision;
 use quorate_types::execution::check_parameters;
 use quorate_types::parameters::Parameters;
@@ -52,17 +53,17 @@ pub(crate) struct ApproveArgs {
 }
 
 /// What is there now, with what a file changes of it.
-fn changed(now: &Parameters, path: &Path) -> Result<Parameters, NodeError> {
+fn changed(now: &Parameters, path: &Path) -> Result<Parameters, CliError> {
     let changes: Map<String, Value> = read_json(path)?;
     let mut all = json!(now);
     if let Some(all) = all.as_object_mut() {
         all.extend(changes);
     }
-    serde_json::from_value(all).map_err(|error| NodeError::in_file(path, error))
+    serde_json::from_value(all).map_err(|error| CliError::in_file(path, error))
 }
 
 /// What is to be approved; of its approvals nothing counts.
-fn wanted(args: &ApproveArgs, chain: &Chain) -> Result<Instruction, NodeError> {
+fn wanted(args: &ApproveArgs, chain: &ChainState) -> Result<Instruction, CliError> {
     let (approvals, leaver) = (nobody()?, args.remove.as_ref().or(args.replaces.as_ref()));
     let leaves = leaver.map(|name| chain.named(name)).transpose()?.map(|seat| seat.identity);
     Ok(match (&args.file, args.admin) {
@@ -70,7 +71,7 @@ fn wanted(args: &ApproveArgs, chain: &Chain) -> Result<Instruction, NodeError> {
             let same = approval::read(path, chain)?.instruction;
             if leaves.is_some() && seat_change(&same)?.leaves != leaves {
                 let path = quoted(path);
-                return Err(NodeError::Usage(format!(
+                return Err(CliError::Usage(format!(
                     "{path} is not what --for says; see: quorate validator apply {path}"
                 )));
             }
@@ -86,7 +87,7 @@ fn wanted(args: &ApproveArgs, chain: &Chain) -> Result<Instruction, NodeError> {
         }
         (None, None) if args.parameters.is_none() && args.rules.is_none() => {
             let what = "say what to approve: a card or another validator's FILE, --remove, --parameters, --rules or --admin";
-            return Err(NodeError::Usage(what.to_owned()));
+            return Err(CliError::Usage(what.to_owned()));
         }
         (None, None) => {
             let parameters =
@@ -102,24 +103,24 @@ fn wanted(args: &ApproveArgs, chain: &Chain) -> Result<Instruction, NodeError> {
 }
 
 /// Refuses what the chain would, and what would change nothing.
-fn check(decision: Decision<'_>, chain: &Chain) -> Result<(), NodeError> {
+fn check(decision: Decision<'_>, chain: &ChainState) -> Result<(), CliError> {
     match decision {
         Decision::Parameters(parameters, rules)
             if (parameters, rules) == (&chain.parameters, chain.rules.version) =>
         {
-            Err(NodeError::Usage("nothing would change: all of it is so already".to_owned()))
+            Err(CliError::Usage("nothing would change: all of it is so already".to_owned()))
         }
         Decision::Parameters(parameters, rules) => {
-            check_parameters(rules, parameters).map_err(|error| NodeError::Usage(error.to_string()))
+            check_parameters(rules, parameters).map_err(|error| CliError::Usage(error.to_string()))
         }
-        Decision::Seat(change) if change.is_renewal(&chain.set) => Err(NodeError::Usage(
+        Decision::Seat(change) if change.is_renewal(&chain.set) => Err(CliError::Usage(
             "new keys need no approval; their member runs: quorate validator renew".to_owned(),
         )),
         Decision::Seat(change) => {
             let Some(card) = change.card else { return Ok(()) };
             card.verify().map_err(GenesisError::from)?;
             member::check_newcomer(card, &chain.after(change)?).map_err(|error| match error {
-                GenesisError::DuplicateName(name) => NodeError::Usage(format!(
+                GenesisError::DuplicateName(name) => CliError::Usage(format!(
                     "a validator is called {name:?} already; if the newcomer is to take its place, add --for {}",
                     quoted(&name)
                 )),
@@ -131,12 +132,12 @@ fn check(decision: Decision<'_>, chain: &Chain) -> Result<(), NodeError> {
 }
 
 /// R50: the node of this folder lets the newcomer's in. Says how.
-fn admit(card: &Card, home: Option<&Path>) -> Result<String, NodeError> {
+fn admit(card: &Card, home: Option<&Path>) -> Result<String, CliError> {
     let Some(home) = home.filter(|home| home.join("data/chain").exists()) else {
         return Ok("not yet: copy the newcomer's card into the folder peers/ of your node's HOME".to_owned());
     };
     let folder = newcomers_folder(home);
-    std::fs::create_dir_all(&folder).map_err(NodeError::file("make the folder", &folder))?;
+    std::fs::create_dir_all(&folder).map_err(CliError::file("make the folder", &folder))?;
     let path = folder.join(file_name(&card.validator.name, "card.json"));
     replace(&path, &member::card_json(card)?)?;
     Ok(format!("by your node, as long as there is {}", path.display()))
@@ -147,8 +148,8 @@ fn file_name(name: &str, ending: &str) -> PathBuf {
     format!("{}.{ending}", name.replace('/', "_")).into()
 }
 
-pub(super) fn run(args: &ApproveArgs, output: Output) -> Result<(), NodeError> {
-    let chain = Chain::ask(&args.node.client()?)?;
+pub(super) fn run(args: &ApproveArgs, output: Output) -> Result<(), CliError> {
+    let chain = ChainState::ask(&args.node.client()?)?;
     let (identity, own) = own_seat(&chain, args.identity.as_deref(), args.home.as_deref())?;
     let wanted = wanted(args, &chain)?;
     wanted.decision().map_or(Ok(()), |(decision, _)| check(decision, &chain))?;
@@ -175,5 +176,6 @@ pub(super) fn run(args: &ApproveArgs, output: Output) -> Result<(), NodeError> {
     rows.extend([("approved by", own.name.to_string()), ("file", out.display().to_string())]);
     let json =
         json!({ "file": out, "validator": own.name, "needed": needed, "decision": decision_json(&wanted) });
-    output.answer(&format!("{}\n{}\n  {}", table(&rows), next.join("\n"), sent_by(&chain, &wanted)), &json)
+    Ok(output
+        .answer(&format!("{}\n{}\n  {}", table(&rows), next.join("\n"), sent_by(&chain, &wanted)), &json)?)
 }

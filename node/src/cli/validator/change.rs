@@ -1,14 +1,14 @@
 //! What `join`, `remove` and `renew` have in common: look, sign, send, and all of it again until the change has its epoch.
 
-use crate::cli::query::NodeAddress;
+use crate::cli::node_address::NodeAddress;
 use crate::cli::tx;
-use crate::error::NodeError;
-use crate::members::chain::{Chain, quorum};
-use crate::members::look::Heard;
-use crate::output::Output;
+use crate::error::CliError;
 use clap::Args;
 use quorate_consensus::roll_call::Reply;
 use quorate_genesis::{KeyFile, KeyKind};
+use quorate_governance::Reachability;
+use quorate_governance::{ChainState, describe_quorum};
+use quorate_platform::output::Output;
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::At;
 use quorate_rpc_client::types::block::Commit;
@@ -40,7 +40,7 @@ pub(super) struct Sender {
 
 impl Sender {
     /// Reads the account's key and asks the node, once that has the chain's last blocks.
-    pub(super) fn begin(&self, output: Output) -> Result<(KeyFile, Chain), NodeError> {
+    pub(super) fn begin(&self, output: Output) -> Result<(KeyFile, ChainState), CliError> {
         let (key, node) = (KeyFile::load(&self.key, KeyKind::Account)?, self.node.client()?);
         let began = Instant::now();
         wait(output, || {
@@ -48,22 +48,22 @@ impl Sender {
             status if !status.catching_up && (status.peers > 0 || status.voting) => Ok(None),
             status if status.peers > 0 => Ok(Some(format!("the node to catch up; it is at height {}", status.height))),
             _ if began.elapsed() < LOOK_FOR => Ok(Some("the node's first peer".to_owned())),
-            _ => Err(NodeError::Usage(
+            _ => Err(CliError::Usage(
                 "no validator lets this node in. Members admit a newcomer by `quorate validator approve`, which also prints \
                  how to start it; `quorate why` says what came of dialling them"
                     .to_owned(),
             )),
         }
         })?;
-        Ok((key, Chain::ask(&node)?))
+        Ok((key, ChainState::ask(&node)?))
     }
 }
 
 /// Waits as long as `lacks` names something, and says so now and then.
 pub(super) fn wait(
     output: Output,
-    mut lacks: impl FnMut() -> Result<Option<String>, NodeError>,
-) -> Result<(), NodeError> {
+    mut lacks: impl FnMut() -> Result<Option<String>, CliError>,
+) -> Result<(), CliError> {
     let (mut told, mut at) = (String::new(), Instant::now());
     while let Some(what) = lacks()? {
         if what != told && at.elapsed() >= TELL_EVERY {
@@ -78,19 +78,19 @@ pub(super) fn wait(
 /// A change of one seat, as a command wants it.
 pub(super) trait Change {
     /// Whether the chain has it, by whomever.
-    fn is_made(&self, chain: &Chain) -> bool;
+    fn is_made(&self, chain: &ChainState) -> bool;
 
     /// The validators after it.
-    fn next(&self, chain: &Chain) -> Result<ValidatorSet, NodeError>;
+    fn next(&self, chain: &ChainState) -> Result<ValidatorSet, CliError>;
 
     /// What can be expected of one of them.
-    fn reply(&self, heard: &Heard, seat: &Validator) -> Reply;
+    fn reply(&self, heard: &Reachability, seat: &Validator) -> Reply;
 
     /// The identity whose seat it is.
     fn member(&self) -> PublicKey;
 
     /// The instruction, with the signatures of this moment.
-    fn sign(&mut self, chain: &Chain) -> Result<Instruction, NodeError>;
+    fn sign(&mut self, chain: &ChainState) -> Result<Instruction, CliError>;
 }
 
 /// Gives the chain once the validators after the change have committed a block: from then on nobody needs those before (R46).
@@ -99,14 +99,14 @@ pub(super) fn make(
     key: &KeyFile,
     node: &Client,
     output: Output,
-) -> Result<Chain, NodeError> {
+) -> Result<ChainState, CliError> {
     let (began, mut looking) = (Instant::now(), Instant::now());
     let chain = loop {
-        let chain = Chain::ask(node)?;
+        let chain = ChainState::ask(node)?;
         if change.is_made(&chain) {
             break chain;
         }
-        let (heard, next) = (Heard::ask(&chain)?, change.next(&chain)?);
+        let (heard, next) = (Reachability::ask(&chain)?, change.next(&chain)?);
         match heard.check(&chain.set, &next, |seat| change.reply(&heard, seat)) {
             Ok(()) => {
                 let others = next.validators().iter().filter(|seat| seat.identity != change.member());
@@ -114,14 +114,14 @@ pub(super) fn make(
                     output.progress(&format!("going on although {}", heard.why_not(seat)));
                 }
             }
-            Err(why) if looking.elapsed() >= LOOK_FOR => return Err(NodeError::Usage(why)),
+            Err(why) if looking.elapsed() >= LOOK_FOR => return Err(CliError::Usage(why)),
             Err(_) => {
                 sleep(5 * ASK_EVERY);
                 continue;
             }
         }
         if let Err(error) = tx::commit_alone(node, key, &change.sign(&chain)?, output) {
-            let is_overtaken = Chain::ask(node).is_ok_and(|now| now.pin != chain.pin);
+            let is_overtaken = ChainState::ask(node).is_ok_and(|now| now.pin != chain.pin);
             if !(is_overtaken || tx::may_pass(&error)) || began.elapsed() >= SEND_FOR {
                 return Err(error);
             }
@@ -136,17 +136,17 @@ pub(super) fn make(
         let what = "the first block after the change, which is committed; switch nothing off, `quorate why` says who is missing";
         Ok((!is_open).then(|| what.to_owned()))
     })?;
-    Chain::ask(node)
+    Ok(ChainState::ask(node)?)
 }
 
 /// Says that it is done, and what to do next.
 pub(super) fn report(
-    chain: &Chain,
+    chain: &ChainState,
     done: &str,
     next: &str,
     mut json: Value,
     output: Output,
-) -> Result<(), NodeError> {
+) -> Result<(), CliError> {
     let (pin, size) = (chain.pin, chain.set.quorum());
     for (name, value) in [
         ("epoch", json!(pin.epoch)),
@@ -157,6 +157,8 @@ pub(super) fn report(
     ] {
         json[name] = value;
     }
-    output
-        .answer(&format!("{done} In epoch {} a quorum is {}.\n{next}", pin.epoch, quorum(&chain.set)), &json)
+    Ok(output.answer(
+        &format!("{done} In epoch {} a quorum is {}.\n{next}", pin.epoch, describe_quorum(&chain.set)),
+        &json,
+    )?)
 }

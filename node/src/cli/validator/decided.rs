@@ -1,9 +1,9 @@
 //! Who has approved something, and who has not.
 
 use super::approval::{Approved, with};
-use crate::error::NodeError;
-use crate::members::chain::{Chain, Rows};
-use crate::output::quoted;
+use crate::error::CliError;
+use quorate_governance::{ChainState, Rows};
+use quorate_platform::output::quoted;
 use quorate_types::decision::Approval;
 use quorate_types::{Instruction, TimestampMs, ValidatorIndex};
 use serde_json::{Value, json};
@@ -27,11 +27,11 @@ pub(super) struct Decided {
 impl Decided {
     /// Of approvals of one thing.
     pub(super) fn of(
-        chain: &Chain,
+        chain: &ChainState,
         files: &[(PathBuf, Approved)],
         now: TimestampMs,
-    ) -> Result<Self, NodeError> {
-        let none = || NodeError::Usage("no approvals".to_owned());
+    ) -> Result<Self, CliError> {
+        let none = || CliError::Usage("no approvals".to_owned());
         let (first, instruction) =
             files.first().map(|(path, file)| (path, &file.instruction)).ok_or_else(none)?;
         let (decision, _) = instruction.decision().ok_or_else(none)?;
@@ -40,7 +40,7 @@ impl Decided {
         for (path, file) in files {
             if file.instruction.decision().is_none_or(|(other, _)| other != decision) {
                 let (one, other) = (first.display(), path.display());
-                return Err(NodeError::Usage(format!(
+                return Err(CliError::Usage(format!(
                     "{one} and {other} are approvals of different things; name those of one thing at a time"
                 )));
             }
@@ -71,7 +71,7 @@ impl Decided {
     }
 
     /// What changes, who has agreed, and who is missing.
-    pub(super) fn rows(&self, chain: &Chain) -> Result<Rows, NodeError> {
+    pub(super) fn rows(&self, chain: &ChainState) -> Result<Rows, CliError> {
         let mut rows = chain.changes(&self.instruction)?;
         rows.push(("approved by", self.approved.join(", ")));
         if !self.stale.is_empty() {
@@ -91,10 +91,10 @@ impl Decided {
     }
 
     /// The instruction with its approvals; else who must do what.
-    pub(super) fn complete(&self) -> Result<Instruction, NodeError> {
+    pub(super) fn complete(&self) -> Result<Instruction, CliError> {
         match self.missing() {
             0 => with(&self.instruction, self.approvals.clone()),
-            missing => Err(NodeError::Usage(format!(
+            missing => Err(CliError::Usage(format!(
                 "{missing} more must approve: quorate validator approve {} --home DIR",
                 quoted(&self.file)
             ))),

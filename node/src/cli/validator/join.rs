@@ -3,14 +3,14 @@
 use super::approval::{Approved, attended, read_those, seat_change};
 use super::change::{self, Change, Sender};
 use super::decided::Decided;
-use crate::clock::now;
-use crate::error::NodeError;
-use crate::members::chain::Chain;
-use crate::members::look::Heard;
-use crate::output::{Output, table};
+use crate::error::CliError;
 use clap::Args;
 use quorate_consensus::roll_call::Reply;
 use quorate_genesis::{HotKeys, member};
+use quorate_governance::ChainState;
+use quorate_governance::Reachability;
+use quorate_platform::clock::now;
+use quorate_platform::output::{Output, table};
 use quorate_types::validator::{Card, Validator};
 use quorate_types::{Instruction, PublicKey, ValidatorSet};
 use serde_json::json;
@@ -42,16 +42,16 @@ struct Join {
 }
 
 impl Change for Join {
-    fn is_made(&self, chain: &Chain) -> bool {
+    fn is_made(&self, chain: &ChainState) -> bool {
         chain.set.index_of(self.card.validator.consensus).is_some()
     }
 
-    fn next(&self, chain: &Chain) -> Result<ValidatorSet, NodeError> {
-        chain.after(seat_change(&Decided::of(chain, &self.files, now())?.instruction)?)
+    fn next(&self, chain: &ChainState) -> Result<ValidatorSet, CliError> {
+        Ok(chain.after(seat_change(&Decided::of(chain, &self.files, now())?.instruction)?)?)
     }
 
     /// It is the newcomer's node that was asked: whoever answers it hears it.
-    fn reply(&self, heard: &Heard, seat: &Validator) -> Reply {
+    fn reply(&self, heard: &Reachability, seat: &Validator) -> Reply {
         match heard.program(seat) {
             _ if *seat == self.card.validator => Reply::Up,
             None if !self.without.contains(&seat.identity) => Reply::Deaf,
@@ -63,26 +63,26 @@ impl Change for Join {
         self.card.validator.identity
     }
 
-    fn sign(&mut self, chain: &Chain) -> Result<Instruction, NodeError> {
+    fn sign(&mut self, chain: &ChainState) -> Result<Instruction, CliError> {
         attended(Decided::of(chain, &self.files, now())?.complete()?, chain.id, &self.keys)
     }
 }
 
-pub(super) fn run(args: &JoinArgs, output: Output) -> Result<(), NodeError> {
+pub(super) fn run(args: &JoinArgs, output: Output) -> Result<(), CliError> {
     let card = member::load_card(&member::card_path(&args.home))?;
     let (name, consensus) = (card.validator.name.to_string(), card.validator.consensus);
     let keys = HotKeys::found(&args.home)?.into_iter().find(|keys| keys.consensus().public() == consensus);
     let keys = keys.ok_or_else(|| {
         let home = args.home.display();
-        NodeError::Usage(format!(
+        CliError::Usage(format!(
             "{home} lacks the consensus key of its card: begin anew with `quorate keys new`"
         ))
     })?;
     let (key, chain) = args.sender.begin(output)?;
     chain.genesis_in(&args.home)?;
     let is_another = chain.status.validator.is_some_and(|seat| chain.set.index_of(consensus) != Some(seat));
-    if is_another || Heard::ask(&chain)?.peers.contains(&card.validator.network) {
-        return Err(NodeError::Usage(format!(
+    if is_another || Reachability::ask(&chain)?.peers.contains(&card.validator.network) {
+        return Err(CliError::Usage(format!(
             "the node that was asked is {}; only that of {name} knows who hears it: start it, and name it with --rpc",
             chain.status.name
         )));

@@ -17,10 +17,10 @@ mod renew;
 mod seal;
 mod status;
 
-use super::query::NodeAddress;
-use crate::error::NodeError;
-use crate::output::Output;
+use super::node_address::NodeAddress;
+use crate::error::CliError;
 use clap::Subcommand;
+use quorate_platform::output::Output;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum ValidatorCommand {
@@ -46,7 +46,7 @@ pub(crate) enum ValidatorCommand {
     Seal(seal::SealArgs),
 }
 
-pub(crate) fn run(command: &ValidatorCommand, output: Output) -> Result<(), NodeError> {
+pub(crate) fn run(command: &ValidatorCommand, output: Output) -> Result<(), CliError> {
     match command {
         ValidatorCommand::Status(node) => status::run(node, output),
         ValidatorCommand::Approve(args) => approve::run(args, output),

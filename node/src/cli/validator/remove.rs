@@ -3,13 +3,13 @@
 use super::approval::{Approved, read_those};
 use super::change::{self, Change, Sender};
 use super::decided::Decided;
-use crate::clock::now;
-use crate::error::NodeError;
-use crate::members::chain::Chain;
-use crate::members::look::Heard;
-use crate::output::{Output, table};
+use crate::error::CliError;
 use clap::Args;
 use quorate_consensus::roll_call::Reply;
+use quorate_governance::ChainState;
+use quorate_governance::Reachability;
+use quorate_platform::clock::now;
+use quorate_platform::output::{Output, table};
 use quorate_types::validator::{SeatChange, Validator};
 use quorate_types::{Instruction, PublicKey, ValidatorSet};
 use serde_json::json;
@@ -36,15 +36,15 @@ const fn removal(identity: PublicKey) -> SeatChange<'static> {
 }
 
 impl Change for Removal {
-    fn is_made(&self, chain: &Chain) -> bool {
+    fn is_made(&self, chain: &ChainState) -> bool {
         chain.set.seat_of(self.identity).is_none()
     }
 
-    fn next(&self, chain: &Chain) -> Result<ValidatorSet, NodeError> {
-        chain.after(removal(self.identity))
+    fn next(&self, chain: &ChainState) -> Result<ValidatorSet, CliError> {
+        Ok(chain.after(removal(self.identity))?)
     }
 
-    fn reply(&self, heard: &Heard, seat: &Validator) -> Reply {
+    fn reply(&self, heard: &Reachability, seat: &Validator) -> Reply {
         heard.reply(seat)
     }
 
@@ -52,12 +52,12 @@ impl Change for Removal {
         self.identity
     }
 
-    fn sign(&mut self, chain: &Chain) -> Result<Instruction, NodeError> {
+    fn sign(&mut self, chain: &ChainState) -> Result<Instruction, CliError> {
         Decided::of(chain, &self.files, now())?.complete()
     }
 }
 
-pub(super) fn run(args: &RemoveArgs, output: Output) -> Result<(), NodeError> {
+pub(super) fn run(args: &RemoveArgs, output: Output) -> Result<(), CliError> {
     let (key, chain) = args.sender.begin(output)?;
     let leaver = chain.named(&args.name)?;
     let (identity, name) = (leaver.identity, &*leaver.name);

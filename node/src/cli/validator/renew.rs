@@ -3,16 +3,17 @@
 use super::approval::{Approved, attended, check_home, nobody, own_seat};
 use super::change::{self, Change, Sender};
 use crate::cli::query::age;
-use crate::clock::now;
-use crate::error::NodeError;
-use crate::files::replace;
-use crate::members::chain::{Chain, address, quorum};
-use crate::members::look::Heard;
-use crate::output::{Output, command_line, quoted, table};
-use crate::signer::journal::VoteJournal;
+use crate::error::CliError;
 use clap::Args;
 use quorate_consensus::roll_call::Reply;
 use quorate_genesis::{HotKeys, KeyFile, member};
+use quorate_governance::Reachability;
+use quorate_governance::{ChainState, describe_quorum, validator_address};
+use quorate_platform::ErrorContext;
+use quorate_platform::clock::now;
+use quorate_platform::files::replace;
+use quorate_platform::output::{Output, command_line, quoted, table};
+use quorate_signer::VoteJournal;
 use quorate_types::codec::Text;
 use quorate_types::validator::{ADDRESS_BYTES_MAX, Card, KEYS_KEPT_MS, Validator};
 use quorate_types::{Instruction, PublicKey, TimestampMs, ValidatorSet};
@@ -47,16 +48,16 @@ struct Renewal<'a> {
 }
 
 impl Change for Renewal<'_> {
-    fn is_made(&self, chain: &Chain) -> bool {
+    fn is_made(&self, chain: &ChainState) -> bool {
         self.new.as_ref().is_some_and(|(_, card)| chain.set.index_of(card.validator.consensus).is_some())
     }
 
-    fn next(&self, chain: &Chain) -> Result<ValidatorSet, NodeError> {
+    fn next(&self, chain: &ChainState) -> Result<ValidatorSet, CliError> {
         check_age(chain, &self.old)?;
         Ok(chain.set.clone())
     }
 
-    fn reply(&self, heard: &Heard, seat: &Validator) -> Reply {
+    fn reply(&self, heard: &Reachability, seat: &Validator) -> Reply {
         if seat.identity == self.old.identity && !self.is_in_place { Reply::Down } else { heard.reply(seat) }
     }
 
@@ -64,7 +65,7 @@ impl Change for Renewal<'_> {
         self.old.identity
     }
 
-    fn sign(&mut self, chain: &Chain) -> Result<Instruction, NodeError> {
+    fn sign(&mut self, chain: &ChainState) -> Result<Instruction, CliError> {
         let (keys, card) = match &self.new {
             Some(new) => new,
             None => {
@@ -81,13 +82,13 @@ impl Change for Renewal<'_> {
 }
 
 /// R53: keys are kept for a while.
-fn check_age(chain: &Chain, seat: &Validator) -> Result<(), NodeError> {
+fn check_age(chain: &ChainState, seat: &Validator) -> Result<(), CliError> {
     let changed = chain.seat(seat.identity)?.changed_ms;
     let from = TimestampMs(changed.0.saturating_add(KEYS_KEPT_MS));
     if now() >= from {
         return Ok(());
     }
-    Err(NodeError::Usage(format!(
+    Err(CliError::Usage(format!(
         "{} got its keys {} ago, and keeps them for ten minutes at least. If they are in this folder, all is done: start the \
          node as `quorate validator status` says, unless it runs. If it needs others, renew again from {} on",
         &*seat.name,
@@ -97,30 +98,30 @@ fn check_age(chain: &Chain, seat: &Validator) -> Result<(), NodeError> {
 }
 
 /// Keys are for their owner alone: those that root makes, the node could not read.
-fn check_owner(home: &Path) -> Result<(), NodeError> {
+fn check_owner(home: &Path) -> Result<(), CliError> {
     let owner = home.join("keys").metadata().or_else(|_| home.metadata());
-    let (owner, user) = (owner.map_err(NodeError::file("look at", home))?.uid(), rustix::process::geteuid());
+    let (owner, user) = (owner.map_err(CliError::file("look at", home))?.uid(), rustix::process::geteuid());
     if !user.is_root() || owner == user.as_raw() {
         return Ok(());
     }
-    Err(NodeError::Usage(format!(
+    Err(CliError::Usage(format!(
         "{} belongs to user {owner}, who could not read keys that root makes: run this as the node's user",
         home.display()
     )))
 }
 
-pub(super) fn run(args: &RenewArgs, output: Output) -> Result<(), NodeError> {
+pub(super) fn run(args: &RenewArgs, output: Output) -> Result<(), CliError> {
     let home = &args.home;
     let (key, chain) = args.sender.begin(output)?;
     let genesis = chain.genesis_in(home)?;
     check_owner(home)?;
     let (identity, old) = own_seat(&chain, args.identity.as_deref(), Some(home))?;
     check_home(home, &old, &chain)?;
-    let (name, was_at) = (old.name.to_string(), address(&chain.seat(old.identity)?, &genesis));
+    let (name, was_at) = (old.name.to_string(), validator_address(&chain.seat(old.identity)?, &genesis));
     let address = member::dialled(&name, args.address.as_ref().unwrap_or(&was_at))?;
     output.progress(&table(&[
         ("new keys for", format!("{name} at {}", &*address)),
-        ("quorum", format!("stays {}", quorum(&chain.set))),
+        ("quorum", format!("stays {}", describe_quorum(&chain.set))),
     ]));
     let before = HotKeys::found(home)?;
     let is_old = |keys: &HotKeys| keys.consensus().public() == old.consensus;
@@ -139,7 +140,7 @@ pub(super) fn run(args: &RenewArgs, output: Output) -> Result<(), NodeError> {
     let next = if is_in_place {
         change::wait(output, || {
             let is_done = !HotKeys::found(home)?.iter().any(is_old)
-                && Heard::ask(&Chain::ask(&chain.node)?)?.program(&old).is_some();
+                && Reachability::ask(&ChainState::ask(&chain.node)?)?.program(&old).is_some();
             Ok((!is_done).then(|| "its node to take them up and erase the old ones; see its log".to_owned()))
         })?;
         "Its node votes with them and has erased the old ones. Put the identity key back to its safe place."

@@ -1,11 +1,11 @@
 //! `quorate validator seal`.
 
-use crate::error::NodeError;
-use crate::files::{check_out, write_out};
-use crate::output::{Output, quoted, table};
-use crate::succession::{OldChain, Remains, kept_seal, seal_keys};
+use crate::error::CliError;
 use clap::Args;
 use quorate_consensus::seal::Seal;
+use quorate_governance::disaster_recovery::{Inputs, OldChain, kept_seal, seal_keys};
+use quorate_platform::files::{check_out, write_out};
+use quorate_platform::output::{Output, quoted, table};
 use serde_json::json;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
@@ -23,10 +23,10 @@ pub(crate) struct SealArgs {
     out: PathBuf,
 }
 
-pub(super) fn run(args: &SealArgs, output: Output) -> Result<(), NodeError> {
+pub(super) fn run(args: &SealArgs, output: Output) -> Result<(), CliError> {
     let SealArgs { home, out, .. } = args;
     let keys = args.keys.as_ref().unwrap_or(home);
-    let old = OldChain::open(home, &Remains::default(), &mut |_, _, _| ControlFlow::Continue(()), output)?;
+    let old = OldChain::open(home, &Inputs::default(), &mut |_, _, _| ControlFlow::Continue(()), output)?;
     let chain = old.genesis.chain_id();
     if !kept_seal(keys, chain)?.is_some_and(|seal| holds(out, &seal)) {
         check_out(out, |_| false)?;
@@ -40,13 +40,13 @@ pub(super) fn run(args: &SealArgs, output: Output) -> Result<(), NodeError> {
             )
         };
         let why = if left.is_empty() { none() } else { left.join("; ") };
-        return Err(NodeError::Usage(format!(
+        return Err(CliError::Usage(format!(
             "{why}. Nothing is sealed. This node's blocks still help: name its folder in `quorate genesis succeed`"
         )));
     };
     if !holds(out, &seal) {
         write_out(out, &seal.to_bytes(), |_| false).map_err(|error| {
-            NodeError::Usage(format!(
+            CliError::Usage(format!(
                 "{error}. The key is erased and its seal is kept: run this again with another --out"
             ))
         })?;
@@ -62,7 +62,7 @@ fn holds(path: &Path, seal: &Seal) -> bool {
         && std::fs::read(path).is_ok_and(|found| found == bytes)
 }
 
-fn report(old: &OldChain, seal: &Seal, left: &[String], out: &Path, output: Output) -> Result<(), NodeError> {
+fn report(old: &OldChain, seal: &Seal, left: &[String], out: &Path, output: Output) -> Result<(), CliError> {
     let tip = old.opened.ledger.tip();
     let (set, quorum) = (&tip.validators, tip.validators.quorum());
     let keys: Vec<_> = seal.words.iter().map(|word| word.key).collect();
@@ -103,5 +103,5 @@ fn report(old: &OldChain, seal: &Seal, left: &[String], out: &Path, output: Outp
         "chain_id": seal.chain, "epoch": tip.epoch, "name": seat.map(|seat| &seat.name), "height": tip.height,
         "prepared_height": prepared, "erased": keys, "not_sealed": left, "seals_needed": needed, "seal": out,
     });
-    output.answer(&table(&rows), &json)
+    Ok(output.answer(&table(&rows), &json)?)
 }

@@ -1,11 +1,12 @@
 //! `quorate validator status`.
 
-use crate::cli::query::{NodeAddress, age};
-use crate::clock::now;
-use crate::error::NodeError;
-use crate::members::chain::{Chain, address, names, quorum};
-use crate::members::look::Heard;
-use crate::output::{Output, command_line, table};
+use crate::cli::node_address::NodeAddress;
+use crate::cli::query::age;
+use crate::error::CliError;
+use quorate_governance::Reachability;
+use quorate_governance::{ChainState, describe_quorum, validator_address, validator_names};
+use quorate_platform::clock::now;
+use quorate_platform::output::{Output, command_line, table};
 use quorate_rpc_client::types::recovery::{RecoveryOf, RecoveryView, SeatRecovery, span};
 use quorate_types::ValidatorSet;
 use quorate_types::text::shown;
@@ -22,8 +23,8 @@ fn columns<const N: usize>(lines: &[[String; N]]) -> String {
     lines.iter().map(line).collect()
 }
 
-fn next_step(set: &ValidatorSet, heard: &Heard) -> String {
-    match names(set.validators().iter().filter(|seat| heard.program(seat).is_none())) {
+fn next_step(set: &ValidatorSet, heard: &Reachability) -> String {
+    match validator_names(set.validators().iter().filter(|seat| heard.program(seat).is_none())) {
         nobody if nobody.is_empty() => {
             "All are heard. Each member keeps the window short by `quorate supervise`, or by hand: quorate validator renew".to_owned()
         }
@@ -40,9 +41,9 @@ fn recoveries(view: &RecoveryView) -> String {
     view.seats.iter().filter_map(said).collect()
 }
 
-pub(super) fn run(node: &NodeAddress, output: Output) -> Result<(), NodeError> {
-    let chain = Chain::ask(&node.client()?)?;
-    let (genesis, heard) = (chain.genesis()?, Heard::ask(&chain)?);
+pub(super) fn run(node: &NodeAddress, output: Output) -> Result<(), CliError> {
+    let chain = ChainState::ask(&node.client()?)?;
+    let (genesis, heard) = (chain.genesis()?, Reachability::ask(&chain)?);
     // Older nodes do not know this call.
     let recovery = chain.node.ask(&RecoveryOf {}).ok();
     let mut lines = vec![["seat", "name", "address", "age of keys", "program"].map(str::to_owned)];
@@ -50,7 +51,7 @@ pub(super) fn run(node: &NodeAddress, output: Output) -> Result<(), NodeError> {
     for (index, validator) in chain.set.seats() {
         let seat = chain.seat(validator.identity)?;
         let [taken, made] = [seat.taken_ms, seat.changed_ms].map(|time| time.max(genesis.timestamp_ms()));
-        let (address, program) = (address(&seat, &genesis), heard.program(validator));
+        let (address, program) = (validator_address(&seat, &genesis), heard.program(validator));
         let [name, at, runs] = [&validator.name, &*address, program.unwrap_or("not heard")]
             .map(|text: &str| shown(text).to_string());
         lines.push([index.to_string(), name, at, age(made), runs]);
@@ -65,7 +66,7 @@ pub(super) fn run(node: &NodeAddress, output: Output) -> Result<(), NodeError> {
     let window = span(window_ms);
     let (size, start) = (chain.set.quorum(), chain.first_start()?);
     let mut rows = vec![
-        ("quorum", quorum(&chain.set)),
+        ("quorum", describe_quorum(&chain.set)),
         (
             "window",
             format!(
@@ -90,8 +91,8 @@ pub(super) fn run(node: &NodeAddress, output: Output) -> Result<(), NodeError> {
         "start_with": start, "catching_up": chain.status.catching_up, "seats": seats, "recovery": recovery,
     });
     let said = recovery.as_ref().map(recoveries).unwrap_or_default();
-    output.answer(
+    Ok(output.answer(
         &format!("{}\n{said}{}\n{}", columns(&lines), table(&rows), next_step(&chain.set, &heard)),
         &json,
-    )
+    )?)
 }

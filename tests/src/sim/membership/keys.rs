@@ -1,4 +1,4 @@
-//! Which of a node's keys votes, and which are erased (R46, R47): as `node/src/run/core/own_keys.rs` has it.
+//! Which of a node's keys votes, and which are erased (R46, R47): as `node/engine/src/consensus/driver/consensus_key_rotation.rs` has it.
 
 use crate::sim::chart::Mark;
 use crate::sim::checker::Violation;

@@ -1,0 +1,83 @@
+//! An open-loop load generator that measures a network's throughput and latency.
+//!
+//! ```text
+//!  accounts ─► workload (signed ahead) ─► senders ─► nodes ─► commit watcher ─► tracker ─► results ─► text, JSON, HTML
+//!              schedule ───────────────────┘ due                                  │
+//!                                                    resource usage ──────────────┘
+//! ```
+//!
+//! A transaction is *submitted* when it is first sent to a node, and ends as committed, rejected or lost. Latency is measured
+//! from the time at which a transaction was due and not from the time at which it was sent, so delays that a slow network
+//! imposes on the sender count too.
+
+mod accounts;
+mod commit_watcher;
+mod error;
+mod fixed_rate;
+mod hostile_clients;
+mod html_report;
+mod latency;
+mod options;
+mod peak_search;
+mod rejections;
+mod resource_usage;
+mod results;
+mod schedule;
+mod sender;
+mod signature_bound;
+mod target_network;
+mod tracker;
+mod workload;
+
+pub use hostile_clients::HOSTILE_MAX;
+pub use options::Options;
+pub use workload::Kind;
+
+use accounts::Accounts;
+pub use error::BenchError;
+use fixed_rate::Bench;
+use hostile_clients::Hostile;
+use quorate_platform::files;
+use quorate_platform::output::Output;
+use quorate_platform::signals::stop_at_signal;
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+use target_network::Network;
+
+/// Connections to a node, unless it is said otherwise.
+const CLIENTS_EACH: usize = 2;
+
+/// Runs the benchmark and prints its results.
+///
+/// # Errors
+/// Fails if no node responds, if the sending accounts cannot be funded, or if nothing was committed.
+pub fn run(options: &Options, output: Output) -> Result<(), BenchError> {
+    let stop = Arc::new(AtomicBool::new(false));
+    stop_at_signal(Arc::clone(&stop))?;
+    // Sooner than after the run.
+    options.report.as_deref().map_or(Ok(()), |path| files::check_out(path, html_report::is_one))?;
+    let network = Network::open(options, output)?;
+    let lanes = options.clients.map_or(network.nodes.len() * CLIENTS_EACH, |clients| clients as usize);
+    // Every lane has as many accounts as the others.
+    let count = (options.accounts as usize).div_ceil(lanes) * lanes;
+    let mut accounts = Accounts::prepare(&network, count + options.hostile as usize, output, &stop)?;
+    let hostile = accounts.0.split_off(count);
+    let hostile =
+        hostile.iter().map(|account| Hostile::new(account, network.chain)).collect::<Result<_, _>>()?;
+    let mut bench = Bench { options, network: &network, accounts, hostile, lanes, output, stop: &stop };
+    let (best, steps) =
+        if options.find_peak { peak_search::find(&mut bench)? } else { (bench.run_alone()?, Vec::new()) };
+    if let Some(path) = &options.report {
+        let page = html_report::page(options, &network, &best, &steps);
+        files::write_out(path, page.as_bytes(), html_report::is_one)?;
+        output.progress(&format!("report: {}", path.display()));
+    }
+    output.answer(&best.text(&steps), &best.json(&steps))?;
+    if best.account.committed == 0 {
+        return Err(BenchError::Invalid(
+            "nothing was committed: ask the nodes why (`quorate why --rpc URL`), and look at their logs"
+                .to_owned(),
+        ));
+    }
+    Ok(())
+}

@@ -1,0 +1,37 @@
+//! The options of a benchmark run.
+
+use crate::workload::Kind;
+use std::path::PathBuf;
+use std::time::Duration;
+
+/// The options of `quorate bench`.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Options {
+    /// The devnet's `devnet.json`, or its directory.
+    pub network: Option<PathBuf>,
+    /// The URLs of the nodes, for a network that is not a devnet.
+    pub rpc: Vec<String>,
+    /// The key of the account that funds the senders.
+    pub key: Option<PathBuf>,
+    /// The number of transactions per second.
+    pub rate: u32,
+    /// The time for which transactions are sent.
+    pub duration: Duration,
+    /// The number of sending accounts.
+    pub accounts: u32,
+    /// The size of a memo or of a data entry's value, in bytes.
+    pub payload: usize,
+    /// The kinds of transaction, which are sent in turn.
+    pub mix: Vec<Kind>,
+    /// The number of connections. The default is two per node.
+    pub clients: Option<u32>,
+    /// The number of hostile connections.
+    pub hostile: u32,
+    /// The time without any commit after which the remaining transactions count as lost.
+    pub settle: Duration,
+    /// Whether to search for the highest sustained rate.
+    pub find_peak: bool,
+    /// The file for the HTML report.
+    pub report: Option<PathBuf>,
+}

@@ -1,0 +1,153 @@
+//! Finds the highest sustained rate, by doubling the rate until commits fall behind and then bisecting.
+
+use crate::error::BenchError;
+use crate::fixed_rate::Bench;
+use crate::results::Figures;
+use crate::results::{Step, judge};
+use std::cmp::Ordering::Equal;
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+/// Most rates that are tried.
+const STEPS_MAX: usize = 16;
+/// The lowest rate that is tried.
+const RATE_LOWEST: u32 = 10;
+/// The highest.
+const RATE_HIGHEST: u32 = 1_000_000;
+/// Good and bad rate are near enough when the bad one is at most so many percent above.
+const NEAR_PERCENT: u32 = 6;
+
+/// Runs at a rate decide by the most: one that fails may have met a merge, or somebody else's work on the machine.
+const TRIALS: usize = 3;
+
+/// How long after the last instant a run may still send what was due.
+const OVERTIME: Duration = Duration::from_secs(2);
+
+/// Which rate comes next.
+#[derive(Clone, Copy, Debug, Default)]
+struct Search {
+    good: Option<u32>,
+    bad: Option<u32>,
+}
+
+impl Search {
+    const fn note(&mut self, rate: u32, sustained: bool) {
+        if sustained { self.good = Some(rate) } else { self.bad = Some(rate) }
+    }
+
+    /// `None` once it is known well enough.
+    fn next(self) -> Option<u32> {
+        match (self.good, self.bad) {
+            (None, None) => None,
+            (Some(good), None) => Some(good.saturating_mul(2)).filter(|rate| *rate <= RATE_HIGHEST),
+            (None, Some(bad)) => Some(bad / 2).filter(|rate| *rate >= RATE_LOWEST),
+            (Some(good), Some(bad)) => {
+                let near = u64::from(bad) * 100 <= u64::from(good) * u64::from(100 + NEAR_PERCENT);
+                (!near).then(|| good.midpoint(bad)).filter(|rate| *rate > good && *rate < bad)
+            }
+        }
+    }
+}
+
+/// The runs at one rate.
+#[derive(Clone, Copy, Debug, Default)]
+struct Trials {
+    sustained: usize,
+    failed: usize,
+}
+
+impl Trials {
+    /// The verdict, once more runs could not change it; the next rate then begins anew.
+    fn note(&mut self, sustained: bool) -> Option<bool> {
+        if sustained {
+            self.sustained += 1
+        } else {
+            self.failed += 1
+        }
+        let decided = 2 * self.sustained.max(self.failed) > TRIALS;
+        decided.then(|| std::mem::take(self)).map(|all| all.sustained > all.failed)
+    }
+}
+
+/// Tries rates; gives the best run at the highest that was sustained, or else the run with the most commits, and all
+/// steps.
+pub(crate) fn find(bench: &mut Bench<'_>) -> Result<(Figures, Vec<Step>), BenchError> {
+    let (mut search, mut trials, mut steps) = (Search::default(), Trials::default(), Vec::new());
+    // Of all rates, with its rate's verdict; of this rate.
+    let (mut best, mut current) = (None::<(bool, Figures)>, None::<Figures>);
+    let mut next = Some(bench.options.rate);
+    while let Some(rate) = next.filter(|_| steps.len() < STEPS_MAX * TRIALS) {
+        let tried = if steps.is_empty() { Ok(()) } else { bench.refresh() };
+        let figures = match tried.and_then(|()| bench.run(rate, OVERTIME)) {
+            Ok(figures) => figures,
+            // Stopped between two runs: what was found so far stands.
+            Err(_) if bench.stop.load(Ordering::Relaxed) && !steps.is_empty() => break,
+            Err(error) => return Err(error),
+        };
+        let step = judge(&figures);
+        let verdict = if step.sustained { "sustained" } else { "not sustained" };
+        bench.output.progress(&format!("{rate} tx/s: {:.0} committed/s, {verdict}", step.committed_per_s));
+        steps.push(step);
+        if current.as_ref().is_none_or(|best| rank(&figures) > rank(best)) {
+            current = Some(figures);
+        }
+        if bench.stop.load(Ordering::Relaxed) {
+            break;
+        }
+        let Some(sustained) = trials.note(step.sustained) else { continue };
+        search.note(rate, sustained);
+        let found = current.take().map(|figures| (sustained, figures));
+        best = best.into_iter().chain(found).max_by(|(a, one), (b, other)| {
+            (a, one.committed_per_s()).partial_cmp(&(b, other.committed_per_s())).unwrap_or(Equal)
+        });
+        next = search.next();
+    }
+    let best = best.map(|(_, figures)| figures).or(current);
+    Ok((best.ok_or_else(|| BenchError::Invalid("no rate was tried".to_owned()))?, steps))
+}
+
+fn rank(figures: &Figures) -> (bool, f64) {
+    (judge(figures).sustained, figures.committed_per_s())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The rates that are tried of a network that sustains `peak`.
+    fn tried(from: u32, peak: u32) -> (Vec<u32>, Option<u32>) {
+        let (mut search, mut rates, mut next) = (Search::default(), Vec::new(), Some(from));
+        while let Some(rate) = next.filter(|_| rates.len() < STEPS_MAX) {
+            rates.push(rate);
+            search.note(rate, rate <= peak);
+            next = search.next();
+        }
+        (rates, search.good)
+    }
+
+    #[test]
+    fn most_runs_decide() {
+        let verdicts = |runs: &[bool]| {
+            let mut trials = Trials::default();
+            runs.iter().map(|run| trials.note(*run)).collect::<Vec<_>>()
+        };
+        assert_eq!(verdicts(&[true, true, false, false]), [None, Some(true), None, Some(false)]);
+        assert_eq!(verdicts(&[false, true, true]), [None, None, Some(true)]);
+        assert_eq!(verdicts(&[true, false, false]), [None, None, Some(false)]);
+    }
+
+    #[test]
+    fn the_peak_is_found_to_a_few_percent_within_so_many_steps() {
+        for (from, peak) in [(500, 9_876), (500, 500), (5_000, 700), (10_000, 10_500), (100, 100_000)] {
+            let (rates, good) = tried(from, peak);
+            let good = good.unwrap();
+            assert!(good <= peak && u64::from(good) * 110 >= u64::from(peak) * 100, "{peak}: {rates:?}");
+            assert!(rates.len() <= STEPS_MAX, "{rates:?}");
+        }
+        // One that sustains nothing is not asked for ever.
+        let (rates, good) = tried(500, 0);
+        assert!(good.is_none() && rates.last() >= Some(&RATE_LOWEST), "{rates:?}");
+        // One that sustains everything is asked up to the number of steps.
+        assert_eq!(tried(10, u32::MAX).0.len(), STEPS_MAX);
+    }
+}

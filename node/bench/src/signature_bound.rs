@@ -1,0 +1,63 @@
+//! Measures the throughput that signature operations alone would allow on this machine.
+//!
+//! Each transaction is signed once and verified by every validator. No network that shares these processors can be faster.
+
+use quorate_types::crypto::{Domain, SecretKey, SignedMessage, signed_bytes, verify_batch};
+use quorate_types::{ChainId, Signature};
+use std::time::{Duration, Instant};
+
+/// How long it is measured.
+const FOR: Duration = Duration::from_millis(500);
+/// Signatures verified together, as a busy node does.
+const TOGETHER: usize = 256;
+
+/// Transactions a second, with so many validators on this machine.
+pub(crate) fn limit_per_s(validators: usize) -> f64 {
+    let threads = std::thread::available_parallelism().map_or(1, usize::from);
+    let start = Instant::now();
+    let counted: usize = std::thread::scope(|scope| {
+        let counting: Vec<_> = (0..threads).map(|_| scope.spawn(|| count(validators, start))).collect();
+        counting.into_iter().filter_map(|thread| thread.join().ok()).sum()
+    });
+    counted as f64 / start.elapsed().as_secs_f64()
+}
+
+/// Transactions that one thread signs and verifies until the time is over.
+fn count(validators: usize, start: Instant) -> usize {
+    let (chain, key) = (ChainId([1; 32]), |number: usize| SecretKey::from_seed(&[number as u8; 32]));
+    // As many keys as a batch has signatures: accounts differ. They are remembered, as a node remembers those of the load.
+    let keys: Vec<_> = (0..TOGETHER).map(key).collect();
+    let public: Vec<_> = keys.iter().map(SecretKey::public).collect();
+    let mut counted = 0;
+    while start.elapsed() < FOR {
+        // As long as a transfer.
+        let body = |number: usize| [[counted as u64 + number as u64; 16], [7; 16]];
+        let signatures: Vec<Signature> = keys
+            .iter()
+            .zip(0..)
+            .map(|(key, number)| key.sign(Domain::Transaction, chain, &body(number)))
+            .collect();
+        let messages: Vec<_> =
+            (0..TOGETHER).map(|number| signed_bytes(Domain::Transaction, chain, &body(number))).collect();
+        let signed = |number: usize| SignedMessage {
+            key: public[number],
+            message: &messages[number],
+            signature: signatures[number],
+        };
+        let signed: Vec<_> = (0..TOGETHER).map(signed).collect();
+        if (0..validators).all(|_| verify_batch(&signed).iter().all(|holds| *holds)) {
+            counted += TOGETHER;
+        }
+    }
+    counted
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn something_is_counted() {
+        assert!(limit_per_s(1) > 0.0);
+    }
+}

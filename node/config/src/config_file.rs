@@ -1,0 +1,166 @@
+//! The settings of `config.toml`, and their precedence below environment variables and command-line options.
+
+use crate::error::ConfigError;
+use quorate_platform::ErrorContext;
+use quorate_platform::files::read_if_there;
+use quorate_types::proof::Pin;
+use serde::Deserialize;
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
+
+/// Where clients are served if nothing says otherwise: this machine only.
+pub(crate) const RPC_LISTEN: SocketAddr =
+    SocketAddr::new(std::net::IpAddr::V4(std::net::Ipv4Addr::LOCALHOST), 26600);
+
+/// What is logged if nothing says otherwise.
+pub(crate) const LOG: &str = "info";
+
+/// The settings of `config.toml`. Every setting is optional.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct ConfigFile {
+    /// The node's display name. A validator's default is the name in its validator descriptor.
+    pub name: Option<String>,
+    /// The address of the client API.
+    pub rpc_listen: Option<SocketAddr>,
+    /// The address on which peers connect.
+    pub p2p_listen: Option<SocketAddr>,
+    /// The address of the admin API, which is off by default.
+    pub admin_listen: Option<SocketAddr>,
+    /// An additional address that serves only the health probes, without TLS.
+    pub probe_listen: Option<SocketAddr>,
+    /// Host names that clients may use for the node, in addition to `localhost` and its IP addresses.
+    pub rpc_hosts: Option<Vec<String>>,
+    /// Origins of other web pages that may call the API.
+    pub rpc_origins: Option<Vec<String>>,
+    /// The maximum number of requests per second from one IP address. Set it to 0 for no limit.
+    pub rpc_requests_per_second: Option<u32>,
+    /// The PEM file with the API's TLS certificate chain.
+    pub tls_certificate: Option<PathBuf>,
+    /// The PEM file with the private key of the TLS certificate.
+    pub tls_key: Option<PathBuf>,
+    /// The PEM file with a certificate authority. If it is set, only clients that this authority certified are served.
+    pub tls_client_ca: Option<PathBuf>,
+    /// Key files of accounts from which every visitor of the explorer may send. Use them only on test networks.
+    pub demo_accounts: Option<Vec<PathBuf>>,
+    /// Peers to admit in addition to the validators, as `KEY@HOST:PORT` or `KEY`.
+    pub peers: Option<Vec<String>>,
+    /// A trusted checkpoint: an epoch and the hash of its validator set, as `EPOCH:HASH`.
+    pub trust: Option<Pin>,
+    /// The address of a remote signer.
+    pub signer: Option<String>,
+    /// The PEM file with the certificate and key that the node presents to its remote signer.
+    pub signer_identity: Option<PathBuf>,
+    /// The PEM file with the authority that certified the remote signer.
+    pub signer_ca: Option<PathBuf>,
+    /// The number of recent heights whose state can be queried.
+    pub retain_states: Option<u32>,
+    /// The minimum number of recent blocks to keep. Setting it enables pruning.
+    pub retain_blocks: Option<u64>,
+    /// The minimum age of blocks to keep, such as `90d`. Setting it enables pruning.
+    pub retain_time: Option<String>,
+    /// Whether a node that is far behind downloads a state snapshot instead of the blocks before it.
+    pub state_transfer: Option<bool>,
+    /// Whether the signatures of transactions in fetched blocks are verified, although a quorum has verified them.
+    pub verify_all: Option<bool>,
+    /// The maximum snapshot upload rate per peer, in bytes per second.
+    pub transfer_bytes_per_second: Option<u32>,
+    /// The minimum number of bytes of changes between two state snapshots. All nodes need the same value.
+    pub base_distance_bytes: Option<u64>,
+    /// The memory for the ledger's caches, in bytes.
+    pub cache_bytes: Option<u64>,
+    /// The indexes to maintain: `full`, `tx` or `none`.
+    pub index: Option<String>,
+    /// The interval between two checks of all stored data, in seconds. Set it to 0 to disable them.
+    pub scrub_interval_s: Option<u64>,
+    /// The free disk space below which the node pauses, in bytes. Set it to 0 to disable the check.
+    pub disk_reserve_bytes: Option<u64>,
+    /// Whether the mempool is saved when the node stops and restored when it starts.
+    pub keep_pool: Option<bool>,
+    /// The log filter, such as `info,quorate=debug`.
+    pub log: Option<String>,
+    /// Whether the log has one JSON object per line instead of text.
+    pub log_json: Option<bool>,
+}
+
+impl ConfigFile {
+    /// Reads `HOME/config.toml`. A missing file gives the defaults.
+    ///
+    /// # Errors
+    /// Fails if the file cannot be read, or has an unknown key or an invalid value.
+    pub fn load(home: &Path) -> Result<Self, ConfigError> {
+        let path = home.join("config.toml");
+        let Some(text) = read_if_there(&path)? else { return Ok(Self::default()) };
+        toml::from_str(&text)
+            .map_err(|error| ConfigError::in_file(&path, error.to_string().trim_end().to_owned()))
+    }
+
+    /// Returns these settings, with those that `over` sets taking precedence.
+    #[must_use]
+    pub fn overridden_by(self, over: Self) -> Self {
+        Self {
+            name: over.name.or(self.name),
+            rpc_listen: over.rpc_listen.or(self.rpc_listen),
+            p2p_listen: over.p2p_listen.or(self.p2p_listen),
+            admin_listen: over.admin_listen.or(self.admin_listen),
+            probe_listen: over.probe_listen.or(self.probe_listen),
+            rpc_hosts: over.rpc_hosts.or(self.rpc_hosts),
+            rpc_origins: over.rpc_origins.or(self.rpc_origins),
+            rpc_requests_per_second: over.rpc_requests_per_second.or(self.rpc_requests_per_second),
+            tls_certificate: over.tls_certificate.or(self.tls_certificate),
+            tls_key: over.tls_key.or(self.tls_key),
+            tls_client_ca: over.tls_client_ca.or(self.tls_client_ca),
+            demo_accounts: over.demo_accounts.or(self.demo_accounts),
+            peers: over.peers.or(self.peers),
+            trust: over.trust.or(self.trust),
+            signer: over.signer.or(self.signer),
+            signer_identity: over.signer_identity.or(self.signer_identity),
+            signer_ca: over.signer_ca.or(self.signer_ca),
+            retain_states: over.retain_states.or(self.retain_states),
+            retain_blocks: over.retain_blocks.or(self.retain_blocks),
+            retain_time: over.retain_time.or(self.retain_time),
+            state_transfer: over.state_transfer.or(self.state_transfer),
+            verify_all: over.verify_all.or(self.verify_all),
+            transfer_bytes_per_second: over.transfer_bytes_per_second.or(self.transfer_bytes_per_second),
+            base_distance_bytes: over.base_distance_bytes.or(self.base_distance_bytes),
+            cache_bytes: over.cache_bytes.or(self.cache_bytes),
+            index: over.index.or(self.index),
+            scrub_interval_s: over.scrub_interval_s.or(self.scrub_interval_s),
+            disk_reserve_bytes: over.disk_reserve_bytes.or(self.disk_reserve_bytes),
+            keep_pool: over.keep_pool.or(self.keep_pool),
+            log: over.log.or(self.log),
+            log_json: over.log_json.or(self.log_json),
+        }
+    }
+
+    /// Returns the address of the client API, or its default.
+    pub fn rpc_listen(&self) -> SocketAddr {
+        self.rpc_listen.unwrap_or(RPC_LISTEN)
+    }
+
+    /// Returns the log filter, or its default.
+    pub fn log(&self) -> &str {
+        self.log.as_deref().filter(|log| !log.trim().is_empty()).unwrap_or(LOG)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn flags_go_before_the_file_and_unknown_keys_are_named() {
+        let home = tempfile::tempdir().unwrap();
+        assert_eq!(ConfigFile::load(home.path()).unwrap(), ConfigFile::default());
+        let path = home.path().join("config.toml");
+        std::fs::write(&path, "name = \"bank\"\nrpc_listen = \"127.0.0.1:1\"\n").unwrap();
+        let file = ConfigFile::load(home.path()).unwrap();
+        let flags = ConfigFile { name: Some("flag".into()), ..ConfigFile::default() };
+        let both = file.overridden_by(flags);
+        assert_eq!((both.name.as_deref(), both.rpc_listen), (Some("flag"), "127.0.0.1:1".parse().ok()));
+        std::fs::write(&path, "rcp_listen = \"127.0.0.1:1\"\n").unwrap();
+        let error = ConfigFile::load(home.path()).unwrap_err().to_string();
+        assert!(error.contains("rcp_listen") && error.contains("config.toml"), "{error}");
+    }
+}

@@ -1,0 +1,199 @@
+//! The validated configuration of a node, assembled from its settings, genesis document and keys.
+
+use crate::api_tokens;
+use crate::config_file::ConfigFile;
+use crate::error::ConfigError;
+use crate::home::load_genesis;
+use crate::peers::{PeerConfig, configured};
+use crate::retention::{DISK_RESERVE_BYTES, Retention};
+use crate::supervisor_notice::Notice;
+use quorate_genesis::{Genesis, OwnKeys, member};
+use quorate_ledger::{GenesisState, LedgerOptions};
+use quorate_rpc::{ServerConfig, Token, Tokens};
+use quorate_signer::SignerAddress;
+use quorate_types::proof::Pin;
+use quorate_types::validator::Card;
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+/// Where peers are served if nothing says otherwise.
+const P2P_LISTEN: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(std::net::Ipv4Addr::UNSPECIFIED), 26601);
+
+/// The validated configuration from which a node starts.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct NodeConfig {
+    /// The node's home directory.
+    pub home: PathBuf,
+    /// The directory with the supervisor's clean copies and its [`Notice`], if the node is supervised.
+    pub clean: Option<PathBuf>,
+    /// The node's display name.
+    pub name: String,
+    /// The genesis document.
+    pub genesis: Genesis,
+    /// The text of the genesis document, which the API returns unchanged.
+    pub genesis_json: Arc<str>,
+    /// The address of the remote signer, if the keys are not in the home directory.
+    pub signer: Option<SignerAddress>,
+    /// The trusted checkpoint that the chain must match (R50).
+    pub trust: Option<Pin>,
+    /// The configuration of the client API.
+    pub rpc: ServerConfig,
+    /// Where the operator is served.
+    admin_listen: Option<SocketAddr>,
+    /// An additional address that serves only the health probes.
+    pub probe_listen: Option<SocketAddr>,
+    /// The address on which peers connect.
+    pub p2p_listen: SocketAddr,
+    /// The options for opening the ledger.
+    pub ledger: LedgerOptions,
+    /// The settings for state snapshots, pruning and state transfer.
+    pub retention: Retention,
+    /// The free disk space below which the node pauses, in bytes. The value 0 disables the check.
+    pub disk_reserve_bytes: u64,
+    /// Whether the mempool is kept across a restart.
+    pub keep_pool: bool,
+    /// The configured peers. Their addresses take precedence over those in validator descriptors.
+    pub configured: Vec<PeerConfig>,
+}
+
+impl NodeConfig {
+    /// Loads the node in `home` with the settings of its `config.toml`. Environment variables are not read.
+    ///
+    /// # Errors
+    /// As [`ConfigFile::load`] and [`Self::load`].
+    pub fn from_home(home: &Path) -> Result<Self, ConfigError> {
+        Self::load(home, None, &ConfigFile::load(home)?)
+    }
+
+    /// Loads the state at height 0.
+    pub fn genesis_state(&self) -> Result<GenesisState, ConfigError> {
+        Ok(self.genesis.load_state(&self.clean.as_ref().unwrap_or(&self.home).join("genesis.json"))?)
+    }
+
+    /// Returns the file in which the mempool is kept across a restart.
+    pub fn pool_file(&self) -> PathBuf {
+        self.home.join("data/pool")
+    }
+
+    /// Returns the configuration of the admin API if it is enabled. Its token is generated on first use.
+    ///
+    /// # Errors
+    /// Fails if the token can be neither read nor written.
+    pub fn admin(&self) -> Result<Option<ServerConfig>, ConfigError> {
+        let Some(listen) = self.admin_listen else { return Ok(None) };
+        let secret = api_tokens::admin(&self.home)?;
+        let tokens = Tokens::new(&[Token::new("operator", &secret, true, true)]);
+        Ok(Some(ServerConfig { tokens, tls: self.rpc.tls.clone(), ..ServerConfig::new(listen) }))
+    }
+
+    /// Loads the genesis document and keys in `home`, and validates `settings` against them. `clean` is the directory of a
+    /// supervisor's clean copies, and is `None` for a node without a supervisor.
+    ///
+    /// # Errors
+    /// When a file is missing or unsound, the keys are not of one card, or a consensus key lacks its vote
+    /// record (R47).
+    pub fn load(home: &Path, clean: Option<&Path>, settings: &ConfigFile) -> Result<Self, ConfigError> {
+        let (genesis, json) = load_genesis(clean.unwrap_or(home))?;
+        let told = clean.map(Notice::read).transpose()?.and_then(|notice| notice.trust);
+        let (identity, ca) = (settings.signer_identity.as_deref(), settings.signer_ca.as_deref());
+        let signer = settings
+            .signer
+            .as_deref()
+            .map(|address| SignerAddress::new(address, home, identity, ca))
+            .transpose()?;
+        let own = member::load_card(&member::card_path(home)).ok();
+        let card = if signer.is_some() { own } else { check_keys(home, &genesis, own, settings)? };
+        let card_name = card.map(|card| card.validator.name.to_string());
+        Ok(Self {
+            home: home.to_owned(),
+            clean: clean.map(Path::to_owned),
+            name: settings.name.clone().or(card_name).unwrap_or_else(|| "observer".to_owned()),
+            ledger: settings.ledger()?,
+            retention: settings.keeping()?,
+            disk_reserve_bytes: settings.disk_reserve_bytes.unwrap_or(DISK_RESERVE_BYTES),
+            keep_pool: settings.keep_pool.unwrap_or(true),
+            configured: configured(settings)?,
+            genesis_json: json.into(),
+            signer,
+            trust: told.into_iter().chain(settings.trust).max_by_key(|pin| pin.epoch),
+            rpc: ServerConfig { tokens: api_tokens::load(clean.unwrap_or(home))?, ..settings.rpc(home)? },
+            admin_listen: settings.admin_listen,
+            probe_listen: settings.probe_listen,
+            p2p_listen: settings.p2p_listen.unwrap_or(P2P_LISTEN),
+            genesis,
+        })
+    }
+}
+
+/// Holds the keys against the genesis document; gives their card there, or else the own one.
+fn check_keys(
+    home: &Path,
+    genesis: &Genesis,
+    own: Option<Card>,
+    settings: &ConfigFile,
+) -> Result<Option<Card>, ConfigError> {
+    let keys = OwnKeys::load(home)?;
+    let seat = keys.seated(genesis.validator_set()).map(|(index, _)| usize::from(index.0));
+    if let Some(card) = seat.and_then(|seat| genesis.members().get(seat)) {
+        if keys.network().iter().all(|key| key.public() != card.validator.network) {
+            return Err(ConfigError::NetworkKey { seat: card.validator.name.to_string() });
+        }
+        return Ok(Some(card.clone()));
+    }
+    // A newcomer has no seat there either; but whoever was replaced by an impostor must not follow in silence.
+    let is_first_start =
+        !home.join("data/chain").exists() && !keys.hot().is_empty() && settings.trust.is_none();
+    let has_namesake = |own: &Card| {
+        let mut seats = genesis.validator_set().validators().iter();
+        seats.any(|seat| seat.name == own.validator.name && seat.identity != own.validator.identity)
+    };
+    match own {
+        Some(own) if is_first_start && has_namesake(&own) => {
+            Err(ConfigError::NoSeat { name: own.validator.name.to_string() })
+        }
+        own => Ok(own),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::config_file::{LOG, RPC_LISTEN};
+    use crate::rpc_server::REQUESTS_PER_SECOND;
+    use quorate_ledger::RETAIN_STATES_MAX;
+
+    /// Debian's package brings it as /etc/quorate/config.toml.
+    #[test]
+    fn the_example_has_each_key_with_its_default() {
+        let text = include_str!("../../debian/config.toml");
+        assert_eq!(toml::from_str::<ConfigFile>(text).unwrap(), ConfigFile::default());
+        let settings =
+            text.lines().filter_map(|line| line.strip_prefix('#')).filter(|line| !line.starts_with(' '));
+        let example: ConfigFile = toml::from_str(&settings.collect::<Vec<_>>().join("\n")).unwrap();
+        assert!(!format!("{example:?}").contains("None"), "a key is missing: {example:?}");
+        assert_eq!((example.rpc_listen, example.p2p_listen), (Some(RPC_LISTEN), Some(P2P_LISTEN)));
+        assert_eq!(example.rpc_requests_per_second, Some(REQUESTS_PER_SECOND));
+        assert_eq!(example.disk_reserve_bytes, Some(DISK_RESERVE_BYTES));
+        assert_eq!(example.log.as_deref(), Some(LOG));
+        let (shown, default) = (example.ledger().unwrap(), LedgerOptions::default());
+        assert_eq!(format!("{shown:?}"), format!("{default:?}"));
+        assert_eq!(shown.scrub_interval, default.scrub_interval);
+    }
+
+    #[test]
+    fn the_ledger_is_set_by_keys_with_bounds() {
+        let read = |text: &str| toml::from_str::<ConfigFile>(text).unwrap().ledger();
+        let options =
+            read("retain_states = 7\nindex = \"tx\"\ncache_bytes = 9\nscrub_interval_s = 5").unwrap();
+        assert_eq!((options.retain_states, options.cache_bytes), (7, 9));
+        assert_eq!((options.index.to_string().as_str(), options.scrub_interval.as_secs()), ("tx", 5));
+        assert!(read(&format!("retain_states = {RETAIN_STATES_MAX}")).is_ok());
+        for refused in [RETAIN_STATES_MAX + 1, 1] {
+            let error = read(&format!("retain_states = {refused}")).unwrap_err().to_string();
+            assert!(error.contains("retain_states"), "{error}");
+        }
+        assert!(read("index = \"all\"").unwrap_err().to_string().contains("full, tx or none"));
+    }
+}

@@ -1,0 +1,112 @@
+//! Settings for storage, pruning, state snapshots and state transfer.
+
+use crate::config_file::ConfigFile;
+use crate::error::ConfigError;
+use quorate_ledger::{LedgerOptions, RETAIN_STATES_MAX, UpkeepOptions};
+use std::time::Duration;
+
+/// The default maximum snapshot upload rate per peer, in bytes per second.
+pub const TRANSFER_BYTES_PER_SECOND: u32 = 32 * 1024 * 1024;
+/// Room that a node keeps on its disk if nothing says otherwise: some segments of the journal, and a checkpoint.
+pub(crate) const DISK_RESERVE_BYTES: u64 = 512 * 1024 * 1024;
+/// With less, a request would be given up before its turn comes.
+const TRANSFER_BYTES_PER_SECOND_MIN: u32 = 512 * 1024;
+
+/// The settings for state snapshots, pruning and state transfer.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct Retention {
+    /// The settings for snapshots and pruning.
+    pub upkeep: UpkeepOptions,
+    /// Whether the node may continue from a peer's state snapshot without the blocks before it.
+    pub state_transfer: bool,
+    /// Whether the signatures of transactions in fetched blocks are verified.
+    pub verify_all: bool,
+    /// The maximum snapshot upload rate per peer, in bytes per second.
+    pub transfer_bytes_per_second: u32,
+}
+
+impl ConfigFile {
+    /// How the ledger keeps what it keeps.
+    ///
+    /// # Errors
+    /// When a value is not one that can be.
+    pub(crate) fn ledger(&self) -> Result<LedgerOptions, ConfigError> {
+        let mut options = LedgerOptions::default();
+        if let Some(states) = self.retain_states {
+            if !(2..=RETAIN_STATES_MAX).contains(&states) {
+                let range = format!("retain_states = {states}: from 2 to {RETAIN_STATES_MAX} can be");
+                return Err(ConfigError::Invalid(range));
+            }
+            options.retain_states = states;
+        }
+        if let Some(index) = &self.index {
+            options.index = index.parse().map_err(ConfigError::Invalid)?;
+        }
+        options.cache_bytes = self.cache_bytes.unwrap_or(options.cache_bytes);
+        options.scrub_interval = self.scrub_interval_s.map_or(options.scrub_interval, Duration::from_secs);
+        Ok(options)
+    }
+
+    pub(crate) fn keeping(&self) -> Result<Retention, ConfigError> {
+        let usage = |text: &str| Err(ConfigError::Invalid(text.to_owned()));
+        let time = |text: &str| {
+            let wrong = |error| {
+                ConfigError::Invalid(format!(
+                    "retain_time = {text:?}: {error}; write it as in \"90d\" or \"12h\""
+                ))
+            };
+            humantime::parse_duration(text).map_err(wrong)
+        };
+        let mut upkeep = UpkeepOptions::default();
+        upkeep.retain_blocks = self.retain_blocks;
+        upkeep.retain_time = self.retain_time.as_deref().map(time).transpose()?;
+        upkeep.reserve_bytes = self.disk_reserve_bytes.unwrap_or(DISK_RESERVE_BYTES);
+        upkeep.distance_bytes = self.base_distance_bytes.unwrap_or(upkeep.distance_bytes);
+        // Other programs take 0 for "all", and what is deleted by such a misunderstanding does not come back.
+        if upkeep.retain_blocks == Some(0) || upkeep.retain_time == Some(Duration::ZERO) {
+            return usage(
+                "retain_blocks and retain_time cannot be 0: leave both out to keep all blocks, or say retain_blocks = 1 to keep the fewest",
+            );
+        }
+        let verify_all = self.verify_all.unwrap_or(false);
+        let state_transfer = self.state_transfer.unwrap_or(!upkeep.is_archive() && !verify_all);
+        if verify_all && state_transfer {
+            return usage("verify_all needs every block, and state_transfer leaves blocks out: choose one");
+        }
+        let transfer_bytes_per_second = self.transfer_bytes_per_second.unwrap_or(TRANSFER_BYTES_PER_SECOND);
+        if transfer_bytes_per_second < TRANSFER_BYTES_PER_SECOND_MIN {
+            return usage(&format!(
+                "transfer_bytes_per_second must be at least {TRANSFER_BYTES_PER_SECOND_MIN}"
+            ));
+        }
+        Ok(Retention { upkeep, state_transfer, verify_all, transfer_bytes_per_second })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn keeping(text: &str) -> Result<Retention, String> {
+        toml::from_str::<ConfigFile>(text).unwrap().keeping().map_err(|error| error.to_string())
+    }
+
+    #[test]
+    fn only_a_node_that_is_told_so_gives_up_blocks() {
+        let leaps = |text| keeping(text).unwrap().state_transfer;
+        assert!(keeping("").unwrap().upkeep.is_archive() && !leaps(""));
+        assert!(leaps("retain_blocks = 1") && leaps("state_transfer = true"));
+        assert!(!leaps("retain_blocks = 1\nverify_all = true"));
+        assert_eq!(keeping("retain_time = '2d'").unwrap().upkeep.retain_time, Some(Duration::from_hours(48)));
+        for (text, says) in [
+            ("retain_blocks = 0", "cannot be 0"),
+            ("retain_time = '0s'", "cannot be 0"),
+            ("retain_time = '90'", "90d"),
+            ("verify_all = true\nstate_transfer = true", "choose one"),
+            ("transfer_bytes_per_second = 0", "at least"),
+        ] {
+            assert!(keeping(text).unwrap_err().contains(says), "{text}");
+        }
+    }
+}

@@ -1,0 +1,102 @@
+//! Validates the settings of the API server: listen address, TLS, host names, origins and demo accounts.
+
+use crate::config_file::ConfigFile;
+use crate::error::ConfigError;
+use quorate_genesis::{KeyFile, KeyKind};
+use quorate_rpc::{DemoAccount, ServerConfig, TlsFiles};
+use std::net::IpAddr;
+use std::path::Path;
+use url::Url;
+
+/// Requests a second from one address if nothing says otherwise, where others than this machine can reach the port.
+pub(crate) const REQUESTS_PER_SECOND: u32 = 1_000;
+
+impl ConfigFile {
+    /// How clients are served; files are named from `home` on.
+    ///
+    /// # Errors
+    /// When a certificate lacks its key, or a key cannot be read.
+    pub(crate) fn rpc(&self, home: &Path) -> Result<ServerConfig, ConfigError> {
+        let listen = self.rpc_listen();
+        let tls = match (&self.tls_certificate, &self.tls_key) {
+            (Some(certificate), Some(key)) => Some(TlsFiles {
+                certificate: home.join(certificate),
+                key: home.join(key),
+                client_ca: self.tls_client_ca.as_ref().map(|path| home.join(path)),
+            }),
+            (None, None) if self.tls_client_ca.is_none() => None,
+            _ => return Err(ConfigError::Invalid("TLS needs both tls_certificate and tls_key".to_owned())),
+        };
+        let demo_accounts = self.demo_accounts.iter().flatten().map(|path| demo_account(&home.join(path)));
+        let rate = if listen.ip().is_loopback() { 0 } else { REQUESTS_PER_SECOND };
+        self.rpc_hosts.iter().flatten().try_for_each(|host| check_host(host))?;
+        self.rpc_origins.iter().flatten().try_for_each(|origin| check_origin(origin))?;
+        Ok(ServerConfig {
+            hosts: self.rpc_hosts.clone().unwrap_or_default(),
+            origins: self.rpc_origins.clone().unwrap_or_default(),
+            requests_per_second: self.rpc_requests_per_second.unwrap_or(rate),
+            tls,
+            demo_accounts: demo_accounts.collect::<Result<_, _>>()?,
+            ..ServerConfig::new(listen)
+        })
+    }
+}
+
+/// Refuses what no request can name.
+fn check_host(host: &str) -> Result<(), ConfigError> {
+    let (name, port) = host.rsplit_once(':').unwrap_or((host, "1"));
+    let is_name = name.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'-' | b'_'));
+    if host.is_empty() || is_name && port.parse::<u16>().is_ok() || host.parse::<IpAddr>().is_ok() {
+        return Ok(());
+    }
+    let example = Url::parse(host).ok().and_then(|url| url.host_str().map(str::to_owned));
+    let example = example.unwrap_or_else(|| "node.example".to_owned());
+    Err(ConfigError::Invalid(format!(
+        "rpc_hosts: {host:?} is no name that a request can have; write it as in {example:?}"
+    )))
+}
+
+/// The same of web pages: browsers name them in one way.
+fn check_origin(origin: &str) -> Result<(), ConfigError> {
+    let named = Url::parse(origin).ok().filter(|url| matches!(url.scheme(), "http" | "https"));
+    let named = named.map(|url| url.origin().ascii_serialization());
+    // Other programs than browsers' pages have schemes of their own.
+    let is_other = origin.contains("://") && !origin.starts_with("http") && !origin.ends_with('/');
+    if origin.is_empty() || is_other || matches!(origin, "*" | "null") || named.as_deref() == Some(origin) {
+        return Ok(());
+    }
+    let example = named.unwrap_or_else(|| "https://wallet.example".to_owned());
+    Err(ConfigError::Invalid(format!(
+        "rpc_origins: no browser names a page {origin:?}; write it as in {example:?}"
+    )))
+}
+
+/// It is called as its file.
+fn demo_account(path: &Path) -> Result<DemoAccount, ConfigError> {
+    let name = path.file_stem().unwrap_or_default().to_string_lossy().into_owned();
+    Ok(DemoAccount { name, key: KeyFile::load(path, KeyKind::Account)?.into_secret() })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_that_nobody_can_have_are_refused_with_the_right_ones() {
+        for good in ["node.bank.example", "rpc.banks.svc:26600", "node_1", "10.0.0.7", "::1", ""] {
+            assert!(check_host(good).is_ok(), "{good}");
+        }
+        for good in ["https://wallet.example", "http://localhost:3000", "*", "null", "chrome-extension://abc"]
+        {
+            assert!(check_origin(good).is_ok(), "{good}");
+        }
+        let host = |bad| check_host(bad).unwrap_err().to_string();
+        assert!(host("https://node.example:443/").contains("as in \"node.example\""));
+        assert!(host("node.example/").contains("rpc_hosts") && host("*").contains("rpc_hosts"));
+        let origin = |bad| check_origin(bad).unwrap_err().to_string();
+        for bad in ["https://wallet.example/", "https://Wallet.Example", "https://wallet.example:443"] {
+            assert!(origin(bad).ends_with("as in \"https://wallet.example\""), "{bad}");
+        }
+        assert!(origin("wallet.example").contains("as in"));
+    }
+}

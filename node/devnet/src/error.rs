@@ -1,0 +1,36 @@
+//! The error type of this crate.
+
+use quorate_genesis::GenesisError;
+use quorate_platform::PlatformError;
+use quorate_rpc_client::ClientError;
+use std::net::SocketAddr;
+
+/// A failure to create, start or control a devnet.
+#[derive(Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum DevnetError {
+    /// A file or another operating system resource could not be used.
+    #[error(transparent)]
+    Platform(#[from] PlatformError),
+    /// The genesis document or a key file could not be used.
+    #[error(transparent)]
+    Genesis(#[from] GenesisError),
+    /// A request to a node failed.
+    #[error(transparent)]
+    Client(#[from] ClientError),
+    /// An option is invalid.
+    #[error("{0}")]
+    Invalid(String),
+    /// The devnet or one of its validators is not in the required state.
+    #[error("{0}")]
+    State(String),
+    /// A port is in use.
+    #[error(
+        "{address} is in use by another program (or another devnet); stop that, or choose other ports with \
+         --base-port, and another --dir if the devnet was made before: it keeps its ports"
+    )]
+    PortBusy {
+        /// The address that could not be bound.
+        address: SocketAddr,
+    },
+}

@@ -1,0 +1,134 @@
+//! Generates the keys, demo accounts, genesis document and configuration files, with the code that members use.
+
+use crate::directory::Folder;
+use crate::error::DevnetError;
+use crate::topology::Plan;
+use quorate_genesis::{Genesis, GenesisAccount, GenesisError, KeyFile, KeyKind, member};
+use quorate_platform::ErrorContext;
+use quorate_platform::clock::now;
+use quorate_platform::files::{read_text, replace, write_genesis};
+use quorate_types::Amount;
+use quorate_types::codec::Text;
+use quorate_types::parameters::Parameters;
+use quorate_types::state::Roles;
+use std::path::Path;
+
+/// Accounts to play with.
+const ACCOUNTS: [&str; 2] = ["demo-1", "demo-2"];
+/// What each may do: the first one everything, so that all can be tried.
+const ROLES: [Roles; 2] = [Roles::ALL, Roles::MEMBER];
+/// What each of them starts with, in units of the native asset.
+pub(crate) const BALANCE: Amount = Amount(1_000_000);
+
+/// Of each validator's ledger, a quarter of a node's default: they share a machine.
+const CACHE_BYTES: u64 = 128 * 1024 * 1024;
+
+/// Makes everything that a start needs; the marker comes last.
+pub(crate) fn generate(folder: &Folder, plan: Plan) -> Result<(), DevnetError> {
+    let dir = folder.absolute();
+    let mut cards = Vec::new();
+    for index in plan.indices() {
+        let (name, home) = (Plan::name(index), dir.join(Plan::name(index)));
+        cards.push(member::create(&home, &name, &plan.p2p(index).to_string(), None)?);
+    }
+    let accounts = ACCOUNTS
+        .iter()
+        .zip(ROLES)
+        .map(|(name, roles)| account(dir, name, roles))
+        .collect::<Result<_, _>>()?;
+    let genesis = Genesis::merge(cards, accounts, Parameters::default(), "devnet", now())?;
+    write_genesis(&genesis, &genesis_path(dir))?;
+    plan.indices().try_for_each(|index| furnish(dir, plan, index))?;
+    folder.mark_generated(plan)
+}
+
+/// Gives a validator's folder what it lacks of configuration and genesis document.
+pub(crate) fn furnish(dir: &Path, plan: Plan, index: u16) -> Result<(), DevnetError> {
+    let home = dir.join(Plan::name(index));
+    std::fs::create_dir_all(&home).map_err(DevnetError::file("make the folder", &home))?;
+    let demo_accounts = ACCOUNTS.map(|name| account_path(Path::new(".."), name));
+    let config = format!(
+        "rpc_listen = \"{}\"\np2p_listen = \"{}\"\ncache_bytes = {CACHE_BYTES}\n\
+             # Whoever reaches the explorer can send from these.\ndemo_accounts = {demo_accounts:?}\n",
+        plan.rpc(index),
+        plan.p2p(index)
+    );
+    let files = [(home.join("config.toml"), config), (genesis_path(&home), read_text(&genesis_path(dir))?)];
+    Ok(files
+        .iter()
+        .filter(|(path, _)| !path.exists())
+        .try_for_each(|(path, text)| replace(path, text.as_bytes()))?)
+}
+
+/// Where a validator's identity key outlives its folder.
+pub(crate) fn identity_path(dir: &Path, index: u16) -> std::path::PathBuf {
+    dir.join("identities").join(Plan::name(index) + ".json")
+}
+
+/// Copies it there, unless that was done or it is gone.
+pub(crate) fn keep_identity(dir: &Path, index: u16) -> Result<(), DevnetError> {
+    let copy = identity_path(dir, index);
+    match KeyFile::load(&KeyKind::Identity.path(&dir.join(Plan::name(index))), KeyKind::Identity) {
+        Ok(key) if !copy.exists() => Ok(key.write_new(&copy)?),
+        _ => Ok(()),
+    }
+}
+
+fn account(dir: &Path, name: &str, roles: Roles) -> Result<GenesisAccount, DevnetError> {
+    let key = KeyFile::generate(KeyKind::Account);
+    key.write_new(&account_path(dir, name))?;
+    let text = |source| GenesisError::Text { what: "the account's name", source };
+    let name = Some(Text::new(name).map_err(text)?);
+    Ok(GenesisAccount { name, roles, ..GenesisAccount::member(key.public().into(), BALANCE) })
+}
+
+/// Where the document is.
+pub(crate) fn genesis_path(dir: &Path) -> std::path::PathBuf {
+    dir.join("genesis.json")
+}
+
+/// Where the key of a demo account is.
+pub(crate) fn account_path(dir: &Path, name: &str) -> std::path::PathBuf {
+    dir.join("accounts").join(format!("{name}.json"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_config::{ConfigFile, NodeConfig};
+
+    #[test]
+    fn every_home_is_a_validators() {
+        let dir = tempfile::tempdir().unwrap();
+        let folder = Folder::open(dir.path(), false).unwrap();
+        let plan = Plan { version: 1, validators: 4, base_port: 26600 };
+        generate(&folder, plan).unwrap();
+        assert_eq!(folder.generated().unwrap(), Some(plan));
+        for index in plan.indices() {
+            let home = dir.path().join(Plan::name(index));
+            let config = NodeConfig::load(&home, None, &ConfigFile::load(&home).unwrap()).unwrap();
+            assert_eq!((config.rpc.listen, config.p2p_listen), (plan.rpc(index), plan.p2p(index)));
+            assert_eq!(config.ledger.cache_bytes, CACHE_BYTES);
+            assert_eq!(
+                config.rpc.demo_accounts.iter().map(|one| &one.name).collect::<Vec<_>>(),
+                ACCOUNTS.each_ref()
+            );
+            let keys = quorate_genesis::OwnKeys::load(&config.home).unwrap();
+            let seat = keys.seated(config.genesis.validator_set()).map(|(seat, _)| seat.0);
+            assert_eq!((config.name, seat), (Plan::name(index), Some(index)));
+        }
+    }
+
+    #[test]
+    fn keys_of_two_cards_do_not_go_together() {
+        let dir = tempfile::tempdir().unwrap();
+        let folder = Folder::open(dir.path(), false).unwrap();
+        generate(&folder, Plan { version: 1, validators: 2, base_port: 26600 }).unwrap();
+        let [own, other] = [0, 1].map(|i| dir.path().join(Plan::name(i)).join("keys/network.json"));
+        std::fs::remove_file(&own).unwrap();
+        std::fs::rename(other, own).unwrap();
+        let error =
+            NodeConfig::load(&dir.path().join("validator-0"), None, &ConfigFile::default()).unwrap_err();
+        assert!(matches!(error, quorate_config::ConfigError::NetworkKey { seat } if seat == "validator-0"));
+    }
+}

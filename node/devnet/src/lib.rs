@@ -1,0 +1,63 @@
+//! Runs several validators on this machine, each in its own process, for development and tests.
+//!
+//! [`run`] generates any missing keys and files, starts the validators, waits until they can commit, and monitors them.
+//! Everything is stored in one directory:
+//!
+//! ```text
+//!  DIR/devnet.lock       locked while the devnet runs; marks the directory as a devnet's
+//!      generated.json    written last, when the keys and the genesis document are complete
+//!      genesis.json      the genesis document, also copied into each validator's directory
+//!      accounts/         keys of the demo accounts
+//!      identities/       copies of the identity keys, which real members keep offline
+//!      validator-I/      a node's home directory, with node.log
+//!      devnet.json       process ids, addresses and accounts, for scripts
+//!      devnet.sock       the control socket for `quorate devnet --restart` and `--join`
+//! ```
+
+mod control_socket;
+mod directory;
+mod error;
+mod keys_and_genesis;
+mod manifest;
+mod monitor;
+mod options;
+mod readiness;
+mod ready_message;
+mod topology;
+mod validator_changes;
+mod validator_process;
+
+pub use manifest::{DemoAccount, Manifest, Seat};
+pub use options::Options;
+pub use validator_changes::{join, restart};
+
+pub use ready_message::program;
+
+use directory::Folder;
+pub use error::DevnetError;
+use monitor::Supervisor;
+use quorate_platform::ErrorContext;
+use quorate_platform::output::Output;
+use topology::Plan;
+
+/// Generates any missing files, starts all validators, and monitors them until a shutdown signal arrives.
+///
+/// # Errors
+/// Fails if the directory is not a devnet's, is incomplete or is in use, if a port is in use, or if too few validators
+/// start.
+pub fn run(options: &Options, output: Output) -> Result<(), DevnetError> {
+    let folder = Folder::open(&options.dir, options.fresh)?;
+    let generated = folder.generated()?;
+    let plan = Plan::new(options, generated)?;
+    plan.check_ports()?;
+    if generated.is_none() {
+        let text =
+            format!("making keys and genesis of {} validators in {}", plan.validators, options.dir.display());
+        output.progress(&text);
+        keys_and_genesis::generate(&folder, plan)?;
+    }
+    plan.indices().try_for_each(|index| keys_and_genesis::keep_identity(folder.absolute(), index))?;
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+    let runtime = runtime.map_err(DevnetError::system("cannot start the runtime"))?;
+    runtime.block_on(async { Box::pin(Supervisor::start(&folder, plan, output)?.run()).await })
+}

@@ -1,0 +1,107 @@
+//! The file `devnet.json`, which describes a running devnet to scripts.
+
+use crate::directory::Folder;
+use crate::error::DevnetError;
+use crate::keys_and_genesis::{account_path, genesis_path};
+use crate::topology::Plan;
+use crate::validator_process::Validator;
+use quorate_genesis::Genesis;
+use quorate_platform::ErrorContext;
+use quorate_platform::files::{read_text, replace};
+use quorate_types::{AccountId, ChainId};
+use serde::{Deserialize, Serialize};
+use std::path::{Path, PathBuf};
+
+/// The content of `devnet.json`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Manifest {
+    /// The chain id.
+    pub chain_id: ChainId,
+    /// All validators. One that has exited keeps its last process id.
+    pub validators: Vec<Seat>,
+    /// The demo accounts.
+    pub accounts: Vec<DemoAccount>,
+}
+
+/// A validator of a devnet.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Seat {
+    /// The validator's index.
+    pub index: u16,
+    /// The validator's name.
+    pub name: String,
+    /// The process id of the node.
+    pub pid: u32,
+    /// The URL of the client API.
+    pub rpc: String,
+    /// The `address:port` on which peers connect.
+    pub p2p: String,
+    /// The node's home directory.
+    pub home: PathBuf,
+}
+
+/// A funded account whose key is in the devnet's directory.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct DemoAccount {
+    /// The account's name.
+    pub name: String,
+    /// The account's address.
+    pub address: AccountId,
+    /// The account's key file.
+    pub key_file: PathBuf,
+}
+
+impl Manifest {
+    /// Of a devnet with these processes.
+    pub(crate) fn new(genesis: &Genesis, folder: &Folder, plan: Plan, validators: &[Validator]) -> Self {
+        let seat = |validator: &Validator| Seat {
+            index: validator.index(),
+            name: Plan::name(validator.index()),
+            pid: validator.pid(),
+            rpc: plan.url(validator.index()),
+            p2p: plan.p2p(validator.index()).to_string(),
+            home: validator.home().to_owned(),
+        };
+        let accounts = genesis.accounts().iter().filter_map(|account| {
+            let name = account.name.as_ref()?.to_string();
+            let key_file = account_path(folder.absolute(), &name);
+            Some(DemoAccount { name, address: account.address, key_file })
+        });
+        Self {
+            chain_id: genesis.chain_id(),
+            validators: validators.iter().map(seat).collect(),
+            accounts: accounts.collect(),
+        }
+    }
+
+    /// Where it is.
+    pub(crate) fn path(dir: &Path) -> PathBuf {
+        dir.join("devnet.json")
+    }
+
+    /// Writes it; readers never see half of it.
+    pub(crate) fn write(&self, folder: &Folder) -> Result<(), DevnetError> {
+        let json =
+            serde_json::to_string_pretty(self).map_err(|error| DevnetError::State(error.to_string()))?;
+        Ok(replace(&Self::path(folder.absolute()), (json + "\n").as_bytes())?)
+    }
+
+    /// Reads it.
+    pub(crate) fn load(dir: &Path) -> Result<Self, DevnetError> {
+        Self::load_file(Self::path(dir))
+    }
+
+    /// Reads a `devnet.json` file.
+    pub fn load_file(path: PathBuf) -> Result<Self, DevnetError> {
+        let text = read_text(&path)?;
+        serde_json::from_str(&text).map_err(|error| DevnetError::in_file(&path, error.to_string()))
+    }
+}
+
+/// The devnet's document.
+pub(crate) fn load_genesis(folder: &Folder) -> Result<Genesis, DevnetError> {
+    Ok(Genesis::load(&genesis_path(folder.absolute()))?)
+}

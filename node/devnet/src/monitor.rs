@@ -1,0 +1,202 @@
+//! The devnet's main loop. It reports validators that exit, restarts them on request, and stops all of them at the end.
+
+use crate::control_socket::{self, Answer, Request};
+use crate::directory::Folder;
+use crate::error::DevnetError;
+use crate::manifest::{Manifest, load_genesis};
+use crate::readiness::{self, Report};
+use crate::ready_message;
+use crate::topology::Plan;
+use crate::validator_process::{self, Validator};
+use futures::future::{join_all, select_all};
+use quorate_genesis::Genesis;
+use quorate_platform::ErrorContext;
+use quorate_platform::output::Output;
+use quorate_platform::signals::stop_signals;
+use serde_json::json;
+use std::path::PathBuf;
+use std::time::Duration;
+use tokio::net::{UnixListener, UnixStream};
+use tokio::sync::mpsc;
+
+/// How long validators may take to stop before they are killed.
+const STOP_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long a validator that is to be started again may still be dying.
+const DYING_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// All that runs.
+pub(crate) struct Supervisor<'a> {
+    folder: &'a Folder,
+    plan: Plan,
+    genesis: Genesis,
+    output: Output,
+    program: PathBuf,
+    validators: Vec<Validator>,
+    control: UnixListener,
+    ready: bool,
+}
+
+impl<'a> Supervisor<'a> {
+    /// Starts all validators; must be called inside a runtime.
+    pub(crate) fn start(folder: &'a Folder, plan: Plan, output: Output) -> Result<Self, DevnetError> {
+        let genesis = load_genesis(folder)?;
+        let program = validator_process::program()?;
+        let control = control_socket::listen(folder.absolute())?;
+        let mut validators = Vec::new();
+        for index in plan.indices() {
+            let validator = Validator::start(&program, folder.absolute(), index, &[])?;
+            output.progress(&format!(
+                "{}: process {}, log {}",
+                Plan::name(index),
+                validator.pid(),
+                folder.given().join(Plan::name(index)).join("node.log").display()
+            ));
+            validators.push(validator);
+        }
+        let supervisor = Self { folder, plan, genesis, output, program, validators, control, ready: false };
+        supervisor.manifest().write(folder)?;
+        Ok(supervisor)
+    }
+
+    fn manifest(&self) -> Manifest {
+        Manifest::new(&self.genesis, self.folder, self.plan, &self.validators)
+    }
+
+    /// Watches until it is told to stop or too few validators start; then all have ended.
+    pub(crate) async fn run(mut self) -> Result<(), DevnetError> {
+        let watched = self.watch().await;
+        control_socket::close(self.folder.absolute());
+        self.stop().await;
+        watched
+    }
+
+    async fn watch(&mut self) -> Result<(), DevnetError> {
+        let mut stop = std::pin::pin!(stop_signals()?.received());
+        let mut reports =
+            readiness::watch(self.plan).map_err(DevnetError::system("cannot start a thread"))?;
+        loop {
+            tokio::select! {
+                () = &mut stop => return Ok(()),
+                (index, status) = first_ended(&mut self.validators) => self.on_ended(index, &status)?,
+                Some(report) = next(&mut reports) => self.on_report(report)?,
+                connection = self.control.accept() => {
+                    let (stream, _) = connection.map_err(DevnetError::system("the control socket failed"))?;
+                    self.on_connection(stream).await?;
+                }
+            }
+        }
+    }
+
+    fn on_report(&mut self, report: Report) -> Result<(), DevnetError> {
+        match report {
+            Report::Waiting { ready, quorum } => {
+                let all = self.plan.validators;
+                self.output.progress(&format!("{ready} of {all} validators are ready, {quorum} are needed"));
+                Ok(())
+            }
+            Report::Ready => {
+                self.ready = true;
+                let manifest = self.manifest();
+                let explorer = manifest.validators.first().map(|seat| format!("{}/explorer", seat.rpc));
+                let json = json!({ "event": "ready", "explorer": explorer, "devnet": manifest });
+                Ok(self.output.answer(&ready_message::ready(&manifest, self.folder), &json)?)
+            }
+        }
+    }
+
+    /// A dead validator is the user's to start again, unless the rest cannot even begin.
+    fn on_ended(&self, index: u16, status: &str) -> Result<(), DevnetError> {
+        let name = Plan::name(index);
+        let restart = ready_message::restart(self.folder, index);
+        let text = format!("{name} ended ({status}); start it again with: {restart}");
+        self.output.answer(
+            &text,
+            &json!({ "event": "ended", "index": index, "status": status, "restart": restart }),
+        )?;
+        let running = self.validators.iter().filter(|validator| validator.is_running()).count();
+        if self.ready || running >= self.plan.quorum() {
+            return Ok(());
+        }
+        let validator = self.validators.get(usize::from(index));
+        let (log, tail) = validator.map(|v| (v.log(), v.log_tail())).unwrap_or_default();
+        Err(DevnetError::State(format!(
+            "{name} ended ({status}) before the devnet was ready, and too few are left; {} ends with:\n{}",
+            log.display(),
+            tail.trim_end()
+        )))
+    }
+
+    async fn on_connection(&mut self, mut stream: UnixStream) -> Result<(), DevnetError> {
+        let answer = match control_socket::read(&mut stream).await {
+            Some(Request::Restart(index)) => self.restart(index, &[]).await?,
+            Some(Request::Start { index, options }) if index == self.plan.validators => {
+                self.grow(&options).unwrap_or_else(|error| Answer::Refused(error.to_string()))
+            }
+            Some(Request::Start { index, options }) => self.restart(index, &options).await?,
+            None => Answer::Refused("the request was not understood".to_owned()),
+        };
+        control_socket::answer(&mut stream, &answer).await;
+        Ok(())
+    }
+
+    /// Starts one more, which belongs to the devnet from now on.
+    fn grow(&mut self, options: &[String]) -> Result<Answer, DevnetError> {
+        let (index, plan) = (self.plan.validators, self.plan.one_more()?);
+        let validator = Validator::start(&self.program, self.folder.absolute(), index, options)?;
+        self.folder.mark_generated(plan)?;
+        let (pid, rpc) = (validator.pid(), plan.url(index));
+        self.plan = plan;
+        self.validators.push(validator);
+        self.manifest().write(self.folder)?;
+        let text = format!("{} runs (process {pid}), rpc {rpc}", Plan::name(index));
+        self.output.answer(&text, &json!({ "event": "added", "index": index, "pid": pid, "rpc": rpc }))?;
+        Ok(Answer::Started { pid, plan })
+    }
+
+    async fn restart(&mut self, index: u16, options: &[String]) -> Result<Answer, DevnetError> {
+        let Some(validator) = self.validators.get_mut(usize::from(index)) else {
+            let last = self.plan.validators - 1;
+            return Ok(Answer::Refused(format!("there is no validator {index}; the last is {last}")));
+        };
+        // Who has just killed it may ask before its end has been seen.
+        if validator.is_running() && tokio::time::timeout(DYING_TIMEOUT, validator.ended()).await.is_err() {
+            let pid = validator.pid();
+            return Ok(Answer::Refused(format!("{} is running (process {pid})", Plan::name(index))));
+        }
+        if let Err(error) = validator.start_again(&self.program, options) {
+            return Ok(Answer::Refused(error.to_string()));
+        }
+        let pid = validator.pid();
+        self.manifest().write(self.folder)?;
+        let text = format!("{} runs again (process {pid})", Plan::name(index));
+        self.output.answer(&text, &json!({ "event": "restarted", "index": index, "pid": pid }))?;
+        Ok(Answer::Started { pid, plan: self.plan })
+    }
+
+    async fn stop(&mut self) {
+        self.output.progress("stopping");
+        self.validators.iter().for_each(Validator::terminate);
+        let running = self.validators.iter_mut().filter(|validator| validator.is_running());
+        let ended = join_all(running.map(Validator::ended));
+        if tokio::time::timeout(STOP_TIMEOUT, ended).await.is_err() {
+            for validator in self.validators.iter_mut().filter(|validator| validator.is_running()) {
+                self.output
+                    .progress(&format!("{} does not stop and is killed", Plan::name(validator.index())));
+                validator.kill().await;
+            }
+        }
+    }
+}
+
+/// The first validator that ends; waits for ever when none runs.
+async fn first_ended(validators: &mut [Validator]) -> (u16, String) {
+    select_all(validators.iter_mut().map(|validator| Box::pin(validator.ended()))).await.0
+}
+
+/// The next report; waits for ever after the last.
+async fn next(reports: &mut mpsc::Receiver<Report>) -> Option<Report> {
+    match reports.recv().await {
+        Some(report) => Some(report),
+        None => std::future::pending().await,
+    }
+}

@@ -1,0 +1,17 @@
+//! The options of a devnet.
+
+use std::path::PathBuf;
+
+/// The options of `quorate devnet`.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Options {
+    /// The directory for keys, ledgers and logs.
+    pub dir: PathBuf,
+    /// The number of validators. The default is 4, or the number that the directory has.
+    pub validators: Option<u16>,
+    /// The first port. The default is 26600, or the port that the directory was created with.
+    pub base_port: Option<u16>,
+    /// Whether to delete an earlier devnet in the directory.
+    pub fresh: bool,
+}

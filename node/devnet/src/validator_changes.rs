@@ -1,0 +1,211 @@
+//! Adds a validator to a running devnet or restarts one, with the commands that members use. Each is printed before it runs.
+
+use crate::control_socket::{self, Request};
+use crate::error::DevnetError;
+use crate::keys_and_genesis::{account_path, furnish, identity_path, keep_identity};
+use crate::manifest::{Manifest, Seat};
+use crate::topology::Plan;
+use crate::{directory, readiness, validator_process};
+use quorate_genesis::{HotKeys, OwnKeys, member};
+use quorate_platform::ErrorContext;
+use quorate_platform::output::{Output, command_line};
+use serde_json::{Value, json};
+use std::path::Path;
+use std::process::Stdio;
+
+/// Runs this program as an operator would.
+struct Operator<'a> {
+    dir: &'a Path,
+    plan: Plan,
+    manifest: Manifest,
+    output: Output,
+}
+
+fn text(path: &Path) -> String {
+    path.to_string_lossy().into_owned()
+}
+
+impl<'a> Operator<'a> {
+    fn new(dir: &'a Path, output: Output) -> Result<Self, DevnetError> {
+        control_socket::connect(dir)?;
+        Ok(Self { dir, plan: directory::plan_of(dir)?, manifest: Manifest::load(dir)?, output })
+    }
+
+    fn show(&self, arguments: &[&str]) -> Result<(), DevnetError> {
+        Ok(self.output.text(&format!("\n$ quorate {}", command_line(arguments)))?)
+    }
+
+    /// Gives what it prints, unless that is `shown`.
+    fn call(arguments: &[&str], shown: bool) -> Result<Vec<u8>, DevnetError> {
+        let program = validator_process::program()?;
+        let to = || if shown { Stdio::inherit() } else { Stdio::piped() };
+        let done = validator_process::command(&program).args(arguments).stdout(to()).stderr(to()).output();
+        let done = done.map_err(DevnetError::file("start", &program))?;
+        if done.status.success() {
+            return Ok(done.stdout);
+        }
+        let (command, said) = (arguments[..2].join(" "), String::from_utf8_lossy(&done.stderr));
+        let why = said.rsplit_once("error: ").map_or("see above", |(_, why)| why.trim_end());
+        Err(DevnetError::State(format!(
+            "`quorate {command}` has failed: {why}. Mend that, and ask the devnet again"
+        )))
+    }
+
+    fn run(&self, arguments: &[&str]) -> Result<(), DevnetError> {
+        self.show(arguments)?;
+        Self::call(arguments, !self.output.is_json()).map(drop)
+    }
+
+    fn home(&self, index: u16) -> String {
+        text(&self.dir.join(Plan::name(index)))
+    }
+
+    fn account(&self) -> String {
+        text(&account_path(self.dir, self.manifest.accounts.first().map_or("", |account| &account.name)))
+    }
+
+    fn is_up(&self, index: u16) -> bool {
+        readiness::client(self.plan, index).is_ok_and(|node| node.live().is_ok())
+    }
+
+    /// A validator that runs and has a seat.
+    fn member(&self) -> Result<&Seat, DevnetError> {
+        let is_member = |seat: &&Seat| {
+            let status = readiness::client(self.plan, seat.index).and_then(|node| node.status());
+            status.is_ok_and(|status| status.validator.is_some() && !status.catching_up)
+        };
+        let none =
+            || DevnetError::State("no validator of the devnet answers: start them with --restart".to_owned());
+        self.manifest.validators.iter().find(is_member).ok_or_else(none)
+    }
+
+    /// What `quorate validator status` says.
+    fn status(&self) -> Result<Value, DevnetError> {
+        let said = Self::call(&["validator", "status", "--json", "--rpc", &self.member()?.rpc], false)?;
+        serde_json::from_slice(&said).map_err(|error| DevnetError::State(error.to_string()))
+    }
+
+    /// Has the devnet start a node that has no chain yet.
+    fn first_start(&self, index: u16) -> Result<u32, DevnetError> {
+        let (status, home) = (self.status()?, self.home(index));
+        let options: Vec<_> =
+            status["start_with"].as_array().into_iter().flatten().filter_map(Value::as_str).collect();
+        self.show(&[&["node", "--home", &home], &options[..]].concat())?;
+        let options = options.into_iter().map(str::to_owned).collect();
+        control_socket::start(self.dir, index, &Request::Start { index, options })
+    }
+
+    fn report(&self, index: u16, pid: u32, what: &str) -> Result<(), DevnetError> {
+        let text = format!("{} {what} (process {pid})", Plan::name(index));
+        Ok(self.output.answer(&text, &json!({ "index": index, "pid": pid, "rpc": self.plan.url(index) }))?)
+    }
+}
+
+/// Adds a validator to a running devnet, or completes an interrupted addition.
+///
+/// # Errors
+/// Fails if no devnet runs in the directory, or if one of the commands fails.
+pub fn join(dir: &Path, output: Output) -> Result<(), DevnetError> {
+    let operator = Operator::new(dir, output)?;
+    let (status, plan) = (operator.status()?, operator.plan);
+    let seats = status["seats"].as_array().map_or(&[][..], Vec::as_slice);
+    let has_seat = |index: &u16| seats.iter().any(|seat| seat["name"] == Plan::name(*index));
+    let approvals = |index| dir.join(Plan::name(index)).join("approvals");
+    let interrupted = plan.indices().last().filter(|last| approvals(*last).exists() && !has_seat(last));
+    let index = interrupted.map_or_else(|| plan.one_more().map(|_| plan.validators), Ok)?;
+    let (name, home) = (Plan::name(index), operator.home(index));
+    let card = member::card_path(Path::new(&home));
+    if !card.exists() {
+        operator.run(&[
+            "keys",
+            "new",
+            "--home",
+            &home,
+            "--name",
+            &name,
+            "--address",
+            &plan.p2p(index).to_string(),
+        ])?;
+    }
+    furnish(dir, plan, index)?;
+    keep_identity(dir, index)?;
+    let (folder, rpc) = (approvals(index), &operator.member()?.rpc);
+    std::fs::create_dir_all(&folder).map_err(DevnetError::file("make the folder", &folder))?;
+    let mut arguments = Vec::new();
+    for member in plan.indices().filter(has_seat) {
+        if !operator.is_up(member) {
+            arguments.extend(["--without".to_owned(), Plan::name(member)]);
+            continue;
+        }
+        let (own, out) = (operator.home(member), text(&folder.join(Plan::name(member) + ".yes")));
+        let (card, identity) = (text(&card), text(&identity_path(dir, member)));
+        operator.run(&[
+            "validator",
+            "approve",
+            &card,
+            "--home",
+            &own,
+            "--identity",
+            &identity,
+            "--out",
+            &out,
+            "--rpc",
+            rpc,
+        ])?;
+        arguments.push(out);
+    }
+    let running = operator.manifest.validators.get(usize::from(index)).filter(|_| operator.is_up(index));
+    let pid = running.map_or_else(|| operator.first_start(index), |seat| Ok(seat.pid))?;
+    let (key, rpc) = (operator.account(), plan.url(index));
+    let arguments: Vec<_> = arguments.iter().map(String::as_str).collect();
+    operator.run(
+        &[&["validator", "join"], &arguments[..], &["--home", &home, "--key", &key, "--rpc", &rpc]].concat(),
+    )?;
+    std::fs::remove_dir_all(&folder).map_err(DevnetError::file("delete", &folder))?;
+    output.text("")?;
+    operator.report(index, pid, &format!("has joined, and answers at {rpc}"))
+}
+
+/// Whether a validator has lost its keys, or their record.
+fn is_wiped(home: &Path) -> bool {
+    let found = HotKeys::found(home);
+    found.is_ok_and(|keys| {
+        keys.iter().any(HotKeys::is_lost) || keys.is_empty() && OwnKeys::load(home).is_err()
+    })
+}
+
+/// Restarts a validator and returns when it serves clients. A validator whose directory was deleted gets new keys first.
+///
+/// # Errors
+/// Fails if no devnet runs in the directory, or if the validator is still running or does not start.
+pub fn restart(dir: &Path, index: u16, output: Output) -> Result<(), DevnetError> {
+    let operator = Operator::new(dir, output)?;
+    let home = operator.home(index);
+    if index >= operator.plan.validators || !is_wiped(Path::new(&home)) || operator.is_up(index) {
+        return operator.report(
+            index,
+            control_socket::start(dir, index, &Request::Restart(index))?,
+            "runs again",
+        );
+    }
+    output.text(&format!(
+        "{} has lost its keys or what it has signed, so its seat gets new keys",
+        Plan::name(index)
+    ))?;
+    furnish(dir, operator.plan, index)?;
+    let (identity, key, rpc) =
+        (text(&identity_path(dir, index)), operator.account(), &operator.member()?.rpc);
+    operator.run(&[
+        "validator",
+        "renew",
+        "--home",
+        &home,
+        "--identity",
+        &identity,
+        "--key",
+        &key,
+        "--rpc",
+        rpc,
+    ])?;
+    operator.report(index, operator.first_start(index)?, "runs again")
+}

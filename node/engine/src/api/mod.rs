@@ -1,0 +1,5 @@
+//! The engine's side of the API: starting the servers, and responding to calls that the ledger cannot serve.
+
+mod mempool_pages;
+pub(crate) mod queries;
+pub(crate) mod servers;

@@ -1,0 +1,186 @@
+//! Responds to API calls that the ledger cannot serve, such as mempool contents, attestations and evidence.
+
+use super::mempool_pages;
+use super::mempool_pages::{Page, READERS_MAX};
+use crate::consensus::evidence_store;
+use crate::consensus::vote_log_writer::Votes;
+use crate::messages::Job;
+use crate::messages::{CoreStatus, Look};
+use crate::options::SetLog;
+use crate::runtime::failure::Fatal;
+use quorate_consensus::message::EpochContext;
+use quorate_consensus::{CommittedTip, Evidence, InFlight};
+use quorate_ledger::Reader;
+use quorate_rpc::{EvidenceView, InFlightView, Question};
+use quorate_types::codec::decode;
+use quorate_types::proof::{Attestation, SignedAttestation};
+use quorate_types::{BlockHash, Digest, Height};
+use std::path::PathBuf;
+use std::sync::Arc;
+use tokio::sync::{mpsc, oneshot, watch};
+
+/// Questions that wait; more are refused at the door.
+const WAITING_MAX: usize = 64;
+
+/// Answers questions, one after the other: each takes microseconds, or is answered by another task.
+pub(crate) struct Questions {
+    pub(crate) reader: Reader,
+    /// Signs attestations.
+    pub(crate) votes: Votes,
+    pub(crate) status: watch::Receiver<CoreStatus>,
+    pub(crate) executor: std::sync::mpsc::Sender<Job>,
+    pub(crate) looks: mpsc::Sender<Look>,
+    /// Where evidence is kept.
+    pub(crate) evidence: PathBuf,
+    pub(crate) set_log: SetLog,
+}
+
+impl Questions {
+    /// Starts answering; gives where questions go.
+    pub(crate) fn start(self, fatal: &Fatal) -> mpsc::Sender<Question> {
+        let (ask, asked) = mpsc::channel(WAITING_MAX);
+        let (pages, readers) = mpsc::channel(READERS_MAX);
+        tokio::spawn(mempool_pages::run(readers, self.executor.clone()));
+        tokio::spawn(fatal.task("questions", self.run(asked, pages)));
+        ask
+    }
+
+    /// Works until nobody can ask any more.
+    async fn run(self, mut questions: mpsc::Receiver<Question>, pages: mpsc::Sender<Page>) {
+        while let Some(question) = questions.recv().await {
+            match question {
+                Question::Waiting { skip, take, answer } => {
+                    let _ = pages.send(Page { skip, take, answer }).await;
+                }
+                Question::Attest { challenge, answer } => {
+                    let _ = answer.send(self.attest(challenge).await);
+                }
+                Question::Evidence { bytes, answer } => {
+                    let (reader, folder) = (self.reader.clone(), self.evidence.clone());
+                    tokio::spawn(async move {
+                        let judged = tokio::task::spawn_blocking(move || judge(&reader, &bytes)).await;
+                        let judged = judged.unwrap_or_else(|_| Err("it cannot be judged".to_owned()));
+                        let _ = answer.send(judged.map(|(evidence, view)| {
+                            tracing::warn!(
+                                validator = view.validator.0,
+                                kind = view.kind,
+                                "a client brought evidence: a validator contradicts itself"
+                            );
+                            evidence_store::keep(folder, evidence);
+                            view
+                        }));
+                    });
+                }
+                Question::Convictions { answer } => {
+                    let folder = self.evidence.clone();
+                    tokio::task::spawn_blocking(move || answer.send(evidence_store::kept(&folder)));
+                }
+                // The core answers between two of its steps.
+                Question::InFlight { answer } => {
+                    let (seen, in_flight) = oneshot::channel();
+                    let _ = self.looks.send(Look::InFlight(seen)).await;
+                    let _ = in_flight.await.map(|(tip, seen)| {
+                        answer.send(self.unstored(&tip).into_iter().chain(seen).map(view).collect())
+                    });
+                }
+                Question::Dump { answer } => drop(self.looks.send(Look::Summary(answer)).await),
+                Question::Log { filter, answer } => {
+                    let _ = answer.send((self.set_log)(&filter));
+                }
+            }
+        }
+    }
+
+    /// The core's tip, while the ledger lacks it: for clients it is still in flight.
+    fn unstored(&self, tip: &CommittedTip) -> Option<InFlight> {
+        let signatures = tip.certificate.iter().flat_map(|certificate| certificate.signatures.iter());
+        let committed = signatures.map(|one| one.validator).collect();
+        let in_flight = InFlight { height: tip.height, block: tip.block, prepared: Vec::new(), committed };
+        (tip.height > self.reader.tip().height).then_some(in_flight)
+    }
+
+    /// Only a validator whose record is whole signs anything (R47).
+    async fn attest(&self, challenge: Digest) -> Option<SignedAttestation> {
+        let tip = self.reader.tip();
+        let validator = {
+            let status = self.status.borrow();
+            let may = status.halted.is_none() && status.record_lost.is_none() && status.epoch == tip.epoch;
+            status.me.filter(|_| may)?
+        };
+        let block_hash =
+            if tip.height == Height::ZERO { BlockHash(self.reader.chain().0) } else { tip.block };
+        let attestation = Attestation {
+            challenge,
+            timestamp_ms: quorate_platform::clock::now(),
+            epoch: tip.epoch,
+            height: tip.height,
+            block_hash,
+            result_hash: tip.result.hash(),
+        };
+        let signature = self.votes.sign((&attestation).into()).await?;
+        Some(SignedAttestation { attestation, validator, signature })
+    }
+}
+
+fn view(seen: InFlight) -> InFlightView {
+    let InFlight { height, block, prepared, committed } = seen;
+    InFlightView { height, block, prepared, committed }
+}
+
+/// Whom the bytes convict.
+fn judge(reader: &Reader, bytes: &[u8]) -> Result<(Evidence, EvidenceView), String> {
+    let evidence: Evidence = decode(bytes).map_err(|error| error.to_string())?;
+    let epoch = evidence.epoch();
+    let set = reader.validators_of(epoch).map_err(|_| "the ledger cannot be read".to_owned())?;
+    let set = set.ok_or_else(|| format!("this node knows no validators of epoch {epoch}"))?;
+    let context = EpochContext {
+        chain: reader.chain(),
+        epoch,
+        set: Arc::new(set),
+        // Evidence is judged by the set alone.
+        start_height: Height::ZERO,
+        start_block: reader.chain().genesis_block(),
+        start_result: quorate_types::ResultHash::default(),
+    };
+    evidence.verify(&context).map_err(|error| error.to_string())?;
+    let view = evidence_store::view(&evidence);
+    Ok((evidence, view))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::consensus::vote_log_writer::VoteThread;
+    use crate::telemetry::metrics::Metrics;
+    use crate::test_support::{CHAIN, Chain, primary};
+    use quorate_p2p::NetworkKey;
+    use quorate_signer::LocalSigner;
+
+    #[tokio::test]
+    async fn queries_beyond_the_queue_are_refused_and_the_queued_ones_are_served() {
+        let (chain, (fatal, _failures)) = (Chain::open(), Fatal::new());
+        let signer = Box::new(LocalSigner::new("no keys".as_ref(), CHAIN));
+        let thread = VoteThread { signer, core: mpsc::unbounded_channel().0, metrics: Metrics::new() };
+        let questions = Questions {
+            reader: chain.reader.clone(),
+            votes: Votes::start(thread, CHAIN, None, &fatal).unwrap(),
+            status: watch::channel(primary(NetworkKey([1; 32]))).1,
+            executor: std::sync::mpsc::channel().0,
+            looks: mpsc::channel(1).0,
+            evidence: PathBuf::new(),
+            set_log: Arc::new(|_| Ok(())),
+        };
+        let queue = questions.start(&fatal);
+        let ask = || {
+            let (answer, answered) = oneshot::channel();
+            queue.try_send(Question::Log { filter: "info".to_owned(), answer }).ok().map(|()| answered)
+        };
+        // The test's runtime has one thread, so the task cannot run before the first `await`.
+        let queued: Vec<_> = std::iter::from_fn(ask).take(2 * WAITING_MAX).collect();
+        assert_eq!(queued.len(), WAITING_MAX);
+        for answered in queued {
+            assert_eq!(answered.await, Ok(Ok(())));
+        }
+        assert!(ask().is_some());
+    }
+}

@@ -1,0 +1,66 @@
+//! Starts the servers for clients, health probes and the admin API.
+
+use crate::error::EngineError;
+use crate::runtime::failure::Fatal;
+use quorate_config::NodeConfig;
+use quorate_governance::disaster_recovery::last_block;
+use quorate_rpc::{NodeView, Recoveries, Server as RpcServer};
+use std::net::SocketAddr;
+use tokio::runtime::Handle;
+use tokio::sync::watch;
+
+/// The running servers.
+pub(crate) struct Servers {
+    /// The address on which clients are served.
+    pub(crate) rpc_address: SocketAddr,
+    tasks: Vec<tokio::task::JoinHandle<()>>,
+    /// The servers stop when this is dropped.
+    stop: watch::Sender<()>,
+}
+
+impl Servers {
+    /// Stops the servers and waits for their open requests.
+    pub(crate) async fn stop(self) {
+        drop(self.stop);
+        for task in self.tasks {
+            let _ = task.await;
+        }
+    }
+}
+
+/// Starts the servers on the runtime `clients`.
+pub(crate) async fn start(
+    config: &NodeConfig,
+    view: NodeView,
+    recoveries: watch::Receiver<Recoveries>,
+    clients: &Handle,
+    fatal: &Fatal,
+) -> Result<Servers, EngineError> {
+    let (stop, stopped) = watch::channel(());
+    let ended = |error: tokio::task::JoinError| EngineError::Stopped(error.to_string());
+    let before = config.genesis.predecessor().map(|old| {
+        let history = config.home.join("genesis.history");
+        quorate_rpc::Before::new(old.name.to_string(), last_block(old), old.is_complete(), history)
+    });
+    let server = clients.spawn(RpcServer::bind_with(config.rpc.clone(), view.clone(), before, recoveries));
+    let server = server.await.map_err(ended)??;
+    let rpc_address = server.local_addr();
+    tracing::info!(rpc = %rpc_address, "listening for clients");
+    let mut servers = vec![server];
+    if let Some(listen) = config.probe_listen {
+        let server = clients.spawn(RpcServer::bind_probes(listen, view.clone())).await.map_err(ended)??;
+        tracing::info!(probes = %server.local_addr(), "listening for probes");
+        servers.push(server);
+    }
+    if let Some(admin) = config.admin()? {
+        let server = clients.spawn(RpcServer::bind_admin(admin, view)).await.map_err(ended)??;
+        tracing::info!(admin = %server.local_addr(), "listening for the operator");
+        servers.push(server);
+    }
+    let run = |server: RpcServer| {
+        let mut stopped = stopped.clone();
+        let stop = async move { while stopped.changed().await.is_ok() {} };
+        clients.spawn(fatal.task("rpc", server.run(stop)))
+    };
+    Ok(Servers { rpc_address, tasks: servers.into_iter().map(run).collect(), stop })
+}

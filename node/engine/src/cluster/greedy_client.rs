@@ -1,0 +1,180 @@
+//! Clients that submit valid transactions beyond their fair share.
+
+use super::endpoints::Doors;
+use super::members;
+use super::settings::MUCH;
+use quorate_rpc::{Question, Submission};
+use quorate_types::codec::Bytes;
+use quorate_types::crypto::{Domain, SecretKey};
+use quorate_types::instruction::{DATA_VALUE_BYTES_MAX, Instruction};
+use quorate_types::transaction::TransactionBody;
+use quorate_types::{AccountId, Amount, AssetId, ChainId, Digest, Nonce, Transaction};
+use std::time::Duration;
+use tokio::sync::oneshot;
+use tokio::time::sleep;
+
+/// What a client does.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Greed {
+    /// Some large transactions behind a nonce that never comes.
+    Gap,
+    /// A pool full of them.
+    Fill,
+    /// Many payments at once.
+    Flood,
+    /// Different transactions of one nonce, each to another node.
+    Rivals,
+    /// Long entries, given away again and again.
+    Rewrite,
+    /// Payments from the first client's account, which it has no key of.
+    Theft,
+    /// Asks for all that waits, and does not read the answers.
+    Curious,
+}
+
+impl Greed {
+    pub(super) const ALL: [Self; 7] =
+        [Self::Gap, Self::Fill, Self::Flood, Self::Rivals, Self::Rewrite, Self::Theft, Self::Curious];
+}
+
+/// Number of the first account of such clients.
+const ACCOUNTS_FROM: u8 = 100;
+/// Entries that are given away.
+const ENTRIES: u16 = 24 * MUCH as u16;
+/// Of these in a transaction.
+const GIVEN_AT_ONCE: usize = 64;
+
+/// A client of that kind.
+pub(super) struct Greedy {
+    doors: Doors,
+    chain: ChainId,
+    key: SecretKey,
+}
+
+/// The numbers of the accounts of all such clients.
+pub(super) fn accounts() -> impl Iterator<Item = u8> {
+    (ACCOUNTS_FROM..).take(Greed::ALL.len())
+}
+
+impl Greedy {
+    /// Does it until it is aborted, or has done enough.
+    pub(super) async fn run(doors: Doors, chain: ChainId, greed: Greed) {
+        let key = members::client(ACCOUNTS_FROM + greed as u8);
+        let this = Self { doors, chain, key };
+        match greed {
+            Greed::Gap => this.gap(10 * MUCH).await,
+            Greed::Fill => this.gap(230 * MUCH).await,
+            Greed::Flood => this.flood(300 * MUCH).await,
+            Greed::Rivals => this.rivals(30 * MUCH).await,
+            Greed::Rewrite => this.rewrite().await,
+            Greed::Theft => this.steal(20 * MUCH).await,
+            Greed::Curious => this.ask().await,
+        }
+    }
+
+    fn account(&self) -> AccountId {
+        self.key.public().into()
+    }
+
+    fn signed(&self, nonce: u64, steps: Vec<Instruction>) -> Transaction {
+        let body = TransactionBody::new(self.chain, self.account(), Nonce(nonce), steps).unwrap();
+        Transaction::sign(body, self.chain, &[&self.key]).unwrap()
+    }
+
+    fn put(&self, key: u16, bytes: usize) -> Instruction {
+        let key = Bytes::new(key.to_le_bytes().to_vec()).unwrap();
+        Instruction::PutData { namespace: self.account(), key, value: Bytes::new(vec![3; bytes]).unwrap() }
+    }
+
+    fn pay(&self, amount: u128) -> Vec<Instruction> {
+        let (to, asset, memo) = (self.account(), AssetId::NATIVE, Bytes::default());
+        vec![Instruction::Transfer { to, asset, amount: Amount(amount), memo }]
+    }
+
+    /// To a node that is on; nobody waits for the answer.
+    async fn submit(&self, node: usize, transaction: Transaction) {
+        loop {
+            let open = self.doors.all();
+            if !open.is_empty() {
+                let submission =
+                    Submission { transaction: transaction.clone(), answer: oneshot::channel().0 };
+                if open[node % open.len()].1.submit.try_send(submission).is_ok() {
+                    return;
+                }
+            }
+            drop(open);
+            sleep(Duration::from_millis(2)).await;
+        }
+    }
+
+    async fn gap(&self, count: u64) {
+        for nonce in 1..=count {
+            self.submit(0, self.signed(nonce, vec![self.put(1, 15_000), self.put(2, 15_000)])).await;
+        }
+    }
+
+    async fn flood(&self, count: u64) {
+        for nonce in 0..count {
+            self.submit(nonce as usize, self.signed(nonce, self.pay(1))).await;
+        }
+    }
+
+    async fn rivals(&self, count: u64) {
+        for nonce in 0..count {
+            for node in 0..self.doors.count() {
+                self.submit(node, self.signed(nonce, self.pay(1 + node as u128))).await;
+            }
+            sleep(Duration::from_millis(2)).await;
+        }
+    }
+
+    async fn rewrite(&self) {
+        let mut nonce = 0;
+        for key in 0..ENTRIES {
+            self.submit(0, self.signed(nonce, vec![self.put(key, DATA_VALUE_BYTES_MAX)])).await;
+            nonce += 1;
+        }
+        let give = |key: &u16| Instruction::TransferData {
+            namespace: self.account(),
+            key: Bytes::new(key.to_le_bytes().to_vec()).unwrap(),
+            to: self.account(),
+        };
+        let keys: Vec<_> = (0..ENTRIES).collect();
+        for _ in 0..2 * MUCH {
+            for some in keys.chunks(GIVEN_AT_ONCE) {
+                self.submit(0, self.signed(nonce, some.iter().map(give).collect())).await;
+                nonce += 1;
+            }
+        }
+    }
+
+    async fn steal(&self, count: u64) {
+        let victim = members::client(1).public();
+        for at in 0..count {
+            let body =
+                TransactionBody::new(self.chain, victim.into(), Nonce(at / 8), self.pay(1_000)).unwrap();
+            let own = self.key.sign(Domain::Transaction, self.chain, &body);
+            let stolen = Transaction::with_signatures(body, vec![(victim, own)]).unwrap();
+            self.submit(at as usize, stolen).await;
+            sleep(Duration::from_millis(5)).await;
+        }
+    }
+
+    async fn ask(&self) {
+        let mut unread = Vec::new();
+        loop {
+            for (_, view) in self.doors.all() {
+                let (answer, waiting) = oneshot::channel();
+                unread.push(waiting);
+                let _ = view.ask.try_send(Question::Waiting { skip: 0, take: 10_000, answer });
+                let _ = view.ask.try_send(Question::Dump { answer: oneshot::channel().0 });
+                let attest = Question::Attest { challenge: Digest([7; 32]), answer: oneshot::channel().0 };
+                let _ = view.ask.try_send(attest);
+            }
+            if unread.len() > 64 {
+                unread.clear();
+            }
+            sleep(Duration::from_millis(1)).await;
+        }
+    }
+}

@@ -1,0 +1,114 @@
+//! The invariants that must hold at the end of a run.
+
+use super::endpoints::Doors;
+use super::honest_client::Paid;
+use super::settings::patience;
+use crate::mempool::limits::pool_limits;
+use quorate_ledger::Reader;
+use quorate_p2p::PEER_BYTES_MAX;
+use quorate_rpc::{NodeView, Question};
+use quorate_types::{Epoch, Height, ValidatorIndex};
+use std::collections::BTreeSet;
+use std::fmt::Write;
+use std::time::{Duration, Instant};
+use tokio::sync::oneshot;
+use tokio::time::{sleep, timeout};
+
+/// Waits until all nodes have come to where the first of them is, and gives that height. No two have different blocks or
+/// results, and all have what was paid.
+pub(super) async fn agree(doors: &Doors, paid: &[Paid]) -> u64 {
+    let views = doors.all();
+    let readers: Vec<_> = views.iter().map(|(_, view)| &view.reader).collect();
+    let paid_at = paid.iter().map(|paid| paid.height).max().unwrap_or_default();
+    let tips = readers.iter().map(|reader| reader.tip().height);
+    let highest = tips.max().unwrap_or_default().max(paid_at);
+    let all_there = || readers.iter().all(|reader| reader.tip().height >= highest);
+    if !comes(all_there).await {
+        panic!("not all nodes come to height {highest}:\n{}", describe(doors).await);
+    }
+    let set = readers[0].tip().validators.clone();
+    let block = |reader: &Reader, height| {
+        let found = reader.block(Height(height)).unwrap().expect("a committed block");
+        // What a node shows proves itself.
+        found.certified().verify(Epoch(0), &set, reader.chain()).unwrap();
+        (found.block.hash(), found.result)
+    };
+    for reader in &readers {
+        for height in 1..=highest.0 {
+            assert_eq!(block(reader, height), block(readers[0], height), "height {height}");
+        }
+        for paid in paid {
+            let found = reader.transaction(paid.id).unwrap().map(|found| found.height);
+            assert_eq!(found, Some(paid.height), "{paid:?}");
+        }
+    }
+    highest.0
+}
+
+/// Waits until it holds; whether it does in time.
+pub(super) async fn comes(mut holds: impl FnMut() -> bool) -> bool {
+    let begun = Instant::now();
+    while !holds() && begun.elapsed() < patience() {
+        sleep(Duration::from_millis(2)).await;
+    }
+    holds()
+}
+
+/// Looks at nodes until it is aborted: what waits in them is within its bounds.
+pub(super) async fn stay_within_bounds(doors: Doors) {
+    let bounds =
+        [("quorate_p2p_waiting_bytes ", PEER_BYTES_MAX), ("quorate_mempool_bytes ", pool_limits().bytes_max)];
+    loop {
+        for (node, view) in doors.all() {
+            let metrics = (view.metrics.0)();
+            for (name, max) in bounds {
+                let value = metrics.lines().find_map(|line| line.strip_prefix(name)?.trim().parse().ok());
+                let value: usize = value.expect(name);
+                assert!(value <= max, "node {node}: {name}{value}, at most {max}");
+            }
+        }
+        sleep(Duration::from_millis(50)).await;
+    }
+}
+
+/// No honest node has stopped voting, lost its votes, is accused of anything, or takes itself to be behind.
+pub(super) async fn is_whole(doors: &Doors, traitor: Option<usize>) {
+    let there = |view: &NodeView| {
+        let status = view.status.borrow();
+        !status.catching_up && status.highest <= view.reader.tip().height
+    };
+    if !comes(|| doors.all().iter().all(|(_, view)| there(view))).await {
+        panic!("somebody takes itself to be behind:\n{}", describe(doors).await);
+    }
+    let traitor: BTreeSet<_> = traitor.map(|seat| ValidatorIndex(seat as u16)).into_iter().collect();
+    for (node, view) in doors.all() {
+        let status = view.status.borrow().clone();
+        assert_eq!((status.halted, status.record_lost), (None, None), "node {node}");
+        let (answer, accused) = oneshot::channel();
+        view.ask.send(Question::Convictions { answer }).await.unwrap();
+        let accused = accused.await.unwrap();
+        assert!(accused.iter().all(|one| traitor.contains(&one.validator)), "node {node}: {accused:?}");
+    }
+}
+
+/// Where all nodes are, as they see it themselves.
+pub(super) async fn describe(doors: &Doors) -> String {
+    let mut text = String::new();
+    for (node, view) in doors.all() {
+        let (answer, dump) = oneshot::channel();
+        let _ = view.ask.try_send(Question::Dump { answer });
+        let dump = timeout(Duration::from_secs(2), dump).await.unwrap_or_else(|_| Ok("silent".into()));
+        let status = view.status.borrow().clone();
+        let peers = status.peers.len();
+        let _ = writeln!(
+            text,
+            "node {node}: height {}, view {}, {peers} peers, {} waiting, catching up: {}\n{}",
+            view.reader.tip().height,
+            status.view,
+            status.mempool_transactions,
+            status.catching_up,
+            dump.unwrap_or_else(|_| "no core".into())
+        );
+    }
+    text
+}

@@ -1,0 +1,210 @@
+//! A simulated machine with a real node, apart from its API server.
+//!
+//! Each node has its own runtime, so that a test can kill it at any point.
+
+use crate::injected_bugs::{Mistake, makes};
+use crate::lifecycle::host::Host;
+use crate::lifecycle::wiring::Tasks;
+use crate::options::Options;
+use crate::runtime::failure::Fatal;
+
+use super::links::Wires;
+use super::links::others;
+use super::settings::patience;
+use crate::error::EngineError;
+use crate::lifecycle::startup::{self, Stored};
+use quorate_config::{ConfigFile, NodeConfig};
+use quorate_genesis::HotKeys;
+use quorate_journal::{Disk, MemDisk, PowerLoss};
+use quorate_ledger::MemoryStore;
+use quorate_rpc::NodeView;
+use quorate_signer::VoteJournal;
+use quorate_signer::{LocalSigner, Signer};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+use tempfile::TempDir;
+use tokio::runtime::{Builder, Runtime};
+use tokio::sync::mpsc;
+use tokio::time::timeout;
+
+/// Memory for a ledger's caches.
+const CACHE_BYTES: u64 = 4 * 1024 * 1024;
+
+/// Disks in memory, for the journals and for the ledger's store.
+#[derive(Clone)]
+struct Disks {
+    journals: MemDisk,
+    store: MemoryStore,
+}
+
+/// A machine, off or on.
+pub(super) struct Machine {
+    seat: usize,
+    /// Keys and genesis document, and all that the node writes unless it has disks in memory.
+    pub(super) home: TempDir,
+    disks: Option<Disks>,
+    wires: Wires,
+    running: Option<Running>,
+}
+
+/// A node that runs.
+struct Running {
+    runtime: Runtime,
+    started: Started,
+}
+
+/// What a node's runtime gives of it.
+struct Started {
+    node: Tasks,
+    view: NodeView,
+    fatal: Fatal,
+    reasons: mpsc::Receiver<String>,
+}
+
+impl Machine {
+    /// One that is off.
+    pub(super) fn new(seat: usize, home: TempDir, (in_folder, seed): (bool, u64), wires: Wires) -> Self {
+        let journals = MemDisk::new(seed + seat as u64);
+        let disks = (!in_folder).then(|| Disks { journals, store: MemoryStore::default() });
+        Self { seat, home, disks, wires, running: None }
+    }
+
+    /// Starts the node from what is in its folder; gives what its clients see.
+    pub(super) async fn start(&mut self) -> NodeView {
+        assert!(self.running.is_none(), "it runs");
+        let threads = Builder::new_multi_thread().worker_threads(1).thread_name("node").enable_all().build();
+        let runtime = threads.unwrap();
+        let started = runtime.spawn(open(
+            self.home.path().to_owned(),
+            self.disks.clone(),
+            (self.seat, self.wires.clone()),
+        ));
+        let started = started.await.unwrap().unwrap_or_else(|error| panic!("a node does not start: {error}"));
+        let view = started.view.clone();
+        self.running = Some(Running { runtime, started });
+        view
+    }
+
+    /// Asks the node to end as an operator does, and waits until all of it has.
+    pub(super) async fn stop(&mut self) {
+        let Some(running) = self.running.take() else { return };
+        let Started { node, view, fatal, mut reasons } = running.started;
+        assert_eq!(reasons.try_recv().ok(), None, "a node ended by itself");
+        fatal.stopping();
+        drop(view);
+        let stopped = timeout(patience(), running.runtime.spawn(node.stop(None))).await;
+        stopped.expect("a node does not stop").unwrap();
+        running.runtime.shutdown_background();
+        ended(fatal, reasons).await;
+    }
+
+    /// Its tasks stand still for so long.
+    pub(super) fn pause(&self, time: Duration) {
+        if let Some(running) = &self.running {
+            running.runtime.spawn(async move { std::thread::sleep(time) });
+        }
+    }
+
+    /// Turns the power off. The seed says what is left of what was not synced; from a real folder nothing is lost.
+    pub(super) async fn lose_power(&mut self, seed: u64) {
+        let Some(disks) = self.disks.clone() else { return self.kill().await };
+        disks.journals.cut_power_after(Some(seed % 3));
+        if let Some(running) = &mut self.running {
+            // It may notice before it is gone.
+            let _ = timeout(Duration::from_millis(seed % 20), running.started.reasons.recv()).await;
+        }
+        self.end().await;
+        let all = seed.is_multiple_of(2);
+        disks.journals.power_loss(if all { PowerLoss::Drop } else { PowerLoss::Tear { seed } });
+        if all { disks.store.lose_power() } else { disks.store.tear(seed) }
+    }
+
+    /// From the n-th sync on the disk fails. The node ends by itself; if nothing is to be written it goes on, and is ended.
+    pub(super) async fn fail_disk(&mut self, syncs: u64, lasts: Duration) {
+        let Some(disks) = self.disks.clone() else { return self.kill().await };
+        disks.journals.fail_syncs_after(Some(syncs));
+        if let Some(running) = &mut self.running {
+            let _ = timeout(lasts, running.started.reasons.recv()).await;
+        }
+        self.end().await;
+        disks.journals.power_loss(PowerLoss::Drop);
+        disks.store.lose_power();
+    }
+
+    /// Ends the node in the middle of whatever it does.
+    pub(super) async fn kill(&mut self) {
+        if let Some(running) = &mut self.running {
+            assert_eq!(running.started.reasons.try_recv().ok(), None, "a node ended by itself");
+        }
+        self.end().await;
+    }
+
+    async fn end(&mut self) {
+        let Some(running) = self.running.take() else { return };
+        let Started { node, view, fatal, reasons } = running.started;
+        fatal.stopping();
+        running.runtime.shutdown_background();
+        drop((node, view));
+        ended(fatal, reasons).await;
+    }
+}
+
+impl Disks {
+    /// As `startup::open` does it in a folder.
+    fn open(self, config: &NodeConfig) -> Result<Stored, EngineError> {
+        let journals: Arc<dyn Disk> = Arc::new(self.journals);
+        let (folder, store) = (Path::new("chain"), Box::new(self.store));
+        let opened =
+            config.ledger.open_with(Arc::clone(&journals), folder, store, &config.genesis.to_state())?;
+        let keys = HotKeys::all(&config.home).unwrap().remove(0);
+        let mut votes = VoteJournal::open_on(journals, Path::new("votes"), keys.owner())?;
+        if makes(Mistake::VotesNotDurable) {
+            votes.skip_sync();
+        }
+        let mut keeper = LocalSigner::new(&config.home, config.genesis.chain_id());
+        let (held, voter) = (keeper.keys()?, Some(keeper.vote_by(keys.consensus().secret(), votes)));
+        let genesis = Arc::new(config.genesis.to_state());
+        let context = quorate_governance::epoch::at_tip(
+            &opened.reader,
+            quorate_governance::epoch::first_result(&genesis)?,
+        )?;
+        Ok(Stored { opened, genesis, context, signer: Box::new(keeper), held, voter, kept: Vec::new() })
+    }
+}
+
+/// Without its tasks each thread ends too, and with the last of them whoever could tell a reason.
+async fn ended(fatal: Fatal, mut reasons: mpsc::Receiver<String>) {
+    drop(fatal);
+    let all = async { while reasons.recv().await.is_some() {} };
+    timeout(patience(), all).await.expect("a thread of a node does not end");
+}
+
+async fn open(
+    home: PathBuf,
+    disks: Option<Disks>,
+    (seat, wires): (usize, Wires),
+) -> Result<Started, EngineError> {
+    let config = Arc::new(NodeConfig::load(&home, None, &settings())?);
+    let for_opening = Arc::clone(&config);
+    let stored = tokio::task::spawn_blocking(move || match disks {
+        None => startup::open(&for_opening, &Options::default(), &Host::new(false).0),
+        Some(disks) => disks.open(&for_opening),
+    });
+    let stored = stored.await.unwrap()?;
+    assert_eq!(stored.opened.report.rebuilt, None, "the store was not left whole");
+    let (chain, key) = (config.genesis.chain_id(), &stored.held.network[0]);
+    let (network, events) = wires.plug_in(seat, key, chain, others(&config.genesis, key)).await;
+    let (fatal, reasons) = Fatal::new();
+    let node = Tasks::wire(&config, stored, network, events, &fatal)?;
+    let view = node.view(&config, &Options::default(), &fatal);
+    Ok(Started { node, view, fatal, reasons })
+}
+
+fn settings() -> ConfigFile {
+    let mut settings = ConfigFile::default();
+    settings.cache_bytes = Some(CACHE_BYTES);
+    settings.disk_reserve_bytes = Some(0);
+    settings.scrub_interval_s = Some(0);
+    settings
+}

@@ -1,0 +1,47 @@
+//! The keys, genesis document and client accounts of a test cluster.
+
+use super::links::{Wires, address};
+use super::machine::Machine;
+use super::plan::Plan;
+use quorate_genesis::{Genesis, GenesisAccount, member};
+use quorate_p2p::NetworkKey;
+use quorate_types::crypto::SecretKey;
+use quorate_types::parameters::Parameters;
+use quorate_types::{Amount, ChainId};
+use tempfile::TempDir;
+
+/// What each client's account holds at first.
+const BALANCE: Amount = Amount(1_000_000);
+
+/// A short time-out: a run takes seconds. It grows as far as a busy machine needs it.
+fn parameters() -> Parameters {
+    Parameters { timeout_base_ms: 250, timeout_max_ms: 30_000, status_ms: 50, ..Parameters::default() }
+}
+
+/// The key of a client's account.
+pub(super) fn client(number: u8) -> SecretKey {
+    SecretKey::from_seed(&[number; 32])
+}
+
+/// The validators' machines, each with its keys and the genesis document, and the chain's id.
+pub(super) fn found(
+    clients: impl Iterator<Item = u8>,
+    (wires, plan): (&Wires, &Plan),
+) -> (ChainId, Vec<Machine>) {
+    let homes: Vec<_> = (0..VALIDATORS).map(|_| tempfile::tempdir().unwrap()).collect();
+    let card = |(seat, home): (usize, &TempDir)| {
+        let address = address(seat).to_string();
+        member::create(home.path(), &format!("validator-{seat}"), &address, None).unwrap()
+    };
+    let cards = homes.iter().enumerate().map(card).collect();
+    let accounts = clients.map(|number| GenesisAccount::member(client(number).public().into(), BALANCE));
+    let genesis =
+        Genesis::merge(cards, accounts.collect(), parameters(), "world", quorate_platform::clock::now())
+            .unwrap();
+    let json = genesis.to_json().unwrap();
+    let machine = |(seat, home): (usize, TempDir)| {
+        std::fs::write(home.path().join("genesis.json"), &json).unwrap();
+        Machine::new(seat, home, (plan.in_folders, plan.seed), wires.clone())
+    };
+    (genesis.chain_id(), homes.into_iter().enumerate().map(machine).collect())
+}

@@ -1,0 +1,90 @@
+//! A seeded test that runs several real nodes in one process while faults are injected.
+//!
+//! It covers everything around the consensus core except the API server. Threads and clocks are real, so a seed determines the
+//! faults but not their exact timing.
+//!
+//! ```console
+//! $ QUORATE_SEEDS=1000 cargo test --release -p quorate-engine cluster -- --nocapture
+//! $ QUORATE_SEED=17 cargo test --release -p quorate-engine cluster -- --nocapture    # one seed, with its plan
+//! ```
+
+mod byzantine;
+mod endpoints;
+mod greedy_client;
+mod honest_client;
+mod invariants;
+mod links;
+mod machine;
+mod members;
+mod plan;
+mod runner;
+mod settings;
+
+use plan::Plan;
+use settings::number;
+use std::sync::Mutex;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::{Duration, Instant};
+
+/// Seeds of every test run.
+const SEEDS: u64 = 4;
+/// Runs at once.
+const AT_ONCE: u64 = 2;
+
+/// Shows what the nodes log, if `QUORATE_LOG` says what.
+fn show_log() {
+    if let Ok(filter) = std::env::var("QUORATE_LOG") {
+        let _ = tracing_subscriber::fmt().with_env_filter(filter).with_thread_names(true).try_init();
+    }
+}
+
+/// The most memory that this process ever had, MiB; 0 where the system does not say.
+fn memory_mib() -> u64 {
+    let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
+    let peak = status.lines().find_map(|line| line.strip_prefix("VmHWM:")).unwrap_or_default();
+    peak.trim().trim_end_matches(" kB").parse::<u64>().unwrap_or(0) / 1024
+}
+
+/// A mistake made on purpose need not be found twice.
+fn found_mistake(failed: &Mutex<Vec<u64>>) -> bool {
+    std::env::var_os("QUORATE_MISTAKE").is_some() && !failed.lock().unwrap().is_empty()
+}
+
+#[test]
+fn real_nodes_agree_whatever_a_third_does() {
+    let (first, count) = match number("QUORATE_SEED") {
+        Some(seed) => (seed, 1),
+        None => (number("QUORATE_FROM").unwrap_or(0), number("QUORATE_SEEDS").unwrap_or(SEEDS)),
+    };
+    show_log();
+    if count == 1 {
+        println!("{:#?}", Plan::of(first));
+    }
+    let (next, failed, slowest) = (AtomicU64::new(first), Mutex::new(Vec::new()), Mutex::new((0, 0)));
+    let work = || loop {
+        let seed = next.fetch_add(1, Ordering::Relaxed);
+        if seed >= first + count || found_mistake(&failed) {
+            return;
+        }
+        let (plan, begun) = (Plan::of(seed), Instant::now());
+        let played = std::panic::catch_unwind(|| runner::play_alone(&plan));
+        let ms = begun.elapsed().as_millis();
+        match played {
+            Ok(height) => println!("seed {seed}: height {height} after {ms} ms; {} MiB", memory_mib()),
+            Err(_) => {
+                println!("seed {seed} failed after {ms} ms: {plan:#?}");
+                failed.lock().unwrap().push(seed);
+            }
+        }
+        let mut slowest = slowest.lock().unwrap();
+        *slowest = (*slowest).max((ms, seed));
+    };
+    std::thread::scope(|scope| {
+        for _ in 0..number("QUORATE_JOBS").unwrap_or(AT_ONCE) {
+            scope.spawn(work);
+        }
+    });
+    println!("slowest: {:?}", slowest.lock().unwrap());
+    let failed = failed.into_inner().unwrap();
+    assert!(failed.is_empty(), "of {count} seeds these failed: {failed:?}; QUORATE_SEED=… repeats one");
+}

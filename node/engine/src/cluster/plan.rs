@@ -1,0 +1,116 @@
+//! The faults of a run. The seed determines them, but not the timing of the threads.
+
+use super::byzantine::{Manner, Misdeed};
+use super::greedy_client::Greed;
+use rand::rngs::StdRng;
+use rand::seq::IndexedRandom;
+use rand::{RngExt, SeedableRng};
+use std::ops::Range;
+
+/// Validators of a world.
+pub(super) const VALIDATORS: u16 = 4;
+/// When the first fault begins, and the last, milliseconds after the nodes have started.
+const FAULTS_MS: Range<u64> = 0..1000;
+/// How long a fault lasts.
+const LASTS_MS: Range<u64> = 20..700;
+
+/// Something that happens to an honest node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Fault {
+    /// It is stopped as operators do, and started again later.
+    Stop,
+    /// It is ended in the middle, and started again later.
+    Kill,
+    /// The same, and what was not synced is gone, or half of it: the seed says what.
+    PowerLoss(u64),
+    /// So many syncs of its disk work, and none after them, until it is started again.
+    DiskFails(u64),
+    /// Its tasks stand still; its threads go on until they wait for them.
+    Pause,
+    /// Nobody can reach it.
+    CutOff,
+    /// Whatever it sends and is sent takes so many milliseconds more.
+    Late(u64),
+    /// So many bytes a second pass, at most.
+    Slow(u32),
+    /// Its connections end, and it is not told.
+    Lost,
+}
+
+/// A fault, of whom, and from when to when.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Mishap {
+    pub(super) node: usize,
+    pub(super) fault: Fault,
+    pub(super) ms: Range<u64>,
+}
+
+/// A run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Plan {
+    pub(super) seed: u64,
+    /// The validator that means harm, how it answers, and what else it does.
+    pub(super) traitor: Option<(usize, Manner, Vec<Misdeed>)>,
+    /// Clients that want more than their share.
+    pub(super) greedy: Vec<Greed>,
+    pub(super) mishaps: Vec<Mishap>,
+    /// Whether the nodes have folders on the real disk, as in production, or disks that can lose power.
+    pub(super) in_folders: bool,
+    /// Honest clients, and how often each pays.
+    pub(super) payers: u8,
+    pub(super) payments: u64,
+}
+
+impl Plan {
+    /// The plan of a seed.
+    pub(super) fn of(seed: u64) -> Self {
+        let mut random = StdRng::seed_from_u64(seed);
+        let traitor = random.random_bool(0.7).then(|| {
+            let seat = random.random_range(0..usize::from(VALIDATORS));
+            let manner = *Manner::ALL.choose(&mut random).unwrap();
+            let count = random.random_range(1..=3);
+            (seat, manner, Misdeed::ALL.sample(&mut random, count).copied().collect())
+        });
+        let count = random.random_range(0..=2);
+        let greedy = Greed::ALL.sample(&mut random, count).copied().collect();
+        let honest = |node: &usize| traitor.as_ref().is_none_or(|(seat, ..)| seat != node);
+        let honest: Vec<_> = (0..usize::from(VALIDATORS)).filter(honest).collect();
+        let mut mishap = |_| {
+            let begins = random.random_range(FAULTS_MS);
+            Mishap {
+                node: *honest.choose(&mut random).unwrap(),
+                fault: fault(&mut random),
+                ms: begins..begins + random.random_range(LASTS_MS),
+            }
+        };
+        let count = 1 + seed % 4;
+        let mut mishaps: Vec<_> = (0..count).map(&mut mishap).collect();
+        let in_folders = random.random_bool(0.25);
+        if random.random_bool(0.15) {
+            let (begins, torn) = (random.random_range(FAULTS_MS), random.random());
+            let ms = begins..begins + random.random_range(LASTS_MS);
+            let all = honest.iter();
+            mishaps.extend(all.map(|node| Mishap {
+                node: *node,
+                fault: Fault::PowerLoss(torn),
+                ms: ms.clone(),
+            }));
+        }
+        let (payers, payments) = (random.random_range(1..=4), random.random_range(2..=12));
+        Self { seed, traitor, greedy, mishaps, in_folders, payers, payments }
+    }
+}
+
+fn fault(random: &mut StdRng) -> Fault {
+    match random.random_range(0..9) {
+        0 => Fault::Stop,
+        1 => Fault::Kill,
+        2 => Fault::Pause,
+        3 => Fault::CutOff,
+        4 => Fault::Late(random.random_range(1..150)),
+        5 | 6 => Fault::PowerLoss(random.random()),
+        7 => Fault::DiskFails(random.random_range(0..20)),
+        8 => Fault::Slow(random.random_range(2_000..500_000)),
+        _ => Fault::Lost,
+    }
+}

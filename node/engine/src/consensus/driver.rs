@@ -1,0 +1,391 @@
+//! The task that owns the consensus core. It turns events into inputs for the core and carries out the core's effects.
+
+mod consensus_key_rotation;
+mod fetched_blocks;
+mod peer_messages;
+mod primary_handover;
+
+use super::compact_proposals;
+use super::evidence_store;
+use super::message_verifier::Judge;
+use super::vote_log_writer::Votes;
+use crate::mempool::transaction_cache::VerifiedTransactions;
+use crate::messages::DiskLow;
+use crate::messages::Job;
+use crate::messages::PeerNews;
+use crate::messages::Seats;
+use crate::messages::SyncJob;
+use crate::messages::{CoreStatus, Look};
+use crate::network::transaction_broadcast::Outlet;
+use crate::network::wire_format::Frame;
+use crate::runtime::failure::Fatal;
+use crate::telemetry::commit_latency::Tempo;
+use crate::telemetry::transaction_trace;
+use bytes::Bytes;
+use quorate_consensus::message::EpochContext;
+use quorate_consensus::{
+    Effect, Input, Message, Now, Outgoing, Peer, Phase, Replica, Time, Unsigned, Verified,
+};
+use quorate_governance::check_trust;
+use quorate_ledger::Reader;
+use quorate_p2p::NetworkKey;
+use quorate_platform::clock;
+use quorate_types::codec::encode;
+use quorate_types::proof::Pin;
+use quorate_types::{Epoch, TransactionId, ValidatorIndex};
+use std::collections::VecDeque;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+use tokio::sync::{mpsc, oneshot, watch};
+
+impl CoreStatus {
+    pub(crate) fn of(replica: &Replica, seats: Seats, disk_low: DiskLow) -> Self {
+        let halted = replica.halted().map(|halt| halt.to_string()).or(disk_low);
+        let record_lost = replica.has_lost_record().then(|| {
+            "others hold signatures of this validator that its vote record does not know of; give it new keys: \
+             quorate validator renew"
+                .to_owned()
+        });
+        Self {
+            epoch: replica.epoch(),
+            seats,
+            me: replica.seat(),
+            view: replica.view(),
+            primary: replica.primary(),
+            voting: replica.seat().is_some() && replica.phase() == Phase::Normal && halted.is_none(),
+            halted,
+            record_lost,
+        }
+    }
+}
+
+/// Both clocks.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Clock {
+    origin: Instant,
+}
+
+impl Clock {
+    pub(crate) fn start() -> Self {
+        Self { origin: Instant::now() }
+    }
+
+    pub(crate) fn now(self) -> Now {
+        let time = Time(u64::try_from(self.origin.elapsed().as_millis()).unwrap_or(u64::MAX));
+        Now { time, clock: clock::now() }
+    }
+
+    fn instant(self, time: Time) -> tokio::time::Instant {
+        // One millisecond on top: the timer's own resolution must not wake the core too early.
+        (self.origin + std::time::Duration::from_millis(time.0 + 1)).into()
+    }
+}
+
+/// The core with everything that its effects go to.
+pub(crate) struct Core {
+    pub(crate) replica: Replica,
+    pub(crate) clock: Clock,
+    /// What the chain must have in one of its epochs.
+    pub(crate) trust: Option<Pin>,
+    pub(crate) fatal: Fatal,
+    pub(crate) seats: Seats,
+    /// The epoch, for whoever verifies.
+    pub(crate) context: watch::Sender<Arc<EpochContext>>,
+    /// Peers that have sent something of another epoch, by the number that the core knows them by. Only
+    /// peers on the allow-list get through, so these are few.
+    pub(crate) peers: Vec<NetworkKey>,
+    pub(crate) judge: Judge,
+    pub(crate) tempo: Tempo,
+    pub(crate) reader: Reader,
+    /// Where evidence is kept.
+    pub(crate) evidence: PathBuf,
+    pub(crate) outlet: Outlet,
+    pub(crate) known: VerifiedTransactions,
+    pub(crate) votes: Votes,
+    pub(crate) executor: std::sync::mpsc::Sender<Job>,
+    pub(crate) sync: mpsc::Sender<SyncJob>,
+    pub(crate) status: watch::Sender<CoreStatus>,
+    /// Who wants to see what the replica does.
+    pub(crate) looks: mpsc::Receiver<Look>,
+    /// Own messages, signed, on their way back in.
+    pub(crate) own: VecDeque<Input>,
+    pub(crate) fetched: fetched_blocks::Fetched,
+    /// While it says why, the core stands still.
+    pub(crate) disk_low: watch::Receiver<DiskLow>,
+}
+
+impl Look {
+    fn answer(self, replica: &Replica) {
+        match self {
+            Self::Summary(answer) => drop(answer.send(replica.summary())),
+            Self::InFlight(answer) => drop(answer.send((replica.tip().clone(), replica.in_flight()))),
+            Self::HandOver(answer) => drop(answer.send(replica.is_handing_over())),
+            Self::GiveLeaseBack(answer) => drop(answer.send(())),
+        }
+    }
+}
+
+/// What others hold of the core while it runs; it stops when this is dropped.
+pub(crate) struct RunningCore {
+    /// Its epoch.
+    pub(crate) context: watch::Receiver<Arc<EpochContext>>,
+    pub(crate) status: watch::Receiver<CoreStatus>,
+    pub(crate) looks: mpsc::Sender<Look>,
+    pub(crate) votes: Votes,
+    stop: oneshot::Sender<()>,
+    task: tokio::task::JoinHandle<()>,
+}
+
+impl RunningCore {
+    pub(crate) async fn stop(self) {
+        drop(self.stop);
+        let _ = self.task.await;
+    }
+}
+
+impl Core {
+    /// Starts its task. `answers` come from this node's own threads, each to an effect, so they are bounded by what is in
+    /// flight; `messages` from the network are bounded by their channel.
+    pub(crate) fn start(
+        self,
+        first: Vec<Effect>,
+        answers: mpsc::UnboundedReceiver<Input>,
+        messages: mpsc::Receiver<PeerNews>,
+        looks: mpsc::Sender<Look>,
+    ) -> RunningCore {
+        let (context, status) = (self.context.subscribe(), self.status.subscribe());
+        let (votes, fatal, (stop, stopped)) = (self.votes.clone(), self.fatal.clone(), oneshot::channel());
+        let task = tokio::spawn(fatal.task("core", self.run(first, answers, messages, stopped)));
+        RunningCore { context, status, looks, votes, stop, task }
+    }
+
+    async fn run(
+        mut self,
+        first: Vec<Effect>,
+        mut answers: mpsc::UnboundedReceiver<Input>,
+        mut messages: mpsc::Receiver<PeerNews>,
+        stop: oneshot::Receiver<()>,
+    ) {
+        self.carry_out(first).await;
+        self.erase_old_keys().await;
+        let mut stop = std::pin::pin!(stop);
+        loop {
+            if self.disk_low.borrow_and_update().is_some() {
+                self.show();
+                // What comes meanwhile waits in its queues, as it does for a process that is paused. When the
+                // other end is gone the node is stopping.
+                let mut space = std::pin::pin!(self.disk_low.wait_for(Option::is_none));
+                loop {
+                    tokio::select! {
+                        biased;
+                        _ = &mut stop => return,
+                        there_is = &mut space => match there_is {
+                            Ok(_) => break,
+                            Err(_) => return,
+                        },
+                        Some(look) = self.looks.recv() => look.answer(&self.replica),
+                    }
+                }
+            }
+            let deadline = self.replica.deadline().map(|time| self.clock.instant(time));
+            tokio::select! {
+                biased;
+                _ = &mut stop => return,
+                Some(answer) = answers.recv() => self.step(answer).await,
+                Ok(()) = self.disk_low.changed() => continue,
+                Some(heard) = messages.recv() => self.hear(heard).await,
+                Some(look) = self.looks.recv() => {
+                    let effects = match look {
+                        Look::HandOver(_) => self.replica.hand_over(self.clock.now()),
+                        Look::GiveLeaseBack(_) => self.replica.give_lease_back(),
+                        Look::Summary(_) | Look::InFlight(_) => Vec::new(),
+                    };
+                    self.carry_out(effects).await;
+                    look.answer(&self.replica);
+                }
+                () = sleep_until(deadline) => self.step(Input::Tick).await,
+            }
+            while let Some(own) = self.own.pop_front() {
+                self.step(own).await;
+            }
+            self.show();
+        }
+    }
+
+    async fn step(&mut self, input: Input) {
+        let (input, started) = match input {
+            Input::EpochStarted { context, .. } => {
+                if let Err(error) = check_trust(self.trust, &self.reader) {
+                    return self.fatal.stop(error.to_string());
+                }
+                let started = Arc::new(context.clone());
+                (self.enter(context).await, Some(started))
+            }
+            other => (other, None),
+        };
+        transaction_trace::tell_input(&input);
+        self.fetched.note(&input, self.replica.tip().height);
+        let was_given_up = self.replica.is_handing_over();
+        let effects = self.replica.step(self.clock.now(), input);
+        if !was_given_up && self.replica.is_handing_over() {
+            let (view, primary) = (self.replica.view().0, self.replica.primary().0);
+            tracing::info!(view, primary, "the primary gives its view up: it stops, or has crashed in it");
+        }
+        if let Some(context) = started.filter(|context| context.epoch == self.replica.epoch()) {
+            self.seats = Seats::of(&context.set);
+            self.context.send_replace(context);
+        }
+        self.carry_out(effects).await;
+    }
+
+    /// A channel that is closed belongs to a thread that has ended; the node is stopping then.
+    async fn carry_out(&mut self, effects: Vec<Effect>) {
+        for effect in effects {
+            transaction_trace::tell_effect(&effect);
+            match effect {
+                Effect::Persist(id, record) => self.votes.persist(id, record),
+                // Its commit stores it, and the core waits for nothing else of it.
+                Effect::StoreBody(block) if self.fetched.is_within(&block) => {}
+                Effect::StoreBody(block) => drop(self.executor.send(Job::Store(block))),
+                Effect::Validate(block) => drop(self.executor.send(Job::Validate(block))),
+                Effect::Execute(block) => drop(self.executor.send(Job::Execute(block))),
+                Effect::Commit { block, certificate, path } => {
+                    tracing::debug!(height = block.height().0, block = %block.hash(), "committed");
+                    let commit =
+                        if self.fetched.is_within(&block) { Job::CommitFetched } else { Job::Commit };
+                    drop(self.executor.send(commit(block, certificate, path)));
+                }
+                Effect::RequestBatch { parent, height } => {
+                    drop(self.executor.send(Job::Batch(parent, height)));
+                }
+                Effect::Broadcast(outgoing) => {
+                    let frame = match outgoing {
+                        Outgoing::Own(unsigned) => self
+                            .sign(unsigned)
+                            .await
+                            .map(|message| compact_proposals::first(message, &self.known, &self.tempo)),
+                        // Sent again, as not all may have had it: whole.
+                        Outgoing::Signed(message) => Some(Frame::Consensus(message)),
+                    };
+                    if let Some(frame) = frame {
+                        self.to_validators(&encode(&frame).into());
+                    }
+                }
+                Effect::Send(to, outgoing) => self.send(to, outgoing).await,
+                Effect::Sign(unsigned) => drop(self.sign(unsigned).await),
+                // A full queue is no loss: the core asks again.
+                Effect::FetchBlock(hash) => {
+                    let _ = self.sync.try_send(SyncJob::Body(hash));
+                }
+                Effect::Sync { peer, to } => {
+                    let peer = self.seats.key(peer);
+                    let _ = self.sync.try_send(SyncJob::Blocks { peer, to });
+                }
+                Effect::SyncWithPeer { peer: Peer(number) } => {
+                    let peer = self.peers.get(number as usize).copied();
+                    let to = self.replica.tip().height.next();
+                    let _ = self.sync.try_send(SyncJob::Blocks { peer, to });
+                }
+                Effect::Discard(block) => drop(self.executor.send(Job::Discard(block))),
+                Effect::ShowEpochEnd { peer: Peer(number), epoch } => self.show_epoch_end(number, epoch),
+                Effect::RelayTransactions { first } => self.relay_transactions(first),
+                Effect::Excuse(id) => drop(self.executor.send(Job::Excuse(id))),
+                Effect::ReleaseOldEpoch(_) => self.erase_old_keys().await,
+                Effect::Evidence(evidence) => {
+                    tracing::warn!(validator = evidence.accused().0, kind = ?evidence.kind(),
+                        "a validator contradicts itself");
+                    evidence_store::keep(self.evidence.clone(), evidence);
+                }
+                Effect::RecordLost(lost) => {
+                    tracing::error!(%lost, "this validator's vote record is not whole: it follows without voting");
+                }
+                Effect::ResultsDiffer(votes) => {
+                    tracing::error!(?votes, "validators computed different results for one block");
+                }
+                Effect::Halted(halt) => {
+                    tracing::error!(%halt, "this node has stopped voting: it needs repair")
+                }
+            }
+        }
+    }
+
+    /// R46: the certificate that ended an epoch, for a peer that is still in it.
+    fn show_epoch_end(&self, peer: u64, epoch: Epoch) {
+        let Some(peer) = self.peers.get(peer as usize).copied() else { return };
+        let (reader, network) = (self.reader.clone(), self.outlet.network.clone());
+        tokio::task::spawn_blocking(move || match reader.end_of(epoch) {
+            Ok(Some(end)) => {
+                let message = Message::Certificate(Arc::new(end.last.commit));
+                network.send(peer, encode(&Frame::Consensus(message)).into());
+            }
+            Ok(None) => {}
+            Err(error) => tracing::error!(%error, "cannot read the end of an epoch"),
+        });
+    }
+
+    /// Signs; a copy goes back into the core, which hears nothing else while a signer in another process is asked.
+    async fn sign(&mut self, unsigned: Unsigned) -> Option<Message> {
+        let me = self.replica.seat()?;
+        let signature = self.votes.sign(unsigned.signable()).await?;
+        let message = unsigned.with_signature(me, signature);
+        self.own.push_back(Input::Message(Verified::vouched(message.clone())));
+        Some(message)
+    }
+
+    async fn send(&mut self, to: ValidatorIndex, outgoing: Outgoing) {
+        let message = match outgoing {
+            Outgoing::Own(unsigned) => self.sign(unsigned).await,
+            Outgoing::Signed(message) => Some(message),
+        };
+        let Some(message) = message else { return };
+        if let Some(key) = self.seats.key(to) {
+            self.outlet.network.send(key, encode(&Frame::Consensus(message)).into());
+        }
+    }
+
+    fn to_validators(&self, frame: &Bytes) {
+        self.outlet.to_all(&self.seats, frame);
+    }
+
+    fn relay_transactions(&self, first: Option<TransactionId>) {
+        let (answer, oldest) = oneshot::channel();
+        if self.executor.send(Job::Waiting(first, Duration::ZERO, answer)).is_err() {
+            return;
+        }
+        let (outlet, seats) = (self.outlet.clone(), self.seats.clone());
+        tokio::spawn(async move {
+            if let Ok(oldest) = oldest.await {
+                outlet.relay(&seats, oldest);
+            }
+        });
+    }
+
+    fn show(&self) {
+        self.tempo.set(self.replica.tip().height, self.replica.seat().map(|_| self.replica.commit_ms()));
+        let disk_low = self.disk_low.borrow().clone();
+        let status = CoreStatus::of(&self.replica, self.seats.clone(), disk_low);
+        self.status.send_if_modified(|shown| {
+            let modified = *shown != status;
+            if modified {
+                if shown.view != status.view || shown.voting != status.voting {
+                    tracing::info!(
+                        view = status.view.0,
+                        primary = status.primary.0,
+                        voting = status.voting,
+                        "view"
+                    );
+                }
+                *shown = status;
+            }
+            modified
+        });
+    }
+}
+
+async fn sleep_until(deadline: Option<tokio::time::Instant>) {
+    match deadline {
+        Some(at) => tokio::time::sleep_until(at).await,
+        None => std::future::pending().await,
+    }
+}

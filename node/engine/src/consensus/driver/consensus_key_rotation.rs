@@ -1,0 +1,43 @@
+//! Switches to the consensus key that belongs to the new epoch's validator set, with that key's vote log (R46, R47).
+
+use super::Core;
+use quorate_consensus::Input;
+use quorate_consensus::message::EpochContext;
+use quorate_types::state::{StateKey, StateValue};
+use std::sync::Arc;
+
+impl Core {
+    /// An epoch begins: tells the core whether this node has a seat in it, and if another key has that, what it has signed.
+    pub(super) async fn enter(&mut self, context: EpochContext) -> Input {
+        if let Some(me) = self.votes.key().and_then(|key| context.set.index_of(key)) {
+            return Input::EpochStarted { context, me: Some(me) };
+        }
+        match self.votes.take_seat(Arc::clone(&context.set)).await {
+            Some((me, record)) => {
+                tracing::info!(seat = me.0, "this node votes with a new key");
+                Input::KeyChanged { context, me, record: Box::new(record) }
+            }
+            None => {
+                if self.replica.seat().is_some() {
+                    tracing::warn!("no key of this node has a seat any more: it follows without voting");
+                }
+                Input::EpochStarted { context, me: None }
+            }
+        }
+    }
+
+    /// R46: keys that had a seat and have none now are erased with their records. One that stays for an error is tried again
+    /// with the next start or epoch.
+    pub(super) async fn erase_old_keys(&self) {
+        let Some(held) = self.votes.keys().await else { return };
+        for key in held.consensus {
+            let seated_in = match self.reader.get(&StateKey::Seated(key)) {
+                Ok(Some(StateValue::Seated(epoch))) => Some(epoch),
+                _ => None,
+            };
+            if self.replica.is_retired(key, seated_in) {
+                self.votes.erase(key);
+            }
+        }
+    }
+}

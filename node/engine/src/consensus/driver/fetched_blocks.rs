@@ -1,0 +1,27 @@
+//! Tracks blocks that arrived with their commit certificates.
+//!
+//! No vote depends on them, so they are committed without a disk sync each. Those syncs would dominate the time to catch up.
+
+use quorate_consensus::{Input, SealedBlock};
+use quorate_types::{BlockHash, Height};
+use std::collections::BTreeMap;
+
+/// Those that are not committed yet; sync hands the core only a few ahead.
+#[derive(Default)]
+pub(crate) struct Fetched(BTreeMap<Height, BlockHash>);
+
+impl Fetched {
+    pub(super) fn note(&mut self, input: &Input, tip: Height) {
+        if let Input::Certified { block, certificate } = input
+            && certificate.get().block_hash == block.hash()
+        {
+            self.0.retain(|height, _| *height > tip);
+            self.0.insert(block.height(), block.hash());
+        }
+    }
+
+    /// Whether it is one of them, and so is its child. The last of a run is stored as any block, and syncs all before it.
+    pub(super) fn is_within(&self, block: &SealedBlock) -> bool {
+        self.0.get(&block.height()) == Some(&block.hash()) && self.0.contains_key(&block.height().next())
+    }
+}

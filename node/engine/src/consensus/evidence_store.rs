@@ -1,0 +1,125 @@
+//! Stores evidence of double signing in files that anybody can verify (R37).
+
+use crate::error::EngineError;
+use quorate_consensus::Evidence;
+use quorate_platform::ErrorContext;
+use quorate_platform::files::replace;
+use quorate_rpc::EvidenceView;
+use quorate_types::codec::{decode, encode};
+use std::fs::File;
+use std::io::{self, ErrorKind};
+use std::path::{Path, PathBuf};
+
+/// Most files of evidence that are kept: one for each epoch, validator and kind.
+const FILES_MAX: usize = 1_024;
+
+/// Writes evidence beside the ledger, off the async threads.
+pub(crate) fn keep(folder: PathBuf, evidence: Evidence) {
+    tokio::task::spawn_blocking(move || match write(&folder, &evidence) {
+        Ok(Some(path)) => tracing::info!(path = %path.display(), "kept the evidence"),
+        Ok(None) => {}
+        Err(error) => tracing::error!(folder = %folder.display(), %error, "cannot keep evidence"),
+    });
+}
+
+/// What was signed twice, in a word.
+fn kind(evidence: &Evidence) -> String {
+    format!("{:?}", evidence.kind()).to_lowercase()
+}
+
+/// Whom it convicts, once it has been verified.
+pub(crate) fn view(evidence: &Evidence) -> EvidenceView {
+    EvidenceView { validator: evidence.accused(), epoch: evidence.epoch(), kind: kind(evidence) }
+}
+
+/// The evidence in a file. `None` where there is none: what a loss of power left may be empty.
+///
+/// # Errors
+/// When it can't be read, which says nothing about it.
+fn read(path: &Path) -> io::Result<Option<Evidence>> {
+    match std::fs::read(path) {
+        Ok(bytes) => Ok(decode(&bytes).ok()),
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+        Err(error) => Err(error),
+    }
+}
+
+/// Every file of the folder.
+fn files(folder: &Path) -> io::Result<Vec<PathBuf>> {
+    std::fs::read_dir(folder)?.map(|entry| entry.map(|entry| entry.path())).collect()
+}
+
+/// Whom the files convict, oldest epoch first. It was verified when it was kept.
+pub(crate) fn kept(folder: &Path) -> Vec<EvidenceView> {
+    let files = files(folder).unwrap_or_default().into_iter();
+    let found = files.filter_map(|path| read(&path).ok()?).take(FILES_MAX);
+    let mut kept: Vec<_> = found.map(|evidence| view(&evidence)).collect();
+    kept.sort_by_key(|one| (one.epoch, one.validator));
+    kept
+}
+
+/// Writes evidence, durably, unless it is known or there is no room; what is no evidence makes room.
+fn write(folder: &Path, evidence: &Evidence) -> Result<Option<PathBuf>, EngineError> {
+    let failed = |action| EngineError::file(action, folder);
+    std::fs::create_dir_all(folder).map_err(failed("make"))?;
+    let (validator, kind, epoch) = (evidence.accused(), kind(evidence), evidence.epoch());
+    let path = folder.join(format!("epoch-{epoch}-validator-{validator}-{kind}.borsh"));
+    if read(&path).map_err(EngineError::file("read", &path))?.is_some() {
+        return Ok(None);
+    }
+    let files = files(folder).map_err(failed("read"))?;
+    if files.len() >= FILES_MAX && !files.contains(&path) {
+        let Some(useless) = files.iter().find(|file| matches!(read(file), Ok(None))) else { return Ok(None) };
+        std::fs::remove_file(useless).map_err(EngineError::file("remove", useless))?;
+    }
+    replace(&path, &encode(evidence))?;
+    File::open(folder).and_then(|folder| folder.sync_all()).map_err(failed("sync"))?;
+    Ok(Some(path))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_consensus::message::Signed;
+    use quorate_types::certificate::PrepareVote;
+    use quorate_types::{BlockHash, Epoch, Height, Signature, ValidatorIndex, View};
+
+    fn two_prepares(signer: u16) -> Evidence {
+        let signed = |block| Signed {
+            payload: PrepareVote { epoch: Epoch(0), view: View(1), height: Height(2), block },
+            signer: ValidatorIndex(signer),
+            signature: Signature([9; 64]),
+        };
+        Evidence::Prepares(signed(BlockHash([1; 32])), signed(BlockHash([2; 32])))
+    }
+
+    #[test]
+    fn evidence_is_kept_once_and_up_to_a_number_of_files() {
+        let folder = tempfile::tempdir().unwrap();
+        let known = write(folder.path(), &two_prepares(0)).unwrap().unwrap();
+        assert!(write(folder.path(), &two_prepares(0)).unwrap().is_none(), "known");
+        let view = EvidenceView { validator: ValidatorIndex(0), epoch: Epoch(0), kind: "prepare".to_owned() };
+        assert_eq!(kept(folder.path()), [view]);
+        for other in 2..FILES_MAX {
+            std::fs::copy(&known, folder.path().join(other.to_string())).unwrap();
+        }
+        assert!(write(folder.path(), &two_prepares(1)).unwrap().is_some(), "the last place");
+        assert!(write(folder.path(), &two_prepares(2)).unwrap().is_none());
+        // What is no evidence takes nobody's place.
+        std::fs::write(folder.path().join("7"), "").unwrap();
+        assert_eq!(kept(folder.path()).len(), FILES_MAX - 1);
+        assert!(write(folder.path(), &two_prepares(2)).unwrap().is_some());
+        assert_eq!(std::fs::read_dir(folder.path()).unwrap().count(), FILES_MAX);
+    }
+
+    /// A loss of power may leave a name without content.
+    #[test]
+    fn an_empty_file_is_no_evidence_and_is_replaced() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = write(folder.path(), &two_prepares(0)).unwrap().unwrap();
+        std::fs::write(&path, "").unwrap();
+        assert_eq!(kept(folder.path()), []);
+        assert_eq!(write(folder.path(), &two_prepares(0)).unwrap(), Some(path));
+        assert_eq!(kept(folder.path()).len(), 1);
+    }
+}

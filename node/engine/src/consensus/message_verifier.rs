@@ -1,0 +1,219 @@
+//! Decodes and verifies frames from peers.
+//!
+//! Short messages are verified on the task that reads them and votes on the consensus driver's task, because waking another
+//! thread costs as much as a signature. Longer frames are verified on a separate thread, in arrival order.
+
+use super::compact_proposals::Filler;
+use super::core_queue::hand_over;
+use crate::error::EngineError;
+#[cfg(test)]
+use crate::injected_bugs::{Mistake, makes};
+use crate::mempool::intake::Inlet;
+use crate::messages::Incoming;
+use crate::messages::PeerNews;
+use crate::network::wire_format::{BATCH_BYTES_MAX, Frame};
+use crate::runtime::failure::Fatal;
+use crate::runtime::fair_queue::{Lanes, Load};
+use crate::telemetry::metrics::{Metrics, Stage};
+use bytes::Bytes;
+use quorate_consensus::Message;
+use quorate_consensus::message::{CompactProposal, EpochContext, Invalid, verify};
+use quorate_p2p::{Network, NetworkKey, PEER_BYTES_MAX};
+use quorate_types::codec::decode;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Instant;
+use tokio::runtime::Handle;
+use tokio::sync::mpsc::error::TrySendError;
+use tokio::sync::{mpsc, watch};
+
+/// Longest frame of transactions that a node sends: a batch, its length, and what kind of frame it is.
+const RELAYED_BYTES_MAX: usize = BATCH_BYTES_MAX + 5;
+
+/// Why the core hears nothing of a frame.
+pub(crate) enum Dismissal {
+    /// It was for somebody else, or is of no use.
+    Useless,
+    /// It can't be read, or does not hold. Its sender may be newer than this program, or have passed on what others signed.
+    Odd(String),
+    /// Its sender must have known better.
+    Lie(&'static str),
+}
+
+impl Dismissal {
+    /// What its sender has to hear of it.
+    pub(crate) fn blame(self, peer: NetworkKey, network: &Network) {
+        match self {
+            Self::Useless => {}
+            Self::Odd(error) => tracing::warn!(%peer, %error, "refused a frame"),
+            Self::Lie(why) => network.refuse(peer, why),
+        }
+    }
+}
+
+/// Checks what is for the core.
+#[derive(Clone)]
+pub(crate) struct Judge {
+    /// The core's epoch.
+    pub(crate) context: watch::Receiver<Arc<EpochContext>>,
+    pub(crate) metrics: Metrics,
+}
+
+impl Judge {
+    /// What the core is to hear of a short message, if it holds.
+    pub(crate) fn short(&self, from: NetworkKey, frame: &[u8]) -> Result<PeerNews, Dismissal> {
+        let began = Instant::now();
+        match decode::<Frame>(frame) {
+            Ok(Frame::Consensus(vote @ (Message::Prepare(_) | Message::Commit(_)))) => {
+                Ok(PeerNews::Vote(from, Box::new(vote)))
+            }
+            Ok(Frame::Consensus(message)) => self.message(from, message, began),
+            Ok(_) => Err(Dismissal::Useless),
+            Err(error) => Err(Dismissal::Odd(error.to_string())),
+        }
+    }
+
+    /// The same of any message.
+    pub(crate) fn message(
+        &self,
+        from: NetworkKey,
+        message: Message,
+        began: Instant,
+    ) -> Result<PeerNews, Dismissal> {
+        let context = Arc::clone(&self.context.borrow());
+        let signer = message.signer(&context).and_then(|index| context.set.get(index));
+        let own = signer.is_some_and(|seat| seat.network.0 == from.0);
+        if message.is_first_hand() && !own {
+            let other = message.epoch() != context.epoch;
+            return if other {
+                Ok(PeerNews::OtherEpoch(from, message.epoch()))
+            } else {
+                Err(Dismissal::Useless)
+            };
+        }
+        #[cfg(test)]
+        if makes(Mistake::UnsignedVotes) {
+            return Ok(PeerNews::Message(Verified::vouched(message)));
+        }
+        match verify(message, &context) {
+            Ok(verified) => {
+                self.metrics.stage(Stage::Frame, began);
+                Ok(PeerNews::Message(verified))
+            }
+            Err(Invalid::Epoch(epoch)) => Ok(PeerNews::OtherEpoch(from, epoch)),
+            Err(_) if own => Err(Dismissal::Lie("a message of its own that does not hold")),
+            Err(error) => Err(Dismissal::Odd(error.to_string())),
+        }
+    }
+}
+
+/// Frames that wait for the verifying thread: a lane for each peer.
+pub(crate) struct Frames {
+    lanes: Arc<Mutex<Lanes<Bytes>>>,
+    /// Wakes the thread.
+    come: mpsc::Sender<()>,
+}
+
+impl Frames {
+    /// False when the thread has ended.
+    pub(crate) fn push(&self, from: NetworkKey, signatures: u32, frame: Bytes) -> bool {
+        let load = Load { bytes: frame.len(), what: frame, work: signatures.into() };
+        // It has room: the network reads no more of a peer than that.
+        let _ = self.lanes.lock().unwrap_or_else(PoisonError::into_inner).push(from, load);
+        !matches!(self.come.try_send(()), Err(TrySendError::Closed(())))
+    }
+}
+
+/// The verifying thread.
+pub(crate) struct Verifier {
+    pub(crate) judge: Judge,
+    pub(crate) core: mpsc::Sender<PeerNews>,
+    pub(crate) ingest: mpsc::Sender<Incoming>,
+    pub(crate) filler: Filler,
+}
+
+impl Verifier {
+    /// Starts its thread; gives where frames go.
+    pub(crate) fn start(self, inlet: Inlet, fatal: &Fatal) -> Result<Frames, EngineError> {
+        let (come, waiting) = mpsc::channel(1);
+        let lanes = Arc::new(Mutex::new(Lanes::new(PEER_BYTES_MAX)));
+        let (frames, runtime) = (Frames { lanes: Arc::clone(&lanes), come }, Handle::current());
+        fatal.thread("verifier", move || self.run(&lanes, waiting, &inlet, &runtime))?;
+        Ok(frames)
+    }
+
+    /// Works until the network is gone.
+    fn run(
+        mut self,
+        lanes: &Mutex<Lanes<Bytes>>,
+        mut waiting: mpsc::Receiver<()>,
+        inlet: &Inlet,
+        runtime: &Handle,
+    ) {
+        let next = || lanes.lock().unwrap_or_else(PoisonError::into_inner).pop();
+        while waiting.blocking_recv().is_some() {
+            while let Some((from, frame)) = next() {
+                let heard = match self.hear(from, &frame, inlet) {
+                    Ok(heard) => heard,
+                    Err(unheard) => {
+                        unheard.blame(from, self.filler.network());
+                        continue;
+                    }
+                };
+                let core = &self.core;
+                let handed_over = if Frame::is_short_message(&frame) {
+                    core.blocking_send(heard).is_ok()
+                } else {
+                    runtime.block_on(hand_over(core, heard)).is_ok()
+                };
+                if !handed_over {
+                    return;
+                }
+            }
+        }
+    }
+
+    fn hear(&mut self, from: NetworkKey, frame: &Bytes, inlet: &Inlet) -> Result<PeerNews, Dismissal> {
+        if frame.first() == Some(&Frame::TRANSACTIONS) {
+            if frame.len() > RELAYED_BYTES_MAX {
+                return Err(Dismissal::Odd(format!("{} bytes of transactions at once", frame.len())));
+            }
+            if !inlet.has_room(from) {
+                return Err(Dismissal::Useless);
+            }
+        }
+        let began = Instant::now();
+        match decode::<Frame>(frame) {
+            Ok(Frame::Consensus(message)) => self.judge.message(from, message, began),
+            Ok(Frame::Proposal(proposal)) => self.proposal(from, proposal, began),
+            // With a full lane they are dropped: whoever waits for them sends them again.
+            Ok(Frame::Transactions(batch)) => {
+                inlet.bring_untold(from, batch, frame.clone());
+                Err(Dismissal::Useless)
+            }
+            Err(error) => Err(Dismissal::Odd(error.to_string())),
+        }
+    }
+
+    fn proposal(
+        &mut self,
+        from: NetworkKey,
+        proposal: CompactProposal,
+        began: Instant,
+    ) -> Result<PeerNews, Dismissal> {
+        let context = Arc::clone(&self.judge.context.borrow());
+        let verified = match proposal.verify(&context) {
+            Ok(verified) => verified,
+            Err(Invalid::Epoch(epoch)) => return Ok(PeerNews::OtherEpoch(from, epoch)),
+            Err(error) => return Err(Dismissal::Odd(error.to_string())),
+        };
+        let CompactProposal { epoch, view, .. } = verified.get();
+        let primary = context.set.get(context.set.primary(*epoch, *view));
+        // Nobody passes one on, so nobody makes others look for what is in an old one.
+        if primary.is_none_or(|seat| seat.network.0 != from.0) {
+            return Err(Dismissal::Useless);
+        }
+        let whole = self.filler.fill(from, verified).ok_or(Dismissal::Useless)?;
+        self.judge.metrics.stage(Stage::Frame, began);
+        Ok(PeerNews::Message(whole))
+    }
+}

@@ -1,0 +1,130 @@
+//! Selects the network key by which peers know this node.
+//!
+//! The node has two network keys during a key rotation, and a peer accepts the new one only after it has committed the
+//! rotation itself (R50). This leads to three rules:
+//!
+//! - The old key stays in use until a quorum has ended the old epoch, because this node may hold the only certificate.
+//! - A node that no peer accepts tries its other keys, because it or the peers may have missed the rotation.
+//! - The node tries the key that its supervisor names once, because an attacker with the old key can take over each
+//!   connection before a block arrives.
+
+use super::vote_log_writer::Votes;
+use crate::messages::Seats;
+use crate::network::peer_status;
+use futures::StreamExt;
+use quorate_config::Notice;
+use quorate_consensus::message::EpochContext;
+use quorate_ledger::Reader;
+use quorate_p2p::{Network, NetworkKey};
+use quorate_signer::HeldKeys;
+use quorate_types::crypto::SecretKey;
+use quorate_types::{Epoch, Height, PublicKey};
+use std::ops::RangeInclusive;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+use tokio::sync::watch;
+
+/// How long nobody may be connected before another key is tried: longer than either side waits between two dials.
+const ALONE_FOR: Duration = Duration::from_secs(6);
+/// The first pause between two looks at the peers, which doubles; the epoch may wait for this node meanwhile.
+const FIRST_PAUSE: Duration = Duration::from_millis(5);
+/// The longest.
+const LAST_PAUSE: Duration = Duration::from_secs(1);
+/// Validators that are asked at once.
+const ASKED_AT_ONCE: usize = 16;
+
+/// Changes the network's key when it is time.
+pub(crate) struct KeyChanger {
+    pub(crate) network: Network,
+    pub(crate) context: watch::Receiver<Arc<EpochContext>>,
+    pub(crate) reader: Reader,
+    pub(crate) votes: Votes,
+    pub(crate) held: HeldKeys,
+    /// Where the supervisor's notice is.
+    pub(crate) clean: Option<PathBuf>,
+}
+
+fn public(key: &SecretKey) -> NetworkKey {
+    NetworkKey(key.public().0)
+}
+
+impl KeyChanger {
+    /// Works until the core is gone, or the network cannot go on.
+    pub(crate) async fn run(mut self) -> Result<(), quorate_p2p::Error> {
+        let (mut pause, mut heard, mut tried) = (FIRST_PAUSE, Instant::now(), None);
+        loop {
+            if !self.network.connected().is_empty() {
+                heard = Instant::now();
+            }
+            let next = match self.named(&mut tried).await {
+                None if heard.elapsed() < ALONE_FOR => self.due().await,
+                None => self.another(),
+                named => named,
+            };
+            if let Some(key) = next {
+                self.network.change_key(*key.seed()).await?;
+                heard = Instant::now();
+            }
+            tokio::select! {
+                changed = self.context.changed() => {
+                    if changed.is_err() {
+                        return Ok(());
+                    }
+                    pause = FIRST_PAUSE;
+                }
+                () = tokio::time::sleep(pause) => pause = (2 * pause).min(LAST_PAUSE),
+            }
+            // Keys are made and erased while the node runs.
+            if (pause == FIRST_PAUSE || heard.elapsed() >= ALONE_FOR)
+                && let Some(held) = self.votes.keys().await
+            {
+                self.held = held;
+            }
+        }
+    }
+
+    /// The key that the supervisor names, unless it is in use or was tried: that may be on a liar's word.
+    async fn named(&mut self, tried: &mut Option<PublicKey>) -> Option<SecretKey> {
+        let named = Notice::read(self.clean.as_deref()?).ok()?.network.filter(|key| Some(*key) != *tried)?;
+        (self.held, *tried) = (self.votes.keys().await?, Some(named));
+        let key = self.held.network.iter().find(|key| key.public() == named)?;
+        (public(key) != self.network.present_key()).then(|| key.clone())
+    }
+
+    /// The key after the one in use, if there is another.
+    fn another(&self) -> Option<SecretKey> {
+        let (keys, in_use) = (&self.held.network, self.network.present_key());
+        let later = keys.iter().skip_while(|key| public(key) != in_use);
+        later.chain(keys).find(|key| public(key) != in_use).cloned()
+    }
+
+    /// The key that the set names, if it is not in use and the others expect it.
+    async fn due(&self) -> Option<SecretKey> {
+        let (epoch, in_use) = (Arc::clone(&self.context.borrow()), self.network.present_key());
+        let named = self.held.network_in(&epoch.set).filter(|key| public(key) != in_use)?;
+        // A key that was merely tried may be that of an epoch which this node has yet to reach.
+        let highest =
+            if self.is_over(in_use, epoch.epoch) { Height(u64::MAX) } else { self.reader.tip().height };
+        self.is_quorum_at(&epoch, epoch.start_height..=highest).await.then(|| named.clone())
+    }
+
+    fn is_over(&self, key: NetworkKey, now: Epoch) -> bool {
+        let before = self.reader.validators_of(now.previous()).ok().flatten();
+        let is_erased = self.held.network.iter().all(|held| public(held) != key);
+        is_erased || before.is_some_and(|set| Seats::of(&set).seat_of(key).is_some())
+    }
+
+    /// Whether the validators that say to be at these heights make a quorum with this one.
+    async fn is_quorum_at(&self, epoch: &EpochContext, heights: RangeInclusive<Height>) -> bool {
+        let seats = Seats::of(&epoch.set).keys().to_vec();
+        let asks = futures::stream::iter(seats).map(|peer| peer_status::ask(self.network.clone(), peer));
+        let (mut answers, mut missing) = (asks.buffer_unordered(ASKED_AT_ONCE), epoch.set.quorum().q() - 1);
+        while missing > 0
+            && let Some((_, said)) = answers.next().await
+        {
+            missing -= usize::from(said.is_some_and(|said| heights.contains(&said.height)));
+        }
+        missing == 0
+    }
+}

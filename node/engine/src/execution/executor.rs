@@ -1,0 +1,468 @@
+//! The thread that owns the ledger and the mempool. It stores, validates, executes and commits blocks, and selects the
+//! transactions for proposals.
+
+mod mempool_jobs;
+mod write_throttle;
+
+use crate::error::EngineError;
+use crate::mempool::limits::pool_limits;
+use crate::mempool::transaction_cache::{Verdict, VerifiedTransactions};
+use crate::messages::{Job, Progress};
+use crate::network::transaction_broadcast::Readers;
+use crate::runtime::failure::Fatal;
+use crate::telemetry::metrics::{Metrics, Stage};
+use crate::telemetry::transaction_trace;
+use quorate_consensus::message::EpochContext;
+use quorate_consensus::{Input, SealedBlock};
+use quorate_ledger::{CommittedBlock, Ledger, LedgerError};
+use quorate_mempool::Mempool;
+use quorate_platform::clock::now;
+use quorate_types::certificate::PATH_HEADERS_MAX;
+use quorate_types::codec::List;
+use quorate_types::execution::Admission;
+use quorate_types::state::StateReader;
+use quorate_types::{
+    AccountId, BlockHash, CommitCertificate, Header, Height, Nonce, TimestampMs, Transaction, TransactionId,
+};
+use std::collections::HashSet;
+use std::sync::Arc;
+use std::sync::mpsc::{RecvTimeoutError, SyncSender, sync_channel};
+use std::thread::JoinHandle;
+use std::time::{Duration, Instant};
+use tokio::sync::{mpsc, watch};
+use write_throttle::{LOOK_AGAIN, Pace, is_too_heavy};
+
+impl Job {
+    const fn stage(&self) -> Option<Stage> {
+        match self {
+            Self::Store(_) => Some(Stage::Store),
+            Self::Validate(_) => Some(Stage::Validate),
+            Self::Execute(_) => Some(Stage::Execute),
+            Self::Commit(..) | Self::CommitFetched(..) => Some(Stage::Commit),
+            Self::Batch(..) => Some(Stage::Batch),
+            Self::Insert(..) => Some(Stage::Insert),
+            Self::Discard(_)
+            | Self::Waiting(..)
+            | Self::Page(..)
+            | Self::SentBefore(..)
+            | Self::Body(..)
+            | Self::Excuse(_)
+            | Self::Stop(_) => None,
+        }
+    }
+
+    /// Returns the height of the block that the job concerns.
+    fn height(&self) -> Option<Height> {
+        match self {
+            Self::Store(block)
+            | Self::Validate(block)
+            | Self::Execute(block)
+            | Self::Commit(block, ..)
+            | Self::CommitFetched(block, ..) => Some(block.height()),
+            Self::Batch(_, height) => Some(*height),
+            _ => None,
+        }
+    }
+}
+
+type Path = List<Header, 0, PATH_HEADERS_MAX>;
+/// One of the ledger's ways to make a block final.
+type Settle = fn(&mut Ledger, BlockHash, Path, CommitCertificate) -> Result<Arc<CommittedBlock>, LedgerError>;
+
+/// Insertions of ingest that wait for the executor; ingest then waits too.
+pub(crate) const INSERTS_WAITING_MAX: usize = 4;
+/// A commit is synced with the next block's body, when nothing else has been asked for so long, or after [`IDLE`].
+const SYNC_AFTER: Duration = Duration::from_millis(10);
+/// No commit for so long makes a checkpoint cheap.
+const IDLE: Duration = Duration::from_secs(2);
+
+/// What the executor tells others, and what it shares with them.
+pub(crate) struct Links {
+    pub(crate) core: mpsc::UnboundedSender<Input>,
+    pub(crate) committed: watch::Sender<Height>,
+    /// The height of the last block that survives a power loss, for block streams.
+    pub(crate) durable: watch::Sender<Height>,
+    pub(crate) progress: watch::Sender<Progress>,
+    /// For each batch of insertions that ingest has sent.
+    pub(crate) inserted: std::sync::mpsc::Receiver<()>,
+    /// Nothing in it is verified again.
+    pub(crate) known: VerifiedTransactions,
+    /// Who can read what the validators decide.
+    pub(crate) readers: Readers,
+    pub(crate) metrics: Metrics,
+}
+
+/// The other ends of [`Links`].
+pub(crate) struct Ends {
+    pub(crate) committed: watch::Receiver<Height>,
+    pub(crate) durable: watch::Receiver<Height>,
+    pub(crate) progress: watch::Receiver<Progress>,
+    pub(crate) inserting: SyncSender<()>,
+}
+
+impl Links {
+    /// New ones of a ledger at a height.
+    pub(crate) fn new(
+        core: mpsc::UnboundedSender<Input>,
+        height: Height,
+        known: VerifiedTransactions,
+        readers: Readers,
+        metrics: Metrics,
+    ) -> (Self, Ends) {
+        let (committed, sees_committed) = watch::channel(height);
+        let (durable, sees_durable) = watch::channel(Height::ZERO);
+        let (progress, sees_progress) = watch::channel(Progress::default());
+        let (inserting, inserted) = sync_channel(INSERTS_WAITING_MAX);
+        let ends =
+            Ends { committed: sees_committed, durable: sees_durable, progress: sees_progress, inserting };
+        (Self { core, committed, durable, progress, inserted, known, readers, metrics }, ends)
+    }
+}
+
+pub(crate) struct Executor {
+    ledger: Ledger,
+    pool: Mempool,
+    /// Those in the pool that say what the validators have decided.
+    decisions: Vec<TransactionId>,
+    pace: Pace,
+    links: Links,
+    /// What the core was told last.
+    pending: bool,
+    uncheckpointed: bool,
+    last_commit: Instant,
+}
+
+impl Executor {
+    pub(crate) fn new(ledger: Ledger, links: Links) -> Self {
+        Self {
+            ledger,
+            pool: Mempool::new(pool_limits()),
+            decisions: Vec::new(),
+            pace: Pace::new(),
+            pending: false,
+            uncheckpointed: false,
+            last_commit: Instant::now(),
+            links,
+        }
+    }
+
+    /// Starts its thread; gives where its jobs go.
+    pub(crate) fn start(
+        self,
+        fatal: &Fatal,
+    ) -> Result<(std::sync::mpsc::Sender<Job>, JoinHandle<()>), EngineError> {
+        let ((jobs, queue), failed) = (std::sync::mpsc::channel(), fatal.clone());
+        Ok((jobs, fatal.thread("executor", move || self.run(&queue, &failed))?))
+    }
+
+    /// Works until it is told to stop.
+    pub(crate) fn run(mut self, jobs: &std::sync::mpsc::Receiver<Job>, fatal: &Fatal) {
+        loop {
+            let durable = self.ledger.reader().durable_height();
+            self.links.durable.send_if_modified(|known| std::mem::replace(known, durable) != durable);
+            let (stop, done) = match jobs.recv_timeout(self.patience()) {
+                Ok(job) => (matches!(job, Job::Stop(_)), self.work(job)),
+                Err(RecvTimeoutError::Timeout) => (false, self.sync()),
+                Err(RecvTimeoutError::Disconnected) => return,
+            };
+            if let Err(error) = done.and_then(|()| self.tidy()) {
+                return fatal.failed("the ledger", &self.ledger.cause(error));
+            }
+            if stop {
+                return;
+            }
+        }
+    }
+
+    /// After how long without a job there is something to do.
+    fn patience(&self) -> Duration {
+        if self.ledger.is_unsynced() {
+            SYNC_AFTER
+        } else if self.pace.is_short() {
+            LOOK_AGAIN
+        } else {
+            IDLE
+        }
+    }
+
+    fn sync(&mut self) -> Result<(), LedgerError> {
+        if self.ledger.is_unsynced() { self.ledger.sync() } else { Ok(()) }
+    }
+
+    /// What is left to do some time after the last commit, whatever else is asked for meanwhile.
+    fn tidy(&mut self) -> Result<(), LedgerError> {
+        if self.pace.is_time_to_look() {
+            self.show();
+        }
+        if self.last_commit.elapsed() < IDLE {
+            return Ok(());
+        }
+        self.sync()?;
+        if self.uncheckpointed { self.checkpoint() } else { Ok(()) }
+    }
+
+    fn work(&mut self, job: Job) -> Result<(), LedgerError> {
+        let (stage, began) = (job.stage(), Instant::now());
+        let _span = stage.map(|stage| transaction_trace::span(stage, job.height()).entered());
+        let done = self.work_on(job);
+        if let Some(stage) = stage {
+            self.links.metrics.stage(stage, began);
+        }
+        done
+    }
+
+    fn work_on(&mut self, job: Job) -> Result<(), LedgerError> {
+        match job {
+            Job::Store(block) => {
+                self.store(&block)?;
+                self.answer(Input::BodyStored(block.hash()));
+            }
+            Job::Validate(block) => {
+                // Ahead of being asked: the core does as soon as it hears of the verdict.
+                if self.validate(&block)
+                    && let Err(error) = self.store(&block)
+                    && error.is_fatal()
+                {
+                    return Err(error);
+                }
+            }
+            Job::Execute(block) => self.execute(&block)?,
+            Job::Discard(block) => self.ledger.discard(block),
+            Job::Commit(block, certificate, path) => {
+                self.commit(&block, certificate, path, Ledger::settle)?
+            }
+            Job::CommitFetched(block, certificate, path) => {
+                self.commit(&block, certificate, path, Ledger::settle_fetched)?
+            }
+            Job::Batch(parent, height) => self.batch(parent, height),
+            Job::Insert(transactions, forwarder) => forwarder.forward(self.insert(transactions)),
+            Job::Waiting(first, age, answer) => {
+                self.expire();
+                let _ = answer.send(self.oldest(first, age));
+            }
+            Job::Page(skip, take, answer) => {
+                let _ = answer.send(self.pool.page(skip, take).cloned().collect());
+            }
+            Job::Excuse(id) => {
+                tracing::warn!(transaction = %id, "no primary has put this transaction into a block; nobody is \
+                    suspected for it any more");
+                self.pool.excuse(id);
+                self.show();
+            }
+            Job::SentBefore(age, batches, answer) => {
+                let _ = answer.send(self.sent_before(age, batches));
+            }
+            Job::Body(hash, answer) => {
+                let _ = answer.send(self.ledger.body(hash)?);
+            }
+            Job::Stop(keep) => {
+                self.checkpoint()?;
+                if let Some(path) = keep {
+                    self.keep(&path);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn answer(&self, input: Input) {
+        // Without a core the node is stopping.
+        let _ = self.links.core.send(input);
+    }
+
+    fn checkpoint(&mut self) -> Result<(), LedgerError> {
+        self.uncheckpointed = false;
+        self.ledger.checkpoint()
+    }
+
+    /// Makes a body durable.
+    fn store(&mut self, block: &SealedBlock) -> Result<(), LedgerError> {
+        self.ledger.append_body(block.block())?;
+        self.ledger.sync()
+    }
+
+    /// Whether the block may be prepared; says so to the core.
+    fn validate(&self, block: &SealedBlock) -> bool {
+        let transactions = &block.block().transactions;
+        let unsure: Vec<_> = transactions.iter().filter(|one| !self.pool.contains(one.id())).collect();
+        let verdicts = self.links.known.verify(self.ledger.reader().chain(), &unsure, &self.links.metrics);
+        let forged = unsure.iter().zip(verdicts).filter(|(_, verdict)| *verdict == Verdict::Forged);
+        let forged: HashSet<_> = forged.map(|(transaction, _)| transaction.id()).collect();
+        let verdict = self.ledger.validate(block.block(), |id| !forged.contains(&id));
+        if let Err(error) = &verdict {
+            tracing::warn!(height = block.height().0, block = %block.hash(), %error, "refused a proposed block");
+        }
+        // R6 in a stricter reading, for votes on fresh blocks only: what is certified is committed whatever it weighs.
+        let parent = self.ledger.reader_at(block.header().parent);
+        let heavy = verdict.is_ok() && parent.is_some_and(|state| is_too_heavy(&state, block.block()));
+        if heavy {
+            tracing::warn!(height = block.height().0, block = %block.hash(), "a proposed block would make every \
+                validator write far more than its bytes; it gets no vote of this one");
+        }
+        let valid = verdict.is_ok() && !heavy;
+        self.answer(Input::Validated { block: block.hash(), valid });
+        valid
+    }
+
+    fn execute(&mut self, block: &SealedBlock) -> Result<(), LedgerError> {
+        match self.ledger.execute(block.block()) {
+            Ok(executed) => {
+                transaction_trace::tell(block.block().transactions.iter(), "executed", Some(block.height()));
+                if block.block().transactions.iter().any(Transaction::is_decision) {
+                    self.answer(parameters_after(&self.ledger, block.hash()));
+                }
+                self.answer(Input::Executed {
+                    block: block.hash(),
+                    result: executed.hash(),
+                    ends_epoch: executed.ends_epoch,
+                });
+            }
+            // Its parent was dropped by a commit or a view meanwhile, or ended the epoch: nobody waits for it.
+            Err(error) if !error.is_fatal() => {
+                tracing::debug!(block = %block.hash(), %error, "not executed");
+            }
+            Err(error) => return Err(error),
+        }
+        Ok(())
+    }
+
+    fn commit(
+        &mut self,
+        block: &SealedBlock,
+        certificate: CommitCertificate,
+        path: Vec<Header>,
+        settle: Settle,
+    ) -> Result<(), LedgerError> {
+        let path = Path::new(path)
+            .map_err(|error| LedgerError::Damaged { height: block.height(), what: error.0 })?;
+        self.ledger.execute(block.block())?;
+        // R47b: q Commits are enough to say so; the journal follows.
+        let committed = settle(&mut self.ledger, block.hash(), path, certificate)?;
+        self.last_commit = Instant::now();
+        let height = block.height();
+        self.pool.committed(height, &committed.block.transactions);
+        self.pace.committed(&committed.block, self.ledger.written());
+        self.links.known.committed(&committed.block.transactions);
+        transaction_trace::tell(committed.block.transactions.iter(), "committed", Some(height));
+        self.links.metrics.block(committed.block.transactions.len());
+        self.links.committed.send_replace(height);
+        self.uncheckpointed = true;
+        if self.ledger.tip().ends_epoch {
+            self.begin_epoch();
+        }
+        if let Err(error) = self.ledger.rules() {
+            // What was committed is good, and another program goes on from here.
+            self.checkpoint()?;
+            return Err(error.into());
+        }
+        let waiting = self.waiting();
+        if self.had_room(&committed.block, &waiting) {
+            self.answer(Input::Room(height));
+        }
+        self.tell(waiting);
+        Ok(())
+    }
+
+    /// R45: the certificate of the block that ended the epoch is durable; the core may vote in the next one.
+    fn begin_epoch(&self) {
+        let context = epoch_at_tip(&self.ledger);
+        tracing::info!(epoch = context.epoch.0, validators = context.set.quorum().n(), "a new epoch");
+        // The core's task knows which key has a seat.
+        self.answer(Input::EpochStarted { context, me: None });
+    }
+
+    fn batch(&mut self, parent: BlockHash, height: Height) {
+        let (at, decision) = (self.quota_time(parent), self.next_decision(parent));
+        let parameters = self.ledger.parameters_at(parent).unwrap_or_else(|| self.ledger.parameters());
+        let count = parameters.block_transactions_max as usize;
+        let bytes = parameters.block_bytes_max as usize;
+        let transactions = match self.ledger.reader_at(parent) {
+            Some(_) if decision.is_some() => decision.into_iter().collect(),
+            Some(state) => {
+                // A key may have lost its rights since the transaction came in, or a quota is spent. What follows it in
+                // its account is then not asked for. Without the chain's name no decision is admitted: it would be alone.
+                let mut admission = Admission::new(&state, parameters, at);
+                let before = self.pace.allowance();
+                let mut allowance = before;
+                let admit = |transaction: &Transaction| {
+                    let Ok(work) = admission.work_of(transaction) else { return false };
+                    let fits = admission.work() + work <= parameters.block_work_max;
+                    let after = if fits { allowance.after(&state, transaction) } else { None };
+                    let Some(after) = after.filter(|_| admission.admit(transaction).is_ok()) else {
+                        return false;
+                    };
+                    allowance = after;
+                    true
+                };
+                let batch = self.pool.batch(height, count, bytes, |id| next_nonce(&state, id), admit);
+                self.pace.proposed(height, &before, &allowance);
+                batch
+            }
+            None => Vec::new(),
+        };
+        transaction_trace::tell(&transactions, "proposed", Some(height));
+        self.answer(Input::Batch { parent, transactions });
+    }
+
+    /// What the validators have decided, if a child of this block may hold it and a quorum of them can read it: it is alone in
+    /// its block.
+    fn next_decision(&mut self, parent: BlockHash) -> Option<Transaction> {
+        if self.decisions.is_empty() {
+            return None;
+        }
+        self.decisions.retain(|id| self.pool.contains(*id));
+        let (state, chain) = (self.ledger.reader_at(parent)?, self.ledger.reader().chain());
+        let (parameters, at) = (self.ledger.parameters_at(parent)?, self.quota_time(parent));
+        let waiting = self.decisions.iter().filter_map(|id| self.pool.get(*id));
+        let mut ready = waiting.filter(|transaction| {
+            let mut admission = Admission::new(&state, parameters, at).on(chain);
+            self.is_readable(transaction) && admission.admit(transaction).is_ok()
+        });
+        ready.next().cloned()
+    }
+
+    /// Whether a quorum of the validators can read it, this one among them, which leads.
+    fn is_readable(&self, transaction: &Transaction) -> bool {
+        let since = transaction.readable_since();
+        since <= 1 || self.links.readers.make_quorum(&self.ledger.tip().validators, since)
+    }
+
+    fn admission<'a, R: StateReader>(&'a self, state: &'a R) -> Admission<'a, R> {
+        let at = self.quota_time(self.ledger.tip().block);
+        Admission::new(state, self.ledger.parameters(), at).on(self.ledger.reader().chain())
+    }
+
+    /// The time at which quotas are reckoned for a child of this block that is about to be made: a little ago, so that the
+    /// child's own time is never before it, even if the clock is set back in between; but later than the block's.
+    fn quota_time(&self, parent: BlockHash) -> TimestampMs {
+        const MARGIN_MS: u64 = 1_000;
+        let after = self.ledger.timestamp_at(parent).unwrap_or_default().next();
+        TimestampMs(now().0.saturating_sub(MARGIN_MS)).max(after)
+    }
+}
+
+/// What the state after a block lays down for its children, for the core.
+pub(crate) fn parameters_after(ledger: &Ledger, block: BlockHash) -> Input {
+    let parameters = ledger.parameters_at(block).unwrap_or_else(|| ledger.parameters()).clone();
+    Input::Parameters { block, parameters: Box::new(parameters), rules: ledger.version_at(block) }
+}
+
+/// The epoch that begins with the child of the tip, which ended the one before.
+fn epoch_at_tip(ledger: &Ledger) -> EpochContext {
+    let tip = ledger.tip();
+    EpochContext {
+        chain: ledger.reader().chain(),
+        epoch: tip.epoch,
+        set: Arc::clone(&tip.validators),
+        start_height: tip.height,
+        start_block: tip.block,
+        start_result: tip.result.hash(),
+    }
+}
+
+fn next_nonce(state: &impl StateReader, account: AccountId) -> Option<Nonce> {
+    state.account_entry(account).ok().flatten().map(|account| account.nonce)
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,209 @@
+//! The executor's mempool operations: insertion, expiry, and reports of waiting transactions to other tasks.
+
+use super::{Executor, next_nonce};
+#[cfg(test)]
+use crate::injected_bugs::{Mistake, makes};
+use crate::mempool::mempool_store;
+use crate::messages::{Insertion, Progress};
+use crate::network::wire_format::{BATCH_BYTES_MAX, BATCH_TRANSACTIONS_MAX};
+use crate::telemetry::metrics::Outcome;
+use crate::telemetry::transaction_trace;
+use quorate_consensus::{Input, Pending};
+use quorate_mempool::{Chance, Upcoming};
+use quorate_rpc::Rejection;
+use quorate_types::execution::{Admission, InvalidTransaction, check_form};
+use quorate_types::{AccountId, Block, TimestampMs, Transaction, TransactionId};
+use std::path::Path;
+use std::sync::LazyLock;
+use std::time::{Duration, Instant};
+
+/// From when the pool reckons.
+static BEGAN: LazyLock<Instant> = LazyLock::new(Instant::now);
+
+fn millis(time: Duration) -> u64 {
+    u64::try_from(time.as_millis()).unwrap_or(u64::MAX)
+}
+
+/// The pool's time, for ages. Nobody can set it: a step of the wall clock gives up nothing.
+fn pool_time() -> TimestampMs {
+    TimestampMs(millis(BEGAN.elapsed()))
+}
+
+impl Executor {
+    /// What of the pool the next block could hold.
+    pub(super) fn waiting(&mut self) -> Upcoming {
+        let (reader, parameters) = (self.ledger.reader(), self.ledger.parameters());
+        let (height, at) = (self.ledger.tip().height.next(), self.quota_time(self.ledger.tip().block));
+        // Looked up once: there may be many who wait. Without it the node is about to stop.
+        let Ok(rules) = self.ledger.rules() else { return Upcoming::default() };
+        let waiting = self.decisions.iter().filter_map(|id| self.pool.get(*id));
+        let unreadable: Vec<_> = waiting.filter(|one| !self.is_readable(one)).map(Transaction::id).collect();
+        // What nobody could put into a block now must not make the others wait for its primary (R33).
+        let mut allowance = self.pace.allowance();
+        let chance = |transaction: &Transaction| {
+            let mut admission = Admission::new(&reader, parameters, at).by(rules).on(reader.chain());
+            match admission.check(transaction) {
+                Ok(_) if !unreadable.contains(&transaction.id()) => allowance.chance(&reader, transaction),
+                _ => Chance::None,
+            }
+        };
+        let upcoming = self.pool.upcoming(height, |account| next_nonce(&reader, account), chance);
+        self.pace.looked(&allowance);
+        upcoming
+    }
+
+    /// R38: whether a committed block could have held the transaction that has waited longest as well.
+    pub(super) fn had_room(&self, block: &Block, waiting: &Upcoming) -> bool {
+        let Some(oldest) = &waiting.oldest else { return false };
+        let (parameters, transactions) = (self.ledger.parameters(), &block.transactions);
+        let bytes: usize = transactions.iter().map(|transaction| transaction.bytes().len()).sum();
+        let Ok(rules) = self.ledger.rules() else { return false };
+        let work: u64 = transactions.iter().chain([oldest]).map(|one| rules.work(one)).sum();
+        transactions.len() < parameters.block_transactions_max as usize
+            && bytes + oldest.bytes().len() <= parameters.block_bytes_max as usize
+            && work <= parameters.block_work_max
+    }
+
+    /// Tells the core and others where the pool and the chain are.
+    pub(super) fn show(&mut self) {
+        let waiting = self.waiting();
+        self.tell(waiting);
+    }
+
+    /// The same, of what was looked up before.
+    pub(super) fn tell(&mut self, Upcoming { any, oldest, .. }: Upcoming) {
+        let oldest = oldest.as_ref().map(Transaction::id);
+        // Told again after each commit: the core forgets it when a batch turns out empty.
+        if any || self.pending {
+            let parameters = self.ledger.parameters();
+            let (count, bytes) = (parameters.block_transactions_max, parameters.block_bytes_max);
+            let full = self.pool.fills(count as usize, bytes as usize);
+            let pending = if any { Pending::Some { oldest, full } } else { Pending::Nothing };
+            self.answer(Input::Pending(pending));
+        }
+        self.pending = any;
+        self.links.metrics.pool_bytes.set(self.pool.bytes() as i64);
+        self.links.metrics.pool_gapped.set(self.pool.gapped() as i64);
+        let (height, waiting) = (self.ledger.tip().height, self.pool.len());
+        self.links.progress.send_replace(Progress { height, waiting, ready: waiting - self.pool.gapped() });
+    }
+
+    /// Gives what clients brought and the pool has taken.
+    pub(super) fn insert(&mut self, insertions: Vec<Insertion>) -> Vec<Transaction> {
+        let count = insertions.len();
+        let (mut taken, mut clients) = (0, Vec::new());
+        for Insertion { transaction, client } in insertions {
+            let id = transaction.id();
+            let brought = client.is_some().then(|| transaction.clone());
+            let verdict = self.insert_one(transaction);
+            taken += usize::from(verdict.is_ok());
+            transaction_trace::tell_one(id, if verdict.is_ok() { "waiting" } else { "refused" }, None);
+            if let Some(client) = client {
+                if verdict.is_ok() {
+                    self.pool.sent(id, pool_time());
+                    clients.extend(brought);
+                }
+                let _ = client.send(verdict);
+            }
+        }
+        self.links.metrics.incoming(Outcome::Taken, taken);
+        self.links.metrics.incoming(Outcome::Refused, count - taken);
+        #[cfg(test)]
+        if makes(Mistake::PlaceNotGivenBack) {
+            self.show();
+            return clients;
+        }
+        // Makes room for the next batch of ingest.
+        let _ = self.links.inserted.try_recv();
+        self.show();
+        clients
+    }
+
+    /// The signatures hold; the rest is checked against the tip of now.
+    pub(super) fn insert_one(&mut self, transaction: Transaction) -> Result<(), Rejection> {
+        #[cfg(test)]
+        if makes(Mistake::PoolForgets) && transaction.id().0[0] < 32 {
+            return Ok(());
+        }
+        let reader = self.ledger.reader();
+        check_form(&transaction, reader.chain(), self.ledger.tip().height.next())?;
+        let next = self.admission(&reader).check(&transaction)?;
+        let before = self.pool.displaced();
+        self.drop_void_decisions(transaction.body().account);
+        let decision = transaction.is_decision().then(|| transaction.id());
+        let displaced = self.pool.take_in(transaction, next, pool_time())?;
+        self.decisions.extend(decision);
+        self.links.metrics.pool_displaced.inc_by(displaced.len() as u64);
+        transaction_trace::tell(&displaced, "displaced", None);
+        // Said at the first, the second, the fourth…: a flood fills no log.
+        let displaced = self.pool.displaced();
+        if before.checked_ilog2() != displaced.checked_ilog2() {
+            tracing::warn!(
+                displaced,
+                "the pool is full: some transactions, the last of those who have most in it, gave \
+                way to others that can be executed sooner; whoever misses one may send it again, and hears if it waits \
+                or is committed"
+            );
+        }
+        Ok(())
+    }
+
+    /// A decision whose signatures count no more, as time has passed or seats have changed, must not hold its account's nonce.
+    fn drop_void_decisions(&mut self, account: AccountId) {
+        let is_void = |transaction: &&Transaction| {
+            let reader = self.ledger.reader();
+            matches!(self.admission(&reader).check(transaction), Err(InvalidTransaction::Undecided(_)))
+        };
+        let waiting = self.decisions.iter().filter_map(|id| self.pool.get(*id));
+        let own = waiting.filter(|transaction| transaction.body().account == account);
+        for id in own.filter(is_void).map(Transaction::id).collect::<Vec<_>>() {
+            self.pool.remove(id);
+        }
+        self.decisions.retain(|id| self.pool.contains(*id));
+    }
+
+    pub(super) fn oldest(&self, first: Option<TransactionId>, age: Duration) -> Vec<Transaction> {
+        let since = TimestampMs(pool_time().0.saturating_sub(millis(age)));
+        let mut bytes = 0;
+        let some = self.pool.relayed(first, since).take(BATCH_TRANSACTIONS_MAX);
+        let some = some.take_while(|transaction| {
+            bytes += transaction.bytes().len() + 4;
+            bytes <= BATCH_BYTES_MAX
+        });
+        some.cloned().collect()
+    }
+
+    pub(super) fn sent_before(&mut self, age: Duration, batches: usize) -> Vec<Vec<Transaction>> {
+        // Quotas come back with time, and nobody says so where nothing else happens.
+        self.show();
+        let (now, age_ms) = (pool_time(), millis(age));
+        let mut all = Vec::new();
+        while all.len() < batches {
+            let batch = self.pool.send_again(now, age_ms, BATCH_TRANSACTIONS_MAX, BATCH_BYTES_MAX);
+            if batch.is_empty() {
+                break;
+            }
+            all.push(batch);
+        }
+        all
+    }
+
+    /// Writes what waits, for the next start.
+    pub(super) fn keep(&self, path: &Path) {
+        match mempool_store::write(path, self.pool.oldest().map(|(_, transaction)| transaction)) {
+            Ok(0) => {}
+            Ok(transactions) => tracing::info!(transactions, "kept what waits in the pool"),
+            Err(error) => {
+                tracing::warn!(path = %path.display(), %error, "cannot keep what waits in the pool")
+            }
+        }
+    }
+
+    /// Gives up what has waited too long.
+    pub(super) fn expire(&mut self) {
+        let given_up = self.pool.expire(pool_time()).len();
+        if given_up > 0 {
+            tracing::warn!(given_up, "transactions waited too long in the pool and were given up");
+        }
+    }
+}

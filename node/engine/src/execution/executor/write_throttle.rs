@@ -1,0 +1,150 @@
+//! Limits the rate of transactions that make every node write far more than their own size.
+//!
+//! [`excess`] measures this write amplification. A token bucket pays for it. The bucket holds one block's allowance, refills
+//! over time, and is charged when a block is committed. The primary includes such a transaction only if the bucket covers
+//! it. Other transactions, such as payments, overtake it.
+//!
+//! ```text
+//!   bucket      │ covers it │ reported to the consensus core as
+//!   full        │ yes       │ due: a primary that omits it may be suspected (R38)
+//!   not full    │ yes       │ pending but excused: no primary is suspected
+//!   not full    │ no        │ absent: no timer runs (R32)
+//! ```
+//!
+//! Each node keeps its own bucket from the blocks that it commits. A backup suspects the primary only once its own bucket is
+//! full, and by then the primary has had enough allowance for any transaction for several seconds.
+
+use quorate_mempool::Chance;
+use quorate_types::execution::{EXCESS_MAX, WRITTEN_PER_BYTE, excess};
+use quorate_types::state::StateReader;
+use quorate_types::{Block, Height, Transaction};
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+
+/// Bytes that come back to the bucket in a second.
+const EXCESS_PER_SECOND: u64 = 1024 * 1024;
+/// A fresh block with more excess is not prepared. Twice what an honest primary takes.
+const EXCESS_PREPARED_MAX: u64 = 2 * EXCESS_MAX;
+/// How soon is looked again whether there is enough for those that wait.
+pub(super) const LOOK_AGAIN: Duration = Duration::from_millis(100);
+
+/// What is left of the bucket.
+#[derive(Clone, Copy, Debug)]
+struct Bucket {
+    spent: u64,
+    at: Instant,
+}
+
+impl Bucket {
+    fn spent(&self, now: Instant) -> u64 {
+        let back =
+            now.saturating_duration_since(self.at).as_micros() * u128::from(EXCESS_PER_SECOND) / 1_000_000;
+        self.spent.saturating_sub(u64::try_from(back).unwrap_or(u64::MAX))
+    }
+
+    /// No debt is kept beyond an empty bucket: a block that others made may have any excess.
+    fn spend(&mut self, now: Instant, bytes: u64) {
+        *self = Self { spent: self.spent(now).saturating_add(bytes).min(EXCESS_MAX), at: now };
+    }
+}
+
+/// What blocks have used, and what waits for more.
+#[derive(Debug)]
+pub(super) struct Pace {
+    bucket: Bucket,
+    /// Excess of own proposals that are not committed.
+    proposed: BTreeMap<Height, u64>,
+    /// When there was not enough for a transaction that waits.
+    short_since: Option<Instant>,
+}
+
+impl Pace {
+    pub(super) fn new() -> Self {
+        Self { bucket: Bucket { spent: 0, at: Instant::now() }, proposed: BTreeMap::new(), short_since: None }
+    }
+
+    /// What there is for the next block now.
+    pub(super) fn allowance(&self) -> Allowance {
+        let (spent, proposed) = (self.bucket.spent(Instant::now()), self.proposed.values().sum());
+        let left = (EXCESS_MAX - spent).saturating_sub(proposed);
+        Allowance { left, is_full: spent == 0, is_short: false }
+    }
+
+    /// This node proposes a block, for which it took so much.
+    pub(super) fn proposed(&mut self, height: Height, before: &Allowance, after: &Allowance) {
+        self.proposed.insert(height, before.left - after.left);
+    }
+
+    /// All that waits has been looked at.
+    pub(super) fn looked(&mut self, allowance: &Allowance) {
+        self.short_since = allowance.is_short.then(Instant::now);
+    }
+
+    /// A block was committed, which made this node write so many bytes.
+    pub(super) fn committed(&mut self, block: &Block, written: u64) {
+        self.proposed = self.proposed.split_off(&block.header.height.next());
+        let bytes: usize = block.transactions.iter().map(|transaction| transaction.bytes().len()).sum();
+        let excess = written.saturating_sub(WRITTEN_PER_BYTE * bytes as u64);
+        self.bucket.spend(Instant::now(), excess);
+    }
+
+    /// Whether something waits for more.
+    pub(super) const fn is_short(&self) -> bool {
+        self.short_since.is_some()
+    }
+
+    /// Whether there may be enough by now.
+    pub(super) fn is_time_to_look(&self) -> bool {
+        self.short_since.is_some_and(|since| since.elapsed() >= LOOK_AGAIN)
+    }
+}
+
+/// Bytes that transactions may make a node write above their share, at one moment.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Allowance {
+    left: u64,
+    is_full: bool,
+    /// Whether it was too little for one.
+    is_short: bool,
+}
+
+impl Allowance {
+    /// Whether it is enough for a transaction that waits.
+    pub(super) fn chance<R: StateReader>(&mut self, state: &R, transaction: &Transaction) -> Chance {
+        match excess(state, transaction, self.left) {
+            Ok(0) => Chance::Due,
+            Ok(excess) if excess <= self.left => {
+                if self.is_full {
+                    Chance::Due
+                } else {
+                    Chance::Excused
+                }
+            }
+            _ => {
+                self.is_short = true;
+                Chance::None
+            }
+        }
+    }
+
+    /// What is left after a transaction, if it is enough.
+    pub(super) fn after<R: StateReader>(self, state: &R, transaction: &Transaction) -> Option<Self> {
+        let left = self.left.checked_sub(excess(state, transaction, self.left).ok()?)?;
+        Some(Self { left, ..self })
+    }
+}
+
+/// Whether a fresh block has more excess than any that an honest primary makes. It must not be asked of one that is
+/// certified, or prepared in an earlier view.
+pub(super) fn is_too_heavy<R: StateReader>(parent_state: &R, block: &Block) -> bool {
+    let mut left = EXCESS_PREPARED_MAX;
+    !block.transactions.iter().all(|transaction| {
+        let excess = excess(parent_state, transaction, left).unwrap_or(0);
+        let fits = excess <= left;
+        left = left.saturating_sub(excess);
+        fits
+    })
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,180 @@
+//! Tests that write-heavy transactions wait without delaying others or causing a view change.
+
+use super::*;
+use crate::execution::executor::Executor;
+use crate::test_support::{CHAIN, links, transaction};
+use quorate_consensus::{Input, Pending, SealedBlock};
+use quorate_journal::MemDisk;
+use quorate_ledger::fixture::{commit, next_block};
+use quorate_ledger::{GenesisState, Ledger, MemoryStore};
+use quorate_types::codec::Bytes;
+use quorate_types::crypto::SecretKey;
+use quorate_types::instruction::{DATA_VALUE_BYTES_MAX, INSTRUCTIONS_MAX, Instruction};
+use quorate_types::parameters::Parameters;
+use quorate_types::state::{Account, DataEntry, StateKey, StateValue};
+use quorate_types::transaction::TransactionBody;
+use quorate_types::validator::fixture::validator_set;
+use quorate_types::{Nonce, TimestampMs};
+use std::path::Path;
+use std::sync::Arc;
+use tokio::sync::mpsc;
+
+mod heaviest_blocks;
+
+/// The fixture's only client.
+fn client() -> SecretKey {
+    SecretKey::from_seed(&[1; 32])
+}
+
+fn signed(nonce: u64, steps: Vec<Instruction>) -> Transaction {
+    let body = TransactionBody::new(CHAIN, client().public().into(), Nonce(nonce), steps).unwrap();
+    Transaction::sign(body, CHAIN, &[&client()]).unwrap()
+}
+
+fn name(number: usize) -> Bytes<128> {
+    Bytes::new(vec![9, number as u8]).unwrap()
+}
+
+/// Gives away as many entries as a transaction can, others than the one before: 5 KB that make a node write two million.
+fn heaviest(nonce: u64) -> Transaction {
+    let owner = client().public().into();
+    let give = |number| Instruction::TransferData { namespace: owner, key: name(number), to: owner };
+    let first = if nonce.is_multiple_of(2) { 0 } else { INSTRUCTIONS_MAX };
+    signed(nonce, (first..first + INSTRUCTIONS_MAX).map(give).collect())
+}
+
+struct Node {
+    executor: Executor,
+    core: mpsc::UnboundedReceiver<Input>,
+}
+
+/// A chain whose client owns entries of 16 KiB.
+fn genesis() -> GenesisState {
+    let owner = client().public().into();
+    let value = Bytes::new(vec![7; DATA_VALUE_BYTES_MAX]).unwrap();
+    let entry = StateValue::Data(DataEntry { owner, payer: owner, value, height: Height::ZERO });
+    let entries =
+        (0..2 * INSTRUCTIONS_MAX).map(|number| (StateKey::Data(owner, name(number)), entry.clone()));
+    let account = (StateKey::Account(owner), StateValue::Account(Account::default()));
+    let (set, parameters) = (validator_set(4), Parameters::default());
+    GenesisState::new(CHAIN, TimestampMs(1), set, parameters, entries.chain([account]).collect())
+}
+
+fn node() -> Node {
+    Node::from(&genesis())
+}
+
+impl Node {
+    fn from(genesis: &GenesisState) -> Self {
+        let (disk, store) = (Arc::new(MemDisk::new(1)), Box::new(MemoryStore::default()));
+        let ledger = Ledger::open_with(disk, Path::new("/journal"), store, genesis).unwrap().ledger;
+        let (to_core, core) = mpsc::unbounded_channel();
+        Self { executor: Executor::new(ledger, links(to_core)), core }
+    }
+
+    fn insert(&mut self, transactions: &[Transaction]) {
+        for transaction in transactions {
+            assert!(self.executor.insert_one(transaction.clone()).is_ok());
+        }
+    }
+
+    /// What the executor chooses for the next block.
+    fn batch(&mut self) -> Vec<Transaction> {
+        let tip = self.executor.ledger.tip();
+        let (parent, height) = (tip.block, tip.height.next());
+        self.executor.batch(parent, height);
+        match self.core.try_recv() {
+            Ok(Input::Batch { transactions, .. }) => transactions,
+            other => panic!("no batch: {other:?}"),
+        }
+    }
+
+    /// Commits these as a node does.
+    fn commit(&mut self, transactions: Vec<Transaction>) {
+        let block = next_block(&self.executor.ledger, transactions);
+        let committed = commit(&mut self.executor.ledger, &block, &[0, 1, 2]).unwrap();
+        let block = &committed.block;
+        self.executor.pool.committed(block.header.height, &block.transactions);
+        self.executor.pace.committed(block, self.executor.ledger.written());
+    }
+
+    fn pending(&mut self) -> Pending {
+        self.executor.show();
+        match self.core.try_recv() {
+            Ok(Input::Pending(pending)) => pending,
+            Err(_) => Pending::Nothing,
+            other => panic!("something else: {other:?}"),
+        }
+    }
+
+    fn left(&self) -> u64 {
+        self.executor.pace.allowance().left
+    }
+
+    /// Lets time go by for the bucket.
+    fn pass(&mut self, time: Duration) {
+        self.executor.pace.bucket.at -= time;
+    }
+}
+
+#[test]
+fn two_of_the_heaviest_are_taken_at_once_and_the_next_when_there_is_enough_again() {
+    let mut node = node();
+    let all: Vec<_> = (0..4).map(heaviest).collect();
+    node.insert(&all);
+    assert_eq!(node.pending(), Pending::Some { oldest: Some(all[0].id()), full: false });
+    assert_eq!(node.batch(), all[..2]);
+    assert_eq!(node.left() / 1_000_000, 0, "what is proposed counts");
+    node.commit(all[..2].to_vec());
+    assert_eq!(node.pending(), Pending::Nothing, "no timer runs for it");
+    assert!(node.executor.pace.is_short());
+    assert!(node.batch().is_empty());
+    node.pass(Duration::from_secs(2));
+    assert_eq!(node.pending(), Pending::Some { oldest: None, full: false }, "and nobody is suspected");
+    assert_eq!(node.batch(), all[2..3]);
+    node.commit(all[2..3].to_vec());
+    node.pass(Duration::from_secs(4));
+    assert_eq!(
+        node.pending(),
+        Pending::Some { oldest: Some(all[3].id()), full: false },
+        "its turn was long ago"
+    );
+}
+
+#[test]
+fn others_go_on_beside_them() {
+    let mut node = node();
+    node.commit(vec![heaviest(0), heaviest(1)]);
+    assert!(node.left() < EXCESS_MAX / 20);
+    let light = transaction(2, 100);
+    node.insert(&[light.clone(), heaviest(3)]);
+    assert_eq!(node.pending(), Pending::Some { oldest: Some(light.id()), full: false });
+    assert_eq!(node.batch(), [light]);
+}
+
+/// What no honest primary proposes gets no vote, and is committed all the same once others have certified it.
+#[test]
+fn r06_a_fresh_block_that_is_too_heavy_is_not_prepared() {
+    for (count, valid) in [(2, true), (5, false)] {
+        let mut node = node();
+        let all: Vec<_> = (0..count).map(heaviest).collect();
+        let block = next_block(&node.executor.ledger, all.clone());
+        let sealed = SealedBlock::new(block.clone()).unwrap();
+        assert_eq!(node.executor.validate(&sealed), valid);
+        assert!(matches!(node.core.try_recv(), Ok(Input::Validated { valid: told, .. }) if told == valid));
+        node.commit(all);
+        assert_eq!(node.executor.ledger.tip().block, block.hash());
+    }
+}
+
+#[test]
+fn the_bucket_fills_with_time_and_no_further() {
+    let (start, second) = (Instant::now(), Duration::from_secs(1));
+    let mut bucket = Bucket { spent: 0, at: start };
+    bucket.spend(start, 3 * EXCESS_PER_SECOND);
+    assert_eq!(bucket.spent(start + second), 2 * EXCESS_PER_SECOND);
+    bucket.spend(start + second, u64::MAX);
+    assert_eq!(bucket.spent(start + second), EXCESS_MAX, "it keeps no debt");
+    assert_eq!(bucket.spent(start + 10 * second), 0);
+    assert_eq!(bucket.spent(start), EXCESS_MAX, "time that goes backwards gives nothing back");
+}

@@ -1,0 +1,144 @@
+//! Pauses the node when free disk space falls below the reserve, and resumes it when space is available again.
+//!
+//! Other validators see a paused validator. If a write has already failed for lack of space or of another resource, the node
+//! must restart instead of resuming (`runtime/shortage.rs`).
+
+use crate::messages::DiskLow;
+use crate::runtime::failure::Fatal;
+use crate::runtime::shortage::FreeSpace;
+use crate::telemetry::metrics::Metrics;
+use prometheus_client::metrics::gauge::Gauge;
+use std::time::Duration;
+use tokio::sync::watch;
+
+/// How often the free space is looked at.
+const EVERY: Duration = Duration::from_secs(1);
+
+/// Watches the free space and shows it in the metrics; a reserve of 0 never looks. Tells as well when the node lacks
+/// something so that it has to begin anew, and when it can.
+pub(crate) fn watch_disk(
+    source: impl FreeSpace,
+    reserve_bytes: u64,
+    metrics: &Metrics,
+    fatal: &Fatal,
+) -> watch::Receiver<DiskLow> {
+    metrics.disk_reserve.set(i64::try_from(reserve_bytes).unwrap_or(i64::MAX));
+    let gauge = metrics.disk_free.clone();
+    let (low, seen) = watch::channel(None);
+    if reserve_bytes > 0 {
+        look(&source, reserve_bytes, &low, &gauge);
+    }
+    let (mut shortage, told) = (fatal.shortage(), fatal.clone());
+    tokio::spawn(fatal.task("disk", async move {
+        let mut every = tokio::time::interval(EVERY);
+        let found = loop {
+            tokio::select! {
+                Ok(found) = shortage.wait_for(Option::is_some) => break found.clone(),
+                _ = every.tick(), if reserve_bytes > 0 => look(&source, reserve_bytes, &low, &gauge),
+                () = low.closed() => return,
+            }
+        };
+        let Some(found) = found else { return };
+        low.send_replace(Some(found.why.clone()));
+        tokio::select! {
+            () = found.pass(&source, reserve_bytes) => told.shortage_passed(),
+            () = low.closed() => return,
+        }
+        low.closed().await;
+    }));
+    seen
+}
+
+/// It takes an eighth more than the reserve to go on, so that a disk at the edge does not make the node come
+/// and go.
+fn look(source: &impl FreeSpace, reserve_bytes: u64, low: &watch::Sender<DiskLow>, gauge: &Gauge) {
+    let free = match source.free_bytes() {
+        Ok(free) => free,
+        // Not knowing is no reason to stop: a disk that is really full fails the next sync, which is.
+        Err(error) => return tracing::warn!(%error, "cannot tell the free space of the disk"),
+    };
+    gauge.set(i64::try_from(free).unwrap_or(i64::MAX));
+    low.send_if_modified(|low| {
+        let enough = match low {
+            None => reserve_bytes,
+            Some(_) => reserve_bytes.saturating_add(reserve_bytes / 8),
+        };
+        let now = (free < enough).then(|| {
+            format!(
+                "the disk has less than {} MiB free (disk_reserve_bytes), so this node does not vote and takes \
+                 no transactions; make space, it then goes on by itself",
+                reserve_bytes / 1024 / 1024
+            )
+        });
+        let modified = now.is_some() != low.is_some();
+        if modified {
+            match &now {
+                Some(why) => tracing::error!(free_bytes = free, "{why}"),
+                None => tracing::info!(free_bytes = free, "there is space again: this node takes part"),
+            }
+            *low = now;
+        }
+        modified
+    });
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::runtime::shortage::Shortage;
+    use crate::test_support::until;
+    use quorate_ledger::LedgerError;
+    use std::sync::Arc;
+    use std::sync::atomic::{AtomicU64, Ordering};
+
+    struct Fake(Arc<AtomicU64>);
+
+    impl FreeSpace for Fake {
+        fn free_bytes(&self) -> io::Result<u64> {
+            match self.0.load(Ordering::SeqCst) {
+                u64::MAX => Err(io::Error::other("no such disk")),
+                free => Ok(free),
+            }
+        }
+    }
+
+    #[test]
+    fn the_node_steps_back_below_the_reserve_and_returns_well_above_it() {
+        let free = Arc::new(AtomicU64::new(800));
+        let (low, seen) = watch::channel(None);
+        let steps = [(800, false), (799, true), (800, true), (899, true), (u64::MAX, true), (900, false)];
+        for (bytes, expected) in steps.into_iter().chain([(800, false), (u64::MAX, false), (0, true)]) {
+            free.store(bytes, Ordering::SeqCst);
+            look(&Fake(Arc::clone(&free)), 800, &low, &Gauge::default());
+            assert_eq!(seen.borrow().is_some(), expected, "{bytes} bytes free");
+        }
+    }
+
+    #[tokio::test]
+    async fn the_disk_is_watched_unless_nothing_is_reserved() {
+        let (free, (fatal, _failed)) = (Arc::new(AtomicU64::new(0)), Fatal::new());
+        assert!(watch_disk(Fake(Arc::clone(&free)), 0, &Metrics::new(), &fatal).borrow().is_none());
+        let low = watch_disk(Fake(Arc::clone(&free)), 800, &Metrics::new(), &fatal);
+        assert!(low.borrow().as_ref().is_some_and(|why| why.contains("disk_reserve_bytes")));
+        free.store(5_000, Ordering::SeqCst);
+        until("it is seen that there is space", || low.borrow().is_none()).await;
+    }
+
+    #[tokio::test]
+    async fn a_node_that_ran_out_of_space_stands_still_until_there_is_some() {
+        let (free, (fatal, mut failed)) = (Arc::new(AtomicU64::new(0)), Fatal::new());
+        let mut low = watch_disk(Fake(Arc::clone(&free)), 0, &Metrics::new(), &fatal);
+        let source = io::ErrorKind::StorageFull.into();
+        fatal.failed("the ledger", &LedgerError::Io { path: "data".into(), source });
+        let why = low.wait_for(Option::is_some).await.unwrap().clone().unwrap();
+        assert!(why.contains("make space") && why.contains("by itself"), "{why}");
+        let (mut shortage, before) = (fatal.shortage(), fatal.shortage().borrow().clone());
+        free.store(1 << 40, Ordering::SeqCst);
+        shortage.changed().await.unwrap();
+        assert_eq!(*shortage.borrow(), before.map(Shortage::passed));
+        assert!(
+            low.borrow().is_some() && failed.try_recv().is_err(),
+            "it does not vote before it has begun anew"
+        );
+    }
+}

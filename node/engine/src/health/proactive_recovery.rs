@@ -1,0 +1,191 @@
+//! The node's part in proactive recovery (R54).
+//!
+//! The node audits its ledger when its supervisor restarts it for a recovery. It also reports its recovery status, and polls
+//! the other validators for theirs.
+
+use crate::error::EngineError;
+use crate::network::wire_format::Request;
+use crate::runtime::cpu_throttle::Rest;
+use crate::runtime::failure::Fatal;
+use bytes::Bytes;
+use futures::StreamExt;
+use quorate_config::{NodeConfig, Notice};
+use quorate_ledger::{Lack, LedgerError, Opened, Reader};
+use quorate_p2p::{Network, NetworkKey};
+use quorate_rpc::Recoveries;
+use quorate_rpc_client::types::recovery::{Check, Supervised};
+use quorate_types::codec::encode;
+use serde_json::json;
+use std::path::PathBuf;
+use std::sync::mpsc::Sender;
+use std::thread::JoinHandle;
+use std::time::Duration;
+use tokio::sync::watch;
+use tokio::time::{sleep, timeout};
+
+/// How often the supervisor's notice is read.
+const READ_EVERY: Duration = Duration::from_millis(250);
+/// How often the other validators are asked, and how long each may take.
+const ASK_EVERY: Duration = Duration::from_secs(3);
+/// Validators that are asked at once.
+const ASKED_AT_ONCE: usize = 4;
+/// What a validator may say of its supervisor.
+const SAID_BYTES_MAX: usize = 4 * 1024;
+/// Before a check begins again for which the machine lacked something.
+const LACKING_PAUSE: Duration = Duration::from_secs(10);
+
+/// What is known of recoveries, and the check while it runs.
+pub(crate) struct Recovery {
+    pub(crate) heard: watch::Receiver<Recoveries>,
+    /// The thread ends when the sender is dropped.
+    check: Option<(Sender<()>, JoinHandle<()>)>,
+}
+
+impl Recovery {
+    pub(crate) fn start(
+        config: &NodeConfig,
+        opened: &Opened,
+        network: &Network,
+        fatal: &Fatal,
+    ) -> Result<Self, EngineError> {
+        let (shown, heard) = watch::channel(Recoveries::default());
+        tokio::spawn(
+            fatal.task("recoveries", ask_others(network.clone(), opened.reader.clone(), shown.clone())),
+        );
+        let Some(clean) = &config.clean else { return Ok(Self { heard, check: None }) };
+        tokio::spawn(fatal.task("notice", follow_notice(clean.clone(), shown.clone())));
+        if Notice::read(clean)?.supervised.stage.is_none() {
+            return Ok(Self { heard, check: None });
+        }
+        let rebuilt =
+            opened.report.rebuilt.iter().map(|_| "the store was damaged, and is made again".to_owned());
+        shown
+            .send_modify(|shown| shown.check = Some(Check { mended: rebuilt.collect(), ..Check::default() }));
+        let (reader, (running, mut rest)) = (opened.reader.clone(), Rest::new());
+        let thread = fatal.thread("check", move || {
+            check(&reader, &shown, &mut rest);
+            // A thread that ends before its node stops it.
+            let _ = rest.sleep(Duration::MAX);
+        })?;
+        Ok(Self { heard, check: Some((running, thread)) })
+    }
+
+    pub(crate) async fn stop(self) {
+        if let Some((running, thread)) = self.check {
+            drop(running);
+            let _ = tokio::task::spawn_blocking(move || thread.join()).await;
+        }
+    }
+}
+
+/// The recovery waits for the first walk. The second takes its time, and takes the verdict back if it finds something.
+fn check(reader: &Reader, shown: &watch::Sender<Recoveries>, rest: &mut Rest) -> Option<()> {
+    let show = |percent, whole| {
+        shown.send_modify(|shown| {
+            shown.check = shown.check.take().map(|check| Check { percent, whole, ..check })
+        });
+    };
+    let is_whole = verdict("blocks and state", rest, |rest| {
+        reader.audit(&mut |percent| {
+            show(percent, None);
+            rest.none()
+        })
+    })?;
+    show(100, Some(is_whole));
+    if is_whole
+        && !verdict("older certificates", rest, |rest| {
+            reader.audit_certificates(&mut || rest.share(|| false))
+        })?
+    {
+        show(100, Some(false));
+    }
+    Some(())
+}
+
+/// `None` if the node stops first.
+fn verdict(of: &str, rest: &mut Rest, walk: impl Fn(&mut Rest) -> Result<(), LedgerError>) -> Option<bool> {
+    loop {
+        match walk(rest) {
+            Ok(()) => {
+                tracing::info!(of, "the ledger is what genesis and the certificates say");
+                return Some(true);
+            }
+            Err(LedgerError::Interrupted) => return None,
+            Err(error) if error.lack().is_some_and(Lack::passes) => {
+                tracing::warn!(%error, "the check of the ledger waits");
+                rest.sleep(LACKING_PAUSE).continue_value()?;
+            }
+            Err(error) => {
+                tracing::error!(%error, "the ledger is not what genesis and the certificates say");
+                return Some(false);
+            }
+        }
+    }
+}
+
+async fn follow_notice(clean: PathBuf, shown: watch::Sender<Recoveries>) {
+    while !shown.is_closed() {
+        let clean = clean.clone();
+        if let Ok(Ok(notice)) = tokio::task::spawn_blocking(move || Notice::read(&clean)).await {
+            shown.send_modify(|shown| {
+                (shown.own, shown.bound_ms) = (Some(notice.identity), Some(notice.bound_ms));
+                shown.seats.insert(notice.identity, notice.supervised);
+            });
+        }
+        sleep(READ_EVERY).await;
+    }
+}
+
+/// The answer to [`Request::Recovery`].
+pub(crate) fn said(heard: &Recoveries) -> Bytes {
+    json!(heard.own.and_then(|own| heard.seats.get(&own))).to_string().into()
+}
+
+fn understood(answer: &[u8]) -> Option<Supervised> {
+    serde_json::from_slice(Some(answer).filter(|answer| answer.len() <= SAID_BYTES_MAX)?).ok()
+}
+
+/// What a validator has said stays while it is silent, and goes with its seat.
+async fn ask_others(network: Network, reader: Reader, shown: watch::Sender<Recoveries>) {
+    while !shown.is_closed() {
+        sleep(ASK_EVERY).await;
+        let (tip, connected) = (reader.tip(), network.connected());
+        let seats =
+            tip.validators.validators().iter().map(|seat| (seat.identity, NetworkKey(seat.network.0)));
+        let seats: Vec<_> = seats.filter(|(_, peer)| connected.contains(peer)).collect();
+        let ask = |(identity, peer)| {
+            let network = network.clone();
+            async move {
+                (identity, timeout(ASK_EVERY, network.request(peer, encode(&Request::Recovery).into())).await)
+            }
+        };
+        let mut answers = futures::stream::iter(seats).map(ask).buffer_unordered(ASKED_AT_ONCE);
+        while let Some((identity, answer)) = answers.next().await {
+            let Ok(Ok(answer)) = answer else { continue };
+            // Whoever else speaks for the own seat has stolen its key.
+            shown.send_modify(|shown| match understood(&answer) {
+                _ if shown.own == Some(identity) => {}
+                Some(said) => drop(shown.seats.insert(identity, said)),
+                None => drop(shown.seats.remove(&identity)),
+            });
+        }
+        shown.send_modify(|shown| {
+            shown.seats.retain(|identity, _| tip.validators.seat_of(*identity).is_some())
+        });
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_validator_may_say_so_much_and_it_stays_text() {
+        let words = Supervised { stage: Some("a\nwarning  \u{1b}[2J".to_owned()), ..Supervised::default() };
+        let answer = format!("{:SAID_BYTES_MAX$}", json!(words).to_string());
+        let rows = understood(answer.as_bytes()).unwrap().rows(quorate_platform::clock::now());
+        assert!(!rows[0].1.contains(char::is_control), "{rows:?}");
+        assert_eq!(understood((answer + " ").as_bytes()), None);
+        assert_eq!(understood(&said(&Recoveries::default())), None);
+    }
+}

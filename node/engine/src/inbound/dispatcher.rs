@@ -1,0 +1,140 @@
+//! The task that reads network events and routes each to the task that handles it.
+//!
+//! It never waits for another task. Work that cannot start yet is queued per peer, and the network layer bounds each peer's
+//! queued bytes.
+//!
+//! ```text
+//!   votes, and other short messages (verified here) ─────────────────────────► consensus driver
+//!   a few transactions ──────────────────────────────────► queue per peer ──► transaction intake
+//!   proposals, relayed transactions, peers over budget ──► queue per peer ──► message verifier
+//!   gossip ──────────────────────────────────────────────► queue per peer ──► transaction intake
+//!   requests ────────────────────────────────────────────────────────────────► request server
+//! ```
+
+#[cfg(test)]
+mod hostile_tests;
+
+use super::peer_rate_limit;
+use super::peer_rate_limit::{Credit, Spending};
+use super::request_server::Server;
+use crate::consensus::message_verifier::{Frames, Judge, Verifier};
+use crate::error::EngineError;
+use crate::mempool::intake::Inlet;
+use crate::mempool::transaction_cache::{Delivery, VerifiedTransactions};
+use crate::messages::PeerNews;
+use crate::network::wire_format::{Batch, Frame};
+use crate::runtime::failure::Fatal;
+use crate::telemetry::commit_latency::Tempo;
+use bytes::Bytes;
+use quorate_p2p::{Event, GossipVerdict, Network, NetworkKey};
+use quorate_types::codec::decode;
+use std::time::Instant;
+use tokio::sync::mpsc;
+use tokio::sync::mpsc::error::TrySendError;
+
+/// Whether this node has a use for gossip now.
+pub(crate) type WantsGossip = Box<dyn Fn() -> bool + Send>;
+
+pub(crate) struct Dispatcher {
+    wants_gossip: WantsGossip,
+    judge: Judge,
+    /// What the verifying thread is to look at.
+    frames: Frames,
+    core: mpsc::Sender<PeerNews>,
+    inlet: Inlet,
+    server: Server,
+    spending: Spending,
+    tempo: Tempo,
+    network: Network,
+}
+
+impl Dispatcher {
+    /// Starts what stands between the network and the core: this task, and the verifier's thread.
+    pub(crate) fn start(
+        verifier: Verifier,
+        events: mpsc::Receiver<Event>,
+        server: Server,
+        known: VerifiedTransactions,
+        wants_gossip: WantsGossip,
+        tempo: Tempo,
+        fatal: &Fatal,
+    ) -> Result<(), EngineError> {
+        let Verifier { judge, core, ingest, filler } = &verifier;
+        let inlet = Inlet { known, ingest: ingest.clone(), metrics: judge.metrics.clone() };
+        let (judge, core, network) = (judge.clone(), core.clone(), filler.network().clone());
+        let frames = verifier.start(inlet.clone(), fatal)?;
+        let spending = Spending::default();
+        let this = Self { wants_gossip, judge, frames, core, inlet, server, spending, tempo, network };
+        tokio::spawn(fatal.task("dispatcher", this.run(events)));
+        Ok(())
+    }
+
+    /// Works until the network or the core is gone.
+    async fn run(mut self, mut events: mpsc::Receiver<Event>) {
+        while let Some(event) = events.recv().await {
+            match event {
+                // A hint for the core, which does without if it has enough to do.
+                Event::Connected(peer) => {
+                    tracing::info!(%peer, "connected");
+                    let _ = self.core.try_send(PeerNews::Connected(peer));
+                }
+                Event::Disconnected(peer) => {
+                    tracing::info!(%peer, "disconnected");
+                    let _ = self.core.try_send(PeerNews::Disconnected(peer));
+                }
+                Event::Direct { from, frame } => {
+                    if !self.direct(from, frame) {
+                        return;
+                    }
+                }
+                Event::Gossip { from, batch, verdict } => self.gossip(from, batch, verdict),
+                Event::Request { from, request, responder } => self.server.answer(from, &request, responder),
+            }
+        }
+    }
+
+    /// False when there is nobody left to hear of it.
+    fn direct(&mut self, from: NetworkKey, frame: Bytes) -> bool {
+        let work = peer_rate_limit::signatures(&frame);
+        self.spending.committed(self.tempo.tip());
+        let credit = self.spending.charge(from, work, Instant::now());
+        if credit == Credit::Lost {
+            self.network.refuse(from, "more messages than an honest validator sends");
+            return true;
+        }
+        if credit == Credit::Good && Frame::is_short_message(&frame) {
+            match self.core.try_reserve() {
+                Ok(place) => {
+                    match self.judge.short(from, &frame) {
+                        Ok(heard) => place.send(heard),
+                        Err(unheard) => unheard.blame(from, &self.network),
+                    }
+                    return true;
+                }
+                Err(TrySendError::Full(())) => {}
+                Err(TrySendError::Closed(())) => return false,
+            }
+        }
+        if credit == Credit::Good
+            && Frame::is_short_batch(&frame)
+            && let Ok(Frame::Transactions(batch)) = decode(&frame)
+        {
+            self.inlet.bring_untold(from, batch, frame);
+            return true;
+        }
+        self.frames.push(from, work, frame)
+    }
+
+    /// With a full lane the batch is dropped: it is not passed on, and comes again by other ways.
+    fn gossip(&self, from: NetworkKey, bytes: Bytes, verdict: GossipVerdict) {
+        if !(self.wants_gossip)() || !self.inlet.has_room(from) {
+            return;
+        }
+        match decode::<Batch>(&bytes).map(Batch::into_inner) {
+            Ok(transactions) => {
+                self.inlet.bring(Delivery { from, transactions, verdict: Some(verdict), bytes });
+            }
+            Err(_) => verdict.reject(),
+        }
+    }
+}

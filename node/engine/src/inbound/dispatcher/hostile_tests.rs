@@ -1,0 +1,149 @@
+//! Tests that a node keeps serving honest peers while hostile peers flood it.
+
+use super::*;
+use crate::consensus::compact_proposals::{Filler, Sources};
+use crate::consensus::core_queue::MESSAGES_WAITING_MAX;
+use crate::execution::executor::INSERTS_WAITING_MAX;
+use crate::mempool::forwarding::Courier;
+use crate::mempool::intake::{Ingest, SUBMISSIONS_WAITING_MAX};
+use crate::messages::DiskLow;
+use crate::messages::Job;
+use crate::telemetry::metrics::Metrics;
+use crate::test_support::{
+    CHAIN, Chain, Wire, context, forged, outlet, primary, star, transaction, transactions, until,
+};
+use quorate_rpc::Submission;
+use quorate_types::Transaction;
+use quorate_types::codec::encode;
+use std::sync::Arc;
+use tokio::runtime::Handle;
+use tokio::sync::{oneshot, watch};
+
+/// What stands between a node's networks, clients and core, and its executor.
+struct Node {
+    network: Network,
+    clients: mpsc::Sender<Submission>,
+    jobs: std::sync::mpsc::Receiver<Job>,
+    inserted: std::sync::mpsc::Receiver<()>,
+    metrics: Metrics,
+    _messages: mpsc::Receiver<PeerNews>,
+    _low: watch::Sender<DiskLow>,
+    _chain: Chain,
+}
+
+impl Node {
+    /// With two peers.
+    async fn start() -> (Self, [Wire; 2]) {
+        let ((own, events), peers) = star(2).await;
+        (Self::wire(own, events, Box::new(|| true)), peers.try_into().ok().unwrap())
+    }
+
+    fn wire(network: Network, events: mpsc::Receiver<Event>, wants_gossip: super::WantsGossip) -> Self {
+        let (chain, known, metrics, fatal) =
+            (Chain::open(), VerifiedTransactions::default(), Metrics::new(), Fatal::new().0);
+        let (executor, jobs) = std::sync::mpsc::channel();
+        let (inserting, inserted) = std::sync::mpsc::sync_channel(INSERTS_WAITING_MAX);
+        let (low, disk_low) = watch::channel(None);
+        let status = watch::channel(primary(network.local_key())).1;
+        let ingest = Ingest {
+            reader: chain.reader.clone(),
+            runtime: Handle::current(),
+            courier: Courier::start(outlet(&network), status, known.clone(), Tempo::default(), &fatal).into(),
+            tempo: Tempo::default(),
+            executor: executor.clone(),
+            inserting,
+            disk_low,
+            known: known.clone(),
+            metrics: metrics.clone(),
+        };
+        let (clients, submitted) = mpsc::channel(SUBMISSIONS_WAITING_MAX);
+        let ingest = ingest.start(submitted, &fatal).unwrap();
+        let (core, messages) = mpsc::channel(MESSAGES_WAITING_MAX);
+        let (of, sources) = (metrics.clone(), (known.clone(), network.clone()));
+        let sources = Sources { chain: CHAIN, known: sources.0, network: sources.1, metrics: of.clone() };
+        let filler = Filler::new(sources, Tempo::default(), core.clone());
+        let judge = Judge { context: watch::channel(Arc::new(context())).1, metrics: of };
+        let server = Server::new(chain.reader.clone(), executor, known.clone());
+        Dispatcher::start(
+            Verifier { judge, core, ingest, filler },
+            events,
+            server,
+            known,
+            wants_gossip,
+            Tempo::default(),
+            &fatal,
+        )
+        .unwrap();
+        Self { network, clients, jobs, inserted, metrics, _messages: messages, _low: low, _chain: chain }
+    }
+
+    /// Waits until these have come to the pool.
+    async fn takes(&self, mut expected: Vec<u64>) {
+        until("all are in the pool", || {
+            while let Ok(job) = self.jobs.try_recv() {
+                if let Job::Insert(all, _) = job {
+                    let _ = self.inserted.try_recv();
+                    let nonces: Vec<_> = all.iter().map(|one| one.transaction.body().nonce.0).collect();
+                    expected.retain(|nonce| !nonces.contains(nonce));
+                }
+            }
+            expected.is_empty()
+        })
+        .await;
+    }
+}
+
+fn batch(transactions: Vec<Transaction>) -> Bytes {
+    encode(&Frame::Transactions(Batch::new(transactions).unwrap())).into()
+}
+
+/// A peer relays transactions whose signatures do not hold, as fast as it can. It is refused, and others pay meanwhile.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn who_relays_forged_transactions_is_refused_and_nobody_else_waits() {
+    let (node, [(liar, _events), (honest, _more)]) = Node::start().await;
+    let frame = batch((0..256).map(forged).collect());
+    for _ in 0..200 {
+        liar.send(node.network.local_key(), frame.clone());
+    }
+    honest.send(node.network.local_key(), batch(vec![transaction(0, 1)]));
+    let submission = Submission { transaction: transaction(1, 1), answer: oneshot::channel().0 };
+    assert!(node.clients.try_send(submission).is_ok());
+    node.takes(vec![0, 1]).await;
+    until("it is refused", || node.network.refused().contains_key(&liar.local_key())).await;
+    until("it is gone", || node.network.connected() == [honest.local_key()]).await;
+    let verified = node.metrics.verified.get();
+    assert!(verified < 10_000, "{verified} of 51,200 signatures were looked at");
+}
+
+/// Frames that say nothing cost little each; who sends them without end is refused.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn who_sends_frames_without_end_is_refused() {
+    let (node, [(liar, _events), (honest, _more)]) = Node::start().await;
+    let to = node.network.local_key();
+    until("it is refused", || {
+        (0..10_000).for_each(|_| liar.send(to, Bytes::from_static(&[1])));
+        node.network.refused().contains_key(&liar.local_key())
+    })
+    .await;
+    honest.send(to, batch(transactions(0..1, 200)));
+    node.takes(vec![0]).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn gossip_that_a_node_has_no_use_for_costs_it_no_signature() {
+    let (((own, events), peers), (asked, was_asked)) = (star(1).await, watch::channel(false));
+    let refuses = move || {
+        asked.send_replace(true);
+        false
+    };
+    let (node, peer, mut nonce) = (Node::wire(own, events, Box::new(refuses)), &peers[0].0, 0);
+    until("gossip has come", || {
+        nonce += 1;
+        outlet(peer).publish(vec![transaction(nonce, 1)]);
+        *was_asked.borrow()
+    })
+    .await;
+    peer.send(node.network.local_key(), batch(vec![transaction(0, 1)]));
+    node.takes(vec![0]).await;
+    assert_eq!(node.metrics.verified.get(), 1);
+}

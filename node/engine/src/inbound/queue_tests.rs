@@ -1,0 +1,216 @@
+//! Tests that fill each queue between the engine's tasks and exceed it by one.
+
+use super::dispatcher::Dispatcher;
+use super::request_server::Server;
+use crate::consensus::compact_proposals::{self, Filler, Sources};
+use crate::consensus::core_queue::{LONG_WAITING_MAX, MESSAGES_WAITING_MAX};
+use crate::consensus::message_verifier::{Judge, Verifier};
+use crate::mempool::intake::WAITING_MAX;
+use crate::mempool::transaction_cache::{Delivery, VerifiedTransactions};
+use crate::messages::Incoming;
+use crate::messages::PeerNews;
+use crate::network::wire_format::{Batch, Frame};
+use crate::runtime::failure::Fatal;
+use crate::telemetry::metrics::Metrics;
+use crate::test_support::{CHAIN, Chain, PATIENCE, Wire, context, lone, proposal, transactions, until};
+use bytes::Bytes;
+use quorate_consensus::message::{Proposal, Status};
+use quorate_consensus::{Message, Unsigned};
+use quorate_p2p::{Event, NetworkKey};
+use quorate_types::codec::encode;
+use quorate_types::validator::fixture::consensus_key;
+use quorate_types::{Epoch, Height, ValidatorIndex, View};
+use std::sync::Arc;
+use tokio::sync::{mpsc, watch};
+use tokio::time::timeout;
+
+const PEER: NetworkKey = NetworkKey([9; 32]);
+const OTHER: NetworkKey = NetworkKey([10; 32]);
+
+fn from(from: NetworkKey, frame: &Frame) -> Event {
+    Event::Direct { from, frame: encode(frame).into() }
+}
+
+/// A short message. The core hears at once of which epoch its sender is.
+fn short(epoch: u64) -> Frame {
+    let (tip_block, tip) = (CHAIN.genesis_block(), Height::ZERO);
+    let status = Status { epoch: Epoch(epoch), view: View(0), tip, tip_block, prepared: tip };
+    Frame::Consensus(Unsigned::Status(status).sign(CHAIN, ValidatorIndex(0), &consensus_key(0)))
+}
+
+/// The same by a proposal of a mebibyte, which the verifying thread looks at.
+fn long(epoch: u64) -> Frame {
+    let (message, _) = proposal(transactions(0..64, 16_384));
+    let Message::Proposal(proposal) = message else { panic!("no proposal") };
+    let of_epoch = Proposal { epoch: Epoch(epoch), ..(*proposal).clone() };
+    Frame::Consensus(Message::Proposal(Arc::new(of_epoch)))
+}
+
+/// The verifier between two queues.
+struct Between {
+    events: mpsc::Sender<Event>,
+    messages: mpsc::Receiver<PeerNews>,
+    ingest: mpsc::Receiver<Incoming>,
+    core: mpsc::Sender<PeerNews>,
+    known: VerifiedTransactions,
+    metrics: Metrics,
+    _wire: Wire,
+    _chain: Chain,
+}
+
+impl Between {
+    async fn start() -> Self {
+        let (events, incoming) = mpsc::channel(1);
+        let (to_ingest, ingest) = mpsc::channel(WAITING_MAX);
+        let chain = Chain::open();
+        let server =
+            Server::new(chain.reader.clone(), std::sync::mpsc::channel().0, VerifiedTransactions::default());
+        let context = watch::channel(Arc::new(context())).1;
+        let (core, messages) = mpsc::channel(MESSAGES_WAITING_MAX);
+        let (known, wire) = (VerifiedTransactions::default(), lone().await);
+        let metrics = Metrics::new();
+        let network = wire.0.clone();
+        let sources = Sources { chain: CHAIN, known: known.clone(), network, metrics: metrics.clone() };
+        let (filler, to_core) = (Filler::new(sources, Default::default(), core.clone()), core.clone());
+        let judge = Judge { context, metrics: metrics.clone() };
+        let verifier = Verifier { judge, core, ingest: to_ingest, filler };
+        Dispatcher::start(
+            verifier,
+            incoming,
+            server,
+            known.clone(),
+            Box::new(|| true),
+            Default::default(),
+            &Fatal::new().0,
+        )
+        .unwrap();
+        Self { events, messages, ingest, core: to_core, known, metrics, _wire: wire, _chain: chain }
+    }
+
+    async fn send(&self, event: Event) {
+        assert!(timeout(PATIENCE, self.events.send(event)).await.unwrap().is_ok());
+    }
+
+    /// Whose epoch the core hears of next, and which it is.
+    async fn heard(&mut self) -> (NetworkKey, u64) {
+        match timeout(PATIENCE, self.messages.recv()).await.unwrap() {
+            Some(PeerNews::OtherEpoch(from, epoch)) => (from, epoch.0),
+            _ => panic!("something else"),
+        }
+    }
+
+    /// All that was sent before has been put where it waits.
+    async fn sorted(&self) {
+        for _ in 0..2 {
+            // Of the epoch, and not from its signer: nobody hears of it.
+            self.send(from(OTHER, &short(0))).await;
+        }
+    }
+}
+
+/// While the core stands still, what peers send waits in a lane for each, and the network goes on. Then they are heard in
+/// turn, and nothing is lost.
+#[tokio::test]
+async fn what_one_peer_has_waiting_makes_nobody_else_wait() {
+    let (mut between, all) = (Between::start().await, 12);
+    while between.core.try_send(PeerNews::Connected(OTHER)).is_ok() {}
+    for epoch in 1..=all {
+        between.send(from(PEER, &long(epoch))).await;
+    }
+    between.send(from(OTHER, &short(1))).await;
+    between.sorted().await;
+    for _ in 0..MESSAGES_WAITING_MAX {
+        assert!(matches!(between.messages.recv().await, Some(PeerNews::Connected(OTHER))));
+    }
+    let mut heard = Vec::new();
+    for _ in 0..=all {
+        heard.push(between.heard().await);
+    }
+    // The verifying thread held the first, and perhaps the second.
+    let place = heard.iter().position(|one| *one == (OTHER, 1)).unwrap();
+    assert!(place <= 2, "{heard:?}");
+    heard.remove(place);
+    assert_eq!(heard, (1..=all).map(|epoch| (PEER, epoch)).collect::<Vec<_>>());
+}
+
+/// A core that stands still is not handed blocks without end.
+#[tokio::test]
+async fn so_many_long_messages_wait_for_the_core() {
+    let mut between = Between::start().await;
+    let all = LONG_WAITING_MAX as u64 + 3;
+    for epoch in 1..=all {
+        between.send(from(PEER, &long(epoch))).await;
+    }
+    until("they wait", || between.messages.len() == LONG_WAITING_MAX).await;
+    between.sorted().await;
+    assert_eq!(between.messages.len(), LONG_WAITING_MAX);
+    for epoch in 1..=all {
+        assert_eq!(between.heard().await, (PEER, epoch));
+    }
+}
+
+/// Whoever says more than a moment's worth is verified in turn with others, and loses nothing.
+#[tokio::test]
+async fn all_that_a_peer_says_is_heard() {
+    let mut between = Between::start().await;
+    for epoch in 1..=2_000 {
+        between.send(from(PEER, &short(epoch))).await;
+    }
+    let mut heard = Vec::new();
+    for _ in 1..=2_000 {
+        heard.push(between.heard().await.1);
+    }
+    heard.sort_unstable();
+    assert_eq!(heard, (1..=2_000).collect::<Vec<_>>());
+}
+
+/// A proposal that names its transactions is looked into if it comes from its primary, and not from anybody else.
+#[tokio::test]
+async fn nobody_but_its_primary_sends_a_proposal_for_the_first_time() {
+    let mut between = Between::start().await;
+    let (message, block) = proposal(transactions(0..20, 200));
+    let frame =
+        compact_proposals::first(message.clone(), &VerifiedTransactions::default(), &Default::default());
+    let transactions = block.transactions.to_vec();
+    let (verdict, bytes) = (None, Bytes::new());
+    assert!(between.known.arrived(Delivery { from: OTHER, transactions, verdict, bytes }));
+    let primary = NetworkKey(context().set.validators()[0].network.0);
+    for sender in [PEER, primary] {
+        between.send(from(sender, &frame)).await;
+    }
+    between.send(from(primary, &long(5))).await;
+    let once = timeout(PATIENCE, between.messages.recv()).await.unwrap();
+    assert!(matches!(once, Some(PeerNews::Message(heard)) if *heard.get() == message));
+    assert_eq!(between.heard().await, (primary, 5));
+}
+
+/// What a peer relays waits in its lane, of which the checks are told. A full one drops the next.
+#[tokio::test]
+async fn what_a_peer_relays_waits_until_its_lane_is_full() {
+    let mut between = Between::start().await;
+    let batch = |nonces| Frame::Transactions(Batch::new(transactions(nonces, 16_384)).unwrap());
+    let frame = batch(0..3);
+    while between.known.has_room(PEER) && between.metrics.unseen.get() == 0 {
+        between.send(from(PEER, &frame)).await;
+    }
+    between.send(from(OTHER, &batch(3..4))).await;
+    until("another's has come", || {
+        between.known.find(&[transactions(3..4, 16_384)[0].id().short()]).transactions[0].is_some()
+    })
+    .await;
+    assert!(matches!(timeout(PATIENCE, between.ingest.recv()).await.unwrap(), Some(Incoming::Delivered)));
+}
+
+/// No node relays more at once than a batch of gossip has, so nobody's longer ones are decoded.
+#[tokio::test]
+async fn a_longer_batch_than_anybody_relays_is_not_looked_at() {
+    let mut between = Between::start().await;
+    for (count, taken) in [(4, 0), (3, 1)] {
+        between
+            .send(from(PEER, &Frame::Transactions(Batch::new(transactions(0..count, 16_384)).unwrap())))
+            .await;
+        between.send(from(PEER, &long(1))).await;
+        assert_eq!(between.heard().await, (PEER, 1));
+        assert_eq!(between.known.unchecked().0, taken);
+    }
+}

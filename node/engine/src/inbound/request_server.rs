@@ -1,0 +1,323 @@
+//! Responds to peers' requests for blocks, transactions, snapshots and status.
+//!
+//! Requests that consensus waits for are never queued behind requests for old blocks.
+
+mod scheduler;
+
+use crate::health::proactive_recovery;
+#[cfg(test)]
+use crate::injected_bugs::{Mistake, makes};
+use crate::mempool::transaction_cache::VerifiedTransactions;
+use crate::messages::Job;
+use crate::network::wire_format::{ANSWER_BLOCKS_MAX, ANSWER_BYTES_MAX, Body, Found, Places, Request};
+use bytes::Bytes;
+use quorate_config::TRANSFER_BYTES_PER_SECOND;
+use quorate_ledger::Reader;
+use quorate_p2p::{NetworkKey, Responder};
+use quorate_rpc::Recoveries;
+use quorate_types::codec::{List, decode, encode, encode_into};
+use quorate_types::{BlockHash, Height};
+use scheduler::{Share, Turns};
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::{Duration, Instant};
+use tokio::sync::{oneshot, watch};
+
+/// Bodies and transactions looked for at once: consensus waits for them.
+const REQUESTS_MAX: usize = 8;
+/// Requests for them that one peer may have waiting.
+const REQUESTS_OF_PEER_MAX: usize = 12;
+/// Ranges of blocks read at once.
+const RANGES_MAX: usize = 4;
+/// Requests for them that one peer may have waiting. An honest one has one.
+const RANGES_OF_PEER_MAX: usize = 2;
+
+/// Of bodies and transactions.
+const URGENT: Share = Share {
+    at_once: REQUESTS_MAX,
+    of_peer: REQUESTS_MAX / 4,
+    waiting_of_peer: REQUESTS_OF_PEER_MAX,
+    bytes_a_second: 64 * 1024 * 1024,
+    rests: 0,
+};
+/// Of the past: to read it may take much more than to send it.
+const PAST: Share = Share {
+    at_once: RANGES_MAX,
+    of_peer: 1,
+    waiting_of_peer: RANGES_OF_PEER_MAX,
+    bytes_a_second: 8 * 1024 * 1024,
+    rests: 3,
+};
+
+/// Of bases: each range is verified before it is sent, for which a peer gets a third of a core at most.
+const BASES: Share =
+    Share { at_once: 2, of_peer: 1, waiting_of_peer: 8, bytes_a_second: TRANSFER_BYTES_PER_SECOND, rests: 3 };
+/// How often the log names one peer that asks for what is pruned.
+const NAMED_EVERY: Duration = Duration::from_secs(600);
+
+/// Serves what the ledger holds.
+#[derive(Clone)]
+pub(crate) struct Server {
+    reader: Reader,
+    executor: std::sync::mpsc::Sender<Job>,
+    known: VerifiedTransactions,
+    urgent: Turns,
+    past: Turns,
+    bases: Turns,
+    recoveries: watch::Receiver<Recoveries>,
+    /// Who was named lately, and when.
+    named: Arc<Mutex<BTreeMap<NetworkKey, Instant>>>,
+}
+
+impl Server {
+    pub(crate) fn new(
+        reader: Reader,
+        executor: std::sync::mpsc::Sender<Job>,
+        known: VerifiedTransactions,
+    ) -> Self {
+        let [urgent, past, bases] = [URGENT, PAST, BASES].map(Turns::new);
+        let recoveries = watch::channel(Recoveries::default()).1;
+        Self { reader, executor, known, urgent, past, bases, recoveries, named: Arc::default() }
+    }
+
+    /// With another share of the wire for each peer that takes a base.
+    pub(crate) fn sending(self, bytes_a_second: u32) -> Self {
+        Self { bases: Turns::new(Share { bytes_a_second, ..BASES }), ..self }
+    }
+
+    /// Of a node that may have a supervisor.
+    pub(crate) fn telling(self, recoveries: watch::Receiver<Recoveries>) -> Self {
+        Self { recoveries, ..self }
+    }
+
+    /// It gets an empty answer. An older program takes that for ever, and says nothing itself.
+    fn name_if_pruned(&self, peer: NetworkKey, height: Height) {
+        let first = self.reader.first_block();
+        if !(Height(1)..first).contains(&height) {
+            return;
+        }
+        let mut named = self.named.lock().unwrap_or_else(PoisonError::into_inner);
+        named.retain(|_, at| at.elapsed() < NAMED_EVERY);
+        named.entry(peer).or_insert_with(|| {
+            let tip = self.reader.tip();
+            let name = tip.validators.validators().iter().find(|seat| seat.network.0 == peer.0).map(|seat| &*seat.name);
+            tracing::warn!(
+                %peer, name, height = height.0, first = first.0,
+                "a peer asks for blocks that are pruned here: it needs an archive node, or version 0.4.0 or later with state_transfer"
+            );
+            Instant::now()
+        });
+    }
+
+    /// Answers when it is the peer's turn. What is dropped here goes unanswered, and the asker turns to another.
+    pub(crate) fn answer(&self, from: NetworkKey, request: &[u8], responder: Responder) {
+        let request = match decode::<Request>(request) {
+            Ok(request) => request,
+            // A later release may ask in ways that this one does not know.
+            Err(error) => return tracing::debug!(peer = %from, %error, "refused a request"),
+        };
+        let turns = match request {
+            Request::Hello => return responder.respond(self.hello()),
+            Request::Recovery => {
+                return responder.respond(proactive_recovery::said(&self.recoveries.borrow()));
+            }
+            Request::Blocks(height) | Request::Range { from: height, .. } => {
+                self.name_if_pruned(from, height);
+                &self.past
+            }
+            Request::Base(_) => &self.bases,
+            Request::Body(_) | Request::Transactions(..) => &self.urgent,
+        };
+        let Some(waiting) = turns.enter(from) else { return };
+        let this = self.clone();
+        tokio::spawn(async move {
+            let Some(turn) = waiting.turn(this.is_validator(from)).await else { return };
+            let answer = this.find(request).await;
+            #[cfg(test)]
+            if makes(Mistake::AnswerKeepsPlace) {
+                return std::mem::forget(turn);
+            }
+            turn.end(answer.as_ref().map_or(0, Bytes::len));
+            if let Some(answer) = answer {
+                responder.respond(answer);
+            }
+        });
+    }
+
+    fn is_validator(&self, peer: NetworkKey) -> bool {
+        self.reader.tip().validators.validators().iter().any(|seat| seat.network.0 == peer.0)
+    }
+
+    async fn find(&self, request: Request) -> Option<Bytes> {
+        match request {
+            Request::Blocks(from) => self.blocks(from, Height(u64::MAX), ANSWER_BYTES_MAX).await,
+            Request::Range { from, to, bytes } => {
+                self.blocks(from, to, ANSWER_BYTES_MAX.min(bytes as usize)).await
+            }
+            Request::Body(hash) => self.body(hash).await,
+            Request::Transactions(block, places) => self.transactions(block, places).await,
+            Request::Base(ask) => {
+                let reader = self.reader.clone();
+                tokio::task::spawn_blocking(move || reader.answer(ask).into()).await.ok()
+            }
+            // Answered at once.
+            Request::Hello | Request::Recovery => None,
+        }
+    }
+
+    fn hello(&self) -> Bytes {
+        let version = env!("CARGO_PKG_VERSION").to_owned();
+        encode(&(quorate_platform::clock::now(), self.reader.tip().height, version)).into()
+    }
+
+    async fn blocks(&self, from: Height, to: Height, bytes: usize) -> Option<Bytes> {
+        let reader = self.reader.clone();
+        tokio::task::spawn_blocking(move || collect(&reader, from, to, bytes)).await.ok()
+    }
+
+    async fn body(&self, hash: BlockHash) -> Option<Bytes> {
+        let (answer, body) = oneshot::channel();
+        self.executor.send(Job::Body(hash, answer)).ok()?;
+        let body: Body = body.await.ok()?;
+        Some(encode(&body).into())
+    }
+
+    async fn transactions(&self, block: BlockHash, places: Places) -> Option<Bytes> {
+        let known = self.known.clone();
+        let found = move || {
+            let found: Found = known.of_proposal(block, &places).and_then(|found| List::new(found).ok());
+            encode(&found).into()
+        };
+        tokio::task::spawn_blocking(found).await.ok()
+    }
+}
+
+/// Blocks of a range, encoded as [`Blocks`](super::wire::Blocks), until they have so many bytes.
+fn collect(reader: &Reader, from: Height, to: Height, bytes: usize) -> Bytes {
+    let (mut count, mut height, mut blocks) = (0_u32, from, Vec::new());
+    while (count as usize) < ANSWER_BLOCKS_MAX && blocks.len() < bytes.max(1) && height <= to {
+        match reader.block(height) {
+            Ok(Some(found)) => encode_into(&(&found.block, &found.path, &found.certificate), &mut blocks),
+            Ok(None) => break,
+            Err(error) => {
+                tracing::error!(height = height.0, %error, "cannot read a committed block");
+                break;
+            }
+        }
+        (count, height) = (count + 1, height.next());
+    }
+    let mut answer = encode(&count);
+    answer.append(&mut blocks);
+    answer.into()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::network::wire_format::Blocks;
+    use crate::test_support::{Chain, PATIENCE, pair, request, star, transactions};
+    use quorate_p2p::Error;
+    use tokio::time::timeout;
+
+    /// The heights of an answer, and its bytes without their number.
+    fn heights(reader: &Reader, from: u64, to: u64, bytes: usize) -> (Vec<u64>, usize) {
+        let answer = collect(reader, Height(from), Height(to), bytes);
+        let blocks = decode::<Blocks>(&answer).unwrap();
+        assert_eq!(answer, encode(&blocks), "as a list");
+        (blocks.iter().map(|block| block.block.header.height.0).collect(), answer.len() - 4)
+    }
+
+    #[test]
+    fn an_answer_ends_with_the_block_that_fills_it() {
+        let mut chain = Chain::open();
+        for nonce in 0..5 {
+            chain.commit(transactions(nonce..nonce + 1, 1_000));
+        }
+        let heights = |from, to, bytes| heights(&chain.reader, from, to, bytes);
+        let (all, length) = heights(1, u64::MAX, ANSWER_BYTES_MAX);
+        assert_eq!(all, [1, 2, 3, 4, 5]);
+        let each = length / 5;
+        assert_eq!(heights(1, 5, 2 * each), (vec![1, 2], 2 * each));
+        assert_eq!(heights(1, 5, 2 * each + 1).0, [1, 2, 3], "a byte is left after the second");
+        assert_eq!(heights(2, 3, ANSWER_BYTES_MAX).0, [2, 3]);
+        assert_eq!(heights(5, u64::MAX, 0).0, [5], "one is always sent");
+        assert_eq!((heights(6, 9, 1).0, heights(3, 2, 1).0), (vec![], vec![]));
+    }
+
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn so_many_requests_are_answered_at_once_and_no_peer_has_all_places() {
+        let chain = Chain::open();
+        let (jobs, queue) = std::sync::mpsc::channel();
+        let server = Server::new(chain.reader.clone(), jobs, VerifiedTransactions::default());
+        let ((asked, mut events), others) = star(3).await;
+        let ask = |peer: usize, number: u8| {
+            let (asker, to) = (others[peer].0.clone(), asked.local_key());
+            let request = encode(&Request::Body(BlockHash([number; 32])));
+            tokio::spawn(async move { asker.request(to, request.into()).await })
+        };
+        let job = || match queue.recv_timeout(PATIENCE) {
+            Ok(Job::Body(hash, answer)) => (hash, answer),
+            _ => panic!("no job"),
+        };
+        // The executor is slow, and the first peer asks for as much as it can.
+        let mut asking = Vec::new();
+        for number in 0..REQUESTS_OF_PEER_MAX as u8 {
+            asking.push(ask(0, number));
+            let (from, bytes, responder) = request(&mut events).await;
+            server.answer(from, &bytes, responder);
+        }
+        let refused = ask(0, 99);
+        let (from, bytes, responder) = request(&mut events).await;
+        server.answer(from, &bytes, responder);
+        let refused = timeout(PATIENCE, refused).await.unwrap().unwrap();
+        assert!(matches!(refused, Err(Error::NoAnswer { .. })), "{refused:?}");
+        let mut held: Vec<_> = (0..URGENT.of_peer).map(|_| job()).collect();
+        // Another one does not stand behind it.
+        asking.push(ask(1, 200));
+        let (from, bytes, responder) = request(&mut events).await;
+        server.answer(from, &bytes, responder);
+        let (hash, answer) = job();
+        assert_eq!(hash, BlockHash([200; 32]));
+        held.push((hash, answer));
+        assert!(queue.try_recv().is_err());
+        held.into_iter().for_each(|(_, answer)| answer.send(None).unwrap());
+        for _ in URGENT.of_peer..REQUESTS_OF_PEER_MAX {
+            job().1.send(None).unwrap();
+        }
+        for answered in asking {
+            let answer = timeout(PATIENCE, answered).await.unwrap().unwrap().unwrap();
+            assert_eq!(decode::<Body>(&answer), Ok(None));
+        }
+    }
+
+    /// Whoever reads the past keeps nobody from what consensus waits for.
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn of_one_peer_so_many_ranges_wait_and_the_next_is_refused() {
+        let chain = Chain::open();
+        let (jobs, queue) = std::sync::mpsc::channel();
+        let server = Server::new(chain.reader.clone(), jobs, VerifiedTransactions::default());
+        let [(asker, _events), (asked, mut events)] = pair().await;
+        let _busy = server.past.enter(asker.local_key());
+        let ask = |request: Request| {
+            let (asker, to) = (asker.clone(), asked.local_key());
+            tokio::spawn(async move { asker.request(to, encode(&request).into()).await })
+        };
+        let turn = server.past.enter(asker.local_key()).unwrap();
+        let range = ask(Request::Blocks(Height(1)));
+        let (from, bytes, responder) = request(&mut events).await;
+        server.answer(from, &bytes, responder);
+        assert!(timeout(PATIENCE, range).await.unwrap().unwrap().is_err());
+        drop(turn);
+        let range = ask(Request::Blocks(Height(1)));
+        let body = ask(Request::Body(BlockHash([1; 32])));
+        for _ in 0..2 {
+            let (from, bytes, responder) = request(&mut events).await;
+            server.answer(from, &bytes, responder);
+        }
+        let Ok(Job::Body(_, answer)) = queue.recv_timeout(PATIENCE) else { panic!("no job") };
+        answer.send(None).unwrap();
+        assert!(timeout(PATIENCE, body).await.unwrap().unwrap().is_ok());
+        let blocks = timeout(PATIENCE, range).await.unwrap().unwrap().unwrap();
+        assert_eq!(decode::<Blocks>(&blocks), Ok(Blocks::default()));
+    }
+}

@@ -1,0 +1,162 @@
+//! Schedules peers' requests. It bounds concurrency in total and per peer, prefers validators to observers, and limits
+//! each peer's share of this node's time.
+
+use quorate_p2p::NetworkKey;
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::{Duration, Instant};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+
+/// What one kind of answers may take.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Share {
+    /// Answers made at once; observers have half of these places.
+    pub(super) at_once: usize,
+    /// Of these, answers for one peer.
+    pub(super) of_peer: usize,
+    /// Requests of one peer that are answered or wait for that; more are refused.
+    pub(super) waiting_of_peer: usize,
+    /// Bytes of answers that a peer gets, in the long run.
+    pub(super) bytes_a_second: u32,
+    /// For how many times as long as an answer took to make the peer waits for the next.
+    pub(super) rests: u32,
+}
+
+/// The least that an answer counts for: asking for nothing costs something, too.
+const ANSWER_BYTES_MIN: usize = 64 * 1024;
+
+/// One kind of answers. A clone shares the places.
+#[derive(Clone, Debug)]
+pub(super) struct Turns {
+    share: Share,
+    places: Arc<Semaphore>,
+    of_observers: Arc<Semaphore>,
+    /// Only peers on the allow-list get through, so these are few.
+    peers: Arc<Mutex<BTreeMap<NetworkKey, OfPeer>>>,
+}
+
+#[derive(Clone, Debug)]
+struct OfPeer {
+    waiting: Arc<Semaphore>,
+    places: Arc<Semaphore>,
+    /// When it may have its next answer.
+    free: Arc<Mutex<Instant>>,
+}
+
+/// A request that may wait.
+#[derive(Debug)]
+pub(super) struct Waiting {
+    turns: Turns,
+    peer: OfPeer,
+    _place: OwnedSemaphorePermit,
+}
+
+/// The turn of a request; it ends when this is dropped.
+#[derive(Debug)]
+pub(super) struct Turn {
+    share: Share,
+    began: Instant,
+    free: Arc<Mutex<Instant>>,
+    _places: Vec<OwnedSemaphorePermit>,
+}
+
+impl Turns {
+    pub(super) fn new(share: Share) -> Self {
+        let places = |count: usize| Arc::new(Semaphore::new(count));
+        let (all, of_observers) = (places(share.at_once), places(share.at_once.div_ceil(2)));
+        Self { share, places: all, of_observers, peers: Arc::default() }
+    }
+
+    /// Lets a request of this peer wait, unless enough of its requests do.
+    pub(super) fn enter(&self, from: NetworkKey) -> Option<Waiting> {
+        let mut peers = self.peers.lock().unwrap_or_else(PoisonError::into_inner);
+        let peer = peers.entry(from).or_insert_with(|| OfPeer {
+            waiting: Arc::new(Semaphore::new(self.share.waiting_of_peer)),
+            places: Arc::new(Semaphore::new(self.share.of_peer)),
+            free: Arc::new(Mutex::new(Instant::now())),
+        });
+        let place = Arc::clone(&peer.waiting).try_acquire_owned().ok()?;
+        Some(Waiting { turns: self.clone(), peer: peer.clone(), _place: place })
+    }
+}
+
+impl Waiting {
+    /// Waits for the turn.
+    pub(super) async fn turn(&self, is_validator: bool) -> Option<Turn> {
+        let place = |places: &Arc<Semaphore>| Arc::clone(places).acquire_owned();
+        let mut places = vec![place(&self.peer.places).await.ok()?];
+        let free = *self.peer.free.lock().unwrap_or_else(PoisonError::into_inner);
+        if free > Instant::now() {
+            tokio::time::sleep_until(free.into()).await;
+        }
+        if !is_validator {
+            places.push(place(&self.turns.of_observers).await.ok()?);
+        }
+        places.push(place(&self.turns.places).await.ok()?);
+        let (share, free) = (self.turns.share, Arc::clone(&self.peer.free));
+        Some(Turn { share, began: Instant::now(), free, _places: places })
+    }
+}
+
+impl Turn {
+    /// An answer of so many bytes was made.
+    pub(super) fn end(self, bytes: usize) {
+        let pause = self.share.pause(bytes, self.began.elapsed());
+        let mut free = self.free.lock().unwrap_or_else(PoisonError::into_inner);
+        *free = (*free).max(self.began) + pause;
+    }
+}
+
+impl Share {
+    /// How long a peer waits from the beginning of an answer on.
+    fn pause(self, bytes: usize, took: Duration) -> Duration {
+        let sent = bytes.max(ANSWER_BYTES_MIN) as f64 / f64::from(self.bytes_a_second);
+        Duration::from_secs_f64(sent).max(took * self.rests)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use futures::FutureExt;
+
+    const SHARE: Share =
+        Share { at_once: 4, of_peer: 2, waiting_of_peer: 3, bytes_a_second: 1024 * 1024, rests: 3 };
+    const PEERS: [NetworkKey; 4] =
+        [NetworkKey([1; 32]), NetworkKey([2; 32]), NetworkKey([3; 32]), NetworkKey([4; 32])];
+
+    /// Whether it is its turn now.
+    fn turn(waiting: &Waiting, is_validator: bool) -> Option<Turn> {
+        waiting.turn(is_validator).now_or_never().flatten()
+    }
+
+    #[tokio::test]
+    async fn nobody_takes_all_places_and_observers_no_more_than_half() {
+        let turns = Turns::new(SHARE);
+        let of = |peer: usize| turns.enter(PEERS[peer]);
+        let observer: Vec<_> = std::iter::from_fn(|| of(0)).collect();
+        assert_eq!(observer.len(), SHARE.waiting_of_peer, "more are refused");
+        let others = [of(1).unwrap(), of(2).unwrap(), of(3).unwrap(), of(3).unwrap()];
+        let mut has = vec![turn(&observer[0], false).unwrap(), turn(&observer[1], false).unwrap()];
+        assert!(turn(&observer[2], false).is_none(), "it has two");
+        assert!(turn(&others[0], false).is_none(), "observers have two");
+        has.push(turn(&others[1], true).unwrap());
+        has.push(turn(&others[2], true).unwrap());
+        assert!(turn(&others[3], true).is_none(), "all have four");
+        has.remove(0);
+        assert!(turn(&others[3], true).is_some());
+    }
+
+    #[tokio::test]
+    async fn who_had_much_or_made_much_work_waits() {
+        let (second, short) = (Duration::from_secs(1), Duration::from_millis(1));
+        assert_eq!(SHARE.pause(3 * 1024 * 1024, short), 3 * second);
+        assert_eq!(SHARE.pause(1024, 2 * second), 6 * second);
+        assert_eq!(SHARE.pause(0, short), second / 16, "nothing is for nothing");
+        let turns = Turns::new(SHARE);
+        let (one, other) = (turns.enter(PEERS[0]).unwrap(), turns.enter(PEERS[1]).unwrap());
+        turn(&one, true).unwrap().end(usize::MAX / 1024);
+        assert!(turn(&one, true).is_none());
+        assert!(turn(&other, true).is_some());
+    }
+}

@@ -1,0 +1,41 @@
+//! Bugs that tests inject into the engine, to show that the cluster test finds them.
+//!
+//! One bug is selected for the whole process. The code that injects it is compiled only for this crate's tests.
+//!
+//! ```console
+//! $ QUORATE_MISTAKE=VotesNotDurable QUORATE_SEEDS=200 cargo test --release -p quorate-engine cluster -- --nocapture
+//! ```
+
+use std::sync::OnceLock;
+
+/// A guarantee broken on purpose.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Mistake {
+    /// `cluster/machine.rs`: records are said to be durable before they are.
+    VotesNotDurable,
+    /// `vote_log_writer.rs`: a failed disk is passed over.
+    FailedDiskIgnored,
+    /// `mempool_jobs.rs`: ingest's place in the executor's queue is not given back.
+    PlaceNotGivenBack,
+    /// `mempool_jobs.rs`: some transactions that a client was told are taken are forgotten.
+    PoolForgets,
+    /// `request_server.rs`: an answer's place is not given back.
+    AnswerKeepsPlace,
+    /// `peer_status.rs`: the highest word of anybody counts.
+    HighestWordCounts,
+    /// `block_sync/requests.rs`: fetched blocks are taken without a look at their certificates.
+    UnprovenBlocks,
+    /// `message_verifier.rs`: signatures of votes are not checked.
+    UnsignedVotes,
+    /// `transaction_cache.rs`: signatures of transactions are not checked.
+    ForgedPayments,
+    /// `startup.rs`: a node that starts has forgotten how it voted.
+    VotesForgotten,
+}
+
+/// Whether this process makes the mistake.
+pub(crate) fn makes(mistake: Mistake) -> bool {
+    static MADE: OnceLock<Option<String>> = OnceLock::new();
+    let made = MADE.get_or_init(|| std::env::var("QUORATE_MISTAKE").ok());
+    made.as_ref().is_some_and(|made| *made == format!("{mistake:?}"))
+}

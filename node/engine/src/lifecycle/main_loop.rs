@@ -1,0 +1,157 @@
+//! One run of a node: start its tasks, wait for a reason to stop, and stop or restart.
+
+use super::host::Host;
+use super::snapshot_rescue::rescue;
+use super::startup::{self, Stored};
+use super::wiring::Tasks;
+use crate::api::servers::{self, Servers};
+use crate::error::EngineError;
+use crate::network::allowlist::Admission;
+use crate::options::Options;
+use crate::runtime::failure::Fatal;
+use quorate_config::NodeConfig;
+use quorate_ledger::LedgerError;
+use quorate_platform::clock::now;
+use quorate_platform::signals::STOP_TIMEOUT;
+use quorate_rpc::NodeView;
+use quorate_types::Height;
+use sd_notify::NotifyState;
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+use tokio::runtime::Handle;
+use tokio::sync::{mpsc, watch};
+
+/// A store that is damaged again within this time after a rebuild stops the node, because the disk is probably failing.
+const REBUILD_GRACE: Duration = Duration::from_hours(1);
+
+/// The parts of a running node that its handle uses.
+#[derive(Clone)]
+pub(crate) struct Running {
+    pub(crate) view: NodeView,
+    /// The height of the last block that survives a power loss.
+    pub(crate) durable: watch::Receiver<Height>,
+    /// The runtime that serves clients.
+    pub(crate) clients: Handle,
+    pub(crate) rpc_address: SocketAddr,
+    pub(crate) p2p_address: SocketAddr,
+}
+
+/// Everything that one run needs.
+pub(super) struct Run {
+    pub(super) config: Arc<NodeConfig>,
+    pub(super) options: Options,
+    pub(super) host: Host,
+    /// The runtime that serves clients.
+    pub(super) clients: Handle,
+    pub(super) fatal: Fatal,
+    /// Holds a value from the moment when the node serves clients until it begins to stop.
+    pub(super) running: watch::Sender<Option<Running>>,
+}
+
+impl Run {
+    /// Runs the node until it is asked to stop or a task fails. `failures` is the receiver that belongs to `self.fatal`.
+    pub(super) async fn run(self, failures: &mut mpsc::Receiver<String>) -> Result<(), EngineError> {
+        let stored = tokio::select! {
+            biased;
+            () = self.host.stop_requested() => return Ok(()),
+            stored = self.open() => stored?,
+        };
+        let rebuilt_at = stored.opened.report.rebuilt.is_some().then(Instant::now);
+        // Tasks that end because the start has failed must not report a failure of their own.
+        let (tasks, view, servers) = self.start(stored).await.inspect_err(|_| self.fatal.stopping())?;
+        self.running.send_replace(Some(Running {
+            view: view.clone(),
+            durable: tasks.durable.clone(),
+            clients: self.clients.clone(),
+            rpc_address: servers.rpc_address,
+            p2p_address: tasks.network.local_address(),
+        }));
+        let failure = tokio::select! {
+            () = self.host.stop_requested() => None,
+            reason = failures.recv() => reason.map(EngineError::Stopped),
+            shortage = self.fatal.shortage_over() => Some(match self.host.restart(&shortage) {
+                error @ EngineError::RestartRequired(_) => error,
+                error => EngineError::Stopped(error.to_string()),
+            }),
+            never = self.host.report_health(&view) => match never {},
+        };
+        self.fatal.stopping();
+        self.running.send_replace(None);
+        self.host.start_shutdown_deadline();
+        let rebuilds =
+            tasks.reader.is_store_damaged() && rebuilt_at.is_none_or(|at| at.elapsed() > REBUILD_GRACE);
+        let restarts = failure.is_some() && (rebuilds || self.fatal.begins_anew());
+        // systemd kills a process that reports that it is stopping and then keeps running.
+        self.host.notify(if restarts {
+            NotifyState::Status("opening the ledger again")
+        } else {
+            NotifyState::Stopping
+        });
+        self.stop(tasks, servers, failure.is_none()).await?;
+        match failure {
+            Some(EngineError::Stopped(reason)) if restarts => match self.host.check_running() {
+                Ok(()) => Err(self.host.restart(&reason)),
+                Err(_) => Ok(()),
+            },
+            failure => failure.map_or(Ok(()), Err),
+        }
+    }
+
+    /// Waits for the chain's start time, and opens the ledger and the signer.
+    async fn open(&self) -> Result<Stored, EngineError> {
+        startup::wait_for_genesis(self.config.genesis.timestamp_ms(), &self.host).await;
+        self.host.notify(NotifyState::Status("opening the ledger"));
+        let (config, options, host) = (Arc::clone(&self.config), self.options.clone(), self.host.clone());
+        let open = move || {
+            let opened = startup::open_when_possible(&config, &options, &host);
+            if matches!(opened, Err(EngineError::Ledger(LedgerError::Damaged { .. }))) {
+                rescue(&config, &host)?;
+            }
+            opened
+        };
+        tokio::task::spawn_blocking(open).await.map_err(|error| EngineError::Stopped(error.to_string()))?
+    }
+
+    /// Joins the network, and starts the tasks and then the API servers.
+    async fn start(&self, stored: Stored) -> Result<(Tasks, NodeView, Servers), EngineError> {
+        let Self { config, fatal, .. } = self;
+        let mut admission = Admission::new(config, stored.opened.reader.clone());
+        let (tip, held) = (stored.opened.reader.tip(), stored.held.clone());
+        let (network, events) =
+            startup::network(config, &held, &tip.validators, admission.admitted(now())).await?;
+        let tasks = Tasks::wire(config, stored, network, events, fatal)?;
+        tasks.follow_seats(config, admission, held, fatal);
+        if config.signer.is_some() {
+            tokio::spawn(tasks.core.votes.clone().ping());
+        }
+        let view = tasks.view(config, &self.options, fatal);
+        let recoveries = tasks.recovery.heard.clone();
+        let servers = servers::start(config, view.clone(), recoveries, &self.clients, fatal).await;
+        let peers = config.genesis.members().len() + config.configured.len();
+        let servers = servers.and_then(|servers| startup::check_files(peers).map(|()| servers));
+        // The tasks are dropped when this function returns.
+        let servers = servers.inspect_err(|_| fatal.stopping())?;
+        Ok((tasks, view, servers))
+    }
+
+    /// Stops the servers and then the tasks. In a `planned` stop, a primary first hands its view over.
+    async fn stop(&self, tasks: Tasks, servers: Servers, planned: bool) -> Result<(), EngineError> {
+        tracing::info!("stopping");
+        let stop = async {
+            servers.stop().await;
+            if planned {
+                tasks.core.hand_over(&tasks.network).await;
+                tasks.core.give_lease_back().await;
+            }
+            tasks.stop(self.config.keep_pool.then(|| self.config.pool_file())).await;
+        };
+        if self.host.dedicated {
+            stop.await;
+            return Ok(());
+        }
+        let late =
+            |_| EngineError::Stopped(format!("a task did not end within {} s", STOP_TIMEOUT.as_secs()));
+        tokio::time::timeout(STOP_TIMEOUT, stop).await.map_err(late)
+    }
+}

@@ -1,0 +1,47 @@
+//! Replaces the node's process with a new one of the same program.
+//!
+//! The new process has the same arguments and process id. A restart is safe at any moment, because a node must survive
+//! being killed at any moment.
+
+use crate::error::EngineError;
+use quorate_platform::ErrorContext;
+use std::ffi::OsString;
+use std::fs::metadata;
+use std::os::unix::fs::MetadataExt;
+use std::os::unix::process::CommandExt;
+use std::path::PathBuf;
+use std::process::Command;
+use std::time::Duration;
+
+/// For the thread that writes the log.
+const LOG_PAUSE: Duration = Duration::from_millis(300);
+
+/// Replaces this process with a new one of the same program and arguments. It returns only if that fails.
+pub fn restart_process() -> EngineError {
+    tracing::info!("this node begins anew");
+    std::thread::sleep(LOG_PAUSE);
+    let mut arguments = std::env::args_os();
+    let name = arguments.next().unwrap_or_else(|| OsString::from("quorate"));
+    EngineError::system("cannot begin anew")(Command::new(program()).arg0(name).args(arguments).exec())
+}
+
+/// This very program: at its path there may be another one by now.
+fn program() -> PathBuf {
+    let running = PathBuf::from("/proc/self/exe");
+    let identity = |path: &PathBuf| metadata(path).map(|file| (file.dev(), file.ino())).ok();
+    match std::env::current_exe() {
+        // Under its own name it is found in lists of processes.
+        Ok(path) if identity(&path) == identity(&running) => path,
+        _ => running,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_program_is_the_running_one() {
+        assert_eq!(program(), std::env::current_exe().unwrap());
+    }
+}

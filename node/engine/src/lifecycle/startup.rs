@@ -1,0 +1,213 @@
+//! The steps of a node's start: open the ledger and the signer, join the network, and restore the consensus core.
+
+use super::host::Host;
+use crate::consensus::driver::Clock;
+use crate::error::EngineError;
+#[cfg(test)]
+use crate::injected_bugs::{Mistake, makes};
+use crate::mempool::mempool_store;
+use crate::options::Options;
+use crate::runtime::shortage::FolderDisk;
+use crate::runtime::shortage::Shortage;
+use quorate_config::NodeConfig;
+use quorate_consensus::message::EpochContext;
+use quorate_consensus::{Config, Replica, SealedBlock};
+use quorate_governance::check_trust;
+use quorate_governance::epoch;
+use quorate_ledger::{GenesisState, Lack, LedgerError, Opened};
+use quorate_p2p::{Event, Network, PeerAddress};
+use quorate_platform::ErrorContext;
+use quorate_platform::clock::now;
+use quorate_signer::SignerError;
+use quorate_signer::{HeldKeys, LocalSigner, RemoteSigner, Signer, SignerAddress, Voter};
+use quorate_types::{ChainId, Height, TimestampMs, Transaction, ValidatorSet};
+use sd_notify::NotifyState;
+use std::fs::File;
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::runtime::Handle;
+use tokio::sync::mpsc;
+
+/// Committed heights below the tip that the core is told at start, for anchors there (R17).
+const ANCESTORS: u64 = 64;
+
+/// How far a clock may be behind the chain's beginning: less than what a block's time may be ahead.
+const BEHIND_MS: u64 = 1_000;
+/// How often it is looked whether the chain may begin: the clock may be set meanwhile.
+const LOOK_EVERY: Duration = Duration::from_secs(10);
+/// How often a signer is asked that is not to be had.
+const ASK_EVERY: Duration = Duration::from_secs(1);
+/// Files that have to be left for clients once everything is open.
+const SPARE_FILES: usize = 16;
+
+/// Waits for the chain's beginning: each block's time is later, and no validator takes one of a time that has not come.
+pub(crate) async fn wait_for_genesis(begins: TimestampMs, host: &Host) {
+    let mut told = false;
+    loop {
+        let ahead = begins.0.saturating_sub(now().0);
+        if ahead <= BEHIND_MS {
+            return;
+        }
+        if !told {
+            let why =
+                format!("the chain begins at {}; this machine's clock says {}", begins.utc(), now().utc());
+            tracing::warn!(why, "the node waits");
+            host.notify(NotifyState::Status(&why));
+            told = true;
+        }
+        tokio::time::sleep(LOOK_EVERY.min(Duration::from_millis(ahead))).await;
+    }
+}
+
+/// Whether this process may open a file for each client and peer that comes: one that may not would run and answer nobody.
+pub(crate) fn check_files(peers: usize) -> Result<(), EngineError> {
+    let nothing = Path::new("/dev/null");
+    let files = (0..SPARE_FILES + 2 * peers).map(|_| File::open(nothing)).collect::<Result<Vec<_>, _>>();
+    files.map(drop).map_err(EngineError::file("open", nothing))
+}
+
+/// What is opened before the network is.
+pub(crate) struct Stored {
+    pub(crate) opened: Opened,
+    /// The state at height 0, for the first base.
+    pub(crate) genesis: Arc<GenesisState>,
+    /// The epoch of the next height.
+    pub(crate) context: EpochContext,
+    pub(crate) signer: Box<dyn Signer>,
+    /// The keys that it has.
+    pub(crate) held: HeldKeys,
+    /// The key that has a seat in the ledger's epoch, and its record.
+    pub(crate) voter: Option<Voter>,
+    /// What waited in the pool at the last stop.
+    pub(crate) kept: Vec<Transaction>,
+}
+
+/// Opens what is on disk. Without space for that it waits for some, and then the process begins anew: what a store left
+/// behind that did not open may be in the way of the next try. An embedded node returns the error instead.
+pub(crate) fn open_when_possible(
+    config: &NodeConfig,
+    options: &Options,
+    host: &Host,
+) -> Result<Stored, EngineError> {
+    let error = match open(config, options, host) {
+        Err(EngineError::Ledger(error)) if host.dedicated && error.lack() == Some(Lack::Space) => error,
+        done => return done,
+    };
+    let Some(shortage) = Shortage::of("opening the ledger", &error) else { return Err(error.into()) };
+    tracing::error!(lacks = shortage.why, "the node waits");
+    host.notify(NotifyState::Status(&shortage.why));
+    let disk = FolderDisk(config.home.join("data"));
+    Handle::current().block_on(shortage.pass(&disk, config.disk_reserve_bytes));
+    Err(host.restart(&shortage.why))
+}
+
+pub(crate) fn open(config: &NodeConfig, options: &Options, host: &Host) -> Result<Stored, EngineError> {
+    let data = config.home.join("data");
+    let genesis = config.genesis_state()?;
+    let new = !data.join("chain").exists();
+    // A new folder is bound to a chain only if its validator can vote there.
+    if new && config.signer.is_none() {
+        LocalSigner::new(&config.home, genesis.chain).take_seat(config.genesis.validator_set(), new)?;
+    }
+    let ledger = host.ledger_options(&config.ledger).with_executor(Arc::clone(&options.executor));
+    let opened = ledger.open(&data, &genesis)?;
+    // A chain that goes on by rules of a later program is for that one.
+    opened.ledger.rules().map_err(LedgerError::from)?;
+    let tip = opened.ledger.tip();
+    check_trust(config.trust, &opened.reader)?;
+    tracing::info!(
+        height = tip.height.0, block = %tip.block, replayed = opened.report.replayed,
+        from_kept_tree = opened.report.from_kept_tree,
+        uncommitted = opened.uncommitted.len(), "opened the ledger"
+    );
+    let context = epoch::at_tip(&opened.reader, epoch::first_result(&genesis)?)?;
+    let mut signer = signer(config, host)?;
+    let (held, voter) = (signer.keys()?, signer.take_seat(&tip.validators, new)?);
+    if voter.is_none() && !held.consensus.is_empty() {
+        tracing::warn!(
+            epoch = tip.epoch.0,
+            "this node's consensus key has no seat yet: it follows, and votes from the epoch that gives it one. A newcomer \
+             goes on with: quorate validator join"
+        );
+    }
+    Ok(Stored {
+        opened,
+        genesis: Arc::new(genesis),
+        context,
+        signer,
+        held,
+        voter,
+        kept: mempool_store::read(config),
+    })
+}
+
+/// Joins the network by the key that these validators know.
+pub(crate) async fn network(
+    config: &NodeConfig,
+    held: &HeldKeys,
+    validators: &ValidatorSet,
+    peers: Vec<PeerAddress>,
+) -> Result<(Network, mpsc::Receiver<Event>), EngineError> {
+    let key = held.network_in(validators).or(held.network.last());
+    let key = key.ok_or_else(|| EngineError::Invalid("the signer has no network key".to_owned()))?;
+    let own = peers.iter().find(|peer| peer.key.0 == key.public().0).and_then(|peer| peer.address.clone());
+    let network = quorate_p2p::Config {
+        network_secret: *key.seed(),
+        chain: config.genesis.chain_id().to_string(),
+        listen: config.p2p_listen,
+        peers,
+    };
+    let (network, events) = quorate_p2p::start(network).await?;
+    let dialled = own.unwrap_or_else(|| "nothing".to_owned());
+    tracing::info!(p2p = %network.local_address(), %dialled, "listening for peers");
+    Ok((network, events))
+}
+
+/// Who has this node's keys.
+pub(crate) fn signer(config: &NodeConfig, host: &Host) -> Result<Box<dyn Signer>, EngineError> {
+    let chain = config.genesis.chain_id();
+    Ok(match &config.signer {
+        Some(link) => Box::new(wait_for_signer(link, chain, host)?),
+        None => Box::new(LocalSigner::new(&config.home, chain)),
+    })
+}
+
+/// A second node of one signer stays here until the first one is gone.
+fn wait_for_signer(link: &SignerAddress, chain: ChainId, host: &Host) -> Result<RemoteSigner, EngineError> {
+    let mut told = String::new();
+    loop {
+        host.check_running()?;
+        let why = match RemoteSigner::connect(link, chain) {
+            Err(error @ SignerError::Unavailable { .. }) => error.to_string(),
+            done => return Ok(done?),
+        };
+        if why != told {
+            tracing::warn!(why, "the node waits");
+            host.notify(NotifyState::Status(&why));
+            told = why;
+        }
+        std::thread::sleep(ASK_EVERY);
+    }
+}
+
+/// The core, made from what is on disk and nothing else (R14), and its first effects.
+pub(crate) fn replica(stored: &Stored, clock: Clock) -> (Replica, Vec<quorate_consensus::Effect>) {
+    let Stored { opened, voter, .. } = stored;
+    let context = stored.context.clone();
+    let me = voter.as_ref().and_then(|voter| context.set.index_of(voter.key));
+    let consensus = Config::new(context, me, opened.ledger.parameters());
+    let tip = opened.ledger.tip();
+    let start = epoch::committed(tip);
+    let heights = (tip.height.0.saturating_sub(ANCESTORS)..tip.height.0).map(Height);
+    let ancestors = heights.filter_map(|height| {
+        let child = opened.reader.header(height.next()).ok()??;
+        (height > Height::ZERO).then_some((height, child.parent, child.parent_result))
+    });
+    let bodies = opened.uncommitted.iter().cloned().filter_map(SealedBlock::new).collect();
+    let state = voter.as_ref().map(|voter| voter.record.clone()).unwrap_or_default();
+    #[cfg(test)]
+    let state = if makes(Mistake::VotesForgotten) { Default::default() } else { state };
+    let rules = opened.ledger.version_at(tip.block);
+    Replica::start_by(rules, clock.now(), consensus, state, start, ancestors, bodies)
+}

@@ -1,0 +1,196 @@
+//! Opens the state store in a child process after a crash, before the node opens it.
+//!
+//! sled can panic, hang or exhaust memory on damaged files, and the child contains that. The child's time and memory are
+//! limited by the size of the store and of the machine. Exceeding a limit is no evidence of damage, because a healthy
+//! store can be large and a machine can be busy.
+
+use quorate_ledger::SledStore;
+use rustix::param::page_size;
+use rustix::process::{Resource, Signal, getrlimit, set_parent_process_death_signal};
+use std::fs;
+use std::io;
+use std::os::unix::process::ExitStatusExt;
+use std::path::Path;
+use std::process::{Child, Command, ExitStatus, Stdio};
+use std::time::{Duration, Instant};
+
+/// The subcommand with which a node in a dedicated process runs its own program to probe a store.
+pub const COMMAND: &str = "probe-store";
+/// Memory for its pages, bytes.
+const CACHE_BYTES: u64 = 64 * 1024 * 1024;
+/// How long it may take at least.
+const PATIENCE: Duration = Duration::from_secs(600);
+/// A store is read at least this fast, bytes a second; most of it is not read at all.
+const BYTES_PER_SECOND: u64 = 4 * 1024 * 1024;
+/// How often it is looked whether it has ended.
+const POLL: Duration = Duration::from_millis(10);
+/// How often the log says that the node waits for it.
+const TELL_EVERY: Duration = Duration::from_secs(5);
+
+/// Opens the store in `folder` in this process, whose exit status is the result of the probe.
+///
+/// # Errors
+/// Returns the reason why the store must be rebuilt.
+pub fn look(folder: &Path) -> Result<(), String> {
+    // Should memory run out, this process is to go, and no other. Where that can't be said it is as with any other.
+    let _ = fs::write("/proc/self/oom_score_adj", "1000");
+    // A node that is killed meanwhile and started again must not find the store in use.
+    let _ = set_parent_process_death_signal(Some(Signal::KILL));
+    SledStore::probe(folder, CACHE_BYTES).map_err(|error| error.to_string())
+}
+
+/// Has another process look.
+///
+/// # Errors
+/// Why the store must be made again.
+pub(crate) fn probe(folder: &Path) -> Result<(), String> {
+    // Without a process there is nobody to look, which says nothing about the store.
+    let nobody = |error: io::Error| tracing::warn!(%error, "cannot look at the store in another process");
+    let Ok(program) = std::env::current_exe().map_err(nobody) else { return Ok(()) };
+    let mut command = Command::new(program);
+    command.arg(COMMAND).arg(folder).stdin(Stdio::null()).stdout(Stdio::null());
+    let Ok(child) = command.spawn().map_err(nobody) else { return Ok(()) };
+    match Limits::of(folder).wait(child) {
+        Ended::By(status) if is_telling(status, memory_is_rationed()) => {
+            Err(format!("a process that opened it ended with {status}"))
+        }
+        Ended::By(status) if status.success() => Ok(()),
+        ended => {
+            tracing::warn!(
+                ?ended, store = %folder.display(),
+                "another process could not look at the store to its end, so it is opened without. Should this node not get \
+                 beyond that, make the store again: quorate ledger repair-index"
+            );
+            Ok(())
+        }
+    }
+}
+
+/// What a process that looks may take.
+#[derive(Clone, Copy, Debug)]
+struct Limits {
+    patience: Duration,
+    memory_bytes: u64,
+}
+
+/// How it ended.
+#[derive(Debug)]
+enum Ended {
+    /// By itself, or by somebody else.
+    By(ExitStatus),
+    /// It took too long.
+    Time,
+    /// It took too much.
+    Memory,
+    /// Nobody knows.
+    Unknown,
+}
+
+/// Whether an end says that the store is damaged. Somebody else may have killed the process, for want of memory for instance;
+/// and where memory is rationed, a process without any ends as one that found nonsense does.
+fn is_telling(status: ExitStatus, rationed: bool) -> bool {
+    /// What a program that panicked ends with.
+    const PANICKED: i32 = 101;
+    let killed = status.signal() == Some(Signal::KILL.as_raw());
+    let out_of_memory = status.signal() == Some(Signal::ABORT.as_raw()) || status.code() == Some(PANICKED);
+    let may_be_good = status.success() || killed || rationed && out_of_memory;
+    !may_be_good
+}
+
+/// Whether the system may refuse memory that it has.
+fn memory_is_rationed() -> bool {
+    let strict = fs::read_to_string("/proc/sys/vm/overcommit_memory").is_ok_and(|mode| mode.trim() == "2");
+    strict || getrlimit(Resource::As).current.is_some()
+}
+
+impl Limits {
+    /// By the size of the store, and the memory that the machine could give now: three quarters of it.
+    fn of(folder: &Path) -> Self {
+        let bytes = fs::metadata(folder.join("sled/db")).map_or(0, |file| file.len());
+        let patience = PATIENCE + Duration::from_secs(bytes / BYTES_PER_SECOND);
+        let memory = fs::read_to_string("/proc/meminfo").ok().and_then(|text| {
+            let kib = text.lines().find_map(|line| line.strip_prefix("MemAvailable:"))?;
+            kib.trim().strip_suffix(" kB")?.parse::<u64>().ok()
+        });
+        Self { patience, memory_bytes: memory.map_or(u64::MAX, |kib| kib * 1024 / 4 * 3) }
+    }
+
+    /// Waits for its end, and ends it if it takes more.
+    fn wait(self, mut child: Child) -> Ended {
+        let (began, mut told) = (Instant::now(), Duration::ZERO);
+        let ended = loop {
+            if began.elapsed() >= told + TELL_EVERY {
+                told = began.elapsed();
+                let (process, seconds, at_most) = (child.id(), told.as_secs(), self.patience.as_secs());
+                tracing::info!(
+                    process,
+                    seconds,
+                    at_most,
+                    "the store was not closed; another process tries it first"
+                );
+            }
+            match child.try_wait() {
+                Ok(Some(status)) => return Ended::By(status),
+                Ok(None) if began.elapsed() >= self.patience => break Ended::Time,
+                Ok(None) if memory_of(&child) > self.memory_bytes => break Ended::Memory,
+                Ok(None) => std::thread::sleep(POLL),
+                Err(error) => {
+                    tracing::warn!(%error, "cannot tell what became of a process");
+                    break Ended::Unknown;
+                }
+            }
+        };
+        // It may have ended this very moment.
+        let _ = child.kill();
+        let _ = child.wait();
+        ended
+    }
+}
+
+/// Memory that a process has, in bytes; 0 if that is not told.
+fn memory_of(child: &Child) -> u64 {
+    let pages = fs::read_to_string(format!("/proc/{}/statm", child.id())).ok();
+    let resident = pages.and_then(|pages| pages.split(' ').nth(1)?.parse::<u64>().ok());
+    resident.unwrap_or(0) * page_size() as u64
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const LIMITS: Limits = Limits { patience: PATIENCE, memory_bytes: u64::MAX };
+
+    fn run(script: &str) -> Child {
+        Command::new("sh").args(["-c", script]).spawn().unwrap()
+    }
+
+    #[test]
+    fn a_process_that_takes_too_much_is_ended_and_that_says_nothing() {
+        let hurried = Limits { patience: Duration::from_millis(1), ..LIMITS };
+        assert!(matches!(hurried.wait(run("exec sleep 1000")), Ended::Time));
+        let poor = Limits { memory_bytes: 1, ..LIMITS };
+        assert!(matches!(poor.wait(run("exec sleep 1000")), Ended::Memory));
+    }
+
+    #[test]
+    fn only_an_end_of_its_own_speaks_against_a_store() {
+        let telling = |script: &str, rationed| match LIMITS.wait(run(script)) {
+            Ended::By(status) => is_telling(status, rationed),
+            ended => panic!("{ended:?}"),
+        };
+        assert!(!telling("exit 0", false) && telling("exit 1", true) && telling("exit 101", false));
+        assert!(telling("kill -SEGV $$", true) && telling("kill -ABRT $$", false));
+        assert!(!telling("kill -KILL $$", false), "by who ends processes for want of memory");
+        assert!(!telling("kill -ABRT $$", true) && !telling("exit 101", true));
+    }
+
+    #[test]
+    fn the_limits_follow_from_store_and_machine() {
+        let folder = tempfile::tempdir().unwrap();
+        let empty = Limits::of(folder.path());
+        assert!(empty.patience == PATIENCE && empty.memory_bytes > 0);
+        fs::create_dir(folder.path().join("sled")).unwrap();
+        fs::File::create(folder.path().join("sled/db")).unwrap().set_len(1 << 40).unwrap();
+        assert!(Limits::of(folder.path()).patience > Duration::from_secs(72 * 3_600), "a terabyte");
+    }
+}

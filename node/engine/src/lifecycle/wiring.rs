@@ -1,0 +1,263 @@
+//! Creates the engine's tasks and the channels between them, and stops them in order.
+
+use super::startup;
+use super::startup::Stored;
+use crate::api::queries::Questions;
+use crate::consensus::compact_proposals::{Filler, Sources};
+use crate::consensus::core_queue;
+use crate::consensus::driver::{Clock, Core, RunningCore};
+use crate::consensus::message_verifier::{Judge, Verifier};
+use crate::consensus::network_key_rotation::KeyChanger;
+use crate::consensus::vote_log_writer::{VoteThread, Votes};
+use crate::error::EngineError;
+use crate::execution::executor::{Ends, Executor, Links};
+use crate::health::disk_space::watch_disk;
+use crate::health::node_status::StatusTask;
+use crate::health::proactive_recovery::Recovery;
+use crate::inbound::dispatcher::Dispatcher;
+use crate::inbound::request_server::Server;
+use crate::mempool::forwarding::Courier;
+use crate::mempool::intake::Ingest;
+use crate::mempool::transaction_cache::VerifiedTransactions;
+use crate::mempool::{intake, mempool_store, regossip};
+use crate::messages::CoreStatus;
+use crate::messages::Job;
+use crate::messages::PeerNews;
+use crate::messages::Seats;
+use crate::network::allowlist::Admission;
+use crate::network::peer_status;
+use crate::network::transaction_broadcast::{Outlet, Readers};
+use crate::options::Options;
+use crate::runtime::failure::Fatal;
+use crate::runtime::shortage::FolderDisk;
+use crate::sync::block_sync::Fetcher;
+use crate::sync::snapshots::{Bases, RunningBases};
+use crate::telemetry::commit_latency::Tempo;
+use crate::telemetry::metrics::Metrics;
+use quorate_config::NodeConfig;
+use quorate_ledger::{Reader, Upkeep};
+use quorate_p2p::{Event, Network};
+use quorate_rpc::{MoreMetrics, NodeStatus, NodeView, Submission};
+use quorate_signer::HeldKeys;
+use quorate_types::Height;
+use std::collections::VecDeque;
+use std::sync::Arc;
+use std::thread::JoinHandle;
+use tokio::runtime::Handle;
+use tokio::sync::{mpsc, watch};
+
+/// Where evidence is kept, in the node's folder.
+const EVIDENCE: &str = "data/evidence";
+
+/// The engine's running tasks and threads.
+pub(crate) struct Tasks {
+    pub(super) network: Network,
+    pub(super) reader: Reader,
+    committed: watch::Receiver<Height>,
+    pub(super) durable: watch::Receiver<Height>,
+    status: watch::Receiver<NodeStatus>,
+    submit: mpsc::Sender<Submission>,
+    pub(super) core: RunningCore,
+    executor: std::sync::mpsc::Sender<Job>,
+    /// Those that hold the ledger: the bases', and the executor's.
+    threads: (RunningBases, JoinHandle<()>),
+    pub(super) recovery: Recovery,
+    metrics: Metrics,
+}
+
+impl Tasks {
+    /// Starts all tasks and connects them.
+    pub(crate) fn wire(
+        config: &NodeConfig,
+        stored: Stored,
+        network: Network,
+        events: mpsc::Receiver<Event>,
+        fatal: &Fatal,
+    ) -> Result<Self, EngineError> {
+        let (clock, known, metrics) = (Clock::start(), VerifiedTransactions::default(), Metrics::new());
+        let (replica, first) = startup::replica(&stored, clock);
+        let Stored { opened, genesis, context, signer, voter, kept, .. } = stored;
+        let recovery = Recovery::start(config, &opened, &network, fatal)?;
+        let upkeep = Upkeep::new(&opened.ledger, genesis, config.retention.upkeep);
+        let (reader, chain, height) = (opened.reader.clone(), context.chain, opened.ledger.tip().height);
+        let seats = Seats::of(&context.set);
+        let (context_tx, context) = watch::channel(Arc::new(context));
+        let (answer, answers) = mpsc::unbounded_channel();
+        let neighbours = peer_status::start(network.clone(), fatal);
+        let readers = Readers::new(neighbours.clone());
+        let outlet = Outlet::new(network.clone(), readers.clone());
+        let (links, ends) = Links::new(answer.clone(), height, known.clone(), readers, metrics.clone());
+        let Ends { committed, durable, progress, inserting } = ends;
+        let (executor, executor_thread) = Executor::new(opened.ledger, links).start(fatal)?;
+        let votes = VoteThread { signer, core: answer.clone(), metrics: metrics.clone() };
+        let votes = Votes::start(votes, chain, voter, fatal)?;
+        let disk = FolderDisk(config.home.join("data"));
+        let disk_low = watch_disk(disk, config.disk_reserve_bytes, &metrics, fatal);
+        let (core_status_tx, core_status) = watch::channel(CoreStatus::of(&replica, seats.clone(), None));
+        let (tempo, judge) =
+            (Tempo::at(height), Judge { context: context.clone(), metrics: metrics.clone() });
+        let ingest = Ingest {
+            reader: reader.clone(),
+            runtime: Handle::current(),
+            courier: Courier::start(outlet.clone(), core_status.clone(), known.clone(), tempo.clone(), fatal)
+                .into(),
+            executor: executor.clone(),
+            inserting,
+            disk_low: disk_low.clone(),
+            known: known.clone(),
+            tempo: tempo.clone(),
+            metrics: metrics.clone(),
+        };
+        let (looking, looks) = mpsc::channel(1);
+        let fetcher =
+            Fetcher::new(config, context, network.clone(), answer, committed.clone(), core_status.clone());
+        let bases = Bases::new(upkeep, reader.clone(), neighbours.clone(), &fetcher).start(config, fatal)?;
+        let server = Server::new(reader.clone(), executor.clone(), known.clone());
+        let server =
+            server.sending(config.retention.transfer_bytes_per_second).telling(recovery.heard.clone());
+        let (submit, message_queue) = start_intake(server, ingest, kept, &fetcher, &outlet, events, fatal)?;
+        let catching_up = fetcher.catching_up.subscribe();
+        let sync_jobs = fetcher.start(fatal);
+        let core = Core {
+            looks,
+            replica,
+            clock,
+            trust: config.trust,
+            fatal: fatal.clone(),
+            seats,
+            context: context_tx,
+            peers: Vec::new(),
+            judge,
+            tempo,
+            reader: reader.clone(),
+            evidence: config.home.join(EVIDENCE),
+            outlet,
+            known,
+            votes,
+            executor: executor.clone(),
+            sync: sync_jobs,
+            status: core_status_tx,
+            own: VecDeque::new(),
+            fetched: Default::default(),
+            disk_low,
+        };
+        let core = core.start(first, answers, message_queue, looking);
+        let status =
+            StatusTask::start(network.clone(), core_status, progress, catching_up, neighbours, fatal);
+        let threads = (bases, executor_thread);
+        Ok(Self {
+            network,
+            reader,
+            committed,
+            durable,
+            status,
+            submit,
+            core,
+            executor,
+            threads,
+            recovery,
+            metrics,
+        })
+    }
+
+    /// Keeps the network as the seats are: who is let in, and by which key this node is known.
+    pub(super) fn follow_seats(
+        &self,
+        config: &NodeConfig,
+        admission: Admission,
+        held: HeldKeys,
+        fatal: &Fatal,
+    ) {
+        let (network, context, failed) = (self.network.clone(), self.core.context.clone(), fatal.clone());
+        tokio::spawn(fatal.task("admission", admission.run(network.clone(), context.clone())));
+        let changer = KeyChanger {
+            network,
+            context,
+            reader: self.reader.clone(),
+            votes: self.core.votes.clone(),
+            held,
+            clean: config.clean.clone(),
+        };
+        tokio::spawn(fatal.task("network key", async move {
+            if let Err(error) = changer.run().await {
+                failed.stop(format!("the network key could not be changed: {error}"));
+            }
+        }));
+    }
+
+    /// What clients see, and what answers their questions.
+    pub(crate) fn view(&self, config: &NodeConfig, options: &Options, fatal: &Fatal) -> NodeView {
+        let questions = Questions {
+            reader: self.reader.clone(),
+            votes: self.core.votes.clone(),
+            status: self.core.status.clone(),
+            executor: self.executor.clone(),
+            looks: self.core.looks.clone(),
+            evidence: config.home.join(EVIDENCE),
+            set_log: Arc::clone(&options.set_log),
+        };
+        NodeView {
+            reader: self.reader.clone(),
+            committed: self.committed.clone(),
+            status: self.status.clone(),
+            submit: self.submit.clone(),
+            ask: questions.start(fatal),
+            genesis_json: Arc::clone(&config.genesis_json),
+            name: config.name.as_str().into(),
+            version: env!("CARGO_PKG_VERSION"),
+            build: options.build,
+            metrics: self.more_metrics(),
+        }
+    }
+
+    fn more_metrics(&self) -> MoreMetrics {
+        let (metrics, network) = (self.metrics.clone(), self.network.clone());
+        let reader = self.reader.clone();
+        MoreMetrics(Arc::new(move || {
+            metrics.consumers(&reader.consumers().list(), reader.tip().height);
+            metrics.text(Some(&network))
+        }))
+    }
+
+    /// Core first, so that nothing new begins; then everything that began becomes durable.
+    pub(crate) async fn stop(self, keep_pool: Option<std::path::PathBuf>) {
+        self.core.stop().await;
+        let (bases, executor) = self.threads;
+        bases.stop().await;
+        self.recovery.stop().await;
+        let _ = self.executor.send(Job::Stop(keep_pool));
+        let _ = tokio::task::spawn_blocking(move || executor.join()).await;
+        self.network.shutdown().await;
+    }
+}
+
+/// Starts everything that takes in what comes from clients and from the network; gives where clients submit, and what
+/// the core is to hear.
+fn start_intake(
+    server: Server,
+    ingest: Ingest,
+    kept: Vec<quorate_types::Transaction>,
+    fetcher: &Fetcher,
+    outlet: &Outlet,
+    events: mpsc::Receiver<Event>,
+    fatal: &Fatal,
+) -> Result<(mpsc::Sender<Submission>, mpsc::Receiver<PeerNews>), EngineError> {
+    let (submit, submitted) = mpsc::channel(intake::SUBMISSIONS_WAITING_MAX);
+    let (core, messages) = mpsc::channel(core_queue::MESSAGES_WAITING_MAX);
+    let Ingest { reader, executor, known, tempo, metrics, .. } = &ingest;
+    let (known, tempo, metrics) = (known.clone(), tempo.clone(), metrics.clone());
+    let sources = Sources {
+        chain: reader.chain(),
+        known: known.clone(),
+        network: outlet.network.clone(),
+        metrics: metrics.clone(),
+    };
+    let filler = Filler::new(sources, tempo.clone(), core.clone());
+    tokio::spawn(fatal.task("regossip", regossip::run(executor.clone(), outlet.clone())));
+    let ingest = ingest.start(submitted, fatal)?;
+    tokio::spawn(mempool_store::bring(kept, ingest.clone()));
+    let context = fetcher.context.clone();
+    let verifier = Verifier { judge: Judge { context, metrics }, core, ingest, filler };
+    Dispatcher::start(verifier, events, server, known, Box::new(fetcher.wants_gossip()), tempo, fatal)?;
+    Ok((submit, messages))
+}

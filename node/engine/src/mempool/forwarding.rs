@@ -1,0 +1,237 @@
+//! Forwards transactions from local clients to the other nodes.
+//!
+//! ```text
+//!   low load and quick commits ──► the primary, which proposes them in full ──┐
+//!                │                                                            ├─ not committed soon ──► gossip
+//!                │                 (the primary itself sends nothing) ────────┘
+//!                └─ otherwise ──► gossip at once, so that proposals carry only their ids
+//! ```
+//!
+//! The first path costs one message instead of n − 1, and backups verify the block's signatures in one batch. The second
+//! spreads the bytes over all links, and lets backups verify signatures before the block arrives.
+
+use super::transaction_cache::VerifiedTransactions;
+use crate::messages::CoreStatus;
+use crate::messages::Forward;
+use crate::network::transaction_broadcast::Outlet;
+use crate::network::wire_format::{Batch, Frame};
+use crate::runtime::failure::Fatal;
+use crate::telemetry::commit_latency::Tempo;
+use quorate_p2p::Network;
+use quorate_types::Transaction;
+use quorate_types::codec::encode;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+use tokio::sync::{mpsc, watch};
+use tokio::time::{Instant, sleep_until};
+
+/// Batches that may be on their way to the primary alone.
+const ALONE_MAX: usize = 512;
+/// What a batch counts for, and as much again for each [`SHARE_BYTES`]: less than half of what the primary lets a peer send
+/// (`inbound/peer_rate_limit.rs`). Beyond some 500 transfers a second batches are large enough for gossip to be quicker.
+const SHARE: Duration = Duration::from_micros(1_250);
+const SHARE_BYTES: usize = 256;
+/// So much of that may come at once.
+const BURST: Duration = Duration::from_millis(100);
+/// So long after a flood, at most, batches go to the primary alone again.
+const REMEMBERED_FOR: Duration = Duration::from_secs(1);
+
+/// Sent to the primary alone, until then.
+type Alone = (Instant, Vec<Transaction>);
+
+/// When what clients have brought would all be sent, at the rate that the primary takes (GCRA, ITU-T I.371). What is gossiped counts
+/// too, so that a steady load goes all one way.
+#[derive(Debug, Default)]
+struct Load(Option<Instant>);
+
+impl Load {
+    /// Whether with this batch it is still little.
+    fn add(&mut self, bytes: usize, now: Instant) -> bool {
+        let shares = u32::try_from(1 + bytes / SHARE_BYTES).unwrap_or(u32::MAX);
+        let before = self.0.map_or(Duration::ZERO, |until| until - now);
+        let ahead = before + SHARE * shares;
+        // A load at the border would else change its way with every batch.
+        let crosses = before <= BURST && ahead > BURST;
+        self.0 = Some(now + if crosses { REMEMBERED_FOR } else { ahead.min(REMEMBERED_FOR) });
+        ahead <= BURST
+    }
+}
+
+/// Sends what this node's clients bring. A clone is another handle.
+#[derive(Clone)]
+pub(crate) struct Courier {
+    outlet: Outlet,
+    core: watch::Receiver<CoreStatus>,
+    known: VerifiedTransactions,
+    tempo: Tempo,
+    load: Arc<Mutex<Load>>,
+    alone: mpsc::Sender<Alone>,
+}
+
+impl Courier {
+    /// Starts the task that watches what was sent to the primary alone.
+    pub(crate) fn start(
+        outlet: Outlet,
+        core: watch::Receiver<CoreStatus>,
+        known: VerifiedTransactions,
+        tempo: Tempo,
+        fatal: &Fatal,
+    ) -> Self {
+        let (alone, mut sent) = mpsc::channel::<Alone>(ALONE_MAX);
+        let this =
+            Self { outlet: outlet.clone(), core, known: known.clone(), tempo, load: Arc::default(), alone };
+        tokio::spawn(fatal.task("courier", async move {
+            while let Some((until, transactions)) = sent.recv().await {
+                sleep_until(until).await;
+                outlet.publish(known.uncommitted(transactions));
+            }
+        }));
+        this
+    }
+
+    pub(crate) const fn network(&self) -> &Network {
+        &self.outlet.network
+    }
+
+    /// Sends transactions that this node's clients brought and its pool has taken.
+    pub(crate) fn send(&self, transactions: Vec<Transaction>) {
+        if transactions.is_empty() {
+            return;
+        }
+        let (bytes, now) = (transactions.iter().map(|one| one.bytes().len()).sum(), Instant::now());
+        let is_little = self.load.lock().unwrap_or_else(PoisonError::into_inner).add(bytes, now);
+        let is_common = transactions.iter().all(|transaction| transaction.readable_since() <= 1);
+        if is_little
+            && let Some(alone_for) = self.tempo.alone_for()
+            && is_common
+            && let Ok(place) = self.alone.try_reserve()
+            && self.to_primary(&transactions)
+        {
+            place.send((now + alone_for, transactions));
+        } else {
+            self.outlet.publish(transactions);
+        }
+    }
+
+    /// Whether there is a primary that is told of them.
+    fn to_primary(&self, transactions: &[Transaction]) -> bool {
+        let core = self.core.borrow();
+        // A validator that does not vote is between two views, or stands still.
+        let Some(primary) = core.seats.key(core.primary).filter(|_| core.voting) else { return false };
+        if primary == self.network().present_key() {
+            self.known.note_untold();
+            return true;
+        }
+        if !self.network().connected().contains(&primary) {
+            return false;
+        }
+        let Ok(batch) = Batch::new(transactions.to_vec()) else { return false };
+        self.network().send(primary, encode(&Frame::Transactions(batch)).into());
+        true
+    }
+}
+
+impl Forward for Courier {
+    fn forward(&self, transactions: Vec<Transaction>) {
+        self.send(transactions);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::telemetry::metrics::Metrics;
+    use crate::test_support::{
+        CHAIN, PATIENCE, Wire, lone, outlet, pair, primary, transaction, transactions, until,
+    };
+    use quorate_p2p::Event;
+    use quorate_types::Height;
+    use quorate_types::codec::decode;
+    use tokio::time::timeout;
+
+    /// Batches that were gossiped, whether anybody listened or not.
+    fn gossiped(network: &Network) -> u64 {
+        network.stats().publish_failed + network.stats().gossip_published
+    }
+
+    /// The next transactions that the primary hears of by itself.
+    async fn told(primary: &mut Wire) -> Vec<Transaction> {
+        loop {
+            if let Some(Event::Direct { frame, .. }) = timeout(PATIENCE, primary.1.recv()).await.unwrap() {
+                let Ok(Frame::Transactions(batch)) = decode(&frame) else { panic!("something else") };
+                return batch.into_inner();
+            }
+        }
+    }
+
+    /// What is committed soon is never gossiped; of the rest everybody hears.
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn few_go_to_the_primary_and_to_all_if_they_are_not_committed_soon() {
+        let [own, mut other] = pair().await;
+        let (known, core) = (VerifiedTransactions::default(), watch::channel(primary(other.0.local_key())));
+        let courier =
+            Courier::start(outlet(&own.0), core.1.clone(), known.clone(), Tempo::default(), &Fatal::new().0);
+        let all = transactions(0..2, 200);
+        known.verify(CHAIN, &all.iter().collect::<Vec<_>>(), &Metrics::new());
+        known.committed(&all[..1]);
+        for one in &all {
+            courier.send(vec![one.clone()]);
+            assert_eq!(told(&mut other).await, std::slice::from_ref(one));
+        }
+        until("the second is gossiped", || gossiped(&own.0) > 0).await;
+        assert_eq!(gossiped(&own.0), 1, "the first is in a block");
+        // Between two views there is nobody to tell.
+        core.0.send_modify(|core| core.voting = false);
+        courier.send(all[..1].to_vec());
+        until("at once", || gossiped(&own.0) == 2).await;
+    }
+
+    /// One of the primary itself, for which nobody looks at what was sent alone.
+    fn unwatched(own: &Wire) -> (Courier, mpsc::Receiver<Alone>) {
+        let (core, (alone, sent)) = (watch::channel(primary(own.0.local_key())).1, mpsc::channel(ALONE_MAX));
+        let (known, tempo, load) = Default::default();
+        (Courier { outlet: outlet(&own.0), core, known, tempo, load, alone }, sent)
+    }
+
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn so_many_batches_go_to_the_primary_alone_and_the_next_to_all() {
+        let own = lone().await;
+        let (courier, sent) = unwatched(&own);
+        for nonce in 0..=ALONE_MAX as u64 {
+            assert_eq!((sent.len() as u64, gossiped(&own.0)), (nonce, 0));
+            *courier.load.lock().unwrap() = Load::default();
+            courier.send(vec![transaction(nonce, 1)]);
+        }
+        until("the last is gossiped", || gossiped(&own.0) == 1).await;
+        assert!(courier.known.has_untold(PATIENCE), "its proposals carry them");
+    }
+
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn where_commits_are_slow_all_are_told_at_once() {
+        let own = lone().await;
+        let (courier, sent) = unwatched(&own);
+        for (nonce, commit_ms) in [(0, Some(200)), (1, Some(201)), (2, None)] {
+            courier.tempo.set(Height(1), commit_ms);
+            courier.send(vec![transaction(nonce, 1)]);
+            assert_eq!(sent.len(), 1, "{commit_ms:?}");
+        }
+        until("the others are gossiped", || gossiped(&own.0) == 2).await;
+    }
+
+    #[test]
+    fn a_steady_load_goes_all_one_way_and_a_flood_is_forgotten() {
+        let (mut load, mut now) = (Load::default(), Instant::now());
+        let mut little = |count: usize, bytes: usize, every: Duration| {
+            let mut one = || {
+                now += every;
+                load.add(bytes, now)
+            };
+            (0..count).filter(|_| one()).count()
+        };
+        assert_eq!(little(10_000, SHARE_BYTES - 1, SHARE), 10_000);
+        assert!(little(10_000, SHARE_BYTES, SHARE) <= 80, "twice as much");
+        assert_eq!(little(1, 1, REMEMBERED_FOR), 1);
+        assert_eq!(little(1, 80 * SHARE_BYTES, REMEMBERED_FOR), 0, "just too much at once");
+        assert_eq!(little(1, 1, 2 * BURST), 0, "the way does not change back at once");
+    }
+}

@@ -1,0 +1,358 @@
+//! Validates transactions from clients and peers before they enter the mempool.
+//!
+//! Cheap checks come first, then signatures are verified in batches. The executor inserts the valid transactions.
+
+use super::forwarding::Courier;
+use super::limits::pool_limits;
+use super::transaction_cache::{Delivery, Verdict, VerifiedTransactions};
+use crate::error::EngineError;
+use crate::messages::DiskLow;
+use crate::messages::Incoming;
+use crate::messages::{Insertion, Job};
+use crate::network::wire_format::Batch;
+use crate::runtime::failure::Fatal;
+use crate::telemetry::commit_latency::Tempo;
+use crate::telemetry::metrics::{Metrics, Outcome, Stage};
+use crate::telemetry::transaction_trace;
+use bytes::Bytes;
+use quorate_ledger::Reader;
+use quorate_p2p::NetworkKey;
+use quorate_platform::clock::now;
+use quorate_rpc::{Rejection, Submission};
+use quorate_types::execution::{Admission, InvalidTransaction, Rules, check_form};
+use quorate_types::parameters::Parameters;
+use quorate_types::state::{StateError, StateReader};
+use quorate_types::{Nonce, Transaction};
+use std::sync::Arc;
+use std::time::Instant;
+use tokio::runtime::Handle;
+use tokio::sync::{mpsc, oneshot, watch};
+
+/// Signatures after which no more transactions are checked with them: one among so many costs an eighth less than among
+/// 140, and whoever comes next waits for all of them.
+const TOGETHER_MAX: usize = 512;
+/// Batches that this node kept over a restart and that wait to be checked, and signs that peers have brought something.
+pub(crate) const WAITING_MAX: usize = 4;
+/// Submissions of clients that wait to be checked; more are refused at the door. At their longest they are 30 MiB.
+pub(crate) const SUBMISSIONS_WAITING_MAX: usize = 1_024;
+/// Of those that are checked together, so many are of clients if they have brought as many. The others may all be of
+/// other nodes: what they have taken, a client was told is taken, and a block of theirs waits for those who lack it.
+const CLIENTS_SHARE: usize = TOGETHER_MAX / 8;
+
+/// Where peers' transactions come in.
+#[derive(Clone)]
+pub(crate) struct Inlet {
+    pub(crate) known: VerifiedTransactions,
+    pub(crate) ingest: mpsc::Sender<Incoming>,
+    pub(crate) metrics: Metrics,
+}
+
+impl Inlet {
+    /// Whether it is worth while to decode what this peer has sent.
+    pub(crate) fn has_room(&self, from: NetworkKey) -> bool {
+        let room = self.known.has_room(from);
+        if !room {
+            self.metrics.unseen.inc();
+        }
+        room
+    }
+
+    /// Transactions that did not come by gossip, so that others may lack them.
+    pub(crate) fn bring_untold(&self, from: NetworkKey, batch: Batch, bytes: Bytes) {
+        self.known.note_untold();
+        self.bring(Delivery { from, transactions: batch.into_inner(), verdict: None, bytes });
+    }
+
+    /// Drops them if the peer's lane is full.
+    pub(crate) fn bring(&self, delivery: Delivery) {
+        if self.known.arrived(delivery) {
+            // With a full queue the checks are about to look anyway.
+            let _ = self.ingest.try_send(Incoming::Delivered);
+        } else {
+            self.metrics.unseen.inc();
+        }
+    }
+}
+
+/// The checks, on a thread of their own.
+#[cfg_attr(test, derive(Clone))]
+pub(crate) struct Ingest {
+    pub(crate) reader: Reader,
+    pub(crate) courier: Arc<Courier>,
+    pub(crate) runtime: Handle,
+    pub(crate) executor: std::sync::mpsc::Sender<Job>,
+    /// Full while the executor has enough to insert.
+    pub(crate) inserting: std::sync::mpsc::SyncSender<()>,
+    /// While it says why, clients are refused.
+    pub(crate) disk_low: watch::Receiver<DiskLow>,
+    pub(crate) known: VerifiedTransactions,
+    pub(crate) tempo: Tempo,
+    pub(crate) metrics: Metrics,
+}
+
+/// Where the checks wait for something to come, beside the lanes of the peers.
+struct Doors {
+    incoming: mpsc::Receiver<Incoming>,
+    clients: mpsc::Receiver<Submission>,
+    /// Taken from the first already.
+    kept: Vec<Transaction>,
+    /// Taken from the second already.
+    submitted: Option<Submission>,
+}
+
+impl Doors {
+    /// Waits until something has come; false when nothing can any more.
+    async fn wait(&mut self) -> bool {
+        tokio::select! {
+            Some(incoming) = self.incoming.recv() => self.open(incoming),
+            Some(submission) = self.clients.recv() => self.submitted = Some(submission),
+            else => return false,
+        }
+        true
+    }
+
+    fn open(&mut self, incoming: Incoming) {
+        if let Incoming::Relayed(kept) = incoming {
+            self.kept = kept;
+        }
+    }
+
+    fn kept(&mut self) -> Vec<Transaction> {
+        if self.kept.is_empty()
+            && let Ok(incoming) = self.incoming.try_recv()
+        {
+            self.open(incoming);
+        }
+        std::mem::take(&mut self.kept)
+    }
+
+    /// Submissions that wait.
+    fn submissions(&self) -> usize {
+        usize::from(self.submitted.is_some()) + self.clients.len()
+    }
+
+    fn submission(&mut self) -> Option<Submission> {
+        self.submitted.take().or_else(|| self.clients.try_recv().ok())
+    }
+}
+
+/// A transaction and whoever waits for its verdict.
+struct Candidate {
+    transaction: Transaction,
+    client: Option<oneshot::Sender<Result<(), Rejection>>>,
+    /// The delivery that it came in.
+    delivery: Option<usize>,
+}
+
+impl Candidate {
+    fn refuse(self, why: Rejection) {
+        if let Some(client) = self.client {
+            let _ = client.send(Err(why));
+        }
+    }
+}
+
+/// What is checked together.
+#[derive(Default)]
+struct Together {
+    candidates: Vec<Candidate>,
+    /// Their signatures.
+    signatures: usize,
+    /// What peers brought some of them in.
+    deliveries: Vec<Checked>,
+}
+
+/// A delivery whose transactions are being checked.
+struct Checked {
+    delivery: Delivery,
+    /// Whether an honest peer can have sent it, whatever this node's state says of it: it may be ahead or behind.
+    sound: bool,
+}
+
+impl Together {
+    fn add(
+        &mut self,
+        transaction: Transaction,
+        client: Option<oneshot::Sender<Result<(), Rejection>>>,
+        delivery: Option<usize>,
+    ) {
+        self.signatures += transaction.signers().count();
+        self.candidates.push(Candidate { transaction, client, delivery });
+    }
+
+    fn deliver(&mut self, mut delivery: Delivery) {
+        let place = Some(self.deliveries.len());
+        for transaction in std::mem::take(&mut delivery.transactions) {
+            self.add(transaction, None, place);
+        }
+        self.deliveries.push(Checked { delivery, sound: true });
+    }
+
+    /// Notes what is wrong with a transaction, and with the peer that brought it.
+    fn blame(deliveries: &mut [Checked], candidate: &Candidate, error: &InvalidTransaction) {
+        if error.is_peer_fault()
+            && let Some(checked) = candidate.delivery.and_then(|place| deliveries.get_mut(place))
+        {
+            checked.sound = false;
+        }
+    }
+}
+
+impl Ingest {
+    /// Starts its thread; gives where that hears of what other nodes have brought.
+    pub(crate) fn start(
+        self,
+        clients: mpsc::Receiver<Submission>,
+        fatal: &Fatal,
+    ) -> Result<mpsc::Sender<Incoming>, EngineError> {
+        let (incoming, queue) = mpsc::channel(WAITING_MAX);
+        fatal.thread("ingest", move || self.run(queue, clients))?;
+        Ok(incoming)
+    }
+
+    /// Works until every sender is gone.
+    fn run(mut self, incoming: mpsc::Receiver<Incoming>, clients: mpsc::Receiver<Submission>) {
+        let mut doors = Doors { incoming, clients, kept: Vec::new(), submitted: None };
+        let (runtime, mut last) = (self.runtime.clone(), None::<Instant>);
+        loop {
+            let nothing = self.known.unchecked().0 + doors.submissions() == 0;
+            if nothing && !runtime.block_on(doors.wait()) {
+                return;
+            }
+            let wait = self.tempo.gather_for();
+            if last.is_some_and(|last| last.elapsed() < wait) && self.is_worth_waiting(&doors) {
+                std::thread::sleep(wait);
+            }
+            let together = self.gather(&mut doors);
+            if together.candidates.is_empty() {
+                continue;
+            }
+            self.take(together).into_iter().for_each(|checked| self.settle(checked));
+            last = Some(Instant::now());
+        }
+    }
+
+    /// Honest nodes verify before they pass anything on.
+    fn settle(&self, Checked { delivery, sound }: Checked) {
+        match (delivery.verdict, sound) {
+            (Some(verdict), true) => verdict.accept(),
+            (None, true) => {}
+            (verdict, false) => {
+                self.known.forget(delivery.from);
+                match verdict {
+                    // After a few of these it is not heard in gossip for a while.
+                    Some(verdict) => verdict.reject(),
+                    None => self
+                        .courier
+                        .network()
+                        .refuse(delivery.from, "transactions that no honest node passes on"),
+                }
+            }
+        }
+    }
+
+    /// Whether several things have come, and more would be checked with them.
+    fn is_worth_waiting(&self, doors: &Doors) -> bool {
+        let ((deliveries, signatures), submissions) = (self.known.unchecked(), doors.submissions());
+        deliveries + submissions > 1 && signatures + submissions as u64 <= TOGETHER_MAX as u64
+    }
+
+    /// What is checked next: of the peers in turn, and of clients.
+    fn gather(&self, doors: &mut Doors) -> Together {
+        let mut together = Together::default();
+        for transaction in doors.kept() {
+            together.add(transaction, None, None);
+        }
+        let share = doors.submissions().min(CLIENTS_SHARE);
+        while together.signatures + share < TOGETHER_MAX
+            && let Some(delivery) = self.known.next()
+        {
+            together.deliver(delivery);
+        }
+        let enough = TOGETHER_MAX.max(together.signatures + share);
+        while together.signatures < enough
+            && let Some(Submission { transaction, answer }) = doors.submission()
+        {
+            if self.disk_low.borrow().is_some() {
+                let _ = answer.send(Err(Rejection::DiskLow));
+            } else {
+                together.add(transaction, Some(answer), None);
+            }
+        }
+        together
+    }
+
+    /// Takes in what is sound, and says of each delivery whether all of it is authentic and of this chain.
+    fn take(&mut self, Together { candidates, mut deliveries, .. }: Together) -> Vec<Checked> {
+        let height = self.reader.tip().height.next();
+        let laid_down = (self.reader.parameters(), Rules::after(&self.reader));
+        let _span = transaction_trace::span(Stage::Check, None).entered();
+        transaction_trace::tell(candidates.iter().map(|candidate| &candidate.transaction), "received", None);
+        let (count, began) = (candidates.len(), Instant::now());
+        let mut checked = Vec::with_capacity(candidates.len());
+        for candidate in candidates {
+            match self.check(&candidate.transaction, height, &laid_down) {
+                // Others may be ahead of this node, and nobody is to blame for that.
+                Ok(next) if candidate.client.is_some() => {
+                    match pool_limits().check_nonce(next, candidate.transaction.body().nonce) {
+                        Ok(_) => checked.push(candidate),
+                        Err(refused) => candidate.refuse(refused.into()),
+                    }
+                }
+                Ok(_) => checked.push(candidate),
+                Err(error) => {
+                    Together::blame(&mut deliveries, &candidate, &error);
+                    self.known.checked([&candidate.transaction]);
+                    candidate.refuse(error.into());
+                }
+            }
+        }
+        self.metrics.stage(Stage::Check, began);
+        self.metrics.incoming(Outcome::Refused, count - checked.len());
+        let by = |candidate: &Candidate| Some(deliveries.get(candidate.delivery?)?.delivery.from);
+        let brought: Vec<_> =
+            checked.iter().map(|candidate| (&candidate.transaction, by(candidate))).collect();
+        let verdicts = self.known.verify_brought(self.reader.chain(), &brought, &self.metrics);
+        self.known.checked(brought.into_iter().map(|(transaction, _)| transaction));
+        self.insert(checked, &verdicts, &mut deliveries);
+        deliveries
+    }
+
+    /// Passes on to the pool what is authentic.
+    fn insert(&self, checked: Vec<Candidate>, verdicts: &[Verdict], deliveries: &mut [Checked]) {
+        let forged = verdicts.iter().filter(|verdict| **verdict == Verdict::Forged).count();
+        self.metrics.incoming(Outcome::Forged, forged);
+        let mut insert: Vec<Insertion> = Vec::new();
+        for (candidate, verdict) in checked.into_iter().zip(verdicts) {
+            transaction_trace::tell_one(candidate.transaction.id(), verdict.name(), None);
+            if *verdict == Verdict::Forged {
+                Together::blame(deliveries, &candidate, &InvalidTransaction::Signature);
+                candidate.refuse(InvalidTransaction::Signature.into());
+                continue;
+            }
+            let Candidate { transaction, client, .. } = candidate;
+            insert.push(Insertion { transaction, client });
+        }
+        if !insert.is_empty() && self.inserting.send(()).is_ok() {
+            let _ = self.executor.send(Job::Insert(insert, self.courier.clone()));
+        }
+    }
+
+    fn check(
+        &self,
+        transaction: &Transaction,
+        height: quorate_types::Height,
+        (parameters, rules): &(Result<Parameters, StateError>, Result<&'static Rules, StateError>),
+    ) -> Result<Nonce, InvalidTransaction> {
+        check_form(transaction, self.reader.chain(), height)?;
+        let parameters = parameters.as_ref().map_err(StateError::clone)?;
+        let rules = rules.as_ref().map_err(StateError::clone)?;
+        let mut admission = Admission::new(&self.reader, parameters, now()).by(rules).on(self.reader.chain());
+        let expected = admission.check(transaction)?;
+        let found = transaction.body().nonce;
+        if found < expected { Err(InvalidTransaction::Nonce { expected, found }) } else { Ok(expected) }
+    }
+}
+
+#[cfg(test)]
+mod tests;

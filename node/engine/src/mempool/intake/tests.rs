@@ -1,0 +1,232 @@
+//! Tests of batching, back-pressure and priorities in transaction intake.
+
+use super::*;
+use crate::execution::executor::INSERTS_WAITING_MAX;
+use crate::test_support::{Chain, PATIENCE, Wire, forged, lone, outlet, primary, transaction, until};
+use std::sync::mpsc::{Receiver, SyncSender, TrySendError};
+use std::time::Duration;
+
+/// The checks, the executor's end of their queue, and the places in it.
+struct Bench {
+    ingest: Ingest,
+    jobs: Receiver<Job>,
+    places: SyncSender<()>,
+    taken: Receiver<()>,
+    low: watch::Sender<DiskLow>,
+    wire: Wire,
+    _chain: Chain,
+}
+
+impl Bench {
+    async fn start() -> Self {
+        let (chain, wire) = (Chain::open(), lone().await);
+        let (executor, jobs) = std::sync::mpsc::channel();
+        let (places, taken) = std::sync::mpsc::sync_channel(INSERTS_WAITING_MAX);
+        let reader = chain.reader.clone();
+        let (low, disk_low) = watch::channel(None);
+        let (inserting, known) = (places.clone(), VerifiedTransactions::default());
+        let (metrics, core) = (Metrics::new(), watch::channel(primary(wire.0.local_key())).1);
+        let courier =
+            Courier::start(outlet(&wire.0), core, known.clone(), Tempo::default(), &Fatal::new().0).into();
+        let ingest = Ingest {
+            tempo: Tempo::default(),
+            reader,
+            runtime: Handle::current(),
+            courier,
+            executor,
+            inserting,
+            disk_low,
+            known,
+            metrics,
+        };
+        Self { ingest, jobs, places, taken, low, wire, _chain: chain }
+    }
+}
+
+const PEERS: [NetworkKey; 2] = [NetworkKey([1; 32]), NetworkKey([2; 32])];
+
+fn submitted(nonce: u64) -> Submission {
+    Submission { transaction: transaction(nonce, 1), answer: oneshot::channel().0 }
+}
+
+/// The queue of clients, with nothing at the other door.
+fn clients() -> (mpsc::Sender<Submission>, mpsc::Receiver<Submission>, mpsc::Receiver<Incoming>) {
+    let (clients, queue) = mpsc::channel(SUBMISSIONS_WAITING_MAX);
+    (clients, queue, mpsc::channel(1).1)
+}
+
+/// A door that nobody comes in by.
+fn closed<T>() -> mpsc::Receiver<T> {
+    mpsc::channel(1).1
+}
+
+impl Bench {
+    /// A peer has sent these.
+    fn deliver(&self, from: NetworkKey, transactions: Vec<Transaction>) {
+        let bytes = bytes::Bytes::new();
+        assert!(self.ingest.known.arrived(Delivery { from, transactions, verdict: None, bytes }));
+    }
+
+    /// Checks what has come, until nothing is left.
+    fn check(&self, others: mpsc::Receiver<Incoming>, clients: mpsc::Receiver<Submission>) {
+        let ingest = self.ingest.clone();
+        let checking = std::thread::spawn(move || ingest.run(others, clients));
+        while !checking.is_finished() {
+            let _ = self.taken.recv_timeout(Duration::from_millis(1));
+        }
+        checking.join().unwrap();
+    }
+}
+
+/// The nonces of the next insertion.
+fn inserted(jobs: &Receiver<Job>) -> Vec<u64> {
+    let Ok(Job::Insert(all, _)) = jobs.recv_timeout(PATIENCE) else { panic!("no insertion") };
+    all.iter().map(|one| one.transaction.body().nonce.0).collect()
+}
+
+fn signed(nonces: std::ops::Range<u64>) -> Vec<Transaction> {
+    nonces.map(|nonce| transaction(nonce, 1)).collect()
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn so_many_are_checked_together_and_the_next_with_the_next() {
+    let bench = Bench::start().await;
+    let (clients, queue, others) = clients();
+    let all = TOGETHER_MAX as u64 + 1;
+    for nonce in 0..all {
+        assert!(clients.try_send(submitted(nonce)).is_ok());
+    }
+    drop(clients);
+    bench.check(others, queue);
+    assert_eq!(inserted(&bench.jobs), (0..all - 1).collect::<Vec<_>>());
+    assert_eq!(inserted(&bench.jobs), [all - 1]);
+    assert!(bench.jobs.try_recv().is_err());
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn deliveries_are_checked_together_up_to_so_many_signatures() {
+    let bench = Bench::start().await;
+    let half = TOGETHER_MAX as u64 / 2;
+    for batch in 0..3 {
+        bench.deliver(PEERS[0], signed(batch * half..(batch + 1) * half));
+    }
+    bench.check(closed(), closed());
+    assert_eq!(inserted(&bench.jobs), (0..TOGETHER_MAX as u64).collect::<Vec<_>>());
+    assert_eq!(inserted(&bench.jobs).len() as u64, half);
+}
+
+/// What was kept over a restart comes in by a small queue, and its sender waits.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn what_was_kept_comes_in_batch_by_batch() {
+    let bench = Bench::start().await;
+    let (kept, queue) = mpsc::channel(WAITING_MAX);
+    for nonce in 0..WAITING_MAX as u64 {
+        assert!(kept.try_send(Incoming::Relayed(signed(nonce..nonce + 1))).is_ok());
+    }
+    assert!(kept.try_send(Incoming::Delivered).is_err(), "it is full");
+    drop(kept);
+    bench.check(queue, closed());
+    for nonce in 0..WAITING_MAX as u64 {
+        assert_eq!(inserted(&bench.jobs), [nonce]);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn clients_are_refused_while_the_disk_is_nearly_full() {
+    let bench = Bench::start().await;
+    for low in [true, false] {
+        bench.low.send_replace(low.then(|| "full".to_owned()));
+        let (clients, queue, others) = clients();
+        let (answer, mut verdict) = oneshot::channel();
+        let submission = Submission { transaction: transaction(0, 1), answer };
+        assert!(clients.try_send(submission).is_ok());
+        drop(clients);
+        bench.check(others, queue);
+        assert_eq!(verdict.try_recv().ok(), low.then_some(Err(Rejection::DiskLow)));
+    }
+    assert_eq!(inserted(&bench.jobs), [0]);
+}
+
+/// An executor that inserts nothing makes the checks wait, and nothing is lost.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn so_many_insertions_wait_and_then_the_checks_do() {
+    let Bench { ingest, jobs, places, taken, low: _low, wire: _wire, _chain } = Bench::start().await;
+    let (clients, queue, others) = clients();
+    let checking = std::thread::spawn(move || ingest.run(others, queue));
+    for nonce in 0..INSERTS_WAITING_MAX as u64 {
+        assert!(clients.try_send(submitted(nonce)).is_ok());
+        assert_eq!(inserted(&jobs), [nonce]);
+    }
+    assert_eq!(places.try_send(()), Err(TrySendError::Full(())));
+    let next = INSERTS_WAITING_MAX as u64;
+    assert!(clients.try_send(submitted(next)).is_ok());
+    until("it has been taken to be checked", || clients.capacity() == SUBMISSIONS_WAITING_MAX).await;
+    assert!(jobs.try_recv().is_err(), "it waits");
+    let all = SUBMISSIONS_WAITING_MAX as u64;
+    for nonce in 1..=all {
+        assert!(clients.try_send(submitted(next + nonce)).is_ok());
+    }
+    let refused = clients.try_send(submitted(0));
+    assert!(matches!(refused, Err(mpsc::error::TrySendError::Full(_))));
+    drop(clients);
+    let mut order = Vec::new();
+    while order.len() <= all as usize {
+        taken.recv().unwrap();
+        order.extend(inserted(&jobs));
+    }
+    assert_eq!(order, (next..=next + all).collect::<Vec<_>>());
+    checking.join().unwrap();
+}
+
+/// Of each group most is for what others have taken, and a share for clients, however much others send.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn other_nodes_go_first_and_clients_have_their_share() {
+    let bench = Bench::start().await;
+    let (clients, queue, others) = clients();
+    let (share, each) = (CLIENTS_SHARE as u64, 32);
+    for first in (0..4 * TOGETHER_MAX as u64).step_by(each) {
+        bench.deliver(PEERS[0], signed(first..first + each as u64));
+    }
+    for nonce in 3_900..3_900 + 2 * share {
+        assert!(clients.try_send(submitted(nonce)).is_ok());
+    }
+    drop(clients);
+    bench.check(others, queue);
+    let of_others = TOGETHER_MAX as u64 - share;
+    for group in 0..2 {
+        let expected = (group * of_others..(group + 1) * of_others)
+            .chain((0..share).map(|nonce| 3_900 + group * share + nonce));
+        assert_eq!(inserted(&bench.jobs), expected.collect::<Vec<_>>());
+    }
+}
+
+/// A peer that has sent much is checked in turn with one that has sent a little.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_peer_that_sends_much_makes_nobody_else_wait() {
+    let bench = Bench::start().await;
+    for first in (0..2 * TOGETHER_MAX as u64).step_by(64) {
+        bench.deliver(PEERS[0], signed(first..first + 64));
+    }
+    bench.deliver(PEERS[1], signed(5_000..5_001));
+    bench.check(closed(), closed());
+    assert!(inserted(&bench.jobs).contains(&5_000));
+}
+
+/// Honest nodes verify what they pass on. Whoever brings a forged transaction has nothing else looked at.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn who_brings_a_forged_transaction_is_not_heard_any_more() {
+    let bench = Bench::start().await;
+    for first in (0..8 * TOGETHER_MAX as u64).step_by(TOGETHER_MAX) {
+        bench.deliver(PEERS[0], (first..first + TOGETHER_MAX as u64).map(forged).collect());
+    }
+    bench.deliver(PEERS[1], signed(0..1));
+    let (clients, queue, others) = clients();
+    assert!(clients.try_send(submitted(1)).is_ok());
+    drop(clients);
+    bench.check(others, queue);
+    let verified = bench.ingest.metrics.verified.get();
+    assert!(verified <= 2 * TOGETHER_MAX as u64, "{verified} signatures");
+    let mut nonces: Vec<_> = (0..2).flat_map(|_| inserted(&bench.jobs)).collect();
+    nonces.sort_unstable();
+    assert_eq!(nonces, [0, 1]);
+}

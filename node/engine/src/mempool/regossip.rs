@@ -1,0 +1,48 @@
+//! Gossips uncommitted transactions again.
+//!
+//! A node repeats its own clients' transactions until they are committed, because a peer may have had no room for one, and
+//! the account's later transactions wait behind it. Every node repeats transactions that have waited for long, because the
+//! node that first received them may be down.
+
+use crate::messages::Job;
+use crate::network::transaction_broadcast::Outlet;
+use std::time::Duration;
+use tokio::sync::oneshot;
+use tokio::time::{MissedTickBehavior, interval};
+
+/// How often the own clients' transactions are looked at.
+const OWN_EVERY: Duration = Duration::from_secs(1);
+/// How long ago they were sent.
+const OWN_AFTER: Duration = Duration::from_secs(2);
+/// Batches of them at once.
+const OWN_BATCHES_MAX: usize = 8;
+/// How often one batch of what waits for long is sent.
+const EVERY: Duration = Duration::from_secs(5);
+/// How long that has waited.
+const AFTER: Duration = Duration::from_secs(5);
+
+/// Goes on until the executor is gone.
+pub(crate) async fn run(executor: std::sync::mpsc::Sender<Job>, outlet: Outlet) {
+    let [mut own, mut all] = [OWN_EVERY, EVERY].map(|every| {
+        let mut ticks = interval(every);
+        ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        ticks
+    });
+    loop {
+        let batches = tokio::select! {
+            _ = own.tick() => {
+                let (answer, sent) = oneshot::channel();
+                let asked = executor.send(Job::SentBefore(OWN_AFTER, OWN_BATCHES_MAX, answer));
+                if asked.is_err() { return }
+                sent.await.unwrap_or_default()
+            }
+            _ = all.tick() => {
+                let (answer, waiting) = oneshot::channel();
+                if executor.send(Job::Waiting(None, AFTER, answer)).is_err() { return }
+                vec![waiting.await.unwrap_or_default()]
+            }
+        };
+        // The same batch may have been gossiped a little ago: then nobody lacks it.
+        batches.into_iter().for_each(|batch| outlet.publish(batch));
+    }
+}

@@ -1,0 +1,376 @@
+//! A cache of uncommitted transactions and of this node's recent proposals.
+//!
+//! It ensures that a node verifies each transaction's signatures only once, and lets it reconstruct a compact proposal
+//! without waiting for the executor. Each peer has its own space, both before verification (`unverified.rs`) and after it
+//! (`verified.rs`).
+
+mod unverified;
+mod verified;
+
+pub(crate) use unverified::Delivery;
+
+#[cfg(test)]
+use crate::injected_bugs::{Mistake, makes};
+use crate::telemetry::metrics::{Metrics, Stage};
+use hashbrown::HashSet;
+use quorate_p2p::NetworkKey;
+use quorate_types::crypto::verify_batch;
+use quorate_types::{Block, BlockHash, ChainId, ShortId, Transaction, TransactionId};
+use std::collections::VecDeque;
+use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+use unverified::Arrived;
+use verified::By;
+use verified::Verified;
+
+/// Own proposals that others may ask about: the window, and those that a slow one is still at.
+const PROPOSED_MAX: usize = 16;
+
+/// What became of a transaction's signatures.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Verdict {
+    /// Some does not hold.
+    Forged,
+    /// They were found to hold before, or by somebody else meanwhile.
+    Known,
+    /// They hold.
+    New,
+}
+
+impl Verdict {
+    pub(crate) const fn name(self) -> &'static str {
+        match self {
+            Self::Forged => "forged",
+            Self::Known => "known",
+            Self::New => "verified",
+        }
+    }
+}
+
+/// Shared by those who verify and those who look for what was verified. A clone is another handle.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct VerifiedTransactions(Arc<Shared>);
+
+#[derive(Debug, Default)]
+struct Shared {
+    inner: Mutex<Inner>,
+    /// Signalled when some have been verified.
+    ready: Condvar,
+    arrived: Mutex<Arrived>,
+}
+
+#[derive(Debug, Default)]
+struct Inner {
+    verified: Verified,
+    /// What some thread is verifying now.
+    verifying: HashSet<TransactionId>,
+    proposed: VecDeque<(BlockHash, Arc<Block>)>,
+    /// When this node last got a transaction that was not gossiped.
+    untold_at: Option<Instant>,
+}
+
+/// What is known of the transactions that a proposal names.
+pub(crate) struct Named {
+    pub(crate) transactions: Vec<Option<Transaction>>,
+    /// How many of them nobody has verified yet.
+    pub(crate) unverified: usize,
+}
+
+impl VerifiedTransactions {
+    fn inner(&self) -> MutexGuard<'_, Inner> {
+        self.0.inner.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn waiting(&self) -> MutexGuard<'_, Arrived> {
+        self.0.arrived.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The verdict on each transaction's signatures. Whoever asks for one that another thread is verifying waits for that.
+    pub(crate) fn verify(
+        &self,
+        chain: ChainId,
+        transactions: &[&Transaction],
+        metrics: &Metrics,
+    ) -> Vec<Verdict> {
+        let brought: Vec<_> = transactions.iter().map(|transaction| (*transaction, None)).collect();
+        self.verify_brought(chain, &brought, metrics)
+    }
+
+    /// The same, with who has brought each.
+    pub(crate) fn verify_brought(
+        &self,
+        chain: ChainId,
+        transactions: &[(&Transaction, By)],
+        metrics: &Metrics,
+    ) -> Vec<Verdict> {
+        let mut verdicts = vec![Verdict::Known; transactions.len()];
+        let (own, others) = self.claim(transactions);
+        metrics.known.inc_by((transactions.len() - own.len()) as u64);
+        let claimed: Vec<_> = own.iter().map(|place| transactions[*place].0).collect();
+        let hold = judge(chain, &claimed, metrics);
+        let mut inner = self.inner();
+        for (place, holds) in own.into_iter().zip(hold) {
+            let (transaction, by) = transactions[place];
+            inner.verifying.remove(&transaction.id());
+            if holds {
+                inner.verified.add(by, transaction);
+            }
+            verdicts[place] = if holds { Verdict::New } else { Verdict::Forged };
+        }
+        self.0.ready.notify_all();
+        let busy = |inner: &mut Inner| {
+            others.iter().any(|place| inner.verifying.contains(&transactions[*place].0.id()))
+        };
+        let inner = self.0.ready.wait_while(inner, busy).unwrap_or_else(PoisonError::into_inner);
+        // Forged, or so long ago that they were forgotten again.
+        let left = others.into_iter().filter(|place| !inner.verified.has(transactions[*place].0));
+        let left: Vec<_> = left.collect();
+        drop(inner);
+        let again: Vec<_> = left.iter().map(|place| transactions[*place].0).collect();
+        for (place, holds) in left.into_iter().zip(judge(chain, &again, metrics)) {
+            verdicts[place] = if holds { Verdict::New } else { Verdict::Forged };
+        }
+        verdicts
+    }
+
+    /// The places of those that the caller must verify now, and of those that somebody is verifying.
+    fn claim(&self, transactions: &[(&Transaction, By)]) -> (Vec<usize>, Vec<usize>) {
+        let mut inner = self.inner();
+        let unknown = (0..transactions.len()).filter(|place| !inner.verified.has(transactions[*place].0));
+        let unknown: Vec<_> = unknown.collect();
+        unknown.into_iter().partition(|place| inner.verifying.insert(transactions[*place].0.id()))
+    }
+
+    /// Whether there is room for what this peer sends.
+    pub(crate) fn has_room(&self, from: NetworkKey) -> bool {
+        self.waiting().has_room(from)
+    }
+
+    /// These wait to be checked, and a proposal that names them need not ask for them. False if their peer's lane is full.
+    pub(crate) fn arrived(&self, delivery: Delivery) -> bool {
+        self.waiting().add(delivery)
+    }
+
+    /// How many deliveries wait to be checked, and how many signatures they have.
+    pub(crate) fn unchecked(&self) -> (usize, u64) {
+        self.waiting().waiting()
+    }
+
+    /// What is to be checked next: of the peers in turn. It is found until it is [`Self::checked`].
+    pub(crate) fn next(&self) -> Option<Delivery> {
+        self.waiting().next()
+    }
+
+    /// These do not wait to be checked any more.
+    pub(crate) fn checked<'a>(&self, transactions: impl IntoIterator<Item = &'a Transaction>) {
+        let mut waiting = self.waiting();
+        transactions.into_iter().for_each(|transaction| waiting.remove(transaction));
+    }
+
+    /// Drops what waits of a peer that is not believed any more.
+    pub(crate) fn forget(&self, from: NetworkKey) {
+        self.waiting().forget(from);
+    }
+
+    /// Those with these short ids, verified or not.
+    pub(crate) fn find(&self, ids: &[ShortId]) -> Named {
+        let mut transactions: Vec<_> = {
+            let inner = self.inner();
+            ids.iter().map(|id| inner.verified.get(*id).cloned()).collect()
+        };
+        let (mut unverified, waiting) = (0, self.waiting());
+        for (id, found) in ids.iter().zip(&mut transactions).filter(|(_, found)| found.is_none()) {
+            *found = waiting.get(*id).cloned();
+            unverified += usize::from(found.is_some());
+        }
+        Named { transactions, unverified }
+    }
+
+    /// These are of no use any more: their nonces are used.
+    pub(crate) fn committed(&self, transactions: &[Transaction]) {
+        let mut inner = self.inner();
+        transactions.iter().for_each(|transaction| inner.verified.remove(transaction.id().short()));
+    }
+
+    /// Those that no block had since they were verified.
+    pub(crate) fn uncommitted(&self, transactions: Vec<Transaction>) -> Vec<Transaction> {
+        let inner = self.inner();
+        transactions.into_iter().filter(|transaction| inner.verified.has(transaction)).collect()
+    }
+
+    /// This node has just got a transaction of which the others have not been told.
+    pub(crate) fn note_untold(&self) {
+        self.inner().untold_at = Some(Instant::now());
+    }
+
+    /// Whether it has got any such within so long.
+    pub(crate) fn has_untold(&self, within: Duration) -> bool {
+        self.inner().untold_at.is_some_and(|at| at.elapsed() < within)
+    }
+
+    /// Keeps an own proposal.
+    pub(crate) fn proposed(&self, hash: BlockHash, block: &Arc<Block>) {
+        let mut inner = self.inner();
+        if inner.proposed.len() >= PROPOSED_MAX {
+            inner.proposed.pop_front();
+        }
+        inner.proposed.push_back((hash, Arc::clone(block)));
+    }
+
+    /// Transactions of an own proposal by their places; `None` if it is another's or was long ago.
+    pub(crate) fn of_proposal(&self, hash: BlockHash, places: &[u16]) -> Option<Vec<Transaction>> {
+        let inner = self.inner();
+        let (_, block) = inner.proposed.iter().rev().find(|(proposed, _)| *proposed == hash)?;
+        places.iter().map(|place| block.transactions.get(usize::from(*place)).cloned()).collect()
+    }
+}
+
+/// Whether all signatures of each hold.
+fn judge(chain: ChainId, transactions: &[&Transaction], metrics: &Metrics) -> Vec<bool> {
+    if transactions.is_empty() {
+        return Vec::new();
+    }
+    #[cfg(test)]
+    if makes(Mistake::ForgedPayments) {
+        return vec![true; transactions.len()];
+    }
+    let began = Instant::now();
+    let messages: Vec<_> = transactions.iter().map(|transaction| transaction.signed_bytes(chain)).collect();
+    let (mut signed, mut ends) = (Vec::with_capacity(transactions.len()), Vec::new());
+    for (transaction, message) in transactions.iter().zip(&messages) {
+        signed.extend(transaction.signed_messages(message));
+        ends.push(signed.len());
+    }
+    let verdicts = verify_batch(&signed);
+    metrics.stage(Stage::Verify, began);
+    metrics.verify_batch(transactions.len());
+    metrics.verified.inc_by(signed.len() as u64);
+    let mut from = 0;
+    let of_one = |end| verdicts[std::mem::replace(&mut from, end)..end].iter().all(|holds| *holds);
+    ends.into_iter().map(of_one).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::unverified::ARRIVED_BYTES_MAX;
+    use super::*;
+    use crate::test_support::{CHAIN, proposal, transaction, transactions};
+    use bytes::Bytes;
+    use quorate_types::crypto::{Domain, SecretKey};
+
+    const PEERS: [NetworkKey; 2] = [NetworkKey([1; 32]), NetworkKey([2; 32])];
+
+    fn verify(known: &VerifiedTransactions, transactions: &[Transaction]) -> Vec<Verdict> {
+        known.verify(CHAIN, &transactions.iter().collect::<Vec<_>>(), &Metrics::new())
+    }
+
+    fn delivery(from: NetworkKey, transactions: &[Transaction]) -> Delivery {
+        Delivery { from, transactions: transactions.to_vec(), verdict: None, bytes: Bytes::new() }
+    }
+
+    #[test]
+    fn what_is_known_is_found_until_it_is_committed() {
+        let (known, all) = (VerifiedTransactions::default(), transactions(0..4, 200));
+        verify(&known, &all[..3]);
+        let ids: Vec<_> = all.iter().map(|one| one.id().short()).collect();
+        let found = |known: &VerifiedTransactions| {
+            let Named { transactions, unverified } = known.find(&ids);
+            (transactions.iter().map(Option::is_some).collect::<Vec<_>>(), unverified)
+        };
+        assert_eq!(found(&known), (vec![true, true, true, false], 0));
+        assert_eq!(known.uncommitted(all.clone()), all[..3]);
+        known.committed(&all[1..2]);
+        assert_eq!(found(&known), (vec![true, false, true, false], 0));
+        assert!(known.arrived(delivery(PEERS[0], &all)));
+        assert_eq!(found(&known), (vec![true; 4], 2), "also what nobody has verified yet");
+        assert_eq!(known.next().unwrap().transactions, all);
+        assert_eq!(found(&known), (vec![true; 4], 2), "while it is being checked too");
+        known.checked(&all);
+        assert_eq!(found(&known), (vec![true, false, true, false], 0));
+    }
+
+    /// One peer sends more than is checked: it is told apart from the others, whose transactions come in turn.
+    #[test]
+    fn so_much_of_a_peer_waits_and_nobody_else_notices() {
+        let (known, long) = (VerifiedTransactions::default(), transactions(0..100, 16_384));
+        let deliver = |from, some: &[Transaction]| known.arrived(delivery(from, some));
+        let fit = ARRIVED_BYTES_MAX / (100 * long[0].footprint());
+        assert_eq!((0..=fit).filter(|_| deliver(PEERS[0], &long)).count(), fit);
+        let (short, rest) = (transactions(200..201, 200), ARRIVED_BYTES_MAX % (100 * long[0].footprint()));
+        let fill = (0..=rest).take_while(|_| deliver(PEERS[0], &short)).count();
+        assert_eq!(fill, rest / short[0].footprint());
+        assert!(known.has_room(PEERS[1]) && deliver(PEERS[1], &short));
+        assert_eq!([(); 2].map(|()| known.next().unwrap().from), PEERS);
+        known.forget(PEERS[0]);
+        assert!(known.next().is_none());
+        assert!(known.find(&[long[99].id().short()]).transactions[0].is_none());
+        assert!(deliver(PEERS[0], &long));
+    }
+
+    /// Several threads ask for the same at once: one of them verifies each, and all hear the same.
+    #[test]
+    fn what_several_ask_for_is_verified_once() {
+        let (known, all, metrics) =
+            (VerifiedTransactions::default(), transactions(0..300, 200), Metrics::new());
+        let ask = |_| {
+            let (known, all, metrics) = (known.clone(), all.clone(), metrics.clone());
+            std::thread::spawn(move || known.verify(CHAIN, &all.iter().collect::<Vec<_>>(), &metrics))
+        };
+        let asked: Vec<_> = (0..8).map(ask).collect();
+        let verdicts: Vec<_> = asked.into_iter().flat_map(|asked| asked.join().unwrap()).collect();
+        assert_eq!(metrics.verified.get(), 300);
+        let count = |of| verdicts.iter().filter(|verdict| **verdict == of).count();
+        assert_eq!([Verdict::New, Verdict::Known, Verdict::Forged].map(count), [300, 7 * 300, 0]);
+    }
+
+    /// A transaction of which the first of two signatures does not hold takes both verdicts with it: what comes after it
+    /// is judged by its own.
+    #[test]
+    fn each_transaction_is_judged_by_its_own_signatures() {
+        let signed = |nonce: u64, seeds: &[u8], wrong: Option<usize>| {
+            let body = transaction(nonce, 1).body().clone();
+            let mut keys: Vec<_> = seeds.iter().map(|seed| SecretKey::from_seed(&[*seed; 32])).collect();
+            keys.sort_by_key(SecretKey::public);
+            let sign = |(at, key): (usize, &SecretKey)| {
+                let mut signature = key.sign(Domain::Transaction, CHAIN, &body);
+                signature.0[40] ^= u8::from(wrong == Some(at));
+                (key.public(), signature)
+            };
+            Transaction::with_signatures(body.clone(), keys.iter().enumerate().map(sign).collect()).unwrap()
+        };
+        let all = [
+            signed(0, &[1, 2], Some(0)),
+            signed(1, &[1], Some(0)),
+            signed(2, &[1], None),
+            signed(3, &[1, 2, 3], Some(1)),
+            signed(4, &[1, 2], None),
+            signed(5, &[1], Some(0)),
+        ];
+        let right = all.each_ref().map(|one| one.verify_signatures(CHAIN));
+        let known = VerifiedTransactions::default();
+        for seen in [Verdict::New, Verdict::Known] {
+            assert_eq!(verify(&known, &all), right.map(|right| if right { seen } else { Verdict::Forged }));
+        }
+        // The same twice at once: the second waits for nobody but itself.
+        let twice = [signed(6, &[1], None), signed(6, &[1], None), all[0].clone(), all[0].clone()];
+        let expected = [Verdict::New, Verdict::Known, Verdict::Forged, Verdict::Forged];
+        assert_eq!(verify(&known, &twice), expected);
+    }
+
+    #[test]
+    fn so_many_own_proposals_are_kept_and_their_transactions_are_given_by_place() {
+        let known = VerifiedTransactions::default();
+        let blocks: Vec<_> =
+            (0..=PROPOSED_MAX as u64).map(|first| proposal(transactions(first..first + 3, 200)).1).collect();
+        for block in &blocks {
+            known.proposed(block.hash(), &Arc::new(block.clone()));
+        }
+        assert_eq!(known.of_proposal(blocks[0].hash(), &[0]), None, "the first has gone");
+        let ids = |all: Vec<Transaction>| all.iter().map(Transaction::id).collect::<Vec<_>>();
+        for block in &blocks[1..] {
+            let given = known.of_proposal(block.hash(), &[2, 0]).unwrap();
+            assert_eq!(ids(given), [block.transactions[2].id(), block.transactions[0].id()]);
+            assert_eq!(known.of_proposal(block.hash(), &[3]), None, "it has no such place");
+        }
+    }
+}

@@ -1,0 +1,79 @@
+//! Transactions from peers that wait for verification, in one lane per peer. Compact proposals are also reconstructed
+//! from here.
+
+use crate::runtime::fair_queue::{Lanes, Load};
+use bytes::Bytes;
+use hashbrown::HashMap;
+use quorate_p2p::{GossipVerdict, NetworkKey};
+use quorate_types::{ShortId, Transaction};
+
+/// What a peer's transactions that wait to be checked may take in memory; more are dropped.
+pub(crate) const ARRIVED_BYTES_MAX: usize = 32 * 1024 * 1024;
+
+/// Transactions that a peer has sent at once.
+#[derive(Debug)]
+pub(crate) struct Delivery {
+    pub(crate) from: NetworkKey,
+    pub(crate) transactions: Vec<Transaction>,
+    /// Of gossip: decides whether they are passed on.
+    pub(crate) verdict: Option<GossipVerdict>,
+    /// What they were read from. It counts for its peer until it is dropped.
+    pub(crate) bytes: Bytes,
+}
+
+#[derive(Debug)]
+pub(super) struct Arrived {
+    lanes: Lanes<Delivery>,
+    /// Of all lanes, and of what is being checked.
+    by_id: HashMap<ShortId, Transaction>,
+}
+
+impl Default for Arrived {
+    fn default() -> Self {
+        Self { lanes: Lanes::new(ARRIVED_BYTES_MAX), by_id: HashMap::new() }
+    }
+}
+
+impl Arrived {
+    pub(super) fn get(&self, id: ShortId) -> Option<&Transaction> {
+        self.by_id.get(&id)
+    }
+
+    pub(super) fn has_room(&self, from: NetworkKey) -> bool {
+        self.lanes.has_room(from, 1)
+    }
+
+    /// Deliveries that wait, and their signatures.
+    pub(super) const fn waiting(&self) -> (usize, u64) {
+        (self.lanes.len(), self.lanes.work())
+    }
+
+    /// Puts it into its peer's lane, if there is room.
+    pub(super) fn add(&mut self, delivery: Delivery) -> bool {
+        let (from, transactions) = (delivery.from, &delivery.transactions);
+        let bytes = delivery.bytes.len() + transactions.iter().map(Transaction::footprint).sum::<usize>();
+        if !self.lanes.has_room(from, bytes) {
+            return false;
+        }
+        let work = transactions.iter().map(|one| one.signers().count() as u64).sum();
+        self.by_id.extend(transactions.iter().map(|one| (one.id().short(), one.clone())));
+        self.lanes.push(from, Load { what: delivery, bytes, work }).is_ok()
+    }
+
+    pub(super) fn next(&mut self) -> Option<Delivery> {
+        self.lanes.pop().map(|(_, delivery)| delivery)
+    }
+
+    pub(super) fn remove(&mut self, transaction: &Transaction) {
+        self.by_id.remove(&transaction.id().short());
+    }
+
+    /// Nobody will check what this peer has sent.
+    pub(super) fn forget(&mut self, from: NetworkKey) {
+        for delivery in self.lanes.clear(from) {
+            for transaction in &delivery.transactions {
+                self.by_id.remove(&transaction.id().short());
+            }
+        }
+    }
+}

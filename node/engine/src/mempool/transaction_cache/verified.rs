@@ -1,0 +1,120 @@
+//! The most recent verified transactions from each peer and from local clients. No source can evict another's entries.
+
+use hashbrown::HashMap;
+use quorate_p2p::NetworkKey;
+use quorate_types::{ShortId, Transaction};
+use std::collections::VecDeque;
+
+/// Which peer has brought a transaction; `None` is this node, for a client.
+pub(crate) type By = Option<NetworkKey>;
+
+/// The last transactions of each, of which those that are not committed are remembered: more than a pool holds.
+const EACH_MAX: usize = 131_072;
+/// What they may take in memory.
+const EACH_BYTES_MAX: usize = 32 * 1024 * 1024;
+
+#[derive(Debug, Default)]
+pub(super) struct Verified {
+    all: HashMap<ShortId, (By, Transaction)>,
+    /// Only peers on the allow-list bring any, so these are few.
+    shares: HashMap<By, Share>,
+}
+
+#[derive(Debug, Default)]
+struct Share {
+    /// As they came; some have been removed since.
+    order: VecDeque<ShortId>,
+    bytes: usize,
+}
+
+impl Verified {
+    pub(super) fn get(&self, id: ShortId) -> Option<&Transaction> {
+        self.all.get(&id).map(|(_, transaction)| transaction)
+    }
+
+    /// An id is the hash of all bytes, signatures included.
+    pub(super) fn has(&self, transaction: &Transaction) -> bool {
+        self.get(transaction.id().short()).is_some_and(|known| known.id() == transaction.id())
+    }
+
+    pub(super) fn add(&mut self, by: By, transaction: &Transaction) {
+        let id = transaction.id().short();
+        self.remove(id);
+        self.all.insert(id, (by, transaction.clone()));
+        let share = self.shares.entry(by).or_default();
+        share.bytes += transaction.footprint();
+        share.order.push_back(id);
+        while let Some(share) = self.shares.get_mut(&by)
+            && let Some(oldest) = share.order.front().copied()
+        {
+            // It may have been removed, and then brought by another.
+            let is_there = self.all.get(&oldest).is_some_and(|(of, _)| *of == by);
+            if is_there && share.bytes <= EACH_BYTES_MAX && share.order.len() <= EACH_MAX {
+                return;
+            }
+            share.order.pop_front();
+            if is_there {
+                self.remove(oldest);
+            }
+        }
+    }
+
+    pub(super) fn remove(&mut self, id: ShortId) {
+        if let Some((by, transaction)) = self.all.remove(&id)
+            && let Some(share) = self.shares.get_mut(&by)
+        {
+            share.bytes -= transaction.footprint();
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::test_support::transactions;
+    use quorate_p2p::NetworkKey;
+
+    const PEER: By = Some(NetworkKey([1; 32]));
+
+    #[test]
+    fn so_many_of_each_are_remembered_with_those_that_were_committed() {
+        let all = transactions(0..EACH_MAX as u64 + 1, 180);
+        let mut verified = Verified::default();
+        verified.add(None, &all[0]);
+        verified.add(PEER, &all[1]);
+        for one in &all[2..] {
+            assert!(verified.has(&all[1]));
+            verified.add(PEER, one);
+            verified.remove(one.id().short());
+        }
+        assert!(verified.has(&all[1]), "with it there are just as many");
+        verified.add(PEER, &all[2]);
+        assert_eq!([0, 1, 2].map(|at| verified.has(&all[at])), [true, false, true], "its own goes first");
+        assert_eq!(verified.shares[&PEER].bytes, all[2].footprint());
+    }
+
+    #[test]
+    fn what_is_committed_in_its_order_takes_no_room() {
+        let (all, mut verified) = (transactions(0..100, 180), Verified::default());
+        for (one, committed) in all[1..].iter().zip(&all) {
+            verified.add(PEER, one);
+            verified.remove(committed.id().short());
+        }
+        assert_eq!(verified.shares[&PEER].order.len(), 2);
+    }
+
+    #[test]
+    fn so_many_bytes_of_each_are_known() {
+        const BYTES: usize = 16_384;
+        let all = transactions(0..(EACH_BYTES_MAX / BYTES) as u64, BYTES);
+        let mut verified = Verified::default();
+        verified.add(None, &all[0]);
+        for one in &all[1..] {
+            verified.add(PEER, one);
+            assert!(verified.shares[&PEER].bytes <= EACH_BYTES_MAX);
+        }
+        let each = all[0].footprint();
+        assert_eq!(verified.all.len(), EACH_BYTES_MAX / each + 1);
+        assert!(verified.has(&all[0]) && !verified.has(&all[1]));
+    }
+}

@@ -1,0 +1,38 @@
+//! The network keys of an epoch's validators, by validator index.
+
+use quorate_p2p::NetworkKey;
+use quorate_types::{ValidatorIndex, ValidatorSet};
+use std::sync::Arc;
+
+/// The network keys of an epoch's seats, by index. A clone is another handle.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Seats(Arc<[NetworkKey]>);
+
+impl Seats {
+    pub(crate) fn of(set: &ValidatorSet) -> Self {
+        set.validators().iter().map(|seat| NetworkKey(seat.network.0)).collect()
+    }
+
+    /// All keys, by index.
+    pub(crate) fn keys(&self) -> &[NetworkKey] {
+        &self.0
+    }
+
+    pub(crate) fn key(&self, seat: ValidatorIndex) -> Option<NetworkKey> {
+        self.0.get(usize::from(seat.0)).copied()
+    }
+
+    pub(crate) fn seat_of(&self, key: NetworkKey) -> Option<ValidatorIndex> {
+        self.iter().find(|(_, other)| *other == key).map(|(seat, _)| seat)
+    }
+
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (ValidatorIndex, NetworkKey)> {
+        (0..).map(ValidatorIndex).zip(self.0.iter().copied())
+    }
+}
+
+impl FromIterator<NetworkKey> for Seats {
+    fn from_iter<T: IntoIterator<Item = NetworkKey>>(keys: T) -> Self {
+        Self(keys.into_iter().collect())
+    }
+}

@@ -1,0 +1,195 @@
+//! Maintains the list of peers that may connect (R50).
+//!
+//! The list has the current validators, those of the last ten minutes, newcomers with a validator descriptor in
+//! `HOME/peers/`, configured peers, and during a recovery the peers that the supervisor names.
+
+use quorate_config::{NodeConfig, Notice, PeerConfig, add_peer, newcomers_folder};
+use quorate_consensus::message::EpochContext;
+use quorate_genesis::member;
+use quorate_ledger::{Reader, Tip};
+use quorate_p2p::{Network, NetworkKey, PeerAddress};
+use quorate_platform::clock;
+use quorate_types::state::{StateKey, StateReader};
+use quorate_types::validator::{Card, Validator};
+use quorate_types::{Epoch, PublicKey, TimestampMs};
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::{Duration, SystemTime};
+use tokio::sync::watch;
+
+/// How long validators are let in whose seat or network key is gone, milliseconds: they may not know of it yet.
+const FORMER_MS: u64 = 600_000;
+/// Cards in the folder that are looked at.
+const CARDS_MAX: usize = 64;
+/// How often the folder is looked into.
+const LOOK_EVERY: Duration = Duration::from_secs(1);
+
+/// Knows who is let in.
+pub(crate) struct Admission {
+    configured: Vec<PeerConfig>,
+    /// Where the supervisor's notice is.
+    clean: Option<PathBuf>,
+    /// Where genesis says that its members are, by identity.
+    genesis: BTreeMap<PublicKey, String>,
+    reader: Reader,
+    /// Whose validators `present` has.
+    epoch: Option<Epoch>,
+    present: Vec<PeerConfig>,
+    /// Network keys of earlier epochs, and when their last one ended.
+    former: BTreeMap<PublicKey, TimestampMs>,
+    newcomers: Newcomers,
+}
+
+impl Admission {
+    pub(crate) fn new(config: &NodeConfig, reader: Reader) -> Self {
+        let cards = config.genesis.members().iter();
+        let genesis = cards.map(|card| (card.validator.identity, card.address.to_string())).collect();
+        let (configured, folder) = (config.configured.clone(), newcomers_folder(&config.home));
+        Self { configured, clean: config.clean.clone(), genesis, ..Self::of_chain(folder, reader) }
+    }
+
+    fn of_chain(folder: PathBuf, reader: Reader) -> Self {
+        Self {
+            configured: Vec::new(),
+            clean: None,
+            genesis: BTreeMap::new(),
+            reader,
+            epoch: None,
+            present: Vec::new(),
+            former: BTreeMap::new(),
+            newcomers: Newcomers { folder, ..Newcomers::default() },
+        }
+    }
+
+    /// Everybody who is let in at this time.
+    pub(crate) fn admitted(&mut self, now: TimestampMs) -> Vec<PeerAddress> {
+        // The cards before the tip: one that is seated meanwhile is in one of the two.
+        let cards = self
+            .newcomers
+            .look(&self.reader)
+            .map(|card| PeerConfig::new(card.validator.network, Some(card.address.to_string())));
+        let cards: Vec<_> = cards.collect();
+        let tip = self.reader.tip();
+        if self.epoch != Some(tip.epoch) {
+            self.enter(&tip, now);
+        }
+        // Leavers are needed until the epoch has a certificate, however long that takes (R46).
+        if !tip.ends_epoch {
+            self.former.retain(|_, ended| is_recent(*ended, now));
+        }
+        // Nobody dials them: at their address another key may answer by now.
+        let former = self.former.keys().map(|network| PeerConfig::new(*network, None));
+        let mut peers = self.configured.clone();
+        self.present.iter().cloned().chain(cards).chain(former).for_each(|peer| add_peer(&mut peers, peer));
+        if let Some(Ok(notice)) = self.clean.as_deref().map(Notice::read) {
+            let is_new = |named: &PeerConfig| peers.iter().all(|peer| peer.network != named.network);
+            let named: Vec<_> =
+                notice.peers.iter().filter_map(|peer| peer.parse().ok()).filter(is_new).collect();
+            named.into_iter().for_each(|peer| add_peer(&mut peers, peer));
+        }
+        let address =
+            |peer: PeerConfig| PeerAddress { key: NetworkKey(peer.network.0), address: peer.address };
+        peers.into_iter().map(address).collect()
+    }
+
+    /// Epochs end by the chain's time: who catches up does not admit the keys of years ago.
+    fn enter(&mut self, tip: &Tip, now: TimestampMs) {
+        let peer = |seat: &Validator| {
+            let entry = self.reader.seat_entry(seat.identity).ok().flatten();
+            let address = entry.map(|entry| entry.address.to_string());
+            PeerConfig::new(seat.network, address.or(self.genesis.get(&seat.identity).cloned()))
+        };
+        self.present = tip.validators.validators().iter().map(peer).collect();
+        self.former.retain(|_, ended| is_recent(*ended, now));
+        let known = self.epoch.replace(tip.epoch).unwrap_or_default();
+        for epoch in (known.0..tip.epoch.0).rev().map(Epoch) {
+            let (Ok(Some(end)), Ok(Some(set))) =
+                (self.reader.end_of(epoch), self.reader.validators_of(epoch))
+            else {
+                break;
+            };
+            let ended = end.last.header.timestamp_ms;
+            if !is_recent(ended, now) && epoch.next() != tip.epoch {
+                break;
+            }
+            for seat in set.validators() {
+                let last = self.former.entry(seat.network).or_default();
+                *last = ended.max(*last);
+            }
+        }
+    }
+
+    /// Tells the network whenever it changes, until the core is gone.
+    pub(crate) async fn run(mut self, network: Network, mut context: watch::Receiver<Arc<EpochContext>>) {
+        let mut told = Vec::new();
+        loop {
+            let admitted = self.admitted(clock::now());
+            if admitted != told {
+                network.set_peers(admitted.clone());
+                told = admitted;
+            }
+            if let Ok(Err(_)) = tokio::time::timeout(LOOK_EVERY, context.changed()).await {
+                return;
+            }
+        }
+    }
+}
+
+const fn is_recent(ended: TimestampMs, now: TimestampMs) -> bool {
+    now.0 < ended.0.saturating_add(FORMER_MS)
+}
+
+/// The cards in a folder, read again when its files change.
+#[derive(Default)]
+struct Newcomers {
+    folder: PathBuf,
+    files: Vec<(PathBuf, u64, SystemTime)>,
+    cards: Vec<(PathBuf, Card)>,
+}
+
+impl Newcomers {
+    fn look(&mut self, reader: &Reader) -> impl Iterator<Item = &Card> {
+        let file = |entry: std::io::Result<std::fs::DirEntry>| {
+            let path = Some(entry.ok()?.path()).filter(|path| path.extension() == Some("json".as_ref()))?;
+            let file = path.metadata().ok()?;
+            Some((path, file.len(), file.modified().ok()?))
+        };
+        let mut files: Vec<_> =
+            std::fs::read_dir(&self.folder).into_iter().flatten().filter_map(file).collect();
+        files.sort_unstable();
+        if files != self.files {
+            self.files = files;
+            self.read();
+        }
+        // A card that has had its seat has served its purpose: it would let its keys in for ever.
+        self.cards.retain(|(path, card)| {
+            let seated = matches!(reader.get(&StateKey::Seated(card.validator.consensus)), Ok(Some(_)));
+            if seated {
+                let _ = std::fs::remove_file(path);
+            }
+            !seated
+        });
+        self.cards.iter().map(|(_, card)| card)
+    }
+
+    fn read(&mut self) {
+        if self.files.len() > CARDS_MAX {
+            tracing::warn!(
+                cards = self.files.len(),
+                most = CARDS_MAX,
+                "more cards in peers/ than are looked at"
+            );
+        }
+        self.cards.clear();
+        for (path, ..) in self.files.iter().take(CARDS_MAX) {
+            match member::load_card(path) {
+                Ok(card) => self.cards.push((path.clone(), card)),
+                Err(error) => tracing::warn!(%error, "a card in peers/ is passed over"),
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

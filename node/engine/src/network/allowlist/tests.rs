@@ -1,0 +1,51 @@
+//! Tests of the allowlist across validator set changes.
+
+use super::*;
+use crate::test_support::Chain;
+use quorate_types::validator::fixture::{card, network_key};
+
+/// Which of the fixture's keys are let in at a time.
+fn admitted(admission: &mut Admission, at_ms: u64) -> Vec<u16> {
+    let peers = admission.admitted(TimestampMs(at_ms));
+    (0..100).filter(|number| peers.iter().any(|peer| peer.key.0 == network_key(*number).public().0)).collect()
+}
+
+/// Two epochs in a second: who renews its keys and is a moment behind must still be heard.
+#[test]
+fn r50_the_sets_of_the_last_ten_minutes_are_let_in() {
+    let (mut chain, later) = (Chain::open(), FORMER_MS + 100);
+    let reader = chain.reader.clone();
+    let started = || Admission::of_chain(PathBuf::new(), reader.clone());
+    let mut running = started();
+    assert_eq!(admitted(&mut running, 1), [0, 1, 2, 3]);
+    chain.change_seat(Some(3), Some((3, 13)));
+    chain.change_seat(Some(2), Some((4, 4)));
+    assert_eq!(
+        admitted(&mut started(), later),
+        [0, 1, 2, 4, 13],
+        "the last leaver until the epoch has a block"
+    );
+    chain.commit(Vec::new());
+    for admission in [&mut running, &mut started()] {
+        assert_eq!(admitted(admission, FORMER_MS), [0, 1, 2, 3, 4, 13]);
+        assert_eq!(admitted(admission, later), [0, 1, 4, 13]);
+    }
+    assert_eq!(admitted(&mut started(), later), [0, 1, 4, 13], "who catches up years later");
+}
+
+#[test]
+fn r50_so_many_cards_let_their_nodes_in_until_they_have_had_a_seat() {
+    let (mut chain, folder) = (Chain::open(), tempfile::tempdir().unwrap());
+    let mut admission = Admission::of_chain(folder.path().to_owned(), chain.reader.clone());
+    let (path, last) = (|number| folder.path().join(format!("{number:03}.json")), 4 + CARDS_MAX as u16);
+    for number in 4..=last {
+        std::fs::write(path(number), member::card_json(&card(number, number)).unwrap()).unwrap();
+    }
+    assert_eq!(admitted(&mut admission, 1), (0..last).collect::<Vec<_>>());
+    (6..=last).for_each(|number| std::fs::remove_file(path(number)).unwrap());
+    chain.change_seat(Some(3), Some((4, 4)));
+    chain.change_seat(Some(4), None);
+    chain.commit(Vec::new());
+    assert_eq!(admitted(&mut admission, 2 * FORMER_MS), [0, 1, 2, 5]);
+    assert!(!path(4).exists());
+}

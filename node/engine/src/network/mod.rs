@@ -1,0 +1,8 @@
+//! The engine's use of `quorate-p2p`: the wire format, the allowlist, the status of peers, and sending transactions.
+//!
+//! Incoming traffic is handled in `inbound/`.
+
+pub(crate) mod allowlist;
+pub(crate) mod peer_status;
+pub(crate) mod transaction_broadcast;
+pub(crate) mod wire_format;

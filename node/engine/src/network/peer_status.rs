@@ -1,0 +1,160 @@
+//! Polls every connected peer for its height, clock and program version.
+
+use super::wire_format::{Request, Said};
+#[cfg(test)]
+use crate::injected_bugs::{Mistake, makes};
+use crate::runtime::failure::Fatal;
+use quorate_p2p::{Network, NetworkKey};
+use quorate_rpc::PeerSaid;
+use quorate_types::codec::{decode, encode};
+use quorate_types::quorum::Quorum;
+use quorate_types::{Height, TimestampMs};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::time::{Duration, Instant};
+use tokio::sync::watch;
+use tokio::task::JoinSet;
+use tokio::time::timeout;
+
+/// How often each peer is asked.
+const ASK_EVERY: Duration = Duration::from_millis(500);
+/// How long an answer may take.
+const PATIENCE: Duration = Duration::from_secs(2);
+/// Peers asked at once. More than may be silent, and fewer than the requests that a node may have under way.
+const ASKED_MAX: usize = 48;
+/// A peer that has said nothing for so long counts as absent.
+pub(crate) const SILENT_AFTER_MS: u64 = 2_300;
+
+/// What each peer said last; who has gone is remembered.
+pub(crate) type Neighbours = BTreeMap<NetworkKey, PeerSaid>;
+
+/// Starts asking; ends when nobody reads what was said.
+pub(crate) fn start(network: Network, fatal: &Fatal) -> watch::Receiver<Neighbours> {
+    let (said, shown) = watch::channel(Neighbours::new());
+    tokio::spawn(fatal.task("neighbours", run(network, said)));
+    shown
+}
+
+/// The height that an honest validator has come to: the (f+1)-th highest word of those that are there now. `None` when fewer
+/// have said anything. No f of them, and nobody who only observes, can make it higher than it is.
+pub(crate) fn reached(words: impl Iterator<Item = Height>, seats: usize) -> Option<Height> {
+    let mut words: Vec<_> = words.collect();
+    words.sort_unstable_by(|one, other| other.cmp(one));
+    #[cfg(test)]
+    if makes(Mistake::HighestWordCounts) {
+        return words.first().copied();
+    }
+    words.get(Quorum::of(seats.max(1)).f()).copied()
+}
+
+/// Whom to ask next.
+#[derive(Debug, Default)]
+struct Round {
+    due: VecDeque<NetworkKey>,
+    /// Whose answers are awaited.
+    asked: BTreeSet<NetworkKey>,
+}
+
+impl Round {
+    /// Everybody is due who has not been asked and not answered; whom the last round has not come to is first.
+    fn begin(&mut self, connected: &[NetworkKey]) {
+        self.due.retain(|peer| connected.contains(peer));
+        let others = connected.iter().filter(|peer| !self.asked.contains(peer) && !self.due.contains(peer));
+        let others: Vec<_> = others.copied().collect();
+        self.due.extend(others);
+    }
+
+    fn next(&mut self) -> Option<NetworkKey> {
+        let peer = if self.asked.len() < ASKED_MAX { self.due.pop_front() } else { None }?;
+        self.asked.insert(peer);
+        Some(peer)
+    }
+}
+
+async fn run(network: Network, said: watch::Sender<Neighbours>) {
+    let (mut round, mut asking) = (Round::default(), JoinSet::new());
+    let mut again = tokio::time::interval(ASK_EVERY);
+    again.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+    loop {
+        tokio::select! {
+            _ = again.tick() => round.begin(&network.connected()),
+            Some(answer) = asking.join_next() => {
+                let Ok((peer, answer)) = answer else { continue };
+                round.asked.remove(&peer);
+                if let Some(answer) = answer {
+                    said.send_modify(|all| drop(all.insert(peer, answer)));
+                }
+            }
+            () = said.closed() => return,
+        }
+        while let Some(peer) = round.next() {
+            asking.spawn(ask(network.clone(), peer));
+        }
+    }
+}
+
+/// Where a peer is, if it answers.
+pub(crate) async fn ask(network: Network, peer: NetworkKey) -> (NetworkKey, Option<PeerSaid>) {
+    let (began, sent) = (Instant::now(), quorate_platform::clock::now());
+    let answer = timeout(PATIENCE, network.request(peer, encode(&Request::Hello).into())).await;
+    let round_trip = began.elapsed();
+    let said = answer.ok().and_then(Result::ok).and_then(|answer| decode::<Said>(&answer).ok());
+    (peer, said.map(|said| judge(said, sent, round_trip)))
+}
+
+/// The peer looked at its clock half a round trip after it was asked, as far as anybody can tell.
+fn judge(said: Said, sent: TimestampMs, round_trip: Duration) -> PeerSaid {
+    let round_trip_us = u64::try_from(round_trip.as_micros()).unwrap_or(u64::MAX);
+    let middle = sent.0.saturating_add(round_trip_us / 2_000);
+    let ahead = i128::from(said.clock.0) - i128::from(middle);
+    PeerSaid {
+        at_ms: TimestampMs(sent.0.saturating_add(round_trip_us / 1_000)),
+        height: said.height,
+        version: said.version.to_string(),
+        round_trip_us,
+        clock_ahead_ms: i64::try_from(ahead).unwrap_or(if ahead > 0 { i64::MAX } else { i64::MIN }),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_types::codec::Text;
+
+    #[test]
+    fn f_validators_together_change_nothing() {
+        let reached =
+            |words: &[u64], seats| reached(words.iter().copied().map(Height), seats).map(|height| height.0);
+        assert_eq!(reached(&[u64::MAX, 12, 10], 4), Some(12));
+        assert_eq!(reached(&[12, 0, 10], 4), Some(10), "who says too little is as good as silent");
+        assert_eq!(reached(&[u64::MAX, 9, u64::MAX, 8, 7, 6], 7), Some(9));
+        assert_eq!(reached(&[u64::MAX], 4), None, "nobody is believed alone");
+        assert_eq!(reached(&[5], 2), Some(5), "of so few none may be faulty");
+        assert_eq!(reached(&[], 1), None);
+    }
+
+    /// Silent peers take places until they are given up; the others have their turn all the same.
+    #[test]
+    fn so_many_are_asked_at_once_and_the_rest_is_first_in_the_next_round() {
+        let peers: Vec<_> = (0..ASKED_MAX as u8 + 2).map(|number| NetworkKey([number; 32])).collect();
+        let mut round = Round::default();
+        round.begin(&peers);
+        let asked: Vec<_> = std::iter::from_fn(|| round.next()).collect();
+        assert_eq!(asked, peers[..ASKED_MAX]);
+        round.asked.remove(&peers[0]);
+        round.begin(&peers);
+        assert_eq!((round.next(), round.next()), (Some(peers[ASKED_MAX]), None));
+        round.asked.remove(&peers[1]);
+        round.begin(&peers[..ASKED_MAX]);
+        assert_eq!(round.next(), Some(peers[0]), "the last one has gone");
+    }
+
+    #[test]
+    fn a_clock_is_compared_with_the_middle_of_the_round_trip() {
+        let said =
+            |clock| Said { clock: TimestampMs(clock), height: Height(7), version: Text::new("1").unwrap() };
+        let judge = |clock| judge(said(clock), TimestampMs(10_000), Duration::from_millis(40));
+        assert_eq!((judge(10_020).clock_ahead_ms, judge(10_020).round_trip_us), (0, 40_000));
+        assert_eq!((judge(12_020).clock_ahead_ms, judge(20).clock_ahead_ms), (2_000, -10_000));
+        assert_eq!(judge(u64::MAX).clock_ahead_ms, i64::MAX, "nothing overflows");
+    }
+}

@@ -1,0 +1,160 @@
+//! Sends transactions to peers, by gossip or directly.
+//!
+//! Older program versions treat a transaction that they cannot decode as damaged, and its sender as faulty (R51). Such a
+//! transaction is therefore sent only to peers that report a recent enough version.
+
+use super::peer_status::Neighbours;
+use super::wire_format::{BATCH_BYTES_MAX, BATCH_TRANSACTIONS_MAX, Batch, Frame};
+use crate::messages::Seats;
+use bytes::Bytes;
+use quorate_governance::can_decode;
+use quorate_p2p::{Network, NetworkKey};
+use quorate_types::codec::encode;
+use quorate_types::{Transaction, ValidatorSet};
+use tokio::sync::watch;
+
+/// What the programs of the peers can read, by what they say themselves.
+#[derive(Clone)]
+pub(crate) struct Readers(watch::Receiver<Neighbours>);
+
+impl Readers {
+    pub(crate) const fn new(neighbours: watch::Receiver<Neighbours>) -> Self {
+        Self(neighbours)
+    }
+
+    fn can(&self, peer: NetworkKey, since: u16) -> bool {
+        self.0.borrow().get(&peer).is_some_and(|said| can_decode(&said.version, since))
+    }
+
+    /// Whether those of these validators who can read it make a quorum with this node, which is one of them.
+    pub(crate) fn make_quorum(&self, set: &ValidatorSet, since: u16) -> bool {
+        let others = set.validators().iter().map(|seat| NetworkKey(seat.network.0));
+        1 + others.filter(|key| self.can(*key, since)).count() >= set.quorum().q()
+    }
+}
+
+/// Sends transactions. A clone is another handle.
+#[derive(Clone)]
+pub(crate) struct Outlet {
+    pub(crate) network: Network,
+    readers: Readers,
+}
+
+impl Outlet {
+    pub(crate) const fn new(network: Network, readers: Readers) -> Self {
+        Self { network, readers }
+    }
+
+    /// Gossips them, as many a batch as it takes.
+    pub(crate) fn publish(&self, transactions: Vec<Transaction>) {
+        let common = self.send_late(transactions, &self.network.connected());
+        for batch in batches(common) {
+            if let Err(error) = self.network.publish(encode(&batch).into()) {
+                // The transactions wait in the pool; the relay brings them to the others (R33).
+                tracing::debug!(%error, "a batch was not gossiped");
+            }
+        }
+    }
+
+    /// Sends them to each validator by itself (R33).
+    pub(crate) fn relay(&self, seats: &Seats, transactions: Vec<Transaction>) {
+        let common = self.send_late(transactions, seats.keys());
+        if let Ok(batch) = Batch::new(common) {
+            self.to_all(seats, &encode(&Frame::Transactions(batch)).into());
+        }
+    }
+
+    /// Sends a frame to all other validators.
+    pub(crate) fn to_all(&self, seats: &Seats, frame: &Bytes) {
+        let own = self.network.present_key();
+        for key in seats.keys().iter().filter(|key| **key != own) {
+            self.network.send(*key, frame.clone());
+        }
+    }
+
+    /// Sends what not everybody can read to those of `peers` who can; gives the rest.
+    fn send_late(&self, transactions: Vec<Transaction>, peers: &[NetworkKey]) -> Vec<Transaction> {
+        let (common, late): (Vec<_>, Vec<_>) =
+            transactions.into_iter().partition(|transaction| transaction.readable_since() <= 1);
+        for transaction in late {
+            let since = transaction.readable_since();
+            let Ok(batch) = Batch::new(vec![transaction]) else { continue };
+            let frame: Bytes = encode(&Frame::Transactions(batch)).into();
+            for peer in peers.iter().filter(|peer| self.readers.can(**peer, since)) {
+                self.network.send(*peer, frame.clone());
+            }
+        }
+        common
+    }
+}
+
+/// As few as their bytes allow.
+fn batches(transactions: Vec<Transaction>) -> Vec<Batch> {
+    let (mut all, mut next, mut bytes) = (Vec::new(), Vec::new(), 0);
+    for transaction in transactions {
+        let size = transaction.bytes().len() + 4;
+        if bytes + size > BATCH_BYTES_MAX || next.len() == BATCH_TRANSACTIONS_MAX {
+            all.push(std::mem::take(&mut next));
+            bytes = 0;
+        }
+        bytes += size;
+        next.push(transaction);
+    }
+    all.push(next);
+    all.into_iter().filter_map(|some| Batch::new(some).ok()).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::test_support::{lone, outlet, transactions};
+    use quorate_types::validator::fixture::validator_set;
+    use quorate_types::{Height, TimestampMs};
+
+    /// With so long transactions fifteen fill a batch to the last byte.
+    #[test]
+    fn a_batch_takes_so_many_bytes_and_what_is_left_is_another() {
+        let each = BATCH_BYTES_MAX / 15 - 4;
+        let sizes =
+            |count| batches(transactions(0..count, each)).iter().map(|batch| batch.len()).collect::<Vec<_>>();
+        assert_eq!((sizes(0), sizes(15), sizes(16)), (vec![], vec![15], vec![15, 1]));
+    }
+
+    #[test]
+    fn a_program_reads_what_was_there_when_it_was_made() {
+        assert!(["0.2.0", "0.2.1", "0.10.0", "1.0.0"].into_iter().all(|program| can_decode(program, 2)));
+        assert!(
+            !["0.1.0", "0.1.9", "", "new", "0.2.0-rc1"].into_iter().any(|program| can_decode(program, 2))
+        );
+        assert!(can_decode("0.1.0", 1) && can_decode("anything", 1));
+        assert!(can_decode("0.3.0", 3) && !can_decode("0.2.9", 3));
+        assert!(can_decode(env!("CARGO_PKG_VERSION"), 3), "this one");
+    }
+
+    #[tokio::test]
+    async fn a_quorum_of_programs_must_be_able_to_read_a_decision() {
+        let set = validator_set(4);
+        let key = |seat: usize| NetworkKey(set.validators()[seat].network.0);
+        let said = |version: &str| quorate_rpc::PeerSaid {
+            at_ms: TimestampMs(1),
+            height: Height(1),
+            version: version.to_owned(),
+            round_trip_us: 1,
+            clock_ahead_ms: 0,
+        };
+        let (sender, neighbours) = watch::channel(Neighbours::new());
+        let readers = Readers::new(neighbours);
+        let able = || readers.make_quorum(&set, 2);
+        sender.send_modify(|all| {
+            all.insert(key(1), said("0.2.0"));
+            all.insert(key(2), said("0.1.0"));
+        });
+        assert!(!able(), "two of four");
+        assert!(!readers.can(key(2), 2) && readers.can(key(2), 1));
+        sender.send_modify(|all| drop(all.insert(key(2), said("0.2.0"))));
+        assert!(able());
+        // Without a word from anybody it is kept back, not gossiped.
+        let network = lone().await.0;
+        assert_eq!(outlet(&network).send_late(transactions(0..2, 200), &[]).len(), 2);
+    }
+}

@@ -1,0 +1,215 @@
+//! The frames, requests and responses that nodes exchange, apart from gossip.
+
+use borsh::{BorshDeserialize, BorshSerialize};
+use quorate_consensus::Message;
+use quorate_consensus::message::CompactProposal;
+use quorate_ledger::transfer::Ask;
+use quorate_types::block::BLOCK_TRANSACTIONS_MAX;
+use quorate_types::certificate::PATH_HEADERS_MAX;
+use quorate_types::codec::{List, Text};
+use quorate_types::{Block, BlockHash, CommitCertificate, Header, Height, TimestampMs, Transaction};
+
+/// Most transactions of a gossip batch or relay frame; their bytes bound it long before.
+pub(crate) const BATCH_TRANSACTIONS_MAX: usize = 1_024;
+/// Most bytes of a gossip batch.
+pub(crate) const BATCH_BYTES_MAX: usize = 60 * 1024;
+/// Most blocks of an answer.
+pub(crate) const ANSWER_BLOCKS_MAX: usize = 64;
+/// Bytes after which an answer holds no more blocks.
+pub(crate) const ANSWER_BYTES_MAX: usize = 4 * 1024 * 1024;
+
+/// Transactions on their way from pool to pool.
+pub(crate) type Batch = List<Transaction, 1, BATCH_TRANSACTIONS_MAX>;
+
+/// What goes over a direct stream.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+#[borsh(use_discriminant = true)]
+#[repr(u8)]
+pub(crate) enum Frame {
+    /// For the consensus core.
+    Consensus(Message) = 1,
+    /// For the pool: what a validator waits for (R33).
+    Transactions(Batch) = 2,
+    /// For the consensus core, once its transactions are found.
+    Proposal(CompactProposal) = 3,
+}
+
+/// Longest frame that is verified by the task that reads it.
+const SHORT_BYTES_MAX: usize = 4 * 1024;
+
+impl Frame {
+    /// The first byte of [`Self::Transactions`].
+    pub(crate) const TRANSACTIONS: u8 = 2;
+
+    /// Whether this frame is a message for the core that takes no longer than a few signatures.
+    pub(crate) fn is_short_message(frame: &[u8]) -> bool {
+        const CONSENSUS: u8 = 1;
+        frame.len() <= SHORT_BYTES_MAX && frame.first() == Some(&CONSENSUS)
+    }
+
+    /// Whether it has transactions, and so few that decoding them takes less than waking a thread for it.
+    pub(crate) fn is_short_batch(frame: &[u8]) -> bool {
+        frame.len() <= SHORT_BYTES_MAX && frame.first() == Some(&Self::TRANSACTIONS)
+    }
+}
+
+/// What one node asks another.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+#[borsh(use_discriminant = true)]
+#[repr(u8)]
+pub(crate) enum Request {
+    /// Certified blocks from this height on.
+    Blocks(Height) = 1,
+    /// The body of a block, committed or not.
+    Body(BlockHash) = 2,
+    /// Transactions of a block that the other has proposed, by their places in it.
+    Transactions(BlockHash, Places) = 3,
+    /// Where the other is.
+    Hello = 4,
+    /// Certified blocks of a range: those that fit into so many bytes, and one more. Nodes of the first release refuse
+    /// this; they are asked for [`Request::Blocks`] then.
+    Range {
+        /// The first height.
+        from: Height,
+        /// The last one.
+        to: Height,
+        /// Bytes after which the answer should end.
+        bytes: u32,
+    } = 5,
+    /// Something of a base. Programs before 0.4.0 refuse this.
+    Base(Ask) = 6,
+    /// What its supervisor does, as JSON; `null` without one. Older programs refuse this.
+    Recovery = 7,
+}
+
+/// Answer to [`Request::Hello`].
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(crate) struct Said {
+    /// Its clock.
+    pub(crate) clock: TimestampMs,
+    /// Its committed height.
+    pub(crate) height: Height,
+    /// The program's version.
+    pub(crate) version: Text<VERSION_BYTES_MAX>,
+}
+
+/// Longest version, bytes.
+pub(crate) const VERSION_BYTES_MAX: usize = 64;
+
+/// Places of a block, from 0.
+pub(crate) type Places = List<u16, 1, BLOCK_TRANSACTIONS_MAX>;
+
+/// Answer to [`Request::Transactions`]: all of them, in the order of the places.
+pub(crate) type Found = Option<List<Transaction, 1, BLOCK_TRANSACTIONS_MAX>>;
+
+/// A block that proves itself.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(crate) struct CertifiedBlock {
+    pub(crate) block: Block,
+    pub(crate) path: List<Header, 0, PATH_HEADERS_MAX>,
+    pub(crate) certificate: CommitCertificate,
+}
+
+/// Answer to [`Request::Blocks`] and [`Request::Range`], ascending; empty if there are none.
+pub(crate) type Blocks = List<CertifiedBlock, 0, ANSWER_BLOCKS_MAX>;
+
+/// Answer to [`Request::Body`].
+pub(crate) type Body = Option<Block>;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_consensus::Unsigned;
+    use quorate_types::block::transactions_root;
+    use quorate_types::certificate::{PrepareVote, ValidatorSignature};
+    use quorate_types::codec::{Bytes, decode, encode};
+    use quorate_types::crypto::SecretKey;
+    use quorate_types::instruction::Instruction;
+    use quorate_types::transaction::TransactionBody;
+    use quorate_types::{
+        Amount, AssetId, ChainId, Epoch, Nonce, ResultHash, Signature, ValidatorIndex, View,
+    };
+
+    #[test]
+    fn golden_requests() {
+        assert_eq!(encode(&Request::Blocks(Height(5))), [1, 5, 0, 0, 0, 0, 0, 0, 0]);
+        assert_eq!(encode(&Request::Body(BlockHash([9; 32]))), [&[2][..], &[9; 32]].concat());
+        assert_eq!(encode(&Request::Hello), [4]);
+        let range = Request::Range { from: Height(5), to: Height(6), bytes: 7 };
+        assert_eq!(encode(&range), [5, 5, 0, 0, 0, 0, 0, 0, 0, 6, 0, 0, 0, 0, 0, 0, 0, 7, 0, 0, 0]);
+        assert_eq!(
+            encode(&Request::Base(Ask::Range(Height(5), 2))),
+            [6, 7, 5, 0, 0, 0, 0, 0, 0, 0, 2, 0, 0, 0]
+        );
+        let said = |length: usize| encode(&(TimestampMs(1), Height(2), "v".repeat(length)));
+        assert!(decode::<Said>(&said(VERSION_BYTES_MAX)).is_ok());
+        assert!(decode::<Said>(&said(VERSION_BYTES_MAX + 1)).is_err());
+        assert!(decode::<Frame>(&[2, 0, 0, 0, 0]).is_err(), "an empty batch");
+        assert!(decode::<Request>(&[3]).is_err());
+    }
+
+    fn transaction() -> Transaction {
+        let key = SecretKey::from_seed(&[1; 32]);
+        let account = key.public().into();
+        let pay = Instruction::Transfer {
+            to: account,
+            asset: AssetId::NATIVE,
+            amount: Amount(1),
+            memo: Bytes::default(),
+        };
+        let chain = ChainId([1; 32]);
+        let body = TransactionBody::new(chain, account, Nonce(0), vec![pay]).unwrap();
+        Transaction::sign(body, chain, &[&key]).unwrap()
+    }
+
+    #[test]
+    fn messages_for_the_core_are_short_up_to_so_many_bytes() {
+        let bytes = encode(&Frame::Transactions(Batch::new(vec![transaction()]).unwrap()));
+        assert!(!Frame::is_short_message(&bytes), "not for the core");
+        let vote =
+            PrepareVote { epoch: Epoch(0), view: View(0), height: Height(1), block: BlockHash([1; 32]) };
+        let vote = Unsigned::Prepare(vote).sign(
+            ChainId([1; 32]),
+            ValidatorIndex(0),
+            &SecretKey::from_seed(&[1; 32]),
+        );
+        let mut frame = encode(&Frame::Consensus(vote));
+        for (length, short) in [(frame.len(), true), (SHORT_BYTES_MAX, true), (SHORT_BYTES_MAX + 1, false)] {
+            frame.resize(length, 0);
+            assert_eq!(Frame::is_short_message(&frame), short, "{length}");
+        }
+    }
+
+    #[test]
+    fn a_batch_and_an_answer_are_filled_and_take_no_more() {
+        let batch = Batch::new(vec![transaction(); BATCH_TRANSACTIONS_MAX]).unwrap();
+        let bytes = encode(&Frame::Transactions(batch.clone()));
+        assert_eq!(decode::<Frame>(&bytes), Ok(Frame::Transactions(batch)));
+        assert!(Batch::new(vec![transaction(); BATCH_TRANSACTIONS_MAX + 1]).is_err());
+        let header = Header {
+            version: 1,
+            height: Height(1),
+            epoch: Epoch(0),
+            parent: BlockHash([1; 32]),
+            timestamp_ms: TimestampMs(1),
+            transactions_root: transactions_root(&[]),
+            transaction_count: 0,
+            parent_result: ResultHash([2; 32]),
+            proposer: ValidatorIndex(0),
+        };
+        let signature = ValidatorSignature { validator: ValidatorIndex(0), signature: Signature([4; 64]) };
+        let certificate = CommitCertificate {
+            epoch: Epoch(0),
+            view: View(0),
+            height: Height(1),
+            block_hash: header.hash(),
+            result_hash: ResultHash([3; 32]),
+            signatures: List::new(vec![signature]).unwrap(),
+        };
+        let block = Block { header, transactions: List::default() };
+        let block = CertifiedBlock { block, path: List::default(), certificate };
+        let blocks = Blocks::new(vec![block.clone(); ANSWER_BLOCKS_MAX]).unwrap();
+        assert_eq!(decode::<Blocks>(&encode(&blocks)), Ok(blocks));
+        assert!(Blocks::new(vec![block; ANSWER_BLOCKS_MAX + 1]).is_err());
+    }
+}

@@ -1,0 +1,59 @@
+//! Limits a background thread to a share of one core, and tells it when to stop.
+//!
+//! The share is measured in the thread's CPU time. With wall-clock time, a busy machine would throttle the thread for having
+//! waited, and snapshots would fall behind just when the disk fills fastest.
+
+use rustix::time::{ClockId, clock_gettime};
+use std::ops::ControlFlow;
+use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
+use std::time::Duration;
+
+/// Work between two rests.
+const SLICE: Duration = Duration::from_millis(1);
+/// A rest is so many times as long: a thirty-second of a core. All validators make a base at the same time.
+const RESTS: u32 = 31;
+/// The same in a hurry: an eighth, which keeps up with a chain at its peak.
+const RESTS_IN_A_HURRY: u32 = 7;
+
+pub(crate) struct Rest {
+    stop: Receiver<()>,
+    /// The thread's time at the last rest.
+    worked: Duration,
+}
+
+fn worked() -> Duration {
+    clock_gettime(ClockId::ThreadCPUTime).try_into().unwrap_or_default()
+}
+
+impl Rest {
+    /// All rests end the work once the sender is dropped.
+    pub(crate) fn new() -> (Sender<()>, Self) {
+        let (running, stop) = channel();
+        (running, Self { stop, worked: Duration::ZERO })
+    }
+
+    fn wait(&self, time: Duration) -> ControlFlow<()> {
+        match self.stop.recv_timeout(time) {
+            Err(RecvTimeoutError::Timeout) => ControlFlow::Continue(()),
+            _ => ControlFlow::Break(()),
+        }
+    }
+
+    /// For work that the node waits for.
+    pub(crate) fn none(&self) -> ControlFlow<()> {
+        self.wait(Duration::ZERO)
+    }
+
+    pub(crate) fn sleep(&mut self, time: Duration) -> ControlFlow<()> {
+        self.worked = worked();
+        self.wait(time)
+    }
+
+    pub(crate) fn share(&mut self, hurries: impl FnOnce() -> bool) -> ControlFlow<()> {
+        let since = worked().saturating_sub(self.worked);
+        if since < SLICE {
+            return ControlFlow::Continue(());
+        }
+        self.sleep(since.min(50 * SLICE) * if hurries() { RESTS_IN_A_HURRY } else { RESTS })
+    }
+}

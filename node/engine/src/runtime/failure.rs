@@ -1,0 +1,173 @@
+//! Stops the node when a task reports a failure or exits unexpectedly.
+//!
+//! Without this, the remaining tasks would keep serving stale data.
+
+use super::shortage::Shortage;
+use crate::error::EngineError;
+use quorate_ledger::LedgerError;
+use quorate_platform::ErrorContext;
+use quorate_signer::SignerError;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::thread::JoinHandle;
+use tokio::sync::{mpsc, watch};
+
+/// Stops the node for a reason. The first reason counts. A clone is another handle.
+#[derive(Clone, Debug)]
+pub(crate) struct Fatal(Arc<Shared>);
+
+#[derive(Debug)]
+struct Shared {
+    reasons: mpsc::Sender<String>,
+    /// Whatever ends now ends because the node does.
+    stopping: AtomicBool,
+    /// The process is to begin anew once the node has stopped.
+    anew: AtomicBool,
+    /// What the node lacks, if it waits for that.
+    shortage: watch::Sender<Option<Shortage>>,
+}
+
+impl Fatal {
+    /// The handle, and where the reason comes out.
+    pub(crate) fn new() -> (Self, mpsc::Receiver<String>) {
+        let (reasons, reason) = mpsc::channel(1);
+        let (stopping, shortage) = (AtomicBool::new(false), watch::Sender::new(None));
+        (Self(Arc::new(Shared { reasons, stopping, anew: AtomicBool::new(false), shortage })), reason)
+    }
+
+    /// Stops the node.
+    pub(crate) fn stop(&self, reason: String) {
+        if !self.0.stopping.swap(true, Ordering::SeqCst) {
+            tracing::error!(reason, "the node stops");
+            let _ = self.0.reasons.try_send(reason);
+        }
+    }
+
+    /// Stops the node, so that its ledger is opened again.
+    pub(crate) fn begin_anew(&self, reason: &str) {
+        if !self.0.stopping.swap(true, Ordering::SeqCst) {
+            tracing::info!(reason, "the node opens its ledger again");
+            self.0.anew.store(true, Ordering::SeqCst);
+            let _ = self.0.reasons.try_send(reason.to_owned());
+        }
+    }
+
+    pub(crate) fn begins_anew(&self) -> bool {
+        self.0.anew.load(Ordering::SeqCst)
+    }
+
+    /// A part of the node has failed. That stops the node, unless it was for want of something that comes back: then the node
+    /// stands still until it can begin anew (`shortage.rs`), and whatever ends meanwhile ends because of that.
+    pub(crate) fn failed(&self, part: &str, error: &LedgerError) {
+        match Shortage::of(part, error) {
+            None => self.stop(format!("{part} failed: {error}")),
+            Some(shortage) => self.stand_still(shortage),
+        }
+    }
+
+    /// The same of a signer in another process, which may come back.
+    pub(crate) fn lost_signer(&self, error: &SignerError) {
+        self.stand_still(Shortage::of_signer(error));
+    }
+
+    fn stand_still(&self, shortage: Shortage) {
+        if !self.0.stopping.swap(true, Ordering::SeqCst) {
+            tracing::error!(lacks = shortage.why, "the node stands still");
+            self.0.shortage.send_replace(Some(shortage));
+        }
+    }
+
+    /// What the node lacks, as soon as it does.
+    pub(crate) fn shortage(&self) -> watch::Receiver<Option<Shortage>> {
+        self.0.shortage.subscribe()
+    }
+
+    /// Waits until the node has paused for a shortage and that shortage is over. Returns its description.
+    pub(crate) async fn shortage_over(&self) -> String {
+        let mut shortage = self.shortage();
+        loop {
+            if let Some(over) = shortage.borrow_and_update().as_ref().filter(|shortage| shortage.over) {
+                return over.why.clone();
+            }
+            // This cannot fail, because `self` holds the sender.
+            let _ = shortage.changed().await;
+        }
+    }
+
+    /// There is again what the node lacked.
+    pub(crate) fn shortage_passed(&self) {
+        self.0.shortage.send_modify(|shortage| *shortage = shortage.take().map(Shortage::passed));
+    }
+
+    /// The node is stopping: from now on whatever ends was asked to.
+    pub(crate) fn stopping(&self) {
+        self.0.stopping.store(true, Ordering::SeqCst);
+    }
+
+    /// Starts a thread that lives as long as the node.
+    pub(crate) fn thread(
+        &self,
+        name: &'static str,
+        run: impl FnOnce() + Send + 'static,
+    ) -> Result<JoinHandle<()>, EngineError> {
+        let watched = Watched { name, fatal: self.clone() };
+        let run = move || {
+            let _watched = watched;
+            run();
+        };
+        std::thread::Builder::new()
+            .name(name.to_owned())
+            .spawn(run)
+            .map_err(EngineError::system("cannot start a thread"))
+    }
+
+    /// The same of a task, for whoever spawns it.
+    pub(crate) fn task<F: Future>(
+        &self,
+        name: &'static str,
+        task: F,
+    ) -> impl Future<Output = F::Output> + use<F> {
+        let watched = Watched { name, fatal: self.clone() };
+        async move {
+            let _watched = watched;
+            task.await
+        }
+    }
+}
+
+/// Dropped when its thread or task ends, by a panic too.
+struct Watched {
+    name: &'static str,
+    fatal: Fatal,
+}
+
+impl Drop for Watched {
+    fn drop(&mut self) {
+        let how = if std::thread::panicking() { "panicked" } else { "ended unasked" };
+        self.fatal.stop(format!("\"{}\" {how}", self.name));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn whatever_ends_unasked_ends_the_node_and_the_first_reason_counts() {
+        let (fatal, mut reasons) = Fatal::new();
+        assert!(fatal.thread("executor", || panic!("out of luck")).unwrap().join().is_err());
+        tokio::spawn(fatal.task("dispatcher", async {})).await.unwrap();
+        assert_eq!(reasons.try_recv().as_deref(), Ok("\"executor\" panicked"));
+        assert!(reasons.try_recv().is_err());
+
+        let (fatal, mut reasons) = Fatal::new();
+        assert!(tokio::spawn(fatal.task("core", async { panic!("no luck") })).await.is_err());
+        assert_eq!(reasons.try_recv().as_deref(), Ok("\"core\" panicked"));
+
+        let (fatal, mut reasons) = Fatal::new();
+        let task = tokio::spawn(fatal.task("sync", std::future::pending::<()>()));
+        fatal.stopping();
+        task.abort();
+        assert!(task.await.is_err() && reasons.try_recv().is_err(), "it was asked to");
+    }
+}

@@ -1,0 +1,442 @@
+//! Fetches certified blocks above the tip, and block bodies by hash.
+//!
+//! Blocks are fetched from several peers at once and passed to the consensus core in order. Body requests have their own
+//! slots, because consensus waits for them.
+
+mod peer_score;
+mod requests;
+mod scheduler;
+#[cfg(test)]
+mod scheduler_tests;
+
+pub(crate) use requests::body;
+
+use crate::messages::CoreStatus;
+use crate::messages::Seats;
+use crate::messages::SyncJob;
+use crate::network::peer_status::{self, Neighbours, SILENT_AFTER_MS};
+use crate::runtime::failure::Fatal;
+use quorate_config::NodeConfig;
+use quorate_consensus::fetched::Certified;
+use quorate_consensus::message::EpochContext;
+use quorate_consensus::{Input, SealedBlock};
+use quorate_p2p::Network;
+use quorate_platform::clock::now;
+use quorate_types::{BlockHash, Epoch, Height};
+use scheduler::Plan;
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+use tokio::sync::{mpsc, watch};
+use tokio::task::JoinSet;
+
+/// Jobs that wait; more are dropped, as the core asks again.
+const JOBS_WAITING_MAX: usize = 64;
+/// Bodies fetched at once.
+const BODIES_MAX: usize = 8;
+/// How often it is looked whether an answer is late, or a peer may be asked again, while something is lacking.
+const LOOK_EVERY: Duration = Duration::from_millis(100);
+/// How often a node that nobody tells anything looks what the others have.
+const FOLLOW_EVERY: Duration = Duration::from_millis(250);
+
+/// The task that fetches.
+#[derive(Clone)]
+pub(crate) struct Fetcher {
+    /// The core's epoch.
+    pub(crate) context: watch::Receiver<Arc<EpochContext>>,
+    pub(crate) network: Network,
+    pub(crate) core: mpsc::UnboundedSender<Input>,
+    pub(crate) committed: watch::Receiver<Height>,
+    pub(crate) catching_up: Arc<watch::Sender<bool>>,
+    /// Nobody tells an observer how far the others are.
+    pub(crate) status: watch::Receiver<CoreStatus>,
+    /// Below the epoch that it was told to trust the node is behind, whatever its peers say (R50).
+    pub(crate) trusted: Option<Epoch>,
+    /// While a base is taken from peers, the blocks below it are of no use.
+    pub(crate) leaping: watch::Sender<bool>,
+    /// Whether the signatures of transactions are verified, though a quorum has done so.
+    pub(crate) verify_all: bool,
+    /// Such a node may be recovering from a thief, who has its network key and gets what validators tell it.
+    pub(crate) is_supervised: bool,
+}
+
+/// Bodies that are fetched.
+#[derive(Default)]
+struct Bodies {
+    wanted: BTreeSet<BlockHash>,
+    asking: JoinSet<(BlockHash, Option<SealedBlock>)>,
+}
+
+impl Bodies {
+    /// Fetches a body, if there is a place: the core asks again.
+    fn fetch(&mut self, network: &Network, hash: BlockHash) {
+        if self.wanted.len() < BODIES_MAX && self.wanted.insert(hash) {
+            let network = network.clone();
+            self.asking.spawn(async move { (hash, body(&network, None, hash).await) });
+        }
+    }
+}
+
+impl Fetcher {
+    pub(crate) fn new(
+        config: &NodeConfig,
+        context: watch::Receiver<Arc<EpochContext>>,
+        network: Network,
+        core: mpsc::UnboundedSender<Input>,
+        committed: watch::Receiver<Height>,
+        status: watch::Receiver<CoreStatus>,
+    ) -> Self {
+        let (catching_up, leaping) = (Arc::new(watch::Sender::new(false)), watch::Sender::new(false));
+        let (trusted, verify_all) = (config.trust.map(|pin| pin.epoch), config.retention.verify_all);
+        let is_supervised = config.clean.is_some();
+        Self {
+            context,
+            network,
+            core,
+            committed,
+            catching_up,
+            status,
+            trusted,
+            leaping,
+            verify_all,
+            is_supervised,
+        }
+    }
+
+    /// Starts fetching; gives where it is told what.
+    pub(crate) fn start(self, fatal: &Fatal) -> mpsc::Sender<SyncJob> {
+        let (jobs, queue) = mpsc::channel(JOBS_WAITING_MAX);
+        tokio::spawn(fatal.task("sync", self.run(queue, fatal.clone())));
+        jobs
+    }
+
+    /// Works until the core is gone. Nothing here waits for a peer, nor for the core.
+    async fn run(mut self, mut jobs: mpsc::Receiver<SyncJob>, fatal: Fatal) {
+        let (mut asking, mut bodies) = (JoinSet::new(), Bodies::default());
+        let mut look = tokio::time::interval(LOOK_EVERY);
+        look.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        let mut follow = tokio::time::interval(FOLLOW_EVERY);
+        follow.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        let (mut neighbours, mut last_commit) = (None, Instant::now());
+        let mut plan = Plan::new(*self.committed.borrow_and_update(), Instant::now());
+        loop {
+            let tip = *self.committed.borrow_and_update();
+            if plan.committed(tip, Instant::now()) {
+                last_commit = Instant::now();
+            }
+            self.go_on(&mut plan, &mut asking);
+            tokio::select! {
+                job = jobs.recv() => match job {
+                    Some(SyncJob::Body(hash)) => bodies.fetch(&self.network, hash),
+                    Some(SyncJob::Blocks { peer, to }) => plan.says(peer, to, Instant::now()),
+                    None => return,
+                },
+                Some(Ok(answer)) = asking.join_next() => plan.answered(answer, Instant::now()),
+                Some(Ok((hash, block))) = bodies.asking.join_next() => {
+                    bodies.wanted.remove(&hash);
+                    if let Some(block) = block {
+                        let _ = self.core.send(Input::Block(block));
+                    }
+                }
+                // Who lacks nothing is not woken for each block.
+                Ok(()) = self.committed.changed(), if plan.wants() || self.is_supervised => {}
+                Ok(()) = self.context.changed() => plan.epoch_began(),
+                _ = look.tick(), if plan.wants() => {}
+                _ = follow.tick(), if self.follows() || self.is_supervised => {
+                    let said = neighbours.get_or_insert_with(|| peer_status::start(self.network.clone(), &fatal));
+                    if self.follows() || last_commit.elapsed() >= FOLLOW_EVERY {
+                        tell(&mut plan, &said.borrow());
+                    }
+                }
+            }
+        }
+    }
+
+    /// A node that catches up has no use for gossip: it would verify what it gets in certified blocks anyway,
+    /// fill its pool with what others have committed, and gossip that again to all.
+    pub(crate) fn wants_gossip(&self) -> impl Fn() -> bool + Send + use<> {
+        let catching_up = self.catching_up.subscribe();
+        move || !*catching_up.borrow()
+    }
+
+    /// Whether this node is told of blocks by nobody: validators tell each other.
+    fn follows(&self) -> bool {
+        self.status.borrow().me.is_none()
+    }
+
+    /// Asks whoever can be asked, and hands the core what it has room for.
+    fn go_on(&self, plan: &mut Plan<Certified>, asking: &mut JoinSet<scheduler::Answer<Certified>>) {
+        let now = Instant::now();
+        plan.connected(&self.network.connected(), now);
+        while !*self.leaping.borrow()
+            && let Some(ask) = plan.next(now)
+        {
+            asking.spawn(requests::range(self.network.clone(), self.context.clone(), ask, self.verify_all));
+        }
+        for (block, certificate) in plan.hand(now) {
+            let _ = self.core.send(Input::Certified { block, certificate });
+        }
+        let validators = Seats::of(&self.context.borrow().set);
+        let behind =
+            plan.is_behind(validators.keys(), now) || Some(self.context.borrow().epoch) < self.trusted;
+        self.catching_up.send_if_modified(|shown| std::mem::replace(shown, behind) != behind);
+    }
+}
+
+/// Where the peers say to be.
+fn tell(plan: &mut Plan<Certified>, said: &Neighbours) {
+    let recent = said.iter().filter(|(_, said)| now().0.saturating_sub(said.at_ms.0) <= SILENT_AFTER_MS);
+    recent.for_each(|(peer, said)| plan.says(Some(*peer), said.height, Instant::now()));
+}
+
+#[cfg(test)]
+mod tests {
+    use super::scheduler::AHEAD_MAX;
+    use super::*;
+    use crate::inbound::request_server::Server;
+    use crate::mempool::transaction_cache::VerifiedTransactions;
+    use crate::network::wire_format::{Blocks, Body, Request};
+    use crate::test_support::{Chain, PATIENCE, Wire, context, primary, request, star, transaction};
+    use quorate_p2p::{Event, Responder};
+    use quorate_types::codec::{decode, encode};
+    use tokio::time::timeout;
+
+    /// A node that syncs from others, which the test plays or a server does.
+    struct Bench {
+        jobs: mpsc::Sender<SyncJob>,
+        core: mpsc::UnboundedReceiver<Input>,
+        committed: watch::Sender<Height>,
+        catching_up: watch::Receiver<bool>,
+        peers: Vec<Wire>,
+        _own: Wire,
+    }
+
+    impl Bench {
+        async fn start(peers: u8) -> Self {
+            let (own, peers) = star(peers).await;
+            let (core_tx, core) = mpsc::unbounded_channel();
+            let (committed, seen) = watch::channel(Height::ZERO);
+            let (catching_up_tx, catching_up) = watch::channel(false);
+            let sync = Fetcher {
+                context: watch::channel(Arc::new(context())).1,
+                network: own.0.clone(),
+                core: core_tx,
+                committed: seen,
+                catching_up: Arc::new(catching_up_tx),
+                status: watch::channel(primary(own.0.local_key())).1,
+                trusted: None,
+                leaping: watch::Sender::new(false),
+                verify_all: false,
+                is_supervised: false,
+            };
+            // No validator by its key, but nobody is asked where it is while it has not been told of any.
+            Self { jobs: sync.start(&Fatal::new().0), core, committed, catching_up, peers, _own: own }
+        }
+
+        /// A peer has so much.
+        async fn says(&self, peer: usize, to: u64) {
+            let peer = Some(self.peers[peer].0.local_key());
+            self.jobs.send(SyncJob::Blocks { peer, to: Height(to) }).await.unwrap();
+        }
+
+        /// The next request to a peer that is not about where it is.
+        async fn asked(&mut self, peer: usize) -> (Request, Responder) {
+            loop {
+                let (_, bytes, responder) = request(&mut self.peers[peer].1).await;
+                match decode(&bytes).unwrap() {
+                    Request::Hello => {}
+                    request => return (request, responder),
+                }
+            }
+        }
+
+        /// The height of the next block that the core is handed.
+        async fn handed(&mut self) -> u64 {
+            match timeout(PATIENCE, self.core.recv()).await.unwrap() {
+                Some(Input::Certified { block, .. }) => block.height().0,
+                _ => panic!("no block"),
+            }
+        }
+
+        /// Commits whatever comes, up to a height.
+        async fn commit_up_to(&mut self, height: u64) {
+            for expected in 1..=height {
+                assert_eq!(self.handed().await, expected);
+                self.committed.send_replace(Height(expected));
+            }
+        }
+    }
+
+    /// So many blocks.
+    fn chain(height: u64) -> Chain {
+        let mut chain = Chain::open();
+        (0..height).for_each(|nonce| chain.commit(vec![transaction(nonce, 1)]));
+        chain
+    }
+
+    /// Answers as an honest node does, until it is aborted.
+    fn serve(chain: &Chain, (network, mut events): Wire) -> tokio::task::JoinHandle<()> {
+        let server =
+            Server::new(chain.reader.clone(), std::sync::mpsc::channel().0, VerifiedTransactions::default());
+        tokio::spawn(async move {
+            let _network = network;
+            while let Some(event) = events.recv().await {
+                if let Event::Request { from, request, responder } = event {
+                    server.answer(from, &request, responder);
+                }
+            }
+        })
+    }
+
+    /// The core, which does not wait for room, asks again for what is refused.
+    #[tokio::test]
+    async fn so_many_jobs_wait_and_the_next_is_refused() {
+        let bench = Bench::start(1).await;
+        let job = SyncJob::Blocks { peer: None, to: Height(0) };
+        // The task has its turn when this one waits.
+        for _ in 0..JOBS_WAITING_MAX {
+            assert!(bench.jobs.try_send(job).is_ok());
+        }
+        assert!(bench.jobs.try_send(job).is_err());
+        timeout(PATIENCE, bench.jobs.send(job)).await.unwrap().unwrap();
+    }
+
+    /// The next body is not asked for, and none twice: the core asks again.
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn so_many_bodies_are_fetched_at_once_and_the_next_is_left() {
+        let mut bench = Bench::start(1).await;
+        let chain = chain(BODIES_MAX as u64);
+        let body = |height| chain.reader.block(Height(height)).unwrap().unwrap().block.clone();
+        let mut blocks: Vec<_> = (1..=BODIES_MAX as u64).map(body).collect();
+        let mut wanted: Vec<_> = blocks.iter().map(|block| block.hash()).collect();
+        wanted.insert(1, wanted[0]);
+        wanted.push(BlockHash([0xff; 32]));
+        for hash in &wanted {
+            bench.jobs.send(SyncJob::Body(*hash)).await.unwrap();
+        }
+        // Jobs are taken in order: when this one is asked for, the last body has been left.
+        bench.says(0, 1).await;
+        let (mut asked, mut history) = (Vec::new(), None);
+        while asked.len() < BODIES_MAX || history.is_none() {
+            match bench.asked(0).await {
+                (Request::Body(hash), responder) => asked.push((hash, responder)),
+                (Request::Range { from: Height(1), .. }, responder) => history = Some(responder),
+                (other, _) => panic!("{other:?}"),
+            }
+        }
+        // Nobody answers what is asked of the past; what consensus waits for comes all the same.
+        for (hash, responder) in asked {
+            let at = blocks.iter().position(|block| block.hash() == hash).expect("one of the first, once");
+            responder.respond(encode(&Body::Some(blocks.remove(at))).into());
+        }
+        for _ in 0..BODIES_MAX {
+            let come = timeout(PATIENCE, bench.core.recv()).await.unwrap();
+            assert!(matches!(come, Some(Input::Block(_))));
+        }
+    }
+
+    /// The core gets the next only when it has committed one; all come, in order.
+    #[tokio::test]
+    async fn so_many_blocks_are_handed_over_ahead_of_the_tip() {
+        let mut bench = Bench::start(1).await;
+        let to = AHEAD_MAX + 2;
+        bench.says(0, to).await;
+        let _serving = serve(&chain(to), bench.peers.remove(0));
+        for height in 1..=AHEAD_MAX {
+            assert_eq!(bench.handed().await, height);
+        }
+        for height in AHEAD_MAX + 1..=to {
+            assert!(bench.core.is_empty(), "{height} waits");
+            bench.committed.send_replace(Height(height - AHEAD_MAX));
+            assert_eq!(bench.handed().await, height);
+        }
+        assert!(bench.core.is_empty());
+    }
+
+    /// The first one says that it has everything and never answers; others have what it was asked for.
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn nobody_holds_up_the_others() {
+        let mut bench = Bench::start(3).await;
+        bench.says(0, u64::MAX).await;
+        let (_, _held) = bench.asked(0).await;
+        let chain = chain(300);
+        let _serving = [serve(&chain, bench.peers.remove(2)), serve(&chain, bench.peers.remove(1))];
+        bench.commit_up_to(300).await;
+        assert!(!*bench.catching_up.borrow(), "one alone is not believed");
+    }
+
+    /// It drops what it can't read. It is asked in its way then, at once.
+    #[tokio::test]
+    async fn a_peer_of_the_first_release_is_asked_as_it_understands() {
+        let mut bench = Bench::start(1).await;
+        bench.says(0, 200).await;
+        let chain = chain(200);
+        let server =
+            Server::new(chain.reader.clone(), std::sync::mpsc::channel().0, VerifiedTransactions::default());
+        let (mut refused, key) = (0, bench.peers[0].0.local_key());
+        for from in [1, 65, 129, 193] {
+            let (request, responder) = loop {
+                match bench.asked(0).await {
+                    (Request::Range { .. }, _) => refused += 1,
+                    asked => break asked,
+                }
+            };
+            assert_eq!(request, Request::Blocks(Height(from)));
+            server.answer(key, &encode(&request), responder);
+            for height in from..(from + 64).min(201) {
+                assert_eq!(bench.handed().await, height);
+                bench.committed.send_replace(Height(height));
+            }
+        }
+        assert_eq!(refused, 1, "it is remembered");
+    }
+
+    /// Its blocks are signed by validators that this node has left behind meanwhile.
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn nobody_is_blamed_for_blocks_of_an_epoch_that_has_ended_since() {
+        let ((own, _events), mut peers) = star(1).await;
+        let (peer, from, to) = (peers[0].0.local_key(), Height(1), Height(3));
+        let _serving = serve(&chain(3), peers.remove(0));
+        let next = EpochContext { epoch: Epoch(1), start_height: to, ..context() };
+        let asked = scheduler::Ask { peer, from, to, bytes: 1 << 20, first_release: false };
+        let answer = requests::range(own, watch::channel(Arc::new(next)).1, asked, false).await;
+        assert_eq!(answer.blocks.err(), Some(scheduler::Fault::None));
+    }
+
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn only_an_auditor_verifies_what_a_quorum_has_verified() {
+        let (((own, _events), mut peers), mut chain, true_one) = (star(1).await, chain(1), transaction(1, 1));
+        let signatures = true_one.signers().map(|key| (key, quorate_types::Signature([1; 64]))).collect();
+        chain.commit(vec![
+            quorate_types::Transaction::with_signatures(true_one.body().clone(), signatures).unwrap(),
+        ]);
+        let (peer, _serving) = (peers[0].0.local_key(), serve(&chain, peers.remove(0)));
+        for (to, verify_all, is_taken) in [(1, true, true), (2, true, false), (2, false, true)] {
+            let asked = scheduler::Ask {
+                peer,
+                from: Height(1),
+                to: Height(to),
+                bytes: 1 << 20,
+                first_release: false,
+            };
+            let answer =
+                requests::range(own.clone(), watch::channel(Arc::new(context())).1, asked, verify_all).await;
+            assert_eq!(answer.blocks.is_ok(), is_taken);
+        }
+    }
+
+    /// Blocks that another has signed, or none, or of another height: the next peer is asked.
+    #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+    async fn what_proves_nothing_is_not_used() {
+        let mut bench = Bench::start(2).await;
+        bench.says(0, 5).await;
+        let (chain, other) = (chain(5), chain(6));
+        let (_, responder) = bench.asked(0).await;
+        let wrong = other.reader.block(Height(6)).unwrap().unwrap();
+        let (block, path, certificate) = (wrong.block.clone(), wrong.path.clone(), wrong.certificate.clone());
+        let wrong = crate::network::wire_format::CertifiedBlock { block, path, certificate };
+        responder.respond(encode(&Blocks::new(vec![wrong]).unwrap()).into());
+        let _serving = serve(&chain, bench.peers.remove(1));
+        bench.commit_up_to(5).await;
+    }
+}

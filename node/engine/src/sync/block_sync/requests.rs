@@ -1,0 +1,153 @@
+//! Requests a range of blocks or one body from peers, and verifies the response.
+
+use super::scheduler::{Answer, Ask, Fault, LATE_AFTER};
+#[cfg(test)]
+use crate::injected_bugs::{Mistake, makes};
+use crate::network::wire_format::{Blocks, Body, Request};
+use bytes::Bytes;
+use quorate_consensus::SealedBlock;
+use quorate_consensus::fetched::{self, Certified, certified};
+use quorate_consensus::message::EpochContext;
+use quorate_p2p::{Error, Network, NetworkKey};
+use quorate_types::BlockHash;
+use quorate_types::codec::{decode, encode};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+use tokio::sync::watch;
+use tokio::task::JoinSet;
+
+/// How long the first peer that is asked for a body is the only one; each further one has twice as long.
+const NEXT_AFTER: Duration = Duration::from_millis(500);
+/// The longest time until the next peer is asked, too.
+const NEXT_AFTER_AT_MOST: Duration = Duration::from_secs(4);
+
+/// Asks a peer for a range and verifies what it sends.
+pub(super) async fn range(
+    network: Network,
+    context: watch::Receiver<Arc<EpochContext>>,
+    ask: Ask,
+    verify_all: bool,
+) -> Answer<Certified> {
+    let mut began = Instant::now();
+    let request = |request: Request| network.request(ask.peer, encode(&request).into());
+    let (mut first_release, mut answer) = (ask.first_release, Err(Error::Busy));
+    if !first_release {
+        let bytes = u32::try_from(ask.bytes).unwrap_or(u32::MAX);
+        answer = request(Request::Range { from: ask.from, to: ask.to, bytes }).await;
+        // Who does not know this request drops it at once.
+        first_release = matches!(answer, Err(Error::NoAnswer { .. })) && began.elapsed() < LATE_AFTER;
+    }
+    if first_release {
+        began = Instant::now();
+        answer = request(Request::Blocks(ask.from)).await;
+    }
+    let took = began.elapsed();
+    let failed =
+        |fault| Answer { ask, blocks: Err(fault), bytes: 0, later_epoch: false, first_release, took };
+    let answer = match answer {
+        Ok(answer) => answer,
+        Err(error @ Error::NoAnswer { .. }) => {
+            tracing::debug!(peer = %ask.peer, %error, from = ask.from.0, "a peer gave no blocks");
+            return failed(Fault::Silent);
+        }
+        Err(_) => return failed(Fault::None),
+    };
+    let bytes = answer.len();
+    // Of now: another may have begun while the peer was asked.
+    let context = Arc::clone(&context.borrow());
+    // Then the answer begins with blocks that this node has, which other validators have signed: nobody is to blame.
+    if ask.from <= context.start_height {
+        return failed(Fault::None);
+    }
+    match tokio::task::spawn_blocking(move || verified(&answer, ask, &context, verify_all)).await {
+        Ok(Ok((blocks, later_epoch))) => {
+            Answer { blocks: Ok(blocks), bytes, later_epoch, ..failed(Fault::None) }
+        }
+        Ok(Err(error)) => {
+            // It rests after that, for longer each time.
+            tracing::warn!(peer = %ask.peer, %error, "a peer sent blocks that prove nothing");
+            failed(Fault::Wrong)
+        }
+        Err(_) => failed(Fault::None),
+    }
+}
+
+/// Decodes an answer and checks each certificate; tells as well whether what is left is of a later epoch.
+fn verified(
+    answer: &Bytes,
+    ask: Ask,
+    context: &EpochContext,
+    verify_all: bool,
+) -> Result<(Vec<Certified>, bool), String> {
+    let blocks = decode::<Blocks>(answer).map_err(|error| error.to_string())?.into_inner();
+    let count = blocks.len();
+    #[cfg(test)]
+    if makes(Mistake::UnprovenBlocks) {
+        let taken =
+            blocks.into_iter().filter_map(|one| Some((SealedBlock::new(one.block)?, one.certificate)));
+        let vouched = |(block, proof)| (block, quorate_consensus::Verified::vouched(proof));
+        return Ok((taken.map(vouched).collect(), false));
+    }
+    let claimed = blocks.into_iter().map(|one| (one.block, one.path, one.certificate));
+    let blocks = certified(claimed, ask.from, context).map_err(|error| error.to_string())?;
+    let later_epoch = blocks.len() < count;
+    if verify_all {
+        blocks.iter().try_for_each(|(block, _)| audit(block, context))?;
+    }
+    Ok((blocks, later_epoch))
+}
+
+/// Under a certificate this fails only if more than f validators are faulty.
+fn audit(block: &SealedBlock, context: &EpochContext) -> Result<(), String> {
+    match block.block().transactions.iter().find(|one| !one.verify_signatures(context.chain)) {
+        Some(forged) => Err(format!(
+            "a quorum has certified block {}, whose transaction {} is forged",
+            block.height(),
+            forged.id()
+        )),
+        None => Ok(()),
+    }
+}
+
+/// Asks for a body, the named peer first. Who takes long is not waited for: the next is asked as well.
+pub(crate) async fn body(
+    network: &Network,
+    first: Option<NetworkKey>,
+    hash: BlockHash,
+) -> Option<SealedBlock> {
+    let (mut peers, mut asking) = (peers(network, first).into_iter(), JoinSet::new());
+    let mut next_after = NEXT_AFTER;
+    loop {
+        if let Some(peer) = peers.next() {
+            asking.spawn(body_of(network.clone(), peer, hash));
+        }
+        let others = peers.len() > 0;
+        loop {
+            tokio::select! {
+                answered = asking.join_next() => match answered {
+                    Some(Ok(Some(block))) => return Some(block),
+                    Some(_) if others => break,
+                    Some(_) => {}
+                    None => return None,
+                },
+                () = tokio::time::sleep(next_after), if others => {
+                    next_after = (2 * next_after).min(NEXT_AFTER_AT_MOST);
+                    break;
+                }
+            }
+        }
+    }
+}
+
+async fn body_of(network: Network, peer: NetworkKey, hash: BlockHash) -> Option<SealedBlock> {
+    let answer = network.request(peer, encode(&Request::Body(hash)).into()).await.ok()?;
+    let found = move || fetched::body(decode::<Body>(&answer).ok().flatten()?, hash);
+    tokio::task::spawn_blocking(found).await.ok()?
+}
+
+/// Connected peers, the named one first.
+fn peers(network: &Network, first: Option<NetworkKey>) -> Vec<NetworkKey> {
+    let mut peers = network.connected();
+    peers.sort_unstable_by_key(|key| Some(*key) != first);
+    peers
+}

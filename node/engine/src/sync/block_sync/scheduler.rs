@@ -1,0 +1,344 @@
+//! Assigns ranges of heights to peers and orders their responses. It does no I/O, and the caller passes in the time.
+//!
+//! ```text
+//!   tip │ passed to the core │ waiting │ requested from A │ waiting │ requested from B │ next range │ …
+//!       └──── at most AHEAD_MAX ───┘      each peer has one range at a time, and the best peer has the lowest
+//! ```
+//!
+//! No claim of a peer is trusted, because blocks carry their own proofs. A peer that is silent, slow or wrong loses its range
+//! within seconds, and is retried with a delay that grows from seconds to minutes.
+
+use super::peer_score::{Peer, START_BYTES};
+use crate::network::peer_status::reached;
+use crate::network::wire_format::ANSWER_BLOCKS_MAX;
+use quorate_p2p::NetworkKey;
+use quorate_types::Height;
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+
+/// Peers asked at once, not counting those that are late.
+pub(super) const ASKED_MAX: usize = 4;
+/// Blocks handed to the core above the committed tip; it has no room for many more.
+pub(super) const AHEAD_MAX: u64 = 8;
+/// Bytes of them, unless a single one has more.
+pub(super) const HANDED_BYTES_MAX: usize = 8 * 1024 * 1024;
+/// Heights above the tip that are fetched.
+pub(super) const HEIGHTS_MAX: u64 = 1_024;
+/// Bytes of blocks that wait for the core, those included that are asked for. Only what it needs next is fetched beyond.
+pub(super) const WAITING_BYTES_MAX: usize = 32 * 1024 * 1024;
+/// How long an answer may take. It is asked for as many bytes as come in a second or two.
+pub(super) const LATE_AFTER: Duration = Duration::from_secs(4);
+/// The same for large blocks over a slow link.
+const LATE_AFTER_AT_MOST: Duration = Duration::from_secs(60);
+/// For how long the core may commit nothing of what it has before it is handed the same again; doubled each time.
+const AGAIN_AFTER: Duration = Duration::from_secs(10);
+/// A node that lacks so many heights is behind, not just between two looks.
+const BEHIND_FROM: u64 = 256;
+/// So is one that lacks any for so long.
+const BEHIND_AFTER: Duration = Duration::from_secs(2);
+
+/// A range of heights that a peer is asked for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Ask {
+    pub(super) peer: NetworkKey,
+    pub(super) from: Height,
+    /// Inclusive.
+    pub(super) to: Height,
+    /// After which the answer should end.
+    pub(super) bytes: usize,
+    /// Whether the peer is known to take the first release's requests only.
+    pub(super) first_release: bool,
+}
+
+/// Why an ask brought nothing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Fault {
+    /// Not the peer's.
+    None,
+    /// No answer.
+    Silent,
+    /// An answer that no honest peer gives.
+    Wrong,
+}
+
+/// What came of an ask.
+#[derive(Clone, Debug)]
+pub(super) struct Answer<B> {
+    pub(super) ask: Ask,
+    /// The first ones of the range, verified, each a height above the one before.
+    pub(super) blocks: Result<Vec<B>, Fault>,
+    pub(super) bytes: usize,
+    /// The rest is of a later epoch, whose validators this node does not know yet.
+    pub(super) later_epoch: bool,
+    /// It took the first release's request only.
+    pub(super) first_release: bool,
+    pub(super) took: Duration,
+}
+
+struct Asked {
+    ask: Ask,
+    until: Instant,
+    late: bool,
+}
+
+struct Waiting<B> {
+    block: B,
+    bytes: usize,
+}
+
+/// What is fetched from whom. A block is a `B`, whose clones share it.
+pub(super) struct Plan<B> {
+    peers: BTreeMap<NetworkKey, Peer>,
+    asked: BTreeMap<NetworkKey, Asked>,
+    /// Of the committed block.
+    tip: Height,
+    /// Above the tip; those that the core has included.
+    waiting: BTreeMap<Height, Waiting<B>>,
+    /// The last height that the core was handed.
+    handed: Height,
+    /// When the core is handed the same again, and after how long.
+    again: (Instant, Duration),
+    /// What a block took lately.
+    block_bytes: usize,
+    /// Bytes a second that somebody gave lately: what the link can do.
+    rate: f64,
+    /// Asks in a row that were late.
+    late: u32,
+    /// What comes after the last answer, if that ended because it was full.
+    more: Height,
+    /// Since when others are further.
+    behind: Option<Instant>,
+}
+
+impl<B: Clone> Plan<B> {
+    pub(super) fn new(tip: Height, now: Instant) -> Self {
+        Self {
+            peers: BTreeMap::new(),
+            asked: BTreeMap::new(),
+            tip,
+            waiting: BTreeMap::new(),
+            handed: tip,
+            again: (now + AGAIN_AFTER, AGAIN_AFTER),
+            block_bytes: START_BYTES / 8,
+            rate: f64::INFINITY,
+            late: 0,
+            more: Height::ZERO,
+            behind: None,
+        }
+    }
+
+    /// Who is connected now. How the others have done is remembered: coming back makes nobody better.
+    pub(super) fn connected(&mut self, peers: &[NetworkKey], now: Instant) {
+        self.peers.retain(|key, peer| {
+            peer.connected = peers.binary_search(key).is_ok();
+            peer.connected || peer.strikes(now) > 0
+        });
+        for key in peers {
+            self.peers.entry(*key).or_insert_with(|| Peer::new(now));
+        }
+    }
+
+    /// A peer says that it has blocks up to a height; or somebody does.
+    pub(super) fn says(&mut self, peer: Option<NetworkKey>, height: Height, now: Instant) {
+        if let Some(key) = peer {
+            // It may be that new.
+            self.peers.entry(key).or_insert_with(|| Peer::new(now));
+        }
+        let these = self.peers.iter_mut().filter(|(key, _)| peer.is_none_or(|peer| peer == **key));
+        these.for_each(|(_, peer)| peer.says(height));
+    }
+
+    /// The next epoch has begun: what was of no use may be now.
+    pub(super) fn epoch_began(&mut self) {
+        self.peers.values_mut().for_each(Peer::may_have_more);
+    }
+
+    /// Whether that is news.
+    pub(super) fn committed(&mut self, tip: Height, now: Instant) -> bool {
+        let is_new = tip > self.tip;
+        if is_new {
+            self.tip = tip;
+            self.handed = self.handed.max(tip);
+            self.waiting = self.waiting.split_off(&tip.next());
+            self.again = (now + AGAIN_AFTER, AGAIN_AFTER);
+        }
+        is_new
+    }
+
+    /// Whether there may be more than the tip.
+    pub(super) fn wants(&self) -> bool {
+        self.highest() > self.tip
+    }
+
+    /// The highest word of anybody: it may be a lie, which costs a few short questions.
+    fn highest(&self) -> Height {
+        let said = self.peers.values().filter(|peer| peer.connected).filter_map(|peer| peer.says);
+        said.max().unwrap_or_default().max(self.more)
+    }
+
+    /// Whether the node lacks what an honest validator has, and not just for a moment.
+    pub(super) fn is_behind(&mut self, validators: &[NetworkKey], now: Instant) -> bool {
+        let there = validators.iter().filter_map(|key| self.peers.get(key)).filter(|peer| peer.connected);
+        let reached = reached(there.filter_map(|peer| peer.says), validators.len()).unwrap_or_default();
+        if reached <= self.tip {
+            self.behind = None;
+            return false;
+        }
+        let since = *self.behind.get_or_insert(now);
+        reached.0 - self.tip.0 >= BEHIND_FROM || now.duration_since(since) >= BEHIND_AFTER
+    }
+
+    /// Whom to ask for what, if anybody. It counts as asked.
+    pub(super) fn next(&mut self, now: Instant) -> Option<Ask> {
+        self.give_up(now);
+        let in_time = self.asked.values().filter(|asked| !asked.late);
+        let (count, bytes) = in_time.fold((0, 0), |(count, bytes), one| (count + 1, bytes + one.ask.bytes));
+        let (from, last) = self.gap()?;
+        let room = self.waiting.values().map(|one| one.bytes).sum::<usize>() + bytes < WAITING_BYTES_MAX;
+        if count >= ASKED_MAX || !room && from > self.tip.next() {
+            return None;
+        }
+        let free = || {
+            let others = self.peers.iter().filter(|(key, _)| !self.asked.contains_key(key));
+            others.filter(|(_, peer)| peer.connected && peer.may_have(from, now))
+        };
+        let best = free().filter(|(_, peer)| !peer.rests(now)).min_by_key(|(_, peer)| peer.rank(from, now));
+        // With nobody else there, those that should rest are better than none.
+        let last_resort = || free().filter(|_| count == 0).min_by_key(|(_, peer)| peer.rank(from, now));
+        let key = *best.or_else(last_resort)?.0;
+        let peer = self.peers.get_mut(&key)?;
+        let (bytes, first_release) = peer.ask(now);
+        let heights = if first_release { ANSWER_BLOCKS_MAX } else { bytes / self.block_bytes.max(1) };
+        let more = heights.clamp(1, ANSWER_BLOCKS_MAX) as u64 - 1;
+        let ask = Ask { peer: key, from, to: last.min(Height(from.0 + more)), bytes, first_release };
+        let until = now + self.patience(bytes);
+        self.asked.insert(key, Asked { ask, until, late: false });
+        Some(ask)
+    }
+
+    /// How long an answer may take. A block may be longer than what was asked for, and all may be slow, as the own link is.
+    fn patience(&self, bytes: usize) -> Duration {
+        let usual = bytes.max(self.block_bytes) as f64 / self.rate;
+        let slow = Duration::from_secs_f64(3.0 * usual).min(LATE_AFTER_AT_MOST);
+        slow.max(LATE_AFTER * (1 + self.late.min(3)))
+    }
+
+    /// Who takes too long loses its range. Its answer is still welcome.
+    fn give_up(&mut self, now: Instant) {
+        for (key, asked) in self.asked.iter_mut().filter(|(_, asked)| !asked.late && asked.until <= now) {
+            asked.late = true;
+            self.late += 1;
+            if let Some(peer) = self.peers.get_mut(key) {
+                peer.strike(now, 1);
+            }
+        }
+    }
+
+    /// The lowest heights that are neither here nor asked for.
+    fn gap(&self) -> Option<(Height, Height)> {
+        let end = self.highest().min(Height(self.tip.0.saturating_add(HEIGHTS_MAX)));
+        let ranges =
+            || self.asked.values().filter(|asked| !asked.late).map(|asked| (asked.ask.from, asked.ask.to));
+        let mut from = self.tip.next();
+        while from <= end {
+            if let Some((_, to)) = ranges().find(|(first, last)| (*first..=*last).contains(&from)) {
+                from = to.next();
+            } else if let Some(last) = self.here_up_to(from) {
+                from = last.next();
+            } else {
+                let asked = ranges().map(|(first, _)| first).filter(|first| *first > from);
+                let waiting = self.waiting.range(from..).next().map(|(height, _)| *height);
+                // Whoever has the last of them may have some more.
+                let next = asked.chain(waiting).min().unwrap_or(Height(u64::MAX));
+                return Some((from, next.previous()));
+            }
+        }
+        None
+    }
+
+    /// The last of the blocks that follow each other from this height on.
+    fn here_up_to(&self, from: Height) -> Option<Height> {
+        let heights = self.waiting.range(from..).map(|(height, _)| *height).zip(from.0..);
+        heights.take_while(|(height, next)| height.0 == *next).last().map(|(height, _)| height)
+    }
+
+    /// Takes in what came of an ask.
+    pub(super) fn answered(&mut self, answer: Answer<B>, now: Instant) {
+        let Answer { ask, blocks, bytes, later_epoch, first_release, took } = answer;
+        let late = self.asked.remove(&ask.peer).is_some_and(|asked| asked.late);
+        let Some(peer) = self.peers.get_mut(&ask.peer) else { return };
+        let blocks = match blocks {
+            Ok(blocks) => blocks,
+            Err(Fault::None) => return peer.lacks(Height::ZERO, now),
+            // It was struck for that when it became late.
+            Err(Fault::Silent) if late => return,
+            Err(Fault::Silent) => return peer.strike(now, 1),
+            Err(Fault::Wrong) => return peer.strike(now, 4),
+        };
+        let count = blocks.len();
+        let next = Height(ask.from.0.saturating_add(count as u64));
+        let filled = next > ask.to || bytes >= ask.bytes;
+        if first_release && !ask.first_release {
+            peer.refused(now);
+        }
+        peer.answered(now, bytes, took, filled, late);
+        if filled {
+            self.more = next;
+        } else {
+            self.more = if later_epoch { next } else { Height::ZERO };
+            peer.lacks(next, now);
+        }
+        if count == 0 {
+            if !later_epoch && peer.says >= Some(next) {
+                // It does not have what it says to have.
+                peer.says = None;
+                peer.strike(now, 1);
+            }
+            return;
+        }
+        self.late = 0;
+        self.block_bytes = bytes / count;
+        // Nobody can make the link look slower than the best of them shows.
+        if filled {
+            let rate = bytes as f64 / took.as_secs_f64().max(0.001);
+            self.rate = if self.rate.is_finite() { rate.max(self.rate * 0.9) } else { rate };
+        }
+        // The first release sends as much as there is.
+        let wanted = self.tip.next()..=if first_release { Height(u64::MAX) } else { ask.to };
+        for (height, block) in
+            (ask.from.0..).map(Height).zip(blocks).filter(|(height, _)| wanted.contains(height))
+        {
+            self.waiting.entry(height).or_insert(Waiting { block, bytes: bytes / count });
+        }
+    }
+
+    /// Blocks above the tip that are here.
+    #[cfg(test)]
+    pub(super) fn fetched(&self) -> usize {
+        self.waiting.len()
+    }
+
+    /// What the core has room for, in order. What it has, and does not commit for long, it gets again: these are the same
+    /// blocks, and take no more memory.
+    pub(super) fn hand(&mut self, now: Instant) -> Vec<B> {
+        let (at, after) = self.again;
+        if self.handed == self.tip {
+            self.again = (now + AGAIN_AFTER, AGAIN_AFTER);
+        } else if at <= now {
+            self.handed = self.tip;
+            self.again = (now + 2 * after, 2 * after);
+        }
+        let had = self.waiting.range(..=self.handed);
+        let mut bytes: usize = had.map(|(_, one)| one.bytes).sum();
+        let mut handed = Vec::new();
+        while let Some(one) = self.waiting.get(&self.handed.next())
+            && self.handed.0 < self.tip.0 + AHEAD_MAX
+            && (bytes == 0 || bytes + one.bytes <= HANDED_BYTES_MAX)
+        {
+            bytes += one.bytes;
+            self.handed = self.handed.next();
+            handed.push(one.block.clone());
+        }
+        handed
+    }
+}

@@ -1,0 +1,239 @@
+//! Tests of the scheduler with fast, slow and faulty peers in simulated time.
+
+use super::peer_score::START_BYTES;
+use super::scheduler::{
+    AHEAD_MAX, ASKED_MAX, Answer, Ask, Fault, HANDED_BYTES_MAX, HEIGHTS_MAX, Plan, WAITING_BYTES_MAX,
+};
+use quorate_p2p::NetworkKey;
+use quorate_types::Height;
+use std::time::{Duration, Instant};
+
+/// How far the simulated clock goes at once.
+const STEP: Duration = Duration::from_millis(10);
+
+/// What a peer does when it is asked.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Kind {
+    /// Sends what fits, at so many bytes a second.
+    Honest(usize),
+    /// Says that it has everything, and gives nothing until it is given up after ten seconds.
+    Silent,
+    /// The same, and gives one block after so many milliseconds.
+    Dripping(u64),
+    /// The same, and has nothing after so many milliseconds.
+    Empty(u64),
+    /// The same, and sends what proves nothing.
+    Wrong,
+}
+
+const HOSTILE: [Kind; 7] = [
+    Kind::Silent,
+    Kind::Dripping(3_900),
+    Kind::Dripping(9_000),
+    Kind::Empty(0),
+    Kind::Empty(1_900),
+    Kind::Empty(3_900),
+    Kind::Wrong,
+];
+
+/// A node, and peers with a chain of blocks of equal length.
+struct World {
+    plan: Plan<u64>,
+    began: Instant,
+    now: Instant,
+    peers: Vec<(NetworkKey, Kind)>,
+    chain: u64,
+    block_bytes: usize,
+    under_way: Vec<(Instant, Answer<u64>)>,
+    /// What the core was handed and has not committed.
+    handed: Vec<u64>,
+    tip: u64,
+    asks: usize,
+}
+
+impl World {
+    fn new(kinds: &[Kind], chain: u64, block_bytes: usize) -> Self {
+        let now = Instant::now();
+        let peers = (0..).zip(kinds).map(|(number, kind)| (NetworkKey([number; 32]), *kind)).collect();
+        Self {
+            plan: Plan::new(Height::ZERO, now),
+            began: now,
+            now,
+            peers,
+            chain,
+            block_bytes,
+            under_way: Vec::new(),
+            handed: Vec::new(),
+            tip: 0,
+            asks: 0,
+        }
+    }
+
+    /// What comes of an ask, and when.
+    fn answer(&self, ask: Ask) -> (Instant, Answer<u64>) {
+        let (_, kind) = self.peers.iter().find(|(key, _)| *key == ask.peer).unwrap();
+        let there = ask.from.0..=ask.to.0.min(self.chain);
+        let fit = ask.bytes.div_ceil(self.block_bytes);
+        let (blocks, took) = match *kind {
+            Kind::Honest(rate) => {
+                let blocks: Vec<_> = there.take(fit).collect();
+                let took = (blocks.len() * self.block_bytes) as f64 / rate as f64;
+                (Ok(blocks), Duration::from_millis(5) + Duration::from_secs_f64(took))
+            }
+            Kind::Silent => (Err(Fault::Silent), Duration::from_secs(10)),
+            Kind::Dripping(ms) => (Ok(there.take(1).collect()), Duration::from_millis(ms)),
+            Kind::Empty(ms) => (Ok(Vec::new()), Duration::from_millis(ms)),
+            Kind::Wrong => (Err(Fault::Wrong), Duration::from_millis(5)),
+        };
+        let bytes = blocks.as_ref().map_or(0, Vec::len) * self.block_bytes;
+        (self.now + took, Answer { ask, blocks, bytes, later_epoch: false, first_release: false, took })
+    }
+
+    /// What the node does in a moment; the core commits if it `works`.
+    fn step(&mut self, works: bool) {
+        let keys: Vec<_> = self.peers.iter().map(|(key, _)| *key).collect();
+        self.plan.connected(&keys, self.now);
+        if (self.now - self.began).as_millis().is_multiple_of(500) {
+            for (key, kind) in &self.peers {
+                let says = if matches!(kind, Kind::Honest(_)) { self.chain } else { u64::MAX };
+                self.plan.says(Some(*key), Height(says), self.now);
+            }
+        }
+        while let Some(ask) = self.plan.next(self.now) {
+            self.asks += 1;
+            self.under_way.push(self.answer(ask));
+        }
+        self.handed.extend(self.plan.hand(self.now));
+        while works && !self.handed.is_empty() {
+            for block in std::mem::take(&mut self.handed) {
+                assert_eq!(block, self.tip + 1, "in order");
+                self.tip = block;
+            }
+            self.plan.committed(Height(self.tip), self.now);
+            self.handed.extend(self.plan.hand(self.now));
+        }
+        self.now += STEP;
+        let (come, rest) =
+            std::mem::take(&mut self.under_way).into_iter().partition(|(at, _)| *at <= self.now);
+        self.under_way = rest;
+        let come: Vec<_> = come;
+        come.into_iter().for_each(|(_, answer)| self.plan.answered(answer, self.now));
+    }
+
+    /// Seconds until the node has the whole chain.
+    fn catches_up(&mut self) -> u64 {
+        self.began = self.now;
+        while self.tip < self.chain {
+            assert!(self.now - self.began < Duration::from_secs(3_600), "at {} after an hour", self.tip);
+            self.step(true);
+        }
+        (self.now - self.began).as_secs()
+    }
+}
+
+/// A megabyte a second each.
+const FAST: Kind = Kind::Honest(1_000_000);
+
+#[test]
+fn it_catches_up_whatever_f_peers_do() {
+    let alone = World::new(&[FAST; 4], 30_000, 1_000).catches_up();
+    assert!(alone <= 15, "{alone} s for 30 MB");
+    for one in HOSTILE {
+        for other in HOSTILE {
+            // Those that do harm are asked first.
+            let kinds = [one, other, FAST, FAST, FAST, FAST];
+            let took = World::new(&kinds, 30_000, 1_000).catches_up();
+            assert!(took <= 2 * alone, "{one:?} and {other:?}: {took} s, not {alone} s");
+        }
+    }
+}
+
+/// Nobody else is there.
+#[test]
+fn it_catches_up_from_one_honest_peer() {
+    for hostile in HOSTILE {
+        let took = World::new(&[hostile, hostile, FAST], 3_000, 1_000).catches_up();
+        assert!(took <= 60, "{hostile:?}: {took} s for 3 MB");
+    }
+}
+
+/// A megabit a second for all together.
+#[test]
+fn it_catches_up_over_a_slow_link() {
+    for block_bytes in [300, 10_000, 200_000] {
+        let chain = 12_000_000 / block_bytes;
+        let took = World::new(&[Kind::Honest(31_000); 4], chain as u64, block_bytes).catches_up();
+        assert!(took <= 200, "blocks of {block_bytes} bytes: {took} s for 12 MB");
+    }
+}
+
+#[test]
+fn so_many_are_asked_at_once_for_different_heights() {
+    let mut world = World::new(&[Kind::Silent; ASKED_MAX + 2], 9_000, 1_000);
+    world.step(true);
+    let mut ranges: Vec<_> = world.under_way.iter().map(|(_, answer)| answer.ask).collect();
+    assert_eq!(ranges.len(), ASKED_MAX);
+    ranges.sort_unstable_by_key(|ask| ask.from);
+    assert_eq!(ranges[0].from, Height(1));
+    assert!(ranges.windows(2).all(|two| two[0].to.next() == two[1].from), "{ranges:?}");
+    assert!(ranges.iter().all(|ask| ask.bytes == START_BYTES));
+}
+
+/// As for a node whose disk is full: what it fetches has an end, and the core is not handed the same again and again.
+#[test]
+fn a_core_that_stands_still_is_handed_no_more_than_it_has_room_for() {
+    for (block_bytes, heights) in [(100, HEIGHTS_MAX), (1_000_000, WAITING_BYTES_MAX as u64 / 1_000_000)] {
+        let mut world = World::new(&[FAST; 4], 100_000, block_bytes);
+        (0..2_000).for_each(|_| world.step(false));
+        while world.now - world.began < Duration::from_secs(36_000) {
+            world.now += Duration::from_secs(1);
+            world.step(false);
+        }
+        let fetched = world.plan.fetched() as u64;
+        // An answer that has begun is taken in.
+        assert!(
+            (heights..heights + 64 * ASKED_MAX as u64).contains(&fetched),
+            "{fetched} blocks of {block_bytes}"
+        );
+        let times = world.handed.iter().filter(|block| **block == 1).count();
+        assert!((2..=12).contains(&times), "{times} times in ten hours");
+        let once = AHEAD_MAX.min((HANDED_BYTES_MAX / block_bytes) as u64);
+        assert_eq!(world.handed.iter().max(), Some(&once));
+        let asks = world.asks;
+        (0..1_000).for_each(|_| world.step(false));
+        assert_eq!(world.asks, asks, "nothing more is fetched");
+        world.handed = (1..=once).collect();
+        world.chain = 2_000;
+        world.catches_up();
+    }
+}
+
+#[test]
+fn blocks_that_are_larger_than_all_that_may_be_ahead_come_one_by_one() {
+    let mut world = World::new(&[FAST], 3, HANDED_BYTES_MAX + 1);
+    world.step(false);
+    while world.handed.is_empty() {
+        world.step(false);
+    }
+    (0..2_000).for_each(|_| world.step(false));
+    world.handed.dedup();
+    assert_eq!(world.handed, [1]);
+    world.catches_up();
+}
+
+/// Nobody knows its validators before.
+#[test]
+fn what_is_of_a_later_epoch_is_asked_for_when_that_has_begun() {
+    let (now, peer) = (Instant::now(), NetworkKey([1; 32]));
+    let mut plan = Plan::new(Height::ZERO, now);
+    plan.connected(&[peer], now);
+    plan.says(Some(peer), Height(5), now);
+    let ask = plan.next(now).unwrap();
+    let (blocks, took) = (Ok(vec![1, 2]), Duration::from_millis(5));
+    plan.answered(Answer { ask, blocks, bytes: 200, later_epoch: true, first_release: false, took }, now);
+    assert_eq!(plan.hand(now), [1, 2]);
+    plan.committed(Height(2), now);
+    assert_eq!(plan.next(now), None);
+    plan.epoch_began();
+    assert_eq!(plan.next(now).unwrap().from, Height(3));
+}

@@ -1,0 +1,82 @@
+//! The current commit latency, from which other tasks derive their batching delays.
+//!
+//! The consensus driver updates it. Readers poll it, so an update wakes no task.
+
+use quorate_types::Height;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
+
+/// Longest wait for more transactions to be checked together; a longer one saves little more.
+const GATHER_MAX: Duration = Duration::from_millis(10);
+/// So long a transaction may be the primary's alone, however quick commits are: one of them may be slow.
+const ALONE_FOR_MIN: Duration = Duration::from_millis(50);
+/// And no longer: a primary that is dead or censors gains that before the time-out runs for all.
+const ALONE_FOR_MAX: Duration = Duration::from_millis(400);
+const UNKNOWN: u64 = u64::MAX;
+
+/// A clone is another handle.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Tempo(Arc<Said>);
+
+#[derive(Debug, Default)]
+struct Said {
+    tip: AtomicU64,
+    commit_ms: AtomicU64,
+}
+
+impl Tempo {
+    /// Until the core says something.
+    pub(crate) fn at(tip: Height) -> Self {
+        Self(Arc::new(Said { tip: tip.0.into(), ..Said::default() }))
+    }
+
+    /// `commit_ms` is `None` on a node that does not vote, and so cannot tell.
+    pub(crate) fn set(&self, tip: Height, commit_ms: Option<u64>) {
+        self.0.tip.store(tip.0, Ordering::Relaxed);
+        self.0.commit_ms.store(commit_ms.unwrap_or(UNKNOWN), Ordering::Relaxed);
+    }
+
+    pub(crate) fn tip(&self) -> Height {
+        Height(self.0.tip.load(Ordering::Relaxed))
+    }
+
+    /// What the last block took from its proposal to its commit.
+    fn commit(&self) -> Option<Duration> {
+        Some(self.0.commit_ms.load(Ordering::Relaxed)).filter(|ms| *ms != UNKNOWN).map(Duration::from_millis)
+    }
+
+    /// How long transactions are gathered to be checked, while one group follows the other. They would wait for the block in flight
+    /// anyway, half a commit on average; a quarter adds little to that. And where commits are slow because the processor is busy,
+    /// groups grow, and each transaction in them costs less.
+    pub(crate) fn gather_for(&self) -> Duration {
+        self.commit().map_or(GATHER_MAX, |commit| (commit / 4).min(GATHER_MAX))
+    }
+
+    /// How long the primary alone may know of a transaction, which waits for the block in flight and then for its own. `None` where
+    /// that would delay the others' timers too much.
+    pub(crate) fn alone_for(&self) -> Option<Duration> {
+        let commit = self.commit().filter(|commit| *commit <= ALONE_FOR_MAX / 2)?;
+        Some((4 * commit).clamp(ALONE_FOR_MIN, ALONE_FOR_MAX))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn waits_follow_what_a_commit_takes_within_their_bounds() {
+        let waits = |commit_ms| {
+            let tempo = Tempo::default();
+            tempo.set(Height(1), commit_ms);
+            (tempo.gather_for(), tempo.alone_for())
+        };
+        let ms = Duration::from_millis;
+        assert_eq!(waits(Some(0)), (ms(0), Some(ALONE_FOR_MIN)));
+        assert_eq!(waits(Some(20)), (ms(5), Some(ms(80))));
+        assert_eq!(waits(Some(200)), (GATHER_MAX, Some(ALONE_FOR_MAX)));
+        assert_eq!(waits(Some(201)), (GATHER_MAX, None));
+        assert_eq!(waits(None), (GATHER_MAX, None));
+    }
+}

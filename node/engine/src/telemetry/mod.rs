@@ -1,0 +1,5 @@
+//! Measurements of the running engine: metrics, trace events and the current commit latency.
+
+pub(crate) mod commit_latency;
+pub(crate) mod metrics;
+pub(crate) mod transaction_trace;

@@ -1,0 +1,63 @@
+//! Trace events that follow a transaction and its block through the node.
+//!
+//! The events have the target `quorate::way` and the level `trace`. While they are disabled, each costs one flag check.
+
+use super::metrics::Stage;
+use quorate_consensus::{Effect, Input, Message, Outgoing, Record, Unsigned};
+use quorate_types::{Height, Transaction, TransactionId};
+use tracing::{Level, Span};
+
+/// The time that a stage takes, of a block of this height if it is of one: for who collects spans. What is told meanwhile
+/// lies in it.
+pub(crate) fn span(stage: Stage, height: Option<Height>) -> Span {
+    let height = height.map(|height| height.0);
+    tracing::debug_span!(target: "quorate::way", "stage", otel.name = ?stage, height)
+}
+
+/// All of these have come so far, in a block of this height if it is one.
+pub(crate) fn tell<'a>(
+    transactions: impl IntoIterator<Item = &'a Transaction>,
+    stage: &'static str,
+    height: Option<Height>,
+) {
+    if tracing::enabled!(target: "quorate::way", Level::TRACE) {
+        for transaction in transactions {
+            tell_one(transaction.id(), stage, height);
+        }
+    }
+}
+
+/// The same of one.
+pub(crate) fn tell_one(id: TransactionId, stage: &'static str, height: Option<Height>) {
+    let height = height.map(|height| height.0);
+    tracing::trace!(target: "quorate::way", transaction = %id, stage, height);
+}
+
+/// What the core hears on a block's way.
+pub(crate) fn tell_input(input: &Input) {
+    let stage = match input {
+        Input::Batch { .. } => "batch made",
+        Input::Message(message) if matches!(message.get(), Message::Proposal(_)) => "Proposal heard",
+        Input::Validated { .. } => "block valid",
+        Input::BodyStored(_) => "body durable",
+        Input::Persisted(_) => "vote durable",
+        _ => return,
+    };
+    tracing::trace!(target: "quorate::way", stage);
+}
+
+/// What it does for a block.
+pub(crate) fn tell_effect(effect: &Effect) {
+    let (stage, height) = match effect {
+        Effect::RequestBatch { height, .. } => ("batch wanted", *height),
+        Effect::Broadcast(Outgoing::Own(Unsigned::Proposal(_, _, block))) => {
+            ("Proposal sent", block.height())
+        }
+        Effect::Broadcast(Outgoing::Own(Unsigned::Prepare(vote))) => ("Prepare sent", vote.height),
+        Effect::Persist(_, Record::Commit(vote, _)) => ("prepared", vote.height),
+        Effect::Broadcast(Outgoing::Own(Unsigned::Commit(vote))) => ("Commit sent", vote.height),
+        Effect::Commit { block, .. } => ("certified", block.height()),
+        _ => return,
+    };
+    tracing::trace!(target: "quorate::way", stage, height = height.0);
+}

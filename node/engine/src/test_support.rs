@@ -1,0 +1,245 @@
+//! Fixtures for the engine's tests: a chain without consensus, transactions, and connected networks.
+
+use crate::execution::executor::Links;
+use crate::mempool::transaction_cache::VerifiedTransactions;
+use crate::messages::CoreStatus;
+use crate::network::peer_status::Neighbours;
+use crate::network::transaction_broadcast::{Outlet, Readers};
+use crate::network::wire_format::{Request, Said};
+use crate::telemetry::metrics::Metrics;
+use quorate_consensus::{EpochContext, Input, Message, SealedBlock, Unsigned};
+use quorate_ledger::fixture::{block_by, commit, next_block};
+use quorate_ledger::{GenesisState, Ledger, Reader};
+use quorate_p2p::{Event, Network, NetworkKey, PeerAddress, start};
+use quorate_types::block::transactions_root;
+use quorate_types::codec::{Bytes, List, Text, decode, encode};
+use quorate_types::crypto::SecretKey;
+use quorate_types::instruction::Instruction;
+use quorate_types::instruction::fixture::change_seat;
+use quorate_types::parameters::Parameters;
+use quorate_types::state::{Account, StateKey, StateValue};
+use quorate_types::transaction::TransactionBody;
+use quorate_types::validator::fixture::{consensus_key, validator_set};
+use quorate_types::{
+    Block, ChainId, Epoch, Header, Height, Nonce, ResultHash, TimestampMs, Transaction, ValidatorIndex, View,
+};
+use std::collections::BTreeMap;
+use std::net::Ipv4Addr;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+use tempfile::TempDir;
+use tokio::sync::{mpsc, watch};
+
+pub(crate) const CHAIN: ChainId = ChainId([7; 32]);
+/// Longer than anything that is expected takes.
+pub(crate) const PATIENCE: Duration = Duration::from_secs(60);
+
+fn key() -> SecretKey {
+    SecretKey::from_seed(&[1; 32])
+}
+
+/// The only client writes so many bytes.
+pub(crate) fn transaction(nonce: u64, value_bytes: usize) -> Transaction {
+    let namespace = key().public().into();
+    let put = Instruction::PutData {
+        namespace,
+        key: Bytes::new(vec![1]).unwrap(),
+        value: Bytes::new(vec![2; value_bytes]).unwrap(),
+    };
+    let body = TransactionBody::new(CHAIN, namespace, Nonce(nonce), vec![put]).unwrap();
+    Transaction::sign(body, CHAIN, &[&key()]).unwrap()
+}
+
+/// One with the signature of another.
+pub(crate) fn forged(nonce: u64) -> Transaction {
+    let (body, other) = (transaction(nonce, 1).body().clone(), transaction(nonce, 2));
+    let signatures = other.signed_messages(&[]).map(|one| (one.key, one.signature)).collect();
+    Transaction::with_signatures(body, signatures).unwrap()
+}
+
+/// Transactions of this length each.
+pub(crate) fn transactions(nonces: std::ops::Range<u64>, bytes: usize) -> Vec<Transaction> {
+    let rest = transaction(0, 0).bytes().len();
+    nonces.map(|nonce| transaction(nonce, bytes - rest)).collect()
+}
+
+/// Epoch 0 of the chain.
+pub(crate) fn context() -> EpochContext {
+    EpochContext {
+        chain: CHAIN,
+        epoch: Epoch(0),
+        set: Arc::new(validator_set(4)),
+        start_height: Height::ZERO,
+        start_block: CHAIN.genesis_block(),
+        start_result: ResultHash([0; 32]),
+    }
+}
+
+/// A ledger in a folder of its own.
+pub(crate) struct Chain {
+    pub(crate) ledger: Ledger,
+    pub(crate) reader: Reader,
+    _folder: TempDir,
+}
+
+impl Chain {
+    pub(crate) fn open() -> Self {
+        let validators = validator_set(4);
+        let entries = BTreeMap::from([
+            (StateKey::Parameters, StateValue::Parameters(Parameters::default())),
+            (StateKey::Validators, StateValue::Validators(Epoch(0), validators.clone())),
+            (StateKey::Account(key().public().into()), StateValue::Account(Account::default())),
+        ]);
+        let genesis = GenesisState { chain: CHAIN, timestamp_ms: TimestampMs(1), validators, entries };
+        let folder = tempfile::tempdir().unwrap();
+        let opened = Ledger::open(folder.path(), &genesis).unwrap();
+        Self { ledger: opened.ledger, reader: opened.reader, _folder: folder }
+    }
+
+    /// Commits a change of the fixture's validators; see [`change_seat`].
+    pub(crate) fn change_seat(&mut self, leaves: Option<u16>, joins: Option<(u16, u16)>) {
+        let tip = self.ledger.tip();
+        let change = change_seat(CHAIN, &tip.validators, leaves, joins, tip.timestamp_ms.next());
+        let block = block_by(&self.ledger, &key(), change);
+        commit(&mut self.ledger, &block, &[0, 1, 2]).unwrap();
+    }
+
+    /// Commits a block of these.
+    pub(crate) fn commit(&mut self, transactions: Vec<Transaction>) {
+        let block = next_block(&self.ledger, transactions);
+        commit(&mut self.ledger, &block, &[0, 1, 2]).unwrap();
+    }
+}
+
+/// A proposal of the first primary.
+pub(crate) fn proposal(transactions: Vec<Transaction>) -> (Message, Block) {
+    proposal_at(Height(1), transactions)
+}
+
+pub(crate) fn proposal_at(height: Height, transactions: Vec<Transaction>) -> (Message, Block) {
+    let header = Header {
+        version: 1,
+        height,
+        epoch: Epoch(0),
+        parent: CHAIN.genesis_block(),
+        timestamp_ms: TimestampMs(2),
+        transactions_root: transactions_root(&transactions),
+        transaction_count: u32::try_from(transactions.len()).unwrap(),
+        parent_result: ResultHash([0; 32]),
+        proposer: ValidatorIndex(0),
+    };
+    let block = Block { header, transactions: List::new(transactions).unwrap() };
+    let sealed = SealedBlock::new(block.clone()).unwrap();
+    let unsigned = Unsigned::Proposal(Epoch(0), View(0), sealed);
+    (unsigned.sign(CHAIN, ValidatorIndex(0), &consensus_key(0)), block)
+}
+
+/// Peers of which nobody has said anything.
+fn readers() -> Readers {
+    Readers::new(watch::channel(Neighbours::new()).1)
+}
+
+/// The links of an executor that only the core listens to.
+pub(crate) fn links(core: mpsc::UnboundedSender<Input>) -> Links {
+    Links::new(core, Height::ZERO, VerifiedTransactions::default(), readers(), Metrics::new()).0
+}
+
+/// Through which transactions leave a node.
+pub(crate) fn outlet(network: &Network) -> Outlet {
+    Outlet::new(network.clone(), readers())
+}
+
+/// What others see of the core of a validator that votes, with this one as its view's primary.
+pub(crate) fn primary(key: NetworkKey) -> CoreStatus {
+    CoreStatus {
+        epoch: Epoch(0),
+        seats: [key].into_iter().collect(),
+        me: Some(ValidatorIndex(0)),
+        view: View(0),
+        primary: ValidatorIndex(0),
+        voting: true,
+        halted: None,
+        record_lost: None,
+    }
+}
+
+/// A network of this node and what comes in on it.
+pub(crate) type Wire = (Network, mpsc::Receiver<Event>);
+
+async fn wire(seed: u8) -> Wire {
+    let listen = (Ipv4Addr::LOCALHOST, 0).into();
+    let config = quorate_p2p::Config {
+        network_secret: [seed; 32],
+        chain: CHAIN.to_string(),
+        listen,
+        peers: Vec::new(),
+    };
+    start(config).await.unwrap()
+}
+
+/// A network that nobody is connected to.
+pub(crate) async fn lone() -> Wire {
+    wire(1).await
+}
+
+/// A node, and so many others that are connected with it and not with each other.
+pub(crate) async fn star(others: u8) -> (Wire, Vec<Wire>) {
+    let centre = wire(1).await;
+    let mut all = Vec::new();
+    for seed in 2..others + 2 {
+        all.push(wire(seed).await);
+    }
+    let address = |network: &Network| PeerAddress {
+        key: network.local_key(),
+        address: Some(network.local_address().to_string()),
+    };
+    centre.0.set_peers(all.iter().map(|(network, _)| address(network)).collect());
+    for (network, _) in &all {
+        network.set_peers(vec![address(&centre.0)]);
+    }
+    until("connected", || centre.0.connected().len() == all.len()).await;
+    for (network, _) in &all {
+        until("connected", || network.connected().len() == 1).await;
+    }
+    (centre, all)
+}
+
+/// Two that are connected with each other.
+pub(crate) async fn pair() -> [Wire; 2] {
+    let (one, mut others) = star(1).await;
+    [one, others.remove(0)]
+}
+
+/// Says to everybody who asks that it is at this height, until it is aborted; then it has gone.
+pub(crate) async fn hello((_network, mut events): Wire, height: Height) {
+    while let Some(event) = events.recv().await {
+        if let Event::Request { request, responder, .. } = event
+            && decode(&request) == Ok(Request::Hello)
+        {
+            let said =
+                Said { clock: quorate_platform::clock::now(), height, version: Text::new("1").unwrap() };
+            responder.respond(encode(&said).into());
+        }
+    }
+}
+
+/// The next request that comes in.
+pub(crate) async fn request(
+    events: &mut mpsc::Receiver<Event>,
+) -> (quorate_p2p::NetworkKey, bytes::Bytes, quorate_p2p::Responder) {
+    loop {
+        let event = tokio::time::timeout(PATIENCE, events.recv()).await.unwrap().unwrap();
+        if let Event::Request { from, request, responder } = event {
+            return (from, request, responder);
+        }
+    }
+}
+
+/// Waits for a condition that nothing tells of.
+pub(crate) async fn until(what: &str, mut holds: impl FnMut() -> bool) {
+    let begun = Instant::now();
+    while !holds() {
+        assert!(begun.elapsed() < PATIENCE, "never: {what}");
+        tokio::time::sleep(Duration::from_millis(2)).await;
+    }
+}

@@ -1,0 +1,215 @@
+//! The validator set and parameters as a node reports them, and the changes that a governance proposal would make.
+
+use crate::error::GovernanceError;
+use quorate_config::load_genesis;
+use quorate_genesis::Genesis;
+use quorate_rpc_client::Client;
+use quorate_rpc_client::types::node::{NetInfo, Status};
+use quorate_rpc_client::types::state::{ConsensusParams, Rules, RulesView, SeatOf, SeatView, Validators};
+use quorate_types::decision::Decision;
+use quorate_types::parameters::Parameters;
+use quorate_types::proof::Pin;
+use quorate_types::validator::{KEYS_KEPT_MS, SeatChange, VALIDATORS_MAX, Validator};
+use quorate_types::{ChainId, Instruction, PublicKey, TimestampMs, ValidatorSet};
+use serde_json::json;
+use std::path::Path;
+
+/// Members' nodes that a first start is told of. One would do, if it stayed up.
+const PEERS_NAMED: usize = 2;
+
+/// The names and values of a table that a command prints.
+pub type Rows = Vec<(&'static str, String)>;
+
+/// The current validator set, parameters and protocol version, as one node reports them.
+#[non_exhaustive]
+pub struct ChainState {
+    /// The client for the node that was queried.
+    pub node: Client,
+    /// The node's status.
+    pub status: Status,
+    /// The chain id.
+    pub id: ChainId,
+    /// The chain's parameters.
+    pub parameters: Parameters,
+    /// The protocol version, and the time of the last governance decision.
+    pub rules: RulesView,
+    /// The validator set.
+    pub set: ValidatorSet,
+    /// The epoch and hash of the validator set.
+    pub pin: Pin,
+}
+
+/// Describes the quorum of a validator set and the number of faults that it tolerates.
+pub fn describe_quorum(set: &ValidatorSet) -> String {
+    let quorum = set.quorum();
+    format!("{} of {}; {} may be faulty", quorum.q(), quorum.n(), quorum.f())
+}
+
+/// Joins the names of validators with commas.
+pub fn validator_names<'a>(seats: impl IntoIterator<Item = &'a Validator>) -> String {
+    seats.into_iter().map(|seat| &*seat.name).collect::<Vec<_>>().join(", ")
+}
+
+impl ChainState {
+    /// Queries a node for the current state.
+    pub fn ask(node: &Client) -> Result<Self, GovernanceError> {
+        let first = node.ask(&Validators::default())?;
+        let (height, mut all) = (Some(first.height).into(), first.value);
+        for page in 2.. {
+            if all.validators.len() >= VALIDATORS_MAX.min(all.total as usize) {
+                break;
+            }
+            let more = node.ask(&Validators { page, height, ..Validators::default() })?.value.validators;
+            if more.is_empty() {
+                break;
+            }
+            all.validators.extend(more);
+        }
+        let set = ValidatorSet::new(all.validators.into_iter().map(|seat| seat.validator).collect());
+        let (set, status) =
+            (set.map_err(|error| GovernanceError::Invalid(error.to_string()))?, node.status()?);
+        Ok(Self {
+            node: node.clone(),
+            id: status.chain_id,
+            status,
+            parameters: node.ask(&ConsensusParams::new())?.value,
+            rules: node.ask(&Rules::new())?.value,
+            pin: Pin { epoch: all.epoch, set: set.hash() },
+            set,
+        })
+    }
+
+    /// Requests the genesis document from the node.
+    pub fn genesis(&self) -> Result<Genesis, GovernanceError> {
+        Ok(Genesis::from_json(&self.node.genesis()?.to_string())?)
+    }
+
+    /// Reads the genesis document in a directory, and checks that it belongs to this chain.
+    pub fn genesis_in(&self, home: &Path) -> Result<Genesis, GovernanceError> {
+        let (genesis, _) = load_genesis(home)?;
+        if genesis.chain_id() == self.id {
+            return Ok(genesis);
+        }
+        Err(GovernanceError::Invalid(format!(
+            "{} is of chain {}, the node of {}: name a node of the same chain with --rpc",
+            home.display(),
+            genesis.chain_id(),
+            self.id
+        )))
+    }
+
+    /// Finds the validator with the given name or identity key.
+    pub fn named(&self, name: &str) -> Result<&Validator, GovernanceError> {
+        let (seats, key) = (self.set.validators(), name.parse().ok());
+        let by_key = key.and_then(|key| self.set.seat_of(key));
+        let by_name: Vec<_> = seats.iter().filter(|seat| &*seat.name == name).collect();
+        match (by_key, &by_name[..]) {
+            (Some((_, seat)), _) | (None, &[seat]) => Ok(seat),
+            (None, []) => Err(GovernanceError::Invalid(format!(
+                "{name:?} has no seat; these have: {}",
+                validator_names(seats)
+            ))),
+            (None, _) => {
+                Err(GovernanceError::Invalid(format!("several are called {name:?}: give the identity key")))
+            }
+        }
+    }
+
+    /// Requests the details of the validator with the given identity key.
+    pub fn seat(&self, identity: PublicKey) -> Result<SeatView, GovernanceError> {
+        Ok(self.node.ask(&SeatOf::new(identity))?.value)
+    }
+
+    /// Returns the validator set that a change would produce.
+    pub fn after(&self, change: SeatChange<'_>) -> Result<ValidatorSet, GovernanceError> {
+        let seated = change.card.and_then(|card| self.set.seat_of(card.validator.identity));
+        if let Some((_, seat)) = seated.filter(|_| !change.keeps_seat()) {
+            let name = &*seat.name;
+            return Err(GovernanceError::Invalid(format!(
+                "{name} has a seat already; for new keys: quorate validator renew"
+            )));
+        }
+        change
+            .apply(&self.set)
+            .map_err(|error| GovernanceError::Invalid(format!("the seats cannot change so: {error}")))
+    }
+
+    /// Returns the time after which the approvals of a governance proposal must be dated (R53).
+    pub fn approved_after(&self, decision: Decision<'_>) -> Result<TimestampMs, GovernanceError> {
+        let Decision::Seat(change) = decision else { return Ok(self.rules.decided_ms) };
+        let leaver = change.leaves.filter(|identity| self.set.seat_of(*identity).is_some());
+        let Some(seat) = leaver.map(|identity| self.seat(identity)).transpose()? else {
+            return Ok(TimestampMs::default());
+        };
+        Ok(if change.keeps_seat() {
+            TimestampMs(seat.changed_ms.0.saturating_add(KEYS_KEPT_MS))
+        } else {
+            seat.taken_ms
+        })
+    }
+
+    /// Returns the command-line options with which a new node joins this chain and no other (R50).
+    pub fn first_start(&self) -> Result<Vec<String>, GovernanceError> {
+        let connected = self.node.ask(&NetInfo {})?.peers;
+        // The node that was asked comes first: it has approved, or it would not be asked.
+        let up = self.status.validator.into_iter().chain(connected.iter().filter_map(|peer| peer.validator));
+        let mut options = vec!["--trust".to_owned(), self.pin.to_string()];
+        for seat in up.filter_map(|index| self.set.get(index)).take(PEERS_NAMED) {
+            // Without an address of its own it is as the genesis document has it.
+            if let Some(address) = self.seat(seat.identity)?.address {
+                options.extend(["--peer".to_owned(), format!("{}@{}", seat.network, &*address)]);
+            }
+        }
+        Ok(options)
+    }
+
+    /// Describes the changes that an instruction would make, one per row.
+    pub fn changes(&self, instruction: &Instruction) -> Result<Rows, GovernanceError> {
+        Ok(match instruction.decision().map(|(decision, _)| decision) {
+            Some(Decision::Parameters(parameters, rules)) => self.parameter_changes(parameters, rules),
+            Some(Decision::Admin(account)) => {
+                vec![("admin", format!("{account} becomes an admin of the chain"))]
+            }
+            Some(Decision::Seat(change)) => self.seat_changes(change)?,
+            None => Vec::new(),
+        })
+    }
+
+    fn parameter_changes(&self, parameters: &Parameters, rules: u16) -> Rows {
+        let (now, then) = (json!(self.parameters), json!(parameters));
+        let other = now.as_object().into_iter().flatten().filter(|(name, value)| **value != then[name]);
+        let mut rows: Rows = other
+            .map(|(name, value)| ("parameter", format!("{name}: {value} becomes {}", then[name])))
+            .collect();
+        if rules != self.rules.version {
+            rows.push(("rules", format!("version {} becomes {rules}", self.rules.version)));
+        }
+        if rows.is_empty() {
+            rows.push(("changes", "nothing: all of it is so already".to_owned()));
+        }
+        rows
+    }
+
+    fn seat_changes(&self, change: SeatChange<'_>) -> Result<Rows, GovernanceError> {
+        let (next, mut rows) = (self.after(change)?, Vec::new());
+        if let Some((_, seat)) = change.leaves.and_then(|identity| self.set.seat_of(identity)) {
+            rows.push(("leaves", format!("{}, identity key {}", &*seat.name, seat.identity)));
+        }
+        if let Some(card) = change.card {
+            let (new, address) = (&card.validator, &*card.address);
+            rows.push(("joins", format!("{} at {address}, identity key {}", &*new.name, new.identity)));
+        }
+        rows.extend([("quorum now", describe_quorum(&self.set)), ("quorum then", describe_quorum(&next))]);
+        Ok(rows)
+    }
+}
+
+/// Returns the address of a validator's node, or an empty string if it has none.
+pub fn validator_address(seat: &SeatView, genesis: &Genesis) -> String {
+    let first = genesis.members().iter().find(|card| card.validator.identity == seat.seat.validator.identity);
+    seat.address
+        .as_ref()
+        .or(first.map(|card| &card.address))
+        .map(|address| address.to_string())
+        .unwrap_or_default()
+}

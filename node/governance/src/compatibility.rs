@@ -1,0 +1,13 @@
+//! Which program versions can decode which transactions (R51).
+
+/// Returns whether a program of the given version can decode transactions of the generation `since`, as returned by
+/// [`quorate_types::Instruction::readable_since`].
+pub fn can_decode(program: &str, since: u16) -> bool {
+    let first: [u64; 3] = match since {
+        0 | 1 => return true,
+        2 => [0, 2, 0],
+        _ => [0, 3, 0],
+    };
+    let numbers = program.split('.').map(|part| part.parse::<u64>().ok());
+    numbers.collect::<Option<Vec<_>>>().is_some_and(|version| *version >= first[..])
+}

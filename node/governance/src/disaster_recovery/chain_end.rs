@@ -1,0 +1,178 @@
+//! Determines the last block and final state of the old chain, and whether enough validators have signed a final
+//! statement to make that certain (R49).
+
+use super::inputs::{Inputs, OldChain};
+use crate::epoch;
+use crate::error::GovernanceError;
+use quorate_consensus::seal::{Count, Ending, SealError, Survivors};
+use quorate_genesis::{Inheritance, Predecessor};
+use quorate_ledger::tools::{self, End, LastBlock, PastBlock, Progress};
+use quorate_ledger::{LedgerError, Tip};
+use quorate_platform::ErrorContext;
+use quorate_types::codec::{DecodeError, List, Text};
+use quorate_types::parameters::Parameters;
+use quorate_types::state::StateReader;
+use quorate_types::{Height, TimestampMs, ValidatorSet};
+
+/// The assumptions about the final signed statements that the members accept.
+#[derive(Clone, Copy, Debug)]
+pub struct SealPolicy {
+    /// So many seals may hide something.
+    liars: u16,
+    /// Fewer seals than R49 asks for will do.
+    too_few: bool,
+}
+
+/// The last block and final state of the old chain.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct ChainEnd {
+    /// The description of the old chain for the successor's genesis document.
+    pub predecessor: Predecessor,
+    /// The state that the successor starts with.
+    pub inheritance: Inheritance,
+    /// The blocks above the ledger's tip, which only final signed statements contain.
+    pub above: Vec<PastBlock>,
+    /// The parameters after the last block.
+    pub parameters: Parameters,
+    /// The validator set after the last block.
+    pub validators: ValidatorSet,
+    /// The time of the last block.
+    pub timestamp_ms: TimestampMs,
+    /// See [`Ending::given_up`].
+    pub given_up: Option<Height>,
+}
+
+impl ChainEnd {
+    /// Verifies the final signed statements and executes their blocks above the ledger's tip, without committing them.
+    ///
+    /// # Errors
+    /// Fails if a statement is invalid, if statements or blocks are missing, or if execution contradicts a certified
+    /// result.
+    pub fn of(
+        old: &mut OldChain,
+        remains: &Inputs,
+        terms: SealPolicy,
+        progress: &mut dyn Progress,
+    ) -> Result<Self, GovernanceError> {
+        let (tip, liars) = (old.opened.ledger.tip().clone(), usize::from(terms.liars));
+        let mut survivors = Survivors::new(old.context()?, &epoch::committed(&tip));
+        for (path, seal) in &remains.seals {
+            survivors.add(seal).map_err(|error| GovernanceError::in_file(path, explain(&error, &tip)))?;
+        }
+        let own = survivors.counts(None, liars).remove(0);
+        terms.admit(&own, &tip.validators, "")?;
+        let ending = if own.is_enough() { survivors.ending() } else { survivors.salvage() };
+        let ending = ending.map_err(|error| GovernanceError::Invalid(explain(&error, &tip)))?;
+        let End { blocks: above, entries } = execute(old, &ending, progress)?;
+        let (height, block, result, timestamp_ms) = match above.last() {
+            Some(PastBlock { block, result, .. }) => {
+                (block.header.height, block.hash(), *result, block.header.timestamp_ms)
+            }
+            None => (tip.height, tip.block, tip.result, tip.timestamp_ms),
+        };
+        let state = old.opened.ledger.reader_at(block).ok_or(LedgerError::NotExecuted(block))?;
+        let (epoch, validators) = state.validators_entry().map_err(LedgerError::from)?;
+        let mut worst = (own, &*tip.validators);
+        if epoch > tip.epoch {
+            let next = survivors.counts(Some(&validators), liars).remove(1);
+            terms.admit(
+                &next,
+                &validators,
+                "the last block changes a seat, and the lost validators may have gone on. ",
+            )?;
+            if next.sealed.len() + worst.0.needed <= worst.0.sealed.len() + next.needed {
+                worst = (next, &validators);
+            }
+        }
+        let (count, set) = worst;
+        let names = count.sealed.iter().filter_map(|seat| Some(set.get(*seat)?.name.clone()));
+        let unfit = |DecodeError(why)| GovernanceError::Invalid(why);
+        let predecessor = Predecessor {
+            chain: old.genesis.chain_id(),
+            name: Text::new(old.genesis.name()).map_err(unfit)?,
+            height,
+            block,
+            result,
+            entries: entries.len() as u64,
+            rules: old.opened.ledger.version_at(block),
+            sealed_by: List::new(names.collect()).map_err(unfit)?,
+            seals_needed: u16::try_from(count.needed).unwrap_or(u16::MAX),
+            liars: terms.liars,
+        };
+        let inheritance = Inheritance::new(&predecessor, entries).map_err(|_| {
+            GovernanceError::LedgerDamaged(
+                "the old ledger's state does not fit its root: quorate ledger repair-index".to_owned(),
+            )
+        })?;
+        let parameters = state.parameters().map_err(LedgerError::from)?;
+        Ok(Self {
+            predecessor,
+            inheritance,
+            above,
+            parameters,
+            validators,
+            timestamp_ms,
+            given_up: ending.given_up,
+        })
+    }
+}
+
+fn execute(old: &mut OldChain, ending: &Ending, progress: &mut dyn Progress) -> Result<End, GovernanceError> {
+    let blocks = ending.blocks.iter().map(|block| &**block.block());
+    let end = tools::end(&mut old.opened.ledger, blocks, progress)
+        .map_err(|error| GovernanceError::LedgerTool(Box::new(error)))?;
+    let (height, certified) = ending.certified;
+    let past = end.blocks.iter().find(|past| past.block.header.height == height);
+    let own = past.map_or(old.opened.ledger.tip().result, |past| past.result).hash();
+    if own == certified { Ok(end) } else { Err(LedgerError::Diverged { height, own, certified }.into()) }
+}
+
+/// With the next step.
+fn explain(error: &SealError, tip: &Tip) -> String {
+    match error {
+        SealError::Ahead { .. } | SealError::Missing { .. } => format!(
+            "{error}. The survivor with the longest ledger runs `quorate ledger export --home HOME --from {} --to rest.archive`; \
+             name that file beside the seals",
+            tip.height.next()
+        ),
+        SealError::Fork(_) => format!(
+            "{error}: more validators have lied than the chain survives. The members must choose one side, and leave the other's files out"
+        ),
+        _ => format!("{error}. Ask its member for it again, or leave it out"),
+    }
+}
+
+impl SealPolicy {
+    /// Tolerates `liars` statements that omit blocks. With `too_few`, it accepts fewer statements than R49 requires.
+    pub const fn new(liars: u16, too_few: bool) -> Self {
+        Self { liars, too_few }
+    }
+
+    fn admit(self, count: &Count, set: &ValidatorSet, because: &str) -> Result<(), GovernanceError> {
+        if count.is_enough() || self.too_few {
+            return Ok(());
+        }
+        let others =
+            set.seats().filter(|(seat, _)| !count.sealed.contains(seat)).map(|(_, seat)| &*seat.name);
+        let others = Some(others.collect::<Vec<_>>().join(", ")).filter(|names| !names.is_empty());
+        let liars = if self.liars > 0 { format!(" (--liars {})", self.liars) } else { String::new() };
+        Err(GovernanceError::Invalid(format!(
+            "too few seals: {because}{} of the {} seats of epoch {} sealed, and {} must{liars}. No seal from: {}.\n\
+             A quorum may have committed payments that these seals know nothing of.\n\
+             If a disk of theirs can still be read, seal it: quorate validator seal\n\
+             If not, name every observer's folder and every archive that is left beside the seals, and add --too-few-seals. \
+             The document will say that the last blocks may be missing",
+            count.sealed.len(),
+            set.quorum().n(),
+            count.epoch,
+            count.needed,
+            others.as_deref().unwrap_or("nobody"),
+        )))
+    }
+}
+
+/// Returns the last block of a predecessor chain, against which its history is verified.
+pub fn last_block(old: &Predecessor) -> LastBlock {
+    LastBlock { chain: old.chain, height: old.height, block: old.block, result: old.result.hash() }
+}

@@ -1,0 +1,143 @@
+//! Replaces a consensus key with its final signed statement (the *seal*), by one `rename` over the key file.
+//!
+//! The directory therefore holds the key or its seal, and never both. No program version can vote after the seal exists,
+//! and no crash loses the seal. It is returned to the caller only after the rename.
+//!
+//! | State of `keys/` after a crash | Node | Next attempt |
+//! | --- | --- | --- |
+//! | `consensus.json` holds a key, perhaps beside `consensus.sealing` | votes | starts over and ignores `consensus.sealing` |
+//! | `consensus.json` holds a seal | does not start | renames it |
+//! | `consensus.seal` exists | follows the chain | returns it again |
+
+use super::inputs::{OldChain, begins_with, read_seal};
+use crate::error::GovernanceError;
+use quorate_consensus::SealedBlock;
+use quorate_consensus::seal::{LastWord, SEAL_BLOCKS_MAX, SEAL_MAGIC, Seal, SealError};
+use quorate_genesis::{HotKeys, KeyKind};
+use quorate_ledger::{BODIES_MAX, LedgerError};
+use quorate_platform::ErrorContext;
+use quorate_signer::SignerError;
+use quorate_signer::VoteJournal;
+use quorate_types::ChainId;
+use quorate_types::codec::List;
+use std::collections::BTreeMap;
+use std::fs::{self, File, OpenOptions};
+use std::io::{self, Read, Write};
+use std::os::unix::fs::OpenOptionsExt;
+use std::path::{Path, PathBuf};
+
+const _: () = assert!(BODIES_MAX <= SEAL_BLOCKS_MAX, "a seal takes all bodies of a ledger");
+
+/// Replaces every consensus key that has an intact vote log with its final signed statement. Returns the reason for each
+/// key that it skipped.
+///
+/// # Errors
+/// Fails without changing anything if a vote log is in use or ahead of the ledger. Also fails if a file cannot be written.
+pub fn seal_keys(old: &OldChain, keys: &Path) -> Result<Vec<String>, GovernanceError> {
+    for path in consensus_files(keys, "json")? {
+        if begins_with(&path, SEAL_MAGIC)? {
+            rename(&path, &path.with_extension("seal")).map_err(GovernanceError::file("rename", &path))?;
+        }
+    }
+    let (context, tip) = (old.context()?, old.opened.ledger.tip().certificate.as_ref());
+    let bodies: Vec<_> = old.opened.uncommitted.iter().cloned().filter_map(SealedBlock::new).collect();
+    let (mut sealed, mut left) = (Vec::new(), Vec::new());
+    for hot in HotKeys::found(keys)? {
+        let path = hot.path(KeyKind::Consensus);
+        let lost =
+            |why: &str| format!("{}: {why}, so a seal of it could hide a payment (R47)", path.display());
+        if hot.is_lost() {
+            left.push(lost("its vote record is lost"));
+            continue;
+        }
+        hot.check_record()?;
+        let journal = VoteJournal::of(&hot, context.chain, false).map_err(in_use)?;
+        match LastWord::sign(&context, tip, &journal.state(), hot.consensus().secret()) {
+            // The journal's lock keeps node and signer away until the key is gone.
+            Ok(word) => sealed.push((seal_of(context.chain, vec![word], bodies.clone())?, hot, journal)),
+            Err(error @ SealError::Lost) => left.push(lost(&error.to_string())),
+            Err(error) => {
+                return Err(GovernanceError::Invalid(format!(
+                    "the vote record {}: {error}. Bring in a member's blocks first: quorate ledger import",
+                    hot.record().display()
+                )));
+            }
+        }
+    }
+    for (seal, hot, _journal) in sealed {
+        let (path, record) = (hot.path(KeyKind::Consensus), hot.record());
+        take_place(&path, &seal.to_bytes())
+            .map_err(GovernanceError::file("put a seal in the place of", &path))?;
+        // Without it, no copy of the key votes here either.
+        fs::remove_dir_all(&record).map_err(GovernanceError::file("remove", &record))?;
+    }
+    Ok(left)
+}
+
+fn take_place(key: &Path, seal: &[u8]) -> io::Result<()> {
+    let mut secret = OpenOptions::new().write(true).open(key)?;
+    let unfinished = key.with_extension("sealing");
+    let mut file =
+        OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(&unfinished)?;
+    file.write_all(seal)?;
+    file.sync_all()?;
+    rename(&unfinished, key)?;
+    io::copy(&mut io::repeat(b' ').take(secret.metadata()?.len()), &mut secret)?;
+    secret.sync_all()?;
+    rename(key, &key.with_extension("seal"))
+}
+
+/// Durably, within a folder.
+fn rename(from: &Path, to: &Path) -> io::Result<()> {
+    fs::rename(from, to)?;
+    to.parent().map_or(Ok(()), |folder| File::open(folder)?.sync_all())
+}
+
+/// Returns the final signed statements of all keys that the directory had on this chain, merged into one.
+///
+/// # Errors
+/// Fails if a statement cannot be read.
+pub fn kept_seal(keys: &Path, chain: ChainId) -> Result<Option<Seal>, GovernanceError> {
+    let (mut words, mut blocks) = (Vec::new(), BTreeMap::new());
+    for path in consensus_files(keys, "seal")? {
+        let seal = read_seal(&path)?;
+        if seal.chain == chain {
+            words.extend(seal.words.into_inner());
+            blocks.extend(seal.blocks.iter().map(|block| ((block.height(), block.hash()), block.clone())));
+        }
+    }
+    (!words.is_empty()).then(|| seal_of(chain, words, blocks.into_values().collect())).transpose()
+}
+
+fn seal_of(chain: ChainId, words: Vec<LastWord>, blocks: Vec<SealedBlock>) -> Result<Seal, GovernanceError> {
+    let seal = List::new(words).and_then(|words| Ok(Seal { chain, words, blocks: List::new(blocks)? }));
+    seal.map_err(|error| {
+        GovernanceError::Invalid(format!(
+            "too much for one seal ({}): hand out the files keys/*.seal instead",
+            error.0
+        ))
+    })
+}
+
+/// `keys/consensus*.ENDING`, by name.
+fn consensus_files(keys: &Path, ending: &str) -> Result<Vec<PathBuf>, GovernanceError> {
+    let folder = keys.join("keys");
+    let listed = fs::read_dir(&folder).and_then(|entries| entries.map(|entry| Ok(entry?.path())).collect());
+    let mut paths: Vec<PathBuf> = listed.map_err(GovernanceError::file("list", &folder))?;
+    paths.retain(|path| {
+        path.extension().is_some_and(|found| found == ending)
+            && path.file_name().is_some_and(|name| name.as_encoded_bytes().starts_with(b"consensus"))
+    });
+    paths.sort();
+    Ok(paths)
+}
+
+fn in_use(error: SignerError) -> GovernanceError {
+    match error {
+        SignerError::VoteLog(LedgerError::Locked(path)) => GovernanceError::Invalid(format!(
+            "{} is in use by another process: stop the node and its signer first",
+            path.display()
+        )),
+        other => other.into(),
+    }
+}

@@ -1,0 +1,181 @@
+//! Reads the files that members bring to a disaster recovery, and merges all of their blocks into one ledger.
+
+use crate::epoch;
+use crate::error::GovernanceError;
+use quorate_consensus::EpochContext;
+use quorate_consensus::seal::{SEAL_BLOCKS_MAX, SEAL_MAGIC, Seal};
+use quorate_genesis::{Genesis, member};
+use quorate_ledger::tools::{
+    ARCHIVE_MAGIC, ArchiveError, ArchiveFault, ArchiveReader, Progress, Range, ToolError, export, import,
+};
+use quorate_ledger::{GenesisState, Ledger, LedgerError, Opened};
+use quorate_platform::ErrorContext;
+use quorate_platform::output::Output;
+use quorate_types::block::BLOCK_BYTES_MAX;
+use quorate_types::validator::Card;
+use quorate_types::{Height, ResultHash};
+use std::fs::File;
+use std::io::{BufReader, Read, Seek};
+use std::path::{Path, PathBuf};
+
+/// What is read of a seal's file: more than its fullest blocks take.
+const SEAL_FILE_BYTES: u64 = SEAL_BLOCKS_MAX as u64 * (BLOCK_BYTES_MAX as u64 + 128 * 1024);
+
+/// The files that members provide, classified by their content.
+#[derive(Debug, Default)]
+#[non_exhaustive]
+pub struct Inputs {
+    /// The validator descriptors, in the order in which they were given.
+    pub cards: Vec<Card>,
+    /// Not verified yet.
+    pub(super) seals: Vec<(PathBuf, Seal)>,
+    /// By first height.
+    archives: Vec<(Height, PathBuf)>,
+    /// Of other nodes.
+    folders: Vec<PathBuf>,
+}
+
+impl Inputs {
+    /// Reads and classifies the given files.
+    ///
+    /// # Errors
+    /// Fails for a path that is not a validator descriptor, a final signed statement, an archive or a node's directory.
+    pub fn sort(paths: &[PathBuf]) -> Result<Self, GovernanceError> {
+        let mut remains = Self::default();
+        for path in paths {
+            let is_named = |ending| path.extension().is_some_and(|found| found == ending);
+            if path.is_dir() {
+                remains.folders.push(path.clone());
+            } else if is_named("seal") || begins_with(path, SEAL_MAGIC)? {
+                remains.seals.push((path.clone(), read_seal(path)?));
+            } else if begins_with(path, ARCHIVE_MAGIC)? {
+                let archive = ArchiveReader::open(open(path)?)
+                    .map_err(|error| GovernanceError::in_file(path, error))?;
+                remains.archives.push((archive.first(), path.clone()));
+            } else {
+                remains.cards.push(member::load_card(path)?);
+            }
+        }
+        remains.archives.sort();
+        Ok(remains)
+    }
+
+    /// Returns whether all inputs are validator descriptors.
+    pub const fn are_only_cards(&self) -> bool {
+        self.seals.is_empty() && self.archives.is_empty() && self.folders.is_empty()
+    }
+}
+
+fn open(path: &Path) -> Result<File, GovernanceError> {
+    File::open(path).map_err(GovernanceError::file("read", path))
+}
+
+fn beginning(path: &Path, length: u64) -> Result<Vec<u8>, GovernanceError> {
+    let mut bytes = Vec::new();
+    open(path)?.take(length).read_to_end(&mut bytes).map_err(GovernanceError::file("read", path))?;
+    Ok(bytes)
+}
+
+/// Never of a pipe, which can be read only once.
+pub(super) fn begins_with(path: &Path, magic: &[u8]) -> Result<bool, GovernanceError> {
+    Ok(path.is_file() && beginning(path, magic.len() as u64)? == magic)
+}
+
+pub(super) fn read_seal(path: &Path) -> Result<Seal, GovernanceError> {
+    Seal::from_bytes(&beginning(path, SEAL_FILE_BYTES)?).map_err(|error| {
+        GovernanceError::in_file(
+            path,
+            format!(
+                "{error}. Copy it again, as a binary file; `quorate validator seal` writes the same one again"
+            ),
+        )
+    })
+}
+
+/// The ledger of a stopped node of the old chain.
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct OldChain {
+    /// The genesis document of the old chain.
+    pub genesis: Genesis,
+    /// The open ledger.
+    pub opened: Opened,
+    first_result: ResultHash,
+}
+
+impl OldChain {
+    /// Opens or creates the ledger in a node's directory. Then it verifies, executes and commits all certified blocks of
+    /// `remains` that the ledger lacks.
+    ///
+    /// # Errors
+    /// Fails if the node is running, or if blocks belong to another chain.
+    pub fn open(
+        home: &Path,
+        remains: &Inputs,
+        progress: &mut dyn Progress,
+        output: Output,
+    ) -> Result<Self, GovernanceError> {
+        let document = home.join("genesis.json");
+        let genesis = Genesis::load(&document)?;
+        let state = genesis.load_state(&document)?;
+        let mut old =
+            Self { genesis, opened: ledger(home, &state)?, first_result: epoch::first_result(&state)? };
+        for folder in
+            remains.folders.iter().filter(|folder| folder.canonicalize().ok() != home.canonicalize().ok())
+        {
+            if !folder.join("data/chain").is_file() {
+                return Err(GovernanceError::in_file(
+                    folder,
+                    "this is not the folder of a node that has run: it has no data/chain",
+                ));
+            }
+            let other = ledger(folder, &state)?;
+            // From a block that both have, so that a fork shows.
+            let from = other.ledger.tip().height.min(old.opened.ledger.tip().height).max(Height(1));
+            let mut file = tempfile::tempfile_in(home).map_err(GovernanceError::file("write into", home))?;
+            let exported =
+                export(&other.reader, &state, &file, Range { from: Some(from), to: None }, progress);
+            exported.map_err(|error| GovernanceError::in_file(folder, error))?;
+            file.rewind().map_err(GovernanceError::file("read from", home))?;
+            old.take_in(file, folder, progress, output)?;
+        }
+        for (_, path) in &remains.archives {
+            old.take_in(open(path)?, path, progress, output)?;
+        }
+        Ok(old)
+    }
+
+    fn take_in(
+        &mut self,
+        archive: File,
+        name: &Path,
+        progress: &mut dyn Progress,
+        output: Output,
+    ) -> Result<(), GovernanceError> {
+        let (ledger, total) = (&mut self.opened.ledger, archive.metadata().map_or(0, |file| file.len()));
+        let before = ledger.tip().height.0;
+        let cut = match import(ledger, BufReader::new(archive), total, progress) {
+            Ok(_) => "",
+            // Its writer may have burnt too.
+            Err(ToolError::Archive(ArchiveError { fault: ArchiveFault::Cut, .. })) => "; it is cut short",
+            Err(error) => return Err(GovernanceError::in_file(name, error)),
+        };
+        let (name, tip) = (name.display(), ledger.tip().height.0);
+        output.progress(&format!("{name} brings the ledger from height {before} to {tip}{cut}"));
+        Ok(())
+    }
+
+    /// The epoch of the ledger's next block.
+    pub(super) fn context(&self) -> Result<EpochContext, GovernanceError> {
+        epoch::at_tip(&self.opened.reader, self.first_result)
+    }
+}
+
+fn ledger(home: &Path, state: &GenesisState) -> Result<Opened, GovernanceError> {
+    Ledger::open(&home.join("data"), state).map_err(|error| match error {
+        LedgerError::Locked(_) => {
+            GovernanceError::in_file(home, "its ledger is in use by another process: stop the node first")
+        }
+        other => other.into(),
+    })
+}

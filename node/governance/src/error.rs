@@ -1,0 +1,55 @@
+//! The error type of this crate.
+
+use quorate_config::ConfigError;
+use quorate_genesis::GenesisError;
+use quorate_ledger::LedgerError;
+use quorate_ledger::tools::ToolError;
+use quorate_platform::PlatformError;
+use quorate_rpc_client::ClientError;
+use quorate_signer::SignerError;
+use quorate_types::proof::Pin;
+
+/// A failure to check a validator set change, a trusted checkpoint or a disaster recovery.
+#[derive(Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum GovernanceError {
+    /// A file or another operating system resource could not be used.
+    #[error(transparent)]
+    Platform(#[from] PlatformError),
+    /// The genesis document or a key file could not be used.
+    #[error(transparent)]
+    Genesis(#[from] GenesisError),
+    /// The node's configuration is invalid or could not be read.
+    #[error(transparent)]
+    Config(#[from] ConfigError),
+    /// A request to a node failed.
+    #[error(transparent)]
+    Client(#[from] ClientError),
+    /// The ledger could not be opened, read or written.
+    #[error(transparent)]
+    Ledger(#[from] LedgerError),
+    /// A vote log could not be used.
+    #[error(transparent)]
+    Signer(#[from] SignerError),
+    /// Executing or exporting blocks failed.
+    #[error(transparent)]
+    LedgerTool(Box<ToolError>),
+    /// The ledger is damaged.
+    #[error("{0}")]
+    LedgerDamaged(String),
+    /// The requested change or its inputs are invalid.
+    #[error("{0}")]
+    Invalid(String),
+    /// The chain contradicts the trusted checkpoint (R50).
+    #[error(
+        "this node was told to trust {trusted}, and the chain that it has got has {found}. Ask other members for theirs \
+         (quorate validator status). If they say the first, stolen old keys have made this chain: replace the ledger, and \
+         name a member's node with --peer"
+    )]
+    Untrusted {
+        /// The trusted checkpoint.
+        trusted: Pin,
+        /// The ledger's checkpoint for the same epoch.
+        found: Pin,
+    },
+}

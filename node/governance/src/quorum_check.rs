@@ -1,0 +1,131 @@
+//! The safety check before a validator set change (R46b).
+//!
+//! Enough validators must be reachable to commit the change, and to keep committing after it.
+
+use crate::chain_state::{ChainState, validator_names};
+use crate::compatibility::can_decode;
+use crate::error::GovernanceError;
+use quorate_consensus::roll_call::{Missing, Reply, roll_call};
+use quorate_platform::output::quoted;
+use quorate_rpc_client::types::node::NetInfo;
+use quorate_types::validator::Validator;
+use quorate_types::{PublicKey, ValidatorIndex, ValidatorSet};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// See [`quorate_types::Instruction::readable_since`].
+const READABLE_SINCE: u16 = 3;
+
+/// The validators and peers that one node can reach.
+#[non_exhaustive]
+pub struct Reachability {
+    /// The versions of the validators' programs, by identity; the node's own among them.
+    programs: BTreeMap<PublicKey, String>,
+    /// The network keys of all connected peers.
+    pub peers: BTreeSet<PublicKey>,
+}
+
+impl Reachability {
+    /// Queries the node for its peers and their program versions.
+    pub fn ask(chain: &ChainState) -> Result<Self, GovernanceError> {
+        let (absent, peers) = (chain.node.health()?.absent, chain.node.ask(&NetInfo {})?.peers);
+        let program = |(index, seat): (ValidatorIndex, &Validator)| {
+            let peer = peers.iter().find(|peer| peer.network == seat.network);
+            let own = (chain.status.validator == Some(index)).then_some(&chain.status.version);
+            Some((seat.identity, own.or_else(|| Some(&peer?.said.as_ref()?.version))?.clone()))
+        };
+        let present = chain.set.seats().filter(|(index, _)| absent.iter().all(|one| one.validator != *index));
+        Ok(Self {
+            programs: present.filter_map(program).collect(),
+            peers: peers.iter().map(|peer| peer.network).collect(),
+        })
+    }
+
+    /// Returns the program version of a validator, if it is reachable.
+    pub fn program(&self, seat: &Validator) -> Option<&str> {
+        self.programs.get(&seat.identity).map(String::as_str)
+    }
+
+    /// Returns whether a current validator counts towards the quorum. An older program stops before the change (R51), so it
+    /// does not count.
+    pub fn reply(&self, seat: &Validator) -> Reply {
+        let reads = self.program(seat).is_some_and(|program| can_decode(program, READABLE_SINCE));
+        if reads { Reply::Up } else { Reply::Down }
+    }
+
+    /// Explains why a validator does not count towards the quorum.
+    pub fn why_not(&self, seat: &Validator) -> String {
+        let name = &*seat.name;
+        match (self.program(seat), self.reply(seat)) {
+            (None, _) => format!("{name} is not heard"),
+            (Some(program), Reply::Down) => {
+                format!("{name} runs {program} and stops before the change until it is upgraded")
+            }
+            (Some(_), _) => format!("{name} does not vote until its node runs with the new keys"),
+        }
+    }
+
+    /// Checks that the current validator set can commit the change, and that the next one can continue.
+    ///
+    /// # Errors
+    /// Names the missing validators and the next step.
+    pub fn check(
+        &self,
+        present: &ValidatorSet,
+        next: &ValidatorSet,
+        reply: impl Fn(&Validator) -> Reply,
+    ) -> Result<(), String> {
+        let why = |set: &ValidatorSet, when: &str, missing| match missing {
+            Missing::Deaf(deaf) => {
+                let deaf = || deaf.iter().filter_map(|index| set.get(*index));
+                let without: Vec<_> =
+                    deaf().map(|seat| format!("--without {}", quoted(&*seat.name))).collect();
+                format!(
+                    "the new node is not heard by {}. Each member admits it by `quorate validator approve`, and firewalls \
+                     must let it through; `quorate why` says what came of dialling. If that validator is down, or its \
+                     member does not approve, add {}",
+                    validator_names(deaf()),
+                    without.join(" ")
+                )
+            }
+            Missing::Quorum(down) => {
+                let (quorum, down) = (set.quorum(), down.iter().filter_map(|index| set.get(*index)));
+                let down: Vec<_> = down.map(|seat| self.why_not(seat)).collect();
+                format!(
+                    "{when} {} of {} validators are needed, but {}. Mend that first; `quorate why` says more",
+                    quorum.q(),
+                    quorum.n(),
+                    down.join(", ")
+                )
+            }
+        };
+        roll_call(next, reply).map_err(|missing| why(next, "after the change", missing))?;
+        roll_call(present, |seat| self.reply(seat))
+            .map_err(|missing| why(present, "to commit the change", missing))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_types::instruction::fixture::change_seat;
+    use quorate_types::validator::fixture::{card, validator_set};
+    use quorate_types::{ChainId, TimestampMs};
+
+    #[test]
+    fn r51_old_programs_count_as_down_and_are_named() {
+        let present = validator_set(4);
+        let change = change_seat(ChainId([1; 32]), &present, Some(3), None, TimestampMs(1));
+        assert_eq!(change.readable_since(), READABLE_SINCE);
+        let check = |programs: [&str; 4]| {
+            let programs = (0..).map(|i| card(i, i).validator.identity).zip(programs.map(str::to_owned));
+            let heard = Reachability { programs: programs.collect(), peers: BTreeSet::new() };
+            heard.check(&present, &validator_set(3), |seat| heard.reply(seat))
+        };
+        assert_eq!(check(["0.1.0", "0.3.0", "0.3.0", "0.3.0"]), Ok(()));
+        let why = check(["0.1.0", "0.3.0", "0.3.0", "0.2.0"]).unwrap_err();
+        assert!(
+            why.starts_with("to commit the change 3 of 4") && why.contains("validator-3 runs 0.2.0"),
+            "{why}"
+        );
+    }
+}

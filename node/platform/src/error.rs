@@ -1,0 +1,61 @@
+//! The error type of this crate.
+
+use quorate_journal::Lack;
+use std::fmt::Display;
+use std::io;
+use std::path::{Path, PathBuf};
+
+/// A failure to use a file or another operating system resource.
+#[derive(Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum PlatformError {
+    /// An operation on a file or directory failed.
+    #[error("cannot {action} {}: {source}{}", path.display(), Lack::next_step(source))]
+    File {
+        /// The operation, such as `read` or `write`.
+        action: &'static str,
+        /// The file or directory.
+        path: PathBuf,
+        /// The operating system's error.
+        source: io::Error,
+    },
+    /// An operation without a path failed, such as starting a thread.
+    #[error("{what}: {source}")]
+    System {
+        /// The failure, such as `cannot start a thread`.
+        what: &'static str,
+        /// The operating system's error.
+        source: io::Error,
+    },
+    /// A file was read, but its content is invalid.
+    #[error("{}: {message}", path.display())]
+    InvalidFile {
+        /// The file.
+        path: PathBuf,
+        /// The problem and its position in the file.
+        message: String,
+    },
+    /// An output file exists and was not overwritten.
+    #[error("{} is there already and stays as it is: name another file, or remove it", .0.display())]
+    OutputExists(PathBuf),
+}
+
+/// Constructors for [`PlatformError`], available on every error type that can wrap one.
+pub trait ErrorContext: From<PlatformError> {
+    /// Returns a function for `map_err` that reports a failed operation on `path`.
+    fn file(action: &'static str, path: &Path) -> impl FnOnce(io::Error) -> Self {
+        move |source| PlatformError::File { action, path: path.to_owned(), source }.into()
+    }
+
+    /// Returns a function for `map_err` that reports a failed operation without a path.
+    fn system(what: &'static str) -> impl FnOnce(io::Error) -> Self {
+        move |source| PlatformError::System { what, source }.into()
+    }
+
+    /// Reports that the content of a file is invalid.
+    fn in_file(path: &Path, problem: impl Display) -> Self {
+        PlatformError::InvalidFile { path: path.to_owned(), message: problem.to_string() }.into()
+    }
+}
+
+impl<E: From<PlatformError>> ErrorContext for E {}

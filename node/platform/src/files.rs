@@ -1,0 +1,269 @@
+//! Bounded reads and atomic writes of the files that users provide or ask for.
+//!
+//! Readers accept the text encodings that common editors produce. Writers never leave a partial file, and never overwrite
+//! an unrelated one.
+
+use crate::error::ErrorContext;
+use crate::error::PlatformError;
+use quorate_genesis::{Genesis, unknown_field};
+use quorate_types::text;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use serde_json::{Deserializer, Value, json};
+use serde_path_to_error::Segment;
+use std::fs::{File, OpenOptions, Permissions};
+use std::io::{ErrorKind, Write};
+use std::os::unix::fs::PermissionsExt;
+use std::path::Path;
+use tempfile::{Builder, NamedTempFile};
+
+/// Longest text file that is read, bytes: as long as a kept proof may be.
+const TEXT_BYTES_MAX: usize = 64 * 1024 * 1024;
+
+/// Reads a text file of at most 64 MiB.
+///
+/// # Errors
+/// Fails if the file cannot be read, is too long or is not text.
+pub fn read_text(path: &Path) -> Result<String, PlatformError> {
+    let file = File::open(path).map_err(PlatformError::file("read", path))?;
+    text::read_from(file, TEXT_BYTES_MAX).map_err(PlatformError::file("read", path))
+}
+
+/// Reads a text file as [`read_text`] does, and returns `None` if it does not exist.
+///
+/// # Errors
+/// As [`read_text`].
+pub fn read_if_there(path: &Path) -> Result<Option<String>, PlatformError> {
+    match read_text(path) {
+        Err(PlatformError::File { source, .. }) if source.kind() == ErrorKind::NotFound => Ok(None),
+        read => read.map(Some),
+    }
+}
+
+/// Reads a JSON file that a person wrote. Unknown fields are rejected, so that a misspelt field is never taken for a
+/// missing one.
+///
+/// # Errors
+/// The error names the file, the line and the field.
+pub fn read_json<T: DeserializeOwned + Serialize>(path: &Path) -> Result<T, PlatformError> {
+    let text = read_text(path)?;
+    let unsound = |message: String| PlatformError::InvalidFile { path: path.to_owned(), message };
+    let mut json = Deserializer::from_str(&text);
+    let read: T = serde_path_to_error::deserialize(&mut json).map_err(|error| {
+        let mut place = error.path().to_string();
+        if let Some(field) = misread_field::<T>(&text, error.path()) {
+            place = format!("{place}.{field}");
+        }
+        let place = if matches!(&*place, "." | "?") { String::new() } else { place + ": " };
+        unsound(format!("{place}{}", error.inner()))
+    })?;
+    json.end().map_err(|error| unsound(error.to_string()))?;
+    let said: Value = serde_json::from_str(&text).map_err(|error| unsound(error.to_string()))?;
+    match unknown_field("", &said, &json!(read)) {
+        Some(place) => {
+            let name = place.rsplit('.').next().unwrap_or_default();
+            let line = text.lines().position(|line| line.contains(&format!("\"{name}\""))).unwrap_or(0) + 1;
+            let place = place.trim_start_matches('.');
+            Err(unsound(format!("{place} at line {line}: there is no such field")))
+        }
+        None => Ok(read),
+    }
+}
+
+/// Which field of the object at `place` is the wrong one. Of objects with a `type`, the reader says only that one is; but the
+/// error is another as soon as that field is gone.
+fn misread_field<T: DeserializeOwned>(text: &str, place: &serde_path_to_error::Path) -> Option<String> {
+    let mut said: Value = serde_json::from_str(text).ok()?;
+    let at = place.iter().try_fold(String::new(), |at, segment| match segment {
+        Segment::Seq { index } => Some(format!("{at}/{index}")),
+        Segment::Map { key } => Some(format!("{at}/{}", key.replace('~', "~0").replace('/', "~1"))),
+        _ => None,
+    })?;
+    let wrong = |said: &Value| T::deserialize(said).err().map(|error| error.to_string());
+    let before = wrong(&said);
+    let object = said.pointer(&at)?.as_object()?.clone();
+    let is_wrong = |name: &&String| {
+        let mut without = object.clone();
+        without.remove(*name);
+        if let Some(place) = said.pointer_mut(&at) {
+            *place = Value::Object(without);
+        }
+        wrong(&said) != before
+    };
+    object.keys().filter(|name| *name != "type").find(is_wrong).cloned()
+}
+
+/// Returns the directory that contains a file, which is `.` for a bare file name.
+pub fn folder_of(path: &Path) -> &Path {
+    path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."))
+}
+
+/// Creates a temporary file in a directory. The file is deleted unless the caller persists it.
+pub fn unnamed_in(folder: &Path, mode: u32) -> std::io::Result<NamedTempFile> {
+    Builder::new().prefix(".quorate-").permissions(Permissions::from_mode(mode)).tempfile_in(folder)
+}
+
+/// A file beside its place, whole and durable.
+fn prepare(path: &Path, bytes: &[u8], mode: u32) -> std::io::Result<NamedTempFile> {
+    let mut file = unnamed_in(folder_of(path), mode)?;
+    file.write_all(bytes)?;
+    file.as_file().sync_all()?;
+    Ok(file)
+}
+
+/// Atomically replaces a file that this program owns. Its permissions and any symbolic link to it are preserved.
+pub fn replace(path: &Path, bytes: &[u8]) -> Result<(), PlatformError> {
+    // A link stays one.
+    let place = path.canonicalize().unwrap_or_else(|_| path.to_owned());
+    let mode = place.metadata().map_or(0o644, |file| file.permissions().mode() & 0o777);
+    let written = prepare(&place, bytes, mode).and_then(|file| Ok(file.persist(&place)?));
+    written.map(drop).map_err(PlatformError::file("write", path))
+}
+
+/// Checks that a command may write its output file. An existing file may be overwritten only if it is empty or if
+/// `is_older` recognises its content as earlier output of the same kind.
+///
+/// # Errors
+/// Returns [`PlatformError::OutputExists`] for any other existing file.
+pub fn check_out(path: &Path, is_older: impl FnOnce(&str) -> bool) -> Result<(), PlatformError> {
+    let has_content = path.metadata().is_ok_and(|there| there.is_file() && there.len() > 0);
+    if !has_content || read_text(path).is_ok_and(|text| is_older(&text)) {
+        Ok(())
+    } else {
+        Err(PlatformError::OutputExists(path.to_owned()))
+    }
+}
+
+/// Writes the output file of a command (`--out`), which may also be a pipe or a terminal.
+///
+/// # Errors
+/// As [`check_out`], and fails if the file cannot be written.
+pub fn write_out(
+    path: &Path,
+    bytes: &[u8],
+    is_older: impl FnOnce(&str) -> bool,
+) -> Result<(), PlatformError> {
+    check_out(path, is_older)?;
+    let failed = |error| PlatformError::file("write", path)(error);
+    match path.metadata() {
+        Ok(there) if there.is_file() => replace(path, bytes),
+        // A pipe, or a terminal.
+        Ok(_) => {
+            let file = OpenOptions::new().write(true).open(path);
+            file.and_then(|mut file| file.write_all(bytes)).map_err(failed)
+        }
+        Err(_) => {
+            let file = prepare(path, bytes, 0o644).map_err(failed)?;
+            match file.persist_noclobber(path) {
+                Err(error) if error.error.kind() == ErrorKind::AlreadyExists => {
+                    Err(PlatformError::OutputExists(path.to_owned()))
+                }
+                written => written.map(drop).map_err(|error| failed(error.error)),
+            }
+        }
+    }
+}
+
+/// Creates a file atomically and durably, readable only by its owner. It never overwrites a file.
+pub fn write_new<T, E: From<PlatformError>>(
+    to: &Path,
+    write: impl FnOnce(&mut File) -> Result<T, E>,
+) -> Result<T, E> {
+    check_out(to, |_| false)?;
+    let mut file = unnamed_in(folder_of(to), 0o600).map_err(PlatformError::file("write", to))?;
+    let written = write(file.as_file_mut())?;
+    let named = file.as_file().sync_all().and_then(|()| Ok(file.persist_noclobber(to)?));
+    named.and_then(|_| File::open(folder_of(to))?.sync_all()).map_err(PlatformError::file("write", to))?;
+    Ok(written)
+}
+
+/// Writes a genesis document. It never overwrites a file.
+pub fn write_genesis(genesis: &Genesis, path: &Path) -> Result<(), PlatformError> {
+    let json = genesis.to_json().map_err(|error| PlatformError::in_file(path, error))?;
+    let mut file = File::create_new(path).map_err(PlatformError::file("make", path))?;
+    file.write_all(json.as_bytes()).and_then(|()| file.sync_all()).map_err(PlatformError::file("write", path))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_types::Step;
+    use std::fs;
+
+    #[test]
+    fn what_is_there_stays() {
+        let folder = tempfile::tempdir().unwrap();
+        let place = |name: &str| folder.path().join(name);
+        fs::write(place("key.json"), "secret").unwrap();
+        fs::write(place("out.new"), "mine").unwrap();
+        write_out(&place("out"), b"first", |_| true).unwrap();
+        for (name, is_older) in [("key.json", false), ("out", false)] {
+            let error = write_out(&place(name), b"new", |_| is_older).unwrap_err().to_string();
+            assert!(error.contains(name) && error.contains("there already"), "{error}");
+        }
+        write_out(&place("out"), b"second", |text| text == "first").unwrap();
+        let read = |name: &str| fs::read_to_string(place(name)).unwrap();
+        assert_eq!(
+            (read("key.json"), read("out.new"), read("out")),
+            ("secret".into(), "mine".into(), "second".into())
+        );
+        assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 3, "nothing is left over");
+        write_out(Path::new("/dev/null"), b"for nobody", |_| false).unwrap();
+        assert!(!Path::new("/dev/null").is_file());
+    }
+
+    #[test]
+    fn an_empty_file_is_a_place_to_write_to() {
+        let file = NamedTempFile::new().unwrap();
+        write_out(file.path(), b"first", |_| false).unwrap();
+        assert!(write_out(file.path(), b"second", |_| false).is_err());
+        assert_eq!(fs::read_to_string(file.path()).unwrap(), "first");
+    }
+
+    #[test]
+    fn a_file_that_is_replaced_keeps_its_link_and_its_mode() {
+        let folder = tempfile::tempdir().unwrap();
+        let (file, link) = (folder.path().join("file"), folder.path().join("link"));
+        fs::write(&file, "old").unwrap();
+        fs::set_permissions(&file, Permissions::from_mode(0o600)).unwrap();
+        std::os::unix::fs::symlink(&file, &link).unwrap();
+        replace(&link, b"new").unwrap();
+        assert_eq!(fs::read_to_string(&file).unwrap(), "new");
+        assert_eq!(file.metadata().unwrap().permissions().mode() & 0o777, 0o600);
+        assert!(link.is_symlink());
+    }
+
+    #[test]
+    fn a_text_has_so_many_bytes_and_no_more() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("long");
+        for (more, is_read) in [(0, true), (1, false)] {
+            File::create(&path).unwrap().set_len(TEXT_BYTES_MAX as u64 + more).unwrap();
+            assert_eq!(read_text(&path).is_ok(), is_read);
+        }
+    }
+
+    #[test]
+    fn errors_name_line_and_field() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("steps.json");
+        let id = "ab".repeat(32);
+        let read = |fields: &str| {
+            let text = format!(
+                "[\n {{\"type\": \"transfer\", \"to\": \"{id}\",\n \"asset\": \"{id}\", \"memo\": \"\",\n {fields}}}]"
+            );
+            fs::write(&path, text).unwrap();
+            read_json::<Vec<Step>>(&path).map_err(|error| error.to_string())
+        };
+        assert_eq!(read("\"amount\": \"5\"").unwrap().len(), 1);
+        for (fields, words) in [
+            ("\"amount\": \"5\", \"acter\": \"x\"", "[0].acter at line 4"),
+            ("\"amount\": 5", "[0].amount: "),
+            ("\"amuont\": \"5\"", "amount"),
+            ("\"amount\": \"5\",", "line 4"),
+        ] {
+            let error = read(fields).unwrap_err();
+            assert!(error.contains(words) && error.contains("steps.json"), "{error}");
+        }
+    }
+}

@@ -1,0 +1,11 @@
+//! Operating system services that the `quorate` program and its libraries share.
+//!
+//! This crate supports the other node crates. A program that embeds a node needs it only to match on [`PlatformError`].
+
+pub mod clock;
+mod error;
+pub mod files;
+pub mod output;
+pub mod signals;
+
+pub use error::{ErrorContext, PlatformError};

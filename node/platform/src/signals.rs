@@ -1,0 +1,100 @@
+//! Shutdown signals, and the deadline after which a process that hangs during shutdown exits anyway.
+
+use crate::error::ErrorContext;
+use crate::error::PlatformError;
+use std::process::exit;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+use tokio::signal::unix::{Signal, SignalKind, signal};
+
+/// What a shell says of a program that Ctrl-C ended.
+const INTERRUPTED: i32 = 130;
+
+/// The time that a node may take to stop. Clients get five seconds of it, and the rest is for writing the store.
+pub const STOP_TIMEOUT: Duration = Duration::from_secs(25);
+/// The time that an exiting process waits for background work whose result is no longer needed.
+pub const LEFT_OVER_TIMEOUT: Duration = Duration::from_millis(200);
+
+/// Sets `stop` at the first shutdown signal, and exits the process at the second.
+///
+/// # Errors
+/// Fails if the signal handlers or their thread cannot be set up.
+pub fn stop_at_signal(stop: Arc<AtomicBool>) -> Result<(), PlatformError> {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+    let runtime = runtime.map_err(PlatformError::system("cannot listen for signals"))?;
+    let signals = {
+        let _context = runtime.enter();
+        stop_signals()?
+    };
+    let wait = move || {
+        runtime.block_on(async {
+            signals.received().await;
+            stop.store(true, Ordering::Relaxed);
+            if let Ok(again) = stop_signals() {
+                again.received().await;
+                exit(INTERRUPTED);
+            }
+        });
+    };
+    let spawned = std::thread::Builder::new().name("signals".into()).spawn(wait);
+    spawned.map(|_| ()).map_err(PlatformError::system("cannot start a thread"))
+}
+
+/// Exits the process after [`STOP_TIMEOUT`], even if a thread is blocked on a disk or a stopped terminal. Everything that
+/// was acknowledged is already durable.
+pub fn end_soon() {
+    let wait = || {
+        std::thread::sleep(STOP_TIMEOUT);
+        tracing::error!(seconds = STOP_TIMEOUT.as_secs(), "something does not end: ending without it");
+        // For the thread that writes the log.
+        std::thread::sleep(LEFT_OVER_TIMEOUT);
+        std::process::exit(1);
+    };
+    if let Err(error) = std::thread::Builder::new().name("deadline".into()).spawn(wait) {
+        tracing::warn!(%error, "cannot start a thread");
+    }
+}
+
+/// A listener for Ctrl-C, SIGTERM and SIGHUP. SIGHUP is left out if the process was started to ignore it (`nohup`).
+pub struct StopSignals {
+    interrupt: Signal,
+    terminate: Signal,
+    hangup: Option<Signal>,
+}
+
+/// Whether whoever started this process wants it to outlive the terminal.
+fn ignores_hangup() -> bool {
+    let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
+    let ignored = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
+    ignored.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok()).is_some_and(|mask| mask & 1 == 1)
+}
+
+/// Starts listening for shutdown signals. It must be called within a Tokio runtime.
+///
+/// # Errors
+/// Fails if a signal handler cannot be installed.
+pub fn stop_signals() -> Result<StopSignals, PlatformError> {
+    let listen = |kind| signal(kind).map_err(PlatformError::system("cannot listen for signals"));
+    let hangup = if ignores_hangup() { None } else { Some(listen(SignalKind::hangup())?) };
+    let (interrupt, terminate) = (listen(SignalKind::interrupt())?, listen(SignalKind::terminate())?);
+    Ok(StopSignals { interrupt, terminate, hangup })
+}
+
+impl StopSignals {
+    /// Waits for the first shutdown signal.
+    pub async fn received(self) {
+        let Self { mut interrupt, mut terminate, mut hangup } = self;
+        let hung_up = async {
+            match &mut hangup {
+                Some(hangup) => hangup.recv().await,
+                None => std::future::pending().await,
+            }
+        };
+        tokio::select! {
+            _ = interrupt.recv() => (),
+            _ = terminate.recv() => (),
+            _ = hung_up => (),
+        }
+    }
+}

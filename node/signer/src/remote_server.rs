@@ -1,0 +1,199 @@
+//! The server behind `quorate signer`.
+//!
+//! It serves one node at a time, and each node starts from the current vote log. A second node is therefore
+//! indistinguishable from the first one after a restart, and cannot make the key sign twice (R14).
+
+use crate::error::SignerError;
+use crate::local::LocalSigner;
+use crate::remote_protocol::{Answer, Hello, Keys, PATIENCE, Request, VERSION, frame, room};
+use crate::signer::Signer;
+use crate::transport::SignerAddress;
+use borsh::{BorshDeserialize, BorshSerialize};
+use quorate_platform::ErrorContext;
+use quorate_types::ChainId;
+use std::collections::VecDeque;
+use std::fs::{self, Permissions};
+use std::io::{self, ErrorKind};
+use std::os::unix::fs::{FileTypeExt, PermissionsExt};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
+use tokio::net::{TcpListener, UnixListener};
+use tokio::sync::Mutex;
+use tokio::task::AbortHandle;
+use tokio::time::timeout;
+use tokio_rustls::TlsAcceptor;
+
+/// Connections that have shown no certificate yet. One more ends the oldest, so that idle ones keep no node out.
+pub(crate) const STRANGERS_MAX: usize = 64;
+
+enum Listener {
+    Socket(UnixListener),
+    Tls(TcpListener, TlsAcceptor),
+}
+
+/// The server side of a remote signer.
+pub struct SignerServer {
+    listener: Listener,
+    keys: Arc<Folder>,
+}
+
+/// The keys, and whether a node has them.
+struct Folder {
+    home: PathBuf,
+    chain: ChainId,
+    turn: Mutex<()>,
+}
+
+/// The socket is for its owner and group from the moment that it has its name.
+fn bind_socket(path: &Path) -> io::Result<UnixListener> {
+    let is_dead = |there: fs::Metadata| {
+        let refused = |error: io::Error| error.kind() == ErrorKind::ConnectionRefused;
+        there.file_type().is_socket() && std::os::unix::net::UnixStream::connect(path).is_err_and(refused)
+    };
+    if !path.symlink_metadata().map_or(true, is_dead) {
+        return Err(ErrorKind::AddrInUse.into());
+    }
+    let private = tempfile::Builder::new()
+        .permissions(Permissions::from_mode(0o700))
+        .tempdir_in(path.parent().unwrap_or(path))?;
+    let hidden = private.path().join("s");
+    let listener = UnixListener::bind(&hidden)?;
+    fs::set_permissions(&hidden, Permissions::from_mode(0o660))?;
+    fs::rename(&hidden, path)?;
+    Ok(listener)
+}
+
+impl SignerServer {
+    /// Listens for nodes of the given chain, and signs with the keys in `home`.
+    pub async fn bind(link: &SignerAddress, home: &Path, chain: ChainId) -> Result<Self, SignerError> {
+        let listener = match link {
+            SignerAddress::Socket(path) => bind_socket(path).map(Listener::Socket),
+            SignerAddress::Tls(address, certificates) => {
+                let acceptor = TlsAcceptor::from(Arc::new(certificates.of_signer()?));
+                TcpListener::bind(address).await.map(|listener| Listener::Tls(listener, acceptor))
+            }
+        };
+        let listener =
+            listener.map_err(|error| SignerError::Invalid(format!("cannot listen on {link}: {error}")))?;
+        Ok(Self { listener, keys: Arc::new(Folder { home: home.to_owned(), chain, turn: Mutex::new(()) }) })
+    }
+
+    /// Serves nodes until the listener fails.
+    pub async fn run(self) -> Result<(), SignerError> {
+        let mut strangers = VecDeque::new();
+        loop {
+            match self.accept(&mut strangers).await {
+                Err(error) if error.kind() != ErrorKind::ConnectionAborted => {
+                    return Err(SignerError::system("cannot take a connection")(error));
+                }
+                _ => {}
+            }
+        }
+    }
+
+    async fn accept(&self, strangers: &mut VecDeque<AbortHandle>) -> io::Result<()> {
+        let keys = Arc::clone(&self.keys);
+        let (listener, acceptor) = match &self.listener {
+            Listener::Socket(listener) => {
+                tokio::spawn(keys.serve(listener.accept().await?.0, "this machine".to_owned()));
+                return Ok(());
+            }
+            Listener::Tls(listener, acceptor) => (listener, acceptor),
+        };
+        let (stream, peer) = listener.accept().await?;
+        // Without it answers are late, and no less right.
+        let _ = stream.set_nodelay(true);
+        let handshake = in_time(acceptor.accept(stream));
+        strangers.retain(|one| !one.is_finished());
+        if strangers.len() >= STRANGERS_MAX {
+            strangers.pop_front().inspect(AbortHandle::abort);
+        }
+        let greeting = tokio::spawn(async move {
+            match handshake.await {
+                Ok(stream) => drop(tokio::spawn(keys.serve(stream, peer.ip().to_string()))),
+                Err(error) => tracing::warn!(peer = %peer.ip(), %error, "refused a connection"),
+            }
+        });
+        strangers.push_back(greeting.abort_handle());
+        Ok(())
+    }
+}
+
+async fn in_time<T>(work: impl Future<Output = io::Result<T>>) -> io::Result<T> {
+    timeout(PATIENCE, work).await?
+}
+
+async fn read<T: BorshDeserialize>(stream: &mut (impl AsyncRead + Unpin)) -> io::Result<T> {
+    let mut length = [0; 4];
+    in_time(stream.read_exact(&mut length)).await?;
+    let mut content = room(length)?;
+    in_time(stream.read_exact(&mut content)).await?;
+    borsh::from_slice(&content)
+}
+
+async fn write(stream: &mut (impl AsyncWrite + Unpin), frame: &[u8]) -> io::Result<()> {
+    in_time(stream.write_all(frame)).await?;
+    in_time(stream.flush()).await
+}
+
+impl Folder {
+    async fn serve(self: Arc<Self>, mut stream: impl AsyncRead + AsyncWrite + Unpin, peer: String) {
+        match self.session(&mut stream, &peer).await {
+            Ok(()) => {}
+            Err(error) if error.kind() == ErrorKind::UnexpectedEof => tracing::info!(peer, "a node has gone"),
+            Err(error) => tracing::warn!(peer, %error, "a node is served no more"),
+        }
+    }
+
+    async fn session(
+        &self,
+        stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
+        peer: &str,
+    ) -> io::Result<()> {
+        let turn = match read(stream).await? {
+            Hello { version, .. } if version != VERSION => {
+                Err(format!("it speaks version {VERSION}, the node {version}: run the same program for both"))
+            }
+            Hello { chain, .. } if chain != self.chain => {
+                Err(format!("it signs for chain {}: give both the same genesis.json", self.chain))
+            }
+            Hello { .. } => {
+                self.turn.try_lock().map_err(|_| "it serves another node; stop one of the two".into())
+            }
+        };
+        write(stream, &frame(&turn.as_ref().map(|_| ()))).await?;
+        if let Err(why) = &turn {
+            tracing::warn!(peer, why, "the signer has refused a node");
+            return Ok(());
+        }
+        tracing::info!(peer, "serving a node");
+        let mut keeper = LocalSigner::new(&self.home, self.chain);
+        loop {
+            // The disk is waited for right here: nobody else is served meanwhile anyway.
+            let answer = answer(&mut keeper, read(stream).await?).map_err(io::Error::other)?;
+            write(stream, &answer).await?;
+        }
+    }
+}
+
+/// Fails where the journal does: it then does not know what it has, until it is opened again.
+fn answer(keeper: &mut LocalSigner, request: Request) -> Result<Vec<u8>, SignerError> {
+    fn said<T: BorshSerialize>(done: Result<T, SignerError>) -> Vec<u8> {
+        frame::<Answer<T>>(&done.map_err(|error| error.to_string()))
+    }
+    Ok(match request {
+        Request::Keys => {
+            said(keeper.keys().map(|held| -> Keys {
+                (held.consensus, held.network.iter().map(|key| *key.seed()).collect())
+            }))
+        }
+        Request::TakeUp(key, new) => said(keeper.take_up(key, new).map(|voter| voter.record)),
+        Request::Write(records) => {
+            keeper.write(records)?;
+            said(Ok(()))
+        }
+        Request::Sign(what) => said(keeper.sign(what)),
+        Request::Erase(key) => said(keeper.erase(key)),
+    })
+}

@@ -1,0 +1,121 @@
+//! The transport between a node and its remote signer: a Unix socket, or TLS with certificates on both sides.
+
+use crate::error::SignerError;
+use quorate_genesis::is_host_port;
+use quorate_platform::ErrorContext;
+use quorate_platform::files::read_text;
+use rustls::crypto::ring;
+use rustls::pki_types::pem::PemObject;
+use rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use rustls::server::WebPkiClientVerifier;
+use rustls::version::TLS13;
+use rustls::{ClientConfig, RootCertStore, ServerConfig};
+use std::fmt;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+/// The address of a remote signer, with the credentials of one side.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub enum SignerAddress {
+    /// Whoever may open the file is served.
+    Socket(PathBuf),
+    /// `host:port`; whoever the authority has certified is served.
+    Tls(String, Certificates),
+}
+
+/// The PEM files with which one side authenticates itself and its peer.
+#[derive(Clone, Debug)]
+pub struct Certificates {
+    /// Its own certificate and key.
+    identity: PathBuf,
+    /// Who has signed the other end's.
+    ca: PathBuf,
+}
+
+impl SignerAddress {
+    /// Parses `tls://HOST:PORT`, which needs both files, or the path of a socket, which needs neither. Paths are relative
+    /// to `folder`.
+    pub fn new(
+        address: &str,
+        folder: &Path,
+        identity: Option<&Path>,
+        ca: Option<&Path>,
+    ) -> Result<Self, SignerError> {
+        match (address.strip_prefix("tls://"), identity, ca) {
+            (Some(address), Some(identity), Some(ca)) if is_host_port(address) => {
+                let files = Certificates { identity: folder.join(identity), ca: folder.join(ca) };
+                Ok(Self::Tls(address.to_owned(), files))
+            }
+            (None, None, None) if !address.contains(':') => Ok(Self::Socket(folder.join(address))),
+            _ => Err(SignerError::Invalid(format!(
+                "the signer's address {address:?}: give the path of a socket alone, or tls://HOST:PORT with both \
+                 --signer-identity and --signer-ca"
+            ))),
+        }
+    }
+}
+
+impl fmt::Display for SignerAddress {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Socket(path) => path.display().fmt(f),
+            Self::Tls(address, _) => write!(f, "tls://{address}"),
+        }
+    }
+}
+
+fn bad<E: fmt::Display>(path: &Path) -> impl FnOnce(E) -> SignerError + '_ {
+    |error| SignerError::in_file(path, error)
+}
+
+fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, SignerError> {
+    let all: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(read_text(path)?.as_bytes()).collect();
+    Some(all.map_err(bad(path))?)
+        .filter(|all| !all.is_empty())
+        .ok_or("no certificate in it")
+        .map_err(bad(path))
+}
+
+/// Without any extension OpenSSL makes certificates of version 1, which rustls refuses in words that help nobody.
+fn unfit(error: &rustls::Error) -> String {
+    format!(
+        "{error}; the key must be the certificate's, and that needs a subjectAltName (docs/OPERATIONS.md, \"A signer\")"
+    )
+}
+
+impl Certificates {
+    fn authority(&self) -> Result<RootCertStore, SignerError> {
+        let mut roots = RootCertStore::empty();
+        certificates(&self.ca)?.into_iter().try_for_each(|one| roots.add(one)).map_err(bad(&self.ca))?;
+        Ok(roots)
+    }
+
+    fn key(&self) -> Result<PrivateKeyDer<'static>, SignerError> {
+        let key = PrivateKeyDer::from_pem_slice(read_text(&self.identity)?.as_bytes());
+        key.map_err(|_| {
+            bad(&self.identity)("no key in it: the file has the certificate and, after it, its key")
+        })
+    }
+
+    pub(crate) fn of_node(&self) -> Result<ClientConfig, SignerError> {
+        ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
+            .with_protocol_versions(&[&TLS13])
+            .map_err(bad(&self.identity))?
+            .with_root_certificates(self.authority()?)
+            .with_client_auth_cert(certificates(&self.identity)?, self.key()?)
+            .map_err(|error| bad(&self.identity)(unfit(&error)))
+    }
+
+    pub(crate) fn of_signer(&self) -> Result<ServerConfig, SignerError> {
+        let provider = Arc::new(ring::default_provider());
+        let nodes =
+            WebPkiClientVerifier::builder_with_provider(self.authority()?.into(), Arc::clone(&provider));
+        ServerConfig::builder_with_provider(provider)
+            .with_protocol_versions(&[&TLS13])
+            .map_err(bad(&self.identity))?
+            .with_client_cert_verifier(nodes.build().map_err(bad(&self.ca))?)
+            .with_single_cert(certificates(&self.identity)?, self.key()?)
+            .map_err(|error| bad(&self.identity)(unfit(&error)))
+    }
+}

@@ -1,0 +1,216 @@
+//! The vote log of a consensus key on disk, which protects it from signing twice (R10–R14).
+
+use crate::error::SignerError;
+use quorate_consensus::{DurableState, Record};
+use quorate_genesis::HotKeys;
+use quorate_journal::{Disk, FsDisk, Journal, Options, Owner, Position};
+use quorate_ledger::LedgerError;
+use quorate_platform::ErrorContext;
+use quorate_platform::files;
+use quorate_types::codec::{decode, encode};
+use quorate_types::{ChainId, Height};
+use std::io::ErrorKind;
+use std::path::Path;
+use std::sync::Arc;
+
+/// Kind of the journal's only records.
+const RECORD: u8 = 1;
+/// Records after which the state is written as one and what was before is pruned.
+const SNAPSHOT_RECORDS: usize = 50_000;
+/// The file that names the record's chain.
+const CHAIN: &str = "CHAIN";
+
+/// An open vote log, with the state that its records add up to.
+pub struct VoteJournal {
+    journal: Journal,
+    state: DurableState,
+    records: usize,
+    #[cfg(feature = "test-support")]
+    skips_sync: bool,
+}
+
+impl VoteJournal {
+    /// Opens the vote log of a consensus key and binds it to a chain. Set `new` if the node had no ledger before.
+    ///
+    /// # Errors
+    /// Returns [`SignerError::VotedElsewhere`] if the key has voted on another chain, and fails if the log cannot be
+    /// opened.
+    pub fn of(keys: &HotKeys, chain: ChainId, new: bool) -> Result<Self, SignerError> {
+        let folder = keys.record();
+        let votes = Self::open(&folder, keys.owner())?;
+        votes.belong_to(&folder, chain, new)?;
+        Ok(votes)
+    }
+
+    /// Opens or creates a vote log and reads its records.
+    pub fn open(folder: &Path, owner: Owner) -> Result<Self, LedgerError> {
+        Self::open_on(Arc::new(FsDisk), folder, owner)
+    }
+
+    /// Opens or creates a vote log on the given disk, which may be a simulated one.
+    pub fn open_on(disk: Arc<dyn Disk>, folder: &Path, owner: Owner) -> Result<Self, LedgerError> {
+        let (journal, recovered) = Journal::open(disk, folder, owner, Options::votes())?;
+        if let Some(torn) = recovered.torn_tail {
+            tracing::warn!(position = %torn.position, bytes = torn.bytes, "discarded unsynced votes");
+        }
+        let mut state = DurableState::default();
+        let mut records = 0;
+        for entry in journal.scan(recovered.first) {
+            let entry = entry?;
+            let record: Record = decode(&entry.payload).map_err(|error| LedgerError::Damaged {
+                height: Height::ZERO,
+                what: format!("vote journal at {}: {error}", entry.position),
+            })?;
+            state.apply(record);
+            records += 1;
+        }
+        let mut opened = Self {
+            journal,
+            state,
+            records,
+            #[cfg(feature = "test-support")]
+            skips_sync: false,
+        };
+        // A replica that has lost its chain would otherwise send each old vote again on its way up.
+        opened.forget();
+        Ok(opened)
+    }
+
+    /// Injects a bug: records are reported as durable without being synced. Only the engine's tests call this.
+    #[cfg(feature = "test-support")]
+    #[doc(hidden)]
+    pub const fn skip_sync(&mut self) {
+        self.skips_sync = true;
+    }
+
+    /// Binds the record to a chain. A key votes on one: what it has signed on another would hold it back here. A record
+    /// that names none is of the chain in its data folder, if that is not new.
+    ///
+    /// # Errors
+    /// [`SignerError::VotedElsewhere`]; when the file that says so can be neither read nor written.
+    fn belong_to(&self, folder: &Path, chain: ChainId, new: bool) -> Result<(), SignerError> {
+        let (path, ours) = (folder.join(CHAIN), chain.to_string());
+        let found = match std::fs::read_to_string(&path) {
+            Ok(found) if found == ours => return Ok(()),
+            Ok(found) => Some(found),
+            Err(error) if error.kind() == ErrorKind::NotFound => {
+                new.then(|| "that data/ was of before".to_owned())
+            }
+            Err(error) => return Err(SignerError::file("read", &path)(error)),
+        };
+        match found {
+            Some(found) if !self.state.is_unused() => {
+                Err(SignerError::VotedElsewhere { found, expected: chain })
+            }
+            _ => Ok(files::replace(&path, ours.as_bytes())?),
+        }
+    }
+
+    /// Returns whether a node has ever selected these keys for voting, which happens only once they are in the validator
+    /// set.
+    pub fn was_taken_up(keys: &HotKeys) -> bool {
+        keys.record().join(CHAIN).try_exists().unwrap_or(true)
+    }
+
+    /// Returns whether a running node or signer has the vote log of these keys open.
+    pub fn is_open(keys: &HotKeys) -> bool {
+        let open = || Journal::open(Arc::new(FsDisk), &keys.record(), keys.owner(), Options::votes());
+        // Opening one that is missing would make it.
+        keys.check_record().is_ok() && matches!(open(), Err(quorate_journal::Error::Locked { .. }))
+    }
+
+    /// Returns the state that the records add up to.
+    pub fn state(&self) -> DurableState {
+        self.state.clone()
+    }
+
+    fn append(&mut self, record: Record) -> Result<Position, LedgerError> {
+        let position = self.journal.append(RECORD, &encode(&record))?;
+        self.state.apply(record);
+        self.records += 1;
+        Ok(position)
+    }
+
+    /// R42.
+    fn forget(&mut self) {
+        if let Some((height, _)) = self.state.commits.last_key_value() {
+            let height = *height;
+            self.state.forget(height);
+        }
+    }
+
+    fn snapshot(&mut self) -> Result<(), LedgerError> {
+        self.forget();
+        let snapshot = Record::Snapshot(Box::new(self.state.clone()));
+        let position = self.append(snapshot)?;
+        self.journal.sync()?;
+        self.journal.prune_before(position)?;
+        self.records = 1;
+        Ok(())
+    }
+
+    /// Makes records durable, with one sync.
+    pub(crate) fn write(&mut self, records: impl IntoIterator<Item = Record>) -> Result<(), LedgerError> {
+        for record in records {
+            self.append(record)?;
+        }
+        #[cfg(feature = "test-support")]
+        if self.skips_sync {
+            return Ok(());
+        }
+        self.journal.sync()?;
+        if self.records >= SNAPSHOT_RECORDS { self.snapshot() } else { Ok(()) }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_types::certificate::PrepareVote;
+    use quorate_types::{BlockHash, Epoch, View};
+
+    const OWNER: Owner = Owner::Votes([7; 16]);
+
+    #[test]
+    fn a_key_that_has_voted_stays_on_its_chain() {
+        let folder = tempfile::tempdir().unwrap();
+        let mut votes = VoteJournal::open(folder.path(), OWNER).unwrap();
+        let [wrong, right] = [ChainId([1; 32]), ChainId([2; 32])];
+        votes.write([Record::Start(1)]).unwrap();
+        votes.belong_to(folder.path(), wrong, true).unwrap();
+        votes.belong_to(folder.path(), right, true).unwrap();
+        let vote =
+            PrepareVote { epoch: Epoch(0), view: View(0), height: Height(1), block: BlockHash([1; 32]) };
+        votes.write([Record::Prepare(vote)]).unwrap();
+        votes.belong_to(folder.path(), right, true).unwrap();
+        let refused = |new| {
+            matches!(votes.belong_to(folder.path(), wrong, new), Err(SignerError::VotedElsewhere { .. }))
+        };
+        assert!(refused(true) && refused(false));
+        // One that does not say where it has voted.
+        std::fs::remove_file(folder.path().join("CHAIN")).unwrap();
+        assert!(refused(true));
+        votes.belong_to(folder.path(), right, false).unwrap();
+        assert!(refused(false));
+    }
+
+    #[test]
+    fn what_is_said_to_be_durable_is_there_again_and_snapshots_keep_it() {
+        let folder = tempfile::tempdir().unwrap();
+        let mut votes = VoteJournal::open(folder.path(), OWNER).unwrap();
+        let vote = |height| PrepareVote {
+            epoch: Epoch(0),
+            view: View(0),
+            height: Height(height),
+            block: BlockHash([u8::try_from(height).unwrap(); 32]),
+        };
+        votes.write([Record::Start(1), Record::Prepare(vote(1))]).unwrap();
+        votes.snapshot().unwrap();
+        votes.write([Record::Prepare(vote(2))]).unwrap();
+        let state = votes.state();
+        drop(votes);
+        let again = VoteJournal::open(folder.path(), OWNER).unwrap();
+        assert_eq!(again.state(), state);
+        assert_eq!((again.state().starts, again.state().prepares.len()), (1, 2));
+    }
+}

@@ -1,0 +1,310 @@
+//! Parses and formats amounts such as `5.25 EUR`.
+//!
+//! Each asset's symbol and decimals are requested from a node once, and are verified if the command verifies proofs.
+
+use super::node_address::NodeAddress;
+use super::trust::Trust;
+use crate::error::CliError;
+use quorate_ledger::NATIVE_SYMBOL;
+use quorate_rpc_client::types::state::{Account, AccountView, Asset, StateCall};
+use quorate_rpc_client::{Client, VerifyingClient};
+use quorate_types::{AccountId, Amount, AssetId, ChainId};
+use serde_json::{Map, Value};
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::str::FromStr;
+
+/// What one asset is counted in.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Unit {
+    pub(crate) symbol: String,
+    pub(crate) decimals: u8,
+}
+
+impl Unit {
+    /// Of the asset that genesis hands out.
+    pub(crate) fn native() -> Self {
+        Self { symbol: NATIVE_SYMBOL.to_owned(), decimals: 0 }
+    }
+
+    /// An amount as people count it.
+    pub(crate) fn count(&self, amount: Amount) -> String {
+        format!("{} {}", amount.with_decimals(self.decimals), self.symbol)
+    }
+
+    fn read(&self, number: &str) -> Result<Amount, CliError> {
+        Amount::from_decimal(number, self.decimals).ok_or_else(|| {
+            let Self { symbol, decimals } = self;
+            CliError::Usage(format!(
+                "{number} {symbol}: {symbol} has {decimals} decimals, and no amount is above 2^128 units"
+            ))
+        })
+    }
+}
+
+/// Who says what assets are.
+enum Source {
+    /// Nobody is there to ask.
+    Nobody,
+    Believed(Client),
+    Proven(Box<RefCell<VerifyingClient>>),
+}
+
+/// The units of assets.
+pub(crate) struct Units {
+    source: Source,
+    known: RefCell<BTreeMap<AssetId, Option<Unit>>>,
+}
+
+impl Units {
+    /// Of whatever asset but the native one: only the number of its smallest units can be said.
+    pub(crate) fn unknown() -> Self {
+        Self { source: Source::Nobody, known: RefCell::default() }
+    }
+
+    /// As a node says, or proves where there is a genesis document to go by.
+    pub(crate) fn of(node: &NodeAddress, trust: &Trust) -> Result<Self, CliError> {
+        let source = match trust.client(node)? {
+            Some(client) => Source::Proven(Box::new(RefCell::new(client))),
+            None => Source::Believed(node.client()?),
+        };
+        Ok(Self { source, known: RefCell::default() })
+    }
+
+    /// The chain of the genesis document, if there is one to go by.
+    pub(crate) fn proven_chain(&self) -> Option<ChainId> {
+        match &self.source {
+            Source::Proven(client) => Some(client.borrow().trusted().chain()),
+            Source::Nobody | Source::Believed(_) => None,
+        }
+    }
+
+    fn ask<C: StateCall + Clone>(&self, call: C) -> Result<Option<C::Value>, CliError> {
+        match &self.source {
+            Source::Nobody => Ok(None),
+            Source::Believed(client) => match client.ask(&call) {
+                Ok(answer) => Ok(Some(answer.value)),
+                Err(error) if error.reason() == Some("not_found") => Ok(None),
+                Err(error) => Err(error.into()),
+            },
+            Source::Proven(client) => Ok(client.borrow_mut().state(call).map_err(CliError::unproven)?.value),
+        }
+    }
+
+    /// What an asset is counted in; `None`: there is no such asset, or nobody to ask.
+    pub(crate) fn unit(&self, asset: AssetId) -> Result<Option<Unit>, CliError> {
+        if asset == AssetId::NATIVE {
+            return Ok(Some(Unit::native()));
+        }
+        if let Some(known) = self.known.borrow().get(&asset) {
+            return Ok(known.clone());
+        }
+        let unit = self
+            .ask(Asset::new(asset))?
+            .map(|asset| Unit { symbol: asset.symbol.to_string(), decimals: asset.decimals });
+        self.known.borrow_mut().insert(asset, unit.clone());
+        Ok(unit)
+    }
+
+    /// An amount in words. What cannot be looked up is counted in its smallest units, and said to be.
+    pub(crate) fn words(&self, asset: AssetId, amount: Amount) -> String {
+        match self.unit(asset) {
+            Ok(Some(unit)) => unit.count(amount),
+            _ => format!("{amount} units"),
+        }
+    }
+
+    /// The same, with the smallest units that are signed and the asset's id.
+    pub(crate) fn exactly(&self, asset: AssetId, amount: Amount) -> String {
+        let of = if asset == AssetId::NATIVE { String::new() } else { format!(" of the asset {asset}") };
+        match self.unit(asset) {
+            Ok(Some(unit)) if unit.decimals > 0 => format!("{} ({amount} units{of})", unit.count(amount)),
+            Ok(Some(unit)) if asset == AssetId::NATIVE => unit.count(amount),
+            Ok(Some(unit)) => format!("{} (the asset {asset})", unit.count(amount)),
+            _ => format!("{amount} units{of}"),
+        }
+    }
+
+    /// JSON with its amounts in words: those of instructions and events.
+    pub(crate) fn in_words(&self, json: &Value) -> Value {
+        match json {
+            Value::Array(items) => items.iter().map(|item| self.in_words(item)).collect(),
+            Value::Object(object) => {
+                let read = |name: &str| object.get(name).and_then(Value::as_str);
+                let asset = read("asset").and_then(|id| id.parse().ok());
+                // One that is just made says by itself what it is.
+                let new = object.get("decimals").and_then(Value::as_u64).and_then(|n| u8::try_from(n).ok());
+                let new = new
+                    .zip(read("symbol"))
+                    .map(|(decimals, symbol)| Unit { symbol: symbol.to_owned(), decimals });
+                let word = |(name, value): (&String, &Value)| {
+                    let amount = value.as_str().and_then(|text| text.parse().ok()).map(Amount);
+                    let word = match (name.as_str(), amount, asset, &new) {
+                        ("amount" | "at_least", Some(amount), Some(asset), _) => {
+                            Some(self.words(asset, amount))
+                        }
+                        ("supply" | "supply_max", Some(amount), _, Some(unit)) => Some(unit.count(amount)),
+                        _ => None,
+                    };
+                    (name.clone(), word.map_or_else(|| self.in_words(value), Value::String))
+                };
+                Value::Object(object.iter().map(word).collect::<Map<_, _>>())
+            }
+            other => other.clone(),
+        }
+    }
+
+    /// The asset of this symbol that an account holds.
+    fn held(&self, account: AccountId, symbol: &str) -> Result<AssetId, CliError> {
+        let account: Option<AccountView> = self.ask(Account::new(account))?;
+        let (balances, all) =
+            account.map_or_else(Default::default, |account| (account.balances, account.holdings));
+        if balances.len() < all as usize {
+            return Err(CliError::Usage(format!(
+                "the account holds {all} assets, too many to find {symbol:?} among them; name the asset: --asset ID"
+            )));
+        }
+        let mut found = Vec::new();
+        for asset in balances.iter().map(|balance| balance.asset).chain([AssetId::NATIVE]) {
+            if !found.contains(&asset) && self.unit(asset)?.is_some_and(|unit| unit.symbol == symbol) {
+                found.push(asset);
+            }
+        }
+        match found[..] {
+            [asset] => Ok(asset),
+            [] => Err(CliError::Usage(format!(
+                "the account holds nothing that is called {symbol:?}; name the asset: --asset ID"
+            ))),
+            _ => {
+                let ids: Vec<_> = found.iter().map(AssetId::to_string).collect();
+                Err(CliError::Usage(format!(
+                    "the account holds several assets called {symbol:?}; say which: --asset {}",
+                    ids.join(" or ")
+                )))
+            }
+        }
+    }
+}
+
+/// An amount as it is typed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum AmountArg {
+    /// So many of the smallest units: `525`, `525 units`.
+    Units(Amount),
+    /// As people count: `5.25 EUR`, `5.25`.
+    Counted { number: String, symbol: Option<String> },
+}
+
+impl FromStr for AmountArg {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let text = text.trim();
+        let end = text.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(text.len());
+        let (number, symbol) = (&text[..end], text[end..].trim());
+        let like = "an amount looks like \"5.25 EUR\", with a point before the decimals, or is a whole number of smallest units";
+        let is_number = number.split('.').count() <= 2 && number.split('.').all(|part| !part.is_empty());
+        if !is_number || symbol.starts_with([',', '\'', '_', '+', '-', '.']) {
+            return Err(like.to_owned());
+        }
+        match (symbol, number.parse()) {
+            ("" | "units", Ok(units)) => Ok(Self::Units(Amount(units))),
+            ("units", Err(_)) => {
+                Err("a unit can't be divided: write a whole number, as in \"525 units\"".to_owned())
+            }
+            ("", Err(_)) => Ok(Self::Counted { number: number.to_owned(), symbol: None }),
+            (symbol, _) => Ok(Self::Counted { number: number.to_owned(), symbol: Some(symbol.to_owned()) }),
+        }
+    }
+}
+
+impl AmountArg {
+    /// Of which asset, and how many of its smallest units. Without `asset` it is the one that the account holds by this symbol;
+    /// without that, the native one.
+    pub(crate) fn find(
+        &self,
+        asset: Option<AssetId>,
+        account: AccountId,
+        units: &Units,
+    ) -> Result<(AssetId, Amount), CliError> {
+        let (number, symbol) = match self {
+            Self::Units(amount) => return Ok((asset.unwrap_or(AssetId::NATIVE), *amount)),
+            Self::Counted { number, symbol } => (number, symbol.as_deref()),
+        };
+        let asset = match (asset, symbol) {
+            (Some(asset), _) => asset,
+            (None, Some(symbol)) => units.held(account, symbol)?,
+            (None, None) => AssetId::NATIVE,
+        };
+        let unit = units.unit(asset)?;
+        let unit =
+            unit.ok_or_else(|| CliError::Usage(format!("{number}: nothing is known of the asset {asset}")))?;
+        unit.check(symbol)?;
+        Ok((asset, unit.read(number)?))
+    }
+
+    /// Of an asset that says itself what it is.
+    pub(crate) fn of_new(&self, unit: &Unit) -> Result<Amount, CliError> {
+        match self {
+            Self::Units(amount) => Ok(*amount),
+            Self::Counted { number, symbol } => {
+                unit.check(symbol.as_deref())?;
+                unit.read(number)
+            }
+        }
+    }
+}
+
+impl Unit {
+    /// Whether it is called what somebody calls it.
+    fn check(&self, symbol: Option<&str>) -> Result<(), CliError> {
+        match symbol.filter(|symbol| *symbol != self.symbol) {
+            Some(other) => {
+                Err(CliError::Usage(format!("that asset is called {:?}, not {other:?}", self.symbol)))
+            }
+            None => Ok(()),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn an_amount_is_typed_with_its_unit_or_is_of_the_smallest() {
+        let counted = |number: &str, symbol: Option<&str>| {
+            Ok(AmountArg::Counted { number: number.to_owned(), symbol: symbol.map(str::to_owned) })
+        };
+        for (text, read) in [
+            ("5", Ok(AmountArg::Units(Amount(5)))),
+            ("525 units", Ok(AmountArg::Units(Amount(525)))),
+            ("5.25", counted("5.25", None)),
+            ("5.25 EUR", counted("5.25", Some("EUR"))),
+            ("5EUR", counted("5", Some("EUR"))),
+            ("5 €", counted("5", Some("€"))),
+        ] {
+            assert_eq!(text.parse::<AmountArg>(), read, "{text}");
+        }
+        for bad in
+            ["", "EUR", "5,25", "5,25 EUR", "1,000", "1'000", "1_000", "-5", "5.2.5", "5. EUR", "5.25 units"]
+        {
+            assert!(bad.parse::<AmountArg>().is_err(), "{bad}");
+        }
+    }
+
+    #[test]
+    fn a_new_asset_counts_its_supply_itself() {
+        let euro = Unit { symbol: "EUR".to_owned(), decimals: 2 };
+        let read = |text: &str| text.parse::<AmountArg>().unwrap().of_new(&euro).map(|amount| amount.0).ok();
+        assert_eq!(
+            [read("5.25"), read("5 EUR"), read("5"), read("5 USD"), read("5.255")],
+            [Some(525), Some(500), Some(5), None, None]
+        );
+        let made = json!({ "type": "create_asset", "symbol": "EUR", "decimals": 2, "supply": "525", "supply_max": null });
+        assert_eq!(Units::unknown().in_words(&made)["supply"], "5.25 EUR");
+        let moved = json!([{ "asset": "ab".repeat(32), "amount": "525", "to": "x" }]);
+        assert_eq!(Units::unknown().in_words(&moved)[0]["amount"], "525 units");
+    }
+}

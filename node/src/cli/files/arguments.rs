@@ -1,0 +1,92 @@
+//! The options that select a shared folder and the nodes that serve it.
+
+use crate::cli::node_address::Credentials;
+use crate::cli::trust::Trust;
+use crate::error::CliError;
+use clap::Args;
+use quorate_files::{Age, Chain, Folder, Node, Settings};
+use quorate_genesis::{KeyFile, KeyKind};
+use quorate_rpc_client::Client;
+use quorate_types::AccountId;
+use quorate_types::crypto::SecretKey;
+use quorate_types::proof::LightClient;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+/// Which nodes, and whom to believe.
+#[derive(Debug, Args)]
+#[command(mut_arg("genesis", |genesis| genesis.required(true).env("QUORATE_GENESIS")))]
+pub(crate) struct Network {
+    /// A node to ask. Name several: the next is asked when one fails or lies.
+    #[arg(
+        long,
+        env = "QUORATE_RPC",
+        value_name = "URL",
+        value_delimiter = ',',
+        default_value = "http://127.0.0.1:26600"
+    )]
+    pub(super) rpc: Vec<String>,
+    #[command(flatten)]
+    pub(super) credentials: Credentials,
+    #[command(flatten)]
+    pub(super) trust: Trust,
+    /// How long an operation waits for a node or a quorum. A write that has waited so long may still be committed.
+    #[arg(long, value_name = "TIME", default_value = "60s", value_parser = parse_patience)]
+    pub(super) patience: Duration,
+}
+
+pub(crate) fn parse_patience(text: &str) -> Result<Duration, String> {
+    let time =
+        humantime::parse_duration(text).map_err(|error| format!("{error}; write it as in 60s or 10m"))?;
+    let is_sound = (1..=86_400).contains(&time.as_secs());
+    if is_sound { Ok(time) } else { Err("at least a second, at most a day".to_owned()) }
+}
+
+impl Network {
+    pub(super) fn nodes(&self) -> Result<Vec<Node>, CliError> {
+        let access = self.credentials.access()?;
+        Ok(self.rpc.iter().map(|url| Node::new(url, access.clone())).collect::<Result<_, _>>()?)
+    }
+
+    /// What the first node gives that does not fail.
+    pub(super) fn first<T>(&self, ask: impl Fn(Client) -> Result<T, CliError>) -> Result<T, CliError> {
+        let access = self.credentials.access()?;
+        let mut answers = self.rpc.iter().map(|url| ask(Client::with_access(url, access.clone())?));
+        let first = answers.next().unwrap_or_else(|| Err(CliError::Usage("--rpc: name a node".to_owned())));
+        first.or_else(|error| answers.find_map(Result::ok).ok_or(error))
+    }
+
+    pub(super) fn trusted(&self) -> Result<LightClient, CliError> {
+        let client = self.first(|node| self.trust.verifying(node))?;
+        Ok(client.ok_or_else(|| CliError::Usage("--genesis is needed".to_owned()))?.trusted().clone())
+    }
+}
+
+/// Which folder, and by which keys.
+#[derive(Debug, Args)]
+pub(crate) struct FolderArgs {
+    /// The folder's address, as `quorate files init` has printed it.
+    #[arg(long, env = "QUORATE_FOLDER", value_name = "ADDRESS")]
+    pub(super) folder: AccountId,
+    /// A writer's key file; repeat it where several must sign [default: only read].
+    #[arg(long = "key", value_name = "FILE")]
+    pub(super) keys: Vec<PathBuf>,
+    #[command(flatten)]
+    pub(super) network: Network,
+}
+
+impl FolderArgs {
+    pub(super) fn open(&self, strict: bool, age: Option<Age>) -> Result<Folder, CliError> {
+        let Self { folder, keys, network } = self;
+        let keys = keys.iter().map(|path| load_key(path)).collect::<Result<_, _>>()?;
+        let (nodes, trusted, patience) = (network.nodes()?, network.trusted()?, network.patience);
+        Ok(Folder::new(
+            Chain::open(Settings { folder: *folder, nodes, trusted, keys, strict, patience })?,
+            age,
+        ))
+    }
+}
+
+pub(crate) fn load_key(path: &Path) -> Result<SecretKey, CliError> {
+    Ok(KeyFile::load(path, KeyKind::Account)?.into_secret())
+}

@@ -1,0 +1,38 @@
+//! The arguments that the `quorate ledger` commands share.
+
+use crate::error::CliError;
+use clap::Args;
+use quorate_genesis::Genesis;
+use quorate_ledger::GenesisState;
+use quorate_types::Height;
+use std::path::{Path, PathBuf};
+
+#[derive(Debug, Args)]
+pub(crate) struct HomeArgs {
+    /// The node's folder: genesis.json, data/. The node must not be running.
+    #[arg(long, env = "QUORATE_HOME", value_name = "DIR")]
+    pub(super) home: PathBuf,
+}
+
+impl HomeArgs {
+    pub(super) fn data(&self) -> PathBuf {
+        self.home.join("data")
+    }
+
+    pub(super) fn genesis(&self) -> Result<GenesisState, CliError> {
+        genesis_state(&self.home.join("genesis.json"))
+    }
+}
+
+/// The state that a genesis document lays down.
+pub(crate) fn genesis_state(document: &Path) -> Result<GenesisState, CliError> {
+    Ok(Genesis::load(document)?.load_state(document)?)
+}
+
+/// A height as an argument: 1 or more.
+pub(crate) fn height(text: &str) -> Result<Height, String> {
+    match text.parse() {
+        Ok(height) if height > 0 => Ok(Height(height)),
+        _ => Err("not a height: heights are numbers from 1".into()),
+    }
+}

@@ -1,0 +1,40 @@
+//! The messages that the `quorate ledger` and `quorate backup` commands share.
+
+use crate::error::CliError;
+use quorate_ledger::{LedgerError, OpenReport, tools::ToolError};
+use quorate_platform::output::Output;
+
+/// A tool's error, with what to do about a running node.
+pub(crate) fn explain(error: ToolError) -> CliError {
+    match error {
+        ToolError::Ledger(error) => locked(error),
+        other => CliError::LedgerTool(Box::new(other)),
+    }
+}
+
+pub(crate) fn locked(error: LedgerError) -> CliError {
+    match error {
+        LedgerError::Locked(path) => CliError::Usage(format!(
+            "{} is in use by another process: stop the node first, and start it again afterwards",
+            path.display()
+        )),
+        other => other.into(),
+    }
+}
+
+/// What opening a ledger did beside opening it.
+pub(crate) fn tell_opening(report: &OpenReport, output: Output) {
+    if let Some(why) = &report.rebuilt {
+        output.progress(&format!("the store was made again from the journal: {why}"));
+    } else if report.replayed > 0 {
+        output.progress(&format!("brought {} blocks from the journal into the store", report.replayed));
+    }
+    if let Some(tail) = &report.torn_tail {
+        output.progress(&format!("discarded {} unsynced bytes at {}", tail.bytes, tail.position));
+    }
+}
+
+/// Bytes in words, as in `1.50 MiB`.
+pub(crate) fn bytes(count: u64) -> String {
+    indicatif::BinaryBytes(count).to_string()
+}

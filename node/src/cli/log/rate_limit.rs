@@ -1,0 +1,193 @@
+//! Limits the log lines that peers and clients can cause.
+//!
+//! Each kind of line, per peer, gets a small burst and then one line per second. Suppressed lines are counted and reported
+//! periodically.
+
+use std::collections::HashMap;
+use std::fmt::{self, Debug, Write};
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::{Duration, Instant};
+use tracing::callsite::Identifier;
+use tracing::field::{Field, Visit};
+use tracing::{Event, Level, Metadata};
+use tracing_subscriber::layer::{Context, Filter};
+
+/// Lines of one kind about one peer that are written at once.
+const AT_ONCE_MAX: u32 = 60;
+/// After so long there is room for another.
+const ONE_EVERY: Duration = Duration::from_secs(1);
+/// Kinds and peers that are told apart; what comes beyond shares a place.
+const KINDS_MAX: usize = 1_024;
+/// Characters of a line that are kept to name its kind.
+const TEXT_MAX: usize = 80;
+
+/// A clone is another handle.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Budget(Arc<Mutex<HashMap<Kind, Spent>>>);
+
+/// Where in the program a line comes from, and the peer that it is about. None for what shares a place.
+type Kind = Option<(Identifier, u64)>;
+
+#[derive(Debug)]
+struct Spent {
+    /// Lines, as of then.
+    lines: u32,
+    at: Instant,
+    left_out: u64,
+    text: String,
+}
+
+/// Lines that were left out.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct LeftOut {
+    pub(super) lines: u64,
+    /// What they said, without what they were about.
+    pub(super) text: String,
+}
+
+impl Spent {
+    fn new(now: Instant) -> Self {
+        Self { lines: 0, at: now, left_out: 0, text: String::new() }
+    }
+
+    /// Gives back what time has.
+    fn refill(&mut self, now: Instant) {
+        let earned = now.saturating_duration_since(self.at).as_secs() / ONE_EVERY.as_secs();
+        self.lines = self.lines.saturating_sub(u32::try_from(earned).unwrap_or(u32::MAX));
+        self.at += ONE_EVERY * u32::try_from(earned).unwrap_or(0);
+    }
+}
+
+impl Budget {
+    fn takes(&self, event: &Event<'_>, now: Instant) -> bool {
+        let mut line = Line::default();
+        event.record(&mut line);
+        let mut kinds = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut kind = Some((event.metadata().callsite(), line.peer.finish()));
+        if kinds.len() >= KINDS_MAX && !kinds.contains_key(&kind) {
+            kinds.retain(|_, spent| {
+                spent.refill(now);
+                spent.lines > 0 || spent.left_out > 0
+            });
+            kind = kind.filter(|_| kinds.len() < KINDS_MAX);
+        }
+        let spent = kinds.entry(kind).or_insert_with(|| Spent::new(now));
+        spent.refill(now);
+        let fits = spent.lines < AT_ONCE_MAX;
+        if fits {
+            spent.lines += 1;
+        } else {
+            spent.left_out += 1;
+            spent.text = line.text;
+        }
+        fits
+    }
+
+    /// What was left out since the last time.
+    pub(super) fn left_out(&self) -> Vec<LeftOut> {
+        let mut kinds = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let some = kinds.values_mut().filter(|spent| spent.left_out > 0);
+        some.map(|spent| LeftOut {
+            lines: std::mem::take(&mut spent.left_out),
+            text: std::mem::take(&mut spent.text),
+        })
+        .collect()
+    }
+}
+
+impl<S> Filter<S> for Budget {
+    fn enabled(&self, _: &Metadata<'_>, _: &Context<'_, S>) -> bool {
+        true
+    }
+
+    /// Whoever asks for more than `info` wants all of it.
+    fn event_enabled(&self, event: &Event<'_>, _: &Context<'_, S>) -> bool {
+        *event.metadata().level() > Level::INFO || self.takes(event, Instant::now())
+    }
+}
+
+/// What is looked at of a line.
+#[derive(Default)]
+struct Line {
+    peer: DefaultHasher,
+    text: String,
+}
+
+impl Visit for Line {
+    fn record_debug(&mut self, field: &Field, value: &dyn Debug) {
+        match field.name() {
+            "peer" | "client" => format!("{value:?}").hash(&mut self.peer),
+            "message" => {
+                let _: fmt::Result = write!(self.text, "{value:?}");
+                self.text = self.text.chars().take(TEXT_MAX).collect();
+            }
+            _ => {}
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::sync::atomic::{AtomicU32, Ordering};
+    use tracing_subscriber::layer::{Layer, SubscriberExt};
+
+    /// Counts what gets through.
+    struct Count(Arc<AtomicU32>);
+
+    impl<S: tracing::Subscriber> Layer<S> for Count {
+        fn on_event(&self, _: &Event<'_>, _: Context<'_, S>) {
+            self.0.fetch_add(1, Ordering::SeqCst);
+        }
+    }
+
+    #[test]
+    fn each_kind_of_line_about_each_peer_has_a_share_and_the_rest_is_counted() {
+        let (budget, count) = (Budget::default(), Arc::new(AtomicU32::new(0)));
+        let log = tracing_subscriber::registry().with(Count(Arc::clone(&count)).with_filter(budget.clone()));
+        tracing::subscriber::with_default(log, || {
+            for _ in 0..AT_ONCE_MAX + 7 {
+                for peer in ["one", "two"] {
+                    tracing::warn!(peer, "refused a frame");
+                }
+            }
+            assert_eq!(count.swap(0, Ordering::SeqCst), 2 * AT_ONCE_MAX);
+            let left_out = || LeftOut { lines: 7, text: "refused a frame".to_owned() };
+            assert_eq!(budget.left_out(), [left_out(), left_out()]);
+            assert_eq!(budget.left_out(), []);
+            tracing::warn!("something else");
+            for _ in 0..2 * AT_ONCE_MAX {
+                tracing::debug!("wanted");
+            }
+            assert_eq!(count.load(Ordering::SeqCst), 2 * AT_ONCE_MAX + 1);
+            for peer in 0..2 * KINDS_MAX {
+                tracing::warn!(peer, "one of many");
+            }
+            assert!(budget.0.lock().unwrap().len() <= KINDS_MAX + 1);
+        });
+    }
+
+    #[test]
+    fn there_is_room_again_with_time() {
+        let start = Instant::now();
+        let mut spent = Spent { lines: AT_ONCE_MAX, ..Spent::new(start) };
+        for (ms, lines) in [(999, 60), (1_999, 59), (2_000, 58), (2_500, 58), (3_000, 57), (100_000, 0)] {
+            spent.refill(start + Duration::from_millis(ms));
+            assert_eq!(spent.lines, lines, "{ms}");
+        }
+    }
+
+    #[test]
+    fn a_suppressed_line_is_reported_by_its_first_characters() {
+        let budget = Budget::default();
+        let log = tracing_subscriber::registry().with(Count(Arc::default()).with_filter(budget.clone()));
+        let text = "é".repeat(TEXT_MAX + 1);
+        tracing::subscriber::with_default(log, || {
+            while budget.0.lock().unwrap().values().all(|spent| spent.left_out == 0) {
+                tracing::warn!("{text}");
+            }
+        });
+        assert_eq!(budget.left_out(), [LeftOut { lines: 1, text: "é".repeat(TEXT_MAX) }]);
+    }
+}

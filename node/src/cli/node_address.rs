@@ -1,0 +1,48 @@
+//! The options that select a node and the credentials for it (`--rpc`, `--token` and the TLS files).
+
+use crate::error::CliError;
+use clap::Args;
+use quorate_platform::files::read_text;
+use quorate_rpc_client::{Access, Client};
+use std::path::PathBuf;
+
+#[derive(Debug, Args)]
+pub(crate) struct NodeAddress {
+    /// The node to ask.
+    #[arg(long, env = "QUORATE_RPC", value_name = "URL", default_value = "http://127.0.0.1:26600")]
+    rpc: String,
+    #[command(flatten)]
+    credentials: Credentials,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Credentials {
+    /// The token that the node wants, if it wants one.
+    #[arg(long, env = "QUORATE_TOKEN", value_name = "TOKEN", hide_env_values = true)]
+    token: Option<String>,
+    /// PEM file with the authority that signed the node's certificate [default: the authorities that browsers trust].
+    #[arg(long, env = "QUORATE_TLS_CA", value_name = "FILE")]
+    tls_ca: Option<PathBuf>,
+    /// PEM file with your certificate and, after it, its key, for a node that wants one.
+    #[arg(long, env = "QUORATE_TLS_IDENTITY", value_name = "FILE")]
+    tls_identity: Option<PathBuf>,
+}
+
+impl NodeAddress {
+    pub(crate) fn client(&self) -> Result<Client, CliError> {
+        Ok(Client::with_access(&self.rpc, self.credentials.access()?)?)
+    }
+}
+
+impl Credentials {
+    /// What a node wants to see, from the files that have it.
+    pub(crate) fn access(&self) -> Result<Access, CliError> {
+        let read = |path: &PathBuf| read_text(path).map(String::into_bytes);
+        let identity = self.tls_identity.as_ref().map(read).transpose()?;
+        Ok(Access {
+            token: self.token.clone(),
+            ca: self.tls_ca.as_ref().map(read).transpose()?,
+            certificate: identity.map(|pem| (pem.clone(), pem)),
+        })
+    }
+}

@@ -1,0 +1,262 @@
+//! Formats the results of `quorate query` as text.
+
+use crate::cli::amounts::{Unit, Units};
+use crate::cli::receipts::failure;
+use quorate_platform::output::table;
+use quorate_rpc_client::types::block::{BlockView, Outcome, TransactionAnswer};
+use quorate_rpc_client::types::epochs::{EpochView, EpochsView};
+use quorate_rpc_client::types::node::{NetInfoView, Status, UnconfirmedView};
+use quorate_rpc_client::types::search::FoundTransactions;
+use quorate_rpc_client::types::state::{AccountView, AssetView, DataView, ValidatorsView};
+use quorate_rpc_client::types::sync::{Searched, SyncView};
+use quorate_types::parameters::Parameters;
+use quorate_types::proof::Pin;
+use quorate_types::text::{shown, shown_lines};
+use quorate_types::{AccountId, Nonce, ValidatorIndex};
+use serde::Serialize;
+use serde_json::json;
+use std::collections::{BTreeMap, BTreeSet};
+
+pub(super) fn status(status: &Status) -> String {
+    let votes = match (status.validator, status.voting) {
+        (Some(index), true) => format!("yes, as validator {index}"),
+        (Some(index), false) => format!("no, but it is validator {index}"),
+        (None, _) => "no, it is an observer".to_owned(),
+    };
+    let mut rows = vec![
+        ("node", status.name.clone()),
+        ("chain id", status.chain_id.to_string()),
+        ("height", status.height.to_string()),
+        ("block", status.block_hash.to_string()),
+        ("state root", status.state_root.to_string()),
+        ("epoch", status.epoch.to_string()),
+        ("view", format!("{}, led by validator {}", status.view, status.primary)),
+        ("votes", votes),
+        ("peers", status.peers.to_string()),
+        ("catching up", if status.catching_up { "yes" } else { "no" }.to_owned()),
+    ];
+    if let Some(reason) = &status.halted {
+        rows.push(("halted", reason.clone()));
+    }
+    if let Some(reason) = &status.record_lost {
+        rows.push(("vote record lost", reason.clone()));
+    }
+    table(&rows)
+}
+
+pub(super) fn sync(view: &SyncView) -> String {
+    let rows: Vec<_> = view.rows().into_iter().map(|(name, text)| (name.to_lowercase(), text)).collect();
+    table(&rows.iter().map(|(name, text)| (&**name, text.clone())).collect::<Vec<_>>())
+}
+
+/// `names` are those of the block's epoch, by seat.
+pub(super) fn block(view: &BlockView, names: Option<&[String]>) -> String {
+    let block = &view.block;
+    let signers: Vec<_> = block.commit.signatures.iter().map(|s| s.validator.to_string()).collect();
+    let proof = match block.path.len() {
+        0 => "its own certificate".to_owned(),
+        headers => format!("the certificate of height {}, {headers} headers on", block.commit.height),
+    };
+    let mut rows = vec![
+        ("height", block.header.height.to_string()),
+        ("block", block.hash.to_string()),
+        ("parent", block.header.parent.to_string()),
+        ("time", block.header.timestamp_ms.utc()),
+        ("state root", block.result.state_root.to_string()),
+        ("proof", format!("{proof}, signed by validators {}", signers.join(", "))),
+        ("epoch", block.header.epoch.to_string()),
+    ];
+    if let Some(names) = names {
+        let name =
+            |seat: ValidatorIndex| names.get(usize::from(seat.0)).map_or("?".into(), |name| shown(name));
+        let signers: Vec<_> = block.commit.signatures.iter().map(|one| name(one.validator)).collect();
+        rows.extend([
+            ("proposer", name(block.header.proposer).into_owned()),
+            ("signers", signers.join(", ")),
+        ]);
+    }
+    rows.push(("transactions", view.transactions.len().to_string()));
+    for transaction in &view.transactions {
+        rows.push(("", transaction.id.to_string()));
+    }
+    table(&rows)
+}
+
+fn receipt(answer: &TransactionAnswer) -> String {
+    let receipt = &answer.committed.receipt;
+    match (receipt.status, receipt.error) {
+        (Outcome::Success, _) => "success".to_owned(),
+        (Outcome::Failed, Some(error)) => format!("failed: {}", failure(error)),
+        (Outcome::Failed, None) => "failed".to_owned(),
+    }
+}
+
+pub(super) fn transaction(answer: &TransactionAnswer, units: &Units) -> String {
+    let (committed, said) = (&answer.committed, &answer.transaction);
+    let mut rows = vec![
+        ("id", committed.id.to_string()),
+        ("height", committed.height.to_string()),
+        ("index", committed.index.to_string()),
+        ("receipt", receipt(answer)),
+        ("account", said.account.to_string()),
+        ("nonce", said.nonce.to_string()),
+    ];
+    for instruction in &said.instructions {
+        rows.push(("instruction", units.in_words(&json!(instruction)).to_string()));
+    }
+    table(&rows)
+}
+
+pub(super) fn account(account: &AccountView, units: &Units) -> String {
+    let mut rows = vec![
+        ("address", account.address.to_string()),
+        ("", account.bech32m.clone()),
+        ("nonce", account.nonce.to_string()),
+        ("status", word(&account.status)),
+        ("roles", account.roles.names().collect::<Vec<_>>().join(", ")),
+        ("may spend", format!("{} work units", account.quota.work_left)),
+        ("pays for", format!("{} bytes of state", account.quota.state_bytes)),
+    ];
+    if let Some(organisation) = account.organisation {
+        rows.push(("organisation", organisation.to_string()));
+    }
+    for key in &account.keys {
+        rows.push(("key", format!("{}, weight {} of {}", key.key, key.weight, account.threshold)));
+    }
+    for balance in &account.balances {
+        let frozen = if balance.frozen { ", frozen" } else { "" };
+        rows.push(("balance", format!("{}{frozen}", units.exactly(balance.asset, balance.amount))));
+    }
+    if account.holdings as usize > account.balances.len() {
+        rows.push(("", format!("the first of {} assets", account.holdings)));
+    }
+    table(&rows)
+}
+
+pub(super) fn asset(asset: &AssetView, _: &Units) -> String {
+    let unit = Unit { symbol: asset.symbol.to_string(), decimals: asset.decimals };
+    let issuer = asset.issuer.map_or_else(|| "the genesis document".to_owned(), |issuer| issuer.to_string());
+    let most =
+        asset.supply_max.map_or_else(|| "no bound".to_owned(), |max| format!("at most {}", unit.count(max)));
+    table(&[
+        ("asset", asset.id.to_string()),
+        ("symbol", asset.symbol.to_string()),
+        ("issuer", issuer),
+        ("supply", format!("{}, {most}", unit.count(asset.supply))),
+        ("decimals", asset.decimals.to_string()),
+    ])
+}
+
+/// Text as it is, with whatever is hidden in it written out; other bytes in hex.
+fn readable(bytes: &[u8]) -> String {
+    match std::str::from_utf8(bytes) {
+        Ok(text) if !text.contains('\0') => shown_lines(text).into_owned(),
+        _ => format!("0x{}", hex::encode(bytes)),
+    }
+}
+
+pub(super) fn data(data: &DataView, _: &Units) -> String {
+    table(&[
+        ("namespace", data.namespace.to_string()),
+        ("key", readable(&data.key)),
+        ("value", readable(&data.value)),
+        ("owner", data.owner.to_string()),
+        ("written at", data.written.to_string()),
+    ])
+}
+
+pub(super) fn validators(set: &ValidatorsView) -> String {
+    let mut rows = vec![
+        ("epoch", set.epoch.to_string()),
+        ("pin", Pin { epoch: set.epoch, set: set.set_hash }.to_string()),
+        ("quorum", format!("{} of {}, {} faulty are survived", set.quorum, set.total, set.faulty_max)),
+    ];
+    for seat in &set.validators {
+        let (validator, index) = (&seat.validator, seat.index);
+        rows.push(("validator", format!("{index}  {}  {}", &*validator.name, validator.consensus)));
+    }
+    table(&rows)
+}
+
+pub(super) fn epochs(found: &EpochsView) -> String {
+    let line = |one: &EpochView| {
+        let began = one.change.as_ref().map_or_else(
+            || "genesis".to_owned(),
+            |change| format!("{change} in block {}, {}", change.height, change.timestamp_ms.utc()),
+        );
+        format!("epoch {}  quorum {} of {}  {began}", one.epoch, one.quorum, one.names.len())
+    };
+    let more =
+        found.next.map_or_else(|| "nothing more".to_owned(), |next| format!("more with --before {next}"));
+    found.epochs.iter().map(line).chain([more]).collect::<Vec<_>>().join("\n")
+}
+
+pub(super) fn parameters(parameters: &Parameters, _: &Units) -> String {
+    let json = json!(parameters);
+    let rows = json.as_object().into_iter().flatten();
+    table(&rows.map(|(name, value)| (name.as_str(), value.to_string())).collect::<Vec<_>>())
+}
+
+pub(super) fn peers(info: &NetInfoView) -> String {
+    let mut lines = vec![format!("{} peers", info.peers.len())];
+    for peer in &info.peers {
+        let who = peer.validator.map_or_else(|| "observer".to_owned(), |index| format!("validator {index}"));
+        let said = peer.said.as_ref().map_or_else(
+            || "has said nothing yet".to_owned(),
+            |said| {
+                let trip = said.round_trip_us as f64 / 1_000.0;
+                let clock = said.clock_ahead_ms;
+                format!(
+                    "height {}, round trip {trip:.1} ms, clock {clock:+} ms, version {}",
+                    said.height,
+                    shown(&said.version)
+                )
+            },
+        );
+        lines.push(format!("{who:12}  {}  {said}", peer.network));
+    }
+    lines.join("\n")
+}
+
+/// `next` gives an account's next nonce: what is above it waits for those between.
+pub(super) fn mempool(view: &UnconfirmedView, next: impl Fn(AccountId) -> Option<Nonce>) -> String {
+    let mut lines = vec![format!("{} transactions wait", view.total)];
+    let waiting: BTreeSet<_> = view.transactions.iter().map(|one| (one.account, one.nonce)).collect();
+    let accounts: BTreeSet<_> = waiting.iter().map(|(account, _)| *account).collect();
+    // The first nonce that nothing waits with.
+    let missing = |account: &AccountId| {
+        let mut nonce = next(*account)?;
+        while waiting.contains(&(*account, nonce)) {
+            nonce = nonce.next();
+        }
+        Some((*account, nonce))
+    };
+    let missing: BTreeMap<_, _> = accounts.iter().filter_map(missing).collect();
+    for one in &view.transactions {
+        let gap = missing.get(&one.account).filter(|missing| one.nonce > **missing);
+        let whose = if view.total > view.transactions.len() { "" } else { ", which nobody has sent" };
+        let gap = gap.map_or_else(String::new, |nonce| format!("; waits for nonce {nonce}{whose}"));
+        lines.push(format!("{}  nonce {} of {}{gap}", one.id, one.nonce, one.account));
+    }
+    lines.join("\n")
+}
+
+pub(super) fn found(Searched { found, first_block }: &Searched<FoundTransactions>) -> String {
+    let line = |one: &TransactionAnswer| {
+        format!("{}.{}  {}  {}", one.committed.height, one.committed.index, one.committed.id, receipt(one))
+    };
+    let mut lines: Vec<_> = found.transactions.iter().map(line).collect();
+    lines.push(match (found.next, first_block) {
+        (Some(next), _) => format!("more with --before {next}"),
+        (None, Some(first)) => {
+            format!("nothing more from height {first} on; an archive node has the older blocks")
+        }
+        (None, None) => "nothing more".to_owned(),
+    });
+    lines.join("\n")
+}
+
+/// What a value is called in JSON.
+fn word(value: &impl Serialize) -> String {
+    json!(value).as_str().unwrap_or_default().to_owned()
+}

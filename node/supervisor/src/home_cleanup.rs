@@ -1,0 +1,146 @@
+//! Removes anything from the node's directory that could block a clean start or let an intruder back in.
+
+use crate::error::SupervisorError;
+use quorate_config::newcomers_folder;
+use quorate_genesis::{HotKeys, KeyFile, KeyKind, member};
+use quorate_ledger::LedgerError;
+use quorate_platform::ErrorContext;
+use quorate_signer::VoteJournal;
+use std::fs::{self, Permissions};
+use std::io;
+use std::os::unix::fs::PermissionsExt;
+use std::path::{Path, PathBuf};
+
+/// How deep the node's own files lie in its folder, with room to spare.
+const LEVELS: usize = 6;
+
+/// Gives what it has found.
+pub(crate) fn tidy(home: &Path) -> Result<Vec<String>, SupervisorError> {
+    let mut trapped = false;
+    for path in ["keys", "data", "peers", "card.json", "admin.token"].map(|name| home.join(name)) {
+        trapped |= clear_traps(&path, LEVELS).map_err(SupervisorError::file("tidy", &path))?;
+    }
+    let mut cards = listed(&newcomers_folder(home));
+    cards.retain(|path| path.extension() == Some("json".as_ref()));
+    cards.iter().try_for_each(|card| remove(card))?;
+    let found = [
+        (trapped, "files that the node could not use were put right"),
+        (!cards.is_empty(), "cards in peers/ were removed; a newcomer that waits must be approved again"),
+        (
+            drop_unsound_keys(home)?,
+            "hot keys or their vote record were damaged or missing; they vote no more",
+        ),
+    ];
+    Ok(found.into_iter().filter(|(is_so, _)| *is_so).map(|(_, what)| what.to_owned()).collect())
+}
+
+fn listed(folder: &Path) -> Vec<PathBuf> {
+    fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path()).collect()
+}
+
+/// A file, link or folder, if it is there.
+pub(crate) fn remove(path: &Path) -> Result<(), SupervisorError> {
+    let Ok(there) = path.symlink_metadata() else { return Ok(()) };
+    if there.is_dir() { fs::remove_dir_all(path) } else { fs::remove_file(path) }
+        .map_err(SupervisorError::file("remove", path))
+}
+
+/// Removes pipes and their like, on which a reader waits for ever, and opens what its owner was locked out of. Gives whether
+/// there was any. A link to a folder is followed only at the top, where operators put one for another disk.
+fn clear_traps(path: &Path, levels: usize) -> io::Result<bool> {
+    let Ok(there) = path.metadata() else { return Ok(false) };
+    if !there.is_file() && !there.is_dir() {
+        return fs::remove_file(path).map(|()| true);
+    }
+    if path.is_symlink() && levels < LEVELS {
+        return Ok(false);
+    }
+    let (mode, needed) = (there.permissions().mode(), if there.is_dir() { 0o700 } else { 0o600 });
+    let mut found =
+        mode & needed != needed && fs::set_permissions(path, Permissions::from_mode(mode | needed)).is_ok();
+    for inner in if levels > 0 { listed(path) } else { Vec::new() } {
+        found |= clear_traps(&inner, levels - 1)?;
+    }
+    Ok(found)
+}
+
+/// The files of a kind of hot keys, each with what follows the kind in its name.
+fn key_files(home: &Path, kind: KeyKind) -> impl Iterator<Item = (String, PathBuf)> {
+    listed(&home.join("keys")).into_iter().filter_map(move |path| {
+        let rest = path.file_name()?.to_str()?.strip_prefix(&kind.to_string())?.to_owned();
+        rest.ends_with(".json").then_some((rest, path))
+    })
+}
+
+/// R47: a key whose record is not whole never votes again. Its network key stays, so that the node can fetch and send; without
+/// any, it gets one that nobody admits, to run with until the new ones are seated.
+fn drop_unsound_keys(home: &Path) -> Result<bool, SupervisorError> {
+    let mut found = false;
+    for kind in [KeyKind::Consensus, KeyKind::Network] {
+        for (_, path) in key_files(home, kind).filter(|(_, path)| KeyFile::load(path, kind).is_err()) {
+            found = true;
+            remove(&path)?;
+        }
+    }
+    for keys in HotKeys::found(home)? {
+        // Opening a record that is missing would make it.
+        let is_there = keys.check_record().is_ok() && keys.network().is_ok();
+        match is_there.then(|| VoteJournal::open(&keys.record(), keys.owner())) {
+            Some(Ok(_)) => continue,
+            Some(Err(error)) if is_of_machine(&error) => return Err(error.into()),
+            _ => found = true,
+        }
+        keys.erase()?;
+    }
+    if HotKeys::network_keys(home)?.is_empty() {
+        found = true;
+        member::create_observer(home)?;
+    }
+    Ok(found)
+}
+
+/// Whether an error says nothing against what is stored.
+pub(crate) fn is_of_machine(error: &LedgerError) -> bool {
+    error.lack().is_some() || matches!(error, LedgerError::Locked(_))
+}
+
+/// Those whose consensus key is gone, once there are new ones.
+pub(crate) fn remove_lone_network_keys(home: &Path) -> Result<(), SupervisorError> {
+    let is_lone = |(rest, path): &(String, PathBuf)| {
+        let consensus = path.with_file_name(format!("{}{rest}", KeyKind::Consensus));
+        // The node may be erasing the two just now.
+        !consensus.exists() && !consensus.with_extension("erased").exists()
+    };
+    key_files(home, KeyKind::Network).filter(is_lone).try_for_each(|(_, path)| remove(&path))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_genesis::OwnKeys;
+    use rustix::fs::{CWD, Mode, mkfifoat};
+
+    #[test]
+    fn sound_keys_stay_and_nothing_keeps_the_node_from_starting() {
+        type Harm = fn(&HotKeys);
+        let harms: [(Harm, usize); 5] = [
+            (|_| (), 1),
+            (|keys| fs::write(keys.path(KeyKind::Consensus), "{").unwrap(), 0),
+            (|keys| fs::remove_dir_all(keys.record()).unwrap(), 0),
+            (|keys| fs::remove_file(keys.path(KeyKind::Network)).unwrap(), 0),
+            (
+                |keys| {
+                    mkfifoat(CWD, keys.path(KeyKind::Network).with_file_name("network.json"), Mode::RUSR)
+                        .unwrap()
+                },
+                1,
+            ),
+        ];
+        for (number, (harm, left)) in harms.into_iter().enumerate() {
+            let home = tempfile::tempdir().unwrap();
+            harm(&HotKeys::make(home.path()).unwrap());
+            assert_eq!(tidy(home.path()).unwrap().len(), number.min(1), "harm {number}");
+            assert_eq!(OwnKeys::load(home.path()).unwrap().hot().len(), left, "harm {number}");
+        }
+    }
+}

@@ -1,0 +1,102 @@
+//! The two signatures that a recovery needs from the identity key: on the new validator descriptor, and on the key
+//! rotation (R52).
+//!
+//! A signing command receives the bytes on standard input and prints their Ed25519 signature, as 64 bytes or in hex.
+
+use crate::error::SupervisorError;
+use quorate_platform::ErrorContext;
+use quorate_types::codec::{Text, decode};
+use quorate_types::crypto::{Domain, SecretKey};
+use quorate_types::decision::APPROVAL_AHEAD_MS;
+use quorate_types::validator::{ADDRESS_BYTES_MAX, Card, Validator};
+use quorate_types::{ChainId, PublicKey, Signature, TimestampMs};
+use std::io::Read;
+use std::path::PathBuf;
+
+/// More than either message has.
+const MESSAGE_BYTES: u64 = 4 * 1024;
+
+/// The location of the validator's identity key.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub enum Identity {
+    /// It is read only to sign, so it may be on a disk that is plugged in for that.
+    File(PathBuf),
+    /// For `sh -c`.
+    Command(String),
+}
+
+/// What a signing command has printed.
+pub(crate) fn signature_in(answer: &[u8]) -> Option<Signature> {
+    let bytes = answer.try_into().ok().or_else(|| hex::decode(answer.trim_ascii()).ok()?.try_into().ok());
+    bytes.map(Signature)
+}
+
+/// Signs a current key rotation of the key's own validator, and rejects everything else. A caller therefore gains no vote
+/// on other validators or parameters, and no signature that stays valid after the next rotation (R53).
+pub fn sign_renewal(
+    key: &SecretKey,
+    input: impl Read,
+    now: TimestampMs,
+) -> Result<Signature, SupervisorError> {
+    let (mut message, own) = (Vec::new(), key.public());
+    input
+        .take(MESSAGE_BYTES)
+        .read_to_end(&mut message)
+        .map_err(SupervisorError::system("cannot read what is to be signed"))?;
+    let of = |domain: Domain| message.strip_prefix(domain.tag()).unwrap_or_default();
+    if let Ok((chain, card)) = decode::<(ChainId, (Validator, Text<ADDRESS_BYTES_MAX>))>(of(Domain::Card))
+        && card.0.identity == own
+    {
+        return Ok(key.sign(Domain::Card, chain, &card));
+    }
+    let why = match decode::<(ChainId, Option<PublicKey>, Option<Card>, TimestampMs)>(of(Domain::Seat)) {
+        Ok((_, _, _, time)) if time.0 > now.0.saturating_add(APPROVAL_AHEAD_MS) => {
+            format!("it is dated {}, and the clock here says {}", time.utc(), now.utc())
+        }
+        Ok((chain, Some(leaves), Some(card), time)) if leaves == own && card.validator.identity == own => {
+            return Ok(key.sign(Domain::Seat, chain, &(Some(leaves), Some(card), time)));
+        }
+        _ => format!("it does not give new keys to the seat of {own}"),
+    };
+    Err(SupervisorError::Invalid(format!("this is not signed: {why}")))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_types::ValidatorIndex;
+    use quorate_types::crypto::signed_bytes;
+    use quorate_types::decision::Decision;
+    use quorate_types::validator::SeatChange;
+    use quorate_types::validator::fixture::{card, identity_key};
+
+    #[test]
+    fn only_new_keys_for_the_own_seat_are_signed_and_not_ahead_of_time() {
+        let (key, chain, now) = (identity_key(0), ChainId([1; 32]), TimestampMs(1_000));
+        let sign = |message: Vec<u8>| sign_renewal(&key, &message[..], now).ok();
+        let [own, other] = [0, 1].map(|member| card(member, 9));
+        let of =
+            |card: &Card| signed_bytes(Domain::Card, ChainId::default(), &(&card.validator, &card.address));
+        assert_eq!((sign(of(&own)), sign(of(&other))), (Some(own.identity_signature), None));
+
+        let seat = |leaves, card: Option<&Card>, time| {
+            signed_bytes(Domain::Seat, chain, &(Some(identity_key(leaves).public()), card, time))
+        };
+        let renewal = Decision::Seat(SeatChange { leaves: Some(key.public()), card: Some(&own) });
+        let wanted = renewal.approve(chain, ValidatorIndex(0), now, &key).signature;
+        assert_eq!(sign(seat(0, Some(&own), now)), Some(wanted));
+        for refused in [
+            seat(1, Some(&own), now),
+            seat(0, Some(&other), now),
+            seat(0, None, now),
+            seat(0, Some(&own), TimestampMs(now.0 + APPROVAL_AHEAD_MS + 1)),
+            signed_bytes(Domain::Admin, chain, &(key.public(), now)),
+        ] {
+            assert_eq!(sign(refused), None);
+        }
+        assert!(sign_renewal(&key, std::io::repeat(0), now).is_err());
+        let in_hex = hex::encode(wanted.0) + "\r\n";
+        assert_eq!([&wanted.0, in_hex.as_bytes(), b""].map(signature_in), [Some(wanted), Some(wanted), None]);
+    }
+}

@@ -1,0 +1,282 @@
+//! The last stage of a recovery: generates new keys after the clean start (R54), and waits until a certificate has their
+//! signature.
+
+use crate::error::SupervisorError;
+use crate::identity_signing::{Identity, sign_renewal, signature_in};
+use crate::maintenance::Chore;
+use crate::processes::Errand;
+use crate::supervisor::{Awaited, Break, Supervisor};
+use borsh::BorshSerialize;
+use quorate_consensus::roll_call::Reply;
+use quorate_genesis::{KeyFile, KeyKind};
+use quorate_governance::ChainState;
+use quorate_governance::Reachability;
+use quorate_platform::clock::now;
+use quorate_rpc_client::Client;
+use quorate_rpc_client::types::At;
+use quorate_rpc_client::types::block::Commit;
+use quorate_types::codec::{Bytes, List};
+use quorate_types::crypto::{Domain, SecretKey, signed_bytes, verify_strict};
+use quorate_types::decision::Approval;
+use quorate_types::transaction::TransactionBody;
+use quorate_types::validator::{Card, KEYS_KEPT_MS, SeatChange, Validator};
+use quorate_types::{AccountId, Amount, AssetId, ChainId, Instruction, Signature, TimestampMs, Transaction};
+use std::process::Command;
+use std::time::{Duration, Instant};
+
+/// How long a signing command may take: somebody may have to touch a token.
+const SIGN_PATIENCE: Duration = Duration::from_secs(300);
+/// How often a change is sent until it is committed.
+const SEND_EVERY: Duration = Duration::from_secs(1);
+/// How long a node that has the change is left to take up its new network key by itself.
+const OLD_KEY_PATIENCE: Duration = Duration::from_secs(3);
+/// The longest pause between two tries of what costs something: a signature, or a transaction.
+const LONGEST_PAUSE: Duration = Duration::from_secs(600);
+
+/// New keys, and the identity key's word for them.
+struct Renewal {
+    card: Card,
+    consensus: SecretKey,
+    approved: (TimestampMs, Signature),
+}
+
+fn words(error: impl std::fmt::Display) -> String {
+    error.to_string()
+}
+
+fn usage(error: impl std::fmt::Display) -> SupervisorError {
+    SupervisorError::Invalid(error.to_string())
+}
+
+impl Supervisor {
+    pub(crate) fn new_keys(&mut self) -> Result<(), Break> {
+        loop {
+            if !self.wait(Self::may_renew)? {
+                self.memory.since_ms = now();
+                return self.found(vec!["this member has no seat, so it got no new keys".to_owned()]);
+            }
+            let (before, renewal) = (self.memory.validator.consensus, self.renewal()?);
+            if self.seat(&renewal)? {
+                self.memory.since_ms = now();
+                self.keep()?;
+                self.wait_for_signature()?;
+                return self.chore(&Chore::Settle(Box::new(renewal.card), before));
+            }
+        }
+    }
+
+    /// Remembers what the clean node says of the seat, unless it knows less; gives whether there still is one.
+    fn learn(&mut self) -> Awaited<bool> {
+        let (is_level, chain) = (self.is_level().is_ok(), ChainState::ask(&self.orders.node).map_err(words)?);
+        let Some((place, validator)) = chain.set.seat_of(self.memory.validator.identity) else {
+            return Ok(!is_level);
+        };
+        let (seat, memory) = (chain.seat(validator.identity).map_err(words)?, &mut self.memory);
+        if seat.seat.validator != *validator {
+            return Err("the seat changes just now".to_owned());
+        }
+        if memory.trust.is_none_or(|known| known.epoch <= chain.pin.epoch) {
+            (memory.validator, memory.keys_made_ms) = (validator.clone(), seat.changed_ms);
+            (memory.place, memory.seats) = (place, chain.set.quorum().n());
+            memory.address = seat.address.unwrap_or_else(|| memory.address.clone());
+        }
+        Ok(true)
+    }
+
+    /// R53: from when on the identity key's signature counts.
+    const fn renewable_from(&self) -> TimestampMs {
+        TimestampMs(self.memory.keys_made_ms.0.saturating_add(KEYS_KEPT_MS))
+    }
+
+    fn may_renew(&mut self) -> Awaited<bool> {
+        match self.learn()? {
+            true if now() < self.renewable_from() => Err(format!(
+                "a seat keeps its keys for ten minutes, these until {}",
+                self.renewable_from().utc()
+            )),
+            has_seat => Ok(has_seat),
+        }
+    }
+
+    fn renewal(&mut self) -> Result<Renewal, Break> {
+        let [consensus, network] =
+            self.chore::<[[u8; 32]; 2]>(&Chore::MakeKeys)?.map(|seed| SecretKey::from_seed(&seed));
+        let validator = Validator {
+            consensus: consensus.public(),
+            network: network.public(),
+            ..self.memory.validator.clone()
+        };
+        let (said, no_chain) = ((validator, self.memory.address.clone()), ChainId::default());
+        let card = Card {
+            identity_signature: self.sign(Domain::Card, no_chain, &said)?,
+            consensus_signature: consensus.sign(Domain::CardPossession, no_chain, &said),
+            network_signature: network.sign(Domain::CardPossession, no_chain, &said),
+            validator: said.0,
+            address: said.1,
+        };
+        let time = now();
+        let signature =
+            self.sign(Domain::Seat, self.chain, &(Some(card.validator.identity), Some(&card), time))?;
+        Ok(Renewal { card, consensus, approved: (time, signature) })
+    }
+
+    /// Asks the identity key until it has signed.
+    fn sign(
+        &mut self,
+        domain: Domain,
+        chain: ChainId,
+        payload: &impl BorshSerialize,
+    ) -> Result<Signature, Break> {
+        let (message, identity, mut pause) =
+            (signed_bytes(domain, chain, payload), self.memory.validator.identity, SEND_EVERY);
+        loop {
+            let why = match self.ask_identity(&message)? {
+                Ok(signature) if verify_strict(identity, domain, chain, payload, &signature) => {
+                    return Ok(signature);
+                }
+                Ok(_) => format!("the signature is not by {identity}"),
+                Err(why) => why,
+            };
+            tracing::error!(why, again_in_s = pause.as_secs(), "the identity key has not signed");
+            self.waits = Some(format!("the identity key has not signed: {why}"));
+            self.show()?;
+            self.pause(pause)?;
+            pause = (4 * pause).min(LONGEST_PAUSE);
+        }
+    }
+
+    fn ask_identity(&mut self, message: &[u8]) -> Result<Awaited<Signature>, Break> {
+        match self.orders.identity.clone() {
+            Identity::File(path) => {
+                if !path.exists() {
+                    self.stage = self
+                        .stage
+                        .map(|(_, began)| ("new keys, for which the identity key must be plugged in", began));
+                    self.show()?;
+                }
+                let key = self.wait(|_| {
+                    KeyFile::load(&path, KeyKind::Identity)
+                        .map_err(|error| format!("plug the identity key in: {error}"))
+                })?;
+                Ok(sign_renewal(key.secret(), message, now()).map_err(words))
+            }
+            Identity::Command(line) => {
+                let mut command = Command::new("sh");
+                command.arg("-c").arg(line);
+                let (mut errand, began) = (Errand::start(command, message)?, Instant::now());
+                self.wait(|_| match errand.answer() {
+                    Some((status, _)) if !status.success() => {
+                        Ok(Err(format!("the command ended with {status}")))
+                    }
+                    Some((_, said)) => Ok(signature_in(&said)
+                        .ok_or_else(|| "the command must print 64 bytes, or as many in hex".to_owned())),
+                    None if began.elapsed() > SIGN_PATIENCE => {
+                        Ok(Err("the command has not ended in five minutes".to_owned()))
+                    }
+                    None => Err("the signing command runs".to_owned()),
+                })
+            }
+        }
+    }
+
+    /// Sends the change until the own node has it. False: the seat has changed otherwise, which makes this one void (R53).
+    fn seat(&mut self, renewal: &Renewal) -> Result<bool, Break> {
+        let (mut sent, mut lacks) = (None::<Instant>, String::new());
+        self.wait(|this| {
+            let has_seat = this.learn()?;
+            if this.memory.validator == renewal.card.validator {
+                return Ok(true);
+            }
+            if !has_seat || renewal.approved.0 < this.renewable_from() {
+                return Ok(false);
+            }
+            if sent.is_none_or(|at| at.elapsed() >= SEND_EVERY) {
+                let own = this
+                    .is_level()
+                    .and_then(|()| this.send(renewal, &this.orders.node, Reply::Up).map_err(words));
+                // The own node is given the first try.
+                let via = this.orders.via.iter().filter(|_| own.is_err() || sent.is_some());
+                let via: Vec<_> = via.map(|node| this.send(renewal, node, Reply::Down)).collect();
+                if via.iter().any(|has_it| matches!(has_it, Ok(true))) {
+                    this.network = Some(renewal.card.validator.network);
+                }
+                let via = via.into_iter().filter_map(Result::err).map(words).collect();
+                let own = own.err().unwrap_or_else(|| "the change is sent, and not committed yet".to_owned());
+                (sent, lacks) = (Some(Instant::now()), [vec![own], via].concat().join("; --via: "));
+            }
+            Err(lacks.clone())
+        })
+    }
+
+    /// R46b: looks first. Nothing that the node says goes into what the identity key has signed. Gives whether it says
+    /// that the change is made already.
+    fn send(&self, renewal: &Renewal, node: &Client, own: Reply) -> Result<bool, SupervisorError> {
+        let (chain, Renewal { card, consensus, approved: (time_ms, signature) }) =
+            (ChainState::ask(node)?, renewal);
+        let (heard, identity) = (Reachability::ask(&chain)?, card.validator.identity);
+        let (seat, seated) =
+            chain.set.seat_of(identity).ok_or_else(|| usage("the node knows of no such seat"))?;
+        if *seated == card.validator {
+            return Ok(true);
+        }
+        heard
+            .check(
+                &chain.set,
+                &chain.set,
+                |seat| if seat.identity == identity { own } else { heard.reply(seat) },
+            )
+            .map_err(usage)?;
+        let leaves = Some(identity);
+        let change = Instruction::ChangeSeat {
+            leaves,
+            card: Some(Box::new(card.clone())),
+            approvals: List::new(vec![Approval { seat, time_ms: *time_ms, signature: *signature }])
+                .map_err(usage)?,
+            presence: Some(SeatChange { leaves, card: Some(card) }.attend(self.chain, now(), consensus)),
+        };
+        self.submit(node, change).map(|()| false)
+    }
+
+    fn submit(&self, node: &Client, instruction: Instruction) -> Result<(), SupervisorError> {
+        let (key, account) = (self.orders.account.secret(), AccountId::from(self.orders.account.public()));
+        let body = TransactionBody::new(self.chain, account, node.account(account)?.nonce, vec![instruction])
+            .map_err(usage)?;
+        node.broadcast_tx_sync(&Transaction::sign(body, self.chain, &[key]).map_err(usage)?)?;
+        Ok(())
+    }
+
+    /// A certificate has only a quorum's signatures, and an idle chain makes no next one: so the account pays itself.
+    fn wait_for_signature(&mut self) -> Result<(), Break> {
+        let (began, mut paid, mut pause) = (Instant::now(), Instant::now(), SEND_EVERY / 2);
+        self.wait(|this| {
+            if began.elapsed() > OLD_KEY_PATIENCE {
+                this.network = Some(this.memory.validator.network);
+            }
+            let (node, to) = (&this.orders.node, this.orders.account.public().into());
+            let (chain, commit) = (
+                ChainState::ask(node).map_err(words)?,
+                node.ask(&Commit { height: At::Latest }).map_err(words)?.commit,
+            );
+            let seat = chain
+                .set
+                .index_of(this.memory.validator.consensus)
+                .filter(|_| commit.epoch == chain.pin.epoch);
+            if commit.signatures.iter().any(|signed| Some(signed.validator) == seat) {
+                // A set with a key of a moment ago is of no old fork.
+                this.memory.trust = Some(chain.pin);
+                return Ok(());
+            }
+            if chain.status.voting && paid.elapsed() >= pause {
+                (paid, pause) = (Instant::now(), (pause * 5 / 4).min(LONGEST_PAUSE));
+                let payment = Instruction::Transfer {
+                    to,
+                    asset: AssetId::NATIVE,
+                    amount: Amount(1),
+                    memo: Bytes::default(),
+                };
+                this.submit(node, payment).map_err(words)?;
+            }
+            Err("no certificate has the new key's signature yet; `quorate why` says more".to_owned())
+        })
+    }
+}

@@ -1,0 +1,129 @@
+//! Repairs the ledger after a clean node has failed, by discarding as little as possible.
+//!
+//! The node then rebuilds or fetches the missing part. A journal is moved aside and never deleted, because an archive
+//! node's old blocks may exist nowhere else.
+
+use crate::error::SupervisorError;
+use crate::home_cleanup::{is_of_machine, remove};
+use quorate_config::{Notice, load_genesis};
+use quorate_genesis::{Genesis, HotKeys};
+use quorate_governance::GovernanceError;
+use quorate_governance::check_trust;
+use quorate_journal::FsDisk;
+use quorate_ledger::tools::{ToolError, VerifyOptions, verify_with};
+use quorate_ledger::{GenesisState, LedgerOptions, MemoryStore};
+use quorate_platform::ErrorContext;
+use quorate_platform::clock::now;
+use quorate_signer::SignerError;
+use quorate_signer::VoteJournal;
+use serde::{Deserialize, Serialize};
+use std::ops::ControlFlow;
+use std::path::Path;
+use std::sync::Arc;
+
+/// What speaks against a ledger.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Doubt {
+    /// The node has ended; maybe only for a port that was taken.
+    Nothing,
+    /// It has failed its check, or crashed whoever opened it.
+    Store,
+    /// It has done so again, with a store that was made from the journal.
+    Journal,
+}
+
+impl Doubt {
+    pub(crate) const fn deeper(self) -> Self {
+        match self {
+            Self::Nothing => Self::Store,
+            Self::Store | Self::Journal => Self::Journal,
+        }
+    }
+}
+
+/// Gives what it has found.
+pub(crate) fn mend(home: &Path, clean: &Path, doubt: Doubt) -> Result<Vec<String>, SupervisorError> {
+    let (document, data) = (load_genesis(clean)?.0, home.join("data"));
+    let (genesis, mut found) = (document.load_state(&clean.join("genesis.json"))?, Vec::new());
+    for keys in HotKeys::found(home)?.iter().filter(|keys| is_refused(keys, &document)) {
+        keys.erase()?;
+        found.push("hot keys did not fit the chain; they vote no more");
+    }
+    let is_whole = doubt != Doubt::Journal && passes(verify_journal(&data, &genesis))?;
+    if is_whole && doubt == Doubt::Store {
+        remove(&data.join("state"))?;
+        found.push("the store was damaged, and is made again");
+    } else if !is_whole || !passes(open(&data, &genesis, clean))? {
+        set_aside(&data)?;
+        found.push("the journal was damaged or forged; it is set aside, and the ledger fetched from peers");
+    }
+    Ok(found.into_iter().map(str::to_owned).collect())
+}
+
+/// Whether a node would not start beside these keys, though their files are sound.
+fn is_refused(keys: &HotKeys, genesis: &Genesis) -> bool {
+    let set = genesis.validator_set();
+    let seat = set.index_of(keys.consensus().public()).and_then(|index| set.get(index));
+    let record = VoteJournal::was_taken_up(keys).then(|| VoteJournal::of(keys, genesis.chain_id(), false));
+    seat.zip(keys.network().ok()).is_some_and(|(seat, network)| seat.network != network.public())
+        || matches!(record, Some(Err(SignerError::VotedElsewhere { .. })))
+}
+
+/// What the machine lacks stays an error.
+fn passes(trial: Result<(), SupervisorError>) -> Result<bool, SupervisorError> {
+    match trial {
+        Ok(()) => Ok(true),
+        Err(SupervisorError::Ledger(error)) if is_of_machine(&error) => Err(error.into()),
+        Err(
+            error @ (SupervisorError::Ledger(_)
+            | SupervisorError::LedgerDamaged(_)
+            | SupervisorError::Governance(GovernanceError::Untrusted { .. })),
+        ) => {
+            tracing::error!(%error, "the ledger cannot be used");
+            Ok(false)
+        }
+        Err(error) => Err(error),
+    }
+}
+
+fn verify_journal(data: &Path, genesis: &GenesisState) -> Result<(), SupervisorError> {
+    let (journal, no_store) = (data.join("journal/chain"), Box::new(MemoryStore::default()));
+    if !journal.is_dir() {
+        return Ok(());
+    }
+    let mut go_on = |_, _, _| ControlFlow::Continue(());
+    match verify_with(Arc::new(FsDisk), &journal, no_store, genesis, &VerifyOptions::default(), &mut go_on) {
+        Ok(verified) => match verified.findings.first_height() {
+            Some(height) => {
+                Err(SupervisorError::LedgerDamaged(format!("the journal is damaged from height {height} on")))
+            }
+            None => Ok(()),
+        },
+        Err(ToolError::Ledger(error)) => Err(error.into()),
+        Err(error) => Err(SupervisorError::LedgerDamaged(error.to_string())),
+    }
+}
+
+fn open(data: &Path, genesis: &GenesisState, clean: &Path) -> Result<(), SupervisorError> {
+    let mut options = LedgerOptions { background: false, ..LedgerOptions::default() };
+    // With another level it would make indexes, or drop them.
+    options.index = quorate_ledger::SledStore::noted_in(&data.join("state"))
+        .map_or(options.index, |applied| applied.index);
+    Ok(check_trust(Notice::read(clean)?.trust, &options.open(data, genesis)?.reader)?)
+}
+
+/// The vote records stay where they are.
+fn set_aside(data: &Path) -> Result<(), SupervisorError> {
+    let aside = data.join(format!("set-aside-{}", now()));
+    std::fs::create_dir_all(aside.join("journal"))
+        .map_err(SupervisorError::file("make the folder", &aside))?;
+    for part in ["state", "journal/chain", "chain"]
+        .into_iter()
+        .filter(|part| data.join(part).symlink_metadata().is_ok())
+    {
+        std::fs::rename(data.join(part), aside.join(part))
+            .map_err(SupervisorError::file("set aside", &data.join(part)))?;
+    }
+    tracing::warn!(aside = %aside.display(), "the ledger is set aside; remove that once the node has all that it should");
+    Ok(())
+}

@@ -1,0 +1,28 @@
+//! Proactive recovery (R54, R55): a parent process that restarts a node from clean copies on a schedule and rotates its keys.
+//!
+//! The supervisor assumes that the node is compromised until a clean node has verified its ledger. It therefore never writes in
+//! the node's directory itself, and no response of the node can delay a recovery for longer than R55 allows.
+//!
+//! [`Supervisor::run`] alternates between `schedule.rs`, which waits for this validator's turn, and `recovery.rs`, which runs the
+//! stages of one recovery.
+
+mod clean_copies;
+mod error;
+mod home_cleanup;
+mod identity_signing;
+mod key_rotation;
+mod ledger_repair;
+mod maintenance;
+mod processes;
+mod recovery;
+mod sandbox;
+mod saved_state;
+mod schedule;
+mod supervisor;
+
+pub use clean_copies::Directory;
+pub use error::SupervisorError;
+pub use identity_signing::{Identity, sign_renewal};
+pub use maintenance::{COMMAND as MAINTENANCE_COMMAND, work as run_maintenance};
+pub use sandbox::{Sandbox, User};
+pub use supervisor::{Options, Supervisor};

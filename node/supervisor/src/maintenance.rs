@@ -1,0 +1,51 @@
+//! Maintenance operations in the node's directory.
+//!
+//! An intruder may have left symbolic links and other traps there. Each operation therefore runs in a process of the clean
+//! program with the node's privileges, reads its request from standard input and writes its result to standard output.
+
+use crate::error::SupervisorError;
+use crate::home_cleanup::tidy;
+use crate::ledger_repair::{Doubt, mend};
+use quorate_genesis::{HotKeys, member};
+use quorate_platform::files::replace;
+use quorate_types::PublicKey;
+use quorate_types::validator::Card;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use std::path::Path;
+
+/// The hidden subcommand with which the supervisor runs a maintenance operation.
+pub const COMMAND: &str = "supervised-chore";
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) enum Chore {
+    /// Before a clean start. Gives what it has found.
+    Tidy,
+    /// After one that has failed. Gives what it has found.
+    Mend(Doubt),
+    /// Gives the seeds of a new consensus and network key.
+    MakeKeys,
+    /// This card has the seat. Other keys go, but for the one before it: that is for the node to erase (R46).
+    Settle(Box<Card>, PublicKey),
+}
+
+/// Runs the maintenance operation that standard input describes, and returns its result.
+pub fn work(home: &Path, clean: &Path) -> Result<Value, SupervisorError> {
+    let chore = serde_json::from_reader(std::io::stdin().lock());
+    Ok(match chore.map_err(|error| SupervisorError::Invalid(format!("no chore: {error}")))? {
+        Chore::Tidy => json!(tidy(home)?),
+        Chore::Mend(doubt) => json!(mend(home, clean, doubt)?),
+        Chore::MakeKeys => {
+            let keys = HotKeys::make(home)?;
+            json!([*keys.consensus().secret().seed(), *keys.network()?.secret().seed()])
+        }
+        Chore::Settle(card, before) => {
+            replace(&member::card_path(home), &member::card_json(&card)?)?;
+            let is_other =
+                |keys: &&HotKeys| ![card.validator.consensus, before].contains(&keys.consensus().public());
+            HotKeys::found(home)?.iter().filter(is_other).try_for_each(HotKeys::erase)?;
+            crate::home_cleanup::remove_lone_network_keys(home)?;
+            Value::Null
+        }
+    })
+}

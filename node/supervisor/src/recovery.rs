@@ -1,0 +1,161 @@
+//! One proactive recovery (R54), in the stages of Castro and Liskov's paper: shut down, restart, check, fetch, rotate keys.
+//!
+//! The node votes with its old key from the restart on. If it was not compromised, this is an ordinary restart. If it was,
+//! the key already counts among the f faulty ones. The network therefore lacks this validator only during the restart.
+
+use crate::ledger_repair::Doubt;
+use crate::maintenance::Chore;
+use crate::schedule::has_failed_check;
+use crate::supervisor::{Awaited, Break, Supervisor};
+use quorate_platform::clock::now;
+use quorate_platform::output::table;
+use quorate_rpc_client::types::recovery::{Recovered, RecoveryOf};
+use quorate_rpc_client::types::sync::SyncOf;
+use serde_json::json;
+use std::time::{Duration, Instant};
+
+/// Clean starts of one recovery: as it is, after a look, with a new store, with a new journal.
+const STARTS: usize = 4;
+/// How long the node may take to catch up before other members' nodes are asked to seat its new keys: a thief with its old
+/// network key may be in its way.
+const FETCH_PATIENCE: Duration = Duration::from_secs(5);
+
+impl Supervisor {
+    pub(crate) fn recover(&mut self) -> Result<(), Break> {
+        (self.stage, self.network) = (None, None);
+        // What an earlier try has found stays; its time is not known.
+        let mended = self.memory.unfinished.take().unwrap_or_default().mended;
+        self.memory.unfinished = Some(Recovered { mended, ..Recovered::default() });
+        let views = self.orders.via.iter().filter_map(|node| node.ask(&RecoveryOf {}).ok());
+        self.named = views.flat_map(|view| self.peers_in(&view)).collect();
+        // The node's word is reason to look, and for no more.
+        let mut mend = self.view().is_ok_and(|view| has_failed_check(&view)).then_some(Doubt::Nothing);
+        let (mut doubt, mut starts) = (Doubt::Nothing, 1);
+        loop {
+            match self.stages(mend) {
+                Ok(()) => return self.finish(),
+                Err(Break::Damaged) if starts < STARTS => {
+                    doubt = doubt.deeper();
+                    mend = Some(doubt);
+                }
+                Err(Break::Ended(_)) if starts < STARTS => mend = Some(Doubt::Nothing),
+                failed => return failed,
+            }
+            starts += 1;
+        }
+    }
+
+    fn stages(&mut self, mend: Option<Doubt>) -> Result<(), Break> {
+        self.timed("shut down", |times| &mut times.shut_down_ms, Self::shut_down)?;
+        if let Some(doubt) = mend {
+            self.timed(
+                "check",
+                |times| &mut times.check_ms,
+                |this| this.chore(&Chore::Mend(doubt)).and_then(|found| this.found(found)),
+            )?;
+        }
+        self.timed("restart", |times| &mut times.restart_ms, Self::restart)?;
+        self.timed("check", |times| &mut times.check_ms, Self::check)?;
+        self.timed("fetch", |times| &mut times.fetch_ms, Self::fetch)?;
+        self.timed("new keys", |times| &mut times.new_keys_ms, Self::new_keys)
+    }
+
+    fn timed(
+        &mut self,
+        stage: &'static str,
+        time: fn(&mut Recovered) -> &mut u64,
+        work: impl FnOnce(&mut Self) -> Result<(), Break>,
+    ) -> Result<(), Break> {
+        let began = Instant::now();
+        tracing::info!(stage, "recovering");
+        self.stage.get_or_insert((stage, began)).0 = stage;
+        self.show()?;
+        let done = work(self);
+        *time(self.memory.unfinished.get_or_insert_default()) += began.elapsed().as_millis() as u64;
+        done
+    }
+
+    pub(crate) fn found(&mut self, found: Vec<String>) -> Result<(), Break> {
+        for what in found {
+            let mended = &mut self.memory.unfinished.get_or_insert_default().mended;
+            if !mended.contains(&what) {
+                tracing::warn!(what, "the recovery has found something");
+                mended.push(what);
+                self.keep()?;
+            }
+        }
+        Ok(())
+    }
+
+    fn shut_down(&mut self) -> Result<(), Break> {
+        // Whoever asks from now on has reason for another one.
+        let _ = std::fs::remove_file(self.folder.request());
+        // The digests first, while the node still votes: it cannot write the copies.
+        let found = [self.folder.check()?, self.processes.end()?].concat();
+        self.found(found)
+    }
+
+    fn restart(&mut self) -> Result<(), Break> {
+        let found = self.chore(&Chore::Tidy)?;
+        self.found(found)?;
+        self.start_node()?;
+        self.wait(|this| this.view()).map(drop)
+    }
+
+    fn check(&mut self) -> Result<(), Break> {
+        let check = self.wait(|this| match this.view()?.check.unwrap_or_default() {
+            check if check.whole.is_some() => Ok(check),
+            check => Err(format!("{} % of the ledger is checked", check.percent)),
+        })?;
+        self.found(check.mended)?;
+        if check.whole == Some(true) { Ok(()) } else { Err(Break::Damaged) }
+    }
+
+    fn fetch(&mut self) -> Result<(), Break> {
+        let began = Instant::now();
+        self.wait(|this| {
+            if this.orders.via.is_empty() || began.elapsed() < FETCH_PATIENCE {
+                this.is_level()
+            } else {
+                Ok(())
+            }
+        })
+    }
+
+    /// Whether the node has what the others have.
+    pub(crate) fn is_level(&self) -> Awaited<()> {
+        let (view, node) = (self.view()?, &self.orders.node);
+        let heard = view
+            .seats
+            .iter()
+            .filter(|seat| seat.present && seat.identity != self.memory.validator.identity)
+            .count();
+        if heard <= view.faulty as usize && view.seats.len() > 1 {
+            return Err(format!(
+                "the node hears {heard} other validators; if they do not let it in, name one's node with --via"
+            ));
+        }
+        let asked = node.ask(&SyncOf {}).and_then(|sync| Ok((sync, node.status()?)));
+        match asked.map_err(|error| error.to_string())? {
+            (sync, status) if !status.catching_up && status.height >= sync.highest => Ok(()),
+            (sync, _) => Err(sync
+                .waits
+                .unwrap_or_else(|| format!("the node is at height {} of {}", sync.height, sync.highest))),
+        }
+    }
+
+    fn finish(&mut self) -> Result<(), Break> {
+        self.memory.last = self.memory.unfinished.take().map(|done| Recovered { ended_ms: now(), ..done });
+        (self.stage, self.due) = (None, self.rota().due(self.memory.place, self.memory.since_ms));
+        if !self.is_identity_here() {
+            self.memory.identity_was_here = false;
+        } else if !self.memory.identity_was_here {
+            tracing::info!("take the identity key away now");
+        }
+        self.keep()?;
+        self.show()?;
+        tracing::info!("the recovery is done");
+        let supervised = self.supervised();
+        Ok(self.orders.output.answer(&table(&supervised.rows(now())), &json!(supervised))?)
+    }
+}

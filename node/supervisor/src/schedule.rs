@@ -1,0 +1,116 @@
+//! Keeps the node running between two recoveries, until it is this validator's turn (R55).
+
+use crate::error::SupervisorError;
+use crate::identity_signing::Identity;
+use crate::supervisor::{Break, Supervisor};
+use quorate_consensus::rota::Rota;
+use quorate_genesis::KeyKind;
+use quorate_platform::clock::now;
+use quorate_rpc_client::types::recovery::{Recovered, RecoveryView, SeatRecovery};
+use std::time::{Duration, Instant};
+
+/// Between two looks at node and clock.
+const LOOK_EVERY: Duration = Duration::from_millis(500);
+/// A node that ends twice within so long is recovered, and not just started again. For so long it may also be silent after a start.
+const SETTLED_AFTER: Duration = Duration::from_secs(60);
+/// How long a disk with the identity key may stay after a recovery, milliseconds.
+const TAKEN_AWAY_MS: u64 = 600_000;
+
+impl Supervisor {
+    /// Returns when a recovery is to begin.
+    pub(crate) fn watch(&mut self) -> Result<(), Break> {
+        let (mut ended, mut told, began) = (None::<Instant>, String::new(), Instant::now());
+        let why = loop {
+            self.look_for_identity()?;
+            let view = self.view();
+            let missing = view.as_ref().ok().and_then(|view| self.hear(view));
+            let begins = self.rota().begins(self.due, missing.is_some());
+            if self.folder.request().exists() {
+                break "it was asked for";
+            }
+            if view.as_ref().is_ok_and(has_failed_check) {
+                break "the node has found damage since the last one";
+            }
+            if now() >= begins {
+                break "it is this seat's turn";
+            }
+            let doing = match (missing, view) {
+                (Some(name), _) if now() >= self.due => {
+                    format!("it waits for {name:?}, at most until {}", begins.utc())
+                }
+                (_, Err(why)) if began.elapsed() > SETTLED_AFTER => {
+                    format!("it will need the node's answers: {why}")
+                }
+                _ => format!("it is due at {}", self.due.utc()),
+            };
+            if doing != told {
+                tracing::info!(what = doing, "the next recovery");
+                told = doing;
+            }
+            if !self.processes.has_node() {
+                self.folder.check()?;
+                self.start_node()?;
+            }
+            self.show()?;
+            match self.pause(LOOK_EVERY) {
+                Err(Break::Ended(status)) => {
+                    tracing::error!(%status, "the node has ended by itself");
+                    self.processes.end()?;
+                    if ended.replace(Instant::now()).is_some_and(|before| before.elapsed() < SETTLED_AFTER) {
+                        break "the node ends again and again";
+                    }
+                }
+                paused => paused?,
+            }
+        };
+        tracing::info!(why, "a recovery begins");
+        self.memory.identity_was_here |= self.is_identity_here();
+        self.memory.unfinished = Some(Recovered::default());
+        Ok(self.keep()?)
+    }
+
+    /// Takes the seat's turn and its peers from what the node says; gives who is missing, or recovers itself.
+    fn hear(&mut self, view: &RecoveryView) -> Option<String> {
+        let own = self.own_seat(view)?;
+        self.due = Rota { seats: view.seats.len(), ..self.rota() }.due(own.validator, self.memory.since_ms);
+        // More seats only make the wait shorter.
+        self.memory.seats = self.memory.seats.max(view.seats.len());
+        let peers = self.peers_in(view);
+        if peers != self.memory.peers {
+            self.memory.peers = peers;
+            let _ = self.keep();
+        }
+        let is_missing = |seat: &&SeatRecovery| {
+            !seat.present || seat.supervised.as_ref().is_some_and(|said| said.stage.is_some())
+        };
+        view.seats
+            .iter()
+            .filter(|seat| seat.identity != own.identity)
+            .find(is_missing)
+            .map(|seat| seat.name.clone())
+    }
+
+    pub(crate) fn is_identity_here(&self) -> bool {
+        KeyKind::Identity.path(&self.orders.cell.home).exists()
+            || matches!(&self.orders.identity, Identity::File(path) if path.exists())
+    }
+
+    /// It may be there during a recovery, and for a moment after it.
+    pub(crate) fn look_for_identity(&mut self) -> Result<(), SupervisorError> {
+        let is_fresh =
+            self.memory.last.as_ref().is_some_and(|last| now().0 < last.ended_ms.0 + TAKEN_AWAY_MS);
+        if is_fresh
+            || self.memory.unfinished.is_some()
+            || self.memory.identity_was_here
+            || !self.is_identity_here()
+        {
+            return Ok(());
+        }
+        self.memory.identity_was_here = true;
+        self.keep()
+    }
+}
+
+pub(crate) fn has_failed_check(view: &RecoveryView) -> bool {
+    view.check.as_ref().is_some_and(|check| check.whole == Some(false))
+}

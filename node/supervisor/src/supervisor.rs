@@ -1,0 +1,288 @@
+//! The supervisor's state, main loop and status. It has one thread, and every wait goes through [`Supervisor::pause`].
+
+use crate::clean_copies::Directory;
+use crate::error::SupervisorError;
+use crate::identity_signing::Identity;
+use crate::maintenance::{COMMAND, Chore};
+use crate::processes::{Errand, Processes};
+use crate::sandbox::Sandbox;
+use crate::saved_state::Memory;
+use quorate_config::{Notice, load_genesis};
+use quorate_consensus::rota::Rota;
+use quorate_genesis::KeyFile;
+use quorate_platform::clock::now;
+use quorate_platform::output::Output;
+use quorate_platform::signals::stop_at_signal;
+use quorate_rpc_client::Client;
+use quorate_rpc_client::types::recovery::{Recovered, RecoveryOf, RecoveryView, SeatRecovery, Supervised};
+use quorate_types::validator::VALIDATORS_MAX;
+use quorate_types::{ChainId, PublicKey, TimestampMs};
+use sd_notify::NotifyState;
+use serde::de::DeserializeOwned;
+use serde_json::json;
+use std::ffi::OsString;
+use std::process::ExitStatus;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
+
+/// Between two looks at what is waited for.
+pub(crate) const LOOK_EVERY: Duration = Duration::from_millis(25);
+/// How often it says what it waits for.
+const TELL_EVERY: Duration = Duration::from_secs(5);
+
+/// The options of `quorate supervise`.
+#[non_exhaustive]
+pub struct Options {
+    pub(crate) every: Duration,
+    /// Of the node's program.
+    pub(crate) arguments: Vec<OsString>,
+    pub(crate) cell: Sandbox,
+    pub(crate) identity: Identity,
+    /// Sends the change.
+    pub(crate) account: KeyFile,
+    pub(crate) node: Client,
+    /// Other members' nodes, through which the key rotation can be submitted. They are not trusted.
+    pub via: Vec<Client>,
+    pub(crate) output: Output,
+}
+
+/// Why something did not come to its end.
+pub(crate) enum Break {
+    /// The supervisor is to stop.
+    Stop,
+    /// A recovery has taken a whole period, so its node is not clean any more.
+    Overdue,
+    /// The node has ended by itself.
+    Ended(ExitStatus),
+    /// The ledger has failed its check, or crashed a chore.
+    Damaged,
+    Failed(SupervisorError),
+}
+
+impl<E: Into<SupervisorError>> From<E> for Break {
+    fn from(error: E) -> Self {
+        Self::Failed(error.into())
+    }
+}
+
+/// What is waited for; or what it lacks, for people.
+pub(crate) type Awaited<T> = Result<T, String>;
+
+/// The process that runs a node and recovers it on a schedule.
+pub struct Supervisor {
+    pub(crate) orders: Options,
+    pub(crate) folder: Directory,
+    pub(crate) memory: Memory,
+    pub(crate) processes: Processes,
+    pub(crate) chain: ChainId,
+    genesis_ms: TimestampMs,
+    /// The next turn.
+    pub(crate) due: TimestampMs,
+    /// Of the recovery that is under way, and when that began.
+    pub(crate) stage: Option<(&'static str, Instant)>,
+    /// Whom other members' nodes name as validators.
+    pub(crate) named: Vec<String>,
+    /// See [`Notice::waits`].
+    pub(crate) waits: Option<String>,
+    /// See [`Notice::network`].
+    pub(crate) network: Option<PublicKey>,
+    shown: Option<Notice>,
+    stop: Arc<AtomicBool>,
+}
+
+impl Options {
+    /// Creates the options without other members' nodes to fall back on.
+    pub const fn new(
+        every: Duration,
+        arguments: Vec<OsString>,
+        cell: Sandbox,
+        identity: Identity,
+        account: KeyFile,
+        node: Client,
+        output: Output,
+    ) -> Self {
+        Self { every, arguments, cell, identity, account, node, via: Vec::new(), output }
+    }
+}
+
+impl Supervisor {
+    /// Runs and recovers the node until a shutdown signal arrives or a failure needs the operator.
+    pub fn run(orders: Options, folder: Directory) -> Result<(), SupervisorError> {
+        let (genesis, stop) = (load_genesis(&folder.clean())?.0, Arc::<AtomicBool>::default());
+        stop_at_signal(Arc::clone(&stop))?;
+        let mut this = Self {
+            memory: Memory::load(&folder, &orders.cell.home, &genesis)?,
+            processes: Processes::new()?,
+            chain: genesis.chain_id(),
+            genesis_ms: genesis.timestamp_ms(),
+            due: now(),
+            stage: None,
+            named: Vec::new(),
+            waits: None,
+            network: None,
+            shown: None,
+            orders,
+            folder,
+            stop,
+        };
+        // A clock that was far ahead must not put the next turn off.
+        this.memory.since_ms = this.memory.since_ms.min(now());
+        this.due = this.rota().due(this.memory.place, this.memory.since_ms);
+        this.look_for_identity()?;
+        this.show()?;
+        let _ = sd_notify::notify(&[NotifyState::Ready]);
+        loop {
+            let why = match if this.memory.unfinished.is_some() { this.recover() } else { this.watch() } {
+                Ok(()) | Err(Break::Overdue) => continue,
+                Err(Break::Stop) => return Ok(()),
+                Err(Break::Failed(error)) => return Err(error),
+                Err(Break::Ended(status)) => {
+                    format!("{status}, after a clean start too; its log above says why")
+                }
+                Err(Break::Damaged) => {
+                    "its ledger fails the check again and again: look at disk and memory".to_owned()
+                }
+            };
+            return Err(SupervisorError::Stopped(why));
+        }
+    }
+
+    /// By the number of seats that a clean node has said.
+    pub(crate) fn rota(&self) -> Rota {
+        let every_ms = u64::try_from(self.orders.every.as_millis()).unwrap_or(u64::MAX);
+        Rota { began: self.genesis_ms, every_ms, seats: self.memory.seats }
+    }
+
+    pub(crate) fn keep(&self) -> Result<(), SupervisorError> {
+        self.memory.keep(&self.folder)
+    }
+
+    pub(crate) fn pause(&mut self, time: Duration) -> Result<(), Break> {
+        let began = Instant::now();
+        loop {
+            std::thread::sleep(time.saturating_sub(began.elapsed()).min(4 * LOOK_EVERY));
+            if self.stop.load(Ordering::Relaxed) {
+                return Err(Break::Stop);
+            }
+            if let Some(status) = self.processes.ended() {
+                return Err(Break::Ended(status));
+            }
+            if self.stage.is_some_and(|(_, began)| began.elapsed() > self.orders.every) {
+                tracing::warn!("the recovery has taken a whole period, and begins again");
+                return Err(Break::Overdue);
+            }
+            if began.elapsed() >= time {
+                return Ok(());
+            }
+        }
+    }
+
+    /// Looks until something has come about, less often the longer that takes, and says now and then what it lacks.
+    pub(crate) fn wait<T>(&mut self, mut look: impl FnMut(&mut Self) -> Awaited<T>) -> Result<T, Break> {
+        let (mut told, began) = (Instant::now(), Instant::now());
+        loop {
+            match look(self) {
+                Ok(found) => {
+                    self.waits = None;
+                    return Ok(found);
+                }
+                Err(what) if self.waits.as_ref() != Some(&what) && told.elapsed() >= TELL_EVERY => {
+                    tracing::info!(what, "the recovery waits");
+                    (self.waits, told) = (Some(what), Instant::now());
+                }
+                Err(_) => {}
+            }
+            self.show()?;
+            self.pause((began.elapsed() / 50).clamp(LOOK_EVERY, Duration::from_secs(1)))?;
+        }
+    }
+
+    pub(crate) fn start_node(&mut self) -> Result<(), SupervisorError> {
+        self.show()?;
+        self.processes.start(self.orders.cell.command(&self.folder, &self.orders.arguments)?)
+    }
+
+    pub(crate) fn chore<T: DeserializeOwned>(&mut self, chore: &Chore) -> Result<T, Break> {
+        let command = self.orders.cell.command(&self.folder, &[COMMAND])?;
+        let mut errand = Errand::start(command, json!(chore).to_string().as_bytes())?;
+        let (status, answer) =
+            self.wait(|_| errand.answer().ok_or_else(|| "the node's folder is looked through".to_owned()))?;
+        let why = "the node's folder cannot be put in order; the lines above say why. If an intruder has left it so, put an empty \
+                   folder in its place and start the supervisor again, with --via";
+        match status.code() {
+            Some(0..=2) => {
+                Ok(serde_json::from_slice(&answer).map_err(|_| SupervisorError::Invalid(why.to_owned()))?)
+            }
+            _ => Err(Break::Damaged),
+        }
+    }
+
+    /// What the own node says.
+    pub(crate) fn view(&self) -> Awaited<RecoveryView> {
+        let view = self.orders.node.ask(&RecoveryOf {}).map_err(|error| error.to_string())?;
+        let is_own = view.own == Some(self.memory.validator.identity) && view.seats.len() <= VALIDATORS_MAX;
+        if is_own {
+            Ok(view)
+        } else {
+            Err("another node answers than the supervised one: see --rpc".to_owned())
+        }
+    }
+
+    pub(crate) fn own_seat<'a>(&self, view: &'a RecoveryView) -> Option<&'a SeatRecovery> {
+        view.seats.iter().find(|seat| seat.identity == self.memory.validator.identity)
+    }
+
+    /// The other validators that genesis does not know as they are.
+    pub(crate) fn peers_in(&self, view: &RecoveryView) -> Vec<String> {
+        let others = view
+            .seats
+            .iter()
+            .take(VALIDATORS_MAX)
+            .filter(|seat| seat.identity != self.memory.validator.identity);
+        others.filter_map(|seat| Some(format!("{}@{:.256}", seat.network, seat.address.as_ref()?))).collect()
+    }
+
+    pub(crate) fn supervised(&self) -> Supervised {
+        let flaws = [
+            (self.memory.identity_was_here, "the identity key is on the node's host"),
+            (!self.orders.cell.is_apart(), "the node has the supervisor's rights (no --user)"),
+        ];
+        let flaws: Vec<_> = flaws.into_iter().filter_map(|(is_so, what)| is_so.then_some(what)).collect();
+        Supervised {
+            every_ms: self.rota().every_ms,
+            due_ms: self.due,
+            stage: self.stage.map(|(name, _)| name.to_owned()),
+            unprotected: (!flaws.is_empty()).then(|| flaws.join(", and ")),
+            last: self.memory.last.clone(),
+        }
+    }
+
+    /// Tells the node, and through it everybody.
+    pub(crate) fn show(&mut self) -> Result<(), SupervisorError> {
+        let bound_ms = self.rota().window_ms(self.memory.last.as_ref().map_or(0, Recovered::total_ms));
+        let mut notice = Notice::new(self.memory.validator.identity, self.supervised(), bound_ms);
+        notice.waits.clone_from(&self.waits);
+        notice.trust = self.memory.trust;
+        if self.stage.is_some() {
+            notice.network = self.network;
+            notice.peers = [&self.named[..], &self.memory.peers].concat();
+        }
+        if self.shown.as_ref() == Some(&notice) {
+            return Ok(());
+        }
+        let (warning, warned) =
+            (notice.supervised.warning(), self.shown.as_ref().and_then(|old| old.supervised.warning()));
+        if let Some(warning) = warning.as_ref().filter(|_| warning != warned) {
+            tracing::warn!("{warning}");
+        }
+        let doing = self.stage.map_or_else(
+            || format!("next recovery {}", self.due.utc()),
+            |(name, _)| format!("recovering: {name}"),
+        );
+        let _ = sd_notify::notify(&[NotifyState::Status(
+            &[doing].into_iter().chain(warning).collect::<Vec<_>>().join("; "),
+        )]);
+        Ok(self.shown.insert(notice).write(&self.folder.clean())?)
+    }
+}

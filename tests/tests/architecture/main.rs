@@ -1,0 +1,151 @@
+//! Checks the dependencies between crates against the table in `docs/ARCHITECTURE.md`, and that modules form no import cycle.
+
+#![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
+
+mod imports;
+
+use imports::Crate;
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+/// The packages that `package` is built from, itself left out.
+fn dependencies(package: &str) -> BTreeSet<String> {
+    let mut cargo = Command::new(env!("CARGO"));
+    cargo.args(["tree", "--locked", "--edges", "normal", "--prefix", "none", "--format", "{p}"]);
+    cargo.args(["--package", package]).current_dir(env!("CARGO_MANIFEST_DIR"));
+    let output = cargo.output().unwrap();
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    let text = String::from_utf8(output.stdout).unwrap();
+    let names = text.lines().filter_map(|line| line.split_whitespace().next());
+    let names: BTreeSet<String> = names.map(str::to_owned).collect();
+    assert!(names.contains(package), "{text}");
+    names.into_iter().filter(|name| name != package).collect()
+}
+
+/// Those whose name is one of these, or begins with one of these and a dash.
+fn of_families<'a>(names: &'a BTreeSet<String>, families: &[&str]) -> Vec<&'a str> {
+    let is_of = |name: &str, family: &str| {
+        name.strip_prefix(family).is_some_and(|rest| rest.is_empty() || rest.starts_with('-'))
+    };
+    let names = names.iter().map(String::as_str);
+    names.filter(|name| families.iter().any(|family| is_of(name, family))).collect()
+}
+
+/// A row of the table of crates in docs/ARCHITECTURE.md.
+struct Row {
+    folder: String,
+    builds_on: BTreeSet<String>,
+    must_not_know: Vec<String>,
+}
+
+/// What stands between backticks.
+fn quoted(cell: &str) -> Vec<String> {
+    cell.split('`').skip(1).step_by(2).map(str::to_owned).collect()
+}
+
+fn rows() -> Vec<Row> {
+    let page = read("docs/ARCHITECTURE.md");
+    let lines = page.lines().skip_while(|line| !line.starts_with("| Crate |")).skip(2);
+    let rows = lines.take_while(|line| line.starts_with('|')).map(|line| {
+        let cells: Vec<_> = line.split('|').map(str::trim).collect();
+        let [_, folder, _, builds_on, must_not_know, _] = cells[..] else { panic!("not four cells: {line}") };
+        Row {
+            folder: quoted(folder).remove(0),
+            builds_on: quoted(builds_on).into_iter().collect(),
+            must_not_know: quoted(must_not_know),
+        }
+    });
+    rows.collect()
+}
+
+fn root() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap().to_owned()
+}
+
+fn read(path: &str) -> String {
+    fs::read_to_string(root().join(path)).unwrap_or_else(|error| panic!("{path}: {error}"))
+}
+
+/// The package of a folder.
+fn package(folder: &str) -> String {
+    let manifest = read(&format!("{folder}/Cargo.toml"));
+    let name = manifest.lines().find_map(|line| line.strip_prefix("name = "));
+    name.unwrap().trim_matches('"').to_owned()
+}
+
+/// The crates that stand in a manifest as what the crate itself needs, not its tests.
+fn ours_in_manifest(folder: &str) -> BTreeSet<String> {
+    let manifest = read(&format!("{folder}/Cargo.toml"));
+    let lines = manifest.lines().skip_while(|line| *line != "[dependencies]").skip(1);
+    let names =
+        lines.take_while(|line| !line.starts_with('[')).filter_map(|line| line.split(['.', ' ']).next());
+    names.filter(|name| name.starts_with("quorate-")).map(str::to_owned).collect()
+}
+
+#[test]
+fn each_crate_builds_on_what_the_table_says_and_knows_nothing_that_it_must_not() {
+    let rows = rows();
+    for row in rows.iter().filter(|row| row.folder != "node") {
+        let package = package(&row.folder);
+        let builds_on: BTreeSet<_> = row.builds_on.iter().map(|folder| self::package(folder)).collect();
+        assert_eq!(ours_in_manifest(&row.folder), builds_on, "{package}");
+        let must_not_know: Vec<_> = row.must_not_know.iter().map(String::as_str).collect();
+        assert_eq!(of_families(&dependencies(&package), &must_not_know), [""; 0], "{package}");
+    }
+    let program = dependencies("quorate");
+    let listed: BTreeSet<_> = rows.iter().map(|row| package(&row.folder)).collect();
+    let unlisted: Vec<_> =
+        of_families(&program, &["quorate"]).into_iter().filter(|name| !listed.contains(*name)).collect();
+    assert_eq!(unlisted, [""; 0], "add these crates to the table");
+    assert!(!program.contains("quorate-chain"), "the facade is for other programs");
+    // The search can find something.
+    assert!(of_families(&program, &["sled", "rand", "tokio", "libp2p", "axum"]).len() >= 5, "{program:?}");
+}
+
+#[test]
+fn the_node_s_crates_have_no_import_cycle_at_any_depth() {
+    let is_covered = |row: &Row| row.folder.starts_with("node") || row.folder == "rpc/explorer";
+    let rows: Vec<_> = rows().into_iter().filter(is_covered).collect();
+    assert!(rows.iter().any(|row| row.folder == "node/engine"));
+    let cycles = |row: &Row| Crate::read(&root().join(&row.folder).join("src")).cycles(usize::MAX);
+    let found = rows.iter().map(|row| (&row.folder, cycles(row))).filter(|(_, edges)| !edges.is_empty());
+    let found: Vec<_> = found.collect();
+    assert!(found.is_empty(), "{found:#?}");
+}
+
+#[test]
+fn no_top_level_modules_of_any_crate_import_each_other_in_a_cycle() {
+    for row in rows() {
+        let cycles = Crate::read(&root().join(&row.folder).join("src")).without_root().cycles(1);
+        assert!(cycles.is_empty(), "{}: {cycles:#?}", row.folder);
+    }
+}
+
+#[test]
+fn the_tests_see_the_network_from_outside_only() {
+    let mut cargo = Command::new(env!("CARGO"));
+    cargo.args(["tree", "--locked", "--edges", "normal,dev", "--prefix", "none", "--format", "{p}"]);
+    let output = cargo.args(["--package", "quorate-tests"]).current_dir(env!("CARGO_MANIFEST_DIR")).output();
+    let text = String::from_utf8(output.unwrap().stdout).unwrap();
+    assert!(text.contains("quorate-rpc-client"), "{text}");
+    assert!(!text.lines().any(|line| line.starts_with("libp2p")), "{text}");
+}
+
+/// Mistakes on purpose are switched on by the tests' crate, and by nothing that a node is built from.
+#[test]
+fn a_node_has_no_mistakes_on_purpose() {
+    let mistakes = |package: &str| {
+        let mut cargo = Command::new(env!("CARGO"));
+        cargo.args(["tree", "--locked", "--edges", "normal,build,features", "--prefix", "none"]);
+        let output = cargo.args(["--package", package]).current_dir(env!("CARGO_MANIFEST_DIR")).output();
+        let text = String::from_utf8(output.unwrap().stdout).unwrap();
+        let of = |krate: &str| text.contains(&format!("quorate-{krate} feature \"mistakes\""));
+        assert!(text.contains("quorate-consensus feature \"default\""), "{text}");
+        [of("consensus"), of("ledger")]
+    };
+    assert_eq!(mistakes("quorate"), [false, false]);
+    // The search can find something.
+    assert_eq!(mistakes("quorate-tests"), [true, true]);
+}
