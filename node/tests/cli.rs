@@ -330,3 +330,13 @@ fn tools_say_what_is_missing() {
     let exported = json(&["ledger", "export", "--home", home, "--to", &archive, "--json"]);
     assert_eq!(exported["blocks_written"], 0);
 }
+
+/// Cargo builds the examples whenever it builds all tests of this package.
+#[test]
+fn the_embedding_example_commits_its_transfer() {
+    let example = Path::new(env!("CARGO_BIN_EXE_quorate")).with_file_name("examples/embed");
+    let output = Command::new(example).output().expect("build it with: cargo build --examples");
+    let text = String::from_utf8_lossy(&output.stdout);
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    assert!(text.starts_with("block 1 has the hash ") && text.ends_with(": Success\n"), "{text}");
+}
