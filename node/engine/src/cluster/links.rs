@@ -9,6 +9,7 @@ use quorate_p2p::NetworkKey;
 use quorate_p2p::{Event, Network, PeerAddress};
 use quorate_types::ChainId;
 use quorate_types::crypto::SecretKey;
+use quorate_types::validator::Card;
 use std::net::{Ipv4Addr, SocketAddr};
 use tokio::sync::mpsc;
 

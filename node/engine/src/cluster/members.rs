@@ -3,8 +3,8 @@
 use super::links::{Wires, address};
 use super::machine::Machine;
 use super::plan::Plan;
+use super::plan::VALIDATORS;
 use quorate_genesis::{Genesis, GenesisAccount, member};
-use quorate_p2p::NetworkKey;
 use quorate_types::crypto::SecretKey;
 use quorate_types::parameters::Parameters;
 use quorate_types::{Amount, ChainId};

@@ -24,7 +24,7 @@ use plan::Plan;
 use settings::number;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 /// Seeds of every test run.
 const SEEDS: u64 = 4;

@@ -92,7 +92,7 @@ impl Judge {
         }
         #[cfg(test)]
         if makes(Mistake::UnsignedVotes) {
-            return Ok(PeerNews::Message(Verified::vouched(message)));
+            return Ok(PeerNews::Message(quorate_consensus::Verified::vouched(message)));
         }
         match verify(message, &context) {
             Ok(verified) => {

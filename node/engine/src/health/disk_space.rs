@@ -88,6 +88,7 @@ mod tests {
     use crate::runtime::shortage::Shortage;
     use crate::test_support::until;
     use quorate_ledger::LedgerError;
+    use std::io;
     use std::sync::Arc;
     use std::sync::atomic::{AtomicU64, Ordering};
 

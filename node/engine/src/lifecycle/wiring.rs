@@ -67,6 +67,10 @@ pub(crate) struct Tasks {
 
 impl Tasks {
     /// Starts all tasks and connects them.
+    #[expect(
+        clippy::too_many_lines,
+        reason = "the channels between all tasks are easiest to follow in one place"
+    )]
     pub(crate) fn wire(
         config: &NodeConfig,
         stored: Stored,
@@ -96,11 +100,12 @@ impl Tasks {
         let (core_status_tx, core_status) = watch::channel(CoreStatus::of(&replica, seats.clone(), None));
         let (tempo, judge) =
             (Tempo::at(height), Judge { context: context.clone(), metrics: metrics.clone() });
+        let courier =
+            Courier::start(outlet.clone(), core_status.clone(), known.clone(), tempo.clone(), fatal);
         let ingest = Ingest {
             reader: reader.clone(),
             runtime: Handle::current(),
-            courier: Courier::start(outlet.clone(), core_status.clone(), known.clone(), tempo.clone(), fatal)
-                .into(),
+            courier: Arc::new(courier),
             executor: executor.clone(),
             inserting,
             disk_low: disk_low.clone(),

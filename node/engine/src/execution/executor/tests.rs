@@ -1,9 +1,11 @@
 //! Tests of the executor's responses to other tasks.
 
 use super::*;
+use crate::messages::Insertion;
 use crate::network::wire_format::{BATCH_BYTES_MAX, Batch};
 use crate::test_support::{Chain, links, transaction, transactions};
 use quorate_types::codec::encode;
+use tokio::sync::oneshot;
 
 /// One that nobody listens to.
 fn executor(ledger: Ledger) -> Executor {
