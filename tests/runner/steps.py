@@ -23,7 +23,8 @@ def lanes(cores: int) -> dict[str, int]:
         "tools": 1,
         # Tests with real nodes wait for much of their time.
         "clusters": max(2, cores // 2),
-        "tests": cores,
+        # The extra job keeps the cores busy while another test waits for a time-out or a disk.
+        "tests": cores + 1,
     }
 
 
@@ -70,7 +71,7 @@ STEPS = {
     ),
     "vectors": Step("quick", "golden vectors, recomputed in Python", "python3 -B tests/vectors/check.py", "tests"),
     "runner": Step("quick", "tests of this runner", "python3 -B -m unittest discover -s tests/runner", "tests"),
-    "sim": Step("quick", "200 simulated seeds", "{sim} --seeds 200 --from 1", "tests", needs_build=True, nice=10),
+    "sim": Step("full", "200 simulated seeds", "{sim} --seeds 200 --from 1", "tests", needs_build=True, nice=10),
     "test": Step("quick", "the tier's Rust tests, or those of both tiers when it is named", needs_build=True),
     "tools": Step("full", "installs bubblewrap, ShellCheck and the WebAssembly target", "tests/runner/install-tools.sh"),
     "scripts": Step("full", "Ruff, mypy and ShellCheck", "python3 -B tests/runner/lint_scripts.py"),

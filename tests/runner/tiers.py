@@ -13,7 +13,43 @@ from fnmatch import fnmatchcase
 from rust_tests import RustTest
 
 #: Tests that only the full tier runs, because they are slow or repeat a quicker test at a larger scale.
-FULL_ONLY: list[str] = [
+FULL_ONLY = [
+    # Real processes: repeated faults, sustained load and variants of procedures that the quick tier covers once.
+    "tests:network:again::*",
+    "tests:network:bases::a_store_in_which_sled_computes_for_ever_*",
+    "tests:network:bases::damage_that_the_scrub_finds_*",
+    "tests:network:bases::r47_*",
+    "tests:network:bases::r56_*",
+    "tests:network:bases::r57_*",
+    "tests:network:bench::*",
+    "tests:network:disks::*",
+    "tests:network:events::*",
+    "tests:network:files::a_*",
+    "tests:network:files::four_eyes_*",
+    "tests:network:outages::*",
+    "tests:network:payments::as_many_payments_*",
+    "tests:network:power::*",
+    "tests:network:recovery::a_port_that_is_taken_*",
+    "tests:network:recovery::r54_*",
+    "tests:network:seats::r46_keys_are_renewed_*",
+    "tests:network:seats::r46b_*",
+    "tests:network:succession::r49_three_of_four_burn_*",
+    "tests:network:succession::r49_what_the_survivor_never_saw_*",
+    # Storage faults at many positions.
+    "tests:bases:r56_r57_machines_come_back_*",
+    "tests:damage:crash_images_open_*",
+    "tests:damage:rot_in_any_file_*",
+    "tests:power_loss:a_checkpoint_of_the_store_is_a_floor_*",
+    # Long simulations.
+    "tests:byzantine:contradictions_are_named",
+    "tests:known:two_halves_for_an_hour",
+    "tests:mutations:those_that_are_found_soon_are_found",
+    "tests:schedules:s15_picky_client::r4*",
+    "tests:sim:shrink::tests::a_planted_mistake_needs_few_faults",
+    # Many mutations of one input.
+    "rpc/verifier:lies:*",
+    "rpc:http:proofs::every_flipped_byte_*",
+    "tests:fuzz:files",
 ]
 
 #: Tests that start a network of real nodes. Fewer of them run at once, because they depend on time-outs.
