@@ -96,10 +96,13 @@ fn line(text: &str) -> Result<(), PlatformError> {
 pub fn end_with_reader() -> Result<(), PlatformError> {
     let wait = || {
         let stdout = std::io::stdout();
-        // Asked for nothing, the system tells only of the end.
-        let mut watched = [PollFd::new(&stdout, PollFlags::empty())];
+        // Linux reports a hang-up whether or not it is requested, but macOS only on request.
+        let mut watched = [PollFd::new(&stdout, PollFlags::HUP)];
         while poll(&mut watched, None).is_err() {}
-        std::process::exit(0);
+        // On macOS, `poll` also returns for a device that it does not support, although the output is still read.
+        if cfg!(target_os = "linux") || watched[0].revents().intersects(PollFlags::HUP | PollFlags::ERR) {
+            std::process::exit(0);
+        }
     };
     let spawned = std::thread::Builder::new().name("reader".into()).spawn(wait);
     spawned.map(drop).map_err(PlatformError::system("cannot start a thread"))

@@ -64,10 +64,21 @@ pub struct StopSignals {
 }
 
 /// Whether whoever started this process wants it to outlive the terminal.
+#[cfg(target_os = "linux")]
 fn ignores_hangup() -> bool {
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
     let ignored = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
     ignored.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok()).is_some_and(|mask| mask & 1 == 1)
+}
+
+/// Returns whether this process ignores SIGHUP, as it does under `nohup`.
+///
+/// Without `/proc`, reading a signal's disposition needs unsafe code. A child process inherits an ignored signal, so this
+/// function tests whether a shell survives sending SIGHUP to itself.
+#[cfg(not(target_os = "linux"))]
+fn ignores_hangup() -> bool {
+    let shell = std::process::Command::new("/bin/sh").args(["-c", "kill -HUP $$"]).output();
+    shell.is_ok_and(|shell| shell.status.success())
 }
 
 /// Starts listening for shutdown signals. It must be called within a Tokio runtime.

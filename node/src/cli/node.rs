@@ -137,9 +137,17 @@ const CLIENTS_MIN: usize = 16;
 
 /// As many files and connections as the system lets this process have; gives how many those are.
 fn raise_file_limit() -> usize {
+    /// `OPEN_MAX` on macOS, which may reject a higher soft limit even if the hard limit is unlimited.
+    const MACOS_FILES_MAX: u64 = 10_240;
     let limit = getrlimit(Resource::Nofile);
+    let wanted = if cfg!(target_os = "macos") {
+        let allowed = limit.maximum.unwrap_or(u64::MAX).min(MACOS_FILES_MAX);
+        limit.current.map(|current| current.max(allowed))
+    } else {
+        limit.maximum
+    };
     // It goes on with fewer.
-    let _ = setrlimit(Resource::Nofile, Rlimit { current: limit.maximum, maximum: limit.maximum });
+    let _ = setrlimit(Resource::Nofile, Rlimit { current: wanted, maximum: limit.maximum });
     let files = getrlimit(Resource::Nofile).current;
     files.and_then(|files| usize::try_from(files).ok()).unwrap_or(usize::MAX)
 }

@@ -111,6 +111,13 @@ fn period(text: &str) -> Result<Duration, String> {
 }
 
 pub(crate) fn run(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
+    if !cfg!(target_os = "linux") {
+        return Err(CliError::Usage(
+            "`quorate supervise` needs Linux, because it must find and stop every process that the node starts. \
+             On this system, run `quorate node` directly and rotate its keys with `quorate validator renew`"
+                .to_owned(),
+        ));
+    }
     let Some(dir) = args.dir.as_ref().filter(|_| args.node.is_empty()) else {
         return supervise(args, output);
     };

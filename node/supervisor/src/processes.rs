@@ -3,9 +3,7 @@
 use crate::error::SupervisorError;
 use crate::sandbox::SANDBOX;
 use quorate_platform::ErrorContext;
-use rustix::process::{
-    Pid, Signal, WaitOptions, getpid, kill_process, kill_process_group, set_child_subreaper, wait, waitpid,
-};
+use rustix::process::{Pid, Signal, WaitOptions, getpid, kill_process, kill_process_group, wait, waitpid};
 use std::io::{Read, Write};
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::time::{Duration, Instant};
@@ -28,6 +26,18 @@ fn children() -> Vec<Pid> {
     std::fs::read_dir("/proc").into_iter().flatten().flatten().filter_map(child).collect()
 }
 
+/// Makes this process the parent of every descendant whose own parent exits.
+#[cfg(target_os = "linux")]
+fn adopt_orphans() -> std::io::Result<()> {
+    Ok(rustix::process::set_child_subreaper(Some(getpid()))?)
+}
+
+/// Fails, because only Linux lets the supervisor adopt its orphaned descendants.
+#[cfg(not(target_os = "linux"))]
+fn adopt_orphans() -> std::io::Result<()> {
+    Err(std::io::Error::new(std::io::ErrorKind::Unsupported, "the supervisor needs Linux"))
+}
+
 fn spawn(command: &mut Command) -> Result<Child, SupervisorError> {
     command
         .stdin(Stdio::piped())
@@ -47,8 +57,7 @@ pub(crate) struct Processes {
 
 impl Processes {
     pub(crate) fn new() -> Result<Self, SupervisorError> {
-        set_child_subreaper(Some(getpid()))
-            .map_err(|error| SupervisorError::system("cannot adopt processes")(error.into()))?;
+        adopt_orphans().map_err(SupervisorError::system("cannot adopt processes"))?;
         Ok(Self { node: None, spared: children(), is_sandboxed: false })
     }
 

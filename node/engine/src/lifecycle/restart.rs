@@ -32,6 +32,8 @@ fn program() -> PathBuf {
     match std::env::current_exe() {
         // Under its own name it is found in lists of processes.
         Ok(path) if identity(&path) == identity(&running) => path,
+        // Only Linux can execute a program whose file has been replaced. Elsewhere the file at its path is started.
+        Ok(path) if !cfg!(target_os = "linux") => path,
         _ => running,
     }
 }

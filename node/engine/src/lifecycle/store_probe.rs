@@ -6,7 +6,7 @@
 
 use quorate_ledger::SledStore;
 use rustix::param::page_size;
-use rustix::process::{Resource, Signal, getrlimit, set_parent_process_death_signal};
+use rustix::process::{Resource, Signal, getrlimit};
 use std::fs;
 use std::io;
 use std::os::unix::process::ExitStatusExt;
@@ -35,7 +35,8 @@ pub fn look(folder: &Path) -> Result<(), String> {
     // Should memory run out, this process is to go, and no other. Where that can't be said it is as with any other.
     let _ = fs::write("/proc/self/oom_score_adj", "1000");
     // A node that is killed meanwhile and started again must not find the store in use.
-    let _ = set_parent_process_death_signal(Some(Signal::KILL));
+    #[cfg(target_os = "linux")]
+    let _ = rustix::process::set_parent_process_death_signal(Some(Signal::KILL));
     SledStore::probe(folder, CACHE_BYTES).map_err(|error| error.to_string())
 }
 

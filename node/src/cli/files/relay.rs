@@ -125,6 +125,13 @@ fn prepare(place: &Path) -> Result<(), CliError> {
 }
 
 pub(super) fn mount(MountArgs { place, relay: args }: &MountArgs, output: Output) -> Result<(), CliError> {
+    if !cfg!(target_os = "linux") {
+        return Err(CliError::Usage(
+            "`quorate files mount` needs Linux. On this system, use `quorate files serve`, which offers the folder \
+             over WebDAV and NFS"
+                .to_owned(),
+        ));
+    }
     args.run(|runtime, relay, rights| {
         prepare(place)?;
         let signals = runtime.block_on(async { stop_signals() })?;
@@ -166,14 +173,24 @@ pub(super) fn serve(args: &ServeArgs, output: Output) -> Result<(), CliError> {
             if let Some(at) = args.nfs {
                 let nfs = nfs::bind(relay, at).await.map_err(refused(at.into()))?;
                 tokio::spawn(async move { nfs.await.inspect_err(|error| tracing::error!(%error, "NFS is not served any more")) });
-                let (port, host) = (at.port(), at.ip());
-                rows.push(("NFS", format!("mount -t nfs -o vers=3,proto=tcp,port={port},mountport={port},mountproto=tcp,nolock {host}:/ DIR")));
+                rows.push(("NFS", nfs_mount_command(at)));
             }
             let text = format!("{}ready: the folder is served, {rights}; Ctrl-C stops that", table(&rows));
             output.answer(&text, &json!({ "folder": args.relay.folder.folder, "url": format!("http://{address}/"), "nfs": args.nfs }))?;
             webdav.await.map_err(CliError::system("cannot serve"))
         })
     })
+}
+
+/// Returns the command that mounts the NFS export on this operating system.
+fn nfs_mount_command(address: SocketAddrV4) -> String {
+    let port = address.port();
+    let options = if cfg!(target_os = "macos") {
+        format!("vers=3,tcp,port={port},mountport={port},nolocks")
+    } else {
+        format!("vers=3,proto=tcp,port={port},mountport={port},mountproto=tcp,nolock")
+    };
+    format!("mount -t nfs -o {options} {}:/ DIR", address.ip())
 }
 
 fn read_password(path: &Path) -> Result<String, CliError> {
