@@ -58,8 +58,8 @@ impl BlockStream {
     /// The call is cancel safe. If it fails or its future is dropped, the position does not change.
     ///
     /// # Errors
-    /// Returns [`EngineError::NotRunning`] once the node has stopped. Returns [`EngineError::Stream`] if the block was pruned
-    /// or cannot be read.
+    /// Returns [`EngineError::NotRunning`] once the node has stopped or cannot write its ledger. Returns
+    /// [`EngineError::Stream`] if the block was pruned or cannot be read.
     pub async fn next(&mut self) -> Result<BlockWithChanges, EngineError> {
         let height = self.position;
         let mut durable = self.ledger.with(|node| node.durable.clone())?;

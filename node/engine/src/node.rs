@@ -137,7 +137,8 @@ impl Node {
     /// Stops the node, and waits until its data is durable and its files and ports are released.
     ///
     /// # Errors
-    /// Returns the reason if the node had already stopped by itself. After [`EngineError::RestartRequired`], start it again.
+    /// Returns the reason if the node had already stopped by itself, or if a write to its disk has failed.
+    /// After [`EngineError::RestartRequired`], start it again.
     pub async fn stop(self) -> Result<(), EngineError> {
         self.thread.stop().await
     }

@@ -23,7 +23,12 @@ pub(crate) fn tidy(home: &Path) -> Result<Vec<String>, SupervisorError> {
     let mut cards = listed(&newcomers_folder(home));
     cards.retain(|path| path.extension() == Some("json".as_ref()));
     cards.iter().try_for_each(|card| remove(card))?;
+    // A supervised node has no consumers, and a planted one would block pruning and state transfer.
+    let consumers = home.join("data/consumers");
+    let had_consumers = consumers.symlink_metadata().is_ok();
+    remove(&consumers)?;
     let found = [
+        (had_consumers, "the consumer positions in data/consumers were removed"),
         (trapped, "files that the node could not use were put right"),
         (!cards.is_empty(), "cards in peers/ were removed; a newcomer that waits must be approved again"),
         (
@@ -119,6 +124,15 @@ mod tests {
     use super::*;
     use quorate_genesis::OwnKeys;
     use rustix::fs::{CWD, Mode, mkfifoat};
+
+    #[test]
+    fn planted_consumer_positions_are_removed() {
+        let home = tempfile::tempdir().unwrap();
+        HotKeys::make(home.path()).unwrap();
+        let consumers = home.path().join("data/consumers");
+        fs::create_dir_all(&consumers).unwrap();
+        assert!(tidy(home.path()).unwrap().concat().contains("data/consumers") && !consumers.exists());
+    }
 
     #[test]
     fn sound_keys_stay_and_nothing_keeps_the_node_from_starting() {

@@ -94,7 +94,12 @@ impl Run {
                 Ok(()) => Err(self.host.restart(&reason)),
                 Err(_) => Ok(()),
             },
-            failure => failure.map_or(Ok(()), Err),
+            Some(error) => Err(error),
+            // The owner of an embedded node takes success to mean that everything is durable.
+            None => match self.fatal.storage_error().filter(|_| !self.host.dedicated) {
+                Some(reason) => Err(EngineError::Stopped(reason)),
+                None => Ok(()),
+            },
         }
     }
 

@@ -7,8 +7,8 @@ use crate::error::EngineError;
 use quorate_ledger::LedgerError;
 use quorate_platform::ErrorContext;
 use quorate_signer::SignerError;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, OnceLock};
 use std::thread::JoinHandle;
 use tokio::sync::{mpsc, watch};
 
@@ -25,6 +25,8 @@ struct Shared {
     anew: AtomicBool,
     /// What the node lacks, if it waits for that.
     shortage: watch::Sender<Option<Shortage>>,
+    /// The first storage error, even if it only paused the node or came during its shutdown.
+    storage_error: OnceLock<String>,
 }
 
 impl Fatal {
@@ -32,7 +34,16 @@ impl Fatal {
     pub(crate) fn new() -> (Self, mpsc::Receiver<String>) {
         let (reasons, reason) = mpsc::channel(1);
         let (stopping, shortage) = (AtomicBool::new(false), watch::Sender::new(None));
-        (Self(Arc::new(Shared { reasons, stopping, anew: AtomicBool::new(false), shortage })), reason)
+        (
+            Self(Arc::new(Shared {
+                reasons,
+                stopping,
+                anew: AtomicBool::new(false),
+                shortage,
+                storage_error: OnceLock::new(),
+            })),
+            reason,
+        )
     }
 
     /// Stops the node.
@@ -59,10 +70,17 @@ impl Fatal {
     /// A part of the node has failed. That stops the node, unless it was for want of something that comes back: then the node
     /// stands still until it can begin anew (`shortage.rs`), and whatever ends meanwhile ends because of that.
     pub(crate) fn failed(&self, part: &str, error: &LedgerError) {
+        let reason = format!("{part} failed: {error}");
+        let _ = self.0.storage_error.set(reason.clone());
         match Shortage::of(part, error) {
-            None => self.stop(format!("{part} failed: {error}")),
+            None => self.stop(reason),
             Some(shortage) => self.stand_still(shortage),
         }
+    }
+
+    /// Returns the first error that was passed to [`Self::failed`].
+    pub(crate) fn storage_error(&self) -> Option<String> {
+        self.0.storage_error.get().cloned()
     }
 
     /// The same of a signer in another process, which may come back.
@@ -151,6 +169,15 @@ impl Drop for Watched {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_storage_error_during_shutdown_is_kept_for_the_owner() {
+        let (fatal, mut reasons) = Fatal::new();
+        fatal.stopping();
+        assert_eq!(fatal.storage_error(), None);
+        fatal.failed("the ledger", &LedgerError::Failed("the last sync".into()));
+        assert!(reasons.try_recv().is_err() && fatal.storage_error().unwrap().contains("the last sync"));
+    }
 
     #[tokio::test]
     async fn whatever_ends_unasked_ends_the_node_and_the_first_reason_counts() {

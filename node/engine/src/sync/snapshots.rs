@@ -11,11 +11,12 @@ use crate::network::peer_status::{Neighbours, SILENT_AFTER_MS};
 use crate::runtime::cpu_throttle::Rest;
 use crate::runtime::failure::Fatal;
 use quorate_config::NodeConfig;
-use quorate_ledger::transfer::{FAR_HEIGHTS, Need};
+use quorate_ledger::transfer::{FAR_HEIGHTS, Need, Offer};
 use quorate_ledger::{Consumer, LedgerError, Reader, Upkeep};
 use quorate_p2p::Network;
 use quorate_platform::clock::now;
 use quorate_types::Height;
+use quorate_types::codec::List;
 use std::sync::mpsc::Sender;
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
@@ -130,17 +131,33 @@ fn reason(error: &LedgerError) -> String {
     }
 }
 
-/// Returns advice for the operator if the node must fetch blocks instead of a snapshot. State transfer skips and deletes blocks, so
-/// it is ruled out while a registered consumer needs them.
-fn transfer_veto(is_enabled: bool, consumers: &[Consumer]) -> Option<String> {
-    let other_way = match (is_enabled, consumers.first()) {
-        (_, Some(consumer)) => {
-            format!("unregister the consumer {:?}, which needs those blocks", consumer.name)
-        }
-        (false, None) => "start with --state-transfer to go on without those blocks".to_owned(),
-        (true, None) => return None,
-    };
-    Some(format!("Name an archive node with --peer, import an archive, or {other_way}"))
+/// Removes the offered snapshots that would skip a block which a consumer needs. Fails with advice for the operator if the node must
+/// fetch blocks instead, because state transfer is off or the consumers leave no snapshot above the tip.
+fn restrict_offers<'a>(
+    offers: impl Iterator<Item = &'a mut Offer>,
+    state_transfer: bool,
+    consumers: &[Consumer],
+    tip: Height,
+) -> Result<(), String> {
+    let advise =
+        |other_way: &str| Err(format!("Name an archive node with --peer, import an archive, or {other_way}"));
+    if !state_transfer {
+        return advise("start with --state-transfer to go on without those blocks");
+    }
+    let Some(slowest) = consumers.iter().min_by_key(|consumer| consumer.next) else { return Ok(()) };
+    let mut is_any_left = false;
+    for offer in offers {
+        let usable = offer.bases.iter().copied().filter(|base| base.height < slowest.next);
+        offer.bases = List::new(usable.collect()).unwrap_or_default();
+        is_any_left |= offer.bases.iter().any(|base| base.height > tip);
+    }
+    if is_any_left {
+        return Ok(());
+    }
+    advise(&format!(
+        "give up those blocks for the consumer {:?}: unregister it, or stop the node and delete data/consumers",
+        slowest.name
+    ))
 }
 
 /// Finding out whether a base is due has no time.
@@ -187,9 +204,9 @@ impl Thread {
         let Some(need) = self.need(tip.height).filter(|_| is_due(&mut self.leap_at, ASK_EVERY)) else {
             return false;
         };
-        let offers = self.sources.offers(&tip.validators, &self.rest);
-        if let Some(advice) =
-            transfer_veto(self.state_transfer, &self.with.upkeep.consumers_needing(Height(u64::MAX)))
+        let mut offers = self.sources.offers(&tip.validators, &self.rest);
+        let consumers = self.with.upkeep.consumers_needing(Height(u64::MAX));
+        if let Err(advice) = restrict_offers(offers.values_mut(), self.state_transfer, &consumers, tip.height)
         {
             let first =
                 offers.values().map(|offer| offer.first).min().filter(|first| *first > tip.height.next());
@@ -313,15 +330,36 @@ impl Thread {
 mod tests {
     use super::*;
     use crate::test_support::Chain;
+    use quorate_ledger::BaseId;
+    use quorate_types::Epoch;
 
     #[test]
-    fn state_transfer_is_ruled_out_while_a_consumer_needs_blocks() {
-        assert_eq!(transfer_veto(true, &[]), None);
-        assert!(transfer_veto(false, &[]).unwrap().contains("--state-transfer"));
-        let chain = Chain::open();
-        chain.reader.consumers().register("indexer", Height(1)).unwrap();
-        let advice = transfer_veto(true, &chain.reader.consumers().list()).unwrap();
-        assert!(advice.contains("unregister the consumer \"indexer\""), "{advice}");
+    fn state_transfer_never_skips_a_block_that_a_consumer_needs() {
+        // Returns the heights of the snapshots that remain of those at 200 and 100.
+        let remaining = |state_transfer, consumer_from: Option<u64>| {
+            let chain = Chain::open();
+            let consumers = chain.reader.consumers();
+            if let Some(from) = consumer_from {
+                consumers.register("indexer", Height(from)).unwrap();
+            }
+            let (epoch, digest) = (Epoch::ZERO, [0; 32]);
+            let bases = [200, 100].map(|height| BaseId {
+                height: Height(height),
+                epoch,
+                bytes: 1,
+                ranges: 1,
+                table: digest,
+                ends: digest,
+            });
+            let mut offers = [Offer { first: Height(100), bases: List::new(bases.into()).unwrap() }];
+            restrict_offers(offers.iter_mut(), state_transfer, &consumers.list(), Height::ZERO)
+                .map(|()| offers[0].bases.iter().map(|base| base.height.0).collect::<Vec<_>>())
+        };
+        assert!(remaining(false, None).unwrap_err().contains("--state-transfer"));
+        assert_eq!(remaining(true, None), Ok(vec![200, 100]));
+        assert_eq!(remaining(true, Some(201)), Ok(vec![200, 100]));
+        assert_eq!(remaining(true, Some(200)), Ok(vec![100]));
+        assert!(remaining(true, Some(100)).unwrap_err().contains("the consumer \"indexer\""));
     }
 
     #[test]
