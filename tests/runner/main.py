@@ -66,6 +66,9 @@ def parse_arguments(arguments: list[str]) -> Selection:
     if options.without_quick and "full" not in options.steps:
         parser.error("--without-quick needs `full`")
 
+    if options.filter and named and "test" not in named and "full" not in options.steps:
+        parser.error("--filter selects Rust tests, so it needs the step `test` or a whole tier")
+
     if options.without_quick:
         name, chosen, coverage = "full", {"full"}, "This run covered the full tier without the quick tier."
     elif "full" in options.steps:
@@ -115,7 +118,7 @@ class Run:
     def _add_after_build(self, steps: list[str], build: Build) -> None:
         self.build = build
         # With these variables, the tests do not call cargo, whose lock another step may hold.
-        os.environ.setdefault("QUORATE_PROGRAM", build.artifacts["quorate"])
+        os.environ["QUORATE_PROGRAM"] = build.artifacts["quorate"]
         os.environ["QUORATE_TEST_SHIM"] = build.artifacts["quorate_shim"]
         self.scheduler.add(STEPS[step].job(step, build.artifacts) for step in steps if step != "test")
         if "test" in steps:

@@ -96,6 +96,7 @@ mod tests {
             ("error, libp2p = Warning", "libp2p=warn,error"),
             ("quorate::run=debug", "quorate_engine=debug"),
             ("quorate::run::sync::ask", "quorate_engine::sync::block_sync=trace"),
+            ("quorate::run::ingest=off", "quorate::run::ingest=off"),
             ("quorate_p2p", "quorate_p2p=trace"),
         ] {
             assert_eq!(read(text).as_deref(), Ok(same), "{text}");

@@ -1,10 +1,10 @@
 //! Translates the log targets of release 994d5b9, so that existing log filters keep selecting the same code.
 
-/// Old targets below `quorate::` and their current names. A longer target comes before any target that is its prefix.
-const MOVED: [(&str, &str); 25] = [
+/// Old targets below `quorate::` and their current names.
+const MOVED: [(&str, &str); 24] = [
     ("run::admission", "quorate_engine::network::allowlist"),
     ("run::again", "quorate_engine::lifecycle::restart"),
-    ("run::bases", "quorate_engine::sync::snapshots"),
+    ("run::bases", "quorate_engine::sync"),
     ("run::compact", "quorate_engine::consensus::compact_proposals"),
     ("run::core", "quorate_engine::consensus::driver"),
     ("run::disk", "quorate_engine::health::disk_space"),
@@ -23,7 +23,6 @@ const MOVED: [(&str, &str); 25] = [
     ("run::sync", "quorate_engine::sync::block_sync"),
     ("run::verifier", "quorate_engine::consensus::message_verifier"),
     ("run::votes", "quorate_engine::consensus::vote_log_writer"),
-    ("run", "quorate_engine"),
     ("signer", "quorate_signer"),
     ("supervise", "quorate_supervisor"),
     ("tokens", "quorate_config::api_tokens"),
@@ -32,6 +31,9 @@ const MOVED: [(&str, &str); 25] = [
 /// Returns the current name of a target. A submodule of a moved module is widened to that module.
 pub(super) fn current(target: &str) -> &str {
     let Some(old) = target.strip_prefix("quorate::") else { return target };
+    if old == "run" {
+        return "quorate_engine";
+    }
     let covers =
         |module: &str| old.strip_prefix(module).is_some_and(|rest| rest.is_empty() || rest.starts_with("::"));
     MOVED.iter().find(|(module, _)| covers(module)).map_or(target, |(_, current)| current)
