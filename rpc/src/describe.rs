@@ -1,7 +1,7 @@
 //! The documents that describe the API, made from the table of calls: OpenRPC 1.3 for JSON-RPC, OpenAPI 3.1 for REST.
 
-use crate::calls::{Calls, Entry};
 use crate::errors::ErrorKind;
+use crate::methods_and_routes::{Calls, Entry};
 use crate::permission::Scope;
 use schemars::Schema;
 use serde_json::value::{RawValue, to_raw_value};

@@ -5,7 +5,7 @@ use crate::connections::{Connection, Held, network};
 use crate::errors::ApiError;
 use crate::permission::{Allowed, Scope};
 use crate::tokens::{self, Tokens};
-use crate::{json_rpc, probes};
+use crate::{json_rpc_transport, probes};
 use axum::body::{HttpBody, to_bytes};
 use axum::extract::{Request, State};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Uri, Version, header, request};
@@ -187,7 +187,7 @@ pub(crate) async fn pass(State(guard): State<Arc<Guard>>, mut request: Request, 
     }
     // What refuses a call must look like an answer to one.
     let refuse = match request.uri().path() {
-        "/" => |error: &ApiError| json_rpc::refuse(error),
+        "/" => |error: &ApiError| json_rpc_transport::refuse(error),
         _ => |error: &ApiError| error.clone().into_response(),
     };
     match guard.check(&request) {

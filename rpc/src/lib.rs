@@ -13,9 +13,9 @@
 //! | `config.rs` | limits and their defaults |
 //! | `view.rs` | what the node shows, takes and answers |
 //! | `errors/` | every error with its code, reason and HTTP status; the table of them |
-//! | `calls.rs` | the table of calls: JSON-RPC, REST and `describe.rs` follow from it |
+//! | `methods_and_routes.rs` | the table of calls: JSON-RPC, REST and `describe.rs` follow from it |
 //! | `api/` | one function a call |
-//! | `json_rpc.rs` `ws.rs` `rest.rs` `events.rs` | JSON-RPC, WebSocket, REST and server-sent events |
+//! | `json_rpc_transport.rs` `ws.rs` `rest_transport.rs` `events.rs` | JSON-RPC, WebSocket, REST and server-sent events |
 //! | `explorer_backend.rs` | supplies data to the explorer, whose pages are in the crate `quorate-explorer` |
 //! | `saved_proof.rs` | builds the proof files that the explorer offers for download |
 //! | `previous_chain.rs` | opens the history of the chain that this one replaced in a disaster recovery |
@@ -32,7 +32,6 @@
 mod admin;
 mod api;
 mod body;
-mod calls;
 mod config;
 mod connections;
 mod describe;
@@ -40,12 +39,13 @@ mod errors;
 mod events;
 mod explorer_backend;
 mod guard;
-mod json_rpc;
+mod json_rpc_transport;
+mod methods_and_routes;
 mod metrics;
 mod permission;
 mod previous_chain;
 mod probes;
-mod rest;
+mod rest_transport;
 mod saved_proof;
 mod server;
 #[cfg(test)]

@@ -3,9 +3,9 @@
 //! A proof file holds the answer to one call and everything that a verifier needs except the genesis document.
 
 use crate::api::Api;
-use crate::calls::{Calls, Params};
 use crate::errors::ApiError;
-use crate::rest::named;
+use crate::methods_and_routes::{Calls, Params};
+use crate::rest_transport::named;
 use quorate_rpc_types::block::{HeaderAt, Light, Tx};
 use quorate_rpc_types::{At, RpcError, SavedProof};
 use serde_json::{Value, json};

@@ -2,18 +2,18 @@
 
 use crate::api::Api;
 use crate::api::recent;
-use crate::calls::Calls;
 use crate::config::ServerConfig;
 use crate::connections::{Connection, Connections};
 use crate::describe::Documents;
 use crate::errors::ApiError;
 use crate::guard::{self, Client, Guard};
-use crate::json_rpc::JsonRpc;
+use crate::json_rpc_transport::JsonRpc;
+use crate::methods_and_routes::Calls;
 use crate::previous_chain::Before;
 use crate::tls::{self, Tls, TlsError};
 use crate::view::{NodeView, Recoveries};
 use crate::ws::{self, Door};
-use crate::{admin, explorer_backend, json_rpc, metrics, probes, rest};
+use crate::{admin, explorer_backend, json_rpc_transport, metrics, probes, rest_transport};
 use axum::Router;
 use axum::extract::DefaultBodyLimit;
 use axum::http::Uri;
@@ -276,11 +276,11 @@ fn routes(
     let documents = Arc::new(Documents::new(&calls, api.view.version)?);
     let json_rpc = JsonRpc::new(config, api.clone(), Arc::clone(&calls), Arc::clone(&documents));
     let root = get(|| async { Redirect::to("/explorer") })
-        .merge(axum::routing::post(json_rpc::handle).with_state(json_rpc.clone()));
+        .merge(axum::routing::post(json_rpc_transport::handle).with_state(json_rpc.clone()));
     Ok(Router::new()
         .route("/", root)
         .route("/websocket", get(ws::upgrade).with_state(Door::new(config, json_rpc)))
-        .nest("/v1", rest::routes(&calls, documents, config.body_bytes_max))
+        .nest("/v1", rest_transport::routes(&calls, documents, config.body_bytes_max))
         .route("/explorer/", get(|| async { Redirect::to("/explorer") }))
         .nest("/explorer", explorer_backend::routes(config, api, &calls, before))
         .merge(metrics::routes())

@@ -6,12 +6,12 @@
 //! place of `result`. `unsubscribe {subscription}` and `unsubscribe_all` end them.
 
 use crate::api::stopped;
-use crate::calls::bad_parameters;
 use crate::config::ServerConfig;
 use crate::connections::{Connection, Held};
 use crate::errors::ApiError;
 use crate::events::Follower;
-use crate::json_rpc::{JsonRpc, Reply, Request, is_batch, is_subscription, refuse};
+use crate::json_rpc_transport::{JsonRpc, Reply, Request, is_batch, is_subscription, refuse};
+use crate::methods_and_routes::bad_parameters;
 use crate::permission::{Allowed, Scope};
 use axum::Extension;
 use axum::extract::State;
@@ -313,9 +313,9 @@ fn parse<T: DeserializeOwned>(params: &str) -> Result<T, ApiError> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::calls::Calls;
     use crate::connections::Connections;
     use crate::describe::Documents;
+    use crate::methods_and_routes::Calls;
     use crate::test_chain::TestChain;
 
     #[tokio::test(start_paused = true)]

@@ -24,14 +24,14 @@
 //! | `queue.rs` | the transactions of one account |
 //! | `turns.rs` | the accounts that have one with their next nonce, in turn |
 //! | `shares.rs` | how much each has beside that |
-//! | `room.rs` | who gives way to whom |
+//! | `eviction.rs` | who gives way to whom |
 //! | `choice.rs` | what comes next, and what a block gets |
 //! | `arrivals.rs` | all of them in the order in which they came |
 
 mod arrivals;
 mod choice;
+mod eviction;
 mod queue;
-mod room;
 mod shares;
 #[cfg(test)]
 mod tests;

@@ -6,15 +6,15 @@
 //! | `cut.rs` | sorted entries into ranges |
 //! | `make.rs` | a base from the one before and the journal |
 //! | `prune.rs` | R56: which blocks go |
-//! | `retention.rs` | the blocks that are retained for registered consumers |
+//! | `consumer_holds.rs` | the blocks that are retained for registered consumers |
 
+mod consumer_holds;
 mod cut;
 mod make;
 mod prune;
-mod retention;
 mod sort;
 
-pub use retention::{CONSUMER_LAG_BLOCKS_MAX, CONSUMER_LAG_BYTES_MAX};
+pub use consumer_holds::{CONSUMER_LAG_BLOCKS_MAX, CONSUMER_LAG_BYTES_MAX};
 
 use crate::base::{Base, Pace, RANGE_BYTES_MAX, file_bytes, rest};
 use crate::error::LedgerError;
@@ -24,11 +24,11 @@ use crate::replay::damaged;
 use crate::shared::Shared;
 use crate::shared::changed::changed_bytes;
 use crate::writer::Ledger;
+use consumer_holds::Saving;
 use prune::Pruning;
 use quorate_types::Height;
 use quorate_types::genesis::GenesisState;
 use quorate_types::state::Changes;
-use retention::Saving;
 use std::sync::Arc;
 use std::time::Duration;
 

@@ -1,5 +1,5 @@
 //! R56: blocks go only below the older of two good bases, below every kept or uncommitted body and below what the last checkpoint
-//! needs. Pruning waits for no peer, but it waits for local consumers of the block stream (`retention.rs`).
+//! needs. Pruning waits for no peer, but it waits for local consumers of the block stream (`consumer_holds.rs`).
 //!
 //! First the shelf says durably where the blocks begin. All else follows from that, and is done again after a crash.
 

@@ -11,6 +11,7 @@
 //! | `draft.rs` | the entries that a block is changing, transaction by transaction |
 //! | `fixture.rs` | what must hold in every state, for tests |
 //! | `permission.rs` `admins.rs` | who may do what; the chain's last admin |
+//! | `instructions.rs` | the dispatch from each instruction to its function |
 //! | `accounts.rs` `assets.rs` `data.rs` | the instructions, one function each |
 //! | `decisions.rs` | those that the validators decide on |
 //!
@@ -25,6 +26,7 @@ mod data;
 mod decisions;
 mod draft;
 pub mod fixture;
+mod instructions;
 mod permission;
 mod quota;
 mod rules;
@@ -44,13 +46,12 @@ pub use writes::{EXCESS_MAX, WRITTEN_PER_BYTE, excess};
 use crate::block::Block;
 use crate::codec::List;
 use crate::ids::AccountId;
-use crate::instruction::Instruction;
 use crate::parameters::Parameters;
-use crate::receipt::{Event, ExecutionError, Receipt, ReceiptStatus};
-use crate::state::{Changes, StateError, StateKey, StateReader, StateValue};
+use crate::receipt::{ExecutionError, Receipt, ReceiptStatus};
+use crate::state::{Changes, StateError, StateReader};
 use crate::transaction::Transaction;
-use crate::validator::SeatChange;
 use draft::{Draft, Outcome, Stop};
+use instructions::execute_step;
 
 /// What execution of a block gave.
 #[derive(Debug)]
@@ -166,82 +167,6 @@ fn begin_step<R: StateReader>(draft: &mut Draft<'_, R>, actor: AccountId, accoun
         && actor != account
         && draft.account(actor)?.is_some_and(|found| found.nonce.0 == 0 && found.organisation.is_some());
     if new { accounts::agree(draft, actor) } else { Ok(()) }
-}
-
-fn execute_step<R: StateReader>(
-    draft: &mut Draft<'_, R>,
-    actor: AccountId,
-    instruction: &Instruction,
-    transaction: &Transaction,
-) -> Outcome {
-    match instruction {
-        Instruction::RegisterOrganisation { organisation, name } => {
-            accounts::register_organisation(draft, actor, *organisation, name)
-        }
-        Instruction::SetOrganisationStatus { organisation, status } => {
-            accounts::set_organisation_status(draft, actor, *organisation, *status)
-        }
-        Instruction::RegisterAccount { account, organisation, roles } => {
-            accounts::register(draft, actor, *account, *organisation, *roles, transaction)
-        }
-        Instruction::SetAccountKeys { account, keys, threshold } => {
-            accounts::set_keys(draft, actor, *account, keys, *threshold)
-        }
-        Instruction::SetAccountRoles { account, roles } => {
-            accounts::set_roles(draft, actor, *account, *roles)
-        }
-        Instruction::SetAccountStatus { account, status } => {
-            accounts::set_status(draft, actor, *account, *status)
-        }
-        Instruction::SetAccountOrganisation { account, organisation } => {
-            accounts::set_organisation(draft, actor, *account, *organisation, transaction)
-        }
-        Instruction::Transfer { to, asset, amount, memo: _ } => {
-            assets::transfer(draft, actor, *to, *asset, *amount)
-        }
-        Instruction::CreateAsset { symbol, decimals, rules, supply_max, supply } => {
-            let asset = crate::state::Asset {
-                issuer: Some(actor),
-                symbol: symbol.clone(),
-                decimals: *decimals,
-                rules: *rules,
-                supply_max: *supply_max,
-                supply: *supply,
-            };
-            assets::create(draft, actor, asset)
-        }
-        Instruction::Mint { asset, to, amount } => assets::mint(draft, actor, *asset, *to, *amount),
-        Instruction::Burn { asset, amount } => assets::burn(draft, actor, *asset, *amount),
-        Instruction::FreezeHolder { asset, holder, frozen } => {
-            assets::freeze_holder(draft, actor, *asset, *holder, *frozen)
-        }
-        Instruction::PutData { namespace, key, value } => data::put(draft, actor, *namespace, key, value),
-        Instruction::DeleteData { namespace, key } => data::delete(draft, actor, *namespace, key),
-        Instruction::TransferData { namespace, key, to } => {
-            data::transfer(draft, actor, *namespace, key, *to)
-        }
-        Instruction::AnchorDocument { digest, size, metadata } => {
-            data::anchor(draft, actor, *digest, *size, metadata)
-        }
-        Instruction::RequireBalance { account, asset, at_least } => {
-            assets::require_balance(draft, *account, *asset, *at_least)
-        }
-        Instruction::RequireData { namespace, key, digest } => data::require(draft, *namespace, key, *digest),
-        Instruction::RequireHeightBelow { height } => {
-            ensure(draft.height < *height, ExecutionError::ConditionHeight)
-        }
-        // Their approvals were checked before the block was valid, as signatures are.
-        Instruction::SetParameters { parameters, rules, approvals: _ } => {
-            draft.put(StateKey::Parameters, Some(StateValue::Parameters((**parameters).clone())))?;
-            draft.put_rules(*rules)?;
-            draft.emit(Event::ParametersSet { rules: *rules });
-            Ok(())
-        }
-        Instruction::NameAdmin { account, approvals: _ } => accounts::name_admin(draft, actor, *account),
-        Instruction::ChangeSeat { leaves, card, approvals: _, presence: _ } => {
-            decisions::change_seat(draft, SeatChange { leaves: *leaves, card: card.as_deref() })
-        }
-    }
 }
 
 fn ensure(holds: bool, error: ExecutionError) -> Outcome {

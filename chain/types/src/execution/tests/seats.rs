@@ -4,7 +4,7 @@ use super::*;
 use crate::decision::{APPROVAL_MS, Decision, DecisionError};
 use crate::instruction::fixture::change_seat;
 use crate::validator::fixture::{card, consensus_key, identity_key};
-use crate::validator::{KEYS_KEPT_MS, PRESENCE_MS, SeatError, ValidatorSet};
+use crate::validator::{KEYS_KEPT_MS, PRESENCE_MS, SeatChange, SeatError, ValidatorSet};
 
 /// A chain of four validators, and its time.
 struct Chain {

@@ -2,11 +2,11 @@
 
 use crate::api::Api;
 use crate::body::{is_json, read_error};
-use crate::calls::{Calls, Params};
 use crate::config::ServerConfig;
 use crate::connections::{Connection, Held};
 use crate::describe::Documents;
 use crate::errors::ApiError;
+use crate::methods_and_routes::{Calls, Params};
 use crate::permission::{Allowed, Scope};
 use axum::Extension;
 use axum::body::Bytes;

@@ -2,10 +2,10 @@
 
 use crate::api::Api;
 use crate::body::{is_json, read_error};
-use crate::calls::{Calls, Entry, Lasting, Params};
 use crate::describe::Documents;
 use crate::errors::ApiError;
 use crate::events;
+use crate::methods_and_routes::{Calls, Entry, Lasting, Params};
 use crate::permission::{Allowed, Scope};
 use axum::body::Bytes;
 use axum::extract::rejection::{BytesRejection, QueryRejection, RawPathParamsRejection};
