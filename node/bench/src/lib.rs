@@ -30,8 +30,7 @@ mod tracker;
 mod workload;
 
 pub use hostile_clients::HOSTILE_MAX;
-pub use options::Options;
-pub use workload::Kind;
+pub use options::{Kind, Options};
 
 use accounts::Accounts;
 pub use error::BenchError;

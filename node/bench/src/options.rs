@@ -1,6 +1,6 @@
 //! The options of a benchmark run.
 
-use crate::workload::Kind;
+use clap::ValueEnum;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -34,4 +34,27 @@ pub struct Options {
     pub find_peak: bool,
     /// The file for the HTML report.
     pub report: Option<PathBuf>,
+}
+
+/// A kind of benchmark transaction.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+#[non_exhaustive]
+pub enum Kind {
+    /// One unit of the native asset to the next account.
+    Transfer,
+    /// A value under one of the account's own keys.
+    Data,
+    /// Two accounts pay each other, both or neither; both sign.
+    Atomic,
+}
+
+impl Kind {
+    /// Returns the name that the command line uses.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Transfer => "transfer",
+            Self::Data => "data",
+            Self::Atomic => "atomic",
+        }
+    }
 }

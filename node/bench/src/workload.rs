@@ -2,8 +2,8 @@
 
 use crate::accounts::{Account, Accounts};
 use crate::error::BenchError;
+use crate::options::Kind;
 use crate::schedule::Schedule;
-use clap::ValueEnum;
 use quorate_types::codec::List;
 use quorate_types::codec::{Bytes, DecodeError};
 use quorate_types::instruction::{Instruction, Step};
@@ -21,29 +21,6 @@ pub(crate) const SIGNED_AHEAD_MAX: usize = 5_000_000;
 const DATA_KEYS: u64 = 16;
 /// Transactions between two looks at the stop signal.
 const LOOK_EVERY: usize = 256;
-
-/// A kind of benchmark transaction.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-#[non_exhaustive]
-pub enum Kind {
-    /// One unit of the native asset to the next account.
-    Transfer,
-    /// A value under one of the account's own keys.
-    Data,
-    /// Two accounts pay each other, both or neither; both sign.
-    Atomic,
-}
-
-impl Kind {
-    /// Returns the name that the command line uses.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Transfer => "transfer",
-            Self::Data => "data",
-            Self::Atomic => "atomic",
-        }
-    }
-}
 
 /// What a lane sends: transactions one after the other, each with its length before it, so that any stretch of them
 /// is the inside of a request.
