@@ -1,7 +1,8 @@
 //! Tests of an embedded node through its public handle.
 
 use super::*;
-use crate::test_support::PATIENCE;
+use crate::lifecycle::main_loop::Running;
+use crate::test_support::{PATIENCE, until};
 use quorate_config::ConfigFile;
 use quorate_genesis::{Genesis, GenesisAccount, member};
 use quorate_ledger::{BlockExecutor, BlockWithChanges, NativeExecutor, ParentState, StreamError};
@@ -18,7 +19,7 @@ use std::time::Duration;
 use tempfile::TempDir;
 use tokio::time::{sleep, timeout};
 
-const BALANCE: Amount = Amount(1_000);
+const BALANCE: Amount = Amount(1_000_000);
 
 fn key(number: u8) -> SecretKey {
     SecretKey::from_seed(&[number; 32])
@@ -81,7 +82,7 @@ async fn a_submitted_transfer_arrives_in_the_stream_with_its_changes() {
     assert_eq!(block.committed.block.transactions[..], [transfer(&node, 0)]);
     let receiver = block.changes.value(&StateKey::Account(account(2)));
     assert!(
-        matches!(receiver, Some(StateValue::Account(entry)) if entry.balance == Amount(1_005)),
+        matches!(receiver, Some(StateValue::Account(entry)) if entry.balance == Amount(1_000_005)),
         "{receiver:?}"
     );
     assert!(matches!(node.submit(transfer(&node, 0)).await, Err(EngineError::Rejected(_))));
@@ -115,32 +116,47 @@ async fn a_consumer_resumes_after_a_restart_in_the_same_process() {
     node.stop().await.unwrap();
 }
 
+/// Commits transfers until the node has made a snapshot above its present height. The node prunes before each snapshot.
+async fn commit_until_snapshot(node: &Node) {
+    let before = node.height().unwrap();
+    let has_snapshot =
+        |node: &Running| node.view.reader.shelf().status().bases.iter().any(|(id, _)| id.height > before);
+    let commit_all = async {
+        while !node.ledger().with(has_snapshot).unwrap() {
+            commit(node, node.height().unwrap().0).await;
+            sleep(Duration::from_millis(100)).await;
+        }
+    };
+    timeout(PATIENCE, commit_all).await.unwrap();
+}
+
 #[tokio::test]
 async fn a_pruning_node_keeps_blocks_until_they_are_acknowledged() {
     let home = Home::new();
-    let config = home.config(|settings| {
-        settings.retain_blocks = Some(1);
-        settings.base_distance_bytes = Some(1);
-    });
-    let node = Node::start(config).await.unwrap();
-    let mut indexer = node.subscribe("indexer", Height(3)).await.unwrap();
-    let first_block = || node.ledger().with(|node| node.view.reader.first_block()).unwrap();
-    let pruned_below = async |height| {
-        while first_block() < height {
-            sleep(Duration::from_millis(10)).await;
-        }
+    let start = async || {
+        let config = home.config(|settings| {
+            settings.retain_blocks = Some(1);
+            settings.base_distance_bytes = Some(1);
+        });
+        Node::start(config).await.unwrap()
     };
-    for nonce in 0..40 {
-        commit(&node, nonce).await;
+    let node = start().await;
+    node.subscribe("indexer", Height(1)).await.unwrap();
+    for _ in 0..3 {
+        commit_until_snapshot(&node).await;
     }
-    timeout(PATIENCE, pruned_below(Height(3))).await.unwrap();
-    for height in 3..=10 {
-        assert_eq!(indexer.next().await.unwrap().height(), Height(height));
+    // Pruning needs a checkpoint of the store, which a stop makes. The consumer stays registered without a subscription.
+    node.stop().await.unwrap();
+    let node = start().await;
+    commit_until_snapshot(&node).await;
+    let mut indexer = node.subscribe("indexer", Height(1)).await.unwrap();
+    for height in (1..=node.height().unwrap().0).map(Height) {
+        assert_eq!(indexer.next().await.unwrap().height(), height);
+        indexer.acknowledge(height).unwrap();
     }
-    indexer.acknowledge(Height(10)).unwrap();
-    timeout(PATIENCE, pruned_below(Height(11))).await.unwrap();
-    assert_eq!(indexer.next().await.unwrap().height(), Height(11));
-    let unregistered = node.blocks(Height(10)).next().await;
+    let first_block = || node.ledger().with(|node| node.view.reader.first_block()).unwrap();
+    until("acknowledged blocks are pruned", || first_block() > Height(1)).await;
+    let unregistered = node.blocks(Height(1)).next().await;
     assert!(matches!(unregistered, Err(EngineError::Stream(StreamError::Pruned { .. }))), "{unregistered:?}");
     node.stop().await.unwrap();
 }
@@ -163,7 +179,7 @@ async fn a_node_that_waits_for_its_signer_can_be_stopped() {
     let home = Home::new();
     let config = home.config(|settings| settings.signer = Some("missing.sock".to_owned()));
     let chain_file = home.0.path().join("data/chain");
-    let ledger_is_open = crate::test_support::until("the ledger is open", || chain_file.exists());
+    let ledger_is_open = until("the ledger is open", || chain_file.exists());
     crate::process::run_until(config, Options::default(), ledger_is_open).await.unwrap();
     home.start().await.stop().await.unwrap();
 }
