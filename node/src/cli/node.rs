@@ -135,17 +135,19 @@ const CONNECTIONS_PER_PEER: usize = 2;
 /// Connections of clients, however few files there are.
 const CLIENTS_MIN: usize = 16;
 
+/// `OPEN_MAX` on macOS, which may reject a higher soft limit even if the hard limit is unlimited.
+const MACOS_FILES_MAX: u64 = 10_240;
+
+/// Returns the soft limit on open files to request on macOS. It never lowers the current one.
+fn macos_file_limit(limit: Rlimit) -> Option<u64> {
+    let allowed = limit.maximum.unwrap_or(u64::MAX).min(MACOS_FILES_MAX);
+    limit.current.map(|current| current.max(allowed))
+}
+
 /// As many files and connections as the system lets this process have; gives how many those are.
 fn raise_file_limit() -> usize {
-    /// `OPEN_MAX` on macOS, which may reject a higher soft limit even if the hard limit is unlimited.
-    const MACOS_FILES_MAX: u64 = 10_240;
     let limit = getrlimit(Resource::Nofile);
-    let wanted = if cfg!(target_os = "macos") {
-        let allowed = limit.maximum.unwrap_or(u64::MAX).min(MACOS_FILES_MAX);
-        limit.current.map(|current| current.max(allowed))
-    } else {
-        limit.maximum
-    };
+    let wanted = if cfg!(target_os = "macos") { macos_file_limit(limit) } else { limit.maximum };
     // It goes on with fewer.
     let _ = setrlimit(Resource::Nofile, Rlimit { current: wanted, maximum: limit.maximum });
     let files = getrlimit(Resource::Nofile).current;
@@ -251,6 +253,14 @@ fn stdin_end() -> Result<oneshot::Receiver<()>, CliError> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_file_limit_on_macos_is_raised_to_open_max_at_most() {
+        let wanted = |current, maximum| macos_file_limit(Rlimit { current: Some(current), maximum });
+        assert_eq!(wanted(256, None), Some(MACOS_FILES_MAX));
+        assert_eq!(wanted(256, Some(1_000)), Some(1_000));
+        assert_eq!(wanted(MACOS_FILES_MAX + 1, None), Some(MACOS_FILES_MAX + 1));
+    }
 
     #[test]
     fn clients_have_what_ledger_and_peers_leave() {
