@@ -25,11 +25,11 @@
 //! | `turns.rs` | the accounts that have one with their next nonce, in turn |
 //! | `shares.rs` | how much each has beside that |
 //! | `eviction.rs` | who gives way to whom |
-//! | `choice.rs` | what comes next, and what a block gets |
+//! | `block_selection.rs` | what comes next, and what a block gets |
 //! | `arrivals.rs` | all of them in the order in which they came |
 
 mod arrivals;
-mod choice;
+mod block_selection;
 mod eviction;
 mod queue;
 mod shares;
@@ -37,7 +37,7 @@ mod shares;
 mod tests;
 mod turns;
 
-pub use choice::{Chance, Upcoming};
+pub use block_selection::{Chance, Upcoming};
 
 use arrivals::Arrivals;
 use hashbrown::{HashMap, HashSet};

@@ -1,6 +1,6 @@
 //! Who gets in when the pool is full, and who gives way.
 
-use super::super::choice::{AGAIN_MAX, Chance, PASSED_MAX};
+use super::super::block_selection::{AGAIN_MAX, Chance, PASSED_MAX};
 use super::super::shares::Amount;
 use super::super::turns::Place;
 use super::*;

@@ -1,6 +1,7 @@
 //! One run of a node: start its tasks, wait for a reason to stop, and stop or restart.
 
 use super::host::Host;
+use super::shutdown;
 use super::snapshot_rescue::rescue;
 use super::startup::{self, Stored};
 use super::wiring::Tasks;
@@ -12,7 +13,6 @@ use crate::runtime::failure::Fatal;
 use quorate_config::NodeConfig;
 use quorate_ledger::LedgerError;
 use quorate_platform::clock::now;
-use quorate_platform::signals::STOP_TIMEOUT;
 use quorate_rpc::NodeView;
 use quorate_types::Height;
 use sd_notify::NotifyState;
@@ -88,7 +88,7 @@ impl Run {
         } else {
             NotifyState::Stopping
         });
-        self.stop(tasks, servers, failure.is_none()).await?;
+        shutdown::stop(tasks, servers, failure.is_none(), &self.config, &self.host).await?;
         match failure {
             Some(EngineError::Stopped(reason)) if restarts => match self.host.check_running() {
                 Ok(()) => Err(self.host.restart(&reason)),
@@ -138,25 +138,5 @@ impl Run {
         // The tasks are dropped when this function returns.
         let servers = servers.inspect_err(|_| fatal.stopping())?;
         Ok((tasks, view, servers))
-    }
-
-    /// Stops the servers and then the tasks. In a `planned` stop, a primary first hands its view over.
-    async fn stop(&self, tasks: Tasks, servers: Servers, planned: bool) -> Result<(), EngineError> {
-        tracing::info!("stopping");
-        let stop = async {
-            servers.stop().await;
-            if planned {
-                tasks.core.hand_over(&tasks.network).await;
-                tasks.core.give_lease_back().await;
-            }
-            tasks.stop(self.config.keep_pool.then(|| self.config.pool_file())).await;
-        };
-        if self.host.dedicated {
-            stop.await;
-            return Ok(());
-        }
-        let late =
-            |_| EngineError::Stopped(format!("a task did not end within {} s", STOP_TIMEOUT.as_secs()));
-        tokio::time::timeout(STOP_TIMEOUT, stop).await.map_err(late)
     }
 }

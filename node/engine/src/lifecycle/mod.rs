@@ -3,6 +3,7 @@
 pub(crate) mod host;
 pub(crate) mod main_loop;
 pub(crate) mod restart;
+mod shutdown;
 mod snapshot_rescue;
 pub(crate) mod startup;
 pub(crate) mod store_probe;

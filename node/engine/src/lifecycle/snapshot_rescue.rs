@@ -8,7 +8,7 @@ use super::startup;
 use crate::error::EngineError;
 use crate::network::wire_format::Request;
 use crate::runtime::cpu_throttle::Rest;
-use crate::sync::snapshots::ASK_EVERY;
+use crate::sync::snapshot_thread::ASK_EVERY;
 use crate::sync::state_transfer::Sources;
 use quorate_config::{NodeConfig, PeerConfig, add_peer};
 use quorate_journal::{FsDisk, Owner, Survey};

@@ -1,4 +1,4 @@
-//! Creates the engine's tasks and the channels between them, and stops them in order.
+//! Creates the engine's tasks and the channels between them.
 
 use super::startup;
 use super::startup::Stored;
@@ -31,7 +31,7 @@ use crate::options::Options;
 use crate::runtime::failure::Fatal;
 use crate::runtime::shortage::FolderDisk;
 use crate::sync::block_sync::Fetcher;
-use crate::sync::snapshots::{Bases, RunningBases};
+use crate::sync::snapshot_thread::{Bases, RunningBases};
 use crate::telemetry::commit_latency::Tempo;
 use crate::telemetry::metrics::Metrics;
 use quorate_config::NodeConfig;
@@ -58,9 +58,9 @@ pub(crate) struct Tasks {
     status: watch::Receiver<NodeStatus>,
     submit: mpsc::Sender<Submission>,
     pub(super) core: RunningCore,
-    executor: std::sync::mpsc::Sender<Job>,
+    pub(super) executor: std::sync::mpsc::Sender<Job>,
     /// Those that hold the ledger: the bases', and the executor's.
-    threads: (RunningBases, JoinHandle<()>),
+    pub(super) threads: (RunningBases, JoinHandle<()>),
     pub(super) recovery: Recovery,
     metrics: Metrics,
 }
@@ -222,17 +222,6 @@ impl Tasks {
             metrics.consumers(&reader.consumers().list(), reader.tip().height);
             metrics.text(Some(&network))
         }))
-    }
-
-    /// Core first, so that nothing new begins; then everything that began becomes durable.
-    pub(crate) async fn stop(self, keep_pool: Option<std::path::PathBuf>) {
-        self.core.stop().await;
-        let (bases, executor) = self.threads;
-        bases.stop().await;
-        self.recovery.stop().await;
-        let _ = self.executor.send(Job::Stop(keep_pool));
-        let _ = tokio::task::spawn_blocking(move || executor.join()).await;
-        self.network.shutdown().await;
     }
 }
 

@@ -1,5 +1,5 @@
 //! Catches up with the other nodes by block sync or state transfer, and maintains the state snapshots.
 
 pub(crate) mod block_sync;
-pub(crate) mod snapshots;
+pub(crate) mod snapshot_thread;
 pub(crate) mod state_transfer;

@@ -1,0 +1,47 @@
+//! The order in which a node stops its servers and tasks.
+
+use super::host::Host;
+use super::wiring::Tasks;
+use crate::api::servers::Servers;
+use crate::error::EngineError;
+use crate::messages::Job;
+use quorate_config::NodeConfig;
+use quorate_platform::signals::STOP_TIMEOUT;
+
+/// Stops the servers and then the tasks. In a `planned` stop, a primary first hands its view over.
+pub(super) async fn stop(
+    tasks: Tasks,
+    servers: Servers,
+    planned: bool,
+    config: &NodeConfig,
+    host: &Host,
+) -> Result<(), EngineError> {
+    tracing::info!("stopping");
+    let stop = async {
+        servers.stop().await;
+        if planned {
+            tasks.core.hand_over(&tasks.network).await;
+            tasks.core.give_lease_back().await;
+        }
+        tasks.stop(config.keep_pool.then(|| config.pool_file())).await;
+    };
+    if host.dedicated {
+        stop.await;
+        return Ok(());
+    }
+    let late = |_| EngineError::Stopped(format!("a task did not end within {} s", STOP_TIMEOUT.as_secs()));
+    tokio::time::timeout(STOP_TIMEOUT, stop).await.map_err(late)
+}
+
+impl Tasks {
+    /// Stops the consensus core first, so that no new work begins. Then all work in progress becomes durable.
+    pub(crate) async fn stop(self, keep_pool: Option<std::path::PathBuf>) {
+        self.core.stop().await;
+        let (bases, executor) = self.threads;
+        bases.stop().await;
+        self.recovery.stop().await;
+        let _ = self.executor.send(Job::Stop(keep_pool));
+        let _ = tokio::task::spawn_blocking(move || executor.join()).await;
+        self.network.shutdown().await;
+    }
+}
