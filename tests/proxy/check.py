@@ -2,6 +2,7 @@
 
     check.py PROGRAM FOLDER     from the root of the checkout; FOLDER: empty, removed by the caller
 """
+import asyncio
 import http.client
 import json
 import os
@@ -12,7 +13,7 @@ import time
 from pathlib import Path
 from urllib.parse import quote
 
-from websockets.sync.client import connect
+from websockets.asyncio.client import connect
 
 program, folder = sys.argv[1], Path(sys.argv[2])
 PORT = 20000 + os.getpid() % 1200 * 10
@@ -55,6 +56,15 @@ def events(since):
     for line in answer:
         if line.startswith(b"id:") or line.startswith(b"data:"):
             yield line.decode().strip()
+
+
+async def subscribe(url, headers, more):
+    """Uses the asyncio client, because the threaded one often misses the closing handshake over TLS."""
+    async with connect(url + "/websocket", additional_headers=headers, origin=SITE, **more) as socket:
+        await socket.send(json.dumps({"jsonrpc": "2.0", "id": -1, "method": "subscribe", "params": {"since": 2}}))
+        must(f"a WebSocket subscribes by {url[:3]}", json.loads(await socket.recv())["id"] == -1)
+        must("and hears", json.loads(await socket.recv())["params"]["result"]["cursor"] == "3.0")
+    must("and ends in agreement", socket.close_code == 1000)
 
 
 def pay():
@@ -118,11 +128,7 @@ try:
     tls = ssl.create_default_context(cafile=folder / "tls.pem")
     for url, more in ((f"ws://127.0.0.1:{PORT}", {}),
                       (f"wss://127.0.0.1:{TLS}", {"ssl": tls, "server_hostname": "bank.example"})):
-        with connect(url + "/websocket", additional_headers=headers, origin=SITE, **more) as socket:
-            socket.send(json.dumps({"jsonrpc": "2.0", "id": -1, "method": "subscribe", "params": {"since": 2}}))
-            must(f"a WebSocket subscribes by {url[:3]}", json.loads(socket.recv(10))["id"] == -1)
-            must("and hears", json.loads(socket.recv(10))["params"]["result"]["cursor"] == "3.0")
-        must("and ends in agreement", socket.close_code == 1000)
+        asyncio.run(asyncio.wait_for(subscribe(url, headers, more), 30))
 
     started[0].terminate()
     started[0].wait(30)
