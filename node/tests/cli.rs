@@ -206,7 +206,7 @@ fn blocks_that_are_slow_for_the_time_out_are_warned_of() {
     }
 }
 
-/// `docs/LEDGER.md` has the parameters as the program prints them.
+/// `docs/reference/parameters.md` has the parameters as the program prints them.
 #[test]
 fn the_documented_parameters_are_those_of_the_program() {
     let printed = json(&["genesis", "parameters", "--json"]);
@@ -217,8 +217,11 @@ fn the_documented_parameters_are_those_of_the_program() {
         format!("| `{}` | {} |\n", cell(&parameter["name"]), cells.join(" | "))
     };
     let table: String = printed["parameters"].as_array().unwrap().iter().map(row).collect();
-    let page = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/LEDGER.md");
-    assert!(std::fs::read_to_string(page).unwrap().contains(&table), "docs/LEDGER.md must have\n{table}");
+    let page = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/reference/parameters.md");
+    assert!(
+        std::fs::read_to_string(page).unwrap().contains(&table),
+        "docs/reference/parameters.md must have\n{table}"
+    );
     let text = done(&["genesis", "parameters"]);
     assert!(text.contains("250000 work, from 16000 to 1000000000000"), "{text}");
 }

@@ -13,12 +13,12 @@ fn documented(name: &str, head: &str) -> String {
 
 #[test]
 fn the_documented_errors_are_those_of_the_code() {
-    let table = documented("ERRORS.md", "| code");
+    let table = documented("reference/errors.md", "| code");
     assert_eq!(table, quorate_rpc::error_table(), "cargo run -p quorate-rpc --example tables errors");
 }
 
 #[test]
 fn the_documented_calls_are_those_of_the_code() {
-    let table = documented("API.md", "| method");
+    let table = documented("reference/api.md", "| method");
     assert_eq!(table, quorate_rpc::call_table(), "cargo run -p quorate-rpc --example tables calls");
 }

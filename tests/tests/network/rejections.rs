@@ -181,11 +181,11 @@ fn refuses_100_megabytes(port: u16) -> (i32, String) {
 
 /// Every code stands with its reason in the table of errors.
 fn check_documented(errors: &BTreeSet<(i32, String)>) {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap().join("docs/ERRORS.md");
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap().join("docs/reference/errors.md");
     let table = std::fs::read_to_string(path).unwrap();
     for (code, reason) in errors {
         let row = format!("| {code} | `{reason}` |");
-        assert!(table.lines().any(|line| line.starts_with(&row)), "docs/ERRORS.md has no row {row}");
+        assert!(table.lines().any(|line| line.starts_with(&row)), "reference/errors.md has no row {row}");
     }
 }
 

@@ -27,9 +27,9 @@ fn a_transaction_costs_what_the_table_says() {
     assert_eq!(work(&signed(1, 0, vec![put])), TRANSFER + 16);
 }
 
-/// The numbers in a cell of a table in docs/LEDGER.md: the second is what each key or KiB adds.
+/// The numbers in a cell of a table in docs/reference/instructions.md: the second is what each key or KiB adds.
 fn documented(name: &str, version: u16) -> Vec<u64> {
-    let table = include_str!("../../../../../docs/LEDGER.md");
+    let table = include_str!("../../../../../docs/reference/instructions.md");
     let table = table.split("## Quotas").nth(1).unwrap().split("## Parameters").next().unwrap();
     let row = table.lines().find(|line| line.split('|').nth(1).is_some_and(|cell| cell.contains(name)));
     let cells: Vec<_> =
@@ -87,7 +87,7 @@ fn the_documented_costs_are_the_real_ones() {
 /// The table of rights, line by line.
 #[test]
 fn the_documented_rights_are_those_that_decide() {
-    let page = include_str!("../../../../../docs/LEDGER.md");
+    let page = include_str!("../../../../../docs/reference/instructions.md");
     for Right { what, who, .. } in &RIGHTS {
         let who: Vec<_> = who.iter().map(|who| who.words()).collect();
         let row = format!("\n| {what} | {} |\n", who.join("; "));
