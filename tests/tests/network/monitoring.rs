@@ -12,12 +12,12 @@ fn metrics(text: &str) -> BTreeSet<&str> {
     metrics.map(|word| word.strip_suffix("_bucket").unwrap_or(word)).collect()
 }
 
-/// A node shows some metrics only once there was something to count. So they are looked for in docs/METRICS.md, whose last
+/// A node shows some metrics only once there was something to count. So they are looked for in docs/reference/metrics.md, whose last
 /// table is checked against the program; what stands before it a node shows always.
 #[test]
 fn every_metric_of_alerts_and_dashboards_is_there() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
-    let document = fs::read_to_string(root.join("docs/METRICS.md")).unwrap();
+    let document = fs::read_to_string(root.join("docs/reference/metrics.md")).unwrap();
     let known = metrics(&document);
     let dashboards =
         fs::read_dir(root.join("docker/grafana/dashboards")).unwrap().map(|entry| entry.unwrap().path());

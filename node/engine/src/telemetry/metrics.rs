@@ -1,6 +1,6 @@
 //! The engine's Prometheus metrics: stage durations, batch sizes, queue lengths and traffic.
 //!
-//! `docs/METRICS.md` is generated from this file and from the API server's metrics.
+//! `docs/reference/metrics.md` is generated from this file and from the API server's metrics.
 
 use prometheus_client::collector::Collector;
 use prometheus_client::encoding::{DescriptorEncoder, EncodeLabelSet, EncodeLabelValue, EncodeMetric, text};
@@ -332,7 +332,7 @@ impl Collector for Beside {
 mod tests {
     use super::*;
 
-    /// The rows of the table in docs/METRICS.md: name, type, unit, what.
+    /// The rows of the table in docs/reference/metrics.md: name, type, unit, what.
     fn table(text: &str) -> String {
         let of =
             |kind: &'static str| move |line: &str| line.strip_prefix(kind).map(|rest| rest.trim().to_owned());
@@ -359,7 +359,7 @@ mod tests {
         metrics.consumer_lag.get_or_create(&OfConsumer { consumer: "indexer".to_owned() }).set(0);
         let text = metrics.text(None);
         assert!(text.contains("quorate_incoming_transactions_total{outcome=\"Taken\"} 3"), "{text}");
-        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/METRICS.md");
+        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reference/metrics.md");
         let document = std::fs::read_to_string(path).unwrap();
         let rows = table(&text);
         if std::env::var_os("QUORATE_WRITE_TABLES").is_some() {
