@@ -110,10 +110,10 @@ fn messages(n: usize) -> Vec<(&'static str, Message)> {
     ]
 }
 
-/// `docs/PROTOCOL.md` names the size of every message at n = 4 and n = 100.
+/// `docs/internals/protocol.md` names the size of every message at n = 4 and n = 100.
 #[test]
 fn the_sizes_of_messages_are_those_in_the_documentation() {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/PROTOCOL.md");
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/internals/protocol.md");
     let text = std::fs::read_to_string(path).unwrap();
     for ((name, small), (_, large)) in messages(4).into_iter().zip(messages(100)) {
         let sizes = format!(" | {} | {} | ", encode(&small).len(), encode(&large).len());

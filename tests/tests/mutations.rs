@@ -1,4 +1,4 @@
-//! Known mistakes are found. `docs/TESTING.md` has the table: in which guided run, and what the checker says.
+//! Known mistakes are found. `docs/internals/simulator.md` has the table: in which guided run, and what the checker says.
 
 #![allow(clippy::panic, clippy::unwrap_used, reason = "a test program")]
 
@@ -23,7 +23,7 @@ struct Row {
 
 /// The rows of the table, as the document has them.
 fn rows() -> Vec<Row> {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/TESTING.md");
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/internals/simulator.md");
     let text = std::fs::read_to_string(path).unwrap();
     let lines = text.lines().filter(|line| line.starts_with("| `"));
     let row = |line: &str| {

@@ -2,7 +2,7 @@
 //!
 //! | table | a row for each | named in it |
 //! | --- | --- | --- |
-//! | `RULES.tsv` | rule of `docs/PROTOCOL.md` | code, tests, schedules, mutations |
+//! | `RULES.tsv` | rule of `docs/internals/protocol.md` | code, tests, schedules, mutations |
 //! | `FAULTS.tsv` | fault that is survived | tests |
 //! | `BOUNDS.tsv` | constant `…_MAX` and public field `…_max` | the constant, its value, tests |
 //! | `CONDITIONS.tsv` | condition of the core that no test notices when it is left out | the condition |
@@ -114,9 +114,9 @@ const RULES: [&str; 5] = ["rule", "code", "test", "schedule", "seeds"];
 const FAULTS: [&str; 5] = ["fault", "must hold", "where", "test", "last figure"];
 const BOUNDS: [&str; 4] = ["bound", "unit", "value", "test"];
 
-/// Returns the rules that `docs/PROTOCOL.md` defines, such as `R46b`.
+/// Returns the rules that `docs/internals/protocol.md` defines, such as `R46b`.
 fn rules() -> Vec<String> {
-    let text = read("docs/PROTOCOL.md");
+    let text = read("docs/internals/protocol.md");
     let numbers = text.lines().filter_map(|line| line.strip_prefix("- R")?.split(' ').next());
     let numbers = numbers.filter(|number| number.starts_with(|first: char| first.is_ascii_digit()));
     numbers.map(|number| format!("R{number}")).collect()

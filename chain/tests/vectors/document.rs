@@ -1,10 +1,10 @@
-//! The table of domain tags in `docs/FORMATS.md` is that of the code.
+//! The table of domain tags in `docs/reference/formats.md` is that of the code.
 
 use quorate_chain::crypto::Domain;
 
 #[test]
 fn the_documents_domain_tags_are_those_of_the_code() {
-    let document = include_str!("../../../docs/FORMATS.md");
+    let document = include_str!("../../../docs/reference/formats.md");
     let written: Vec<_> = document
         .lines()
         .filter_map(|line| line.strip_prefix("| `quorate/"))

@@ -1,4 +1,4 @@
-//! Checks the dependencies between crates against the table in `docs/ARCHITECTURE.md`, and that modules form no import cycle.
+//! Checks the dependencies between crates against the table in `docs/internals/architecture.md`, and that modules form no import cycle.
 
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
 
@@ -33,7 +33,7 @@ fn of_families<'a>(names: &'a BTreeSet<String>, families: &[&str]) -> Vec<&'a st
     names.filter(|name| families.iter().any(|family| is_of(name, family))).collect()
 }
 
-/// A row of the table of crates in docs/ARCHITECTURE.md.
+/// A row of the table of crates in docs/internals/architecture.md.
 struct Row {
     folder: String,
     builds_on: BTreeSet<String>,
@@ -46,7 +46,7 @@ fn quoted(cell: &str) -> Vec<String> {
 }
 
 fn rows() -> Vec<Row> {
-    let page = read("docs/ARCHITECTURE.md");
+    let page = read("docs/internals/architecture.md");
     let lines = page.lines().skip_while(|line| !line.starts_with("| Crate |")).skip(2);
     let rows = lines.take_while(|line| line.starts_with('|')).map(|line| {
         let cells: Vec<_> = line.split('|').map(str::trim).collect();
