@@ -1,5 +1,9 @@
 //! The chain's parameters: set in genesis, part of the state, the same for all.
 
+mod reversibility;
+
+pub use reversibility::{AHEAD_MS_MAX, REFILL_SECONDS_MAX, STATUS_MS_MIN, TIMEOUT_CAP_MS_MIN};
+
 use borsh::{BorshDeserialize, BorshSerialize};
 use serde::{Deserialize, Serialize};
 

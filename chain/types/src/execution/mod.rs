@@ -4,6 +4,7 @@
 //! | --- | --- |
 //! | `admission.rs` | may this transaction execute at this height: chain, nonce, expiry, authority |
 //! | `validity.rs` | R6 for a whole block, against its parent's state |
+//! | `policy.rs` | the limits that mempools and primaries add to the consensus rules for governance proposals |
 //! | `rules.rs` | the versions of the rules: costs, limits, instructions |
 //! | `switches.rs` | the named differences in behaviour between protocol versions |
 //! | `quota.rs` | the buckets that pay for what a transaction costs |
@@ -28,6 +29,7 @@ mod draft;
 pub mod fixture;
 mod instructions;
 mod permission;
+mod policy;
 mod quota;
 mod rules;
 mod switches;
@@ -37,6 +39,7 @@ mod writes;
 
 pub use admission::{Admission, InvalidTransaction, check_form};
 pub use permission::{Act, RIGHTS, Right, Who};
+pub use policy::{check_policy, earliest_block_time};
 pub use quota::{TRANSACTION_WORK, TRANSACTION_WORK_MAX, WITNESS_WORK, instruction_work, work, work_left};
 pub use rules::{Costs, RULES_LATEST, Rules, check_parameters};
 #[cfg(feature = "random")]

@@ -7,6 +7,7 @@ mod atomic;
 mod data;
 mod property;
 mod quotas;
+mod reversibility;
 mod seats;
 mod versions;
 

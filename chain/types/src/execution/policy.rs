@@ -1,0 +1,37 @@
+//! Limits on governance proposals that mempools and honest primaries enforce in addition to the consensus rules.
+//!
+//! A block that violates them is still valid, because committed blocks must replay unchanged and older primaries do not know
+//! these limits.
+
+use super::admission::InvalidTransaction;
+use crate::decision::{Decision, DecisionError};
+use crate::ids::TimestampMs;
+use crate::parameters::Parameters;
+use crate::transaction::Transaction;
+
+/// Rejects a transaction that sets parameters which could not be changed back on a chain that has the `current` ones.
+///
+/// # Errors
+/// Names the unsafe parameter. See [`Parameters::check_change`].
+pub fn check_policy(transaction: &Transaction, current: &Parameters) -> Result<(), InvalidTransaction> {
+    for step in transaction.body().instructions.iter() {
+        if let Some((Decision::Parameters(wanted, _), _)) = step.instruction.decision() {
+            wanted.check_change(current).map_err(DecisionError::from)?;
+        }
+    }
+    Ok(())
+}
+
+/// Returns the earliest block time at which a primary should include a transaction.
+///
+/// Applying a governance proposal voids the approvals that are dated at or before its block (R53). Approvals from clocks that
+/// are ahead would stay valid and could be applied again, so the proposal waits until their time. A change with a validator
+/// descriptor does not wait, because its consensus key can only be used once.
+#[must_use]
+pub fn earliest_block_time(transaction: &Transaction) -> TimestampMs {
+    let decisions = transaction.body().instructions.iter().filter_map(|step| step.instruction.decision());
+    let repeatable = decisions
+        .filter(|(decision, _)| !matches!(decision, Decision::Seat(change) if change.card.is_some()));
+    let times = repeatable.flat_map(|(_, approvals)| approvals.iter().map(|approval| approval.time_ms));
+    times.max().unwrap_or_default()
+}
