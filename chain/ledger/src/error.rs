@@ -117,7 +117,7 @@ pub enum LedgerError {
     /// So many executed blocks wait for their commit, each needed by the next, that no more fit.
     #[error("{0} executed blocks wait for their commit; no more fit")]
     OverlaysFull(usize),
-    /// So many bodies wait for a commit that no more fit.
+    /// Too many bodies wait for a commit. This is never returned, because the journal keeps any number of them.
     #[error("{0} bodies wait for a commit; no more fit")]
     BodiesFull(usize),
 }

@@ -2,12 +2,18 @@
 
 use crate::message::SealedBlock;
 use crate::time::Time;
+use quorate_types::parameters::WINDOW_MAX;
 use quorate_types::{BlockHash, Height, ResultHash};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Most blocks above the tip. A block is only taken in for a slot of the window, for an anchor or because it
-/// was asked for, so only many failed views in a row come near.
+/// Maximum number of blocks above the tip in memory. A block is accepted only for a height in the window, for an anchor,
+/// or because it was requested.
 pub(super) const BLOCKS_MAX: usize = 1024;
+/// Maximum number of bodies from failed views that stay in memory. Older ones remain on disk (R43), and are fetched again
+/// if an anchor or a certificate needs them.
+pub(super) const ABANDONED_MAX: usize = 128;
+const _: () =
+    assert!(ABANDONED_MAX + 4 * WINDOW_MAX as usize <= BLOCKS_MAX, "failed views leave room for new blocks");
 
 /// A question to the driver and its answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,8 +37,10 @@ pub(super) struct Entry {
     pub(super) stored: Asked<()>,
     pub(super) valid: Asked<bool>,
     pub(super) executed: Asked<Execution>,
-    /// R43: prepared by this replica in some view; stays until a commit at or above its height.
+    /// R43: prepared by this replica in some view, so it stays on disk until a commit at or above its height.
     pub(super) prepared: bool,
+    /// The position in the order of insertion.
+    sequence: u64,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -40,6 +48,10 @@ pub(super) struct Blocks {
     entries: BTreeMap<BlockHash, Entry>,
     /// Bodies asked for, and when.
     fetching: BTreeMap<BlockHash, Time>,
+    insertions: u64,
+    /// An injected bug: abandoned bodies stay in memory until the table is full.
+    #[cfg(feature = "mistakes")]
+    pub(super) never_evicts: bool,
 }
 
 impl Blocks {
@@ -57,12 +69,14 @@ impl Blocks {
             return false;
         }
         self.fetching.remove(&block.hash());
+        self.insertions += 1;
         self.entries.entry(block.hash()).or_insert_with(|| Entry {
             block: block.clone(),
             stored: Asked::No,
             valid: Asked::No,
             executed: Asked::No,
             prepared: false,
+            sequence: self.insertions,
         });
         true
     }
@@ -160,7 +174,27 @@ impl Blocks {
             }
             entry.prepared
         });
+        self.evict_abandoned(keep);
         discarded
+    }
+
+    /// Removes the oldest bodies outside `keep` from memory, so that no number of failed views fills the table.
+    fn evict_abandoned(&mut self, keep: &BTreeSet<BlockHash>) {
+        #[cfg(feature = "mistakes")]
+        if self.never_evicts {
+            return;
+        }
+        let abandoned = self.entries.iter().filter(|(hash, _)| !keep.contains(hash));
+        let mut abandoned: Vec<_> = abandoned.map(|(hash, entry)| (entry.sequence, *hash)).collect();
+        abandoned.sort_unstable();
+        for (_, hash) in abandoned.iter().rev().skip(ABANDONED_MAX) {
+            self.entries.remove(hash);
+        }
+    }
+
+    /// Checks whether so many bodies are uncommitted that the chain is evidently in a long outage.
+    pub(super) fn is_crowded(&self) -> bool {
+        self.entries.len() >= ABANDONED_MAX
     }
 }
 

@@ -83,7 +83,10 @@ pub enum Input {
         /// The version of the rules, as headers carry it.
         rules: u16,
     },
-    /// Transactions for a child of `parent`, asked for by [`Effect::RequestBatch`]; they may be none.
+    /// The transactions for a child of `parent`, requested by [`Effect::RequestBatch`]. The list may be empty.
+    ///
+    /// The block is dated by the clock of the step that takes this input, and the primary does not validate it again. If
+    /// validity depends on a block's time, pass the time for which the transactions were selected.
     Batch {
         /// Whose child.
         parent: BlockHash,
@@ -171,7 +174,7 @@ pub enum Effect {
         /// Headers from its child to the certified block (R22); empty if it has its own certificate.
         path: Vec<Header>,
     },
-    /// Ask all for a block's body; answer [`Input::Block`].
+    /// Look for a block's body on the own disk, then request it from all validators. Answer with [`Input::Block`].
     FetchBlock(BlockHash),
     /// Fetch certified blocks above the own tip, up to this height at least; answer [`Input::Certified`].
     Sync {

@@ -137,6 +137,12 @@ impl super::Replica {
 
 #[cfg(feature = "mistakes")]
 impl super::Replica {
+    /// Injects the bug that bodies of failed views are never evicted from memory (R43). It lasts until the epoch ends.
+    #[doc(hidden)]
+    pub fn never_evict_bodies(&mut self) {
+        self.epoch.blocks.never_evicts = true;
+    }
+
     /// Makes a mistake from now on; to be called right after [`super::Replica::start`].
     pub fn make(&mut self, mistake: Mistake) {
         self.mistakes.insert(mistake);

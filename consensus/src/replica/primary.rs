@@ -79,12 +79,19 @@ impl Replica {
         if !self.leased(height) {
             return;
         }
-        if pending == Pending::Nothing {
+        if pending == Pending::Nothing || self.is_probing(&parent) {
             self.propose_block(&parent, Vec::new());
         } else {
             self.view.proposing.batch_requested = Some(parent.block);
             self.out.push(Effect::RequestBatch { parent: parent.block, height });
         }
+    }
+
+    /// R43: in a long outage every failed view leaves a body on each disk, so a view begins with an empty block.
+    fn is_probing(&self, parent: &Parent) -> bool {
+        parent.height == self.epoch.tip.height
+            && self.epoch.commit_view < Some(self.view.number)
+            && self.epoch.blocks.is_crowded()
     }
 
     /// How long a batch that is not full waits behind a block in flight: never more than a quarter of the time-out, which a
@@ -152,7 +159,7 @@ impl Replica {
         if self.epoch.blocks.insert(&block) {
             (self.view.proposing.proposed_up_to, self.epoch.proposed_at) = (block.height(), self.now.time);
             if let Some(entry) = self.epoch.blocks.get_mut(block.hash()) {
-                // The batch was chosen by the same rules on the same state.
+                // The driver has chosen the batch by the rules of R6, for this parent and this time.
                 entry.valid = Asked::Answer(true);
             }
             // What was said to wait is in it now; whatever comes next is told.

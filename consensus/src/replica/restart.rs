@@ -1,6 +1,6 @@
 //! A replica from its durable record, its ledger's tip and its uncommitted bodies, and nothing else (R14).
 
-use super::blocks::Asked;
+use super::blocks::{ABANDONED_MAX, Asked};
 use super::epoch_state::EpochState;
 use super::outbox::{Cast, Withheld};
 use super::primary::Proposing;
@@ -112,7 +112,14 @@ impl Replica {
             durable.prepares.into_iter().filter(|(height, _)| kept(height)).collect();
         let commits: BTreeMap<Height, CommitVote> =
             durable.commits.into_iter().filter(|(height, _)| kept(height)).collect();
-        for block in bodies.iter().filter(|block| block.height() > self.epoch.tip.height) {
+        // Any other body is fetched from the disk or from peers if it is needed.
+        let is_voted = |block: &SealedBlock| {
+            prepares.get(&block.height()).is_some_and(|vote| vote.block == block.hash())
+                || commits.get(&block.height()).is_some_and(|vote| vote.block == block.hash())
+        };
+        let above: Vec<_> = bodies.iter().filter(|block| block.height() > self.epoch.tip.height).collect();
+        let (older, newest) = above.split_at(above.len().saturating_sub(ABANDONED_MAX));
+        for block in older.iter().filter(|block| is_voted(block)).chain(newest) {
             self.epoch.blocks.insert(block);
             if let Some(entry) = self.epoch.blocks.get_mut(block.hash()) {
                 entry.stored = Asked::Answer(());

@@ -91,7 +91,10 @@ impl<S: Service, D: Storage> Host<S, D> {
                 }
             }
             Effect::Commit { block, certificate, path } => self.commit(&block, certificate, path)?,
-            Effect::FetchBlock(hash) => self.broadcast(&Wire::WantBody(hash)),
+            Effect::FetchBlock(hash) => match self.bodies.get(&hash) {
+                Some(body) => self.inputs.push_back(Input::Block(body.clone())),
+                None => self.broadcast(&Wire::WantBody(hash)),
+            },
             Effect::Sync { peer, to } => self.ask_for_blocks(peer, to),
             Effect::RelayTransactions { first } => {
                 let first = first.and_then(|first| self.pool.get(first)).cloned();

@@ -117,23 +117,24 @@ fn when_every_overlay_is_built_on_another_is_refused_until_a_commit() {
 }
 
 #[test]
-fn when_bodies_are_full_another_is_refused_until_a_commit_which_always_has_room() {
-    let mut opened = memory(&MemDisk::new(24), &MemoryStore::default()).unwrap();
-    let ledger = &mut opened.ledger;
-    let (first, result) = chain(ledger, 1).remove(0);
-    let tip = ledger.tip().clone();
+fn any_number_of_bodies_is_kept_and_opening_loads_the_newest() {
+    let (disk, store) = (MemDisk::new(24), MemoryStore::default());
+    let mut ledger = memory(&disk, &store).unwrap().ledger;
+    let (first, result) = chain(&mut ledger, 1).remove(0);
+    let (tip, second) = (ledger.tip().clone(), empty(2, first.hash(), &result, 0));
     let rivals: Vec<_> = (1..=BODIES_MAX as u64).map(|salt| empty(1, tip.block, &tip.result, salt)).collect();
-    for rival in &rivals {
-        ledger.append_body(rival).unwrap();
+    for block in [&first, &second].into_iter().chain(&rivals) {
+        ledger.append_body(block).unwrap();
     }
-    let later = empty(2, first.hash(), &result, 0);
-    let refused = ledger.append_body(&later).unwrap_err();
-    assert!(matches!(refused, LedgerError::BodiesFull(BODIES_MAX)) && !refused.is_fatal());
-    ledger.append_body(&rivals[0]).unwrap();
-    assert_eq!(ledger.bodies.len(), BODIES_MAX);
+    ledger.sync().unwrap();
+    drop(ledger);
+    let Opened { mut ledger, uncommitted, .. } = memory(&disk, &store).unwrap();
+    assert_eq!(uncommitted, rivals);
+    assert_eq!(ledger.uncommitted_path(second.hash()).unwrap(), Some(vec![first.clone(), second.clone()]));
+    assert_eq!(ledger.uncommitted_path(BlockHash([9; 32])).unwrap(), None);
+    ledger.execute(&first).unwrap();
     ledger.commit(first.hash(), List::default(), certify(&first, &result)).unwrap();
-    ledger.append_body(&later).unwrap();
-    assert_eq!(ledger.body(later.hash()).unwrap(), Some(later));
+    assert_eq!((ledger.bodies.len(), ledger.body(second.hash()).unwrap()), (1, Some(second)));
 }
 
 #[test]

@@ -51,6 +51,13 @@ use std::sync::Arc;
 /// Memory that a tool gives to the store's own cache.
 const CACHE_BYTES: u64 = 64 * 1024 * 1024;
 
+/// Checks whether a running node or tool has the ledger in the directory `data` open.
+#[must_use]
+pub fn is_in_use(data: &Path, chain: ChainId) -> bool {
+    let journal = Survey::open(Arc::new(FsDisk), &journal_folder(data), Owner::Chain(chain));
+    matches!(journal, Err(journal::Error::Locked { .. }))
+}
+
 /// What a tool is busy with.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stage {

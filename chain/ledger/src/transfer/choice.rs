@@ -41,13 +41,27 @@ pub fn choose<P: Copy + Ord>(
     offers: &BTreeMap<P, Offer>,
     enough: usize,
 ) -> Vec<Choice<P>> {
+    choose_among(shelf, need, offers, enough, |_| true)
+}
+
+/// Returns the snapshots that meet a need, the best first. Every peer may serve a snapshot, but only the offers of peers for
+/// which `counts` is true, such as validators, count towards `enough`.
+#[must_use]
+pub fn choose_among<P: Copy + Ord>(
+    shelf: &Shelf,
+    need: Need,
+    offers: &BTreeMap<P, Offer>,
+    enough: usize,
+    counts: impl Fn(&P) -> bool,
+) -> Vec<Choice<P>> {
+    let votes = |peers: &BTreeSet<P>| peers.iter().filter(|peer| counts(peer)).count();
     let who = |has: &dyn Fn(&BaseId) -> bool| -> BTreeSet<P> {
         offers.iter().filter(|(_, offer)| offer.bases.iter().any(has)).map(|(peer, _)| *peer).collect()
     };
     let own = |id: &BaseId| shelf.at(id.height).filter(|base| base.id == *id);
     // The blocks from one base to the next change as many bytes as a base has.
     let is_far = |id: &BaseId, tip: Height| {
-        let spans = who(&|other| tip < other.height && other.height < id.height).len() >= enough;
+        let spans = votes(&who(&|other| tip < other.height && other.height < id.height)) >= enough;
         let is_new = shelf.bases().iter().all(|base| base.id.height > tip);
         let is_pruned = offers.values().all(|offer| offer.first > tip.next());
         is_pruned || (spans || is_new) && id.height.0 - tip.0 >= FAR_HEIGHTS
@@ -57,7 +71,9 @@ pub fn choose<P: Copy + Ord>(
     for id in ids.into_iter().filter(|id| id.height.next() >= shelf.first()) {
         let sources = who(&|other| *other == id);
         let (is_wanted, leaps) = match (need, own(&id)) {
-            (Need::Behind(tip), _) => (id.height > tip && sources.len() >= enough && is_far(&id, tip), true),
+            (Need::Behind(tip), _) => {
+                (id.height > tip && votes(&sources) >= enough && is_far(&id, tip), true)
+            }
             (Need::Stuck(tip), _) => (id.height > tip, true),
             (Need::Mend(_), Some(base)) => (!base.is_good(), false),
             (Need::Mend(tip), None) => {
@@ -71,7 +87,7 @@ pub fn choose<P: Copy + Ord>(
     }
     choices.sort_by_key(|choice| {
         let mends = own(&choice.id).is_some() && !choice.leaps;
-        Reverse((mends, choice.sources.len().min(enough), choice.id.height))
+        Reverse((mends, votes(&choice.sources).min(enough), choice.id.height))
     });
     choices
 }

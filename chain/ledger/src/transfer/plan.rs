@@ -8,6 +8,7 @@ use super::proving::Proving;
 use super::taking::Taking;
 use crate::base::{Pace, Shelf};
 use crate::error::LedgerError;
+use quorate_types::Header;
 use quorate_types::proof::Pin;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
@@ -50,6 +51,7 @@ pub struct Transfer<'a, P> {
     turn: Option<Instant>,
     taking: Option<Taking<'a>>,
     blamed: BTreeMap<String, String>,
+    received_bytes: u64,
 }
 
 impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
@@ -70,6 +72,7 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
             turn: None,
             taking: None,
             blamed: BTreeMap::new(),
+            received_bytes: 0,
         }
     }
 
@@ -153,10 +156,23 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
             }
             _ => Ok(()),
         };
-        if let Err(why) = verdict {
-            self.blame(peer, why);
+        match verdict {
+            Ok(()) => self.received_bytes += answer.map_or(0, <[u8]>::len) as u64,
+            Err(why) => self.blame(peer, why),
         }
         Ok(())
+    }
+
+    /// Returns the total size of the answers that passed their checks.
+    #[must_use]
+    pub const fn received_bytes(&self) -> u64 {
+        self.received_bytes
+    }
+
+    /// Returns the header of the snapshot's block, once a source has proven it.
+    #[must_use]
+    pub fn proven_header(&self) -> Option<&Header> {
+        self.taking.as_ref().map(Taking::header)
     }
 
     fn blame(&mut self, peer: P, why: String) {
@@ -180,7 +196,21 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
     ///
     /// # Errors
     /// Those of the own disk.
-    pub fn finish(mut self, now: Instant, pace: Pace<'_>) -> Result<Result<(), String>, LedgerError> {
+    pub fn finish(self, now: Instant, pace: Pace<'_>) -> Result<Result<(), String>, LedgerError> {
+        self.finish_if(now, pace, |_| true)
+    }
+
+    /// Finishes like [`Self::finish`], but passes the snapshot's header to `confirm` just before the ledger would give up its
+    /// blocks. If that returns false, the snapshot is removed and the ledger stays as it is.
+    ///
+    /// # Errors
+    /// Fails if this node's disk fails.
+    pub fn finish_if(
+        mut self,
+        now: Instant,
+        pace: Pace<'_>,
+        confirm: impl FnOnce(&Header) -> bool,
+    ) -> Result<Result<(), String>, LedgerError> {
         let Some(taking) = self.taking.take_if(|taking| taking.missing.is_empty()) else {
             return Ok(Err(self.lack()));
         };
@@ -192,7 +222,17 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
             self.blame(peer, "it offers another base for this height".into());
         }
         self.shelf.blame(self.blamed);
-        taking.finish(self.choice.leaps, pace).map(Ok)
+        let (header, height) = (taking.header().clone(), self.choice.id.height);
+        taking.finish(false, pace)?;
+        if !self.choice.leaps {
+            return Ok(Ok(()));
+        }
+        // Reading the snapshot back can take minutes, so the decision comes after it.
+        if confirm(&header) {
+            return self.shelf.keep_from(height.next()).map(Ok);
+        }
+        self.shelf.remove(height)?;
+        Ok(Err(format!("the snapshot at height {height} is no longer needed")))
     }
 
     fn lack(&self) -> String {

@@ -5,6 +5,7 @@ use super::proving::Proving;
 use crate::base::{BaseFile, End, Kind, Note, Pace, Row, Shelf, Task, Working, file_bytes, rest};
 use crate::error::LedgerError;
 use crate::replay::damaged;
+use quorate_types::Header;
 use std::collections::BTreeSet;
 
 #[derive(Debug)]
@@ -54,6 +55,11 @@ impl<'a> Taking<'a> {
         }
         let working = shelf.begin(Task::Fetching, id.height, lacking);
         Ok(Self { shelf, file, ends, note, rows, missing, working })
+    }
+
+    /// Returns the certified header of the snapshot's block.
+    pub(crate) const fn header(&self) -> &Header {
+        &self.note.certified.header
     }
 
     /// Writes a range, or says what is wrong with it.

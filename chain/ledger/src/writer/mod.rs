@@ -40,7 +40,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use threads::Threads;
 
-/// Most bodies above the tip. Each may have been Prepared in some view, so none is dropped (R43).
+/// Maximum number of uncommitted bodies that opening a ledger loads into [`Opened::uncommitted`]. The journal keeps any
+/// number of them (R43), and [`Ledger::body`] reads each one.
 pub const BODIES_MAX: usize = 1_024;
 const _: () = assert!(BODIES_MAX >= 4 * WINDOW_MAX as usize, "several windows, and one or two more a view");
 
@@ -71,7 +72,7 @@ pub struct Ledger {
     synced_bytes: u64,
     #[cfg(feature = "mistakes")]
     skips_bucket: bool,
-    /// Durable or appended bodies above the tip.
+    /// The journal positions of the bodies above the tip. An outage adds about 100 bytes here for each failed view.
     pub(super) bodies: BTreeMap<BlockHash, (Height, Position)>,
 }
 
@@ -111,14 +112,11 @@ impl Ledger {
     /// Appends a block's body; durable after [`Self::sync`]. A body that is there already is not written twice.
     ///
     /// # Errors
-    /// [`LedgerError::BodiesFull`] changes nothing: a commit makes room. Else when the journal fails.
+    /// Fails if the journal cannot be written.
     pub fn append_body(&mut self, block: &Block) -> Result<(), LedgerError> {
         let hash = block.hash();
         if block.header.height <= self.tip.height || self.bodies.contains_key(&hash) {
             return Ok(());
-        }
-        if self.bodies.len() >= BODIES_MAX {
-            return Err(LedgerError::BodiesFull(self.bodies.len()));
         }
         self.write_body(hash, block).map(|_| ())
     }
@@ -164,6 +162,22 @@ impl Ledger {
             Some((_, position)) => Ok(Some(record::read_body(&self.shared.journal, *position)?)),
             None => Ok(self.reader.block_by_hash(hash)?.map(|committed| committed.block.clone())),
         }
+    }
+
+    /// Returns the bodies from the tip's child up to `hash` in ascending order, or `None` if one of them is not stored.
+    ///
+    /// # Errors
+    /// Fails if the journal is damaged.
+    pub fn uncommitted_path(&self, mut hash: BlockHash) -> Result<Option<Vec<Block>>, LedgerError> {
+        let mut path = Vec::new();
+        while hash != self.tip.block {
+            let Some((_, position)) = self.bodies.get(&hash) else { return Ok(None) };
+            let block = record::read_body(&self.shared.journal, *position)?;
+            hash = block.header.parent;
+            path.push(block);
+        }
+        path.reverse();
+        Ok(Some(path))
     }
 
     /// Root of the committed state.

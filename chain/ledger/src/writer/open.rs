@@ -48,7 +48,7 @@ pub struct Opened {
     pub ledger: Ledger,
     /// For other threads.
     pub reader: Reader,
-    /// Durable bodies above the tip, ascending (R43).
+    /// The [`BODIES_MAX`](super::BODIES_MAX) most recently stored bodies above the tip, by ascending height (R43).
     pub uncommitted: Vec<Block>,
     /// What opening did.
     pub report: OpenReport,
@@ -261,6 +261,8 @@ fn start(
     let scrub = Arc::new(Scrub::new(Arc::clone(&shared)));
     let reader = Reader::new(Arc::clone(&shared), Arc::clone(&scrub), Arc::clone(executor));
     let mut positions: Vec<_> = bodies.values().copied().collect();
+    positions.sort_unstable_by_key(|(_, position)| std::cmp::Reverse(*position));
+    positions.truncate(super::BODIES_MAX);
     positions.sort_unstable();
     let uncommitted: Result<Vec<_>, _> =
         positions.iter().map(|(_, position)| read_body(&shared.journal, *position)).collect();

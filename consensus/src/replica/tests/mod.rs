@@ -10,6 +10,7 @@ mod late;
 mod new_view;
 mod normal;
 mod old_record;
+mod outage;
 mod primary;
 mod recall;
 mod restart;

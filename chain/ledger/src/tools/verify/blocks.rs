@@ -10,7 +10,6 @@ use crate::executor::WithExecutor;
 use crate::record::{self, CommitRecord, LongCommit, read_body};
 use crate::tip::Tip;
 use crate::tools::link::{Link, Proof};
-use crate::writer::BODIES_MAX;
 use borsh::BorshDeserialize;
 use quorate_journal::{self as journal, Entry, Position, Survey};
 use quorate_types::block::{Block, Header};
@@ -133,9 +132,6 @@ impl Blocks {
             record::BODY => match Header::deserialize(&mut entry.payload.as_slice()) {
                 Ok(header) if header.height < self.first => {}
                 Ok(header) => {
-                    if self.bodies.len() >= BODIES_MAX {
-                        self.bodies.pop_first();
-                    }
                     self.bodies.insert(entry.position, header.height);
                 }
                 Err(_) => findings.add(Part::Journal, Some(next), format!("{}: no block", place())),
