@@ -182,7 +182,7 @@ impl Genesis {
         Self::check(Document { accounts, ..Document::new(cards, parameters, name, timestamp_ms)? })
     }
 
-    /// The document of a chain that goes on with the last state of another (R49), whose parameters these are.
+    /// Creates the document of a chain that continues from the last state of another (R49), with the given parameters.
     ///
     /// # Errors
     /// As [`Self::merge`].

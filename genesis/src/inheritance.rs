@@ -7,6 +7,7 @@ use crate::error::GenesisError;
 use crate::predecessor::Predecessor;
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::codec::invalid;
+use quorate_types::parameters::Parameters;
 use quorate_types::state::tree::Tree;
 use quorate_types::state::{StateKey, StateValue, value_hash};
 use quorate_types::{ChainId, StateRoot};
@@ -49,6 +50,15 @@ impl Inheritance {
             _ => unfit(&error.to_string()),
         })?;
         Self::new(of, entries)
+    }
+
+    /// Returns the parameters that the old chain had at its end.
+    #[must_use]
+    pub fn parameters(&self) -> Option<&Parameters> {
+        match self.entries.get(&StateKey::Parameters)? {
+            StateValue::Parameters(parameters) => Some(parameters),
+            _ => None,
+        }
     }
 
     /// Writes the file's bytes.

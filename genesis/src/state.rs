@@ -24,33 +24,43 @@ impl Genesis {
     /// # Errors
     /// When that file is missing, or is not the state that the document names.
     pub fn load_state(&self, document: &Path) -> Result<GenesisState, GenesisError> {
-        let Some(old) = self.predecessor() else { return Ok(self.to_state()) };
+        match self.load_inheritance(document)? {
+            Some(inheritance) => self.inherit(inheritance),
+            None => Ok(self.to_state()),
+        }
+    }
+
+    /// Reads the old chain's last state from the file beside `document`. Returns `None` if this chain succeeds no other.
+    ///
+    /// # Errors
+    /// As [`Self::load_state`].
+    pub fn load_inheritance(&self, document: &Path) -> Result<Option<Inheritance>, GenesisError> {
+        let Some(old) = self.predecessor() else { return Ok(None) };
         let path = document.with_extension("state");
         let file = File::open(&path).map_err(|error| error.to_string());
         let read = file
             .and_then(|file| Inheritance::read(old, BufReader::new(file)).map_err(|error| error.to_string()));
-        self.inherit(read.map_err(|why| GenesisError::NotExact {
+        read.map(Some).map_err(|why| GenesisError::NotExact {
             place: path.display().to_string(),
             what: format!(
                 "{why}. This chain starts from the last state of another: copy that file from a member"
             ),
-        })?)
+        })
     }
 
-    /// The state at height 0 of a successor. Accounts, nonces, balances, assets, data and quotas stay as they are.
+    /// Returns the state at height 0 of a successor chain. Accounts, nonces, balances, assets, data and quotas are kept. The
+    /// parameters are those of the genesis document, which may differ from the old chain's.
     ///
     /// # Errors
-    /// When the document has other parameters or rules than that state, or a consensus key that had a seat there.
+    /// Fails if the document names another state or protocol version, or a consensus key that was used on the old chain.
     pub fn inherit(&self, inheritance: Inheritance) -> Result<GenesisState, GenesisError> {
         let Inheritance { root, mut entries, .. } = inheritance;
         let rules = match entries.get(&StateKey::Rules) {
             Some(StateValue::Rules(rules)) => rules.version,
             _ => 1,
         };
-        if self.predecessor().is_none_or(|old| (old.result.state_root, old.rules) != (root, rules))
-            || entries.get(&StateKey::Parameters) != Some(&StateValue::Parameters(self.parameters().clone()))
-        {
-            return Err(unfit("it has another root, other rules or other parameters"));
+        if self.predecessor().is_none_or(|old| (old.result.state_root, old.rules) != (root, rules)) {
+            return Err(unfit("it has another state root or another protocol version"));
         }
         entries.retain(|key, _| !matches!(key, StateKey::Seat(_)));
         entries.values_mut().for_each(|value| self.carry_over(value));
@@ -74,13 +84,13 @@ impl Genesis {
             }
             // It stays, so that no key of the old chain, which may turn up again, ever gets a seat (R46b).
             StateValue::Seated(epoch) => *epoch = Epoch::ZERO,
+            StateValue::Parameters(parameters) => parameters.clone_from(self.parameters()),
             StateValue::Rules(rules) => rules.decided = self.timestamp_ms(),
             StateValue::Data(entry) => entry.height = Height::ZERO,
             StateValue::DataHead(head) => head.height = Height::ZERO,
             StateValue::Document(document) => document.height = Height::ZERO,
             // No wildcard: whoever adds a kind of entry decides what becomes of it here.
-            StateValue::Parameters(_)
-            | StateValue::Seat(_)
+            StateValue::Seat(_)
             | StateValue::Admins(_)
             | StateValue::Organisation(_)
             | StateValue::Account(_)

@@ -95,17 +95,16 @@ fn r49_a_successor_has_the_old_state_with_new_seats() {
             refused(successor(&predecessor, 2, Parameters::default()))
                 .contains("had a seat on the old chain")
         );
-        assert!(
-            refused(successor(&predecessor, 11, Parameters { window: 3, ..Parameters::default() }))
-                .contains("other parameters")
-        );
+        let other = Parameters { window: 3, ..Parameters::default() };
+        let changed = inherit(&successor(&predecessor, 11, other.clone())).unwrap().entries;
+        assert_eq!(changed[&StateKey::Parameters], StateValue::Parameters(other));
         assert!(
             refused(successor(
                 &Predecessor { rules: 3 - rules, ..predecessor.clone() },
                 11,
                 Parameters::default()
             ))
-            .contains("other rules")
+            .contains("another protocol version")
         );
     }
 }
