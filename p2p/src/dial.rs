@@ -18,6 +18,8 @@ use std::time::{Duration, Instant};
 use tokio::net::ToSocketAddrs;
 use tokio::time::timeout;
 
+/// The end of the reason in [`Network::unreached`](crate::Network::unreached) when a node with another key has answered.
+pub const OTHER_KEY: &str = "another node answers there, with another network key";
 /// How often it is looked for somebody to dial.
 pub(crate) const LOOK_EVERY: Duration = Duration::from_millis(50);
 /// First pause between two dials of a peer.
@@ -153,16 +155,19 @@ impl Dialer {
 
 /// What came back from a dial, in a few words.
 pub(crate) fn reason(error: &DialError) -> String {
-    let mut cause: &dyn Error = match error {
-        DialError::WrongPeerId { .. } => {
-            return "another node answers there, with another network key".to_owned();
-        }
+    let cause: &dyn Error = match error {
+        DialError::WrongPeerId { .. } => return OTHER_KEY.to_owned(),
         DialError::Transport(tried) => match tried.first() {
             Some((_, TransportError::Other(error))) => error,
             _ => error,
         },
         error => error,
     };
+    root_cause(cause)
+}
+
+/// Returns the text of the innermost error.
+pub(crate) fn root_cause(mut cause: &dyn Error) -> String {
     while let Some(source) = cause.source() {
         cause = source;
     }

@@ -26,6 +26,7 @@
 //! | `peers.rs` | the allow-list and the queues, shared by all tasks |
 //! | `setup.rs` | the swarm of a key, over a transport with limits |
 //! | `dial.rs` | who dials whom, and when |
+//! | `probe.rs` | checking that an address leads to a peer, without joining it |
 //! | `standing.rs` | who is not heard in gossip for a while |
 //! | `key.rs` | network keys and peer ids |
 //! | `stats.rs` | counters |
@@ -52,6 +53,7 @@ mod event;
 mod key;
 mod network;
 mod peers;
+mod probe;
 mod queue;
 mod refusal;
 mod session;
@@ -65,10 +67,12 @@ mod tests;
 pub use behaviour::{GOSSIP_BATCH_BYTES_MAX, REQUEST_TIMEOUT};
 pub use budget::{KEPT_OVERHEAD_BYTES, PEER_BYTES_MAX};
 pub use codec::{REQUEST_BYTES_MAX, RESPONSE_BYTES_MAX};
+pub use dial::OTHER_KEY;
 pub use error::Error;
 pub use event::{Event, GossipVerdict, Responder};
 pub use key::{NetworkKey, PeerAddress};
-pub use network::{Config, Network, start, start_on};
+pub use network::{Config, Network, start, start_on, start_on_each};
+pub use probe::probe;
 pub use queue::{DIRECT_QUEUE_BYTES_MAX, FRAME_BYTES_MAX};
 pub use stats::Stats;
 

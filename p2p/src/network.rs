@@ -97,6 +97,24 @@ where
     start_with(config, Box::new(make)).await
 }
 
+/// Starts a network like [`start_on`], but calls `transport` again for each [`Network::change_key`].
+///
+/// # Errors
+/// As [`start`].
+pub async fn start_on_each<T>(
+    config: Config,
+    mut transport: impl FnMut() -> T + Send + 'static,
+) -> Result<(Network, mpsc::Receiver<Event>), Error>
+where
+    T: Transport + Send + Unpin + 'static,
+    T::Output: AsyncRead + AsyncWrite + Send + Unpin + 'static,
+    T::Error: Send + Sync + 'static,
+    T::Dial: Send,
+    T::ListenerUpgrade: Send,
+{
+    start_with(config, Box::new(move |key, names| swarm(key, names, transport()))).await
+}
+
 async fn start_with(
     mut config: Config,
     mut make: MakeSwarm,
@@ -247,6 +265,18 @@ impl Network {
     #[must_use]
     pub fn connected(&self) -> Vec<NetworkKey> {
         self.connected.borrow().clone()
+    }
+
+    /// Returns a receiver that is notified whenever [`Self::connected`] changes.
+    #[must_use]
+    pub fn watch_connected(&self) -> watch::Receiver<Vec<NetworkKey>> {
+        self.connected.clone()
+    }
+
+    /// Returns the peers that are currently admitted, with their addresses.
+    #[must_use]
+    pub fn admitted(&self) -> Vec<PeerAddress> {
+        self.wanted.borrow().clone()
     }
 
     /// Which peers have just said that they are of another chain, and of which.
