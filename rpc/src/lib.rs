@@ -35,6 +35,7 @@ mod body;
 mod config;
 mod connections;
 mod describe;
+mod diagnosis;
 mod errors;
 mod events;
 mod explorer_backend;
@@ -61,6 +62,7 @@ pub use api::bulk::{
 pub use api::{QUERY_BYTES_MAX, SEARCH_TIME_MAX};
 pub use config::{DemoAccount, ServerConfig};
 pub use describe::call_table;
+pub use diagnosis::{Diagnosis, NotVoting};
 #[deprecated = "it is called `Fate`"]
 #[doc(hidden)]
 pub use errors::Fate as Known;

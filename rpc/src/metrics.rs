@@ -2,6 +2,7 @@
 
 use crate::api::recent::Signers;
 use crate::api::{Api, now};
+use crate::diagnosis::Diagnosis;
 use crate::view::NodeStatus;
 use axum::Router;
 use axum::extract::State;
@@ -27,6 +28,7 @@ async fn metrics(State(api): State<Api>) -> Response {
     of_node(&mut text, &node, &tip);
     of_bases(&mut text, &api.sync());
     of_validators(&mut text, &node, &tip, &api.recent.blocks(tip.epoch, SIGNED_MAX));
+    of_diagnosis(&mut text, &api.diagnosis(), &tip);
     if let Ok(recovery) = api.recovery() {
         of_recovery(&mut text, &recovery, &tip);
     }
@@ -88,7 +90,7 @@ fn of_node(text: &mut Text, node: &NodeStatus, tip: &Tip) {
         "For how long transactions have waited without any commit.",
         stalled_ms / 1_000,
     );
-    text.gauge("validators_present", "Validators that the node hears, itself among them.", present);
+    text.gauge("validators_present", "Validators that are reachable and vote, including this node.", present);
     text.gauge("validators_needed", "Validators that make a quorum.", tip.validators.quorum().q() as u64);
 }
 
@@ -109,7 +111,7 @@ fn of_bases(text: &mut Text, sync: &SyncView) {
 }
 
 fn of_validators(text: &mut Text, node: &NodeStatus, tip: &Tip, blocks: &[Signers]) {
-    text.of_each("validator_present", "1 if the node hears the validator.", tip, |index| {
+    text.of_each("validator_present", "1 if the validator is reachable and votes.", tip, |index| {
         node.validators.get(usize::from(index.0)).map(|heard| u8::from(heard.present))
     });
     let help = "Certificates of the epoch's last 100 blocks that the validator has signed.";
@@ -121,6 +123,39 @@ fn of_validators(text: &mut Text, node: &NodeStatus, tip: &Tip, blocks: &[Signer
         let peer = node.peers.iter().find(|peer| peer.validator == Some(index))?;
         peer.said.as_ref().map(|said| said.clock_ahead_ms as f64 / 1_000.0)
     });
+}
+
+fn of_diagnosis(text: &mut Text, diagnosis: &Diagnosis, tip: &Tip) {
+    let help = "1 if the validator is reachable but does not vote.";
+    text.of_each("validator_not_voting", help, tip, |index| {
+        Some(u8::from(diagnosis.not_voting.contains_key(&index)))
+    });
+    let help = "1 if two copies of the validator are running.";
+    text.of_each("validator_duplicated", help, tip, |index| {
+        Some(u8::from(diagnosis.duplicated.contains(&index)))
+    });
+    let help = "1 if the validator is connected, but its address cannot be dialled.";
+    text.of_each("validator_undialable", help, tip, |index| {
+        Some(u8::from(diagnosis.undialable.contains_key(&index)))
+    });
+    text.head(
+        "certificate_expiry_timestamp_seconds",
+        "Unix time at which the certificate of a setting expires.",
+    );
+    for (setting, expires) in &diagnosis.certificates {
+        let seconds = expires.0 / 1_000;
+        let _ = writeln!(
+            text.0,
+            "quorate_certificate_expiry_timestamp_seconds{{setting=\"{setting}\"}} {seconds}"
+        );
+    }
+    let help = "1 if the trusted checkpoint is of a later epoch than that of every reachable validator.";
+    text.gauge("trust_unreached", help, diagnosis.unreached_trust.is_some().into());
+    text.gauge(
+        "peers_stale",
+        "Configured peers whose key or address is out of date.",
+        diagnosis.stale_peers.len() as u64,
+    );
 }
 
 fn of_recovery(text: &mut Text, view: &RecoveryView, tip: &Tip) {

@@ -5,6 +5,7 @@ use crate::api::recent;
 use crate::config::ServerConfig;
 use crate::connections::{Connection, Connections};
 use crate::describe::Documents;
+use crate::diagnosis::Diagnosis;
 use crate::errors::ApiError;
 use crate::guard::{self, Client, Guard};
 use crate::json_rpc_transport::JsonRpc;
@@ -25,7 +26,7 @@ use hyper_util::server::graceful::{GracefulShutdown, Watcher};
 use hyper_util::service::TowerToHyperService;
 use std::io;
 use std::net::SocketAddr;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::{TcpListener, TcpStream};
@@ -75,6 +76,7 @@ pub struct Server {
     tls: Option<Tls>,
     guard: Arc<Guard>,
     stopping: watch::Sender<bool>,
+    diagnosis: Arc<OnceLock<watch::Receiver<Diagnosis>>>,
 }
 
 /// Which server.
@@ -143,6 +145,7 @@ impl Server {
             Kind::Operator | Kind::Probes => watch::channel(Recoveries::default()).1,
         };
         let api = Api::new(&config, view, recoveries, stops)?;
+        let diagnosis = Arc::clone(&api.diagnosis);
         let routes = match kind {
             Kind::Clients(before, _) => {
                 tokio::spawn(recent::follow(api.clone()));
@@ -162,7 +165,14 @@ impl Server {
         let bind = |source| ServeError::Bind { address: config.listen, source };
         let listener = TcpListener::bind(config.listen).await.map_err(bind)?;
         let address = listener.local_addr().map_err(bind)?;
-        Ok(Self { listener, address, router, config, tls, guard, stopping })
+        Ok(Self { listener, address, router, config, tls, guard, stopping, diagnosis })
+    }
+
+    /// Adds the node's findings to health reports and metrics. Only the first call has an effect.
+    #[must_use]
+    pub fn with_diagnosis(self, diagnosis: watch::Receiver<Diagnosis>) -> Self {
+        let _ = self.diagnosis.set(diagnosis);
+        self
     }
 
     /// Where it listens, with the port that was found if 0 was asked for.

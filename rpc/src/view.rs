@@ -120,7 +120,7 @@ pub struct Recoveries {
 /// Whether a validator is heard.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Presence {
-    /// Whether it answers now; a node hears itself while it takes part.
+    /// Whether the validator is reachable and votes.
     pub present: bool,
     /// When it was heard last; `None`: not since this node started.
     pub last_heard: Option<TimestampMs>,

@@ -38,6 +38,7 @@ pub(crate) use search::PAGE_TIME_MAX;
 pub use search::SEARCH_TIME_MAX;
 
 use crate::config::ServerConfig;
+use crate::diagnosis::Diagnosis;
 use crate::errors::ApiError;
 use crate::view::{NodeStatus, NodeView, Recoveries};
 use handed_over::HandedOver;
@@ -47,7 +48,7 @@ use reads::Reads;
 use recent::Recent;
 use serde_json::value::RawValue;
 use std::ops::Deref;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use tokio::sync::{Semaphore, watch};
 use tokio::time::{Instant, timeout_at};
@@ -84,6 +85,8 @@ pub(crate) struct Shared {
     /// The time of genesis.
     pub(crate) began: Option<TimestampMs>,
     recoveries: watch::Receiver<Recoveries>,
+    /// The source of the node's findings, if the node has set one.
+    pub(crate) diagnosis: Arc<OnceLock<watch::Receiver<Diagnosis>>>,
     /// The clock that limits the duration of searches. Tests replace it.
     search_clock: fn() -> std::time::Instant,
 }
@@ -117,6 +120,7 @@ impl Api {
             genesis: RawValue::from_string(view.genesis_json.to_string())?.into(),
             began: serde_json::from_str(&view.genesis_json).ok().map(|began: Began| began.timestamp_ms),
             recoveries,
+            diagnosis: Arc::default(),
             search_clock: std::time::Instant::now,
             view,
         })))

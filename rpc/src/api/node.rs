@@ -38,7 +38,11 @@ const fn max_behind() -> u64 {
 
 impl Api {
     pub(crate) fn health(&self) -> Health {
-        self.view.health()
+        self.view.health_with(&self.diagnosis())
+    }
+
+    pub(crate) fn diagnosis(&self) -> crate::Diagnosis {
+        self.diagnosis.get().map(|diagnosis| diagnosis.borrow().clone()).unwrap_or_default()
     }
 
     /// Why it is not ready to serve clients, if it is not.
@@ -54,7 +58,7 @@ impl Api {
         } else if node.peers.len() < wanted.min_peers {
             Some(format!("{} peers, wanted are {}", node.peers.len(), wanted.min_peers))
         } else if wanted.quorum && heard < quorum {
-            Some(format!("{heard} validators are heard, {quorum} make a quorum"))
+            Some(format!("{heard} validators are voting, {quorum} make a quorum"))
         } else {
             None
         }

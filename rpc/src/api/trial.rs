@@ -7,7 +7,7 @@ use quorate_ledger::{LedgerError, ParentState, Reader, StateAt};
 use quorate_rpc_types::submit::{CheckTx, CheckedView, SimulateTx, SimulatedView};
 use quorate_types::block::{Block, transactions_root};
 use quorate_types::codec::List;
-use quorate_types::execution::{Admission, InvalidTransaction, Rules, check_form};
+use quorate_types::execution::{Admission, InvalidTransaction, Rules, check_form, check_policy};
 use quorate_types::rejection::Rejection;
 use quorate_types::state::StateReader;
 use quorate_types::{Header, TimestampMs, Transaction};
@@ -42,6 +42,7 @@ fn check(reader: &Reader, transaction: &Transaction) -> Result<CheckedView, ApiE
     let parameters = state.parameters().map_err(LedgerError::from)?;
     let mut admission = Admission::new(&state, &parameters, now()).on(reader.chain());
     let expected = admission.check(transaction).map_err(refuse)?;
+    check_policy(transaction, &parameters).map_err(refuse)?;
     if body.nonce < expected {
         return Err(refuse(InvalidTransaction::Nonce { expected, found: body.nonce }));
     }

@@ -88,7 +88,7 @@ pub enum HealthStatus {
     Ok,
     /// Blocks can be committed, but something needs a look.
     Degraded,
-    /// Too few validators can be reached: no block can be committed.
+    /// Too few validators are reachable and voting, so this node sees no way to commit a block.
     NoQuorum,
     /// It lacks committed heights that it knows of.
     CatchingUp,
@@ -127,15 +127,15 @@ pub struct Health {
     pub timestamp_ms: TimestampMs,
     /// Signatures that make a certificate.
     pub quorum: u32,
-    /// Validators that this node hears, itself among them if it is one.
+    /// The number of validators that are reachable and vote, including this node if it is one.
     pub present: u32,
-    /// The others.
+    /// The validators that are unreachable or do not vote.
     pub absent: Vec<AbsentView>,
     /// What else somebody should look at, a sentence each.
     pub notes: Vec<String>,
 }
 
-/// A validator that this node does not hear.
+/// A validator that is unreachable or does not vote.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct AbsentView {

@@ -1,0 +1,49 @@
+//! Compares this node's clock with those of the validators.
+
+use super::words::{named, span};
+use crate::view::NodeStatus;
+use quorate_ledger::Tip;
+use quorate_types::{TimestampMs, ValidatorIndex};
+
+/// Clocks that differ by more than this get a note, in milliseconds. It is half of the default `max_ahead_ms`.
+const CLOCK_APART_MS: u64 = 1_000;
+/// How long a validator's report of its clock counts, in milliseconds.
+pub(super) const SAID_MS: u64 = 5_000;
+
+/// Returns how far each validator's clock is ahead, where the difference exceeds the error of the measurement.
+fn clocks(node: &NodeStatus, now: TimestampMs) -> Vec<(ValidatorIndex, i64)> {
+    let said = node.peers.iter().filter_map(|peer| Some((peer.validator?, peer.said.as_ref()?)));
+    let said = said.filter(|(_, said)| now.0.saturating_sub(said.at_ms.0) <= SAID_MS);
+    let apart = said.filter(|(_, said)| {
+        said.clock_ahead_ms.unsigned_abs() > CLOCK_APART_MS.max(said.round_trip_us / 2_000)
+    });
+    apart.map(|(index, said)| (index, said.clock_ahead_ms)).collect()
+}
+
+/// Returns the difference that f + 1 validators confirm, at least one of which is honest.
+fn own_clock(node: &NodeStatus, tip: &Tip, now: TimestampMs) -> Option<i64> {
+    let mut apart: Vec<_> = clocks(node, now).into_iter().map(|(_, ahead)| ahead).collect();
+    apart.sort_unstable();
+    let (f, last) = (tip.validators.quorum().f(), apart.len().checked_sub(1)?);
+    let ahead = last.checked_sub(f).map(|at| apart[at]).filter(|ahead| *ahead > 0);
+    ahead.or_else(|| apart.get(f).copied().filter(|ahead| *ahead < 0))
+}
+
+/// Returns a note if this node's own clock is wrong.
+pub(super) fn own_clock_note(node: &NodeStatus, tip: &Tip, now: TimestampMs) -> Option<String> {
+    let ahead = own_clock(node, tip, now)?;
+    let (way, apart) = (if ahead > 0 { "behind" } else { "ahead of" }, span(ahead.unsigned_abs()));
+    let of = clocks(node, now).into_iter().filter(|(_, one)| (*one > 0) == (ahead > 0));
+    let of: Vec<_> = of.map(|(index, _)| named(tip, index)).collect();
+    Some(format!("This node's clock is {apart} {way} that of {}. Synchronise it with NTP.", of.join(", ")))
+}
+
+/// Returns a note for each clock that differs, if they are too few to show that this node's clock is wrong.
+pub(super) fn single_clocks(node: &NodeStatus, tip: &Tip, now: TimestampMs) -> Vec<String> {
+    let few = own_clock(node, tip, now).is_none();
+    let note = |(index, ahead): (ValidatorIndex, i64)| {
+        let (way, apart) = (if ahead > 0 { "ahead of" } else { "behind" }, span(ahead.unsigned_abs()));
+        format!("The clock of {} is {apart} {way} this node's. Synchronise both with NTP.", named(tip, index))
+    };
+    clocks(node, now).into_iter().filter(|_| few).map(note).collect()
+}

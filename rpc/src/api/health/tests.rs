@@ -1,0 +1,217 @@
+//! Tests of the verdicts and their wording.
+
+use super::clocks::SAID_MS;
+use super::*;
+use crate::view::{PeerInfo, Presence};
+use quorate_rpc_types::node::PeerSaid;
+use quorate_types::block::BlockResult;
+use quorate_types::ids::{MerkleRoot, StateRoot};
+use quorate_types::validator::fixture::validator_set;
+use quorate_types::{BlockHash, ChainId, Epoch, Height, PublicKey, ValidatorIndex};
+use std::sync::Arc;
+
+const NOW: TimestampMs = TimestampMs(1_000_000);
+
+fn tip() -> Tip {
+    let set = validator_set(4);
+    Tip {
+        height: Height(9),
+        block: BlockHash([1; 32]),
+        timestamp_ms: TimestampMs(999_000),
+        result: BlockResult {
+            state_root: StateRoot([2; 32]),
+            receipts_root: MerkleRoot::default(),
+            next_set_hash: set.hash(),
+        },
+        certificate: None,
+        ends_epoch: false,
+        epoch: Epoch(0),
+        validators: Arc::new(set),
+    }
+}
+
+fn judge(node: &NodeStatus, tip: &Tip, now: TimestampMs) -> Health {
+    Facts::new(node, &Diagnosis::default(), tip, now).judge()
+}
+
+/// Returns the status and all of the text for a node with these findings.
+fn diagnosed(node: &NodeStatus, diagnosis: &Diagnosis) -> (HealthStatus, String) {
+    let health = Facts::new(node, diagnosis, &tip(), NOW).judge();
+    (health.status, health.reason.into_iter().chain(health.notes).collect::<Vec<_>>().join(" "))
+}
+
+fn hearing(present: [bool; 4]) -> NodeStatus {
+    let heard = |present| Presence { present, last_heard: Some(TimestampMs(NOW.0 - 5_000)), elsewhere: None };
+    NodeStatus { voting: true, validators: present.map(heard).to_vec(), ..NodeStatus::default() }
+}
+
+#[test]
+fn who_is_missing_and_what_is_needed() {
+    assert_eq!(judge(&hearing([true; 4]), &tip(), NOW).status, HealthStatus::Ok);
+    let one = judge(&hearing([true, true, false, true]), &tip(), NOW);
+    assert_eq!((one.status, one.present, one.absent.len()), (HealthStatus::Degraded, 3, 1));
+    let two = judge(&hearing([true, false, false, true]), &tip(), NOW);
+    assert_eq!((two.status, two.quorum), (HealthStatus::NoQuorum, 3));
+    let reason = two.reason.unwrap();
+    let mut dialled = hearing([true, false, false, true]);
+    dialled.unreached.insert(ValidatorIndex(1), "10.0.0.7:1: Connection refused".to_owned());
+    let why = judge(&dialled, &tip(), NOW).reason.unwrap();
+    assert!(why.contains("(dialled 10.0.0.7:1: Connection refused), validator 2"), "{why}");
+    for word in ["validator 1 (", "validator 2 (", "for 5 s", "3 are needed", "Start 1 of them"] {
+        assert!(reason.contains(word), "{word}: {reason}");
+    }
+}
+
+#[test]
+fn the_next_step_is_named_by_its_command() {
+    let notes = |node: &NodeStatus, tip: &Tip| judge(node, tip, NOW).notes.join(" ");
+    let mut node = NodeStatus { me: Some(ValidatorIndex(0)), ..hearing([true, true, false, true]) };
+    let one = notes(&node, &tip());
+    assert!(one.starts_with("Without validator-2, the chain stops if one more"), "{one}");
+    for command in ["renew`", "approve CARD --for validator-2`", "join`", "approve --remove validator-2`"] {
+        assert!(one.contains(&format!("`quorate validator {command}")) && !one.contains("seal"), "{one}");
+    }
+    let mut of_seven = node.clone();
+    of_seven.validators.extend([node.validators[0]; 3]);
+    let seven = Tip { validators: Arc::new(validator_set(7)), ..tip() };
+    assert!(notes(&of_seven, &seven).contains("1 more may fail"));
+    node.validators[1].present = false;
+    let two = notes(&node, &tip());
+    assert!(two.contains("resumes by itself") && !two.contains("seal") && !two.contains("renew"), "{two}");
+    assert_eq!(["bänk-c", "a; b", "--all"].map(argument), ["bänk-c", "NAME", "NAME"]);
+}
+
+#[test]
+fn who_fetches_old_epochs_does_not_miss_their_validators() {
+    let peers = clocks_ahead(&[0]).peers;
+    let node = NodeStatus { catching_up: true, me: Some(ValidatorIndex(0)), peers, ..hearing([false; 4]) };
+    let behind = judge(&node, &Tip { height: Height(1), ..tip() }, NOW);
+    assert_eq!((behind.status, behind.notes.len()), (HealthStatus::CatchingUp, 0));
+    assert_eq!(judge(&node, &tip(), NOW).status, HealthStatus::NoQuorum, "nobody has more");
+}
+
+#[test]
+fn another_genesis_document_is_no_matter_of_the_network() {
+    let mut node = hearing([true, false, false, true]);
+    let reason = |node: &NodeStatus| judge(node, &tip(), NOW).reason.unwrap();
+    node.validators[2].elsewhere = Some(ChainId([7; 32]));
+    // The silent one would do.
+    assert!(reason(&node).contains("of chain 0707") && reason(&node).contains("Start 1 of them"));
+    node.validators[1].elsewhere = Some(ChainId([7; 32]));
+    assert!(reason(&node).contains("need the same genesis document"));
+}
+
+/// The clocks of validators from 1 on are so far ahead.
+fn clocks_ahead(ahead: &[i64]) -> NodeStatus {
+    let peer = |(index, ahead): (u16, &i64)| {
+        let said = PeerSaid {
+            at_ms: NOW,
+            height: Height(9),
+            version: "1".to_owned(),
+            round_trip_us: 900,
+            clock_ahead_ms: *ahead,
+        };
+        let network = PublicKey([1; 32]);
+        PeerInfo { network, validator: Some(ValidatorIndex(index)), said: Some(said) }
+    };
+    NodeStatus { peers: (1..).zip(ahead).map(peer).collect(), ..hearing([true; 4]) }
+}
+
+#[test]
+fn one_clock_is_noted_and_f_plus_one_say_that_this_node_s_is_wrong() {
+    let judged = |ahead: &[i64]| judge(&clocks_ahead(ahead), &tip(), NOW);
+    assert!(judged(&[1_000, -1_000, 0]).notes.is_empty());
+    let one = judged(&[0, -4_000, 0]);
+    assert_eq!((one.status, one.notes.len()), (HealthStatus::Ok, 1));
+    assert!(one.notes[0].contains("validator 2 (validator-2) is 4 s behind this"), "{:?}", one.notes);
+    let apart = judged(&[9_000, -4_000, 0]);
+    assert_eq!((apart.status, apart.notes.len()), (HealthStatus::Ok, 2), "they do not agree");
+    for (ahead, words) in [
+        ([5_000, i64::MAX, 6_000], "6 s behind that of validator 1"),
+        ([-5_000, i64::MAX, -6_000], "5 s ahead of that of validator 1"),
+    ] {
+        let own = judged(&ahead);
+        assert_eq!((own.status, own.notes.len()), (HealthStatus::Degraded, 1));
+        assert!(own.notes[0].contains(words), "{:?}", own.notes);
+    }
+    let mut old = clocks_ahead(&[5_000, 5_000, 5_000]);
+    old.peers.iter_mut().flat_map(|peer| &mut peer.said).for_each(|said| said.at_ms.0 -= SAID_MS + 1);
+    assert_eq!(judge(&old, &tip(), NOW).status, HealthStatus::Ok, "nobody has said so lately");
+}
+
+#[test]
+fn transactions_that_wait_are_noted() {
+    let stalled_since = Some(TimestampMs(NOW.0 - 3_000));
+    let node = NodeStatus { stalled_since, ..clocks_ahead(&[0, -4_000]) };
+    let health = judge(&node, &tip(), NOW);
+    assert_eq!((health.status, health.notes.len()), (HealthStatus::Degraded, 2));
+    assert!(health.notes[0].contains("waited for 3 s"), "{:?}", health.notes);
+    assert_eq!(health.reason.as_ref(), health.notes.first());
+}
+
+#[test]
+fn a_validator_that_is_connected_but_does_not_vote_is_named_with_the_cause() {
+    let mut diagnosis = Diagnosis::default();
+    diagnosis.not_voting.insert(ValidatorIndex(2), NotVoting::VoteLogLost);
+    let (status, text) = diagnosed(&hearing([true, true, false, true]), &diagnosis);
+    assert!(
+        status == HealthStatus::Degraded && text.contains("(validator-2) is running but does not vote"),
+        "{text}"
+    );
+    let (status, text) = diagnosed(&hearing([true, false, false, true]), &diagnosis);
+    assert!(status == HealthStatus::NoQuorum && text.contains("resumes by itself"), "{text}");
+    diagnosis.not_voting.insert(ValidatorIndex(1), NotVoting::VoteLogLost);
+    diagnosis.is_starting = true;
+    let (status, text) = diagnosed(&hearing([true, false, false, true]), &diagnosis);
+    assert!(status == HealthStatus::NoQuorum && text.contains("waiting will not help"), "{text}");
+}
+
+#[test]
+fn a_node_that_cannot_see_the_chain_gives_its_own_cause_and_no_lost_quorum() {
+    let alone = hearing([true, false, false, false]);
+    let rotated = Diagnosis { other_keys: [1, 2, 3].map(ValidatorIndex).into(), ..Diagnosis::default() };
+    for (diagnosis, expected, words) in [
+        (
+            Diagnosis { is_starting: true, ..Diagnosis::default() },
+            HealthStatus::CatchingUp,
+            "has just started",
+        ),
+        (rotated, HealthStatus::CatchingUp, "--trust and --peer"),
+        (Diagnosis { is_partial: true, ..Diagnosis::default() }, HealthStatus::Degraded, "Ask a validator"),
+        (Diagnosis::default(), HealthStatus::NoQuorum, "cannot tell whether the chain is running"),
+    ] {
+        let (status, text) = diagnosed(&alone, &diagnosis);
+        assert!(status == expected && text.contains(words), "{status:?}: {text}");
+        assert!(!text.contains("No block can be committed") && !text.contains("seal"), "{text}");
+    }
+}
+
+#[test]
+fn faults_that_will_stop_the_chain_later_get_a_note() {
+    let (seat, none) = (ValidatorIndex(1), Diagnosis::default);
+    let expiring =
+        |in_days: u64| [("signer_ca".to_owned(), TimestampMs(NOW.0 + in_days * 86_400_000))].into();
+    let refused = [(seat, "10.0.0.7:1: Connection refused".to_owned())].into();
+    let stale = [(PublicKey([7; 32]), "it has new keys".to_owned())].into();
+    for (diagnosis, expected, words) in [
+        (Diagnosis { duplicated: [seat].into(), ..none() }, HealthStatus::Degraded, "Two nodes are running"),
+        (
+            Diagnosis { certificates: expiring(13), ..none() },
+            HealthStatus::Degraded,
+            "`signer_ca` expires in 13 days",
+        ),
+        (
+            Diagnosis { undialable: refused, ..none() },
+            HealthStatus::Ok,
+            "cannot be dialled (10.0.0.7:1: Conn",
+        ),
+        (Diagnosis { stale_peers: stale, ..none() }, HealthStatus::Ok, "peer 0707"),
+    ] {
+        let (status, text) = diagnosed(&hearing([true; 4]), &diagnosis);
+        assert!(status == expected && text.contains(words), "{status:?}: {text}");
+    }
+    assert_eq!(diagnosed(&hearing([true; 4]), &Diagnosis { certificates: expiring(14), ..none() }).1, "");
+    let waiting = NodeStatus { catching_up: true, ..hearing([true; 4]) };
+    let (_, text) = diagnosed(&waiting, &Diagnosis { unreached_trust: Some(Epoch(3)), ..none() });
+    assert!(text.starts_with("The `trust` setting names epoch 3") && !text.contains("fetching"), "{text}");
+}

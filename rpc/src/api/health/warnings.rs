@@ -1,0 +1,76 @@
+//! Notes about faults that do not stop the chain yet, but will.
+
+use super::words::{named, span};
+use crate::diagnosis::Diagnosis;
+use crate::view::NodeStatus;
+use quorate_ledger::Tip;
+use quorate_types::text::shown;
+use quorate_types::{Epoch, TimestampMs};
+
+/// A certificate gets a note this long before it expires, in milliseconds (14 days).
+const CERTIFICATE_WARNING_MS: u64 = 14 * 86_400_000;
+
+/// Returns the notes that make the node's health `degraded`.
+pub(super) fn urgent(diagnosis: &Diagnosis, tip: &Tip, now: TimestampMs) -> Vec<String> {
+    let copies = diagnosis.duplicated.iter().map(|index| {
+        format!(
+            "Two nodes are running with the same key, that of {}. They can sign conflicting votes. Stop one of them now, \
+             and then give the validator new keys with `quorate validator renew`.",
+            named(tip, *index)
+        )
+    });
+    let expiring =
+        diagnosis.certificates.iter().filter(|(_, at)| at.0 < now.0.saturating_add(CERTIFICATE_WARNING_MS));
+    let certificates = expiring.map(|(setting, at)| {
+        let when = match at.0.checked_sub(now.0) {
+            Some(left) => format!("expires in {}", span(left)),
+            None => format!("expired {} ago", span(now.0 - at.0)),
+        };
+        let which =
+            if setting == "signer" { "of the remote signer".to_owned() } else { format!("in `{setting}`") };
+        format!(
+            "The certificate {which} {when}, at {}. New connections fail after that time. Replace it.",
+            at.utc()
+        )
+    });
+    copies.chain(certificates).collect()
+}
+
+/// Returns the notes about addresses and peers, which some networks have by design.
+pub(super) fn advisory(node: &NodeStatus, diagnosis: &Diagnosis, tip: &Tip) -> Vec<String> {
+    let addresses = diagnosis.undialable.iter().map(|(index, failure)| {
+        let whose = if node.me == Some(*index) { "this validator".to_owned() } else { named(tip, *index) };
+        format!(
+            "The address of {whose} cannot be dialled ({}). It is connected only because it dials the others. Check its \
+             firewall and `p2p_listen`, or correct the address with `quorate validator renew --address`.",
+            shown(failure)
+        )
+    });
+    let peers = diagnosis.stale_peers.iter().map(|(key, why)| {
+        format!(
+            "The configured peer {key} is out of date: {why}. Update or remove it in `peers` or `--peer`."
+        )
+    });
+    let indirect = diagnosis.indirect.iter().map(|index| {
+        let dialled = node.unreached.get(index).map_or_else(String::new, |why| format!(" (dialled {why})"));
+        format!("{}{dialled}", named(tip, *index))
+    });
+    let indirect = Some(indirect.collect::<Vec<_>>().join(", ")).filter(|names| !names.is_empty()).map(|names| {
+        format!(
+            "This node is not connected to {names}, but other validators report them as voting. An observer needs only \
+             one connection. A node that is to become a validator must be admitted by all members."
+        )
+    });
+    addresses.chain(peers).chain(indirect).collect()
+}
+
+/// Explains a trusted checkpoint that no reachable validator has reached.
+pub(super) fn unreached_trust(trusted: Epoch, tip: &Tip) -> String {
+    format!(
+        "The `trust` setting names epoch {trusted}, but this node and the validators that it reaches are in epoch {}. If the \
+         setting is left over from another chain, such as the one before a disaster recovery, remove it and restart. \
+         Otherwise these validators are outdated or forged, so compare `quorate validator status` with another member. The \
+         node stops if it reaches epoch {trusted} with other validators than the setting names.",
+        tip.epoch
+    )
+}

@@ -1,0 +1,29 @@
+//! Formats validators, names and durations for health reports.
+
+use quorate_ledger::Tip;
+use quorate_types::ValidatorIndex;
+use quorate_types::text::shown;
+
+/// Returns a validator's index and name.
+pub(super) fn named(tip: &Tip, index: ValidatorIndex) -> String {
+    let name = tip.validators.get(index).map_or_else(String::new, |seat| format!(" ({})", shown(&seat.name)));
+    format!("validator {index}{name}")
+}
+
+/// Returns a name for use in a shell command. Members choose their own names, so anything unusual becomes a placeholder.
+pub(super) fn argument(name: &str) -> &str {
+    let plain = name.starts_with(char::is_alphanumeric)
+        && name.chars().all(|c| c.is_alphanumeric() || "-_.".contains(c));
+    if plain { name } else { "NAME" }
+}
+
+/// Formats a duration in the largest unit that fits.
+pub(super) fn span(ms: u64) -> String {
+    match ms / 1_000 {
+        0 => format!("{ms} ms"),
+        seconds @ 1..120 => format!("{seconds} s"),
+        seconds @ 120..7_200 => format!("{} min", seconds / 60),
+        seconds @ 7_200..172_800 => format!("{} h", seconds / 3_600),
+        seconds => format!("{} days", seconds / 86_400),
+    }
+}

@@ -1,0 +1,50 @@
+//! The node's findings about the validators and about its own configuration, from which health reports are written.
+
+use quorate_types::{Epoch, PublicKey, TimestampMs, ValidatorIndex};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The findings that [`NodeStatus`](crate::NodeStatus) has no field for. The default has none.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Diagnosis {
+    /// Whether the node started so recently that peers may not have connected yet.
+    pub is_starting: bool,
+    /// The validators that are reachable but do not vote, with the cause.
+    pub not_voting: BTreeMap<ValidatorIndex, NotVoting>,
+    /// The validators that this node is not connected to, but that other validators report as voting.
+    pub indirect: BTreeSet<ValidatorIndex>,
+    /// Whether this node is an observer whose peers do not report on the validators that it cannot reach.
+    pub is_partial: bool,
+    /// The validators at whose address a node with another network key responds.
+    pub other_keys: BTreeSet<ValidatorIndex>,
+    /// The validators of which two copies are running.
+    pub duplicated: BTreeSet<ValidatorIndex>,
+    /// The connected validators that cannot be dialled, each with its address and the error.
+    pub undialable: BTreeMap<ValidatorIndex, String>,
+    /// The expiry time of each certificate in use, by the name of its setting.
+    pub certificates: BTreeMap<String, TimestampMs>,
+    /// The epoch of the trusted checkpoint, if it is later than that of every reachable validator.
+    pub unreached_trust: Option<Epoch>,
+    /// The configured peers whose key or address is out of date, with the reason.
+    pub stale_peers: BTreeMap<PublicKey, String>,
+}
+
+/// The reason why a reachable validator does not vote.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum NotVoting {
+    /// Its vote log is incomplete, so it must not use its consensus key again.
+    VoteLogLost,
+    /// It has halted or paused, for example because its disk is full.
+    Halted,
+    /// Its node does not have the consensus key of the current validator set.
+    NoKey,
+    /// It is still fetching committed blocks.
+    CatchingUp,
+    /// Its clock is hours away from those of the other validators.
+    WrongClock,
+    /// It sends no signed messages.
+    Silent,
+    /// It has not voted for recent proposals.
+    MissesVotes,
+}
