@@ -20,6 +20,9 @@ pub struct Retention {
     pub upkeep: UpkeepOptions,
     /// Whether the node may continue from a peer's state snapshot without the blocks before it.
     pub state_transfer: bool,
+    /// Whether the operator has set `state_transfer = true`. That permits the deletion of retained blocks if the node cannot
+    /// catch up in any other way.
+    pub may_discard_retained: bool,
     /// Whether the signatures of transactions in fetched blocks are verified.
     pub verify_all: bool,
     /// The maximum snapshot upload rate per peer, in bytes per second.
@@ -48,7 +51,11 @@ impl ConfigFile {
         Ok(options)
     }
 
-    pub(crate) fn keeping(&self) -> Result<Retention, ConfigError> {
+    /// Returns the settings for snapshots, pruning and state transfer.
+    ///
+    /// # Errors
+    /// Fails if a value is invalid, or if two settings contradict each other.
+    pub fn keeping(&self) -> Result<Retention, ConfigError> {
         let usage = |text: &str| Err(ConfigError::Invalid(text.to_owned()));
         let time = |text: &str| {
             let wrong = |error| {
@@ -80,7 +87,8 @@ impl ConfigFile {
                 "transfer_bytes_per_second must be at least {TRANSFER_BYTES_PER_SECOND_MIN}"
             ));
         }
-        Ok(Retention { upkeep, state_transfer, verify_all, transfer_bytes_per_second })
+        let may_discard_retained = self.state_transfer == Some(true);
+        Ok(Retention { upkeep, state_transfer, may_discard_retained, verify_all, transfer_bytes_per_second })
     }
 }
 

@@ -31,6 +31,14 @@ pub(crate) enum Mistake {
     ForgedPayments,
     /// `startup.rs`: a node that starts has forgotten how it voted.
     VotesForgotten,
+    /// `block_selection.rs`: a primary selects transactions as of a second ago and does not validate its own block.
+    StaleSelection,
+    /// `startup.rs`: the bodies of failed views fill the consensus core's table.
+    BodiesNeverEvicted,
+    /// `participation.rs`: every validator that responds counts as voting.
+    ConnectedCountsAsVoting,
+    /// `retention_guard.rs`: state transfer ignores the retention settings.
+    TransferIgnoresRetention,
 }
 
 /// Whether this process makes the mistake.

@@ -10,8 +10,8 @@ use quorate_consensus::{CommittedTip, InFlight, Message, SealedBlock, Verified};
 use quorate_p2p::NetworkKey;
 use quorate_rpc::Rejection;
 use quorate_types::{
-    Block, BlockHash, CommitCertificate, Epoch, Header, Height, Transaction, TransactionId, ValidatorIndex,
-    View,
+    Block, BlockHash, CommitCertificate, Epoch, Header, Height, TimestampMs, Transaction, TransactionId,
+    ValidatorIndex, View,
 };
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -33,8 +33,8 @@ pub(crate) enum Job {
     Commit(SealedBlock, CommitCertificate, Vec<Header>),
     /// The same for one of a run of fetched blocks, which was not stored before.
     CommitFetched(SealedBlock, CommitCertificate, Vec<Header>),
-    /// Choose transactions for a child of this block.
-    Batch(BlockHash, Height),
+    /// Select the transactions for a proposal.
+    Batch(BatchRequest),
     /// Take authentic transactions into the pool; an answer for each. What this node's clients brought goes on to the others
     /// once it is in the pool: whoever hears that a transaction is refused may pay by another one.
     Insert(Vec<Insertion>, Arc<dyn Forward>),
@@ -52,6 +52,16 @@ pub(crate) enum Job {
     Excuse(TransactionId),
     /// Stop: everything durable, then end; with what waits in this file, if that is to be kept.
     Stop(Option<PathBuf>),
+}
+
+/// The block for which a primary requests transactions.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct BatchRequest {
+    pub(crate) parent: BlockHash,
+    pub(crate) height: Height,
+    pub(crate) proposer: ValidatorIndex,
+    /// The clock reading by which the block will be dated. Validity depends on a block's time, so it is fixed first.
+    pub(crate) clock: TimestampMs,
 }
 
 /// An authentic transaction for the pool.

@@ -216,8 +216,7 @@ pub(crate) async fn hello((_network, mut events): Wire, height: Height) {
         if let Event::Request { request, responder, .. } = event
             && decode(&request) == Ok(Request::Hello)
         {
-            let said =
-                Said { clock: quorate_platform::clock::now(), height, version: Text::new("1").unwrap() };
+            let said = Said { clock: crate::runtime::clock::now(), height, version: Text::new("1").unwrap() };
             responder.respond(encode(&said).into());
         }
     }

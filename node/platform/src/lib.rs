@@ -2,6 +2,7 @@
 //!
 //! This crate supports the other node crates. A program that embeds a node needs it only to match on [`PlatformError`].
 
+pub mod certificate_expiry;
 pub mod clock;
 mod error;
 pub mod files;

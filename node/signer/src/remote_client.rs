@@ -10,8 +10,9 @@ use crate::transport::SignerAddress;
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_consensus::Record;
 use quorate_consensus::message::Signable;
+use quorate_platform::certificate_expiry::of_certificate;
 use quorate_types::crypto::SecretKey;
-use quorate_types::{ChainId, PublicKey, Signature};
+use quorate_types::{ChainId, PublicKey, Signature, TimestampMs};
 use rustls::pki_types::ServerName;
 use rustls::{ClientConfig, ClientConnection, StreamOwned};
 use std::io::{self, ErrorKind, Read, Write};
@@ -19,9 +20,20 @@ use std::net::{TcpStream, ToSocketAddrs};
 use std::os::unix::net::UnixStream;
 use std::path::Path;
 
-trait Stream: Read + Write + Send {}
+trait Stream: Read + Write + Send {
+    /// Returns the time at which the peer's certificate chain expires, if it has presented one.
+    fn peer_expiry(&self) -> Option<TimestampMs> {
+        None
+    }
+}
 
-impl<T: Read + Write + Send> Stream for T {}
+impl Stream for UnixStream {}
+
+impl Stream for StreamOwned<ClientConnection, TcpStream> {
+    fn peer_expiry(&self) -> Option<TimestampMs> {
+        self.conn.peer_certificates()?.iter().filter_map(|certificate| of_certificate(certificate)).min()
+    }
+}
 
 /// A signer whose keys are in another process.
 pub struct RemoteSigner {
@@ -101,6 +113,10 @@ impl RemoteSigner {
 }
 
 impl Signer for RemoteSigner {
+    fn certificate_expiry(&self) -> Option<TimestampMs> {
+        self.stream.peer_expiry()
+    }
+
     fn keys(&mut self) -> Result<HeldKeys, SignerError> {
         let (consensus, network): Keys = self.ask(&Request::Keys)?;
         Ok(HeldKeys { consensus, network: network.iter().map(SecretKey::from_seed).collect() })

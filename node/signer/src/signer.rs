@@ -9,6 +9,11 @@ use quorate_types::{PublicKey, Signature, ValidatorSet};
 /// A store of consensus keys and their vote logs. Every call blocks. After [`SignerError::Unavailable`], the signer must
 /// not be used again.
 pub trait Signer: Send {
+    /// Returns the time at which a remote signer's TLS certificate expires, if it has one.
+    fn certificate_expiry(&self) -> Option<quorate_types::TimestampMs> {
+        None
+    }
+
     /// The keys as they are now: an operator's command may have made more.
     fn keys(&mut self) -> Result<HeldKeys, SignerError>;
 

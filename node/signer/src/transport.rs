@@ -3,6 +3,7 @@
 use crate::error::SignerError;
 use quorate_genesis::is_host_port;
 use quorate_platform::ErrorContext;
+use quorate_platform::certificate_expiry::Bundle;
 use quorate_platform::files::read_text;
 use rustls::crypto::ring;
 use rustls::pki_types::pem::PemObject;
@@ -53,6 +54,15 @@ impl SignerAddress {
                  --signer-identity and --signer-ca"
             ))),
         }
+    }
+
+    /// Returns this side's certificate files, each with the name of its setting.
+    pub fn certificate_files(&self) -> Vec<(&'static str, PathBuf, Bundle)> {
+        let Self::Tls(_, Certificates { identity, ca }) = self else { return Vec::new() };
+        vec![
+            ("signer_identity", identity.clone(), Bundle::Chain),
+            ("signer_ca", ca.clone(), Bundle::Authorities),
+        ]
     }
 }
 

@@ -111,7 +111,7 @@ impl Questions {
             if tip.height == Height::ZERO { BlockHash(self.reader.chain().0) } else { tip.block };
         let attestation = Attestation {
             challenge,
-            timestamp_ms: quorate_platform::clock::now(),
+            timestamp_ms: crate::runtime::clock::now(),
             epoch: tip.epoch,
             height: tip.height,
             block_hash,

@@ -4,7 +4,7 @@ use crate::error::EngineError;
 use crate::runtime::failure::Fatal;
 use quorate_config::NodeConfig;
 use quorate_governance::disaster_recovery::last_block;
-use quorate_rpc::{NodeView, Recoveries, Server as RpcServer};
+use quorate_rpc::{Diagnosis, NodeView, Recoveries, Server as RpcServer};
 use std::net::SocketAddr;
 use tokio::runtime::Handle;
 use tokio::sync::watch;
@@ -32,7 +32,7 @@ impl Servers {
 pub(crate) async fn start(
     config: &NodeConfig,
     view: NodeView,
-    recoveries: watch::Receiver<Recoveries>,
+    (recoveries, diagnosis): (watch::Receiver<Recoveries>, watch::Receiver<Diagnosis>),
     clients: &Handle,
     fatal: &Fatal,
 ) -> Result<Servers, EngineError> {
@@ -43,7 +43,7 @@ pub(crate) async fn start(
         quorate_rpc::Before::new(old.name.to_string(), last_block(old), old.is_complete(), history)
     });
     let server = clients.spawn(RpcServer::bind_with(config.rpc.clone(), view.clone(), before, recoveries));
-    let server = server.await.map_err(ended)??;
+    let server = server.await.map_err(ended)??.with_diagnosis(diagnosis);
     let rpc_address = server.local_addr();
     tracing::info!(rpc = %rpc_address, "listening for clients");
     let mut servers = vec![server];

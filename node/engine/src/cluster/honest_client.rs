@@ -85,7 +85,7 @@ impl Payer {
 }
 
 /// Hands a payment to a node; says why it does not take it.
-async fn submit(node: &NodeView, payment: &Transaction) -> Result<(), String> {
+pub(super) async fn submit(node: &NodeView, payment: &Transaction) -> Result<(), String> {
     let (answer, answered) = oneshot::channel();
     let submission = Submission { transaction: payment.clone(), answer };
     node.submit.try_send(submission).map_err(|error| error.to_string())?;

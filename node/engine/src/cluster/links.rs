@@ -4,12 +4,10 @@
 pub(super) mod memory;
 
 use memory::{Link, Memory};
-use quorate_genesis::Genesis;
 use quorate_p2p::NetworkKey;
 use quorate_p2p::{Event, Network, PeerAddress};
-use quorate_types::ChainId;
 use quorate_types::crypto::SecretKey;
-use quorate_types::validator::Card;
+use quorate_types::{ChainId, ValidatorSet};
 use std::net::{Ipv4Addr, SocketAddr};
 use tokio::sync::mpsc;
 
@@ -33,7 +31,8 @@ impl Wires {
     ) -> (Network, mpsc::Receiver<Event>) {
         let (network_secret, chain, listen) = (*key.seed(), chain.to_string(), address(seat));
         let config = quorate_p2p::Config { network_secret, chain, listen, peers };
-        quorate_p2p::start_on(config, self.0.transport(listen)).await.unwrap()
+        let memory = self.0.clone();
+        quorate_p2p::start_on_each(config, move || memory.transport(listen)).await.unwrap()
     }
 
     /// From now on the wires between a seat and these are like this.
@@ -47,12 +46,9 @@ impl Wires {
     }
 }
 
-/// All members but the one with this key, where genesis says that they are.
-pub(super) fn others(genesis: &Genesis, own: &SecretKey) -> Vec<PeerAddress> {
-    let others = genesis.members().iter().filter(|card| card.validator.network != own.public());
-    let address = |card: &Card| PeerAddress {
-        key: NetworkKey(card.validator.network.0),
-        address: Some(card.address.to_string()),
-    };
-    others.map(address).collect()
+/// Returns all validators but the one with this key, each at the address of its machine.
+pub(super) fn others(validators: &ValidatorSet, own: &SecretKey) -> Vec<PeerAddress> {
+    let others = validators.validators().iter().enumerate().filter(|(_, seat)| seat.network != own.public());
+    let peers = others.map(|(index, seat)| (NetworkKey(seat.network.0), address(index).to_string()));
+    peers.map(|(key, address)| PeerAddress { key, address: Some(address) }).collect()
 }

@@ -5,11 +5,12 @@
 use crate::injected_bugs::{Mistake, makes};
 use crate::lifecycle::host::Host;
 use crate::lifecycle::wiring::Tasks;
+use crate::network::allowlist::Admission;
 use crate::options::Options;
+use crate::runtime::clock::{SimulatedClock, now};
 use crate::runtime::failure::Fatal;
 
 use super::links::Wires;
-use super::links::others;
 use super::settings::patience;
 use crate::error::EngineError;
 use crate::lifecycle::startup::{self, Stored};
@@ -18,9 +19,10 @@ use quorate_genesis::HotKeys;
 use quorate_journal::{Disk, MemDisk, PowerLoss};
 use quorate_ledger::MemoryStore;
 use quorate_rpc::NodeView;
+use quorate_rpc_client::types::node::Health;
 use quorate_signer::VoteJournal;
 use quorate_signer::{LocalSigner, Signer};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 use tempfile::TempDir;
@@ -46,6 +48,10 @@ pub(super) struct Machine {
     disks: Option<Disks>,
     wires: Wires,
     running: Option<Running>,
+    pub(super) clock: SimulatedClock,
+    pub(super) settings: ConfigFile,
+    /// The size of the journal's segments, if it is not the default.
+    pub(super) segment_bytes: Option<u64>,
 }
 
 /// A node that runs.
@@ -67,30 +73,54 @@ impl Machine {
     pub(super) fn new(seat: usize, home: TempDir, (in_folder, seed): (bool, u64), wires: Wires) -> Self {
         let journals = MemDisk::new(seed + seat as u64);
         let disks = (!in_folder).then(|| Disks { journals, store: MemoryStore::default() });
-        Self { seat, home, disks, wires, running: None }
+        Self {
+            seat,
+            home,
+            disks,
+            wires,
+            running: None,
+            clock: SimulatedClock::default(),
+            settings: settings(),
+            segment_bytes: None,
+        }
     }
 
     /// Starts the node from what is in its folder; gives what its clients see.
     pub(super) async fn start(&mut self) -> NodeView {
         assert!(self.running.is_none(), "it runs");
-        let threads = Builder::new_multi_thread().worker_threads(1).thread_name("node").enable_all().build();
-        let runtime = threads.unwrap();
-        let started = runtime.spawn(open(
-            self.home.path().to_owned(),
-            self.disks.clone(),
-            (self.seat, self.wires.clone()),
-        ));
+        let (mut threads, clock) = (Builder::new_multi_thread(), self.clock.clone());
+        threads.worker_threads(1).thread_name("node").on_thread_start(move || clock.enter());
+        let runtime = threads.enable_all().build().unwrap();
+        let mut config = NodeConfig::load(self.home.path(), None, &self.settings).unwrap();
+        if let Some(segment_bytes) = self.segment_bytes {
+            config.ledger.segments =
+                quorate_journal::Options { segment_bytes, record_bytes_max: segment_bytes / 2 };
+        }
+        let started =
+            runtime.spawn(open(Arc::new(config), self.disks.clone(), (self.seat, self.wires.clone())));
         let started = started.await.unwrap().unwrap_or_else(|error| panic!("a node does not start: {error}"));
         let view = started.view.clone();
         self.running = Some(Running { runtime, started });
         view
     }
 
+    /// Returns the node's health report, which `quorate why` prints.
+    pub(super) fn health(&self) -> Option<Health> {
+        let started = &self.running.as_ref()?.started;
+        let diagnosis = started.node.diagnosis.borrow().clone();
+        Some(started.view.health_with(&diagnosis))
+    }
+
+    /// Checks whether the node has asked to be restarted, as it does after a state transfer.
+    pub(super) fn wants_restart(&self) -> bool {
+        self.running.as_ref().is_some_and(|running| running.started.fatal.begins_anew())
+    }
+
     /// Asks the node to end as an operator does, and waits until all of it has.
     pub(super) async fn stop(&mut self) {
         let Some(running) = self.running.take() else { return };
         let Started { node, view, fatal, mut reasons } = running.started;
-        assert_eq!(reasons.try_recv().ok(), None, "a node ended by itself");
+        assert_eq!(reasons.try_recv().ok().filter(|_| !fatal.begins_anew()), None, "a node ended by itself");
         fatal.stopping();
         drop(view);
         let stopped = timeout(patience(), running.runtime.spawn(node.stop(None))).await;
@@ -135,7 +165,12 @@ impl Machine {
     /// Ends the node in the middle of whatever it does.
     pub(super) async fn kill(&mut self) {
         if let Some(running) = &mut self.running {
-            assert_eq!(running.started.reasons.try_recv().ok(), None, "a node ended by itself");
+            let Started { reasons, fatal, .. } = &mut running.started;
+            assert_eq!(
+                reasons.try_recv().ok().filter(|_| !fatal.begins_anew()),
+                None,
+                "a node ended by itself"
+            );
         }
         self.end().await;
     }
@@ -181,11 +216,10 @@ async fn ended(fatal: Fatal, mut reasons: mpsc::Receiver<String>) {
 }
 
 async fn open(
-    home: PathBuf,
+    config: Arc<NodeConfig>,
     disks: Option<Disks>,
     (seat, wires): (usize, Wires),
 ) -> Result<Started, EngineError> {
-    let config = Arc::new(NodeConfig::load(&home, None, &settings())?);
     let for_opening = Arc::clone(&config);
     let stored = tokio::task::spawn_blocking(move || match disks {
         None => startup::open(&for_opening, &Options::default(), &Host::new(false).0),
@@ -193,10 +227,13 @@ async fn open(
     });
     let stored = stored.await.unwrap()?;
     assert_eq!(stored.opened.report.rebuilt, None, "the store was not left whole");
-    let (chain, key) = (config.genesis.chain_id(), &stored.held.network[0]);
-    let (network, events) = wires.plug_in(seat, key, chain, others(&config.genesis, key)).await;
+    let (mut admission, held) = (Admission::new(&config, stored.opened.reader.clone()), stored.held.clone());
+    let key = held.network_in(&stored.context.set).or(held.network.last()).unwrap();
+    let (network, events) =
+        wires.plug_in(seat, key, config.genesis.chain_id(), admission.admitted(now())).await;
     let (fatal, reasons) = Fatal::new();
     let node = Tasks::wire(&config, stored, network, events, &fatal)?;
+    node.follow_seats(&config, admission, held, &fatal);
     let view = node.view(&config, &Options::default(), &fatal);
     Ok(Started { node, view, fatal, reasons })
 }

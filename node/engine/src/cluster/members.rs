@@ -2,7 +2,6 @@
 
 use super::links::{Wires, address};
 use super::machine::Machine;
-use super::plan::Plan;
 use super::plan::VALIDATORS;
 use quorate_genesis::{Genesis, GenesisAccount, member};
 use quorate_types::crypto::SecretKey;
@@ -14,7 +13,7 @@ use tempfile::TempDir;
 const BALANCE: Amount = Amount(1_000_000);
 
 /// A short time-out: a run takes seconds. It grows as far as a busy machine needs it.
-fn parameters() -> Parameters {
+pub(super) fn parameters() -> Parameters {
     Parameters { timeout_base_ms: 250, timeout_max_ms: 30_000, status_ms: 50, ..Parameters::default() }
 }
 
@@ -26,7 +25,9 @@ pub(super) fn client(number: u8) -> SecretKey {
 /// The validators' machines, each with its keys and the genesis document, and the chain's id.
 pub(super) fn found(
     clients: impl Iterator<Item = u8>,
-    (wires, plan): (&Wires, &Plan),
+    parameters: Parameters,
+    wires: &Wires,
+    (in_folders, seed): (bool, u64),
 ) -> (ChainId, Vec<Machine>) {
     let homes: Vec<_> = (0..VALIDATORS).map(|_| tempfile::tempdir().unwrap()).collect();
     let card = |(seat, home): (usize, &TempDir)| {
@@ -36,12 +37,11 @@ pub(super) fn found(
     let cards = homes.iter().enumerate().map(card).collect();
     let accounts = clients.map(|number| GenesisAccount::member(client(number).public().into(), BALANCE));
     let genesis =
-        Genesis::merge(cards, accounts.collect(), parameters(), "world", quorate_platform::clock::now())
-            .unwrap();
+        Genesis::merge(cards, accounts.collect(), parameters, "world", crate::runtime::clock::now()).unwrap();
     let json = genesis.to_json().unwrap();
     let machine = |(seat, home): (usize, TempDir)| {
         std::fs::write(home.path().join("genesis.json"), &json).unwrap();
-        Machine::new(seat, home, (plan.in_folders, plan.seed), wires.clone())
+        Machine::new(seat, home, (in_folders, seed), wires.clone())
     };
     (genesis.chain_id(), homes.into_iter().enumerate().map(machine).collect())
 }

@@ -3,9 +3,12 @@
 //! It covers everything around the consensus core except the API server. Threads and clocks are real, so a seed determines the
 //! faults but not their exact timing.
 //!
+//! There are two campaigns. `plan.rs` injects short faults at random moments while clients pay. `operations/` mixes the events
+//! of a network's life, such as governance, key rotation and restored disks.
+//!
 //! ```console
-//! $ QUORATE_SEEDS=1000 cargo test --release -p quorate-engine cluster -- --nocapture
-//! $ QUORATE_SEED=17 cargo test --release -p quorate-engine cluster -- --nocapture    # one seed, with its plan
+//! $ QUORATE_SEEDS=1000 cargo test --release -p quorate-engine cluster::real_nodes -- --nocapture
+//! $ QUORATE_SEED=17 cargo test --release -p quorate-engine cluster::real_nodes -- --nocapture    # one seed, with its plan
 //! ```
 
 mod byzantine;
@@ -16,12 +19,16 @@ mod invariants;
 mod links;
 mod machine;
 mod members;
+mod operations;
 mod plan;
 mod runner;
 mod settings;
 
 use plan::Plan;
 use settings::number;
+use std::fmt::Debug;
+use std::ops::Range;
+use std::panic::RefUnwindSafe;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Instant;
@@ -50,15 +57,18 @@ fn found_mistake(failed: &Mutex<Vec<u64>>) -> bool {
     std::env::var_os("QUORATE_MISTAKE").is_some() && !failed.lock().unwrap().is_empty()
 }
 
-#[test]
-fn real_nodes_agree_whatever_a_third_does() {
+/// Plays the `default` seeds, or those that the environment selects. `play` returns the height that the chain has reached.
+fn campaign<P: Debug + RefUnwindSafe>(default: Range<u64>, plan_of: fn(u64) -> P, play: fn(&P) -> u64) {
     let (first, count) = match number("QUORATE_SEED") {
         Some(seed) => (seed, 1),
-        None => (number("QUORATE_FROM").unwrap_or(0), number("QUORATE_SEEDS").unwrap_or(SEEDS)),
+        None => (
+            number("QUORATE_FROM").unwrap_or(default.start),
+            number("QUORATE_SEEDS").unwrap_or(default.end - default.start),
+        ),
     };
     show_log();
     if count == 1 {
-        println!("{:#?}", Plan::of(first));
+        println!("{:#?}", plan_of(first));
     }
     let (next, failed, slowest) = (AtomicU64::new(first), Mutex::new(Vec::new()), Mutex::new((0, 0)));
     let work = || loop {
@@ -66,13 +76,13 @@ fn real_nodes_agree_whatever_a_third_does() {
         if seed >= first + count || found_mistake(&failed) {
             return;
         }
-        let (plan, begun) = (Plan::of(seed), Instant::now());
-        let played = std::panic::catch_unwind(|| runner::play_alone(&plan));
+        let (plan, begun) = (plan_of(seed), Instant::now());
+        let played = std::panic::catch_unwind(|| play(&plan));
         let ms = begun.elapsed().as_millis();
         match played {
             Ok(height) => println!("seed {seed}: height {height} after {ms} ms; {} MiB", memory_mib()),
             Err(_) => {
-                println!("seed {seed} failed after {ms} ms: {plan:#?}");
+                println!("seed {seed} failed after {ms} ms: {plan:?}");
                 failed.lock().unwrap().push(seed);
             }
         }
@@ -87,4 +97,9 @@ fn real_nodes_agree_whatever_a_third_does() {
     println!("slowest: {:?}", slowest.lock().unwrap());
     let failed = failed.into_inner().unwrap();
     assert!(failed.is_empty(), "of {count} seeds these failed: {failed:?}; QUORATE_SEED=… repeats one");
+}
+
+#[test]
+fn real_nodes_agree_whatever_a_third_does() {
+    campaign(0..SEEDS, Plan::of, runner::play_alone);
 }

@@ -31,7 +31,8 @@ pub(super) struct World {
 pub(super) async fn play(plan: &Plan) -> u64 {
     let wires = Wires::default();
     let accounts = (1..=plan.payers).chain(greedy_client::accounts());
-    let (chain, machines) = members::found(accounts, (&wires, plan));
+    let (chain, machines) =
+        members::found(accounts, members::parameters(), &wires, (plan.in_folders, plan.seed));
     let doors = Doors::new(machines.len());
     let traitor = plan.traitor.as_ref().map(|(seat, ..)| *seat);
     let at_work = match &plan.traitor {
@@ -127,7 +128,7 @@ impl World {
 }
 
 /// Waits until nobody reads the ledger of a node that has ended: as with a process, no other can open it before.
-async fn left(view: Weak<NodeView>) {
+pub(super) async fn left(view: Weak<NodeView>) {
     let ended = invariants::comes(|| view.strong_count() == 0).await;
     assert!(ended, "a client does not notice that its node has ended");
 }

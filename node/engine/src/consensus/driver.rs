@@ -1,15 +1,21 @@
 //! The task that owns the consensus core. It turns events into inputs for the core and carries out the core's effects.
 
+mod batch_requests;
 mod consensus_key_rotation;
 mod fetched_blocks;
 mod peer_messages;
 mod primary_handover;
+mod start_gate;
+
+pub(crate) use start_gate::StartGate;
 
 use super::compact_proposals;
 use super::evidence_store;
 use super::message_verifier::Judge;
 use super::vote_log_writer::Votes;
+use super::vote_tracker::VoteTracker;
 use crate::mempool::transaction_cache::VerifiedTransactions;
+use crate::messages::BatchRequest;
 use crate::messages::DiskLow;
 use crate::messages::Job;
 use crate::messages::PeerNews;
@@ -18,6 +24,7 @@ use crate::messages::SyncJob;
 use crate::messages::{CoreStatus, Look};
 use crate::network::transaction_broadcast::Outlet;
 use crate::network::wire_format::Frame;
+use crate::runtime::clock;
 use crate::runtime::failure::Fatal;
 use crate::telemetry::commit_latency::Tempo;
 use crate::telemetry::transaction_trace;
@@ -29,7 +36,6 @@ use quorate_consensus::{
 use quorate_governance::check_trust;
 use quorate_ledger::Reader;
 use quorate_p2p::NetworkKey;
-use quorate_platform::clock;
 use quorate_types::codec::encode;
 use quorate_types::proof::Pin;
 use quorate_types::{Epoch, TransactionId, ValidatorIndex};
@@ -43,8 +49,8 @@ impl CoreStatus {
     pub(crate) fn of(replica: &Replica, seats: Seats, disk_low: DiskLow) -> Self {
         let halted = replica.halted().map(|halt| halt.to_string()).or(disk_low);
         let record_lost = replica.has_lost_record().then(|| {
-            "others hold signatures of this validator that its vote record does not know of; give it new keys: \
-             quorate validator renew"
+            "other nodes hold signatures of this validator that are missing from its vote log, so it probably runs \
+             from an old copy of its disk. Give it new keys with `quorate validator renew`"
                 .to_owned()
         });
         Self {
@@ -68,17 +74,18 @@ pub(crate) struct Clock {
 
 impl Clock {
     pub(crate) fn start() -> Self {
-        Self { origin: Instant::now() }
+        Self { origin: clock::monotonic() }
     }
 
     pub(crate) fn now(self) -> Now {
-        let time = Time(u64::try_from(self.origin.elapsed().as_millis()).unwrap_or(u64::MAX));
+        let elapsed = clock::monotonic().saturating_duration_since(self.origin);
+        let time = Time(u64::try_from(elapsed.as_millis()).unwrap_or(u64::MAX));
         Now { time, clock: clock::now() }
     }
 
     fn instant(self, time: Time) -> tokio::time::Instant {
         // One millisecond on top: the timer's own resolution must not wake the core too early.
-        (self.origin + std::time::Duration::from_millis(time.0 + 1)).into()
+        clock::real_instant(self.origin + Duration::from_millis(time.0 + 1)).into()
     }
 }
 
@@ -111,6 +118,10 @@ pub(crate) struct Core {
     /// Own messages, signed, on their way back in.
     pub(crate) own: VecDeque<Input>,
     pub(crate) fetched: fetched_blocks::Fetched,
+    /// The requests for batches that the executor has not answered yet, the oldest first.
+    pub(crate) batches: VecDeque<BatchRequest>,
+    pub(crate) gate: StartGate,
+    pub(crate) tracker: VoteTracker,
     /// While it says why, the core stands still.
     pub(crate) disk_low: watch::Receiver<DiskLow>,
 }
@@ -194,6 +205,7 @@ impl Core {
                 _ = &mut stop => return,
                 Some(answer) = answers.recv() => self.step(answer).await,
                 Ok(()) = self.disk_low.changed() => continue,
+                held = self.gate.opened() => self.own.extend(held),
                 Some(heard) = messages.recv() => self.hear(heard).await,
                 Some(look) = self.looks.recv() => {
                     let effects = match look {
@@ -214,6 +226,9 @@ impl Core {
     }
 
     async fn step(&mut self, input: Input) {
+        let Some(input) = self.gate.pass(input) else { return };
+        let Some(clock) = self.clock_for(&input) else { return };
+        self.tracker.note_input(&input);
         let (input, started) = match input {
             Input::EpochStarted { context, .. } => {
                 if let Err(error) = check_trust(self.trust, &self.reader) {
@@ -227,13 +242,14 @@ impl Core {
         transaction_trace::tell_input(&input);
         self.fetched.note(&input, self.replica.tip().height);
         let was_given_up = self.replica.is_handing_over();
-        let effects = self.replica.step(self.clock.now(), input);
+        let effects = self.replica.step(Now { clock, ..self.clock.now() }, input);
         if !was_given_up && self.replica.is_handing_over() {
             let (view, primary) = (self.replica.view().0, self.replica.primary().0);
             tracing::info!(view, primary, "the primary gives its view up: it stops, or has crashed in it");
         }
         if let Some(context) = started.filter(|context| context.epoch == self.replica.epoch()) {
             self.seats = Seats::of(&context.set);
+            self.tracker.begin_epoch(&context);
             self.context.send_replace(context);
         }
         self.carry_out(effects).await;
@@ -256,9 +272,7 @@ impl Core {
                         if self.fetched.is_within(&block) { Job::CommitFetched } else { Job::Commit };
                     drop(self.executor.send(commit(block, certificate, path)));
                 }
-                Effect::RequestBatch { parent, height } => {
-                    drop(self.executor.send(Job::Batch(parent, height)));
-                }
+                Effect::RequestBatch { parent, height } => self.request_batch(parent, height),
                 Effect::Broadcast(outgoing) => {
                     let frame = match outgoing {
                         Outgoing::Own(unsigned) => self
@@ -329,6 +343,7 @@ impl Core {
         let me = self.replica.seat()?;
         let signature = self.votes.sign(unsigned.signable()).await?;
         let message = unsigned.with_signature(me, signature);
+        self.tracker.note_own(&message);
         self.own.push_back(Input::Message(Verified::vouched(message.clone())));
         Some(message)
     }
@@ -362,6 +377,7 @@ impl Core {
     }
 
     fn show(&self) {
+        self.tracker.note_step(self.replica.tip().height, self.replica.phase());
         self.tempo.set(self.replica.tip().height, self.replica.seat().map(|_| self.replica.commit_ms()));
         let disk_low = self.disk_low.borrow().clone();
         let status = CoreStatus::of(&self.replica, self.seats.clone(), disk_low);

@@ -10,3 +10,4 @@ pub(crate) mod evidence_store;
 pub(crate) mod message_verifier;
 pub(crate) mod network_key_rotation;
 pub(crate) mod vote_log_writer;
+pub(crate) mod vote_tracker;

@@ -1,6 +1,8 @@
 //! The thread that owns the ledger and the mempool. It stores, validates, executes and commits blocks, and selects the
 //! transactions for proposals.
 
+mod block_selection;
+mod governance_queue;
 mod mempool_jobs;
 mod write_throttle;
 
@@ -9,20 +11,21 @@ use crate::mempool::limits::pool_limits;
 use crate::mempool::transaction_cache::{Verdict, VerifiedTransactions};
 use crate::messages::{Job, Progress};
 use crate::network::transaction_broadcast::Readers;
+use crate::runtime::clock::now;
 use crate::runtime::failure::Fatal;
 use crate::telemetry::metrics::{Metrics, Stage};
 use crate::telemetry::transaction_trace;
+use governance_queue::GovernanceQueue;
 use quorate_consensus::message::EpochContext;
 use quorate_consensus::{Input, SealedBlock};
 use quorate_ledger::{CommittedBlock, Ledger, LedgerError};
 use quorate_mempool::Mempool;
-use quorate_platform::clock::now;
 use quorate_types::certificate::PATH_HEADERS_MAX;
 use quorate_types::codec::List;
-use quorate_types::execution::Admission;
+use quorate_types::execution::{Admission, BlockError};
 use quorate_types::state::StateReader;
 use quorate_types::{
-    AccountId, BlockHash, CommitCertificate, Header, Height, Nonce, TimestampMs, Transaction, TransactionId,
+    AccountId, BlockHash, CommitCertificate, Header, Height, Nonce, TimestampMs, Transaction,
 };
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -59,7 +62,7 @@ impl Job {
             | Self::Execute(block)
             | Self::Commit(block, ..)
             | Self::CommitFetched(block, ..) => Some(block.height()),
-            Self::Batch(_, height) => Some(*height),
+            Self::Batch(request) => Some(request.height),
             _ => None,
         }
     }
@@ -122,8 +125,12 @@ impl Links {
 pub(crate) struct Executor {
     ledger: Ledger,
     pool: Mempool,
-    /// Those in the pool that say what the validators have decided.
-    decisions: Vec<TransactionId>,
+    /// The governance proposals in the mempool.
+    decisions: GovernanceQueue,
+    /// The last executed block that holds a governance proposal.
+    decision_block: Option<BlockHash>,
+    /// When the mempool was last examined, if a governance proposal in it was not due yet.
+    early_since: Option<Instant>,
     pace: Pace,
     links: Links,
     /// What the core was told last.
@@ -137,7 +144,9 @@ impl Executor {
         Self {
             ledger,
             pool: Mempool::new(pool_limits()),
-            decisions: Vec::new(),
+            decisions: GovernanceQueue::default(),
+            decision_block: None,
+            early_since: None,
             pace: Pace::new(),
             pending: false,
             uncheckpointed: false,
@@ -178,7 +187,7 @@ impl Executor {
     fn patience(&self) -> Duration {
         if self.ledger.is_unsynced() {
             SYNC_AFTER
-        } else if self.pace.is_short() {
+        } else if self.pace.is_short() || self.early_since.is_some() {
             LOOK_AGAIN
         } else {
             IDLE
@@ -191,7 +200,8 @@ impl Executor {
 
     /// What is left to do some time after the last commit, whatever else is asked for meanwhile.
     fn tidy(&mut self) -> Result<(), LedgerError> {
-        if self.pace.is_time_to_look() {
+        if self.pace.is_time_to_look() || self.early_since.is_some_and(|since| since.elapsed() >= LOOK_AGAIN)
+        {
             self.show();
         }
         if self.last_commit.elapsed() < IDLE {
@@ -234,7 +244,7 @@ impl Executor {
             Job::CommitFetched(block, certificate, path) => {
                 self.commit(&block, certificate, path, Ledger::settle_fetched)?
             }
-            Job::Batch(parent, height) => self.batch(parent, height),
+            Job::Batch(request) => self.batch(request),
             Job::Insert(transactions, forwarder) => forwarder.forward(self.insert(transactions)),
             Job::Waiting(first, age, answer) => {
                 self.expire();
@@ -299,6 +309,10 @@ impl Executor {
             tracing::warn!(height = block.height().0, block = %block.hash(), "a proposed block would make every \
                 validator write far more than its bytes; it gets no vote of this one");
         }
+        let has_parent = self.ledger.executed(block.header().parent).is_some();
+        if heavy || has_parent && verdict.as_ref().is_err_and(BlockError::is_peer_fault) {
+            self.links.metrics.invalid_proposals.inc();
+        }
         let valid = verdict.is_ok() && !heavy;
         self.answer(Input::Validated { block: block.hash(), valid });
         valid
@@ -309,6 +323,7 @@ impl Executor {
             Ok(executed) => {
                 transaction_trace::tell(block.block().transactions.iter(), "executed", Some(block.height()));
                 if block.block().transactions.iter().any(Transaction::is_decision) {
+                    self.decision_block = Some(block.hash());
                     self.answer(parameters_after(&self.ledger, block.hash()));
                 }
                 self.answer(Input::Executed {
@@ -371,56 +386,6 @@ impl Executor {
         self.answer(Input::EpochStarted { context, me: None });
     }
 
-    fn batch(&mut self, parent: BlockHash, height: Height) {
-        let (at, decision) = (self.quota_time(parent), self.next_decision(parent));
-        let parameters = self.ledger.parameters_at(parent).unwrap_or_else(|| self.ledger.parameters());
-        let count = parameters.block_transactions_max as usize;
-        let bytes = parameters.block_bytes_max as usize;
-        let transactions = match self.ledger.reader_at(parent) {
-            Some(_) if decision.is_some() => decision.into_iter().collect(),
-            Some(state) => {
-                // A key may have lost its rights since the transaction came in, or a quota is spent. What follows it in
-                // its account is then not asked for. Without the chain's name no decision is admitted: it would be alone.
-                let mut admission = Admission::new(&state, parameters, at);
-                let before = self.pace.allowance();
-                let mut allowance = before;
-                let admit = |transaction: &Transaction| {
-                    let Ok(work) = admission.work_of(transaction) else { return false };
-                    let fits = admission.work() + work <= parameters.block_work_max;
-                    let after = if fits { allowance.after(&state, transaction) } else { None };
-                    let Some(after) = after.filter(|_| admission.admit(transaction).is_ok()) else {
-                        return false;
-                    };
-                    allowance = after;
-                    true
-                };
-                let batch = self.pool.batch(height, count, bytes, |id| next_nonce(&state, id), admit);
-                self.pace.proposed(height, &before, &allowance);
-                batch
-            }
-            None => Vec::new(),
-        };
-        transaction_trace::tell(&transactions, "proposed", Some(height));
-        self.answer(Input::Batch { parent, transactions });
-    }
-
-    /// What the validators have decided, if a child of this block may hold it and a quorum of them can read it: it is alone in
-    /// its block.
-    fn next_decision(&mut self, parent: BlockHash) -> Option<Transaction> {
-        if self.decisions.is_empty() {
-            return None;
-        }
-        self.decisions.retain(|id| self.pool.contains(*id));
-        let (state, chain) = (self.ledger.reader_at(parent)?, self.ledger.reader().chain());
-        let (parameters, at) = (self.ledger.parameters_at(parent)?, self.quota_time(parent));
-        let waiting = self.decisions.iter().filter_map(|id| self.pool.get(*id));
-        let mut ready = waiting.filter(|transaction| {
-            let mut admission = Admission::new(&state, parameters, at).on(chain);
-            self.is_readable(transaction) && admission.admit(transaction).is_ok()
-        });
-        ready.next().cloned()
-    }
-
     /// Whether a quorum of the validators can read it, this one among them, which leads.
     fn is_readable(&self, transaction: &Transaction) -> bool {
         let since = transaction.readable_since();
@@ -432,8 +397,8 @@ impl Executor {
         Admission::new(state, self.ledger.parameters(), at).on(self.ledger.reader().chain())
     }
 
-    /// The time at which quotas are reckoned for a child of this block that is about to be made: a little ago, so that the
-    /// child's own time is never before it, even if the clock is set back in between; but later than the block's.
+    /// Returns the time as of which waiting transactions count as includable in a child of `parent`. It is a second in the
+    /// past, so that a primary whose clock is slightly behind is not suspected of omitting them.
     fn quota_time(&self, parent: BlockHash) -> TimestampMs {
         const MARGIN_MS: u64 = 1_000;
         let after = self.ledger.timestamp_at(parent).unwrap_or_default().next();

@@ -1,6 +1,8 @@
 //! Monitors the node's condition and reports it to the API, to systemd and to other validators.
 
+pub(crate) mod configuration_checks;
 pub(crate) mod disk_space;
 pub(crate) mod node_status;
+mod participation;
 pub(crate) mod proactive_recovery;
 pub(crate) mod systemd;

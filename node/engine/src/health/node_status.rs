@@ -1,29 +1,50 @@
-//! Collects the status that the API reports from the consensus core, the executor and the peers.
+//! Collects the status and the diagnosis that the API reports, and the report that peers request.
 
-use crate::messages::CoreStatus;
-use crate::messages::Progress;
-use crate::network::peer_status::{self, Neighbours, SILENT_AFTER_MS};
+use super::configuration_checks::Findings;
+use super::participation::{self, Evidence, Participation};
+use crate::consensus::vote_tracker::VoteTracker;
+use crate::messages::{CoreStatus, Progress};
+use crate::network::address_probe::DialFailures;
+use crate::network::peer_reports::{OwnReport, Reports};
+use crate::network::peer_status::{self, Neighbours};
+use crate::network::wire_format::{Report, Role};
+use crate::runtime::clock::now;
 use crate::runtime::failure::Fatal;
-use quorate_p2p::{Network, NetworkKey};
-use quorate_platform::clock::now;
-use quorate_rpc::{NodeStatus, PeerInfo, Presence};
-use quorate_types::{Height, PublicKey, TimestampMs};
-use std::time::Duration;
+use quorate_p2p::{Network, NetworkKey, OTHER_KEY};
+use quorate_rpc::{Diagnosis, NodeStatus, NotVoting, PeerInfo, PeerSaid, Presence};
+use quorate_types::codec::List;
+use quorate_types::quorum::Quorum;
+use quorate_types::{Epoch, Height, PublicKey, TimestampMs, ValidatorIndex};
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
 use tokio::sync::watch;
 
-/// How often the list of peers in the status is renewed.
+/// The interval between two updates.
 const STATUS_EVERY: Duration = Duration::from_millis(250);
+/// The time after a start within which running peers connect.
+const STARTING_FOR: Duration = Duration::from_secs(5);
+/// After transactions have waited this long without a commit, every missing vote counts, in milliseconds.
+const STALLED_AFTER_MS: u64 = 5_000;
 
-/// Gathers the status that rpc shows.
+/// The inputs of the status task.
 pub(crate) struct StatusTask {
-    network: Network,
-    core_status: watch::Receiver<CoreStatus>,
-    progress: watch::Receiver<Progress>,
-    catching_up: watch::Receiver<bool>,
-    neighbours: watch::Receiver<Neighbours>,
+    pub(crate) network: Network,
+    pub(crate) core_status: watch::Receiver<CoreStatus>,
+    pub(crate) progress: watch::Receiver<Progress>,
+    pub(crate) catching_up: watch::Receiver<bool>,
+    pub(crate) neighbours: watch::Receiver<Neighbours>,
+    pub(crate) reports: watch::Receiver<Reports>,
+    pub(crate) tracker: VoteTracker,
+    pub(crate) dial_failures: watch::Receiver<DialFailures>,
+    pub(crate) findings: watch::Receiver<Findings>,
+    /// The epoch of the trusted checkpoint.
+    pub(crate) trusted: Option<Epoch>,
+    pub(crate) started: Instant,
+    /// See [`Report::instance`].
+    pub(crate) instance: u64,
 }
 
-/// Since when transactions wait without any commit. What waits for a nonce that is missing waits for its sender.
+/// Tracks since when transactions have waited without any commit. A transaction that waits for an earlier nonce does not count.
 #[derive(Default)]
 struct Stall {
     height: Height,
@@ -42,31 +63,75 @@ impl Stall {
     }
 }
 
-impl StatusTask {
-    /// Starts; what is shown is renewed until the core is gone.
-    pub(crate) fn start(
-        network: Network,
-        core_status: watch::Receiver<CoreStatus>,
-        progress: watch::Receiver<Progress>,
-        catching_up: watch::Receiver<bool>,
-        neighbours: watch::Receiver<Neighbours>,
-        fatal: &Fatal,
-    ) -> watch::Receiver<NodeStatus> {
-        let (status, shown) = watch::channel(NodeStatus::default());
-        let this = Self { network, core_status, progress, catching_up, neighbours };
-        tokio::spawn(fatal.task("status", this.run(status)));
-        shown
+/// A consistent copy of the inputs. Each is copied out, because two borrows at once can deadlock with a writer.
+struct Snapshot {
+    core: CoreStatus,
+    progress: Progress,
+    catching_up: bool,
+    connected: Vec<NetworkKey>,
+    neighbours: Neighbours,
+    /// The status of each peer that is connected and has responded recently.
+    responding: BTreeMap<NetworkKey, PeerSaid>,
+    reports: Reports,
+    /// This node's index. Unlike `core.me`, it is also set if the node cannot vote.
+    own: Option<ValidatorIndex>,
+    /// A height that an honest validator has reached.
+    highest: Height,
+}
+
+impl Snapshot {
+    fn role(&self) -> Role {
+        match &self.core {
+            core if core.record_lost.is_some() => Role::VoteLogLost,
+            core if core.halted.is_some() => Role::Halted,
+            core if core.me.is_none() => Role::Observer,
+            _ if self.catching_up && self.highest > self.progress.height => Role::CatchingUp,
+            _ => Role::Voting,
+        }
     }
 
-    async fn run(mut self, status: watch::Sender<NodeStatus>) {
+    /// Returns the report of a peer that is responding.
+    fn report(&self, peer: NetworkKey) -> Option<&Report> {
+        self.reports.get(&peer).filter(|_| self.responding.contains_key(&peer))?.latest.as_ref()
+    }
+
+    fn validator_reports(&self) -> impl Iterator<Item = &Report> {
+        self.core.seats.keys().iter().filter_map(|key| self.report(*key))
+    }
+}
+
+impl StatusTask {
+    /// Starts the task, which runs until the consensus core is gone.
+    pub(crate) fn start(
+        self,
+        report: watch::Sender<Option<OwnReport>>,
+        fatal: &Fatal,
+    ) -> (watch::Receiver<NodeStatus>, watch::Receiver<Diagnosis>) {
+        let (status, statuses) = watch::channel(NodeStatus::default());
+        let mut starting = Diagnosis::default();
+        starting.is_starting = true;
+        let (diagnosis, diagnoses) = watch::channel(starting);
+        tokio::spawn(fatal.task("status", self.run(status, diagnosis, report)));
+        (statuses, diagnoses)
+    }
+
+    async fn run(
+        mut self,
+        status: watch::Sender<NodeStatus>,
+        diagnosis: watch::Sender<Diagnosis>,
+        report: watch::Sender<Option<OwnReport>>,
+    ) {
         let mut renew = tokio::time::interval(STATUS_EVERY);
+        renew.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         let mut stall = Stall::default();
         loop {
             let stalled_since = stall.look(*self.progress.borrow());
-            let now = NodeStatus { stalled_since, ..self.gather() };
+            let (current, diagnosed, own) = self.gather(stalled_since);
+            log_changes(&diagnosis.send_replace(diagnosed.clone()), &diagnosed);
+            report.send_replace(Some(own));
             status.send_if_modified(|shown| {
-                let modified = *shown != now;
-                *shown = now;
+                let modified = *shown != current;
+                *shown = current;
                 modified
             });
             tokio::select! {
@@ -77,66 +142,202 @@ impl StatusTask {
         }
     }
 
-    fn gather(&self) -> NodeStatus {
+    fn snapshot(&self) -> Snapshot {
         let core = self.core_status.borrow().clone();
-        // Copied out: a borrow lasts to the end of its statement, and two at once can deadlock with the writer.
         let progress = *self.progress.borrow();
+        let catching_up = *self.catching_up.borrow();
+        let reports = self.reports.borrow().clone();
         let (connected, neighbours) = (self.network.connected(), self.neighbours.borrow().clone());
-        let (elsewhere, unreached) = (self.network.elsewhere(), self.network.unreached());
-        let validators = core.seats.iter().map(|(index, key)| {
-            if core.me == Some(index) {
-                let present = core.halted.is_none() && core.record_lost.is_none();
-                Presence { present, last_heard: Some(now()), elsewhere: None }
-            } else {
-                let elsewhere = elsewhere.get(&key).and_then(|chain| chain.parse().ok());
-                Presence { elsewhere, ..heard(&key, &connected, &neighbours) }
+        let responding = peer_status::recent(&neighbours).filter(|(peer, _)| connected.contains(peer));
+        let responding: BTreeMap<_, _> = responding.map(|(peer, said)| (peer, said.clone())).collect();
+        let keys = core.seats.keys();
+        let heights = keys.iter().filter_map(|key| responding.get(key)).map(|said| said.height);
+        let highest = peer_status::reached(heights, keys.len()).unwrap_or_default();
+        let own = core.me.or(core.seats.seat_of(self.network.present_key()));
+        Snapshot { core, progress, catching_up, connected, neighbours, responding, reports, own, highest }
+    }
+
+    fn gather(&self, stalled_since: Option<TimestampMs>) -> (NodeStatus, Diagnosis, OwnReport) {
+        let snapshot = self.snapshot();
+        let is_stalled =
+            stalled_since.is_some_and(|since| now().0.saturating_sub(since.0) >= STALLED_AFTER_MS);
+        let verdicts = participation::judge(&self.evidence(&snapshot, is_stalled), snapshot.own);
+        let status = NodeStatus { stalled_since, ..self.status(&snapshot, &verdicts) };
+        let report = self.own_report(&snapshot, &verdicts);
+        let diagnosis = self.diagnosis(&snapshot, &verdicts, &status, &report);
+        let is_own_fault = snapshot.own.is_some_and(|own| diagnosis.not_voting.contains_key(&own));
+        for (index, _) in snapshot.core.seats.iter() {
+            let cause = diagnosis.not_voting.get(&index);
+            if is_own_fault
+                || cause.is_some_and(|why| !matches!(why, NotVoting::Silent | NotVoting::MissesVotes))
+            {
+                self.tracker.excuse(index);
             }
+        }
+        (status, diagnosis, report)
+    }
+
+    fn evidence(&self, snapshot: &Snapshot, is_stalled: bool) -> Vec<Evidence> {
+        let (epoch, role) = (snapshot.core.epoch, snapshot.role());
+        let of = |(index, key)| {
+            if snapshot.own == Some(index) {
+                return Evidence { clock_ahead_ms: Some(0), role: Some(role), ..Evidence::default() };
+            }
+            let report = snapshot.report(key);
+            Evidence {
+                clock_ahead_ms: snapshot.responding.get(&key).map(|said| said.clock_ahead_ms),
+                role: report.map(|report| report.role),
+                report: report.filter(|report| report.epoch == epoch).cloned(),
+                // A node that lags behind receives votes that it cannot use, and casts outdated ones.
+                tracked: self.tracker.verdict(epoch, index, is_stalled).filter(|_| role != Role::CatchingUp),
+            }
+        };
+        snapshot.core.seats.iter().map(of).collect()
+    }
+
+    fn status(&self, snapshot: &Snapshot, verdicts: &[Participation]) -> NodeStatus {
+        let Snapshot { core, progress, neighbours, .. } = snapshot;
+        let (elsewhere, unreached) = (self.network.elsewhere(), self.network.unreached());
+        let validators = core.seats.iter().zip(verdicts).map(|((index, key), verdict)| Presence {
+            present: matches!(verdict, Participation::Voting | Participation::VotingIndirectly),
+            last_heard: if snapshot.own == Some(index) {
+                Some(now())
+            } else {
+                neighbours.get(&key).map(|said| said.at_ms)
+            },
+            elsewhere: elsewhere.get(&key).and_then(|chain| chain.parse().ok()),
         });
-        let validators: Vec<_> = validators.collect();
-        let (keys, own) = (core.seats.keys(), self.network.present_key());
-        let others = keys.iter().zip(&validators).filter(|(key, heard)| heard.present && **key != own);
-        let words = others.filter_map(|(key, _)| neighbours.get(key)).map(|said| said.height);
-        let highest = peer_status::reached(words, keys.len()).unwrap_or_default();
-        let peers = connected.iter().map(|key| PeerInfo {
+        let peers = snapshot.connected.iter().map(|key| PeerInfo {
             said: neighbours.get(key).cloned(),
             network: PublicKey(key.0),
             validator: core.seats.seat_of(*key),
         });
+        let unreached =
+            core.seats.iter().filter_map(|(index, key)| Some((index, unreached.get(&key)?.clone())));
         NodeStatus {
             epoch: core.epoch,
             view: core.view,
             primary: core.primary,
             me: core.me,
             voting: core.voting,
-            catching_up: *self.catching_up.borrow(),
-            halted: core.halted,
-            record_lost: core.record_lost,
+            catching_up: snapshot.catching_up,
+            halted: core.halted.clone(),
+            record_lost: core.record_lost.clone(),
             peers: peers.collect(),
             mempool_transactions: progress.waiting,
             stalled_since: None,
-            highest: highest.max(progress.height),
-            validators,
-            unreached: core
-                .seats
-                .iter()
-                .filter_map(|(index, key)| Some((index, unreached.get(&key)?.clone())))
-                .collect(),
+            highest: snapshot.highest.max(progress.height),
+            validators: validators.collect(),
+            unreached: unreached.collect(),
         }
+    }
+
+    fn own_report(&self, snapshot: &Snapshot, verdicts: &[Participation]) -> OwnReport {
+        let those = |is_wanted: fn(&Participation) -> bool| {
+            let seats = (0..).map(ValidatorIndex).zip(verdicts).filter(|(_, verdict)| is_wanted(verdict));
+            List::new(seats.map(|(index, _)| index).collect()).unwrap_or_default()
+        };
+        let common = Report {
+            instance: self.instance,
+            uptime_s: self.started.elapsed().as_secs(),
+            epoch: snapshot.core.epoch,
+            role: snapshot.role(),
+            voting: those(|verdict| *verdict == Participation::Voting),
+            not_voting: those(|verdict| matches!(verdict, Participation::NotVoting(_))),
+            ..Report::default()
+        };
+        let copied = snapshot.reports.iter().filter(|(_, peer)| peer.has_copies(Instant::now()));
+        let dial_failures = self.dial_failures.borrow().clone();
+        OwnReport { common, copied: copied.map(|(key, _)| *key).collect(), dial_failures }
+    }
+
+    fn diagnosis(
+        &self,
+        snapshot: &Snapshot,
+        verdicts: &[Participation],
+        status: &NodeStatus,
+        own: &OwnReport,
+    ) -> Diagnosis {
+        let (seats, mut diagnosis) = (&snapshot.core.seats, Diagnosis::default());
+        for ((index, key), verdict) in seats.iter().zip(verdicts) {
+            match verdict {
+                Participation::NotVoting(why) => drop(diagnosis.not_voting.insert(index, *why)),
+                Participation::VotingIndirectly => drop(diagnosis.indirect.insert(index)),
+                Participation::Voting | Participation::Unreachable => {}
+            }
+            diagnosis.duplicated.extend(own.copied.contains(&key).then_some(index));
+            diagnosis.undialable.extend(own.dial_failures.get(&key).map(|why| (index, why.clone())));
+        }
+        // Only what f + 1 validators say about this node is believed.
+        let size = Quorum::of(seats.keys().len().max(1));
+        if let Some(index) = snapshot.own {
+            let latest = seats.keys().iter().filter_map(|key| snapshot.reports.get(key));
+            // Two copies take each other's connections, so a report counts for a while after its connection is gone.
+            let sees_copies = latest.filter(|peer| peer.reports_copies_of_requester(Instant::now())).count();
+            diagnosis.duplicated.extend((sees_copies >= size.one_honest()).then_some(index));
+            let mut failures = snapshot.validator_reports().filter_map(|report| report.dial_failure.as_ref());
+            diagnosis.undialable.extend(failures.nth(size.f()).map(|why| (index, why.to_string())));
+        }
+        let other_keys = status.unreached.iter().filter(|(_, why)| why.ends_with(OTHER_KEY));
+        diagnosis.other_keys = other_keys.map(|(index, _)| *index).collect();
+        diagnosis.is_starting = self.started.elapsed() < STARTING_FOR;
+        let is_uninformed = snapshot.validator_reports().next().is_none() && !snapshot.responding.is_empty();
+        diagnosis.is_partial = snapshot.own.is_none() && is_uninformed;
+        let present = status.validators.iter().filter(|validator| validator.present).count();
+        let is_level = present >= size.q() && status.highest <= snapshot.progress.height.next();
+        let is_any_later = snapshot.validator_reports().any(|report| report.epoch > status.epoch);
+        diagnosis.unreached_trust =
+            self.trusted.filter(|epoch| *epoch > status.epoch && is_level && !is_any_later);
+        Findings { certificates: diagnosis.certificates, stale_peers: diagnosis.stale_peers } =
+            self.findings.borrow().clone();
+        diagnosis
     }
 }
 
-/// Whether another validator answers.
-fn heard(key: &NetworkKey, connected: &[NetworkKey], neighbours: &Neighbours) -> Presence {
-    let last_heard = neighbours.get(key).map(|said| said.at_ms);
-    let recent = last_heard.is_some_and(|at| now().0.saturating_sub(at.0) <= SILENT_AFTER_MS);
-    Presence { present: recent && connected.contains(key), last_heard, elsewhere: None }
+/// Logs each finding when it first appears.
+fn log_changes(before: &Diagnosis, after: &Diagnosis) {
+    for validator in after.duplicated.difference(&before.duplicated) {
+        tracing::error!(%validator, "two nodes are running with the same key of this validator. Stop one of them");
+    }
+    for (validator, why) in
+        after.undialable.iter().filter(|(index, _)| !before.undialable.contains_key(index))
+    {
+        tracing::warn!(%validator, why, "a validator is connected, but its address cannot be dialled");
+    }
+    for (peer, why) in after.stale_peers.iter().filter(|(key, _)| !before.stale_peers.contains_key(key)) {
+        tracing::warn!(%peer, why, "a configured peer is out of date");
+    }
+    if let Some(epoch) = after.unreached_trust.filter(|_| before.unreached_trust.is_none()) {
+        tracing::warn!(%epoch, "the `trust` setting names an epoch that no reachable validator has reached. See `quorate why`");
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::test_support::{hello, lone, primary, star, until};
-    use quorate_types::{Epoch, ValidatorIndex, View};
+    use crate::test_support::{context, hello, lone, primary, star, until};
+    use quorate_types::View;
+
+    /// A task whose inputs never change.
+    fn task(network: Network, core_status: watch::Receiver<CoreStatus>) -> StatusTask {
+        fn constant<T: Default>() -> watch::Receiver<T> {
+            watch::channel(T::default()).1
+        }
+        StatusTask {
+            network,
+            core_status,
+            progress: constant(),
+            catching_up: constant(),
+            neighbours: constant(),
+            reports: constant(),
+            tracker: VoteTracker::new(&context(), 500),
+            dial_failures: constant(),
+            findings: constant(),
+            trusted: None,
+            started: Instant::now(),
+            instance: 1,
+        }
+    }
 
     /// Validators 0 to 3, this node and an observer. One validator and the observer say that they are where nobody is.
     #[tokio::test]
@@ -162,8 +363,10 @@ mod tests {
         let (_catching_up, catching_up) = watch::channel(false);
         let status = {
             let fatal = Fatal::new().0;
-            let neighbours = peer_status::start(network.clone(), &fatal);
-            StatusTask::start(network.clone(), core, progress, catching_up, neighbours, &fatal)
+            let (neighbours, reports) = peer_status::start(network.clone(), &fatal);
+            let task =
+                StatusTask { progress, catching_up, neighbours, reports, ..task(network.clone(), core) };
+            task.start(watch::Sender::new(None), &fatal).0
         };
         let all_said = || status.borrow().peers.iter().filter(|peer| peer.said.is_some()).count() == 5;
         until("all have said where they are", all_said).await;
@@ -177,10 +380,9 @@ mod tests {
     async fn gathering_and_the_executor_do_not_wait_for_each_other() {
         let ((network, _events), (executor, progress)) = (lone().await, watch::channel(Progress::default()));
         let core_status = watch::channel(primary(network.local_key())).1;
-        let (catching_up, neighbours) = (watch::channel(false).1, watch::channel(Neighbours::new()).1);
-        let task = StatusTask { network, core_status, progress, catching_up, neighbours };
+        let task = StatusTask { progress, ..task(network, core_status) };
         std::thread::spawn(move || while executor.send(Progress::default()).is_ok() {});
-        let gathering = std::thread::spawn(move || (0..100_000).for_each(|_| drop(task.gather())));
+        let gathering = std::thread::spawn(move || (0..100_000).for_each(|_| drop(task.snapshot())));
         until("it has gathered", || gathering.is_finished()).await;
     }
 }

@@ -183,7 +183,7 @@ mod tests {
     fn a_validator_may_say_so_much_and_it_stays_text() {
         let words = Supervised { stage: Some("a\nwarning  \u{1b}[2J".to_owned()), ..Supervised::default() };
         let answer = format!("{:SAID_BYTES_MAX$}", json!(words).to_string());
-        let rows = understood(answer.as_bytes()).unwrap().rows(quorate_platform::clock::now());
+        let rows = understood(answer.as_bytes()).unwrap().rows(crate::runtime::clock::now());
         assert!(!rows[0].1.contains(char::is_control), "{rows:?}");
         assert_eq!(understood((answer + " ").as_bytes()), None);
         assert_eq!(understood(&said(&Recoveries::default())), None);

@@ -9,6 +9,7 @@ use crate::health::proactive_recovery;
 use crate::injected_bugs::{Mistake, makes};
 use crate::mempool::transaction_cache::VerifiedTransactions;
 use crate::messages::Job;
+use crate::network::peer_reports::OwnReport;
 use crate::network::wire_format::{ANSWER_BLOCKS_MAX, ANSWER_BYTES_MAX, Body, Found, Places, Request};
 use bytes::Bytes;
 use quorate_config::TRANSFER_BYTES_PER_SECOND;
@@ -65,6 +66,8 @@ pub(crate) struct Server {
     past: Turns,
     bases: Turns,
     recoveries: watch::Receiver<Recoveries>,
+    /// This node's report. It is `None` until the status task has gathered one.
+    report: watch::Receiver<Option<OwnReport>>,
     /// Who was named lately, and when.
     named: Arc<Mutex<BTreeMap<NetworkKey, Instant>>>,
 }
@@ -77,7 +80,17 @@ impl Server {
     ) -> Self {
         let [urgent, past, bases] = [URGENT, PAST, BASES].map(Turns::new);
         let recoveries = watch::channel(Recoveries::default()).1;
-        Self { reader, executor, known, urgent, past, bases, recoveries, named: Arc::default() }
+        Self {
+            reader,
+            executor,
+            known,
+            urgent,
+            past,
+            bases,
+            recoveries,
+            report: watch::channel(None).1,
+            named: Arc::default(),
+        }
     }
 
     /// With another share of the wire for each peer that takes a base.
@@ -88,6 +101,11 @@ impl Server {
     /// Of a node that may have a supervisor.
     pub(crate) fn telling(self, recoveries: watch::Receiver<Recoveries>) -> Self {
         Self { recoveries, ..self }
+    }
+
+    /// Sets the source of this node's report.
+    pub(crate) fn reporting(self, report: watch::Receiver<Option<OwnReport>>) -> Self {
+        Self { report, ..self }
     }
 
     /// It gets an empty answer. An older program takes that for ever, and says nothing itself.
@@ -118,6 +136,10 @@ impl Server {
         };
         let turns = match request {
             Request::Hello => return responder.respond(self.hello()),
+            Request::Report => {
+                let Some(report) = self.report.borrow().as_ref().map(|own| own.to(from)) else { return };
+                return responder.respond([&self.hello()[..], &encode(&report)].concat().into());
+            }
             Request::Recovery => {
                 return responder.respond(proactive_recovery::said(&self.recoveries.borrow()));
             }
@@ -161,13 +183,13 @@ impl Server {
                 tokio::task::spawn_blocking(move || reader.answer(ask).into()).await.ok()
             }
             // Answered at once.
-            Request::Hello | Request::Recovery => None,
+            Request::Hello | Request::Recovery | Request::Report => None,
         }
     }
 
     fn hello(&self) -> Bytes {
         let version = env!("CARGO_PKG_VERSION").to_owned();
-        encode(&(quorate_platform::clock::now(), self.reader.tip().height, version)).into()
+        encode(&(crate::runtime::clock::now(), self.reader.tip().height, version)).into()
     }
 
     async fn blocks(&self, from: Height, to: Height, bytes: usize) -> Option<Bytes> {

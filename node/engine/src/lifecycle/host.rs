@@ -9,7 +9,7 @@ use crate::error::EngineError;
 use crate::health::systemd;
 use quorate_ledger::LedgerOptions;
 use quorate_platform::signals::end_soon;
-use quorate_rpc::NodeView;
+use quorate_rpc::{Diagnosis, NodeView};
 use sd_notify::NotifyState;
 use std::convert::Infallible;
 use std::sync::Arc;
@@ -49,8 +49,12 @@ impl Host {
     }
 
     /// Reports readiness to systemd, and then every change of the node's health.
-    pub(super) async fn report_health(&self, view: &NodeView) -> Infallible {
-        if self.dedicated { systemd::keep_told(view).await } else { std::future::pending().await }
+    pub(super) async fn report_health(
+        &self,
+        view: &NodeView,
+        diagnosis: &watch::Receiver<Diagnosis>,
+    ) -> Infallible {
+        if self.dedicated { systemd::keep_told(view, diagnosis).await } else { std::future::pending().await }
     }
 
     /// Adds the store probe to the ledger's options. The probe runs this program again, so an embedded node has none.

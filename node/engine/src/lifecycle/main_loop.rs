@@ -9,10 +9,10 @@ use crate::api::servers::{self, Servers};
 use crate::error::EngineError;
 use crate::network::allowlist::Admission;
 use crate::options::Options;
+use crate::runtime::clock::now;
 use crate::runtime::failure::Fatal;
 use quorate_config::NodeConfig;
 use quorate_ledger::LedgerError;
-use quorate_platform::clock::now;
 use quorate_rpc::NodeView;
 use quorate_types::Height;
 use sd_notify::NotifyState;
@@ -74,7 +74,7 @@ impl Run {
                 error @ EngineError::RestartRequired(_) => error,
                 error => EngineError::Stopped(error.to_string()),
             }),
-            never = self.host.report_health(&view) => match never {},
+            never = self.host.report_health(&view, &tasks.diagnosis) => match never {},
         };
         self.fatal.stopping();
         self.running.send_replace(None);
@@ -125,14 +125,16 @@ impl Run {
         let (tip, held) = (stored.opened.reader.tip(), stored.held.clone());
         let (network, events) =
             startup::network(config, &held, &tip.validators, admission.admitted(now())).await?;
+        let signer_expiry = stored.signer.certificate_expiry();
         let tasks = Tasks::wire(config, stored, network, events, fatal)?;
+        tasks.start_checks(config, signer_expiry);
         tasks.follow_seats(config, admission, held, fatal);
         if config.signer.is_some() {
             tokio::spawn(tasks.core.votes.clone().ping());
         }
         let view = tasks.view(config, &self.options, fatal);
-        let recoveries = tasks.recovery.heard.clone();
-        let servers = servers::start(config, view.clone(), recoveries, &self.clients, fatal).await;
+        let sources = (tasks.recovery.heard.clone(), tasks.diagnosis.clone());
+        let servers = servers::start(config, view.clone(), sources, &self.clients, fatal).await;
         let peers = config.genesis.members().len() + config.configured.len();
         let servers = servers.and_then(|servers| startup::check_files(peers).map(|()| servers));
         // The tasks are dropped when this function returns.

@@ -7,16 +7,18 @@ use super::host::Host;
 use super::startup;
 use crate::error::EngineError;
 use crate::network::wire_format::Request;
+use crate::runtime::clock::now;
 use crate::runtime::cpu_throttle::Rest;
+use crate::sync::retention_guard::{Point, Situation, permits};
 use crate::sync::snapshot_thread::ASK_EVERY;
-use crate::sync::state_transfer::Sources;
+use crate::sync::state_transfer::{Choice, Sources};
 use quorate_config::{NodeConfig, PeerConfig, add_peer};
 use quorate_journal::{FsDisk, Owner, Survey};
-use quorate_ledger::transfer::Need;
+use quorate_ledger::transfer::{Need, last_committed};
 use quorate_ledger::{LedgerError, Shelf};
 use quorate_p2p::{Event, NetworkKey, PeerAddress};
 use quorate_types::codec::decode;
-use quorate_types::{Height, ValidatorSet};
+use quorate_types::{Header, Height, ValidatorSet};
 use sd_notify::NotifyState;
 use std::sync::Arc;
 use tokio::runtime::Handle;
@@ -28,13 +30,16 @@ pub(crate) fn rescue(config: &NodeConfig, host: &Host) -> Result<(), EngineError
     if !Shelf::open(&data, &genesis)?.is_pruned() {
         return Ok(());
     }
-    let lock = Survey::open(Arc::new(FsDisk), &data.join("journal/chain"), Owner::Chain(genesis.chain));
-    let _lock = lock.map_err(LedgerError::from)?;
+    let journal = Survey::open(Arc::new(FsDisk), &data.join("journal/chain"), Owner::Chain(genesis.chain));
+    // This also holds the ledger's lock.
+    let mut journal = journal.map_err(LedgerError::from)?;
     let (shelf, (_running, rest)) = (Arc::new(Shelf::open(&data, &genesis)?), Rest::new());
     shelf.check(&mut || rest.none())?;
     if !shelf.is_bare() {
         return Ok(());
     }
+    let last =
+        last_committed(&mut journal)?.map(|last| Point { height: last.height, time: last.timestamp_ms });
     let (epoch, validators) = shelf.validators_at(Height(u64::MAX))?;
     let held = startup::signer(config, host)?.keys()?;
     let network = startup::network(config, &held, &validators, peers(config, &validators));
@@ -44,13 +49,32 @@ pub(crate) fn rescue(config: &NodeConfig, host: &Host) -> Result<(), EngineError
     loop {
         std::thread::sleep(ASK_EVERY);
         host.check_running()?;
-        let offers = sources.offers(&validators, &rest);
-        let Err(why) =
-            sources.take(&shelf, Need::Mend(None), &offers, (epoch, &validators), &rest, |_| ())?
-        else {
+        let witnesses = sources.witnesses((epoch, &validators));
+        let mut choices = witnesses.choices(&shelf, Need::Mend(None), &sources.offers(&witnesses, &rest));
+        // A snapshot within the journal repairs the ledger without costing it a block, so those come first.
+        choices
+            .iter_mut()
+            .for_each(|choice| choice.leaps &= last.is_none_or(|last| last.height < choice.id.height));
+        choices.sort_by_key(|choice| choice.leaps);
+        let mut is_refused = false;
+        let is_wanted = |choice: &Choice, header: Option<&Header>| {
+            let Some(tip) = last.filter(|_| choice.leaps) else { return true };
+            let chain = Point {
+                height: choice.id.height,
+                time: header.map_or_else(now, |header| header.timestamp_ms),
+            };
+            let situation =
+                Situation { tip, chain, is_stranded: witnesses.vouch_for(choice), is_joining: false };
+            let is_permitted = permits(&config.retention, situation);
+            is_refused |= !is_permitted;
+            is_permitted
+        };
+        let Err(why) = sources.take(&shelf, choices, (epoch, &validators), &rest, is_wanted)? else {
             return Err(host.restart("a damaged state snapshot was repaired"));
         };
-        let why = why.unwrap_or_else(|| "no peer offers one".to_owned());
+        let newer = "peers offer only newer ones. To continue from one of those and delete this node's blocks, start with \
+            --state-transfer";
+        let why = why.unwrap_or_else(|| if is_refused { newer } else { "no peer offers one" }.to_owned());
         let why = format!(
             "the ledger needs a whole base, and {why}. Name more nodes with --peer, or: quorate backup restore"
         );

@@ -7,6 +7,7 @@ use crate::error::EngineError;
 use crate::injected_bugs::{Mistake, makes};
 use crate::mempool::mempool_store;
 use crate::options::Options;
+use crate::runtime::clock::now;
 use crate::runtime::shortage::FolderDisk;
 use crate::runtime::shortage::Shortage;
 use quorate_config::NodeConfig;
@@ -17,7 +18,6 @@ use quorate_governance::epoch;
 use quorate_ledger::{GenesisState, Lack, LedgerError, Opened};
 use quorate_p2p::{Event, Network, PeerAddress};
 use quorate_platform::ErrorContext;
-use quorate_platform::clock::now;
 use quorate_signer::SignerError;
 use quorate_signer::{HeldKeys, LocalSigner, RemoteSigner, Signer, SignerAddress, Voter};
 use quorate_types::{ChainId, Height, TimestampMs, Transaction, ValidatorSet};
@@ -209,5 +209,12 @@ pub(crate) fn replica(stored: &Stored, clock: Clock) -> (Replica, Vec<quorate_co
     #[cfg(test)]
     let state = if makes(Mistake::VotesForgotten) { Default::default() } else { state };
     let rules = opened.ledger.version_at(tip.block);
-    Replica::start_by(rules, clock.now(), consensus, state, start, ancestors, bodies)
+    let started = Replica::start_by(rules, clock.now(), consensus, state, start, ancestors, bodies);
+    #[cfg(test)]
+    if makes(Mistake::BodiesNeverEvicted) {
+        let (mut replica, effects) = started;
+        replica.never_evict_bodies();
+        return (replica, effects);
+    }
+    started
 }

@@ -5,12 +5,14 @@ use super::startup::Stored;
 use crate::api::queries::Questions;
 use crate::consensus::compact_proposals::{Filler, Sources};
 use crate::consensus::core_queue;
-use crate::consensus::driver::{Clock, Core, RunningCore};
+use crate::consensus::driver::{Clock, Core, RunningCore, StartGate};
 use crate::consensus::message_verifier::{Judge, Verifier};
 use crate::consensus::network_key_rotation::KeyChanger;
 use crate::consensus::vote_log_writer::{VoteThread, Votes};
+use crate::consensus::vote_tracker::VoteTracker;
 use crate::error::EngineError;
 use crate::execution::executor::{Ends, Executor, Links};
+use crate::health::configuration_checks::{ConfigurationChecks, Findings};
 use crate::health::disk_space::watch_disk;
 use crate::health::node_status::StatusTask;
 use crate::health::proactive_recovery::Recovery;
@@ -24,6 +26,7 @@ use crate::messages::CoreStatus;
 use crate::messages::Job;
 use crate::messages::PeerNews;
 use crate::messages::Seats;
+use crate::network::address_probe::{self, DialFailures};
 use crate::network::allowlist::Admission;
 use crate::network::peer_status;
 use crate::network::transaction_broadcast::{Outlet, Readers};
@@ -32,17 +35,19 @@ use crate::runtime::failure::Fatal;
 use crate::runtime::shortage::FolderDisk;
 use crate::sync::block_sync::Fetcher;
 use crate::sync::snapshot_thread::{Bases, RunningBases};
+use crate::sync::startup_check::StartupCheck;
 use crate::telemetry::commit_latency::Tempo;
 use crate::telemetry::metrics::Metrics;
 use quorate_config::NodeConfig;
 use quorate_ledger::{Reader, Upkeep};
-use quorate_p2p::{Event, Network};
-use quorate_rpc::{MoreMetrics, NodeStatus, NodeView, Submission};
+use quorate_p2p::{Event, Network, NetworkKey};
+use quorate_rpc::{Diagnosis, MoreMetrics, NodeStatus, NodeView, Submission};
 use quorate_signer::HeldKeys;
-use quorate_types::Height;
+use quorate_types::{Height, TimestampMs};
 use std::collections::VecDeque;
 use std::sync::Arc;
 use std::thread::JoinHandle;
+use std::time::Instant;
 use tokio::runtime::Handle;
 use tokio::sync::{mpsc, watch};
 
@@ -56,6 +61,9 @@ pub(crate) struct Tasks {
     committed: watch::Receiver<Height>,
     pub(super) durable: watch::Receiver<Height>,
     status: watch::Receiver<NodeStatus>,
+    pub(crate) diagnosis: watch::Receiver<Diagnosis>,
+    /// Where the checks of addresses and of the configuration publish their results.
+    checks: (watch::Sender<DialFailures>, watch::Sender<Findings>),
     submit: mpsc::Sender<Submission>,
     pub(super) core: RunningCore,
     pub(super) executor: std::sync::mpsc::Sender<Job>,
@@ -85,9 +93,10 @@ impl Tasks {
         let upkeep = Upkeep::new(&opened.ledger, genesis, config.retention.upkeep);
         let (reader, chain, height) = (opened.reader.clone(), context.chain, opened.ledger.tip().height);
         let seats = Seats::of(&context.set);
+        let tracker = VoteTracker::new(&context, opened.ledger.parameters().status_ms);
         let (context_tx, context) = watch::channel(Arc::new(context));
         let (answer, answers) = mpsc::unbounded_channel();
-        let neighbours = peer_status::start(network.clone(), fatal);
+        let (neighbours, reports) = peer_status::start(network.clone(), fatal);
         let readers = Readers::new(neighbours.clone());
         let outlet = Outlet::new(network.clone(), readers.clone());
         let (links, ends) = Links::new(answer.clone(), height, known.clone(), readers, metrics.clone());
@@ -114,15 +123,31 @@ impl Tasks {
             metrics: metrics.clone(),
         };
         let (looking, looks) = mpsc::channel(1);
-        let fetcher =
-            Fetcher::new(config, context, network.clone(), answer, committed.clone(), core_status.clone());
+        let fetcher = Fetcher::new(
+            config,
+            context,
+            network.clone(),
+            (answer, executor.clone()),
+            committed.clone(),
+            core_status.clone(),
+            neighbours.clone(),
+        );
         let bases = Bases::new(upkeep, reader.clone(), neighbours.clone(), &fetcher).start(config, fatal)?;
-        let server = Server::new(reader.clone(), executor.clone(), known.clone());
+        let (report, reported) = watch::channel(None);
+        let server = Server::new(reader.clone(), executor.clone(), known.clone()).reporting(reported);
         let server =
             server.sending(config.retention.transfer_bytes_per_second).telling(recovery.heard.clone());
         let (submit, message_queue) = start_intake(server, ingest, kept, &fetcher, &outlet, events, fatal)?;
         let catching_up = fetcher.catching_up.subscribe();
         let sync_jobs = fetcher.start(fatal);
+        let configured = config.configured.iter().map(|peer| NetworkKey(peer.network.0));
+        let is_observer = |key: &NetworkKey| seats.seat_of(*key).is_none() && *key != network.present_key();
+        let check = StartupCheck {
+            observers: configured.filter(|key| replica.seat().is_some() && is_observer(key)).collect(),
+            reader: reader.clone(),
+            neighbours: neighbours.clone(),
+            reports: reports.clone(),
+        };
         let core = Core {
             looks,
             replica,
@@ -144,11 +169,29 @@ impl Tasks {
             status: core_status_tx,
             own: VecDeque::new(),
             fetched: Default::default(),
+            batches: VecDeque::new(),
+            gate: StartGate::new(check.start()),
+            tracker: tracker.clone(),
             disk_low,
         };
         let core = core.start(first, answers, message_queue, looking);
-        let status =
-            StatusTask::start(network.clone(), core_status, progress, catching_up, neighbours, fatal);
+        let checks = (watch::Sender::default(), watch::Sender::default());
+        let status = StatusTask {
+            network: network.clone(),
+            core_status,
+            progress,
+            catching_up,
+            neighbours,
+            reports,
+            tracker,
+            dial_failures: checks.0.subscribe(),
+            findings: checks.1.subscribe(),
+            trusted: config.trust.map(|pin| pin.epoch),
+            started: Instant::now(),
+            instance: getrandom::u64()
+                .map_err(|error| EngineError::Invalid(format!("no random numbers: {error}")))?,
+        };
+        let (status, diagnosis) = status.start(report, fatal);
         let threads = (bases, executor_thread);
         Ok(Self {
             network,
@@ -156,6 +199,8 @@ impl Tasks {
             committed,
             durable,
             status,
+            diagnosis,
+            checks,
             submit,
             core,
             executor,
@@ -165,8 +210,17 @@ impl Tasks {
         })
     }
 
+    /// Starts the checks of the validators' addresses and of this node's configuration. They end with the status task.
+    pub(super) fn start_checks(&self, config: &NodeConfig, signer_expiry: Option<TimestampMs>) {
+        let (failures, findings) = self.checks.clone();
+        tokio::spawn(address_probe::run(self.network.clone(), self.core.status.clone(), failures));
+        let checks =
+            ConfigurationChecks::new(config, self.network.clone(), self.reader.clone(), signer_expiry);
+        tokio::spawn(checks.run(findings));
+    }
+
     /// Keeps the network as the seats are: who is let in, and by which key this node is known.
-    pub(super) fn follow_seats(
+    pub(crate) fn follow_seats(
         &self,
         config: &NodeConfig,
         admission: Admission,

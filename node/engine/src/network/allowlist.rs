@@ -3,12 +3,12 @@
 //! The list has the current validators, those of the last ten minutes, newcomers with a validator descriptor in
 //! `HOME/peers/`, configured peers, and during a recovery the peers that the supervisor names.
 
+use crate::runtime::clock;
 use quorate_config::{NodeConfig, Notice, PeerConfig, add_peer, newcomers_folder};
 use quorate_consensus::message::EpochContext;
 use quorate_genesis::member;
 use quorate_ledger::{Reader, Tip};
 use quorate_p2p::{Network, NetworkKey, PeerAddress};
-use quorate_platform::clock;
 use quorate_types::state::{StateKey, StateReader};
 use quorate_types::validator::{Card, Validator};
 use quorate_types::{Epoch, PublicKey, TimestampMs};

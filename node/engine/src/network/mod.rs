@@ -2,7 +2,9 @@
 //!
 //! Incoming traffic is handled in `inbound/`.
 
+pub(crate) mod address_probe;
 pub(crate) mod allowlist;
+pub(crate) mod peer_reports;
 pub(crate) mod peer_status;
 pub(crate) mod transaction_broadcast;
 pub(crate) mod wire_format;

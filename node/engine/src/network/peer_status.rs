@@ -1,6 +1,7 @@
-//! Polls every connected peer for its height, clock and program version.
+//! Polls every connected peer for its height, clock, program version and report.
 
-use super::wire_format::{Request, Said};
+use super::peer_reports::Reports;
+use super::wire_format::{Report, Request, Said};
 #[cfg(test)]
 use crate::injected_bugs::{Mistake, makes};
 use crate::runtime::failure::Fatal;
@@ -22,16 +23,28 @@ const PATIENCE: Duration = Duration::from_secs(2);
 /// Peers asked at once. More than may be silent, and fewer than the requests that a node may have under way.
 const ASKED_MAX: usize = 48;
 /// A peer that has said nothing for so long counts as absent.
-pub(crate) const SILENT_AFTER_MS: u64 = 2_300;
+const SILENT_AFTER_MS: u64 = 2_300;
 
 /// What each peer said last; who has gone is remembered.
 pub(crate) type Neighbours = BTreeMap<NetworkKey, PeerSaid>;
 
 /// Starts asking; ends when nobody reads what was said.
-pub(crate) fn start(network: Network, fatal: &Fatal) -> watch::Receiver<Neighbours> {
-    let (said, shown) = watch::channel(Neighbours::new());
-    tokio::spawn(fatal.task("neighbours", run(network, said)));
-    shown
+pub(crate) fn start(
+    network: Network,
+    fatal: &Fatal,
+) -> (watch::Receiver<Neighbours>, watch::Receiver<Reports>) {
+    let (said, neighbours) = watch::channel(Neighbours::new());
+    let (reported, reports) = watch::channel(Reports::new());
+    tokio::spawn(fatal.task("neighbours", run(network, said, reported)));
+    (neighbours, reports)
+}
+
+/// Returns the statuses that were received recently enough to count.
+pub(crate) fn recent(neighbours: &Neighbours) -> impl Iterator<Item = (NetworkKey, &PeerSaid)> {
+    let now = crate::runtime::clock::now();
+    // After the clock was set back, old statuses seem to come from the future.
+    let recent = neighbours.iter().filter(move |(_, said)| now.0.abs_diff(said.at_ms.0) <= SILENT_AFTER_MS);
+    recent.map(|(peer, said)| (*peer, said))
 }
 
 /// The height that an honest validator has come to: the (f+1)-th highest word of those that are there now. `None` when fewer
@@ -58,9 +71,13 @@ impl Round {
     /// Everybody is due who has not been asked and not answered; whom the last round has not come to is first.
     fn begin(&mut self, connected: &[NetworkKey]) {
         self.due.retain(|peer| connected.contains(peer));
-        let others = connected.iter().filter(|peer| !self.asked.contains(peer) && !self.due.contains(peer));
-        let others: Vec<_> = others.copied().collect();
-        self.due.extend(others);
+        self.add(connected.iter().copied());
+    }
+
+    fn add(&mut self, peers: impl Iterator<Item = NetworkKey>) {
+        let new: Vec<_> =
+            peers.filter(|peer| !self.asked.contains(peer) && !self.due.contains(peer)).collect();
+        self.due.extend(new);
     }
 
     fn next(&mut self) -> Option<NetworkKey> {
@@ -70,31 +87,50 @@ impl Round {
     }
 }
 
-async fn run(network: Network, said: watch::Sender<Neighbours>) {
+async fn run(network: Network, said: watch::Sender<Neighbours>, reported: watch::Sender<Reports>) {
+    let (mut connections, mut connected) = (network.watch_connected(), Vec::new());
     let (mut round, mut asking) = (Round::default(), JoinSet::new());
     let mut again = tokio::time::interval(ASK_EVERY);
     again.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     loop {
         tokio::select! {
             _ = again.tick() => round.begin(&network.connected()),
+            // A peer that has just connected is asked at once, because it counts as absent until it responds.
+            Ok(()) = connections.changed() => {
+                let before = std::mem::replace(&mut connected, network.connected());
+                round.add(connected.iter().copied().filter(|peer| !before.contains(peer)));
+            }
             Some(answer) = asking.join_next() => {
                 let Ok((peer, answer)) = answer else { continue };
                 round.asked.remove(&peer);
-                if let Some(answer) = answer {
+                if let Some((answer, report)) = answer {
+                    reported.send_modify(|all| all.entry(peer).or_default().update(report, Instant::now()));
                     said.send_modify(|all| drop(all.insert(peer, answer)));
                 }
             }
             () = said.closed() => return,
         }
         while let Some(peer) = round.next() {
-            asking.spawn(ask(network.clone(), peer));
+            asking.spawn(poll(network.clone(), peer));
         }
+    }
+}
+
+/// Requests a peer's status and report. An older program refuses that, and is asked for its status alone.
+async fn poll(network: Network, peer: NetworkKey) -> (NetworkKey, Option<(PeerSaid, Option<Report>)>) {
+    let (began, sent) = (Instant::now(), crate::runtime::clock::now());
+    let Ok(answer) = timeout(PATIENCE, network.request(peer, encode(&Request::Report).into())).await else {
+        return (peer, None);
+    };
+    match answer.ok().and_then(|answer| decode::<(Said, Report)>(&answer).ok()) {
+        Some((said, report)) => (peer, Some((judge(said, sent, began.elapsed()), Some(report)))),
+        None => (peer, ask(network, peer).await.1.map(|said| (said, None))),
     }
 }
 
 /// Where a peer is, if it answers.
 pub(crate) async fn ask(network: Network, peer: NetworkKey) -> (NetworkKey, Option<PeerSaid>) {
-    let (began, sent) = (Instant::now(), quorate_platform::clock::now());
+    let (began, sent) = (Instant::now(), crate::runtime::clock::now());
     let answer = timeout(PATIENCE, network.request(peer, encode(&Request::Hello).into())).await;
     let round_trip = began.elapsed();
     let said = answer.ok().and_then(Result::ok).and_then(|answer| decode::<Said>(&answer).ok());

@@ -7,7 +7,10 @@ use quorate_ledger::transfer::Ask;
 use quorate_types::block::BLOCK_TRANSACTIONS_MAX;
 use quorate_types::certificate::PATH_HEADERS_MAX;
 use quorate_types::codec::{List, Text};
-use quorate_types::{Block, BlockHash, CommitCertificate, Header, Height, TimestampMs, Transaction};
+use quorate_types::validator::VALIDATORS_MAX;
+use quorate_types::{
+    Block, BlockHash, CommitCertificate, Epoch, Header, Height, TimestampMs, Transaction, ValidatorIndex,
+};
 
 /// Most transactions of a gossip batch or relay frame; their bytes bound it long before.
 pub(crate) const BATCH_TRANSACTIONS_MAX: usize = 1_024;
@@ -80,6 +83,45 @@ pub(crate) enum Request {
     Base(Ask) = 6,
     /// What its supervisor does, as JSON; `null` without one. Older programs refuse this.
     Recovery = 7,
+    /// The response to [`Request::Hello`], followed by a [`Report`]. Programs up to 0.4.0 refuse this.
+    Report = 8,
+}
+
+/// A node's account of its own state and of the validators that it sees.
+#[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(crate) struct Report {
+    /// A random number that is drawn at each start. It tells two running copies of a node apart.
+    pub(crate) instance: u64,
+    /// The time since the node started, in seconds.
+    pub(crate) uptime_s: u64,
+    /// The epoch to which the validator indices refer.
+    pub(crate) epoch: Epoch,
+    pub(crate) role: Role,
+    /// The validators that the node is connected to and that vote.
+    pub(crate) voting: List<ValidatorIndex, 0, VALIDATORS_MAX>,
+    /// The validators that the node is connected to and that do not vote.
+    pub(crate) not_voting: List<ValidatorIndex, 0, VALIDATORS_MAX>,
+    /// Whether the node has recently seen two running copies of the requester.
+    pub(crate) sees_copies: bool,
+    /// Why the node cannot dial the requester's address, if it cannot.
+    pub(crate) dial_failure: Option<Text<DIAL_FAILURE_BYTES_MAX>>,
+}
+
+/// Maximum length of [`Report::dial_failure`], in bytes.
+pub(crate) const DIAL_FAILURE_BYTES_MAX: usize = 512;
+
+/// Whether a node votes, by its own account.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+#[borsh(use_discriminant = true)]
+pub(crate) enum Role {
+    /// It has no consensus key of the current validator set.
+    #[default]
+    Observer = 0,
+    Voting = 1,
+    VoteLogLost = 2,
+    /// It has halted or paused.
+    Halted = 3,
+    CatchingUp = 4,
 }
 
 /// Answer to [`Request::Hello`].
@@ -146,6 +188,30 @@ mod tests {
         assert!(decode::<Said>(&said(VERSION_BYTES_MAX + 1)).is_err());
         assert!(decode::<Frame>(&[2, 0, 0, 0, 0]).is_err(), "an empty batch");
         assert!(decode::<Request>(&[3]).is_err());
+    }
+
+    #[test]
+    fn golden_report() {
+        assert_eq!(encode(&Request::Report), [8]);
+        let report = Report {
+            instance: 1,
+            uptime_s: 2,
+            epoch: Epoch(3),
+            role: Role::VoteLogLost,
+            voting: List::new(vec![ValidatorIndex(4)]).unwrap(),
+            not_voting: List::default(),
+            sees_copies: true,
+            dial_failure: Text::new("x").ok(),
+        };
+        let numbers = [1_u64, 2, 3].map(u64::to_le_bytes).concat();
+        let rest = [2, 1, 0, 0, 0, 4, 0, 0, 0, 0, 0, 1, 1, 1, 0, 0, 0, b'x'];
+        assert_eq!(encode(&report), [&numbers[..], &rest].concat());
+        let with_failure = |length: usize| {
+            let head = encode(&Report::default());
+            [&head[..head.len() - 1], &encode(&Some("x".repeat(length)))].concat()
+        };
+        assert!(decode::<Report>(&with_failure(DIAL_FAILURE_BYTES_MAX)).is_ok());
+        assert!(decode::<Report>(&with_failure(DIAL_FAILURE_BYTES_MAX + 1)).is_err());
     }
 
     fn transaction() -> Transaction {

@@ -2,11 +2,11 @@
 
 use super::*;
 use crate::lifecycle::main_loop::Running;
+use crate::runtime::clock::now;
 use crate::test_support::{PATIENCE, until};
 use quorate_config::ConfigFile;
 use quorate_genesis::{Genesis, GenesisAccount, member};
 use quorate_ledger::{BlockExecutor, BlockWithChanges, NativeExecutor, ParentState, StreamError};
-use quorate_platform::clock::now;
 use quorate_rpc_client::Client;
 use quorate_types::crypto::SecretKey;
 use quorate_types::execution::Executed;

@@ -129,7 +129,11 @@ impl Fatal {
         run: impl FnOnce() + Send + 'static,
     ) -> Result<JoinHandle<()>, EngineError> {
         let watched = Watched { name, fatal: self.clone() };
+        #[cfg(test)]
+        let clock = super::clock::SimulatedClock::current();
         let run = move || {
+            #[cfg(test)]
+            clock.enter();
             let _watched = watched;
             run();
         };

@@ -12,22 +12,22 @@ mod scheduler_tests;
 pub(crate) use requests::body;
 
 use crate::messages::CoreStatus;
+use crate::messages::Job;
 use crate::messages::Seats;
 use crate::messages::SyncJob;
-use crate::network::peer_status::{self, Neighbours, SILENT_AFTER_MS};
+use crate::network::peer_status::{self, Neighbours};
 use crate::runtime::failure::Fatal;
 use quorate_config::NodeConfig;
 use quorate_consensus::fetched::Certified;
 use quorate_consensus::message::EpochContext;
 use quorate_consensus::{Input, SealedBlock};
 use quorate_p2p::Network;
-use quorate_platform::clock::now;
 use quorate_types::{BlockHash, Epoch, Height};
 use scheduler::Plan;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
-use tokio::sync::{mpsc, watch};
+use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::JoinSet;
 
 /// Jobs that wait; more are dropped, as the core asks again.
@@ -50,6 +50,10 @@ pub(crate) struct Fetcher {
     pub(crate) catching_up: Arc<watch::Sender<bool>>,
     /// Nobody tells an observer how far the others are.
     pub(crate) status: watch::Receiver<CoreStatus>,
+    /// The heights that the peers report.
+    pub(crate) neighbours: watch::Receiver<Neighbours>,
+    /// The executor, which reads bodies from the own journal.
+    pub(crate) executor: std::sync::mpsc::Sender<Job>,
     /// Below the epoch that it was told to trust the node is behind, whatever its peers say (R50).
     pub(crate) trusted: Option<Epoch>,
     /// While a base is taken from peers, the blocks below it are of no use.
@@ -68,11 +72,17 @@ struct Bodies {
 }
 
 impl Bodies {
-    /// Fetches a body, if there is a place: the core asks again.
-    fn fetch(&mut self, network: &Network, hash: BlockHash) {
+    /// Reads a body from the own journal, or else fetches it from peers. Without a free place the core requests it again.
+    fn fetch(&mut self, fetcher: &Fetcher, hash: BlockHash) {
         if self.wanted.len() < BODIES_MAX && self.wanted.insert(hash) {
-            let network = network.clone();
-            self.asking.spawn(async move { (hash, body(&network, None, hash).await) });
+            let (network, (answer, stored)) = (fetcher.network.clone(), oneshot::channel());
+            drop(fetcher.executor.send(Job::Body(hash, answer)));
+            self.asking.spawn(async move {
+                match stored.await.ok().flatten().and_then(SealedBlock::new) {
+                    Some(block) => (hash, Some(block)),
+                    None => (hash, body(&network, None, hash).await),
+                }
+            });
         }
     }
 }
@@ -82,9 +92,10 @@ impl Fetcher {
         config: &NodeConfig,
         context: watch::Receiver<Arc<EpochContext>>,
         network: Network,
-        core: mpsc::UnboundedSender<Input>,
+        (core, executor): (mpsc::UnboundedSender<Input>, std::sync::mpsc::Sender<Job>),
         committed: watch::Receiver<Height>,
         status: watch::Receiver<CoreStatus>,
+        neighbours: watch::Receiver<Neighbours>,
     ) -> Self {
         let (catching_up, leaping) = (Arc::new(watch::Sender::new(false)), watch::Sender::new(false));
         let (trusted, verify_all) = (config.trust.map(|pin| pin.epoch), config.retention.verify_all);
@@ -96,6 +107,8 @@ impl Fetcher {
             committed,
             catching_up,
             status,
+            neighbours,
+            executor,
             trusted,
             leaping,
             verify_all,
@@ -106,18 +119,18 @@ impl Fetcher {
     /// Starts fetching; gives where it is told what.
     pub(crate) fn start(self, fatal: &Fatal) -> mpsc::Sender<SyncJob> {
         let (jobs, queue) = mpsc::channel(JOBS_WAITING_MAX);
-        tokio::spawn(fatal.task("sync", self.run(queue, fatal.clone())));
+        tokio::spawn(fatal.task("sync", self.run(queue)));
         jobs
     }
 
     /// Works until the core is gone. Nothing here waits for a peer, nor for the core.
-    async fn run(mut self, mut jobs: mpsc::Receiver<SyncJob>, fatal: Fatal) {
+    async fn run(mut self, mut jobs: mpsc::Receiver<SyncJob>) {
         let (mut asking, mut bodies) = (JoinSet::new(), Bodies::default());
         let mut look = tokio::time::interval(LOOK_EVERY);
         look.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         let mut follow = tokio::time::interval(FOLLOW_EVERY);
         follow.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
-        let (mut neighbours, mut last_commit) = (None, Instant::now());
+        let mut last_commit = Instant::now();
         let mut plan = Plan::new(*self.committed.borrow_and_update(), Instant::now());
         loop {
             let tip = *self.committed.borrow_and_update();
@@ -127,7 +140,7 @@ impl Fetcher {
             self.go_on(&mut plan, &mut asking);
             tokio::select! {
                 job = jobs.recv() => match job {
-                    Some(SyncJob::Body(hash)) => bodies.fetch(&self.network, hash),
+                    Some(SyncJob::Body(hash)) => bodies.fetch(&self, hash),
                     Some(SyncJob::Blocks { peer, to }) => plan.says(peer, to, Instant::now()),
                     None => return,
                 },
@@ -142,12 +155,7 @@ impl Fetcher {
                 Ok(()) = self.committed.changed(), if plan.wants() || self.is_supervised => {}
                 Ok(()) = self.context.changed() => plan.epoch_began(),
                 _ = look.tick(), if plan.wants() => {}
-                _ = follow.tick(), if self.follows() || self.is_supervised => {
-                    let said = neighbours.get_or_insert_with(|| peer_status::start(self.network.clone(), &fatal));
-                    if self.follows() || last_commit.elapsed() >= FOLLOW_EVERY {
-                        tell(&mut plan, &said.borrow());
-                    }
-                }
+                _ = follow.tick() => self.note_heights(&mut plan, last_commit),
             }
         }
     }
@@ -159,9 +167,21 @@ impl Fetcher {
         move || !*catching_up.borrow()
     }
 
-    /// Whether this node is told of blocks by nobody: validators tell each other.
-    fn follows(&self) -> bool {
-        self.status.borrow().me.is_none()
+    /// Passes the heights that peers report to the plan.
+    ///
+    /// Validators tell each other their heights through the consensus core. While no block is committed they also follow
+    /// observers, which have the latest blocks after all validators were restored from disk images.
+    fn note_heights(&self, plan: &mut Plan<Certified>, last_commit: Instant) {
+        let (seats, is_observer) = {
+            let status = self.status.borrow();
+            (status.seats.clone(), status.me.is_none())
+        };
+        let is_idle = last_commit.elapsed() >= FOLLOW_EVERY;
+        for (peer, said) in peer_status::recent(&self.neighbours.borrow()) {
+            if is_observer || is_idle && (self.is_supervised || seats.seat_of(peer).is_none()) {
+                plan.says(Some(peer), said.height, Instant::now());
+            }
+        }
     }
 
     /// Asks whoever can be asked, and hands the core what it has room for.
@@ -181,12 +201,6 @@ impl Fetcher {
             plan.is_behind(validators.keys(), now) || Some(self.context.borrow().epoch) < self.trusted;
         self.catching_up.send_if_modified(|shown| std::mem::replace(shown, behind) != behind);
     }
-}
-
-/// Where the peers say to be.
-fn tell(plan: &mut Plan<Certified>, said: &Neighbours) {
-    let recent = said.iter().filter(|(_, said)| now().0.saturating_sub(said.at_ms.0) <= SILENT_AFTER_MS);
-    recent.for_each(|(peer, said)| plan.says(Some(*peer), said.height, Instant::now()));
 }
 
 #[cfg(test)]
@@ -224,6 +238,8 @@ mod tests {
                 committed: seen,
                 catching_up: Arc::new(catching_up_tx),
                 status: watch::channel(primary(own.0.local_key())).1,
+                neighbours: watch::channel(Neighbours::new()).1,
+                executor: std::sync::mpsc::channel().0,
                 trusted: None,
                 leaping: watch::Sender::new(false),
                 verify_all: false,

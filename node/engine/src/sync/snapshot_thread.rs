@@ -3,20 +3,20 @@
 //! It creates, scrubs and repairs snapshots, prunes old blocks, and runs state transfer when the node is far behind. A failed
 //! snapshot operation does not stop the node.
 
+mod catch_up;
+
 use super::block_sync::Fetcher;
 use super::state_transfer::Sources;
 use crate::error::EngineError;
 use crate::messages::CoreStatus;
-use crate::network::peer_status::{Neighbours, SILENT_AFTER_MS};
+use crate::network::peer_status::Neighbours;
 use crate::runtime::cpu_throttle::Rest;
 use crate::runtime::failure::Fatal;
-use quorate_config::NodeConfig;
-use quorate_ledger::transfer::{FAR_HEIGHTS, Need, Offer};
-use quorate_ledger::{Consumer, LedgerError, Reader, Upkeep};
+use quorate_config::{NodeConfig, Retention};
+use quorate_ledger::transfer::Need;
+use quorate_ledger::{LedgerError, Reader, Upkeep};
 use quorate_p2p::Network;
-use quorate_platform::clock::now;
 use quorate_types::Height;
-use quorate_types::codec::List;
 use std::sync::mpsc::Sender;
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
@@ -26,12 +26,8 @@ use tokio::sync::watch;
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 /// Between two questions for what peers offer.
 pub(crate) const ASK_EVERY: Duration = Duration::from_secs(1);
-/// A node that gets no block for so long, though peers are ahead, takes any base that proves itself.
-const STUCK_AFTER: Duration = Duration::from_secs(10);
 /// Before what has failed is tried again.
 const AGAIN_AFTER: Duration = Duration::from_secs(10);
-/// Between two lines in the log while blocks are fetched.
-const TELL_EVERY: Duration = Duration::from_secs(5);
 
 /// What the thread works with.
 pub(crate) struct Bases {
@@ -59,7 +55,9 @@ struct Thread {
     with: Bases,
     sources: Sources,
     rest: Rest,
-    state_transfer: bool,
+    retention: Retention,
+    /// Whether the node started with an empty ledger and has not caught up since.
+    is_joining: bool,
     scrub_interval: Duration,
     /// Since when the tip is this one, though peers are ahead.
     behind: Option<(Height, Instant)>,
@@ -94,9 +92,10 @@ impl Bases {
         let thread = Thread {
             sources: Sources::new(self.network.clone(), config),
             told: (self.reader.tip().height, now),
+            is_joining: self.reader.tip().height == Height::ZERO,
             with: self,
             rest,
-            state_transfer: config.retention.state_transfer,
+            retention: config.retention,
             scrub_interval,
             behind: None,
             leap_at: now,
@@ -129,35 +128,6 @@ fn reason(error: &LedgerError) -> String {
         LedgerError::Io { source, .. } => format!("a base cannot be written: {source}"),
         _ => "a base cannot be written; the log says why".to_owned(),
     }
-}
-
-/// Removes the offered snapshots that would skip a block which a consumer needs. Fails with advice for the operator if the node must
-/// fetch blocks instead, because state transfer is off or the consumers leave no snapshot above the tip.
-fn restrict_offers<'a>(
-    offers: impl Iterator<Item = &'a mut Offer>,
-    state_transfer: bool,
-    consumers: &[Consumer],
-    tip: Height,
-) -> Result<(), String> {
-    let advise =
-        |other_way: &str| Err(format!("Name an archive node with --peer, import an archive, or {other_way}"));
-    if !state_transfer {
-        return advise("start with --state-transfer to go on without those blocks");
-    }
-    let Some(slowest) = consumers.iter().min_by_key(|consumer| consumer.next) else { return Ok(()) };
-    let mut is_any_left = false;
-    for offer in offers {
-        let usable = offer.bases.iter().copied().filter(|base| base.height < slowest.next);
-        offer.bases = List::new(usable.collect()).unwrap_or_default();
-        is_any_left |= offer.bases.iter().any(|base| base.height > tip);
-    }
-    if is_any_left {
-        return Ok(());
-    }
-    advise(&format!(
-        "give up those blocks for the consumer {:?}: unregister it, or stop the node and delete data/consumers",
-        slowest.name
-    ))
 }
 
 /// Finding out whether a base is due has no time.
@@ -198,87 +168,6 @@ impl Thread {
         }
     }
 
-    /// Whether a base above the tip was taken.
-    fn catch_up(&mut self) -> bool {
-        let tip = self.with.reader.tip();
-        let Some(need) = self.need(tip.height).filter(|_| is_due(&mut self.leap_at, ASK_EVERY)) else {
-            return false;
-        };
-        let mut offers = self.sources.offers(&tip.validators, &self.rest);
-        let consumers = self.with.upkeep.consumers_needing(Height(u64::MAX));
-        if let Err(advice) = restrict_offers(offers.values_mut(), self.state_transfer, &consumers, tip.height)
-        {
-            let first =
-                offers.values().map(|offer| offer.first).min().filter(|first| *first > tip.height.next());
-            self.stuck =
-                first.map(|first| format!("its peers have pruned the blocks below {first}. {advice}"));
-            return false;
-        }
-        let (shelf, known) = (self.with.reader.shelf(), (tip.epoch, &*tip.validators));
-        let taken = self.sources.take(shelf, need, &offers, known, &self.rest, |agreed| {
-            self.with.leaping.send_replace(agreed);
-        });
-        self.stuck = match taken {
-            Ok(Ok(())) => return true,
-            Ok(Err(why)) => why,
-            Err(error) => Some(reason(&error)),
-        };
-        self.with.leaping.send_replace(false);
-        self.leap_at = Instant::now() + ASK_EVERY;
-        // The disk may have failed after the step that counts.
-        shelf.first() > self.with.reader.tip().height.next()
-    }
-
-    /// Where the peers say to be.
-    fn heights(&self) -> Vec<Height> {
-        let said = self.with.neighbours.borrow();
-        let recent = said.values().filter(|said| now().0.saturating_sub(said.at_ms.0) <= SILENT_AFTER_MS);
-        recent.map(|said| said.height).collect()
-    }
-
-    /// No f peers can make the node complain.
-    fn is_surely_behind(&self) -> bool {
-        let (tip, heights) = (self.with.reader.tip(), self.heights());
-        let ahead = heights.iter().filter(|height| **height > tip.height).count();
-        ahead >= heights.len().min(tip.validators.quorum().one_honest())
-    }
-
-    /// By what peers say, which only decides whether they are asked.
-    fn need(&mut self, tip: Height) -> Option<Need> {
-        let lacks = self.heights().into_iter().max().map_or(0, |highest| highest.0.saturating_sub(tip.0));
-        // R36: another's state must not cover up why this node has halted.
-        if lacks == 0 || self.with.core.borrow().halted.is_some() {
-            (self.behind, self.stuck, self.told) = (None, None, (tip, Instant::now()));
-            return None;
-        }
-        if self.behind.take_if(|(at, _)| *at != tip).is_some() {
-            self.stuck = None;
-        }
-        if lacks >= FAR_HEIGHTS {
-            self.tell(tip, lacks);
-        }
-        match self.behind.get_or_insert((tip, Instant::now())).1.elapsed() {
-            since if since >= STUCK_AFTER => Some(Need::Stuck(tip)),
-            since => (self.state_transfer && (lacks >= FAR_HEIGHTS || since >= ASK_EVERY))
-                .then_some(Need::Behind(tip)),
-        }
-    }
-
-    fn tell(&mut self, tip: Height, lacks: u64) {
-        let (before, since) = (self.told.0, self.told.1.elapsed());
-        if since >= TELL_EVERY && tip > before {
-            let blocks_per_s = (tip.0 - before.0).div_ceil(since.as_secs());
-            tracing::info!(
-                height = tip.0,
-                lacks,
-                blocks_per_s,
-                seconds_left = lacks / blocks_per_s,
-                "fetching blocks"
-            );
-            self.told = (tip, Instant::now());
-        }
-    }
-
     /// What no peer can mend is made again from the base before.
     fn mend(&mut self) {
         let (shelf, tip) = (self.with.reader.shelf(), self.with.reader.tip());
@@ -286,8 +175,10 @@ impl Thread {
         if !is_damaged || !is_due(&mut self.mend_at, AGAIN_AFTER) {
             return;
         }
-        let (offers, need) = (self.sources.offers(&tip.validators, &self.rest), Need::Mend(Some(tip.height)));
-        match self.sources.take(shelf, need, &offers, (tip.epoch, &tip.validators), &self.rest, |_| ()) {
+        let witnesses = self.sources.witnesses((tip.epoch, &tip.validators));
+        let offers = self.sources.offers(&witnesses, &self.rest);
+        let choices = witnesses.choices(shelf, Need::Mend(Some(tip.height)), &offers);
+        match self.sources.take(shelf, choices, (tip.epoch, &tip.validators), &self.rest, |_, _| true) {
             Ok(Ok(())) => self.mend_at = Instant::now(),
             Ok(Err(why)) => tracing::debug!(why, "a base is not mended yet"),
             Err(error) => self.failed = Some(reason(&error)),
@@ -329,38 +220,6 @@ impl Thread {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::test_support::Chain;
-    use quorate_ledger::BaseId;
-    use quorate_types::Epoch;
-
-    #[test]
-    fn state_transfer_never_skips_a_block_that_a_consumer_needs() {
-        // Returns the heights of the snapshots that remain of those at 200 and 100.
-        let remaining = |state_transfer, consumer_from: Option<u64>| {
-            let chain = Chain::open();
-            let consumers = chain.reader.consumers();
-            if let Some(from) = consumer_from {
-                consumers.register("indexer", Height(from)).unwrap();
-            }
-            let (epoch, digest) = (Epoch::ZERO, [0; 32]);
-            let bases = [200, 100].map(|height| BaseId {
-                height: Height(height),
-                epoch,
-                bytes: 1,
-                ranges: 1,
-                table: digest,
-                ends: digest,
-            });
-            let mut offers = [Offer { first: Height(100), bases: List::new(bases.into()).unwrap() }];
-            restrict_offers(offers.iter_mut(), state_transfer, &consumers.list(), Height::ZERO)
-                .map(|()| offers[0].bases.iter().map(|base| base.height.0).collect::<Vec<_>>())
-        };
-        assert!(remaining(false, None).unwrap_err().contains("--state-transfer"));
-        assert_eq!(remaining(true, None), Ok(vec![200, 100]));
-        assert_eq!(remaining(true, Some(201)), Ok(vec![200, 100]));
-        assert_eq!(remaining(true, Some(200)), Ok(vec![100]));
-        assert!(remaining(true, Some(100)).unwrap_err().contains("the consumer \"indexer\""));
-    }
 
     #[test]
     fn a_base_earns_time_by_its_work_and_is_done_when_the_next_is_due() {

@@ -1,16 +1,18 @@
 //! Downloads a state snapshot from peers. Its functions block, so they must not run on an async task.
 
+use crate::messages::Seats;
 use crate::network::wire_format::Request;
 use crate::runtime::cpu_throttle::Rest;
 use bytes::Bytes;
 use quorate_config::NodeConfig;
-use quorate_ledger::transfer::{Ask, Need, Offer, Transfer, choose};
+use quorate_ledger::transfer::{Ask, Need, Offer, Transfer, choose_among};
 use quorate_ledger::{LedgerError, Shelf};
 use quorate_p2p::{Network, NetworkKey};
 use quorate_types::codec::{decode, encode};
 use quorate_types::proof::Pin;
-use quorate_types::{Epoch, ValidatorSet};
-use std::collections::BTreeMap;
+use quorate_types::{Epoch, Header, Height, ValidatorSet};
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
 use std::time::{Duration, Instant};
 use tokio::runtime::Handle;
@@ -21,25 +23,77 @@ const PATIENCE: Duration = Duration::from_secs(5);
 const GRACE: Duration = Duration::from_millis(300);
 /// Between two looks at what is late.
 const LOOK_EVERY: Duration = Duration::from_millis(50);
+/// The interval at which a running download is checked for whether it is still needed.
+const REVIEW_EVERY: Duration = Duration::from_secs(10);
+/// The minimum rate of a download from all its sources together, in bytes per second. Without it, one source could occupy the
+/// snapshot thread for months.
+const RATE_MIN: u64 = 64 * 1024;
+/// The time over which the rate is measured.
+const RATE_WINDOW: Duration = Duration::from_secs(30);
+/// How long the sources of a download that was too slow are ignored, unless enough validators offer the same snapshot.
+const IGNORED_FOR: Duration = Duration::from_secs(300);
 
+pub(crate) type Choice = quorate_ledger::transfer::Choice<NetworkKey>;
 pub(crate) type Offers = BTreeMap<NetworkKey, Offer>;
 /// The channel holds no more than was asked for.
 type Answers = Sender<((NetworkKey, Ask), Option<Bytes>)>;
+
+/// The peers whose offers count as evidence.
+pub(crate) struct Witnesses {
+    peers: BTreeSet<NetworkKey>,
+    /// The number of them that includes an honest one.
+    enough: usize,
+    /// Whether this node is a validator. An observer may be connected to fewer than `enough` by design.
+    is_validator: bool,
+}
+
+impl Witnesses {
+    fn count<'a>(&self, peers: impl Iterator<Item = &'a NetworkKey>) -> usize {
+        peers.filter(|peer| self.peers.contains(peer)).count()
+    }
+
+    /// Returns the offered snapshots that meet a need, the best first.
+    pub(crate) fn choices(&self, shelf: &Shelf, need: Need, offers: &Offers) -> Vec<Choice> {
+        choose_among(shelf, need, offers, self.enough, |peer| self.peers.contains(peer))
+    }
+
+    /// Checks whether an honest peer is among the sources of a snapshot.
+    pub(crate) fn vouch_for(&self, choice: &Choice) -> bool {
+        self.count(choice.sources.iter()) >= self.enough
+    }
+
+    /// Checks whether the block after `tip` cannot be obtained. A peer that claims to have it is believed unless the node
+    /// `is_stuck`, which means that no block has arrived for a long time.
+    pub(crate) fn is_stranded(&self, offers: &Offers, tip: Height, is_stuck: bool) -> bool {
+        let pruned: Vec<_> =
+            offers.iter().filter(|(_, offer)| offer.first > tip.next()).map(|(peer, _)| peer).collect();
+        let needed =
+            if self.is_validator { self.enough } else { self.count(offers.keys()).clamp(1, self.enough) };
+        self.count(pruned.iter().copied()) >= needed && (is_stuck || pruned.len() == offers.len())
+    }
+}
 
 pub(crate) struct Sources {
     network: Network,
     runtime: Handle,
     trust: Option<Pin>,
     reserve_bytes: u64,
+    /// The peers that are configured with an address.
+    named: Vec<NetworkKey>,
+    /// The admitted peers that were too slow, and until when they are ignored.
+    slow: RefCell<BTreeMap<NetworkKey, Instant>>,
 }
 
 impl Sources {
     pub(crate) fn new(network: Network, config: &NodeConfig) -> Self {
+        let named = config.configured.iter().filter(|peer| peer.address.is_some());
         Self {
             network,
             runtime: Handle::current(),
             trust: config.trust,
             reserve_bytes: config.disk_reserve_bytes,
+            named: named.map(|peer| NetworkKey(peer.network.0)).collect(),
+            slow: RefCell::default(),
         }
     }
 
@@ -51,8 +105,22 @@ impl Sources {
         });
     }
 
-    /// Of all connected peers that answer in time.
-    pub(crate) fn offers(&self, validators: &ValidatorSet, rest: &Rest) -> Offers {
+    /// Returns the peers whose offers count as evidence: the validators, of which at most f lie.
+    ///
+    /// The peers that the operator has named with an address also count if this node is an observer, or has not reached the
+    /// trusted epoch. It may then know none of the current validators.
+    pub(crate) fn witnesses(&self, (epoch, validators): (Epoch, &ValidatorSet)) -> Witnesses {
+        let seats = Seats::of(validators);
+        let is_validator = seats.seat_of(self.network.present_key()).is_some();
+        let mut peers: BTreeSet<_> = seats.keys().iter().copied().collect();
+        if !is_validator || self.trust.is_some_and(|pin| pin.epoch > epoch) {
+            peers.extend(&self.named);
+        }
+        Witnesses { peers, enough: validators.quorum().one_honest(), is_validator }
+    }
+
+    /// Requests the offers of all connected peers, and returns those that arrive in time.
+    pub(crate) fn offers(&self, witnesses: &Witnesses, rest: &Rest) -> Offers {
         let (answers, answered) = channel();
         self.network.connected().into_iter().for_each(|peer| self.ask((peer, Ask::Offer), &answers));
         drop(answers);
@@ -65,62 +133,195 @@ impl Sources {
                 Err(RecvTimeoutError::Timeout) => {}
                 Err(RecvTimeoutError::Disconnected) => break,
             }
-            if offers.len() > validators.quorum().f() {
+            if witnesses.count(offers.keys()) >= witnesses.enough {
                 until = until.min(Instant::now() + GRACE);
             }
         }
         offers
     }
 
-    /// Takes the best base that meets a need and proves itself; else says why the best did not, if any was offered. `begins`
-    /// hears of each try whether an honest peer is among the sources.
+    /// Downloads the first of `choices` that can be proven. Otherwise returns the reason why the best one failed, if any.
+    ///
+    /// `is_wanted` receives the choice and, once it is proven, the header of its block. It is called before the download, after
+    /// the proof, every [`REVIEW_EVERY`], and a last time before the snapshot takes effect. If it returns false, the download is
+    /// abandoned.
     pub(crate) fn take(
         &self,
         shelf: &Shelf,
-        need: Need,
-        offers: &Offers,
+        choices: Vec<Choice>,
         (epoch, validators): (Epoch, &ValidatorSet),
         rest: &Rest,
-        mut begins: impl FnMut(bool),
+        mut is_wanted: impl FnMut(&Choice, Option<&Header>) -> bool,
     ) -> Result<Result<(), Option<String>>, LedgerError> {
         let trust =
             self.trust.filter(|pin| pin.epoch > epoch).unwrap_or(Pin { epoch, set: validators.hash() });
-        let (enough, mut failed) = (validators.quorum().one_honest(), None);
-        for choice in choose(shelf, need, offers, enough) {
-            let (id, began) = (choice.id, Instant::now());
-            begins(choice.sources.len() >= enough);
-            match self.run(Transfer::new(shelf, choice, Some(trust), self.reserve_bytes), rest)? {
-                Ok(()) => {
+        let (witnesses, mut failed) = (self.witnesses((epoch, validators)), None);
+        for choice in choices {
+            let is_vouched = witnesses.vouch_for(&choice);
+            if !is_vouched && self.are_all_slow(&choice) || !is_wanted(&choice, None) {
+                continue;
+            }
+            let (height, began) = (choice.id.height.0, Instant::now());
+            let transfer = Transfer::new(shelf, choice.clone(), Some(trust), self.reserve_bytes);
+            let why = match self.run(transfer, rest, |header| is_wanted(&choice, header))? {
+                Outcome::Done => {
                     tracing::info!(
-                        height = id.height.0,
+                        height,
                         seconds = began.elapsed().as_secs_f32(),
                         "a base is whole and proven"
                     );
                     return Ok(Ok(()));
                 }
-                Err(why) => failed = failed.or(Some(why)),
-            }
+                Outcome::Unwanted => continue,
+                Outcome::Failed(why) => why,
+                Outcome::TooSlow => {
+                    let until = Instant::now() + IGNORED_FOR;
+                    self.slow.borrow_mut().extend(choice.sources.iter().map(|peer| (*peer, until)));
+                    format!("the snapshot at height {height} arrives at less than {} KiB/s", RATE_MIN / 1024)
+                }
+            };
+            failed = failed.or(Some(why));
         }
         Ok(Err(failed))
+    }
+
+    fn are_all_slow(&self, choice: &Choice) -> bool {
+        let mut slow = self.slow.borrow_mut();
+        slow.retain(|_, until| *until > Instant::now());
+        choice.sources.iter().all(|peer| slow.contains_key(peer))
     }
 
     fn run(
         &self,
         mut transfer: Transfer<'_, NetworkKey>,
         rest: &Rest,
-    ) -> Result<Result<(), String>, LedgerError> {
+        mut is_wanted: impl FnMut(Option<&Header>) -> bool,
+    ) -> Result<Outcome, LedgerError> {
         let ((answers, answered), pace) = (channel(), &mut || rest.none());
+        let (mut meter, mut reviewed_at, mut was_proven) = (RateMeter::default(), Instant::now(), false);
         while pace().is_continue() {
+            let is_new_proof =
+                transfer.proven_header().is_some() && !std::mem::replace(&mut was_proven, true);
+            if is_new_proof || reviewed_at.elapsed() >= REVIEW_EVERY {
+                if !is_wanted(transfer.proven_header()) {
+                    return Ok(Outcome::Unwanted);
+                }
+                reviewed_at = Instant::now();
+            }
             while let Some(asked) = transfer.next(Instant::now()) {
                 self.ask(asked, &answers);
             }
             if transfer.is_over() {
-                return transfer.finish(Instant::now(), pace);
+                let mut is_unwanted = false;
+                let confirm = |header: &Header| {
+                    is_unwanted = !is_wanted(Some(header));
+                    !is_unwanted
+                };
+                return Ok(match transfer.finish_if(Instant::now(), pace, confirm)? {
+                    Ok(()) => Outcome::Done,
+                    Err(_) if is_unwanted => Outcome::Unwanted,
+                    Err(why) => Outcome::Failed(why),
+                });
             }
-            if let Ok((asked, answer)) = answered.recv_timeout(LOOK_EVERY) {
+            let began = Instant::now();
+            let answer = answered.recv_timeout(LOOK_EVERY);
+            let waited = began.elapsed();
+            if let Ok((asked, answer)) = answer {
                 transfer.answered(asked, answer.as_deref(), Instant::now(), pace)?;
+            }
+            if meter.is_too_slow(waited, transfer.received_bytes()) {
+                return Ok(Outcome::TooSlow);
             }
         }
         Err(LedgerError::Interrupted)
+    }
+}
+
+/// The end of one download.
+enum Outcome {
+    Done,
+    Unwanted,
+    TooSlow,
+    Failed(String),
+}
+
+/// Measures a download's rate over the time that it waits for its sources, which excludes this node's own disk.
+#[derive(Default)]
+struct RateMeter {
+    waited: Duration,
+    /// The bytes that had arrived when the current window began.
+    bytes_before: u64,
+}
+
+impl RateMeter {
+    /// Adds a wait, and checks whether a window has ended with too few bytes.
+    fn is_too_slow(&mut self, waited: Duration, total_bytes: u64) -> bool {
+        self.waited += waited;
+        if self.waited < RATE_WINDOW {
+            return false;
+        }
+        let bytes = total_bytes - self.bytes_before;
+        *self = Self { waited: Duration::ZERO, bytes_before: total_bytes };
+        bytes < RATE_MIN * RATE_WINDOW.as_secs()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::test_support::Chain;
+    use quorate_ledger::BaseId;
+    use quorate_types::codec::List;
+
+    #[test]
+    fn a_source_that_trickles_is_given_up_within_one_window() {
+        let seconds_until_given_up = |bytes_at: fn(u64) -> u64| {
+            let mut meter = RateMeter::default();
+            (1..=600).find(|second| meter.is_too_slow(Duration::from_secs(1), bytes_at(*second)))
+        };
+        assert_eq!(seconds_until_given_up(|second| 150 * second), Some(30));
+        assert_eq!(seconds_until_given_up(|second| RATE_MIN * second), None);
+        assert_eq!(
+            seconds_until_given_up(|second| (1 << 30) + second),
+            Some(60),
+            "a fast start earns no credit"
+        );
+    }
+
+    /// Peers 0 to 3 are the validators, and all others are observers.
+    fn witnesses(is_validator: bool) -> Witnesses {
+        Witnesses { peers: (0..4).map(|number| NetworkKey([number; 32])).collect(), enough: 2, is_validator }
+    }
+
+    /// Offers of one snapshot at height 500 by these peers, each with the first block that it has.
+    fn offers(peers: &[(u8, u64)]) -> Offers {
+        let (height, table) = (Height(500), [0; 32]);
+        let base = BaseId { height, epoch: Epoch::ZERO, bytes: 1, ranges: 1, table, ends: table };
+        let offer = |first| Offer { first: Height(first), bases: List::new(vec![base]).unwrap() };
+        peers.iter().map(|(peer, first)| (NetworkKey([*peer; 32]), offer(*first))).collect()
+    }
+
+    #[test]
+    fn observers_do_not_count_towards_the_agreeing_offers() {
+        let (chain, witnesses) = (Chain::open(), witnesses(true));
+        let chosen = |peers: &[(u8, u64)]| {
+            witnesses.choices(chain.reader.shelf(), Need::Behind(Height::ZERO), &offers(peers)).len()
+        };
+        assert_eq!((chosen(&[(1, 400), (8, 400), (9, 400)]), chosen(&[(1, 400), (2, 400)])), (0, 1));
+    }
+
+    #[test]
+    fn a_validator_is_stranded_only_on_the_word_of_enough_validators() {
+        let stranded = |is_validator, peers: &[(u8, u64)], is_stuck| {
+            witnesses(is_validator).is_stranded(&offers(peers), Height(100), is_stuck)
+        };
+        assert!(
+            !stranded(true, &[(9, 400)], true) && !stranded(false, &[(9, 400)], true),
+            "a lying observer"
+        );
+        assert!(!stranded(true, &[(1, 400), (9, 400)], true) && stranded(true, &[(1, 400), (2, 400)], false));
+        let with_archive = [(1, 400), (2, 400), (9, 101)];
+        assert!(!stranded(true, &with_archive, false) && stranded(true, &with_archive, true));
+        assert!(stranded(false, &[(1, 400)], false), "an observer behind a single validator");
     }
 }

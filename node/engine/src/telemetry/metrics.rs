@@ -98,6 +98,8 @@ pub(crate) struct Metrics {
     block: Histogram,
     /// Transactions in committed blocks.
     pub(crate) committed: Counter,
+    /// Proposals that this node has rejected as invalid.
+    pub(crate) invalid_proposals: Counter,
     /// Bytes that wait in the pool.
     pub(crate) pool_bytes: Gauge,
     /// Transactions in the pool that wait for a nonce that is missing.
@@ -141,6 +143,7 @@ impl Metrics {
             verify_batch: counts(),
             block: counts(),
             committed: Counter::default(),
+            invalid_proposals: Counter::default(),
             pool_bytes: Gauge::default(),
             pool_gapped: Gauge::default(),
             pool_displaced: Counter::default(),
@@ -168,6 +171,8 @@ impl Metrics {
         registry.register("verify_batch_transactions", batch, all.verify_batch.clone());
         registry.register("block_transactions", "Transactions of a committed block.", all.block.clone());
         registry.register("committed_transactions", "Transactions committed.", all.committed.clone());
+        let invalid = "Proposed blocks that this node has rejected as invalid.";
+        registry.register("invalid_proposals", invalid, all.invalid_proposals.clone());
         let bytes = "Transactions that wait for a block.";
         registry.register_with_unit("mempool", bytes, Unit::Bytes, all.pool_bytes.clone());
         let gapped = "Transactions that wait for a nonce that is missing.";

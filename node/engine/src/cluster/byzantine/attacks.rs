@@ -225,7 +225,7 @@ impl Means {
             self.say(Unsigned::Recall(Recall {
                 epoch,
                 start: sequence,
-                clock: quorate_platform::clock::now(),
+                clock: crate::runtime::clock::now(),
             }));
             sleep(PAUSE).await;
         }

@@ -140,10 +140,12 @@ impl Traitor {
         let (wires, doors, misdeeds) = (wires.clone(), doors.clone(), misdeeds.to_vec());
         runtime.spawn(async move {
             let chain = config.genesis.chain_id();
-            let set = config.genesis.validator_set().clone();
+            let current = doors.furthest().map(|view| (*view.reader.tip().validators).clone());
+            let set = current.unwrap_or_else(|| config.genesis.validator_set().clone());
             let keys = quorate_genesis::OwnKeys::load(&config.home).unwrap();
-            let own = keys.network()[0].secret();
-            let peers = others(&config.genesis, own);
+            let own = keys.network().iter().find(|key| key.public() == set.validators()[seat].network);
+            let own = own.unwrap().secret();
+            let peers = others(&set, own);
             let others = peers.iter().map(|peer| peer.key).collect();
             let (network, events) = wires.plug_in(seat, own, chain, peers).await;
             let (index, keys) = keys.seated(&set).unwrap();

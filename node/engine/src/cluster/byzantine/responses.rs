@@ -31,7 +31,9 @@ impl Means {
         let Some(view) = self.doors.furthest() else { return };
         let reader = &view.reader;
         responder.respond(match (manner, asked) {
-            (Manner::Nonsense, asked) | (_, asked @ Request::Recovery) => nonsense(reader, &asked),
+            (Manner::Nonsense, asked) | (_, asked @ (Request::Recovery | Request::Report)) => {
+                nonsense(reader, &asked)
+            }
             (Manner::Drip, Request::Blocks(from) | Request::Range { from, .. }) => blocks(reader, from, 1),
             (_, Request::Blocks(from) | Request::Range { from, .. }) => {
                 blocks(reader, from, ANSWER_BLOCKS_MAX as u64)
@@ -49,7 +51,7 @@ impl Means {
 }
 
 fn hello(height: Height) -> Bytes {
-    encode(&(quorate_platform::clock::now(), height, "0.1.0".to_owned())).into()
+    encode(&(crate::runtime::clock::now(), height, "0.1.0".to_owned())).into()
 }
 
 /// Something sound that was not asked for, or as much of nothing as there may be.
@@ -69,7 +71,7 @@ fn nonsense(reader: &Reader, asked: &Request) -> Bytes {
             let all = tip().map(|block| block.transactions.into_inner()).unwrap_or_default();
             encode::<Found>(&List::new(all).ok()).into()
         }
-        Request::Hello | Request::Base(_) | Request::Recovery => Bytes::new(),
+        Request::Hello | Request::Base(_) | Request::Recovery | Request::Report => Bytes::new(),
     }
 }
 

@@ -30,6 +30,7 @@ impl Core {
         Some(match heard {
             PeerNews::Vote(from, vote) => {
                 if self.seats.seat_of(from).is_some_and(|seat| self.replica.set_aside(seat, &vote)) {
+                    self.tracker.note_message(&vote);
                     return None;
                 }
                 self.input(self.verify(from, *vote)?)?

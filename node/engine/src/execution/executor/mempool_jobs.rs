@@ -1,17 +1,21 @@
 //! The executor's mempool operations: insertion, expiry, and reports of waiting transactions to other tasks.
 
+use super::governance_queue::{COPIES_MAX, Subject};
 use super::{Executor, next_nonce};
 #[cfg(test)]
 use crate::injected_bugs::{Mistake, makes};
 use crate::mempool::mempool_store;
 use crate::messages::{Insertion, Progress};
 use crate::network::wire_format::{BATCH_BYTES_MAX, BATCH_TRANSACTIONS_MAX};
+use crate::runtime::clock::now;
 use crate::telemetry::metrics::Outcome;
 use crate::telemetry::transaction_trace;
 use quorate_consensus::{Input, Pending};
 use quorate_mempool::{Chance, Upcoming};
 use quorate_rpc::Rejection;
-use quorate_types::execution::{Admission, InvalidTransaction, check_form};
+use quorate_types::execution::{
+    Admission, InvalidTransaction, check_form, check_policy, earliest_block_time,
+};
 use quorate_types::{AccountId, Block, TimestampMs, Transaction, TransactionId};
 use std::path::Path;
 use std::sync::LazyLock;
@@ -36,15 +40,24 @@ impl Executor {
         let (height, at) = (self.ledger.tip().height.next(), self.quota_time(self.ledger.tip().block));
         // Looked up once: there may be many who wait. Without it the node is about to stop.
         let Ok(rules) = self.ledger.rules() else { return Upcoming::default() };
-        let waiting = self.decisions.iter().filter_map(|id| self.pool.get(*id));
-        let unreadable: Vec<_> = waiting.filter(|one| !self.is_readable(one)).map(Transaction::id).collect();
+        let unreadable = self.decisions.waiting(&self.pool).filter(|one| !self.is_readable(one));
+        let unreadable: Vec<_> = unreadable.map(Transaction::id).collect();
+        let is_any_early = self.decisions.waiting(&self.pool).any(|one| earliest_block_time(one) > at);
+        self.early_since = is_any_early.then(Instant::now);
         // What nobody could put into a block now must not make the others wait for its primary (R33).
-        let mut allowance = self.pace.allowance();
+        let (mut allowance, clock) = (self.pace.allowance(), now().max(at));
         let chance = |transaction: &Transaction| {
+            let earliest = earliest_block_time(transaction);
             let mut admission = Admission::new(&reader, parameters, at).by(rules).on(reader.chain());
-            match admission.check(transaction) {
-                Ok(_) if !unreadable.contains(&transaction.id()) => allowance.chance(&reader, transaction),
-                _ => Chance::None,
+            let is_ready = earliest <= clock
+                && !unreadable.contains(&transaction.id())
+                && check_policy(transaction, parameters).is_ok()
+                && admission.check(transaction).is_ok();
+            match is_ready {
+                false => Chance::None,
+                // The primary's clock may not have reached the time of the approvals yet.
+                true if earliest > at => Chance::Excused,
+                true => allowance.chance(&reader, transaction),
             }
         };
         let upcoming = self.pool.upcoming(height, |account| next_nonce(&reader, account), chance);
@@ -128,11 +141,18 @@ impl Executor {
         let reader = self.ledger.reader();
         check_form(&transaction, reader.chain(), self.ledger.tip().height.next())?;
         let next = self.admission(&reader).check(&transaction)?;
-        let before = self.pool.displaced();
+        check_policy(&transaction, self.ledger.parameters())?;
+        let (id, before) = (transaction.id(), self.pool.displaced());
         self.drop_void_decisions(transaction.body().account);
-        let decision = transaction.is_decision().then(|| transaction.id());
+        let subject =
+            Subject::of(&transaction, transaction.body().nonce == next, &self.ledger.tip().validators);
+        if let Some(subject) = subject.filter(|_| !self.pool.contains(id)) {
+            self.make_room_for(subject)?;
+        }
         let displaced = self.pool.take_in(transaction, next, pool_time())?;
-        self.decisions.extend(decision);
+        if let Some(subject) = subject {
+            self.decisions.push(id, subject, &self.pool);
+        }
         self.links.metrics.pool_displaced.inc_by(displaced.len() as u64);
         transaction_trace::tell(&displaced, "displaced", None);
         // Said at the first, the second, the fourth…: a flood fills no log.
@@ -148,18 +168,30 @@ impl Executor {
         Ok(())
     }
 
-    /// A decision whose signatures count no more, as time has passed or seats have changed, must not hold its account's nonce.
+    /// Removes an account's governance proposals that have become invalid, so that they do not block its nonces.
     fn drop_void_decisions(&mut self, account: AccountId) {
         let is_void = |transaction: &&Transaction| {
-            let reader = self.ledger.reader();
-            matches!(self.admission(&reader).check(transaction), Err(InvalidTransaction::Undecided(_)))
+            let verdict = self.admission(&self.ledger.reader()).check(transaction);
+            matches!(verdict, Err(InvalidTransaction::Undecided(_)))
+                || check_policy(transaction, self.ledger.parameters()).is_err()
         };
-        let waiting = self.decisions.iter().filter_map(|id| self.pool.get(*id));
-        let own = waiting.filter(|transaction| transaction.body().account == account);
+        let own =
+            self.decisions.waiting(&self.pool).filter(|transaction| transaction.body().account == account);
         for id in own.filter(is_void).map(Transaction::id).collect::<Vec<_>>() {
             self.pool.remove(id);
         }
-        self.decisions.retain(|id| self.pool.contains(*id));
+    }
+
+    /// Frees a place for a governance proposal if its subject has none. Copies that cannot be included give way, so that
+    /// nobody can block a proposal by submitting it from accounts that they then freeze.
+    fn make_room_for(&mut self, subject: Subject) -> Result<(), Rejection> {
+        if self.decisions.copies(subject, &self.pool).count() < COPIES_MAX {
+            return Ok(());
+        }
+        let is_stuck = |copy: &&Transaction| self.admission(&self.ledger.reader()).check(copy).is_err();
+        let stuck = self.decisions.copies(subject, &self.pool).find(is_stuck).map(Transaction::id);
+        self.pool.remove(stuck.ok_or(Rejection::PoolFull)?);
+        Ok(())
     }
 
     pub(super) fn oldest(&self, first: Option<TransactionId>, age: Duration) -> Vec<Transaction> {

@@ -82,7 +82,8 @@ impl Node {
     fn batch(&mut self) -> Vec<Transaction> {
         let tip = self.executor.ledger.tip();
         let (parent, height) = (tip.block, tip.height.next());
-        self.executor.batch(parent, height);
+        let (proposer, clock) = (quorate_types::ValidatorIndex(0), crate::runtime::clock::now());
+        self.executor.batch(crate::messages::BatchRequest { parent, height, proposer, clock });
         match self.core.try_recv() {
             Ok(Input::Batch { transactions, .. }) => transactions,
             other => panic!("no batch: {other:?}"),

@@ -1,0 +1,50 @@
+//! Keeps the consensus core from voting until the check after a start has finished (`sync/startup_check.rs`).
+//!
+//! The core signs nothing before its records are durable (R10 to R12) and a quorum has answered its question about its own
+//! votes (R47). The gate delays both inputs, which to the core is the same as a slow disk and a slow network. Certified blocks
+//! pass, and if they carry votes that the vote log lacks, the core notices the loss.
+
+use quorate_consensus::{Input, Message};
+use quorate_types::ValidatorIndex;
+use std::collections::BTreeMap;
+use tokio::sync::oneshot;
+
+pub(crate) struct StartGate {
+    /// Completes when the check has finished. It is `None` once the gate is open.
+    check: Option<oneshot::Receiver<()>>,
+    /// The latest confirmation from the vote log, which covers all earlier ones.
+    persisted: Option<Input>,
+    /// The latest answer of each validator.
+    answers: BTreeMap<ValidatorIndex, Input>,
+}
+
+impl StartGate {
+    /// Creates a gate that opens when `check` completes, or an open one.
+    pub(crate) const fn new(check: Option<oneshot::Receiver<()>>) -> Self {
+        Self { check, persisted: None, answers: BTreeMap::new() }
+    }
+
+    /// Returns the input, unless it has to wait.
+    pub(super) fn pass(&mut self, input: Input) -> Option<Input> {
+        if self.check.is_none() {
+            return Some(input);
+        }
+        match &input {
+            Input::Persisted(_) => self.persisted = Some(input),
+            Input::Message(message) => match message.get() {
+                Message::Newest(answer) => drop(self.answers.insert(answer.signer, input.clone())),
+                _ => return Some(input),
+            },
+            _ => return Some(input),
+        }
+        None
+    }
+
+    /// Waits until the gate opens, and returns the inputs that it has held. Never completes on an open gate.
+    pub(super) async fn opened(&mut self) -> Vec<Input> {
+        let Some(check) = &mut self.check else { return std::future::pending().await };
+        let _ = check.await;
+        self.check = None;
+        std::mem::take(&mut self.answers).into_values().chain(self.persisted.take()).collect()
+    }
+}

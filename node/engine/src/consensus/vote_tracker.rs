@@ -1,0 +1,300 @@
+//! Tracks which of the other validators actually vote, from the signed messages that this validator receives.
+//!
+//! This needs no cooperation, so it also covers older programs and validators that misreport their own state. It affects only
+//! health reports and safety checks, and never consensus.
+
+use quorate_consensus::message::EpochContext;
+use quorate_consensus::{Input, Message, Phase};
+use quorate_rpc::NotVoting;
+use quorate_types::{Epoch, Height, ValidatorIndex, View};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+
+/// A validator that misses this many proposals in a row, over at least [`PATIENCE`], does not vote.
+const MISSED_PROPOSALS: u32 = 3;
+/// The time that a validator gets to send a vote or a message that is due.
+const PATIENCE: Duration = Duration::from_secs(2);
+/// An idle validator sends a Status every four `status_ms`. It counts as silent after this many.
+const SILENT_AFTER_STATUS_PERIODS: u32 = 12;
+/// A validator whose tip is more than this many blocks behind is catching up, and cannot vote on current proposals.
+const LAG_BLOCKS: u64 = 8;
+
+/// A handle to the tracker, which the consensus driver writes and the status task reads.
+#[derive(Clone)]
+pub(crate) struct VoteTracker(Arc<Mutex<Tracked>>);
+
+struct Tracked {
+    epoch: Epoch,
+    seats: Vec<Seat>,
+    status_ms: u32,
+    tip: Height,
+    /// The time of the core's last step. Others' silence is measured up to it, because a paused core receives nothing.
+    active_at: Instant,
+    /// The position of this validator's latest Prepare.
+    prepared: Option<(View, Height)>,
+    /// The first view that this validator has requested in the current view change, and when.
+    changing: Option<(View, Instant)>,
+}
+
+#[derive(Clone, Copy)]
+struct Seat {
+    heard_at: Instant,
+    voted: Option<(View, Height)>,
+    view_change: View,
+    missed: Option<Missed>,
+    /// Whether it was behind or silent, which excuses the proposals that it missed until it has caught up.
+    was_away: bool,
+}
+
+/// The proposals that this validator has voted for since another one last did.
+#[derive(Clone, Copy)]
+struct Missed {
+    count: u32,
+    first: Instant,
+    last: Instant,
+}
+
+impl Seat {
+    const fn new(now: Instant) -> Self {
+        Self { heard_at: now, voted: None, view_change: View::ZERO, missed: None, was_away: false }
+    }
+
+    fn vote(&mut self, position: (View, Height)) {
+        if Some(position) > self.voted {
+            (self.voted, self.missed) = (Some(position), None);
+        }
+    }
+}
+
+impl Tracked {
+    fn new(context: &EpochContext, status_ms: u32, now: Instant) -> Self {
+        let (epoch, seats) = (context.epoch, vec![Seat::new(now); context.set.quorum().n()]);
+        Self {
+            epoch,
+            seats,
+            status_ms,
+            tip: context.start_height,
+            active_at: now,
+            prepared: None,
+            changing: None,
+        }
+    }
+
+    fn silent_after(&self) -> Duration {
+        PATIENCE + SILENT_AFTER_STATUS_PERIODS * Duration::from_millis(self.status_ms.into())
+    }
+
+    fn message(&mut self, message: &Message, now: Instant) {
+        let signer = match message {
+            Message::Prepare(vote) => vote.signer,
+            Message::Commit(vote) => vote.signer,
+            Message::ViewChange(view_change) => view_change.claims.signer,
+            Message::Status(status) => status.signer,
+            _ => return,
+        };
+        let (silent_after, tip, is_current) = (self.silent_after(), self.tip, message.epoch() == self.epoch);
+        let Some(seat) = self.seats.get_mut(usize::from(signer.0)).filter(|_| is_current) else { return };
+        match message {
+            Message::Prepare(vote) => seat.vote((vote.payload.view, vote.payload.height)),
+            Message::Commit(vote) => seat.vote((vote.payload.view, vote.payload.height)),
+            Message::ViewChange(asked) => {
+                seat.view_change = seat.view_change.max(asked.claims.payload.target)
+            }
+            // Only a Status shows that its signer is alive, because others may relay or replay the rest.
+            Message::Status(status) => {
+                seat.was_away |= now.saturating_duration_since(seat.heard_at) > silent_after;
+                seat.heard_at = now;
+                if status.payload.tip.0.saturating_add(LAG_BLOCKS) < tip.0 {
+                    seat.was_away = true;
+                } else if std::mem::take(&mut seat.was_away) {
+                    seat.missed = None;
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn own(&mut self, message: &Message, now: Instant) {
+        match message {
+            Message::Prepare(vote) if vote.payload.height > self.tip => {
+                let position = Some((vote.payload.view, vote.payload.height));
+                if position <= self.prepared {
+                    return;
+                }
+                self.prepared = position;
+                for seat in self.seats.iter_mut().filter(|seat| seat.voted < position) {
+                    let missed = seat.missed.get_or_insert(Missed { count: 0, first: now, last: now });
+                    (missed.count, missed.last) = (missed.count.saturating_add(1), now);
+                }
+            }
+            Message::ViewChange(asked) => {
+                self.changing.get_or_insert((asked.claims.payload.target, now));
+            }
+            _ => {}
+        }
+    }
+
+    fn verdict(&self, seat: ValidatorIndex, is_stalled: bool) -> Option<NotVoting> {
+        let seat = self.seats.get(usize::from(seat.0))?;
+        let age = |since: Instant| self.active_at.saturating_duration_since(since);
+        if age(seat.heard_at) > self.silent_after() {
+            return Some(NotVoting::Silent);
+        }
+        let misses_proposals = seat.missed.is_some_and(|missed| {
+            missed.count >= MISSED_PROPOSALS && missed.last - missed.first >= PATIENCE
+                || is_stalled && age(missed.first) >= PATIENCE
+        });
+        let misses_view_change = self
+            .changing
+            .is_some_and(|(target, since)| is_stalled && seat.view_change < target && age(since) >= PATIENCE);
+        (misses_proposals || misses_view_change).then_some(NotVoting::MissesVotes)
+    }
+}
+
+impl VoteTracker {
+    pub(crate) fn new(context: &EpochContext, status_ms: u32) -> Self {
+        Self(Arc::new(Mutex::new(Tracked::new(context, status_ms, Instant::now()))))
+    }
+
+    fn lock(&self) -> MutexGuard<'_, Tracked> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Starts afresh, because validator indices change with the epoch.
+    pub(super) fn begin_epoch(&self, context: &EpochContext) {
+        let mut tracked = self.lock();
+        *tracked = Tracked::new(context, tracked.status_ms, Instant::now());
+    }
+
+    /// Records what an input of the core shows about other validators.
+    pub(super) fn note_input(&self, input: &Input) {
+        match input {
+            Input::Message(message) => self.note_message(message.get()),
+            Input::Connected(seat) => {
+                if let Some(seat) = self.lock().seats.get_mut(usize::from(seat.0)) {
+                    *seat = Seat::new(Instant::now());
+                }
+            }
+            // The block may never commit, and a longer period only delays a verdict.
+            Input::Parameters { parameters, .. } => {
+                let mut tracked = self.lock();
+                tracked.status_ms = tracked.status_ms.max(parameters.status_ms);
+            }
+            _ => {}
+        }
+    }
+
+    /// Records a message from a validator.
+    pub(super) fn note_message(&self, message: &Message) {
+        self.lock().message(message, Instant::now());
+    }
+
+    /// Records a message that this validator has signed. The others are expected to cast the same votes.
+    pub(super) fn note_own(&self, message: &Message) {
+        self.lock().own(message, Instant::now());
+    }
+
+    /// Records the core's state after a step.
+    pub(super) fn note_step(&self, tip: Height, phase: Phase) {
+        let mut tracked = self.lock();
+        (tracked.tip, tracked.active_at) = (tip, Instant::now());
+        if phase == Phase::Normal {
+            tracked.changing = None;
+        }
+    }
+
+    /// Forgets the votes that a validator has missed for a known cause, so that it counts again when that cause ends.
+    pub(crate) fn excuse(&self, seat: ValidatorIndex) {
+        if let Some(seat) = self.lock().seats.get_mut(usize::from(seat.0)) {
+            seat.missed = None;
+        }
+    }
+
+    /// Returns the evidence that another validator does not vote, if there is any. `is_stalled` says that transactions have
+    /// waited for seconds without a commit, in which case a single missing vote counts.
+    pub(crate) fn verdict(&self, epoch: Epoch, seat: ValidatorIndex, is_stalled: bool) -> Option<NotVoting> {
+        let tracked = self.lock();
+        tracked.verdict(seat, is_stalled).filter(|_| tracked.epoch == epoch)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::test_support::{CHAIN, context};
+    use quorate_consensus::Unsigned;
+    use quorate_consensus::message::Status;
+    use quorate_types::BlockHash;
+    use quorate_types::certificate::PrepareVote;
+    use quorate_types::validator::fixture::consensus_key;
+
+    const SECOND: Duration = Duration::from_secs(1);
+
+    fn prepare(signer: u16, height: u64) -> Message {
+        let vote =
+            PrepareVote { epoch: Epoch(0), view: View(0), height: Height(height), block: BlockHash([1; 32]) };
+        Unsigned::Prepare(vote).sign(CHAIN, ValidatorIndex(signer), &consensus_key(signer))
+    }
+
+    fn status(signer: u16, tip: u64) -> Message {
+        let (tip, tip_block) = (Height(tip), BlockHash([1; 32]));
+        let status = Status { epoch: Epoch(0), view: View(0), tip, tip_block, prepared: tip };
+        Unsigned::Status(status).sign(CHAIN, ValidatorIndex(signer), &consensus_key(signer))
+    }
+
+    /// Lets one second pass per block. Validator 1 votes before this one, validator 2 after it, and validator 3 never.
+    fn commit(tracked: &mut Tracked, heights: std::ops::RangeInclusive<u64>) {
+        for height in heights {
+            let now = tracked.active_at + SECOND;
+            tracked.message(&prepare(1, height), now);
+            tracked.own(&prepare(0, height), now);
+            tracked.message(&prepare(2, height), now);
+            (tracked.tip, tracked.active_at) = (Height(height), now);
+            (1..=3).for_each(|signer| tracked.message(&status(signer, height), now));
+        }
+    }
+
+    fn verdicts(tracked: &Tracked, is_stalled: bool) -> [Option<NotVoting>; 3] {
+        [1, 2, 3].map(|seat| tracked.verdict(ValidatorIndex(seat), is_stalled))
+    }
+
+    #[test]
+    fn a_validator_that_follows_without_voting_is_noticed_and_counts_again_with_its_next_vote() {
+        let mut tracked = Tracked::new(&context(), 500, Instant::now());
+        commit(&mut tracked, 1..=2);
+        assert_eq!(verdicts(&tracked, false), [None; 3]);
+        commit(&mut tracked, 3..=3);
+        assert_eq!(verdicts(&tracked, false), [None, None, Some(NotVoting::MissesVotes)]);
+        tracked.message(&prepare(3, 3), tracked.active_at);
+        assert_eq!(verdicts(&tracked, false), [None; 3]);
+    }
+
+    #[test]
+    fn a_single_missing_vote_counts_only_while_the_chain_is_stalled() {
+        let mut tracked = Tracked::new(&context(), 500, Instant::now());
+        commit(&mut tracked, 1..=1);
+        tracked.active_at += PATIENCE;
+        assert_eq!(
+            (verdicts(&tracked, false)[2], verdicts(&tracked, true)[2]),
+            (None, Some(NotVoting::MissesVotes))
+        );
+    }
+
+    #[test]
+    fn a_validator_that_has_caught_up_is_excused() {
+        let mut tracked = Tracked::new(&context(), 500, Instant::now());
+        commit(&mut tracked, 1..=20);
+        tracked.message(&status(3, 2), tracked.active_at);
+        assert_eq!(verdicts(&tracked, false)[2], Some(NotVoting::MissesVotes), "it may never catch up");
+        tracked.message(&status(3, 20), tracked.active_at);
+        assert_eq!(verdicts(&tracked, false)[2], None);
+    }
+
+    #[test]
+    fn a_validator_that_signs_nothing_on_an_idle_chain_is_silent() {
+        let mut tracked = Tracked::new(&context(), 500, Instant::now());
+        tracked.active_at += 9 * SECOND;
+        tracked.message(&status(1, 0), tracked.active_at);
+        assert_eq!(verdicts(&tracked, false), [None, Some(NotVoting::Silent), Some(NotVoting::Silent)]);
+    }
+}

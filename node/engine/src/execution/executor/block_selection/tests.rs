@@ -1,0 +1,225 @@
+//! Tests of what a primary proposes while governance proposals wait in its mempool.
+
+use super::super::Links;
+use super::super::governance_queue::COPIES_MAX;
+use super::*;
+use crate::mempool::transaction_cache::VerifiedTransactions;
+use crate::network::transaction_broadcast::Readers;
+use crate::runtime::clock::{SimulatedClock, now};
+use crate::telemetry::metrics::Metrics;
+use crate::test_support::CHAIN;
+use quorate_ledger::fixture::commit_vote;
+use quorate_ledger::{BlockExecutor, GenesisState, LedgerOptions, NativeExecutor, ParentState};
+use quorate_p2p::NetworkKey;
+use quorate_rpc::{PeerSaid, Rejection};
+use quorate_types::certificate::fixture::commit_certificate;
+use quorate_types::codec::Bytes;
+use quorate_types::crypto::SecretKey;
+use quorate_types::decision::{Decision, DecisionError};
+use quorate_types::execution::{Executed, InvalidTransaction, Parent};
+use quorate_types::instruction::fixture::change_seat;
+use quorate_types::parameters::Parameters;
+use quorate_types::state::{Account, StateError, StateKey, StateValue};
+use quorate_types::transaction::TransactionBody;
+use quorate_types::validator::PRESENCE_MS;
+use quorate_types::validator::fixture::{identity_key, validator_set};
+use quorate_types::{AccountId, Height, Instruction, Nonce, TransactionId, ValidatorIndex};
+use std::sync::Arc;
+use tokio::sync::{mpsc, watch};
+
+/// An executor that plays the primary of four validators, with the accounts 1 to 20.
+struct Primary {
+    executor: Executor,
+    core: mpsc::UnboundedReceiver<Input>,
+    _directory: tempfile::TempDir,
+}
+
+fn key(account: u8) -> SecretKey {
+    SecretKey::from_seed(&[account; 32])
+}
+
+fn id(account: u8) -> AccountId {
+    key(account).public().into()
+}
+
+fn body(account: u8, nonce: u64, instruction: Instruction) -> TransactionBody {
+    TransactionBody::new(CHAIN, id(account), Nonce(nonce), vec![instruction]).unwrap()
+}
+
+fn sent(account: u8, nonce: u64, instruction: Instruction) -> Transaction {
+    Transaction::sign(body(account, nonce, instruction), CHAIN, &[&key(account)]).unwrap()
+}
+
+fn ordinary(account: u8, nonce: u64) -> Transaction {
+    let (key, value) = (Bytes::new(vec![1]).unwrap(), Bytes::new(vec![2]).unwrap());
+    sent(account, nonce, Instruction::PutData { namespace: id(account), key, value })
+}
+
+fn approvals(decision: Decision<'_>, at: TimestampMs) -> quorate_types::decision::Approvals {
+    let approve = |seat| decision.approve(CHAIN, ValidatorIndex(seat), at, &identity_key(seat));
+    List::new((0..3).map(approve).collect()).unwrap()
+}
+
+fn name_admin(account: AccountId, at: TimestampMs) -> Instruction {
+    Instruction::NameAdmin { account, approvals: approvals(Decision::Admin(account), at) }
+}
+
+/// A key rotation of validator 3 with its `keys`-th keys.
+fn rotation(keys: u16, at: TimestampMs) -> Instruction {
+    change_seat(CHAIN, &validator_set(4), Some(3), Some((3, 10 + keys)), at)
+}
+
+impl Primary {
+    fn new() -> Self {
+        Self::with(Arc::new(NativeExecutor))
+    }
+
+    fn with(block_executor: Arc<dyn BlockExecutor>) -> Self {
+        let (validators, directory) = (validator_set(4), tempfile::tempdir().unwrap());
+        let account = |number| (StateKey::Account(id(number)), StateValue::Account(Account::default()));
+        let said = PeerSaid {
+            at_ms: now(),
+            height: Height::ZERO,
+            version: env!("CARGO_PKG_VERSION").to_owned(),
+            round_trip_us: 0,
+            clock_ahead_ms: 0,
+        };
+        let peers = validators.validators().iter().map(|seat| (NetworkKey(seat.network.0), said.clone()));
+        let readers = Readers::new(watch::channel(peers.collect()).1);
+        let accounts = (1..=20).map(account).collect();
+        let genesis = GenesisState::new(CHAIN, TimestampMs(1), validators, Parameters::default(), accounts);
+        let opened = LedgerOptions::default().with_executor(block_executor).open(directory.path(), &genesis);
+        let (inputs, core) = mpsc::unbounded_channel();
+        let links =
+            Links::new(inputs, Height::ZERO, VerifiedTransactions::default(), readers, Metrics::new()).0;
+        Self { executor: Executor::new(opened.unwrap().ledger, links), core, _directory: directory }
+    }
+
+    /// Requests a batch for a block dated `clock`, checks it as a backup would, and commits it unless it is empty.
+    fn propose(&mut self, clock: TimestampMs) -> Vec<Transaction> {
+        let tip = self.executor.ledger.tip().clone();
+        let request =
+            BatchRequest { parent: tip.block, height: tip.height.next(), proposer: ValidatorIndex(0), clock };
+        self.executor.batch(request);
+        let batch = std::iter::from_fn(|| self.core.try_recv().ok()).find_map(|input| match input {
+            Input::Batch { transactions, .. } => Some(transactions),
+            _ => None,
+        });
+        let batch = batch.unwrap();
+        if !batch.is_empty() {
+            let block = self.executor.draft(&batch, request, clock.max(tip.timestamp_ms.next())).unwrap();
+            let block = quorate_consensus::SealedBlock::new(block).unwrap();
+            assert!(self.executor.validate(&block), "a backup rejects the proposal");
+            self.executor.execute(&block).unwrap();
+            let result = self.executor.ledger.executed(block.hash()).unwrap().hash();
+            let certificate = commit_certificate(CHAIN, commit_vote(block.header(), result), &[0, 1, 2]);
+            self.executor.commit(&block, certificate, Vec::new(), quorate_ledger::Ledger::settle).unwrap();
+        }
+        batch
+    }
+
+    fn insert(&mut self, transaction: &Transaction) -> Result<(), Rejection> {
+        self.executor.insert_one(transaction.clone())
+    }
+}
+
+#[test]
+fn a_rotation_whose_signature_has_expired_by_the_time_of_the_block_is_not_proposed() {
+    let (mut primary, signed) = (Primary::new(), now());
+    let (expiring, payment) = (sent(1, 0, rotation(0, signed)), ordinary(2, 0));
+    primary.insert(&expiring).unwrap();
+    primary.insert(&payment).unwrap();
+    SimulatedClock::current().advance(PRESENCE_MS as i64);
+    assert_eq!(primary.propose(TimestampMs(signed.0 + PRESENCE_MS + 1)), [payment]);
+}
+
+#[test]
+fn a_governance_proposal_that_expires_below_the_height_of_the_block_is_not_proposed() {
+    let mut primary = Primary::new();
+    let body = TransactionBody { valid_until: Height(1), ..body(1, 0, name_admin(id(9), now())) };
+    primary.insert(&Transaction::sign(body, CHAIN, &[&key(1)]).unwrap()).unwrap();
+    let parent = primary.executor.ledger.tip().block;
+    let at =
+        |height| BatchRequest { parent, height: Height(height), proposer: ValidatorIndex(0), clock: now() };
+    assert!(primary.executor.next_decision(at(1), now()).is_some());
+    assert!(primary.executor.next_decision(at(2), now()).is_none());
+}
+
+#[test]
+fn governance_proposals_and_other_transactions_take_turns() {
+    let (mut primary, start) = (Primary::new(), now().0);
+    // Each set of approvals is dated after the block that applies the one before it.
+    for account in 1..=3 {
+        let signed = TimestampMs(start + 10 * u64::from(account));
+        primary.insert(&sent(account, 0, name_admin(id(account), signed))).unwrap();
+    }
+    primary.insert(&ordinary(9, 0)).unwrap();
+    let mut senders = |clock| primary.propose(TimestampMs(start + clock))[0].body().account;
+    assert_eq!([10, 20, 21, 30].map(&mut senders), [1, 9, 2, 3].map(id));
+}
+
+#[test]
+fn a_flood_of_rotations_takes_few_places_and_leaves_room_for_other_proposals() {
+    let mut primary = Primary::new();
+    let mut flood = |nonce: u64, accounts: std::ops::Range<u8>| {
+        let insert = |account: u8| primary.insert(&sent(account, nonce, rotation(account.into(), now())));
+        accounts.map(insert).take_while(|verdict| *verdict != Err(Rejection::PoolFull)).count()
+    };
+    assert_eq!((flood(5, 1..10), flood(0, 10..20)), (COPIES_MAX, COPIES_MAX));
+    assert_eq!(primary.insert(&sent(20, 0, name_admin(id(9), now()))), Ok(()));
+    SimulatedClock::current().advance(2 * PRESENCE_MS as i64);
+    assert_eq!(primary.insert(&sent(19, 0, rotation(0, now()))), Ok(()), "an expired copy gives way");
+    assert_eq!(primary.propose(now())[0].body().account, id(20));
+}
+
+#[test]
+fn approvals_that_are_dated_ahead_wait_for_their_time_and_apply_once() {
+    let (mut primary, signed) = (Primary::new(), TimestampMs(now().0 + 30_000));
+    let naming = name_admin(id(9), signed);
+    primary.insert(&sent(1, 0, naming.clone())).unwrap();
+    assert!(!primary.executor.waiting().any && primary.executor.early_since.is_some());
+    assert_eq!(primary.propose(TimestampMs(signed.0 - 1)), []);
+    assert_eq!(primary.propose(signed).len(), 1);
+    let again = primary.insert(&sent(1, 1, naming));
+    assert!(matches!(again, Err(Rejection::Undecided(DecisionError::Time { .. }))), "{again:?}");
+}
+
+#[test]
+fn parameters_that_could_not_be_changed_back_are_rejected() {
+    let parameters = Box::new(Parameters { account_work_per_second: 0, ..Parameters::default() });
+    let approvals = approvals(Decision::Parameters(&parameters, 2), now());
+    let verdict =
+        Primary::new().insert(&sent(1, 0, Instruction::SetParameters { parameters, rules: 2, approvals }));
+    assert!(matches!(verdict, Err(Rejection::Undecided(DecisionError::Parameter(_)))), "{verdict:?}");
+}
+
+/// A block executor with a validity rule that the mempool does not know.
+#[derive(Debug)]
+struct Bans(TransactionId);
+
+impl BlockExecutor for Bans {
+    fn validate(
+        &self,
+        _: &ParentState<'_>,
+        _: &Parent,
+        block: &Block,
+        _: &dyn Fn(TransactionId) -> bool,
+    ) -> Result<(), BlockError> {
+        match block.transactions.iter().any(|transaction| transaction.id() == self.0) {
+            true => Err(BlockError::Transaction { id: self.0, error: InvalidTransaction::Signature }),
+            false => Ok(()),
+        }
+    }
+
+    fn execute(&self, state: &ParentState<'_>, block: &Block) -> Result<Executed, StateError> {
+        NativeExecutor.execute(state, block)
+    }
+}
+
+#[test]
+fn a_transaction_that_a_custom_executor_rejects_is_left_out() {
+    let all = [1, 2, 3].map(|account| ordinary(account, 0));
+    let mut primary = Primary::with(Arc::new(Bans(all[1].id())));
+    all.iter().for_each(|transaction| primary.insert(transaction).unwrap());
+    assert_eq!([primary.propose(now()), primary.propose(now())].concat(), [all[0].clone(), all[2].clone()]);
+}

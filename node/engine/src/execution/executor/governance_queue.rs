@@ -1,0 +1,62 @@
+//! The governance proposals in the mempool, in the order of their arrival.
+//!
+//! One validator can sign any number of key rotations, and anyone can wrap a signed proposal in transactions of their own.
+//! Each subject therefore has only a few places, and cannot keep other proposals waiting.
+
+use quorate_mempool::Mempool;
+use quorate_types::codec::encode;
+use quorate_types::decision::Decision;
+use quorate_types::{Transaction, TransactionId, ValidatorSet};
+
+/// Maximum number of waiting transactions for one subject that have their account's next nonce. As many again may wait for
+/// earlier nonces.
+pub(super) const COPIES_MAX: usize = 4;
+
+/// The class of transactions that share [`COPIES_MAX`] places.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Subject {
+    /// A hash of the proposal without its approvals. All key rotations of one validator have the same.
+    digest: [u8; 32],
+    /// Whether the transaction had its account's next nonce when it arrived.
+    is_next: bool,
+}
+
+impl Subject {
+    /// Returns the subject of a governance proposal, or `None` for any other transaction.
+    pub(super) fn of(transaction: &Transaction, is_next: bool, validators: &ValidatorSet) -> Option<Self> {
+        let (decision, _) =
+            transaction.body().instructions.iter().find_map(|step| step.instruction.decision())?;
+        let bytes = match decision {
+            Decision::Parameters(parameters, rules) => encode(&(0_u8, parameters, rules)),
+            Decision::Admin(account) => encode(&(1_u8, account)),
+            Decision::Seat(change) if change.is_renewal(validators) => encode(&(2_u8, change.leaves)),
+            Decision::Seat(change) => encode(&(3_u8, change.leaves, change.card)),
+        };
+        Some(Self { digest: blake3::hash(&bytes).into(), is_next })
+    }
+}
+
+#[derive(Debug, Default)]
+pub(super) struct GovernanceQueue(Vec<(TransactionId, Subject)>);
+
+impl GovernanceQueue {
+    /// Adds a transaction that the mempool has accepted, and forgets those that have left the mempool.
+    pub(super) fn push(&mut self, id: TransactionId, subject: Subject, pool: &Mempool) {
+        self.0.retain(|(other, _)| *other != id && pool.contains(*other));
+        self.0.push((id, subject));
+    }
+
+    /// Returns the proposals that are still in the mempool, the oldest first.
+    pub(super) fn waiting<'a>(&'a self, pool: &'a Mempool) -> impl Iterator<Item = &'a Transaction> {
+        self.0.iter().filter_map(|(id, _)| pool.get(*id))
+    }
+
+    /// Returns the waiting transactions of one subject.
+    pub(super) fn copies<'a>(
+        &'a self,
+        subject: Subject,
+        pool: &'a Mempool,
+    ) -> impl Iterator<Item = &'a Transaction> {
+        self.0.iter().filter(move |(_, other)| *other == subject).filter_map(|(id, _)| pool.get(*id))
+    }
+}

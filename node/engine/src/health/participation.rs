@@ -1,0 +1,131 @@
+//! Decides which validators vote.
+//!
+//! A connection proves little, so several sources are combined. A validator's own report names the cause at once. The votes
+//! that this node receives cover older programs and validators that misreport. An observer receives no votes, and relies on
+//! the reports of the validators that it is connected to.
+
+#[cfg(test)]
+use crate::injected_bugs::{Mistake, makes};
+use crate::network::wire_format::{Report, Role};
+use quorate_rpc::NotVoting;
+use quorate_types::ValidatorIndex;
+use quorate_types::quorum::Quorum;
+
+/// Validators reject each other's blocks when their clocks differ by more than this, in milliseconds (R6).
+const CLOCKS_APART_MS: u64 = 2 * 3_600_000;
+
+/// The evidence about one validator.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Evidence {
+    /// How far its clock is ahead of this node's. It is `None` if the validator is unreachable.
+    pub(super) clock_ahead_ms: Option<i64>,
+    /// Its own account of its state. It is `None` for an older program.
+    pub(super) role: Option<Role>,
+    /// Its report, if it is another node, reachable, and in the same epoch.
+    pub(super) report: Option<Report>,
+    /// The verdict of this node's vote tracker.
+    pub(super) tracked: Option<NotVoting>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Participation {
+    Voting,
+    /// It is unreachable from this observer, but votes according to other validators.
+    VotingIndirectly,
+    NotVoting(NotVoting),
+    Unreachable,
+}
+
+/// Judges each validator. `own` is this node's index, if it is one of them.
+pub(super) fn judge(all: &[Evidence], own: Option<ValidatorIndex>) -> Vec<Participation> {
+    let enough = Quorum::of(all.len().max(1)).one_honest();
+    let reports: Vec<_> = all.iter().filter_map(|one| one.report.as_ref()).collect();
+    let is_clock_wrong = |one: &Evidence| {
+        let others = all.iter().filter_map(|other| other.clock_ahead_ms.zip(one.clock_ahead_ms));
+        others.filter(|(other, own)| other.abs_diff(*own) > CLOCKS_APART_MS).count() >= enough.max(2)
+    };
+    // With a wrong clock, this node's proposals get no votes through its own fault.
+    let tracks = own.and_then(|own| all.get(usize::from(own.0))).is_some_and(|own| !is_clock_wrong(own));
+    let judge_one = |(index, one): (ValidatorIndex, &Evidence)| {
+        if one.clock_ahead_ms.is_none() {
+            let confirmed = reports.iter().filter(|report| report.voting.contains(&index)).count();
+            let is_voting = own.is_none() && confirmed >= reports.len().clamp(1, enough);
+            return if is_voting { Participation::VotingIndirectly } else { Participation::Unreachable };
+        }
+        #[cfg(test)]
+        if makes(Mistake::ConnectedCountsAsVoting) && own != Some(index) {
+            return Participation::Voting;
+        }
+        let denied = reports.iter().filter(|report| report.not_voting.contains(&index)).count();
+        let why = match one.role {
+            Some(Role::Observer) => Some(NotVoting::NoKey),
+            Some(Role::VoteLogLost) => Some(NotVoting::VoteLogLost),
+            Some(Role::Halted) => Some(NotVoting::Halted),
+            Some(Role::CatchingUp) => Some(NotVoting::CatchingUp),
+            _ if is_clock_wrong(one) => Some(NotVoting::WrongClock),
+            _ if own.is_none() => (denied >= enough).then_some(NotVoting::MissesVotes),
+            _ => one.tracked.filter(|_| tracks),
+        };
+        why.map_or(Participation::Voting, Participation::NotVoting)
+    };
+    (0..).map(ValidatorIndex).zip(all).map(judge_one).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Participation::{Unreachable, Voting, VotingIndirectly};
+    use super::*;
+    use quorate_types::codec::List;
+
+    const OWN: Option<ValidatorIndex> = Some(ValidatorIndex(0));
+
+    fn reachable() -> Evidence {
+        Evidence { clock_ahead_ms: Some(0), role: Some(Role::Voting), ..Evidence::default() }
+    }
+
+    fn reporting(voting: &[u16], not_voting: &[u16]) -> Evidence {
+        let list = |seats: &[u16]| List::new(seats.iter().copied().map(ValidatorIndex).collect()).unwrap();
+        let report = Report { voting: list(voting), not_voting: list(not_voting), ..Report::default() };
+        Evidence { report: Some(report), ..reachable() }
+    }
+
+    #[test]
+    fn a_reachable_validator_counts_only_if_it_votes() {
+        for (last, why) in [
+            (Evidence { role: Some(Role::VoteLogLost), ..reachable() }, NotVoting::VoteLogLost),
+            (Evidence { role: Some(Role::Observer), ..reachable() }, NotVoting::NoKey),
+            (Evidence { clock_ahead_ms: Some(3 * 3_600_000), ..reachable() }, NotVoting::WrongClock),
+            (Evidence { role: None, tracked: Some(NotVoting::Silent), ..reachable() }, NotVoting::Silent),
+            (Evidence { tracked: Some(NotVoting::MissesVotes), ..reachable() }, NotVoting::MissesVotes),
+        ] {
+            let all = [reachable(), reachable(), Evidence::default(), last];
+            assert_eq!(judge(&all, OWN), [Voting, Voting, Unreachable, Participation::NotVoting(why)]);
+        }
+    }
+
+    #[test]
+    fn a_node_with_a_wrong_clock_blames_itself() {
+        let other = Evidence {
+            clock_ahead_ms: Some(-3 * 3_600_000),
+            tracked: Some(NotVoting::MissesVotes),
+            ..reachable()
+        };
+        let all = [reachable(), other.clone(), other.clone(), other];
+        assert_eq!(
+            judge(&all, OWN),
+            [Participation::NotVoting(NotVoting::WrongClock), Voting, Voting, Voting]
+        );
+    }
+
+    #[test]
+    fn an_observer_relies_on_its_validators_but_not_on_one_against_others() {
+        let none = Evidence::default;
+        let behind_one = [reporting(&[0, 1, 2], &[3]), none(), none(), none()];
+        assert_eq!(judge(&behind_one, None), [Voting, VotingIndirectly, VotingIndirectly, Unreachable]);
+        assert_eq!(judge(&behind_one, OWN), [Voting, Unreachable, Unreachable, Unreachable]);
+        let one_lies = [reporting(&[0, 3], &[1]), reporting(&[0, 1], &[2]), reachable(), none()];
+        assert_eq!(judge(&one_lies, None), [Voting, Voting, Voting, Unreachable]);
+        let two_agree = [reporting(&[0, 1], &[2]), reporting(&[0, 1], &[2]), reachable(), none()];
+        assert_eq!(judge(&two_agree, None)[2], Participation::NotVoting(NotVoting::MissesVotes));
+    }
+}

@@ -1,0 +1,112 @@
+//! Decides whether state transfer may delete this node's blocks.
+//!
+//! A node that continues from a peer's snapshot loses all blocks below it. It may do so only if its retention settings no
+//! longer cover any block that it has, or if its operator has agreed and there is no other way to catch up.
+
+#[cfg(test)]
+use crate::injected_bugs::{Mistake, makes};
+use quorate_config::Retention;
+use quorate_types::{Height, TimestampMs};
+
+/// A block's place in the chain.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Point {
+    pub(crate) height: Height,
+    pub(crate) time: TimestampMs,
+}
+
+/// The facts on which the decision rests.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Situation {
+    /// The node's last block, or genesis.
+    pub(crate) tip: Point,
+    /// A height and a time that the chain has certainly reached.
+    pub(crate) chain: Point,
+    /// Whether enough trusted peers have pruned the node's next block, and no other peer delivers it.
+    pub(crate) is_stranded: bool,
+    /// Whether the node started with an empty ledger and has not caught up since.
+    pub(crate) is_joining: bool,
+}
+
+/// Checks whether the node may give up its blocks.
+pub(crate) fn permits(retention: &Retention, situation: Situation) -> bool {
+    #[cfg(test)]
+    if makes(Mistake::TransferIgnoresRetention) {
+        return retention.state_transfer;
+    }
+    let Situation { tip, chain, is_stranded, is_joining } = situation;
+    let (by_count, by_time) = (retention.upkeep.retain_blocks, retention.upkeep.retain_time);
+    let (blocks, age_ms) =
+        (chain.height.0.saturating_sub(tip.height.0), chain.time.0.saturating_sub(tip.time.0));
+    let is_expired = !retention.upkeep.is_archive()
+        && by_count.is_none_or(|retained| blocks >= retained)
+        && by_time.is_none_or(|retained| u128::from(age_ms) > retained.as_millis());
+    let has_nothing_to_lose = tip.height == Height::ZERO && is_stranded;
+    let is_agreed = retention.may_discard_retained && (is_stranded || is_joining);
+    retention.state_transfer && (is_expired || has_nothing_to_lose || is_agreed)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_config::ConfigFile;
+
+    const HOUR_MS: u64 = 3_600_000;
+
+    /// A node at height 100 that is 1,000 blocks and two hours behind.
+    const BEHIND: Situation = Situation {
+        tip: Point { height: Height(100), time: TimestampMs(HOUR_MS) },
+        chain: Point { height: Height(1_100), time: TimestampMs(3 * HOUR_MS) },
+        is_stranded: false,
+        is_joining: false,
+    };
+    const STRANDED: Situation = Situation { is_stranded: true, ..BEHIND };
+
+    fn retention(blocks: Option<u64>, time: Option<&str>, state_transfer: Option<bool>) -> Retention {
+        let mut settings = ConfigFile::default();
+        (settings.retain_blocks, settings.retain_time) = (blocks, time.map(str::to_owned));
+        settings.state_transfer = state_transfer;
+        settings.keeping().unwrap()
+    }
+
+    #[test]
+    fn blocks_are_given_up_only_when_every_setting_has_expired() {
+        for (blocks, time, expired) in [
+            (Some(1_000), None, true),
+            (Some(1_001), None, false),
+            (None, Some("119min"), true),
+            (None, Some("2h"), false),
+            (Some(1), Some("10y"), false),
+            (Some(5_000), Some("1s"), false),
+            (None, None, false),
+        ] {
+            for situation in [BEHIND, STRANDED] {
+                assert_eq!(
+                    permits(&retention(blocks, time, None), situation),
+                    expired,
+                    "{blocks:?} {time:?}"
+                );
+            }
+        }
+        assert!(!permits(&retention(Some(1), None, Some(false)), STRANDED));
+    }
+
+    #[test]
+    fn the_operators_agreement_applies_only_when_there_is_no_other_way_or_no_history() {
+        for agreed in [retention(None, None, Some(true)), retention(None, Some("10y"), Some(true))] {
+            let joining = Situation { is_joining: true, ..BEHIND };
+            assert_eq!(
+                [BEHIND, STRANDED, joining].map(|situation| permits(&agreed, situation)),
+                [false, true, true]
+            );
+        }
+    }
+
+    #[test]
+    fn a_new_node_fetches_the_blocks_that_it_should_keep_if_a_peer_has_them() {
+        let (keeps, genesis) =
+            (retention(None, Some("10y"), None), Point { height: Height::ZERO, ..BEHIND.tip });
+        assert!(!permits(&keeps, Situation { tip: genesis, is_joining: true, ..BEHIND }));
+        assert!(permits(&keeps, Situation { tip: genesis, ..STRANDED }));
+    }
+}

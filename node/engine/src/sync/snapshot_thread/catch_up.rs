@@ -1,0 +1,224 @@
+//! Decides when a node that is behind continues from a peer's state snapshot instead of fetching every block.
+
+use super::{AGAIN_AFTER, ASK_EVERY, Thread, is_due, reason};
+use crate::messages::Seats;
+use crate::network::peer_status;
+use crate::runtime::clock::now;
+use crate::sync::retention_guard::{Point, Situation, permits};
+use crate::sync::state_transfer::{Choice, Offers, Witnesses};
+use quorate_ledger::transfer::{FAR_HEIGHTS, Need, Offer};
+use quorate_ledger::{Consumer, Tip};
+use quorate_types::codec::List;
+use quorate_types::{Header, Height};
+use std::time::{Duration, Instant};
+
+/// A node that receives no block for this long, although peers are ahead, accepts a proven snapshot from any peer.
+const STUCK_AFTER: Duration = Duration::from_secs(10);
+/// The interval between two log lines while blocks are fetched.
+const TELL_EVERY: Duration = Duration::from_secs(5);
+
+/// Removes the offered snapshots that would skip a block which a consumer needs. Fails with advice for the operator if the
+/// consumers leave no snapshot above the tip.
+fn restrict_offers<'a>(
+    offers: impl Iterator<Item = &'a mut Offer>,
+    consumers: &[Consumer],
+    tip: Height,
+) -> Result<(), String> {
+    let Some(slowest) = consumers.iter().min_by_key(|consumer| consumer.next) else { return Ok(()) };
+    let mut is_any_left = false;
+    for offer in offers {
+        let usable = offer.bases.iter().copied().filter(|base| base.height < slowest.next);
+        offer.bases = List::new(usable.collect()).unwrap_or_default();
+        is_any_left |= offer.bases.iter().any(|base| base.height > tip);
+    }
+    if is_any_left {
+        return Ok(());
+    }
+    Err(format!(
+        "give up those blocks for the consumer {:?}: unregister it, or stop the node and delete data/consumers",
+        slowest.name
+    ))
+}
+
+/// Explains why the node cannot catch up, if all peers have pruned its next block.
+fn stranded_because(offers: &Offers, tip: Height, other_way: &str) -> Option<String> {
+    let first = offers.values().map(|offer| offer.first).min().filter(|first| *first > tip.next())?;
+    Some(format!(
+        "its peers have pruned the blocks below {first}. Name an archive node with --peer, import an archive, or {other_way}"
+    ))
+}
+
+impl Thread {
+    /// Runs a state transfer if one is needed and permitted. Returns whether the ledger must be opened again.
+    pub(super) fn catch_up(&mut self) -> bool {
+        let tip = self.with.reader.tip();
+        self.is_joining &= self.reached(&tip).is_none_or(|reached| reached > tip.height);
+        let Some(need) = self.need(tip.height).filter(|_| is_due(&mut self.leap_at, ASK_EVERY)) else {
+            return false;
+        };
+        let (shelf, known) = (self.with.reader.shelf(), (tip.epoch, &*tip.validators));
+        let witnesses = self.sources.witnesses(known);
+        let mut offers = self.sources.offers(&witnesses, &self.rest);
+        let consumers = self.with.upkeep.consumers_needing(Height(u64::MAX));
+        if let Err(other_way) = restrict_offers(offers.values_mut(), &consumers, tip.height) {
+            self.stuck = stranded_because(&offers, tip.height, &other_way);
+            return false;
+        }
+        let (mut is_refused, mut is_proven) = (false, false);
+        let is_wanted = |choice: &Choice, header: Option<&Header>| {
+            let is_wanted = match header {
+                None => self.may_leap(choice, None, (need, &offers, &witnesses)),
+                Some(_) => self.is_still_wanted(choice, header, need, &witnesses),
+            };
+            (is_refused, is_proven) = (is_refused || !is_wanted, is_proven || header.is_some());
+            self.with.leaping.send_replace(is_wanted && witnesses.vouch_for(choice));
+            is_wanted
+        };
+        let choices = witnesses.choices(shelf, need, &offers);
+        self.stuck = match self.sources.take(shelf, choices, known, &self.rest, is_wanted) {
+            Ok(Ok(())) => return true,
+            Ok(Err(None)) if is_refused => {
+                let other_way = "start with --state-transfer, which deletes the blocks that this node has kept and \
+                    continues from a snapshot";
+                stranded_because(&offers, tip.height, other_way)
+            }
+            Ok(Err(why)) => why,
+            Err(error) => Some(reason(&error)),
+        };
+        self.with.leaping.send_replace(false);
+        self.leap_at = Instant::now() + if is_refused && is_proven { AGAIN_AFTER } else { ASK_EVERY };
+        // The disk may have failed after the step that counts.
+        shelf.first() > self.with.reader.tip().height.next()
+    }
+
+    /// Decides again during a download, by the current tip, consumers and offers.
+    fn is_still_wanted(
+        &self,
+        choice: &Choice,
+        header: Option<&Header>,
+        need: Need,
+        witnesses: &Witnesses,
+    ) -> bool {
+        let offers = self.sources.offers(witnesses, &self.rest);
+        let choices = witnesses.choices(self.with.reader.shelf(), need, &offers);
+        let is_outdone = !witnesses.vouch_for(choice)
+            && choices.iter().any(|other| other.id != choice.id && witnesses.vouch_for(other));
+        let consumers = self.with.upkeep.consumers_needing(Height(u64::MAX));
+        !is_outdone
+            && consumers.iter().all(|consumer| choice.id.height < consumer.next)
+            && self.may_leap(choice, header, (need, &offers, witnesses))
+    }
+
+    /// Checks whether the node may give up its blocks for a snapshot. Until `header` is proven, the check assumes that the
+    /// snapshot is as recent as it claims.
+    fn may_leap(&self, choice: &Choice, header: Option<&Header>, round: (Need, &Offers, &Witnesses)) -> bool {
+        let ((need, offers, witnesses), tip) = (round, self.with.reader.tip());
+        let is_stuck = need == Need::Stuck(tip.height);
+        // Blocks are arriving again, and a single peer's snapshot was only a last resort.
+        let has_resumed = !is_stuck && !witnesses.vouch_for(choice);
+        let situation = Situation {
+            tip: Point { height: tip.height, time: tip.timestamp_ms },
+            chain: Point {
+                height: choice.id.height.max(self.reached(&tip).unwrap_or_default()),
+                time: header.map_or_else(now, |header| header.timestamp_ms),
+            },
+            is_stranded: witnesses.is_stranded(offers, tip.height, is_stuck),
+            is_joining: self.is_joining,
+        };
+        choice.id.height > tip.height && !has_resumed && permits(&self.retention, situation)
+    }
+
+    /// Returns the heights that the peers report.
+    fn heights(&self) -> Vec<Height> {
+        peer_status::recent(&self.with.neighbours.borrow()).map(|(_, said)| said.height).collect()
+    }
+
+    /// Returns a height that an honest validator has reached. A node with too few validators among its peers knows none.
+    fn reached(&self, tip: &Tip) -> Option<Height> {
+        let (seats, neighbours) = (Seats::of(&tip.validators), self.with.neighbours.borrow());
+        let validators = peer_status::recent(&neighbours).filter(|(peer, _)| seats.seat_of(*peer).is_some());
+        peer_status::reached(validators.map(|(_, said)| said.height), seats.keys().len())
+    }
+
+    /// Checks whether so many peers are ahead that f of them cannot make the node complain.
+    pub(super) fn is_surely_behind(&self) -> bool {
+        let (tip, heights) = (self.with.reader.tip(), self.heights());
+        let ahead = heights.iter().filter(|height| **height > tip.height).count();
+        ahead >= heights.len().min(tip.validators.quorum().one_honest())
+    }
+
+    /// Derives the need for a snapshot from the heights that peers report. Any peer's word suffices, because it only decides
+    /// whether offers are requested.
+    fn need(&mut self, tip: Height) -> Option<Need> {
+        let highest = self.heights().into_iter().max();
+        let lacks = highest.map_or(0, |highest| highest.0.saturating_sub(tip.0));
+        self.is_joining &= highest.is_none() || lacks > 0;
+        // R36: another node's state must not hide the reason why this node has halted.
+        if lacks == 0 || self.with.core.borrow().halted.is_some() {
+            (self.behind, self.stuck, self.told) = (None, None, (tip, Instant::now()));
+            return None;
+        }
+        if self.behind.take_if(|(at, _)| *at != tip).is_some() {
+            self.stuck = None;
+        }
+        if lacks >= FAR_HEIGHTS {
+            self.tell(tip, lacks);
+        }
+        match self.behind.get_or_insert((tip, Instant::now())).1.elapsed() {
+            since if since >= STUCK_AFTER => Some(Need::Stuck(tip)),
+            since => (self.retention.state_transfer && (lacks >= FAR_HEIGHTS || since >= ASK_EVERY))
+                .then_some(Need::Behind(tip)),
+        }
+    }
+
+    fn tell(&mut self, tip: Height, lacks: u64) {
+        let (before, since) = (self.told.0, self.told.1.elapsed());
+        if since >= TELL_EVERY && tip > before {
+            let blocks_per_s = (tip.0 - before.0).div_ceil(since.as_secs());
+            tracing::info!(
+                height = tip.0,
+                lacks,
+                blocks_per_s,
+                seconds_left = lacks / blocks_per_s,
+                "fetching blocks"
+            );
+            self.told = (tip, Instant::now());
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::test_support::Chain;
+    use quorate_ledger::BaseId;
+    use quorate_types::Epoch;
+
+    #[test]
+    fn state_transfer_never_skips_a_block_that_a_consumer_needs() {
+        // Returns the heights of the snapshots that remain of those at 200 and 100.
+        let remaining = |consumer_from: Option<u64>| {
+            let chain = Chain::open();
+            let consumers = chain.reader.consumers();
+            if let Some(from) = consumer_from {
+                consumers.register("indexer", Height(from)).unwrap();
+            }
+            let (epoch, digest) = (Epoch::ZERO, [0; 32]);
+            let bases = [200, 100].map(|height| BaseId {
+                height: Height(height),
+                epoch,
+                bytes: 1,
+                ranges: 1,
+                table: digest,
+                ends: digest,
+            });
+            let mut offers = [Offer { first: Height(100), bases: List::new(bases.into()).unwrap() }];
+            restrict_offers(offers.iter_mut(), &consumers.list(), Height::ZERO)
+                .map(|()| offers[0].bases.iter().map(|base| base.height.0).collect::<Vec<_>>())
+        };
+        assert_eq!(remaining(None), Ok(vec![200, 100]));
+        assert_eq!(remaining(Some(201)), Ok(vec![200, 100]));
+        assert_eq!(remaining(Some(200)), Ok(vec![100]));
+        assert!(remaining(Some(100)).unwrap_err().contains("the consumer \"indexer\""));
+    }
+}

@@ -1,0 +1,92 @@
+//! Reads the expiry times of X.509 certificates, so that operators can be warned in time.
+
+use crate::files::read_text;
+use der::asn1::{AnyRef, GeneralizedTime, UtcTime};
+use der::{Decode, Reader, SliceReader, Tag, Tagged};
+use quorate_types::TimestampMs;
+use rustls::pki_types::CertificateDer;
+use rustls::pki_types::pem::PemObject;
+use std::path::Path;
+
+/// Operators are warned this long before a certificate expires, in milliseconds (14 days).
+pub const WARNING_MS: u64 = 14 * 86_400_000;
+
+/// The use of a file with several certificates, which decides when it stops working.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Bundle {
+    /// A certificate with its chain, which fails when the first of them expires.
+    Chain,
+    /// Certificate authorities. An expired one may remain beside its successor, so only unexpired ones count if there are any.
+    Authorities,
+}
+
+/// Returns the next expiry time that matters in a file. Returns `None` if the file has no readable certificate, which is
+/// reported where the file is loaded.
+pub fn of_file(path: &Path, bundle: Bundle, now: TimestampMs) -> Option<TimestampMs> {
+    let text = read_text(path).ok()?;
+    let certificates = CertificateDer::pem_slice_iter(text.as_bytes()).filter_map(Result::ok);
+    let times: Vec<_> = certificates.filter_map(|certificate| of_certificate(&certificate)).collect();
+    let unexpired = times.iter().filter(|time| bundle == Bundle::Chain || **time > now).min();
+    unexpired.or(times.iter().max()).copied()
+}
+
+/// Returns the `notAfter` time of a DER-encoded certificate (RFC 5280, section 4.1).
+pub fn of_certificate(certificate: &[u8]) -> Option<TimestampMs> {
+    let signed = *elements(AnyRef::from_der(certificate).ok()?)?.first()?;
+    // The sequences in the signed part are the algorithm, the issuer, the validity, the subject and the key.
+    let validity = elements(signed)?.into_iter().filter(|field| field.tag() == Tag::Sequence).nth(2)?;
+    let not_after = *elements(validity)?.get(1)?;
+    let since_epoch = match not_after.tag() {
+        Tag::UtcTime => not_after.decode_as::<UtcTime>().ok()?.to_unix_duration(),
+        _ => not_after.decode_as::<GeneralizedTime>().ok()?.to_unix_duration(),
+    };
+    u64::try_from(since_epoch.as_millis()).ok().map(TimestampMs)
+}
+
+fn elements(sequence: AnyRef<'_>) -> Option<Vec<AnyRef<'_>>> {
+    let (mut reader, mut elements) = (SliceReader::new(sequence.value()).ok()?, Vec::new());
+    while !reader.is_finished() {
+        elements.push(AnyRef::decode(&mut reader).ok()?);
+    }
+    Some(elements)
+}
+
+/// Logs a warning if the certificate named by `setting` expires within [`WARNING_MS`].
+pub fn warn_if_near(setting: &str, expires: TimestampMs, now: TimestampMs) {
+    if expires.0 < now.0.saturating_add(WARNING_MS) {
+        tracing::warn!(setting, expires = %expires.utc(), "a certificate expires soon or has expired. Replace it");
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The start of 2030, and of 2060, which certificates encode in another format.
+    const TIMES: [TimestampMs; 2] = [TimestampMs(1_893_456_000_000), TimestampMs(2_840_140_800_000)];
+
+    fn certificate(year: i32) -> rcgen::Certificate {
+        let mut parameters = rcgen::CertificateParams::new(["node.example".to_owned()]).unwrap();
+        parameters.not_after = rcgen::date_time_ymd(year, 1, 1);
+        parameters.self_signed(&rcgen::KeyPair::generate().unwrap()).unwrap()
+    }
+
+    #[test]
+    fn a_chain_ends_with_its_first_certificate_and_an_expired_authority_is_ignored() {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        std::fs::write(&file, certificate(2060).pem() + &certificate(2030).pem()).unwrap();
+        let expiry = |bundle, now| of_file(file.path(), bundle, now);
+        assert_eq!(expiry(Bundle::Chain, TIMES[1]), Some(TIMES[0]));
+        assert_eq!(expiry(Bundle::Authorities, TimestampMs(0)), Some(TIMES[0]));
+        assert_eq!(expiry(Bundle::Authorities, TIMES[0]), Some(TIMES[1]));
+        assert_eq!(expiry(Bundle::Authorities, TIMES[1]), Some(TIMES[1]));
+    }
+
+    #[test]
+    fn a_truncated_certificate_has_no_expiry() {
+        let certificate = certificate(2030);
+        let bytes: &[u8] = certificate.der();
+        assert!((0..bytes.len()).all(|length| of_certificate(&bytes[..length]).is_none()));
+    }
+}
