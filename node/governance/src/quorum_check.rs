@@ -1,6 +1,6 @@
 //! The safety check before a validator set change (R46b).
 //!
-//! Enough validators must be reachable to commit the change, and to keep committing after it.
+//! Enough validators must be voting to commit the change, and to keep committing after it.
 
 use crate::chain_state::{ChainState, validator_names};
 use crate::compatibility::can_decode;
@@ -20,6 +20,8 @@ const READABLE_SINCE: u16 = 3;
 pub struct Reachability {
     /// The versions of the validators' programs, by identity; the node's own among them.
     programs: BTreeMap<PublicKey, String>,
+    /// The identity keys of the validators that vote.
+    voting: BTreeSet<PublicKey>,
     /// The network keys of all connected peers.
     pub peers: BTreeSet<PublicKey>,
 }
@@ -33,11 +35,17 @@ impl Reachability {
             let own = (chain.status.validator == Some(index)).then_some(&chain.status.version);
             Some((seat.identity, own.or_else(|| Some(&peer?.said.as_ref()?.version))?.clone()))
         };
-        let present = chain.set.seats().filter(|(index, _)| absent.iter().all(|one| one.validator != *index));
+        let voting = chain.set.seats().filter(|(index, _)| absent.iter().all(|one| one.validator != *index));
         Ok(Self {
-            programs: present.filter_map(program).collect(),
+            programs: chain.set.seats().filter_map(program).collect(),
+            voting: voting.map(|(_, seat)| seat.identity).collect(),
             peers: peers.iter().map(|peer| peer.network).collect(),
         })
+    }
+
+    /// Checks whether a validator votes, as far as the node can tell.
+    pub fn votes(&self, seat: &Validator) -> bool {
+        self.voting.contains(&seat.identity)
     }
 
     /// Returns the program version of a validator, if it is reachable.
@@ -49,14 +57,16 @@ impl Reachability {
     /// does not count.
     pub fn reply(&self, seat: &Validator) -> Reply {
         let reads = self.program(seat).is_some_and(|program| can_decode(program, READABLE_SINCE));
-        if reads { Reply::Up } else { Reply::Down }
+        if reads && self.votes(seat) { Reply::Up } else { Reply::Down }
     }
 
     /// Explains why a validator does not count towards the quorum.
     pub fn why_not(&self, seat: &Validator) -> String {
         let name = &*seat.name;
         match (self.program(seat), self.reply(seat)) {
-            (None, _) => format!("{name} is not heard"),
+            (None, _) if self.votes(seat) => format!("{name} is not connected to the node that was asked"),
+            (None, _) => format!("{name} is unreachable or does not vote"),
+            (Some(_), _) if !self.votes(seat) => format!("{name} is running but does not vote"),
             (Some(program), Reply::Down) => {
                 format!("{name} runs {program} and stops before the change until it is upgraded")
             }
@@ -112,13 +122,30 @@ mod tests {
     use quorate_types::{ChainId, TimestampMs};
 
     #[test]
+    fn a_validator_that_is_connected_but_does_not_vote_counts_as_down() {
+        let present = validator_set(3);
+        let identities = || present.validators().iter().map(|seat| seat.identity);
+        let heard = Reachability {
+            programs: identities().map(|identity| (identity, "0.4.0".to_owned())).collect(),
+            voting: identities().filter(|identity| *identity != present.validators()[1].identity).collect(),
+            peers: BTreeSet::new(),
+        };
+        let why = heard.check(&present, &validator_set(2), |seat| heard.reply(seat)).unwrap_err();
+        assert!(
+            why.starts_with("after the change 2 of 2") && why.contains("validator-1 is running but"),
+            "{why}"
+        );
+    }
+
+    #[test]
     fn r51_old_programs_count_as_down_and_are_named() {
         let present = validator_set(4);
         let change = change_seat(ChainId([1; 32]), &present, Some(3), None, TimestampMs(1));
         assert_eq!(change.readable_since(), READABLE_SINCE);
         let check = |programs: [&str; 4]| {
             let programs = (0..).map(|i| card(i, i).validator.identity).zip(programs.map(str::to_owned));
-            let heard = Reachability { programs: programs.collect(), peers: BTreeSet::new() };
+            let voting = present.validators().iter().map(|seat| seat.identity).collect();
+            let heard = Reachability { programs: programs.collect(), voting, peers: BTreeSet::new() };
             heard.check(&present, &validator_set(3), |seat| heard.reply(seat))
         };
         assert_eq!(check(["0.1.0", "0.3.0", "0.3.0", "0.3.0"]), Ok(()));

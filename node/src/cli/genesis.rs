@@ -3,6 +3,7 @@
 mod succeed;
 
 use super::amounts::{AmountArg, Unit};
+use super::parameter_checks;
 use crate::error::CliError;
 use clap::{Args, Subcommand};
 use quorate_genesis::{Genesis, GenesisAccount, GenesisError, member};
@@ -179,6 +180,11 @@ fn merge(args: MergeArgs, output: Output) -> Result<(), CliError> {
     let parameters = args.parameters.as_deref().map(read_json).transpose()?.unwrap_or_default();
     let time = args.timestamp_ms.map_or_else(now, TimestampMs);
     let genesis = Genesis::merge(cards, accounts, parameters, &args.name, time)?.by_rules(args.rules)?;
+    parameter_checks::check_new_chain(
+        &genesis,
+        genesis.parameters(),
+        "Correct it in the file given by --parameters",
+    )?;
     write_genesis(&genesis, &args.out)?;
     report(&genesis, None, &args.out, output)
 }
@@ -241,6 +247,7 @@ fn report(genesis: &Genesis, found: Option<&Found>, path: &Path, output: Output)
     if let Some((old, found)) = genesis.predecessor().zip(found) {
         rows.extend(found.rows(old, path));
         json["predecessor"] = json!(old);
+        json["changed_parameters"] = json!(found.changed_parameters);
         json["complete"] = json!(old.is_complete());
         json["inherited_accounts"] = json!(accounts);
         json["checked"] = json!({ "seals": found.is_derived, "history": found.has_history });
@@ -268,21 +275,7 @@ fn warn(genesis: &Genesis, output: Output) {
             quorum.n()
         ));
     }
-    if let Some(warning) = slow_blocks(genesis.parameters()) {
-        output.progress(&warning);
+    for warning in parameter_checks::warnings(genesis.parameters()) {
+        output.progress(&format!("warning: {warning}"));
     }
-}
-
-/// Says so if a block may take a large part of the time-out.
-fn slow_blocks(parameters: &Parameters) -> Option<String> {
-    let (work, advised) = (parameters.block_work_max, parameters.block_work_advised());
-    (work > advised).then(|| {
-        format!(
-            "warning: a block may take {} ms to execute (block_work_max), more than a quarter of the time-out of {} ms \
-             (timeout_base_ms), so slow validators may cost view changes. Keep block_work_max at or below 250 times \
-             timeout_base_ms, which is {advised}",
-            work.div_ceil(1_000),
-            parameters.timeout_base_ms,
-        )
-    })
 }

@@ -17,6 +17,7 @@ mod node;
 mod node_address;
 #[cfg(feature = "otel")]
 mod otel;
+mod parameter_checks;
 mod parsing;
 mod proof;
 mod query;

@@ -5,9 +5,13 @@ use crate::error::CliError;
 use clap::Args;
 use quorate_config::{ConfigFile, load_genesis};
 use quorate_platform::ErrorContext;
+use quorate_platform::certificate_expiry::{of_file, warn_if_near};
+use quorate_platform::clock::now;
 use quorate_platform::signals::stop_signals;
 use quorate_signer::{LocalSigner, Signer, SignerAddress, SignerServer};
+use std::convert::Infallible;
 use std::path::PathBuf;
+use std::time::Duration;
 
 /// Keep a validator's consensus key and vote record apart from its node, and sign for one node at a time.
 ///
@@ -43,6 +47,18 @@ pub(crate) fn run(args: &SignerArgs) -> Result<(), CliError> {
         tokio::select! {
             () = stop.received() => Ok(()),
             failed = server.run() => Ok(failed?),
+            never = warn_of_expiry(&link) => match never {},
         }
     })
+}
+
+/// Logs a warning once a day while a certificate is about to expire. The signer reads its certificates only at its start.
+async fn warn_of_expiry(link: &SignerAddress) -> Infallible {
+    let files = link.certificate_files().into_iter();
+    let expiries: Vec<_> =
+        files.filter_map(|(setting, path, bundle)| Some((setting, of_file(&path, bundle, now())?))).collect();
+    loop {
+        expiries.iter().for_each(|(setting, expires)| warn_if_near(setting, *expires, now()));
+        tokio::time::sleep(Duration::from_hours(24)).await;
+    }
 }

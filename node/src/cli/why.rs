@@ -28,7 +28,9 @@ pub(super) fn words(health: &Health) -> String {
         (_, Some(reason)) => reason.clone(),
     }];
     lines.extend(notes.iter().filter(|note| Some(*note) != reason.as_ref()).cloned());
-    lines.push(format!("Height {height}; {present} of {total} validators are here, {quorum} make a quorum."));
+    lines.push(format!(
+        "Height {height}; {present} of {total} validators are voting, and {quorum} make a quorum."
+    ));
     // Each is a sentence of the node's, on a line of its own.
     lines.iter().map(|line| shown(line)).collect::<Vec<_>>().join("\n")
 }

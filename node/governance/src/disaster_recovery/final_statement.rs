@@ -14,19 +14,17 @@ use crate::error::GovernanceError;
 use quorate_consensus::SealedBlock;
 use quorate_consensus::seal::{LastWord, SEAL_BLOCKS_MAX, SEAL_MAGIC, Seal, SealError};
 use quorate_genesis::{HotKeys, KeyKind};
-use quorate_ledger::{BODIES_MAX, LedgerError};
+use quorate_ledger::LedgerError;
 use quorate_platform::ErrorContext;
 use quorate_signer::SignerError;
 use quorate_signer::VoteJournal;
-use quorate_types::ChainId;
 use quorate_types::codec::List;
+use quorate_types::{BlockHash, ChainId};
 use std::collections::BTreeMap;
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Read, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
-
-const _: () = assert!(BODIES_MAX <= SEAL_BLOCKS_MAX, "a seal takes all bodies of a ledger");
 
 /// Replaces every consensus key that has an intact vote log with its final signed statement. Returns the reason for each
 /// key that it skipped.
@@ -40,7 +38,6 @@ pub fn seal_keys(old: &OldChain, keys: &Path) -> Result<Vec<String>, GovernanceE
         }
     }
     let (context, tip) = (old.context()?, old.opened.ledger.tip().certificate.as_ref());
-    let bodies: Vec<_> = old.opened.uncommitted.iter().cloned().filter_map(SealedBlock::new).collect();
     let (mut sealed, mut left) = (Vec::new(), Vec::new());
     for hot in HotKeys::found(keys)? {
         let path = hot.path(KeyKind::Consensus);
@@ -52,9 +49,11 @@ pub fn seal_keys(old: &OldChain, keys: &Path) -> Result<Vec<String>, GovernanceE
         }
         hot.check_record()?;
         let journal = VoteJournal::of(&hot, context.chain, false).map_err(in_use)?;
-        match LastWord::sign(&context, tip, &journal.state(), hot.consensus().secret()) {
+        let state = journal.state();
+        let bodies = bodies(old, state.highest_prepared.as_ref().map(|prepared| prepared.vote.block))?;
+        match LastWord::sign(&context, tip, &state, hot.consensus().secret()) {
             // The journal's lock keeps node and signer away until the key is gone.
-            Ok(word) => sealed.push((seal_of(context.chain, vec![word], bodies.clone())?, hot, journal)),
+            Ok(word) => sealed.push((seal_of(context.chain, vec![word], bodies)?, hot, journal)),
             Err(error @ SealError::Lost) => left.push(lost(&error.to_string())),
             Err(error) => {
                 return Err(GovernanceError::Invalid(format!(
@@ -72,6 +71,18 @@ pub fn seal_keys(old: &OldChain, keys: &Path) -> Result<Vec<String>, GovernanceE
         fs::remove_dir_all(&record).map_err(GovernanceError::file("remove", &record))?;
     }
     Ok(left)
+}
+
+/// Selects the uncommitted bodies for a statement: those that lead to the highest prepared block, and then the newest.
+fn bodies(old: &OldChain, prepared: Option<BlockHash>) -> Result<Vec<SealedBlock>, GovernanceError> {
+    let path = prepared.map(|hash| old.opened.ledger.uncommitted_path(hash)).transpose()?.flatten();
+    let mut bodies = BTreeMap::new();
+    for block in path.iter().flatten().chain(old.opened.uncommitted.iter().rev()) {
+        if bodies.len() < SEAL_BLOCKS_MAX {
+            bodies.insert((block.header.height, block.hash()), block.clone());
+        }
+    }
+    Ok(bodies.into_values().filter_map(SealedBlock::new).collect())
 }
 
 fn take_place(key: &Path, seal: &[u8]) -> io::Result<()> {

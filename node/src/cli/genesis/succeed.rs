@@ -1,11 +1,12 @@
 //! `quorate genesis succeed`, and what `quorate genesis check` does with a successor.
 
 use crate::cli::ledger::Meter;
+use crate::cli::parameter_checks::check_new_chain;
+use crate::cli::validator::changed_parameters;
 use crate::error::CliError;
 use clap::Args;
-use quorate_genesis::{Genesis, Predecessor};
+use quorate_genesis::{Genesis, Inheritance, Predecessor};
 use quorate_governance::disaster_recovery::{ChainEnd, Inputs, OldChain, SealPolicy, last_block};
-use quorate_ledger::GenesisState;
 use quorate_ledger::tools::{History, HistoryError, write_history};
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
@@ -14,7 +15,8 @@ use quorate_platform::output::Output;
 use quorate_types::state::StateValue;
 use quorate_types::validator::Card;
 use quorate_types::{Amount, Height, TimestampMs};
-use serde_json::json;
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{BufWriter, ErrorKind};
 use std::path::{Path, PathBuf};
@@ -39,6 +41,9 @@ pub(crate) struct SucceedArgs {
     /// Go on with fewer seals than make sure that nothing is lost. The document says so for ever.
     #[arg(long)]
     too_few_seals: bool,
+    /// JSON file with the parameters that the new chain changes. All others keep the values of the old chain.
+    #[arg(long, value_name = "FILE")]
+    parameters: Option<PathBuf>,
     /// What people call the chain [default: as the old one].
     #[arg(long)]
     name: Option<String>,
@@ -57,18 +62,29 @@ pub(super) struct Found {
     /// Whether seals and old ledger lead to it.
     pub(super) is_derived: bool,
     pub(super) has_history: bool,
+    /// The parameters that differ from the old chain's, each with its old and its new value.
+    pub(super) changed_parameters: BTreeMap<String, [Value; 2]>,
 }
 
 impl Found {
-    fn of(state: &GenesisState, is_derived: bool, has_history: bool) -> Self {
-        let mut found = Self { accounts: 0, supply: Amount(0), is_derived, has_history };
-        for value in state.entries.values() {
+    fn of(
+        genesis: &Genesis,
+        inheritance: Inheritance,
+        is_derived: bool,
+        has_history: bool,
+    ) -> Result<Self, CliError> {
+        let (old, new) = (json!(inheritance.parameters()), json!(genesis.parameters()));
+        let changed = new.as_object().into_iter().flatten().filter(|(name, value)| old[name] != **value);
+        let changed_parameters =
+            changed.map(|(name, value)| (name.clone(), [old[name].clone(), value.clone()])).collect();
+        let mut found = Self { accounts: 0, supply: Amount(0), is_derived, has_history, changed_parameters };
+        for value in genesis.inherit(inheritance)?.entries.values() {
             if let StateValue::Account(account) = value {
                 found.accounts += 1;
                 found.supply.0 = found.supply.0.saturating_add(account.balance.0);
             }
         }
-        found
+        Ok(found)
     }
 
     /// For the report on the document in `path`.
@@ -95,7 +111,11 @@ impl Found {
             "each member checks: quorate genesis check {} *.seal *.card.json --old HOME\n{next}",
             path.display()
         );
-        vec![
+        let changed = self.changed_parameters.iter();
+        let mut rows: Vec<_> = changed
+            .map(|(name, [old, new])| ("CHANGED", format!("{name} was {old}, and is now {new}")))
+            .collect();
+        rows.extend([
             ("succeeds", format!("{}, chain {}", &*old.name, old.chain)),
             ("last block", format!("{}, {}", old.height, old.block)),
             ("sealed by", format!("{names}; {} needed, with --liars {}", old.seals_needed, old.liars)),
@@ -107,7 +127,8 @@ impl Found {
             ("history", format!("{} {whole}", history.display())),
             ("checked", checked.to_owned()),
             ("next", check.trim_end().to_owned()),
-        ]
+        ]);
+        rows
     }
 }
 
@@ -132,6 +153,8 @@ pub(super) fn make(args: &SucceedArgs, output: Output) -> Result<(Genesis, Found
                 .to_owned(),
         ));
     }
+    // A mistake in the file should show before the old ledger is read, which can take minutes.
+    args.parameters.iter().try_for_each(|path| changed_parameters(&Default::default(), path).map(drop))?;
     let mut meter = Meter::new(output)?;
     let folder = folder_of(&args.out);
     let new = || unnamed_in(folder, 0o644).map_err(CliError::file("write into", folder));
@@ -144,11 +167,14 @@ pub(super) fn make(args: &SucceedArgs, output: Output) -> Result<(Genesis, Found
     let time = args.timestamp_ms.map_or_else(|| now().max(timestamp_ms.next()), TimestampMs);
     check_time(time, timestamp_ms)?;
     let (name, last) = (args.name.as_deref().unwrap_or(old.genesis.name()), last_block(&predecessor));
-    let genesis = Genesis::succeed(remains.cards, predecessor, parameters, name, time)?;
+    let changed = args.parameters.as_deref().map(|path| changed_parameters(&parameters, path)).transpose()?;
+    let genesis =
+        Genesis::succeed(remains.cards, predecessor, changed.unwrap_or(parameters.clone()), name, time)?;
+    check_new_chain(&genesis, &parameters, "Set a safe value for the new chain with --parameters FILE")?;
     inheritance.write(BufWriter::new(&state_file)).map_err(CliError::file("write", &state_path))?;
     // A member with an archive node makes the same document, and the history with it.
     let has_history = !old.opened.reader.shelf().is_pruned();
-    let found = Found::of(&genesis.inherit(inheritance)?, true, has_history);
+    let found = Found::of(&genesis, inheritance, true, has_history)?;
     if has_history {
         write_history(&old.opened.reader, &above, history_file.as_file(), &mut meter)
             .and_then(|()| History::open(history_file.reopen()?, last)?.verify(&mut meter))
@@ -235,7 +261,7 @@ pub(super) fn check(
         same(said, &outcome.predecessor)?;
         check_time(genesis.timestamp_ms(), outcome.timestamp_ms)?;
     }
-    let (state, history) = (genesis.load_state(path)?, path.with_extension("history"));
+    let (inheritance, history) = (genesis.load_inheritance(path)?, path.with_extension("history"));
     let has_history = match File::open(&history) {
         Err(error) if error.kind() == ErrorKind::NotFound => false,
         file => {
@@ -245,7 +271,7 @@ pub(super) fn check(
         }
     };
     meter.clear();
-    Ok(Some(Found::of(&state, old.is_some(), has_history)))
+    inheritance.map(|inheritance| Found::of(genesis, inheritance, old.is_some(), has_history)).transpose()
 }
 
 fn same(said: &Predecessor, own: &Predecessor) -> Result<(), CliError> {

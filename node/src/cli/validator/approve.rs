@@ -2,17 +2,16 @@
 
 use super::approval::{self, Approved, check_home, nobody, own_seat, seat_change, sent_by};
 use super::decided::decision_json;
+use super::review::review;
 use crate::cli::node_address::NodeAddress;
 use crate::error::CliError;
 use clap::Args;
 use quorate_config::newcomers_folder;
-use quorate_genesis::{GenesisError, member};
+use quorate_genesis::member;
 use quorate_governance::ChainState;
 use quorate_platform::ErrorContext;
 use quorate_platform::files::{check_out, read_json, replace, write_out};
 use quorate_platform::output::{Output, command_line, quoted, table};
-use quorate_types::decision::Decision;
-use quorate_types::execution::check_parameters;
 use quorate_types::parameters::Parameters;
 use quorate_types::validator::Card;
 use quorate_types::{AccountId, Instruction};
@@ -52,8 +51,8 @@ pub(crate) struct ApproveArgs {
     node: NodeAddress,
 }
 
-/// What is there now, with what a file changes of it.
-fn changed(now: &Parameters, path: &Path) -> Result<Parameters, CliError> {
+/// Returns the current parameters with the changes that a JSON file names.
+pub(crate) fn changed_parameters(now: &Parameters, path: &Path) -> Result<Parameters, CliError> {
     let changes: Map<String, Value> = read_json(path)?;
     let mut all = json!(now);
     if let Some(all) = all.as_object_mut() {
@@ -90,8 +89,11 @@ fn wanted(args: &ApproveArgs, chain: &ChainState) -> Result<Instruction, CliErro
             return Err(CliError::Usage(what.to_owned()));
         }
         (None, None) => {
-            let parameters =
-                args.parameters.as_deref().map(|path| changed(&chain.parameters, path)).transpose()?;
+            let parameters = args
+                .parameters
+                .as_deref()
+                .map(|path| changed_parameters(&chain.parameters, path))
+                .transpose()?;
             let parameters = Box::new(parameters.unwrap_or_else(|| chain.parameters.clone()));
             Instruction::SetParameters {
                 parameters,
@@ -100,35 +102,6 @@ fn wanted(args: &ApproveArgs, chain: &ChainState) -> Result<Instruction, CliErro
             }
         }
     })
-}
-
-/// Refuses what the chain would, and what would change nothing.
-fn check(decision: Decision<'_>, chain: &ChainState) -> Result<(), CliError> {
-    match decision {
-        Decision::Parameters(parameters, rules)
-            if (parameters, rules) == (&chain.parameters, chain.rules.version) =>
-        {
-            Err(CliError::Usage("nothing would change: all of it is so already".to_owned()))
-        }
-        Decision::Parameters(parameters, rules) => {
-            check_parameters(rules, parameters).map_err(|error| CliError::Usage(error.to_string()))
-        }
-        Decision::Seat(change) if change.is_renewal(&chain.set) => Err(CliError::Usage(
-            "new keys need no approval; their member runs: quorate validator renew".to_owned(),
-        )),
-        Decision::Seat(change) => {
-            let Some(card) = change.card else { return Ok(()) };
-            card.verify().map_err(GenesisError::from)?;
-            member::check_newcomer(card, &chain.after(change)?).map_err(|error| match error {
-                GenesisError::DuplicateName(name) => CliError::Usage(format!(
-                    "a validator is called {name:?} already; if the newcomer is to take its place, add --for {}",
-                    quoted(&name)
-                )),
-                error => error.into(),
-            })
-        }
-        Decision::Admin(_) => Ok(()),
-    }
 }
 
 /// R50: the node of this folder lets the newcomer's in. Says how.
@@ -152,7 +125,8 @@ pub(super) fn run(args: &ApproveArgs, output: Output) -> Result<(), CliError> {
     let chain = ChainState::ask(&args.node.client()?)?;
     let (identity, own) = own_seat(&chain, args.identity.as_deref(), args.home.as_deref())?;
     let wanted = wanted(args, &chain)?;
-    wanted.decision().map_or(Ok(()), |(decision, _)| check(decision, &chain))?;
+    let warnings = wanted.decision().map_or(Ok(Vec::new()), |(decision, _)| review(decision, &chain))?;
+    warnings.iter().for_each(|warning| output.progress(&format!("warning: {warning}")));
     let mut rows = chain.changes(&wanted)?;
     let out = args.out.clone().unwrap_or_else(|| file_name(&own.name, "yes"));
     check_out(&out, approval::is_one)?;
@@ -174,8 +148,7 @@ pub(super) fn run(args: &ApproveArgs, output: Output) -> Result<(), CliError> {
     }
     write_out(&out, Approved::sign(&chain, &wanted, &identity)?.to_text()?.as_bytes(), approval::is_one)?;
     rows.extend([("approved by", own.name.to_string()), ("file", out.display().to_string())]);
-    let json =
-        json!({ "file": out, "validator": own.name, "needed": needed, "decision": decision_json(&wanted) });
+    let json = json!({ "file": out, "validator": own.name, "needed": needed, "decision": decision_json(&wanted), "warnings": warnings });
     Ok(output
         .answer(&format!("{}\n{}\n  {}", table(&rows), next.join("\n"), sent_by(&chain, &wanted)), &json)?)
 }

@@ -25,6 +25,8 @@ const ASK_EVERY: Duration = Duration::from_millis(50);
 const LOOK_FOR: Duration = Duration::from_secs(10);
 /// How long it goes on sending: a signature that came too late is made again twice.
 const SEND_FOR: Duration = Duration::from_millis(3 * PRESENCE_MS);
+/// How long a node that has already responded may be unreachable before the command fails.
+const RESTART_PATIENCE: Duration = Duration::from_secs(300);
 /// How often it says what it waits for.
 const TELL_EVERY: Duration = Duration::from_secs(2);
 
@@ -42,6 +44,8 @@ impl Sender {
     /// Reads the account's key and asks the node, once that has the chain's last blocks.
     pub(super) fn begin(&self, output: Output) -> Result<(KeyFile, ChainState), CliError> {
         let (key, node) = (KeyFile::load(&self.key, KeyKind::Account)?, self.node.client()?);
+        // A wrong address fails at once. Only a node that has responded is waited for.
+        node.status()?;
         let began = Instant::now();
         wait(output, || {
             match node.status()? {
@@ -55,17 +59,36 @@ impl Sender {
             )),
         }
         })?;
-        Ok((key, ChainState::ask(&node)?))
+        Ok((key, patiently(output, || Ok(ChainState::ask(&node)?))?))
     }
 }
 
-/// Waits as long as `lacks` names something, and says so now and then.
+/// Repeats a query while the node is unreachable, so that a command survives a restart of the node.
+pub(super) fn patiently<T>(
+    output: Output,
+    mut query: impl FnMut() -> Result<T, CliError>,
+) -> Result<T, CliError> {
+    let (began, mut told) = (Instant::now(), false);
+    loop {
+        match query() {
+            Err(CliError::Client(error)) if error.is_transient() && began.elapsed() < RESTART_PATIENCE => {
+                if !std::mem::replace(&mut told, true) {
+                    output.progress(&format!("waiting for the node to respond again: {error}"));
+                }
+                sleep(5 * ASK_EVERY);
+            }
+            done => return done,
+        }
+    }
+}
+
+/// Waits as long as `lacks` names something, and reports that when it takes a while.
 pub(super) fn wait(
     output: Output,
     mut lacks: impl FnMut() -> Result<Option<String>, CliError>,
 ) -> Result<(), CliError> {
     let (mut told, mut at) = (String::new(), Instant::now());
-    while let Some(what) = lacks()? {
+    while let Some(what) = patiently(output, &mut lacks)? {
         if what != told && at.elapsed() >= TELL_EVERY {
             output.progress(&format!("waiting for {what}"));
             (told, at) = (what, Instant::now());
@@ -102,11 +125,19 @@ pub(super) fn make(
 ) -> Result<ChainState, CliError> {
     let (began, mut looking) = (Instant::now(), Instant::now());
     let chain = loop {
-        let chain = ChainState::ask(node)?;
+        let asked = Instant::now();
+        let (heard, chain) = patiently(output, || {
+            let chain = ChainState::ask(node)?;
+            Ok((Reachability::ask(&chain)?, chain))
+        })?;
+        // A node that has restarted meanwhile needs time to connect again.
+        if asked.elapsed() >= 5 * ASK_EVERY {
+            looking += asked.elapsed();
+        }
         if change.is_made(&chain) {
             break chain;
         }
-        let (heard, next) = (Reachability::ask(&chain)?, change.next(&chain)?);
+        let next = patiently(output, || change.next(&chain))?;
         match heard.check(&chain.set, &next, |seat| change.reply(&heard, seat)) {
             Ok(()) => {
                 let others = next.validators().iter().filter(|seat| seat.identity != change.member());
@@ -120,7 +151,8 @@ pub(super) fn make(
                 continue;
             }
         }
-        if let Err(error) = tx::commit_alone(node, key, &change.sign(&chain)?, output) {
+        let instruction = patiently(output, || change.sign(&chain))?;
+        if let Err(error) = tx::commit_alone(node, key, &instruction, output) {
             let is_overtaken = ChainState::ask(node).is_ok_and(|now| now.pin != chain.pin);
             if !(is_overtaken || tx::may_pass(&error)) || began.elapsed() >= SEND_FOR {
                 return Err(error);
@@ -136,7 +168,7 @@ pub(super) fn make(
         let what = "the first block after the change, which is committed; switch nothing off, `quorate why` says who is missing";
         Ok((!is_open).then(|| what.to_owned()))
     })?;
-    Ok(ChainState::ask(node)?)
+    patiently(output, || Ok(ChainState::ask(node)?))
 }
 
 /// Says that it is done, and what to do next.

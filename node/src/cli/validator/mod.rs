@@ -14,8 +14,11 @@ mod decided;
 mod join;
 mod remove;
 mod renew;
+mod review;
 mod seal;
 mod status;
+
+pub(super) use approve::changed_parameters;
 
 use super::node_address::NodeAddress;
 use crate::error::CliError;

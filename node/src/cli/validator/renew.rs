@@ -5,6 +5,7 @@ use super::change::{self, Change, Sender};
 use crate::cli::query::age;
 use crate::error::CliError;
 use clap::Args;
+use quorate_config::ConfigFile;
 use quorate_consensus::roll_call::Reply;
 use quorate_genesis::{HotKeys, KeyFile, member};
 use quorate_governance::Reachability;
@@ -16,10 +17,12 @@ use quorate_platform::output::{Output, command_line, quoted, table};
 use quorate_signer::VoteJournal;
 use quorate_types::codec::Text;
 use quorate_types::validator::{ADDRESS_BYTES_MAX, Card, KEYS_KEPT_MS, Validator};
-use quorate_types::{Instruction, PublicKey, TimestampMs, ValidatorSet};
+use quorate_types::{ChainId, Instruction, PublicKey, TimestampMs, ValidatorSet};
 use serde_json::json;
+use std::net::{TcpStream, ToSocketAddrs};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 #[derive(Debug, Args)]
 pub(crate) struct RenewArgs {
@@ -110,11 +113,39 @@ fn check_owner(home: &Path) -> Result<(), CliError> {
     )))
 }
 
+/// Rejects the directory of a node whose keys are with a remote signer. New keys there would take the seat from the signer, and
+/// leave them on the machine from which the signer is meant to keep them.
+fn check_keys_belong_here(home: &Path, chain: ChainId) -> Result<(), CliError> {
+    let is_configured = ConfigFile::load(home).is_ok_and(|settings| settings.signer.is_some());
+    // The signer may be named on the command line instead. Only with a signer does a node run without a network key.
+    let is_keyless = HotKeys::network_keys(home)?.is_empty();
+    if is_keyless && (is_configured || quorate_ledger::tools::is_in_use(&home.join("data"), chain)) {
+        return Err(CliError::Usage(format!(
+            "{} is the directory of a node that uses a remote signer. Run this command on the signer's machine, with the \
+             signer's directory as --home. To stop using the signer, stop the node and remove its `signer` setting first",
+            home.display()
+        )));
+    }
+    Ok(())
+}
+
+/// Warns if a running validator's new address accepts no connection. The node may be about to move, so this is no error.
+fn warn_if_unreachable(address: &str, output: Output) {
+    let connects = |target| TcpStream::connect_timeout(&target, Duration::from_secs(2)).is_ok();
+    if !address.to_socket_addrs().is_ok_and(|mut targets| targets.any(connects)) {
+        output.progress(&format!(
+            "warning: {address} cannot be reached from this machine. Unless the node is about to move there, other validators \
+             will be unable to dial it. The address can be changed again after ten minutes"
+        ));
+    }
+}
+
 pub(super) fn run(args: &RenewArgs, output: Output) -> Result<(), CliError> {
     let home = &args.home;
     let (key, chain) = args.sender.begin(output)?;
     let genesis = chain.genesis_in(home)?;
     check_owner(home)?;
+    check_keys_belong_here(home, chain.id)?;
     let (identity, old) = own_seat(&chain, args.identity.as_deref(), Some(home))?;
     check_home(home, &old, &chain)?;
     let (name, was_at) = (old.name.to_string(), validator_address(&chain.seat(old.identity)?, &genesis));
@@ -130,6 +161,9 @@ pub(super) fn run(args: &RenewArgs, output: Output) -> Result<(), CliError> {
     // key that can is for the node to erase, which has verified the chain.
     let is_useless = |keys: &&HotKeys| keys.is_lost() || !is_old(keys) && !VoteJournal::was_taken_up(keys);
     let useless: Vec<_> = before.iter().filter(is_useless).collect();
+    if is_in_place && *address != *was_at {
+        warn_if_unreachable(&address, output);
+    }
     let mut renewal = Renewal { home, identity, old: old.clone(), address, is_in_place, new: None };
     let after = change::make(&mut renewal, &key, &chain.node, output)?;
     if let Some((_, card)) = &renewal.new {
@@ -140,13 +174,13 @@ pub(super) fn run(args: &RenewArgs, output: Output) -> Result<(), CliError> {
     let next = if is_in_place {
         change::wait(output, || {
             let is_done = !HotKeys::found(home)?.iter().any(is_old)
-                && Reachability::ask(&ChainState::ask(&chain.node)?)?.program(&old).is_some();
+                && Reachability::ask(&ChainState::ask(&chain.node)?)?.votes(&old);
             Ok((!is_done).then(|| "its node to take them up and erase the old ones; see its log".to_owned()))
         })?;
         "Its node votes with them and has erased the old ones. Put the identity key back to its safe place."
             .to_owned()
     } else {
-        let options = after.first_start()?;
+        let options = change::patiently(output, || Ok(after.first_start()?))?;
         json["start_with"] = json!(options);
         format!(
             "Start its node; it votes once it has caught up:\n  quorate node --home {} {}",

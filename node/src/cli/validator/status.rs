@@ -24,11 +24,11 @@ fn columns<const N: usize>(lines: &[[String; N]]) -> String {
 }
 
 fn next_step(set: &ValidatorSet, heard: &Reachability) -> String {
-    match validator_names(set.validators().iter().filter(|seat| heard.program(seat).is_none())) {
+    match validator_names(set.validators().iter().filter(|seat| !heard.votes(seat))) {
         nobody if nobody.is_empty() => {
-            "All are heard. Each member keeps the window short by `quorate supervise`, or by hand: quorate validator renew".to_owned()
+            "All validators are voting. Rotate keys regularly with `quorate supervise` or `quorate validator renew`.".to_owned()
         }
-        missing => format!("Not heard: {missing}. `quorate why` says what to do."),
+        missing => format!("Not voting: {missing}. Run `quorate why` for the cause."),
     }
 }
 
@@ -46,18 +46,26 @@ pub(super) fn run(node: &NodeAddress, output: Output) -> Result<(), CliError> {
     let (genesis, heard) = (chain.genesis()?, Reachability::ask(&chain)?);
     // Older nodes do not know this call.
     let recovery = chain.node.ask(&RecoveryOf {}).ok();
-    let mut lines = vec![["seat", "name", "address", "age of keys", "program"].map(str::to_owned)];
+    let mut lines = vec![["seat", "name", "address", "age of keys", "program", "voting"].map(str::to_owned)];
     let (mut seats, mut oldest) = (Vec::new(), now());
     for (index, validator) in chain.set.seats() {
         let seat = chain.seat(validator.identity)?;
         let [taken, made] = [seat.taken_ms, seat.changed_ms].map(|time| time.max(genesis.timestamp_ms()));
         let (address, program) = (validator_address(&seat, &genesis), heard.program(validator));
-        let [name, at, runs] = [&validator.name, &*address, program.unwrap_or("not heard")]
+        let [name, at, runs] = [&validator.name, &*address, program.unwrap_or("not connected")]
             .map(|text: &str| shown(text).to_string());
-        lines.push([index.to_string(), name, at, age(made), runs]);
+        lines.push([
+            index.to_string(),
+            name,
+            at,
+            age(made),
+            runs,
+            if heard.votes(validator) { "yes" } else { "no" }.to_owned(),
+        ]);
         seats.push(json!({
             "index": index, "name": validator.name, "identity": validator.identity, "consensus": validator.consensus,
             "network": validator.network, "address": address, "taken_ms": taken, "keys_made_ms": made, "program": program,
+            "voting": heard.votes(validator),
         }));
         oldest = oldest.min(made);
     }

@@ -1,0 +1,129 @@
+//! Reviews a governance proposal before a member signs it.
+//!
+//! Collecting a quorum's approvals can take days, so a mistake must show at the first `quorate validator approve`.
+
+use crate::cli::parameter_checks::slow_blocks;
+use crate::error::CliError;
+use quorate_genesis::{GenesisError, member};
+use quorate_governance::{ChainState, Reachability, describe_quorum, validator_names};
+use quorate_platform::output::quoted;
+use quorate_rpc_client::types::state::Account;
+use quorate_types::AccountId;
+use quorate_types::decision::Decision;
+use quorate_types::execution::{RULES_LATEST, check_parameters};
+use quorate_types::parameters::Parameters;
+use quorate_types::state::AccountStatus;
+use quorate_types::validator::SeatChange;
+
+/// Returns the warnings about a proposal.
+///
+/// # Errors
+/// Fails if the proposal can never apply, would change nothing, or could not be reversed.
+pub(super) fn review(decision: Decision<'_>, chain: &ChainState) -> Result<Vec<String>, CliError> {
+    match decision {
+        Decision::Parameters(parameters, rules) => review_parameters(parameters, rules, chain),
+        Decision::Seat(change) => review_validator_change(change, chain),
+        Decision::Admin(account) => review_admin(account, chain),
+    }
+}
+
+fn reject<T>(why: String) -> Result<T, CliError> {
+    Err(CliError::Usage(why))
+}
+
+fn review_parameters(
+    parameters: &Parameters,
+    rules: u16,
+    chain: &ChainState,
+) -> Result<Vec<String>, CliError> {
+    let (current, version) = (&chain.parameters, chain.rules.version);
+    if (parameters, rules) == (current, version) {
+        return reject("nothing would change, because the chain already has these settings".to_owned());
+    }
+    if rules < version {
+        return reject(format!(
+            "the chain uses protocol version {version}, and cannot go back to version {rules}"
+        ));
+    }
+    if rules > RULES_LATEST {
+        return reject(format!(
+            "this program does not know protocol version {rules}. The latest that it supports is {RULES_LATEST}"
+        ));
+    }
+    if let Err(error) = check_parameters(rules, parameters).and_then(|()| parameters.check_change(current)) {
+        return reject(error.to_string());
+    }
+    let timing = |of: &Parameters| (of.block_work_max, of.timeout_base_ms);
+    let mut warnings: Vec<_> =
+        slow_blocks(parameters).filter(|_| timing(parameters) != timing(current)).into_iter().collect();
+    if rules > version {
+        warnings.push(format!(
+            "a protocol upgrade cannot be reversed, and nodes whose program does not support version {rules} will stop. Check \
+             the programs with `quorate validator status` first"
+        ));
+    }
+    Ok(warnings)
+}
+
+fn review_validator_change(change: SeatChange<'_>, chain: &ChainState) -> Result<Vec<String>, CliError> {
+    if change.is_renewal(&chain.set) {
+        return reject(
+            "a key rotation needs no approval. Its member runs `quorate validator renew`".to_owned(),
+        );
+    }
+    let next = chain.after(change)?;
+    if let Some(card) = change.card {
+        card.verify().map_err(GenesisError::from)?;
+        member::check_newcomer(card, &next).map_err(|error| match error {
+            GenesisError::DuplicateName(name) => CliError::Usage(format!(
+                "a validator is called {name:?} already. If the newcomer is to take its place, add --for {}",
+                quoted(&name)
+            )),
+            error => error.into(),
+        })?;
+    }
+    let (mut warnings, size, heard) = (Vec::new(), next.quorum(), Reachability::ask(chain)?);
+    let staying = next.validators().iter().filter(|seat| chain.set.validators().contains(seat));
+    let not_voting: Vec<_> = staying.filter(|seat| !heard.votes(seat)).collect();
+    if size.n() - not_voting.len() < size.q() {
+        warnings.push(format!(
+            "after this change a quorum is {} of {}, but {} cannot vote now. The change will be refused until that is repaired",
+            size.q(),
+            size.n(),
+            validator_names(not_voting)
+        ));
+    }
+    if size.f() < chain.set.quorum().f() {
+        warnings.push(format!(
+            "after this change the chain tolerates fewer faults. A quorum is {}",
+            describe_quorum(&next)
+        ));
+    }
+    Ok(warnings)
+}
+
+fn review_admin(address: AccountId, chain: &ChainState) -> Result<Vec<String>, CliError> {
+    let account = match chain.node.ask(&Account::new(address)) {
+        Ok(found) => found.value,
+        Err(error) if error.reason() == Some("not_found") => {
+            return Ok(vec![format!(
+                "there is no account {address}. This proposal creates it as an admin, so check the address with its owner"
+            )]);
+        }
+        Err(error) => return Err(error.into()),
+    };
+    if account.organisation.is_some() {
+        return reject(format!(
+            "the account {address} belongs to an organisation, so it cannot be an admin of the chain"
+        ));
+    }
+    match account.status {
+        AccountStatus::Closed => {
+            reject(format!("the account {address} is closed, so it cannot be an admin of the chain"))
+        }
+        AccountStatus::Frozen => {
+            Ok(vec![format!("the account {address} is frozen, and this proposal also unfreezes it")])
+        }
+        AccountStatus::Active => Ok(Vec::new()),
+    }
+}
