@@ -46,6 +46,7 @@ FULL_ONLY = [
     "tests:mutations:those_that_are_found_soon_are_found",
     "tests:schedules:s15_picky_client::r4*",
     "tests:sim:shrink::tests::a_planted_mistake_needs_few_faults",
+    "node/engine:lib:cluster::operations::the_chain_resumes_*",
     # Many mutations of one input.
     "rpc/verifier:lies:*",
     "rpc:http:proofs::every_flipped_byte_*",
