@@ -52,6 +52,11 @@ fn present<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<&'de Raw
     <&RawValue>::deserialize(deserializer).map(Some)
 }
 
+/// Parses a JSON object. Serde alone would also fill the struct from a list, by position.
+fn from_object<'a, T: Deserialize<'a>>(text: &'a str) -> Option<T> {
+    text.trim_start().starts_with('{').then(|| serde_json::from_str(text).ok())?
+}
+
 /// The id of an answer to nobody knows what.
 const NO_ID: &str = "null";
 
@@ -63,7 +68,7 @@ fn id(raw: &RawValue) -> Option<&str> {
 impl<'a> Request<'a> {
     /// `None`: it is no request object.
     pub(crate) fn read(text: &'a str) -> Option<Self> {
-        let request: Self = serde_json::from_str(text).ok()?;
+        let request: Self = from_object(text)?;
         let sound = request.jsonrpc == "2.0" && request.id.is_none_or(|raw| id(raw).is_some());
         sound.then_some(request)
     }
@@ -192,7 +197,7 @@ fn unreadable(text: &str) -> Reply {
     if serde_json::from_str::<IgnoredAny>(text).is_err() {
         return Reply::refusal(&ApiError::Parse);
     }
-    let named = serde_json::from_str::<Named<'_>>(text).ok();
+    let named = from_object::<Named<'_>>(text);
     Reply::error(named.and_then(|named| id(named.id)).unwrap_or(NO_ID), &ApiError::InvalidRequest)
 }
 

@@ -152,6 +152,17 @@ fn batches_answer_each_call_and_have_a_limit() {
 }
 
 #[test]
+fn a_request_is_an_object_without_duplicate_fields() {
+    let node = Node::start();
+    let listed = post_json(&node, r#"[["2.0",1,"status",{}]]"#).json();
+    assert_eq!(reason(&listed[0]["error"]), "invalid_request");
+    let method = post_json(&node, r#"{"jsonrpc":"2.0","id":1,"method":"block","method":"status"}"#).json();
+    assert_eq!(reason(&method["error"]), "invalid_request");
+    let height = r#"{"jsonrpc":"2.0","id":1,"method":"block","params":{"height":0,"height":1}}"#;
+    assert_eq!(reason(&post_json(&node, height).json()["error"]), "bad_parameters");
+}
+
+#[test]
 fn answers_have_a_limit() {
     let node = Node::with(|config| config.response_bytes_max = 500);
     let status = r#"{"jsonrpc":"2.0","id":1,"method":"status"}"#;
