@@ -33,12 +33,32 @@ impl Unit {
     }
 
     fn read(&self, number: &str) -> Result<Amount, CliError> {
+        self.check_unambiguous(number)?;
         Amount::from_decimal(number, self.decimals).ok_or_else(|| {
             let Self { symbol, decimals } = self;
             CliError::Usage(format!(
                 "{number} {symbol}: {symbol} has {decimals} decimals, and no amount is above 2^128 units"
             ))
         })
+    }
+
+    /// Rejects a number such as `1.000`, whose point may separate thousands. If the asset has three decimals or more, the
+    /// point is a decimal point, because that is how its amounts are displayed.
+    fn check_unambiguous(&self, number: &str) -> Result<(), CliError> {
+        let Self { symbol, decimals } = self;
+        match number.split_once('.') {
+            Some((whole, group))
+                if group.len() == 3 && *decimals < 3 && !whole.trim_start_matches('0').is_empty() =>
+            {
+                let other = Amount::from_decimal(number, *decimals)
+                    .map_or_else(String::new, |amount| format!(", or \"{}\"", self.count(amount)));
+                Err(CliError::Usage(format!(
+                    "{number} {symbol} is ambiguous: {symbol} has {decimals} decimals, so the point may separate thousands. \
+                     Write \"{whole}{group} {symbol}\"{other}"
+                )))
+            }
+            _ => Ok(()),
+        }
     }
 }
 
@@ -291,6 +311,29 @@ mod tests {
             ["", "EUR", "5,25", "5,25 EUR", "1,000", "1'000", "1_000", "-5", "5.2.5", "5. EUR", "5.25 units"]
         {
             assert!(bad.parse::<AmountArg>().is_err(), "{bad}");
+        }
+    }
+
+    #[test]
+    fn a_point_that_may_separate_thousands_is_rejected() {
+        let read = |text: &str, decimals| {
+            let unit = Unit { symbol: "EUR".to_owned(), decimals };
+            text.parse::<AmountArg>()
+                .unwrap()
+                .of_new(&unit)
+                .map(|amount| amount.0)
+                .map_err(|error| error.to_string())
+        };
+        for (text, decimals) in
+            [("1.000 EUR", 2), ("10.500", 2), ("1.234", 2), ("500.000", 0), ("1000.000", 1)]
+        {
+            assert!(read(text, decimals).unwrap_err().contains("ambiguous"), "{text}");
+        }
+        assert!(read("1.000", 2).unwrap_err().ends_with(r#"Write "1000 EUR", or "1.00 EUR""#));
+        for (text, decimals, units) in
+            [("0.500", 2, 50), ("1.5000", 2, 150), ("5.0", 0, 5), ("1.250", 3, 1250)]
+        {
+            assert_eq!(read(text, decimals), Ok(units), "{text}");
         }
     }
 
