@@ -8,6 +8,7 @@ use crate::exact;
 use crate::names;
 use crate::predecessor::Predecessor;
 use borsh::BorshSerialize;
+use quorate_input::FileKind;
 use quorate_types::codec::{List, Text};
 use quorate_types::crypto::{Domain, check_registrable, hash};
 use quorate_types::execution::{RULES_LATEST, check_parameters};
@@ -30,6 +31,7 @@ const SUCCESSOR: u32 = 4;
 pub const ACCOUNTS_MAX: usize = 50_000;
 /// Longest document, bytes of JSON.
 pub const DOCUMENT_BYTES_MAX: usize = 32 * 1024 * 1024;
+const _: () = assert!(DOCUMENT_BYTES_MAX == FileKind::GENESIS.bytes_max());
 
 /// An account that the chain starts with.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, Serialize, Deserialize)]
@@ -231,7 +233,10 @@ impl Genesis {
         if json.len() > DOCUMENT_BYTES_MAX {
             return Err(GenesisError::TooLong { max: DOCUMENT_BYTES_MAX });
         }
-        Self::exactly(serde_json::from_str(json)?, &serde_json::from_str(json)?)
+        // Unknown fields are left to the exact comparison, which also rejects missing ones.
+        let document =
+            quorate_input::json::parse_extensible(json, FileKind::GENESIS).map_err(GenesisError::invalid)?;
+        Self::exactly(document, &serde_json::from_str(json)?)
     }
 
     /// The same of JSON that is parsed already, and a `reader` of it. Errors name no line, but browsers need far less code.

@@ -125,3 +125,10 @@ pub enum GenesisError {
     #[error(transparent)]
     Key(#[from] crate::KeyFileError),
 }
+
+impl GenesisError {
+    /// Converts an error of the strict JSON reader.
+    pub(crate) fn invalid(error: quorate_input::Invalid) -> Self {
+        Self::Json(serde::de::Error::custom(error))
+    }
+}

@@ -1,8 +1,7 @@
 //! Files that are there after a power failure, or are not there at all.
 
-use crate::document::DOCUMENT_BYTES_MAX;
 use crate::{Genesis, GenesisError, KeyFileError};
-use quorate_types::text;
+use quorate_input::FileKind;
 use std::fs::{DirBuilder, File, OpenOptions};
 use std::io::{ErrorKind, Write};
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
@@ -86,9 +85,9 @@ fn sync_folder(path: &Path) -> Result<(), GenesisError> {
     File::open(path).and_then(|folder| folder.sync_all()).map_err(GenesisError::file("sync the folder", path))
 }
 
-/// All of a text file that is at most `max` bytes long.
-pub(crate) fn read_text(file: &mut File, path: &Path, max: usize) -> Result<String, GenesisError> {
-    text::read_from(file, max).map_err(GenesisError::file("read", path))
+/// Reads an open text file within the limits of its kind.
+pub(crate) fn read_text(file: &File, path: &Path, kind: FileKind) -> Result<String, GenesisError> {
+    kind.read_text(file).map_err(GenesisError::file("read", path))
 }
 
 impl Genesis {
@@ -97,8 +96,8 @@ impl Genesis {
     /// # Errors
     /// As [`Self::from_json`], with the file's name.
     pub fn load(path: &Path) -> Result<Self, GenesisError> {
-        let mut file = File::open(path).map_err(GenesisError::file("read", path))?;
-        let json = read_text(&mut file, path, DOCUMENT_BYTES_MAX)?;
+        let file = File::open(path).map_err(GenesisError::file("read", path))?;
+        let json = read_text(&file, path, FileKind::GENESIS)?;
         Self::from_json(&json).map_err(|error| error.in_file(path))
     }
 }

@@ -5,6 +5,7 @@ use crate::files;
 use crate::key_error::KeyFileError;
 use crate::key_kind::KeyKind;
 use crate::record_id::VoteRecordId;
+use quorate_input::{FileKind, json};
 use quorate_types::PublicKey;
 use quorate_types::crypto::SecretKey;
 use serde::{Deserialize, Serialize};
@@ -13,8 +14,6 @@ use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 use zeroize::{Zeroize, Zeroizing};
 
-/// Longest key file, bytes.
-const KEY_FILE_BYTES_MAX: usize = 4096;
 /// Permission bits of the group and of others: none may be set.
 const OTHERS: u32 = 0o077;
 
@@ -110,13 +109,14 @@ impl KeyFile {
     /// When others can read the file, it is not a key file, of another kind, or its two keys do not belong
     /// together.
     pub fn load(path: &Path, kind: KeyKind) -> Result<Self, GenesisError> {
-        let mut file = File::open(path).map_err(GenesisError::file("read", path))?;
+        let file = File::open(path).map_err(GenesisError::file("read", path))?;
         let mode = file.metadata().map_err(GenesisError::file("read", path))?.mode() & 0o777;
         if mode & OTHERS != 0 {
             return Err(GenesisError::Key(KeyFileError::Readable { path: path.to_owned(), mode }));
         }
-        let text = Zeroizing::new(files::read_text(&mut file, path, KEY_FILE_BYTES_MAX)?);
-        let form: Form = serde_json::from_str(&text).map_err(|e| GenesisError::from(e).in_file(path))?;
+        let text = Zeroizing::new(files::read_text(&file, path, FileKind::KEY)?);
+        let form: Form =
+            json::parse_flat(&text, FileKind::KEY).map_err(|e| GenesisError::invalid(e).in_file(path))?;
         if form.kind != kind {
             return Err(GenesisError::Key(KeyFileError::Kind {
                 path: path.to_owned(),
@@ -215,10 +215,10 @@ mod tests {
         let (_home, path, key) = written(KeyKind::Account);
         let text = std::fs::read_to_string(&path).unwrap();
         let padded = |bytes: usize| std::fs::write(&path, text.clone() + &" ".repeat(bytes - text.len()));
-        padded(KEY_FILE_BYTES_MAX).unwrap();
+        padded(FileKind::KEY.bytes_max()).unwrap();
         assert_eq!(KeyFile::load(&path, KeyKind::Account).unwrap().public(), key.public());
-        padded(KEY_FILE_BYTES_MAX + 1).unwrap();
+        padded(FileKind::KEY.bytes_max() + 1).unwrap();
         let error = KeyFile::load(&path, KeyKind::Account).unwrap_err();
-        assert!(error.to_string().contains(&KEY_FILE_BYTES_MAX.to_string()), "{error}");
+        assert!(error.to_string().contains(&FileKind::KEY.bytes_max().to_string()), "{error}");
     }
 }

@@ -9,14 +9,12 @@ use crate::key_file::KeyFile;
 use crate::key_kind::KeyKind;
 use crate::names;
 use crate::vote_record;
+use quorate_input::{FileKind, json};
 use quorate_types::codec::Text;
 use quorate_types::validator::{ADDRESS_BYTES_MAX, Card, NAME_BYTES_MAX, Validator, ValidatorSet};
 use quorate_types::{OrganisationId, PublicKey};
 use std::fs::File;
 use std::path::{Path, PathBuf};
-
-/// Longest card file, bytes.
-const CARD_FILE_BYTES_MAX: usize = 16 * 1024;
 
 /// Where a member's card is.
 #[must_use]
@@ -133,9 +131,10 @@ fn refuse_existing(paths: impl Iterator<Item = PathBuf>) -> Result<(), GenesisEr
 /// # Errors
 /// When it cannot be read or a signature does not hold.
 pub fn load_card(path: &Path) -> Result<Card, GenesisError> {
-    let mut file = File::open(path).map_err(GenesisError::file("read", path))?;
-    let text = files::read_text(&mut file, path, CARD_FILE_BYTES_MAX)?;
-    let card: Card = serde_json::from_str(&text).map_err(|e| GenesisError::from(e).in_file(path))?;
+    let file = File::open(path).map_err(GenesisError::file("read", path))?;
+    let text = files::read_text(&file, path, FileKind::DESCRIPTOR)?;
+    let card: Card =
+        json::parse(&text, FileKind::DESCRIPTOR).map_err(|e| GenesisError::invalid(e).in_file(path))?;
     card.verify().map_err(|e| GenesisError::from(e).in_file(path))?;
     Ok(card)
 }
@@ -211,10 +210,10 @@ mod tests {
         let path = card_path(home.path());
         let text = std::fs::read_to_string(&path).unwrap();
         let padded = |bytes: usize| std::fs::write(&path, text.clone() + &" ".repeat(bytes - text.len()));
-        padded(CARD_FILE_BYTES_MAX).unwrap();
+        padded(FileKind::DESCRIPTOR.bytes_max()).unwrap();
         assert_eq!(load_card(&path).unwrap(), card);
-        padded(CARD_FILE_BYTES_MAX + 1).unwrap();
+        padded(FileKind::DESCRIPTOR.bytes_max() + 1).unwrap();
         let error = load_card(&path).unwrap_err();
-        assert!(error.to_string().contains(&CARD_FILE_BYTES_MAX.to_string()), "{error}");
+        assert!(error.to_string().contains(&FileKind::DESCRIPTOR.bytes_max().to_string()), "{error}");
     }
 }

@@ -87,12 +87,13 @@ pub fn owner(home: &Path) -> Result<Owner, GenesisError> {
 /// The mark, if there is one.
 fn read(folder: &Path) -> Result<Option<VoteRecordId>, GenesisError> {
     let path = mark(folder);
-    let mut file = match File::open(&path) {
+    let file = match File::open(&path) {
         Ok(file) => file,
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
         Err(error) => return Err(GenesisError::file("read", &path)(error)),
     };
-    let text = files::read_text(&mut file, &path, RECORD_BYTES_MAX)?;
+    let text =
+        quorate_types::text::read_from(file, RECORD_BYTES_MAX).map_err(GenesisError::file("read", &path))?;
     let found = VoteRecordId::parse(text.trim_end());
     found.map(Some).ok_or(GenesisError::Key(KeyFileError::VoteRecordOther { path }))
 }

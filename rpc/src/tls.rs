@@ -1,6 +1,6 @@
 //! TLS by rustls. Certificates are read again when their files change, for all connections from then on.
 
-use quorate_types::text;
+use quorate_input::{FileKind, pem};
 use rustls::crypto::ring;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
@@ -15,9 +15,6 @@ use tokio_rustls::TlsAcceptor;
 
 /// What clients and server call HTTP/2.
 pub(crate) const HTTP2: &[u8] = b"h2";
-
-/// Longest file, bytes.
-const FILE_BYTES_MAX: usize = 1024 * 1024;
 
 /// How often the files are looked at.
 const LOOK_EVERY: Duration = Duration::from_secs(5);
@@ -45,17 +42,13 @@ fn bad<E: std::fmt::Display>(path: &Path) -> impl FnOnce(E) -> TlsError + '_ {
     |error| TlsError { path: path.to_owned(), what: error.to_string() }
 }
 
-/// All of a PEM file, however it was saved.
-fn read(path: &Path) -> Result<String, TlsError> {
-    let file = File::open(path).map_err(bad(path))?;
-    text::read_from(file, FILE_BYTES_MAX).map_err(bad(path))
+fn read(path: &Path) -> Result<Vec<u8>, TlsError> {
+    File::open(path).and_then(|file| FileKind::PEM.read_bytes(&file)).map_err(bad(path))
 }
 
 fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, TlsError> {
-    let pem = read(path)?;
-    let all =
-        CertificateDer::pem_slice_iter(pem.as_bytes()).collect::<Result<Vec<_>, _>>().map_err(bad(path))?;
-    if all.is_empty() { Err(bad(path)("no certificate in it")) } else { Ok(all) }
+    let all = pem::certificates(&read(path)?).map_err(bad(path))?;
+    Ok(all.into_iter().map(CertificateDer::from).collect())
 }
 
 impl TlsFiles {
@@ -75,7 +68,8 @@ impl TlsFiles {
                 config.with_client_cert_verifier(clients.build().map_err(bad(path))?)
             }
         };
-        let key = PrivateKeyDer::from_pem_slice(read(&self.key)?.as_bytes()).map_err(bad(&self.key))?;
+        let key = pem::private_key(&read(&self.key)?).map_err(bad(&self.key))?;
+        let key = PrivateKeyDer::from_pem_slice(key.as_bytes()).map_err(bad(&self.key))?;
         let chain = certificates(&self.certificate)?;
         let mut config = config.with_single_cert(chain, key).map_err(bad(&self.certificate))?;
         config.alpn_protocols = vec![HTTP2.to_vec(), b"http/1.1".to_vec()];
@@ -140,7 +134,7 @@ mod tests {
             std::fs::write(&path, " ".repeat(bytes)).unwrap();
             read(&path).map(|text| text.len()).map_err(|error| error.to_string())
         };
-        assert_eq!(with(FILE_BYTES_MAX), Ok(FILE_BYTES_MAX));
-        assert!(with(FILE_BYTES_MAX + 1).unwrap_err().contains("key.pem"));
+        assert_eq!(with(FileKind::PEM.bytes_max()), Ok(FileKind::PEM.bytes_max()));
+        assert!(with(FileKind::PEM.bytes_max() + 1).unwrap_err().contains("key.pem"));
     }
 }

@@ -1,6 +1,7 @@
 //! API tokens of clients (`HOME/tokens.toml`) and of the operator (`HOME/admin.token`).
 
 use crate::error::ConfigError;
+use quorate_input::FileKind;
 use quorate_platform::ErrorContext;
 use quorate_platform::files;
 use quorate_rpc::{Token, Tokens};
@@ -16,8 +17,24 @@ const TOKENS_MAX: usize = 1_024;
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct TokenFile {
-    #[serde(default)]
+    #[serde(default, deserialize_with = "tables")]
     token: Vec<Token>,
+}
+
+/// Reads tokens from tables only. Serde would also fill a token from a list, and so grant rights by position.
+fn tables<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Vec<Token>, D::Error> {
+    #[derive(Deserialize)]
+    #[serde(try_from = "toml::Table")]
+    struct Entry(Token);
+
+    impl TryFrom<toml::Table> for Entry {
+        type Error = toml::de::Error;
+
+        fn try_from(table: toml::Table) -> Result<Self, Self::Error> {
+            table.try_into().map(Self)
+        }
+    }
+    Ok(Vec::<Entry>::deserialize(deserializer)?.into_iter().map(|entry| entry.0).collect())
 }
 
 fn path(home: &Path) -> PathBuf {
@@ -42,7 +59,7 @@ pub fn load(home: &Path) -> Result<Tokens, ConfigError> {
 /// `None`: there is no such file.
 fn file(home: &Path) -> Result<Option<TokenFile>, ConfigError> {
     let path = path(home);
-    let Some(text) = files::read_if_there(&path)? else { return Ok(None) };
+    let Some(text) = files::read_optional(&path, FileKind::TOKENS)? else { return Ok(None) };
     let message = |error: toml::de::Error| error.to_string().trim_end().to_owned();
     toml::from_str(&text).map(Some).map_err(|error| ConfigError::in_file(&path, message(error)))
 }
@@ -105,7 +122,9 @@ fn write(home: &Path, file: &TokenFile) -> Result<(), ConfigError> {
 pub(crate) fn admin(home: &Path) -> Result<String, ConfigError> {
     let path = home.join("admin.token");
     // An empty one was left by a crash.
-    if let Some(secret) = files::read_if_there(&path)?.filter(|secret| !secret.trim().is_empty()) {
+    if let Some(secret) =
+        files::read_optional(&path, FileKind::SECRET)?.filter(|secret| !secret.trim().is_empty())
+    {
         return Ok(secret.trim().to_owned());
     }
     let secret = secret()?;

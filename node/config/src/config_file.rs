@@ -1,8 +1,9 @@
 //! The settings of `config.toml`, and their precedence below environment variables and command-line options.
 
 use crate::error::ConfigError;
+use quorate_input::FileKind;
 use quorate_platform::ErrorContext;
-use quorate_platform::files::read_if_there;
+use quorate_platform::files::read_optional;
 use quorate_types::proof::Pin;
 use serde::Deserialize;
 use std::net::SocketAddr;
@@ -91,7 +92,7 @@ impl ConfigFile {
     /// Fails if the file cannot be read, or has an unknown key or an invalid value.
     pub fn load(home: &Path) -> Result<Self, ConfigError> {
         let path = home.join("config.toml");
-        let Some(text) = read_if_there(&path)? else { return Ok(Self::default()) };
+        let Some(text) = read_optional(&path, FileKind::CONFIG)? else { return Ok(Self::default()) };
         toml::from_str(&text)
             .map_err(|error| ConfigError::in_file(&path, error.to_string().trim_end().to_owned()))
     }

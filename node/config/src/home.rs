@@ -2,13 +2,14 @@
 
 use crate::error::ConfigError;
 use quorate_genesis::{Genesis, GenesisError};
-use quorate_platform::files::read_if_there;
+use quorate_input::FileKind;
+use quorate_platform::files::read_optional;
 use std::path::{Path, PathBuf};
 
 /// Reads `genesis.json` in a directory, and returns the document and its text.
 pub fn load_genesis(home: &Path) -> Result<(Genesis, String), ConfigError> {
     let path = home.join("genesis.json");
-    let json = read_if_there(&path)?.ok_or_else(|| {
+    let json = read_optional(&path, FileKind::GENESIS)?.ok_or_else(|| {
         let path = path.display();
         ConfigError::Invalid(format!("there is no {path}: put the document there that all members have"))
     })?;

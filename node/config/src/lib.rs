@@ -21,6 +21,7 @@
 pub mod api_tokens;
 mod config_file;
 mod error;
+mod file_sizes;
 mod home;
 mod peers;
 mod resolved;

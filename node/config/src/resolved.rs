@@ -95,6 +95,7 @@ impl NodeConfig {
     /// When a file is missing or unsound, the keys are not of one card, or a consensus key lacks its vote
     /// record (R47).
     pub fn load(home: &Path, clean: Option<&Path>, settings: &ConfigFile) -> Result<Self, ConfigError> {
+        crate::file_sizes::check(home, settings)?;
         let (genesis, json) = load_genesis(clean.unwrap_or(home))?;
         let told = clean.map(Notice::read).transpose()?.and_then(|notice| notice.trust);
         let (identity, ca) = (settings.signer_identity.as_deref(), settings.signer_ca.as_deref());

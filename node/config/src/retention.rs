@@ -2,6 +2,7 @@
 
 use crate::config_file::ConfigFile;
 use crate::error::ConfigError;
+use quorate_input::duration::ambiguity_warning;
 use quorate_ledger::{LedgerOptions, RETAIN_STATES_MAX, UpkeepOptions};
 use std::time::Duration;
 
@@ -63,6 +64,9 @@ impl ConfigFile {
                     "retain_time = {text:?}: {error}; write it as in \"90d\" or \"12h\""
                 ))
             };
+            if let Some(warning) = ambiguity_warning("retain_time", text) {
+                tracing::warn!("{warning}. Older blocks are pruned and cannot be restored");
+            }
             humantime::parse_duration(text).map_err(wrong)
         };
         let mut upkeep = UpkeepOptions::default();

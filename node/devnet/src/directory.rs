@@ -2,6 +2,7 @@
 
 use crate::error::DevnetError;
 use crate::topology::Plan;
+use quorate_input::FileKind;
 use quorate_platform::ErrorContext;
 use quorate_platform::files::{read_json, replace};
 use std::fs::{File, OpenOptions, TryLockError};
@@ -104,7 +105,7 @@ impl Folder {
 
 /// Size and ports of the devnet in a folder, whoever has locked it.
 pub(crate) fn plan_of(dir: &Path) -> Result<Plan, DevnetError> {
-    Ok(read_json(&dir.join(MARKER))?)
+    Ok(read_json(&dir.join(MARKER), FileKind::DEVNET)?)
 }
 
 fn entries(dir: &Path) -> Result<Vec<PathBuf>, DevnetError> {

@@ -6,8 +6,9 @@ use crate::keys_and_genesis::{account_path, genesis_path};
 use crate::topology::Plan;
 use crate::validator_process::Validator;
 use quorate_genesis::Genesis;
+use quorate_input::{FileKind, json};
 use quorate_platform::ErrorContext;
-use quorate_platform::files::{read_text, replace};
+use quorate_platform::files::{read_as, replace};
 use quorate_types::{AccountId, ChainId};
 use serde::{Deserialize, Serialize};
 use std::path::{Path, PathBuf};
@@ -96,8 +97,8 @@ impl Manifest {
 
     /// Reads a `devnet.json` file.
     pub fn load_file(path: PathBuf) -> Result<Self, DevnetError> {
-        let text = read_text(&path)?;
-        serde_json::from_str(&text).map_err(|error| DevnetError::in_file(&path, error.to_string()))
+        let text = read_as(&path, FileKind::DEVNET)?;
+        json::parse_extensible(&text, FileKind::DEVNET).map_err(|error| DevnetError::in_file(&path, error))
     }
 }
 

@@ -1,11 +1,10 @@
 //! Reads the expiry times of X.509 certificates, so that operators can be warned in time.
 
-use crate::files::read_text;
+use crate::files::read_bytes;
 use der::asn1::{AnyRef, GeneralizedTime, UtcTime};
 use der::{Decode, Reader, SliceReader, Tag, Tagged};
+use quorate_input::{FileKind, pem};
 use quorate_types::TimestampMs;
-use rustls::pki_types::CertificateDer;
-use rustls::pki_types::pem::PemObject;
 use std::path::Path;
 
 /// Operators are warned this long before a certificate expires, in milliseconds (14 days).
@@ -24,9 +23,8 @@ pub enum Bundle {
 /// Returns the next expiry time that matters in a file. Returns `None` if the file has no readable certificate, which is
 /// reported where the file is loaded.
 pub fn of_file(path: &Path, bundle: Bundle, now: TimestampMs) -> Option<TimestampMs> {
-    let text = read_text(path).ok()?;
-    let certificates = CertificateDer::pem_slice_iter(text.as_bytes()).filter_map(Result::ok);
-    let times: Vec<_> = certificates.filter_map(|certificate| of_certificate(&certificate)).collect();
+    let certificates = pem::certificates(&read_bytes(path, FileKind::PEM).ok()?).ok()?;
+    let times: Vec<_> = certificates.iter().filter_map(|certificate| of_certificate(certificate)).collect();
     let unexpired = times.iter().filter(|time| bundle == Bundle::Chain || **time > now).min();
     unexpired.or(times.iter().max()).copied()
 }

@@ -5,92 +5,65 @@
 
 use crate::error::ErrorContext;
 use crate::error::PlatformError;
-use quorate_genesis::{Genesis, unknown_field};
-use quorate_types::text;
+use quorate_genesis::Genesis;
+use quorate_input::{FileKind, json};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use serde_json::{Deserializer, Value, json};
-use serde_path_to_error::Segment;
 use std::fs::{File, OpenOptions, Permissions};
 use std::io::{ErrorKind, Write};
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use tempfile::{Builder, NamedTempFile};
 
-/// Longest text file that is read, bytes: as long as a kept proof may be.
-const TEXT_BYTES_MAX: usize = 64 * 1024 * 1024;
+/// Reads a file within the limits of its kind.
+///
+/// # Errors
+/// Fails if the file cannot be read or is too long.
+pub fn read_bytes(path: &Path, kind: FileKind) -> Result<Vec<u8>, PlatformError> {
+    File::open(path).and_then(|file| kind.read_bytes(&file)).map_err(PlatformError::file("read", path))
+}
 
-/// Reads a text file of at most 64 MiB.
+/// Reads a text file within the limits of its kind.
 ///
 /// # Errors
 /// Fails if the file cannot be read, is too long or is not text.
-pub fn read_text(path: &Path) -> Result<String, PlatformError> {
-    let file = File::open(path).map_err(PlatformError::file("read", path))?;
-    text::read_from(file, TEXT_BYTES_MAX).map_err(PlatformError::file("read", path))
+pub fn read_as(path: &Path, kind: FileKind) -> Result<String, PlatformError> {
+    File::open(path).and_then(|file| kind.read_text(&file)).map_err(PlatformError::file("read", path))
 }
 
-/// Reads a text file as [`read_text`] does, and returns `None` if it does not exist.
+/// Reads a text file as [`read_as`] does, and returns `None` if it does not exist.
 ///
 /// # Errors
-/// As [`read_text`].
-pub fn read_if_there(path: &Path) -> Result<Option<String>, PlatformError> {
-    match read_text(path) {
+/// As [`read_as`].
+pub fn read_optional(path: &Path, kind: FileKind) -> Result<Option<String>, PlatformError> {
+    match read_as(path, kind) {
         Err(PlatformError::File { source, .. }) if source.kind() == ErrorKind::NotFound => Ok(None),
         read => read.map(Some),
     }
 }
 
-/// Reads a JSON file that a person wrote. Unknown fields are rejected, so that a misspelt field is never taken for a
-/// missing one.
+/// Reads a text file that the program wrote itself. For a file that users provide, use [`read_as`].
 ///
 /// # Errors
-/// The error names the file, the line and the field.
-pub fn read_json<T: DeserializeOwned + Serialize>(path: &Path) -> Result<T, PlatformError> {
-    let text = read_text(path)?;
-    let unsound = |message: String| PlatformError::InvalidFile { path: path.to_owned(), message };
-    let mut json = Deserializer::from_str(&text);
-    let read: T = serde_path_to_error::deserialize(&mut json).map_err(|error| {
-        let mut place = error.path().to_string();
-        if let Some(field) = misread_field::<T>(&text, error.path()) {
-            place = format!("{place}.{field}");
-        }
-        let place = if matches!(&*place, "." | "?") { String::new() } else { place + ": " };
-        unsound(format!("{place}{}", error.inner()))
-    })?;
-    json.end().map_err(|error| unsound(error.to_string()))?;
-    let said: Value = serde_json::from_str(&text).map_err(|error| unsound(error.to_string()))?;
-    match unknown_field("", &said, &json!(read)) {
-        Some(place) => {
-            let name = place.rsplit('.').next().unwrap_or_default();
-            let line = text.lines().position(|line| line.contains(&format!("\"{name}\""))).unwrap_or(0) + 1;
-            let place = place.trim_start_matches('.');
-            Err(unsound(format!("{place} at line {line}: there is no such field")))
-        }
-        None => Ok(read),
-    }
+/// As [`read_as`].
+pub fn read_text(path: &Path) -> Result<String, PlatformError> {
+    read_as(path, FileKind::OTHER)
 }
 
-/// Which field of the object at `place` is the wrong one. Of objects with a `type`, the reader says only that one is; but the
-/// error is another as soon as that field is gone.
-fn misread_field<T: DeserializeOwned>(text: &str, place: &serde_path_to_error::Path) -> Option<String> {
-    let mut said: Value = serde_json::from_str(text).ok()?;
-    let at = place.iter().try_fold(String::new(), |at, segment| match segment {
-        Segment::Seq { index } => Some(format!("{at}/{index}")),
-        Segment::Map { key } => Some(format!("{at}/{}", key.replace('~', "~0").replace('/', "~1"))),
-        _ => None,
-    })?;
-    let wrong = |said: &Value| T::deserialize(said).err().map(|error| error.to_string());
-    let before = wrong(&said);
-    let object = said.pointer(&at)?.as_object()?.clone();
-    let is_wrong = |name: &&String| {
-        let mut without = object.clone();
-        without.remove(*name);
-        if let Some(place) = said.pointer_mut(&at) {
-            *place = Value::Object(without);
-        }
-        wrong(&said) != before
-    };
-    object.keys().filter(|name| *name != "type").find(is_wrong).cloned()
+/// Reads a text file as [`read_text`] does, and returns `None` if it does not exist.
+///
+/// # Errors
+/// As [`read_as`].
+pub fn read_if_there(path: &Path) -> Result<Option<String>, PlatformError> {
+    read_optional(path, FileKind::OTHER)
+}
+
+/// Reads a file that holds a JSON object, with the strict rules of [`json::parse`].
+///
+/// # Errors
+/// The error names the file, the field, the line and the cause.
+pub fn read_json<T: DeserializeOwned + Serialize>(path: &Path, kind: FileKind) -> Result<T, PlatformError> {
+    json::parse(&read_as(path, kind)?, kind).map_err(|error| PlatformError::in_file(path, error))
 }
 
 /// Returns the directory that contains a file, which is `.` for a bare file name.
@@ -187,7 +160,6 @@ pub fn write_genesis(genesis: &Genesis, path: &Path) -> Result<(), PlatformError
 #[cfg(test)]
 mod tests {
     use super::*;
-    use quorate_types::Step;
     use std::fs;
 
     #[test]
@@ -231,39 +203,5 @@ mod tests {
         assert_eq!(fs::read_to_string(&file).unwrap(), "new");
         assert_eq!(file.metadata().unwrap().permissions().mode() & 0o777, 0o600);
         assert!(link.is_symlink());
-    }
-
-    #[test]
-    fn a_text_has_so_many_bytes_and_no_more() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("long");
-        for (more, is_read) in [(0, true), (1, false)] {
-            File::create(&path).unwrap().set_len(TEXT_BYTES_MAX as u64 + more).unwrap();
-            assert_eq!(read_text(&path).is_ok(), is_read);
-        }
-    }
-
-    #[test]
-    fn errors_name_line_and_field() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("steps.json");
-        let id = "ab".repeat(32);
-        let read = |fields: &str| {
-            let text = format!(
-                "[\n {{\"type\": \"transfer\", \"to\": \"{id}\",\n \"asset\": \"{id}\", \"memo\": \"\",\n {fields}}}]"
-            );
-            fs::write(&path, text).unwrap();
-            read_json::<Vec<Step>>(&path).map_err(|error| error.to_string())
-        };
-        assert_eq!(read("\"amount\": \"5\"").unwrap().len(), 1);
-        for (fields, words) in [
-            ("\"amount\": \"5\", \"acter\": \"x\"", "[0].acter at line 4"),
-            ("\"amount\": 5", "[0].amount: "),
-            ("\"amuont\": \"5\"", "amount"),
-            ("\"amount\": \"5\",", "line 4"),
-        ] {
-            let error = read(fields).unwrap_err();
-            assert!(error.contains(words) && error.contains("steps.json"), "{error}");
-        }
     }
 }

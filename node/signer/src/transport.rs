@@ -2,9 +2,10 @@
 
 use crate::error::SignerError;
 use quorate_genesis::is_host_port;
+use quorate_input::{FileKind, pem};
 use quorate_platform::ErrorContext;
 use quorate_platform::certificate_expiry::Bundle;
-use quorate_platform::files::read_text;
+use quorate_platform::files::read_bytes;
 use rustls::crypto::ring;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
@@ -80,11 +81,8 @@ fn bad<E: fmt::Display>(path: &Path) -> impl FnOnce(E) -> SignerError + '_ {
 }
 
 fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, SignerError> {
-    let all: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(read_text(path)?.as_bytes()).collect();
-    Some(all.map_err(bad(path))?)
-        .filter(|all| !all.is_empty())
-        .ok_or("no certificate in it")
-        .map_err(bad(path))
+    let all = pem::certificates(&read_bytes(path, FileKind::PEM)?).map_err(bad(path))?;
+    Ok(all.into_iter().map(CertificateDer::from).collect())
 }
 
 /// Without any extension OpenSSL makes certificates of version 1, which rustls refuses in words that help nobody.
@@ -102,10 +100,9 @@ impl Certificates {
     }
 
     fn key(&self) -> Result<PrivateKeyDer<'static>, SignerError> {
-        let key = PrivateKeyDer::from_pem_slice(read_text(&self.identity)?.as_bytes());
-        key.map_err(|_| {
-            bad(&self.identity)("no key in it: the file has the certificate and, after it, its key")
-        })
+        let key =
+            pem::private_key(&read_bytes(&self.identity, FileKind::PEM)?).map_err(bad(&self.identity))?;
+        PrivateKeyDer::from_pem_slice(key.as_bytes()).map_err(bad(&self.identity))
     }
 
     pub(crate) fn of_node(&self) -> Result<ClientConfig, SignerError> {

@@ -8,6 +8,7 @@ use crate::error::CliError;
 use clap::{Args, Subcommand};
 use quorate_genesis::{Genesis, GenesisAccount, GenesisError, member};
 use quorate_governance::disaster_recovery::Inputs;
+use quorate_input::FileKind;
 use quorate_platform::clock::now;
 use quorate_platform::files::read_json;
 use quorate_platform::files::write_genesis;
@@ -97,6 +98,10 @@ impl FromStr for AccountArg {
         let account = GenesisAccount::member(address, amount);
         let roles = rest.try_fold(Roles::NONE, |roles, name| match Roles::named(name) {
             Some(role) => Ok(roles | role),
+            None if name.starts_with(|first: char| first.is_ascii_digit()) => {
+                Err("write the amount without separators, because a comma starts the list of roles"
+                    .to_owned())
+            }
             None => Err(format!("{name:?} is no role; there are admin, issuer, member, auditor")),
         })?;
         let roles = if roles == Roles::NONE { account.roles } else { roles };
@@ -177,7 +182,12 @@ fn made_of(genesis: &Genesis, cards: &[Card]) -> Result<(), CliError> {
 fn merge(args: MergeArgs, output: Output) -> Result<(), CliError> {
     let cards = load_cards(&args.cards)?;
     let accounts = args.accounts.into_iter().map(|account| account.0).collect();
-    let parameters = args.parameters.as_deref().map(read_json).transpose()?.unwrap_or_default();
+    let parameters = args
+        .parameters
+        .as_deref()
+        .map(|path| read_json(path, FileKind::PARAMETERS))
+        .transpose()?
+        .unwrap_or_default();
     let time = args.timestamp_ms.map_or_else(now, TimestampMs);
     let genesis = Genesis::merge(cards, accounts, parameters, &args.name, time)?.by_rules(args.rules)?;
     parameter_checks::check_new_chain(

@@ -85,7 +85,7 @@ pub(crate) struct NodeArgs {
     /// Prune old blocks, but keep at least so many [default: all are kept].
     #[arg(long, env = "QUORATE_RETAIN_BLOCKS", value_name = "BLOCKS")]
     retain_blocks: Option<u64>,
-    /// Prune old blocks, but keep at least those of so much time, as in `90d` [default: all are kept].
+    /// Prune old blocks, but keep at least those of so much time, as in `90d` or `6months`; `m` means minutes [default: all are kept].
     #[arg(long, env = "QUORATE_RETAIN_TIME", value_name = "TIME")]
     retain_time: Option<String>,
     /// Far behind, take the state from peers and not the blocks before it [default: only if blocks are pruned].

@@ -2,9 +2,11 @@
 
 use crate::error::CliError;
 use clap::Args;
-use quorate_platform::files::read_text;
+use quorate_input::{FileKind, pem};
+use quorate_platform::ErrorContext;
+use quorate_platform::files::read_bytes;
 use quorate_rpc_client::{Access, Client};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 #[derive(Debug, Args)]
 pub(crate) struct NodeAddress {
@@ -37,12 +39,25 @@ impl NodeAddress {
 impl Credentials {
     /// What a node wants to see, from the files that have it.
     pub(crate) fn access(&self) -> Result<Access, CliError> {
-        let read = |path: &PathBuf| read_text(path).map(String::into_bytes);
-        let identity = self.tls_identity.as_ref().map(read).transpose()?;
+        let identity = self.tls_identity.as_deref().map(read_identity).transpose()?;
         Ok(Access {
             token: self.token.clone(),
-            ca: self.tls_ca.as_ref().map(read).transpose()?,
+            ca: self.tls_ca.as_deref().map(read_certificates).transpose()?,
             certificate: identity.map(|pem| (pem.clone(), pem)),
         })
     }
+}
+
+/// Reads a file of certificates. It is checked here because the client does not know the file's name.
+fn read_certificates(path: &Path) -> Result<Vec<u8>, CliError> {
+    let file = read_bytes(path, FileKind::PEM)?;
+    pem::certificates(&file).map_err(|error| CliError::in_file(path, error))?;
+    Ok(file)
+}
+
+/// Reads a file with certificates and their key.
+fn read_identity(path: &Path) -> Result<Vec<u8>, CliError> {
+    let file = read_certificates(path)?;
+    pem::private_key(&file).map_err(|error| CliError::in_file(path, error))?;
+    Ok(file)
 }

@@ -1,5 +1,7 @@
 //! `quorate proof`.
 
+mod file;
+
 use super::amounts::Units;
 use super::node_address::NodeAddress;
 use super::query::age;
@@ -113,7 +115,7 @@ impl VerifyArgs {
 }
 
 fn verify(args: &VerifyArgs, output: Output) -> Result<(), CliError> {
-    let json = files::read_text(&args.file)?;
+    let json = file::read(&args.file)?;
     args.anchors.check_kept()?;
     let (mut trusted, file) = args.anchors.load(&args.genesis)?;
     let saved = match Saved::from_json(&json).map_err(|error| args.refusal(&args.file, error, &trusted))? {
@@ -124,7 +126,7 @@ fn verify(args: &VerifyArgs, output: Output) -> Result<(), CliError> {
         saved.verify_learning(&mut trusted).map_err(|error| args.refusal(&args.file, error, &trusted))?;
     let block = saved.proof().map_err(ClientError::from)?.block;
     if let Some(path) = &args.against {
-        let compared = SavedProof::from_json(&files::read_text(path)?).and_then(|other| {
+        let compared = SavedProof::from_json(&file::read(path)?).and_then(|other| {
             other.verify_learning(&mut trusted)?;
             // The other one may have shown the end of this one's epoch.
             trusted.verify(&block)?;

@@ -370,5 +370,7 @@ fn names(node: &NodeAddress, trusted: Option<&LightClient>, epoch: Epoch) -> Opt
 
 /// Parameters as they are typed.
 fn parameters(text: &str) -> Result<Value, String> {
+    quorate_input::json::check(text, quorate_input::FileKind::OTHER)
+        .map_err(|error| format!("not JSON: {error}"))?;
     serde_json::from_str(text).map_err(|error| format!("not JSON: {error}"))
 }

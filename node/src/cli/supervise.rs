@@ -8,6 +8,7 @@ use crate::error::CliError;
 use clap::{ArgGroup, Args, FromArgMatches};
 use quorate_config::{ConfigFile, Notice};
 use quorate_genesis::{KeyFile, KeyKind};
+use quorate_input::duration::ambiguity_warning;
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
 use quorate_platform::files::replace;
@@ -40,9 +41,9 @@ const LOOK_EVERY: Duration = Duration::from_millis(50);
                       quorate supervise --dir <DIR> <--now|--show|--accept <WHAT>>"
 )]
 pub(crate) struct SuperviseArgs {
-    /// How often the seat recovers, as in `28d`; at least `10m`.
+    /// How often the seat recovers, as in `28d`; at least `10min`.
     #[arg(long, value_name = "TIME", value_parser = period, requires = "node")]
-    every: Option<Duration>,
+    every: Option<Period>,
     /// The identity key, on a disk that is plugged in when the recovery asks. If the file is always there, this gives no
     /// protection against an intruder.
     #[arg(long, value_name = "FILE")]
@@ -101,11 +102,19 @@ pub(crate) fn chore(ChoreArgs { home, clean }: &ChoreArgs) -> Result<(), CliErro
     Ok(Output::new(true).answer("", &run_maintenance(home, clean)?)?)
 }
 
-fn period(text: &str) -> Result<Duration, String> {
+/// The value of `--every`.
+#[derive(Clone, Debug)]
+struct Period {
+    every: Duration,
+    /// A warning about the way it was written, which is logged once the log has started.
+    warning: Option<String>,
+}
+
+fn period(text: &str) -> Result<Period, String> {
     let every =
         humantime::parse_duration(text).map_err(|error| format!("{error}; write it as in 28d or 12h"))?;
     let fits = (Duration::from_millis(KEYS_KEPT_MS)..=Duration::from_hours(10 * 366 * 24)).contains(&every);
-    fits.then_some(every).ok_or_else(|| {
+    fits.then(|| Period { every, warning: ambiguity_warning("--every", text) }).ok_or_else(|| {
         "from 10m, for which a seat keeps its keys, to 10y can be; --now recovers at once".to_owned()
     })
 }
@@ -171,7 +180,7 @@ fn supervise(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
     let refuse = |why: &str| Err(CliError::Usage(why.to_owned()));
     let identity =
         args.sign_with.clone().map(Identity::Command).or(args.identity.clone().map(Identity::File));
-    let (Some(every), Some(identity), Some(key), [program, arguments @ ..]) =
+    let (Some(Period { every, warning }), Some(identity), Some(key), [program, arguments @ ..]) =
         (args.every, identity, &args.key, &args.node[..])
     else {
         return refuse("--every, --key, the identity key and the node's command are needed");
@@ -194,6 +203,9 @@ fn supervise(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
         );
     }
     let _log = Log::start(&settings)?;
+    if let Some(warning) = warning {
+        tracing::warn!("{warning}");
+    }
     for (file, blake3) in taken {
         tracing::info!(file, blake3, dir = %folder.path().display(), "taken as clean");
     }

@@ -7,10 +7,11 @@ use crate::version::VERSION;
 use clap::Args;
 use flate2::Compression;
 use flate2::write::GzEncoder;
+use quorate_input::FileKind;
 use quorate_journal::{Disk, FsDisk};
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
-use quorate_platform::files::{read_text, write_new};
+use quorate_platform::files::{read_as, read_text, write_new};
 use quorate_platform::output::{Output, table};
 use quorate_rpc_client::{Client, ClientError};
 use serde_json::{Value, json};
@@ -52,7 +53,8 @@ type Part = (String, Result<String, String>);
 
 pub(crate) fn run(args: &SupportArgs, output: Output) -> Result<(), CliError> {
     fs::read_dir(&args.home).map_err(CliError::file("read", &args.home))?;
-    let settings = read_text(&args.home.join("config.toml")).map_err(|error| error.to_string());
+    let settings =
+        read_as(&args.home.join("config.toml"), FileKind::CONFIG).map_err(|error| error.to_string());
     let mut parts: Vec<Part> = vec![
         ("versions.txt".into(), Ok(versions(&args.home))),
         ("config.toml".into(), settings.and_then(|text| redacted(&text))),

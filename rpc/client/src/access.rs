@@ -1,7 +1,9 @@
 //! What a node wants to see before it answers: a token, a certificate.
 
 use crate::error::ClientError;
-use ureq::tls::{Certificate, ClientCert, PemItem, PrivateKey, RootCerts, TlsConfig, parse_pem};
+use quorate_input::pem;
+use rustls::RootCertStore;
+use ureq::tls::{Certificate, ClientCert, PrivateKey, RootCerts, TlsConfig};
 
 /// How a node is reached that does not serve everybody. All PEM.
 #[derive(Clone, Debug, Default)]
@@ -14,29 +16,35 @@ pub struct Access {
     pub certificate: Option<(Vec<u8>, Vec<u8>)>,
 }
 
-fn certificates(pem: &[u8]) -> Result<Vec<Certificate<'static>>, ClientError> {
-    let unsound = |error: ureq::Error| ClientError::Certificate(error.to_string());
-    let mut certificates = Vec::new();
-    for item in parse_pem(pem) {
-        if let PemItem::Certificate(certificate) = item.map_err(unsound)? {
-            certificates.push(certificate);
-        }
+fn unusable(error: impl std::fmt::Display) -> ClientError {
+    ClientError::Certificate(error.to_string())
+}
+
+fn certificates(file: &[u8]) -> Result<Vec<Certificate<'static>>, ClientError> {
+    let all = pem::certificates(file).map_err(unusable)?;
+    Ok(all.iter().map(|der| Certificate::from_der(der).to_owned()).collect())
+}
+
+/// Reads certificate authorities, and fails for one that ureq would drop without an error.
+fn authorities(file: &[u8]) -> Result<RootCerts, ClientError> {
+    let all = certificates(file)?;
+    for (certificate, number) in all.iter().zip(1..) {
+        RootCertStore::empty().add(certificate.der().into()).map_err(|error| {
+            unusable(format_args!("entry {number} of the CA file is no valid certificate: {error}"))
+        })?;
     }
-    if certificates.is_empty() {
-        return Err(ClientError::Certificate("there is none in the file".to_owned()));
-    }
-    Ok(certificates)
+    Ok(RootCerts::from(all))
 }
 
 impl Access {
     pub(crate) fn tls(&self) -> Result<TlsConfig, ClientError> {
         let mut config = TlsConfig::builder();
         if let Some(ca) = &self.ca {
-            config = config.root_certs(RootCerts::from(certificates(ca)?));
+            config = config.root_certs(authorities(ca)?);
         }
         if let Some((chain, key)) = &self.certificate {
-            let key =
-                PrivateKey::from_pem(key).map_err(|error| ClientError::Certificate(error.to_string()))?;
+            let key = pem::private_key(key).map_err(unusable)?;
+            let key = PrivateKey::from_pem(key.as_bytes()).map_err(unusable)?;
             config = config.client_cert(Some(ClientCert::new_with_certs(&certificates(chain)?, key)));
         }
         Ok(config.build())

@@ -1,13 +1,15 @@
 //! What a light client has learnt, in a file that several programs may share: it only ever grows.
 
 use crate::error::ClientError;
+use quorate_input::{FileKind, json};
 use quorate_rpc_types::{SAVED_BYTES_MAX, fits, resume};
 use quorate_types::proof::LightClient;
-use quorate_types::text;
 use std::fs::File;
 use std::io::{self, ErrorKind, Write};
 use std::path::{Path, PathBuf};
 use tempfile::NamedTempFile;
+
+const _: () = assert!(SAVED_BYTES_MAX == FileKind::TRUST.bytes_max());
 
 /// Where the validators of one chain are kept between runs. Who can write there says whom the client believes.
 #[derive(Clone, Debug)]
@@ -72,9 +74,13 @@ impl TrustFile {
     }
 
     fn read(&self, file: &File) -> Result<LightClient, ClientError> {
-        let kept = text::read_from(file, SAVED_BYTES_MAX).map_err(|error| self.failed("read", &error))?;
-        resume(&kept, &self.genesis)
-            .map_err(|why| self.wrong(&format!("{why}; it stays as it is: name another file")))
+        let kept = FileKind::TRUST.read_text(file).map_err(|error| self.failed("read", &error))?;
+        resume(&kept, &self.genesis).map_err(|why| {
+            // `resume` is kept small for browsers, so its errors name no field and no line.
+            let located = json::parse_extensible::<LightClient>(&kept, FileKind::TRUST).err();
+            let why = located.map_or(why, |error| format!("it is no record of validators ({error})"));
+            self.wrong(&format!("{why}; it stays as it is: name another file"))
+        })
     }
 
     fn write(&self, trusted: &LightClient, old: Option<&File>) -> io::Result<()> {

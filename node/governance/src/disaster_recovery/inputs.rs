@@ -5,6 +5,7 @@ use crate::error::GovernanceError;
 use quorate_consensus::EpochContext;
 use quorate_consensus::seal::{SEAL_BLOCKS_MAX, SEAL_MAGIC, Seal};
 use quorate_genesis::{Genesis, member};
+use quorate_input::FileKind;
 use quorate_ledger::tools::{
     ARCHIVE_MAGIC, ArchiveError, ArchiveFault, ArchiveReader, Progress, Range, ToolError, export, import,
 };
@@ -18,8 +19,9 @@ use std::fs::File;
 use std::io::{BufReader, Read, Seek};
 use std::path::{Path, PathBuf};
 
-/// What is read of a seal's file: more than its fullest blocks take.
-const SEAL_FILE_BYTES: u64 = SEAL_BLOCKS_MAX as u64 * (BLOCK_BYTES_MAX as u64 + 128 * 1024);
+/// A final signed statement. Its size limit is more than its fullest blocks take.
+const SEAL_FILE: FileKind =
+    FileKind::binary("a final signed statement", SEAL_BLOCKS_MAX * (BLOCK_BYTES_MAX + 128 * 1024));
 
 /// The files that members provide, classified by their content.
 #[derive(Debug, Default)]
@@ -82,7 +84,10 @@ pub(super) fn begins_with(path: &Path, magic: &[u8]) -> Result<bool, GovernanceE
 }
 
 pub(super) fn read_seal(path: &Path) -> Result<Seal, GovernanceError> {
-    Seal::from_bytes(&beginning(path, SEAL_FILE_BYTES)?).map_err(|error| {
+    let bytes = SEAL_FILE
+        .read_if_it_starts_with(&open(path)?, SEAL_MAGIC)
+        .map_err(GovernanceError::file("read", path))?;
+    Seal::from_bytes(&bytes).map_err(|error| {
         GovernanceError::in_file(
             path,
             format!(

@@ -6,8 +6,9 @@ use crate::error::CliError;
 use clap::Args;
 use quorate_config::ConfigFile;
 use quorate_files::{Age, FileError, Relay, dav, fuse, nfs};
+use quorate_input::FileKind;
 use quorate_platform::ErrorContext;
-use quorate_platform::files::read_text;
+use quorate_platform::files::read_as;
 use quorate_platform::output::{Output, quoted, table};
 use quorate_platform::signals::{LEFT_OVER_TIMEOUT, end_soon, stop_signals};
 use serde_json::json;
@@ -194,7 +195,7 @@ fn nfs_mount_command(address: SocketAddrV4) -> String {
 }
 
 fn read_password(path: &Path) -> Result<String, CliError> {
-    let text = read_text(path)?;
+    let text = read_as(path, FileKind::SECRET)?;
     let password = text.lines().next().filter(|line| !line.is_empty());
     password
         .map(str::to_owned)

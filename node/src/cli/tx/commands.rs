@@ -4,7 +4,9 @@ use super::arguments::{SigningArgs, bad};
 use crate::cli::amounts::{AmountArg, Unit, Units};
 use crate::error::CliError;
 use clap::{Subcommand, ValueEnum};
+use quorate_input::FileKind;
 use quorate_platform::ErrorContext;
+use quorate_platform::files::read_bytes;
 use quorate_types::codec::{Bytes, List, Text};
 use quorate_types::instruction::Instruction;
 use quorate_types::state::{AccountKey, AccountStatus, AssetRules, Roles};
@@ -370,7 +372,7 @@ impl InstructionCommand {
             Self::Put { data_key, value, file, namespace, signing } => {
                 let make = move |account, _: &Units| {
                     let value = match file {
-                        Some(path) => std::fs::read(&path).map_err(CliError::file("read", &path))?,
+                        Some(path) => read_bytes(&path, FileKind::DATA_VALUE)?,
                         None => value.unwrap_or_default().into_bytes(),
                     };
                     let (key, value) =

@@ -5,8 +5,9 @@ use super::arguments::bad;
 use crate::cli::amounts::Units;
 use crate::error::CliError;
 use quorate_genesis::KeyFile;
+use quorate_input::FileKind;
 use quorate_platform::ErrorContext;
-use quorate_platform::files::{read_text, replace, write_out};
+use quorate_platform::files::{read_json, replace, write_out};
 use quorate_platform::output::{Output, table};
 use quorate_rpc_client::Client;
 use quorate_types::codec::{List, decode, encode};
@@ -115,9 +116,8 @@ pub(super) fn read(path: &Path) -> Result<Draft, CliError> {
 
 /// With what the file says beside the bytes.
 fn read_with_words(path: &Path) -> Result<(Draft, Value), CliError> {
-    let text = read_text(path)?;
     let unsound = |message: String| CliError::in_file(path, message);
-    let form: Form = serde_json::from_str(&text).map_err(|error| unsound(error.to_string()))?;
+    let form: Form = read_json(path, FileKind::TRANSACTION)?;
     let bytes = hex::decode(&form.body).map_err(|error| unsound(format!("body: {error}")))?;
     let body: TransactionBody = decode(&bytes).map_err(|error| unsound(format!("body: {error}")))?;
     if body.chain != ChainTag::from(form.chain_id) {
@@ -126,7 +126,9 @@ fn read_with_words(path: &Path) -> Result<(Draft, Value), CliError> {
     let mut draft = Draft::new(form.chain_id, body);
     for (key, signature) in form.signatures {
         let key = key.parse().map_err(|error| unsound(format!("signatures: {error}")))?;
-        draft.signatures.insert(key, signature);
+        if draft.signatures.insert(key, signature).is_some() {
+            return Err(unsound(format!("signatures: the key {key} is there twice. Keep only one")));
+        }
     }
     Ok((draft, form.says))
 }

@@ -7,6 +7,7 @@ mod arguments;
 mod commands;
 mod file;
 mod send;
+mod steps;
 
 use super::amounts::{Unit, Units};
 use crate::error::CliError;
@@ -14,7 +15,7 @@ use arguments::{SendingArgs, SigningArgs, bad};
 use clap::Subcommand;
 use commands::InstructionCommand;
 use quorate_genesis::{KeyFile, KeyKind};
-use quorate_platform::files::{check_out, read_json};
+use quorate_platform::files::check_out;
 use quorate_platform::output::Output;
 use quorate_rpc_client::Client;
 use quorate_types::codec::List;
@@ -31,7 +32,10 @@ pub(crate) enum TxCommand {
     /// Several steps as one unit, from a JSON file: all of them take effect, or none.
     ///
     /// The file holds a list of instructions as the API shows them, each with an `actor` if it does not act for
-    /// the transaction's account: [{"type": "transfer", "actor": …, "to": …, "asset": …, "amount": "5", "memo": ""}].
+    /// the transaction's account: [{"type": "transfer", "actor": …, "to": …, "asset": …, "amount": "5", "memo_text": "Invoice 5"}].
+    ///
+    /// The fields `memo`, `key`, `value` and `metadata` are hex. To give text, use `memo_text`, `key_text`, `value_text` or
+    /// `metadata_text` instead. Amounts are whole numbers of the smallest unit, in quotes.
     Steps {
         /// The file.
         file: PathBuf,
@@ -61,7 +65,7 @@ pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), CliError> {
             let (signing, instruction) = command.split();
             make(&signing, output, |account, units| Ok(vec![instruction(account, units)?.into()]))
         }
-        TxCommand::Steps { file, signing } => make(&signing, output, |_, _| Ok(read_json(&file)?)),
+        TxCommand::Steps { file, signing } => make(&signing, output, |_, _| steps::read(&file, output)),
         TxCommand::Sign { file, keys } => file::sign(&file, &load_keys(&keys)?, output),
         TxCommand::Submit { file, sending } => {
             let (node, draft) = (sending.node.client()?, file::read(&file)?);

@@ -3,6 +3,7 @@
 use crate::error::CliError;
 use quorate_genesis::{HotKeys, KeyFile, KeyKind, member};
 use quorate_governance::ChainState;
+use quorate_input::{FileKind, json};
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
 use quorate_platform::files::read_json;
@@ -24,7 +25,7 @@ pub(super) struct Approved {
 }
 
 pub(super) fn read(path: &Path, chain: &ChainState) -> Result<Approved, CliError> {
-    let read: Approved = read_json(path)?;
+    let read: Approved = read_json(path, FileKind::APPROVAL)?;
     if read.instruction.decision().is_none() {
         return Err(CliError::in_file(path, "instruction: not one that validators approve"));
     }
@@ -62,7 +63,7 @@ pub(super) fn read_those(
 
 /// Whether this is the text of such a file: a newer approval may take its place.
 pub(super) fn is_one(text: &str) -> bool {
-    serde_json::from_str::<Approved>(text).is_ok()
+    json::parse::<Approved>(text, FileKind::APPROVAL).is_ok()
 }
 
 /// A member's identity key, from its file or the member's folder, and its seat.

@@ -9,8 +9,9 @@ use clap::Args;
 use quorate_config::newcomers_folder;
 use quorate_genesis::member;
 use quorate_governance::ChainState;
+use quorate_input::FileKind;
 use quorate_platform::ErrorContext;
-use quorate_platform::files::{check_out, read_json, replace, write_out};
+use quorate_platform::files::{check_out, read_as, read_json, replace, write_out};
 use quorate_platform::output::{Output, command_line, quoted, table};
 use quorate_types::parameters::Parameters;
 use quorate_types::validator::Card;
@@ -53,7 +54,11 @@ pub(crate) struct ApproveArgs {
 
 /// Returns the current parameters with the changes that a JSON file names.
 pub(crate) fn changed_parameters(now: &Parameters, path: &Path) -> Result<Parameters, CliError> {
-    let changes: Map<String, Value> = read_json(path)?;
+    let (kind, invalid) = (FileKind::PARAMETERS, |error| CliError::in_file(path, error));
+    let text = read_as(path, kind)?;
+    // Only the typed form gives errors with a field and a line, and only the map shows which fields the file sets.
+    quorate_input::json::parse::<Parameters>(&text, kind).map_err(invalid)?;
+    let changes: Map<String, Value> = quorate_input::json::parse(&text, kind).map_err(invalid)?;
     let mut all = json!(now);
     if let Some(all) = all.as_object_mut() {
         all.extend(changes);
@@ -66,7 +71,7 @@ fn wanted(args: &ApproveArgs, chain: &ChainState) -> Result<Instruction, CliErro
     let (approvals, leaver) = (nobody()?, args.remove.as_ref().or(args.replaces.as_ref()));
     let leaves = leaver.map(|name| chain.named(name)).transpose()?.map(|seat| seat.identity);
     Ok(match (&args.file, args.admin) {
-        (Some(path), _) if read_json::<Value>(path)?.get("instruction").is_some() => {
+        (Some(path), _) if read_json::<Value>(path, FileKind::APPROVAL)?.get("instruction").is_some() => {
             let same = approval::read(path, chain)?.instruction;
             if leaves.is_some() && seat_change(&same)?.leaves != leaves {
                 let path = quoted(path);

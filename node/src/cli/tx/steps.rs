@@ -1,0 +1,115 @@
+//! Reads the steps file of `quorate tx steps`.
+//!
+//! Steps are written as the API shows them, so byte strings are hex. Each such field also has a text form, such as `memo_text`.
+
+use crate::error::CliError;
+use quorate_input::{FileKind, json};
+use quorate_platform::ErrorContext;
+use quorate_platform::files::read_as;
+use quorate_platform::output::Output;
+use quorate_types::Step;
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
+use std::path::Path;
+
+/// The fields of instructions that hold bytes.
+const BYTE_FIELDS: [&str; 4] = ["memo", "key", "value", "metadata"];
+
+/// A step as the file has it.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(try_from = "Map<String, Value>", into = "Value")]
+struct WrittenStep {
+    step: Step,
+    /// The byte fields that were given in their text form.
+    as_text: Vec<&'static str>,
+    /// The byte fields that were given in hex and are not empty, with their length in bytes.
+    as_hex: Vec<(&'static str, usize)>,
+}
+
+impl TryFrom<Map<String, Value>> for WrittenStep {
+    type Error = String;
+
+    fn try_from(mut fields: Map<String, Value>) -> Result<Self, String> {
+        let (mut as_text, mut as_hex) = (Vec::new(), Vec::new());
+        for name in BYTE_FIELDS {
+            match (fields.remove(&format!("{name}_text")), fields.get(name)) {
+                (Some(_), Some(_)) => return Err(format!("give either `{name}` or `{name}_text`, not both")),
+                (Some(Value::String(text)), None) => {
+                    fields.insert(name.to_owned(), hex::encode(text).into());
+                    as_text.push(name);
+                }
+                (Some(_), None) => return Err(format!("`{name}_text` must be text in quotes")),
+                (None, Some(Value::String(digits))) if !digits.is_empty() => {
+                    let bytes = hex::decode(digits).map_err(|error| {
+                        format!("`{name}` must be hex ({error}). To give text, use `{name}_text` instead")
+                    })?;
+                    as_hex.push((name, bytes.len()));
+                }
+                (None, _) => {}
+            }
+        }
+        let step = Step::deserialize(Value::Object(fields)).map_err(|error| error.to_string())?;
+        Ok(Self { step, as_text, as_hex })
+    }
+}
+
+/// Gives the fields the names that the file used, so that the reader can recognise unknown ones.
+impl From<WrittenStep> for Value {
+    fn from(written: WrittenStep) -> Self {
+        let mut step = serde_json::json!(written.step);
+        for name in written.as_text {
+            if let Some(fields) = step.as_object_mut()
+                && let Some(value) = fields.remove(name)
+            {
+                fields.insert(format!("{name}_text"), value);
+            }
+        }
+        step
+    }
+}
+
+/// Reads the steps, and prints a note for each field that is read as hex, because digits can be meant as text.
+pub(super) fn read(path: &Path, output: Output) -> Result<Vec<Step>, CliError> {
+    let written: Vec<WrittenStep> = json::parse_list(&read_as(path, FileKind::STEPS)?, FileKind::STEPS)
+        .map_err(|error| CliError::in_file(path, error))?;
+    for (index, step) in written.iter().enumerate() {
+        for (name, bytes) in &step.as_hex {
+            output.progress(&format!(
+                "note: [{index}].{name} is read as hex and has {bytes} bytes. To give text, use `{name}_text` instead"
+            ));
+        }
+    }
+    Ok(written.into_iter().map(|written| written.step).collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn transfer(fields: &str) -> Result<WrittenStep, String> {
+        let id = "ab".repeat(32);
+        let text =
+            format!(r#"[{{"type": "transfer", "to": "{id}", "asset": "{id}", "amount": "1", {fields}}}]"#);
+        json::parse_list(&text, FileKind::STEPS)
+            .map(|mut steps| steps.remove(0))
+            .map_err(|error| error.to_string())
+    }
+
+    #[test]
+    fn a_memo_is_hex_and_has_a_text_form() {
+        let (text, hex) =
+            (transfer(r#""memo_text": "2027""#).unwrap(), transfer(r#""memo": "32303237""#).unwrap());
+        assert_eq!(text.step, hex.step);
+        assert_eq!((text.as_hex, hex.as_hex), (vec![], vec![("memo", 4)]));
+        for (fields, expected) in [
+            (r#""memo": "Invoice 5""#, "[0].memo at line 1: `memo` must be hex"),
+            (r#""memo": "", "memo_text": "a""#, "not both"),
+            (r#""memo_text": 5"#, "[0].memo_text at line 1: `memo_text` must be text"),
+            (r#""memo": "", "key_text": "a""#, "[0].key_text at line 1: there is no such field"),
+            (r#""memo": "", "amount": "2""#, "[0].amount at line 1: duplicate field"),
+        ] {
+            let error = transfer(fields).unwrap_err();
+            assert!(error.contains(expected), "{fields}: {error}");
+        }
+    }
+}
