@@ -55,22 +55,6 @@ pub(crate) fn rename(from: &Path, to: &Path) -> Result<(), GenesisError> {
     to.parent().map_or(Ok(()), sync_folder)
 }
 
-/// Overwrites a secret, and removes its file; nothing where there is none.
-pub(crate) fn erase(path: &Path) -> Result<(), GenesisError> {
-    let erase = || {
-        let mut file = OpenOptions::new().write(true).open(path)?;
-        let length = usize::try_from(file.metadata()?.len()).unwrap_or(0);
-        file.write_all(&vec![b' '; length])?;
-        file.sync_all()?;
-        std::fs::remove_file(path)
-    };
-    match erase() {
-        Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
-        Err(error) => Err(GenesisError::file("erase", path)(error)),
-        Ok(()) => path.parent().map_or(Ok(()), sync_folder),
-    }
-}
-
 /// Removes a folder with all that is in it; nothing where there is none.
 pub(crate) fn remove_folder(path: &Path) -> Result<(), GenesisError> {
     match std::fs::remove_dir_all(path) {
@@ -80,7 +64,7 @@ pub(crate) fn remove_folder(path: &Path) -> Result<(), GenesisError> {
     }
 }
 
-fn sync_folder(path: &Path) -> Result<(), GenesisError> {
+pub(crate) fn sync_folder(path: &Path) -> Result<(), GenesisError> {
     let path = if path.as_os_str().is_empty() { Path::new(".") } else { path };
     File::open(path).and_then(|folder| folder.sync_all()).map_err(GenesisError::file("sync the folder", path))
 }

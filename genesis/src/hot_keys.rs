@@ -9,6 +9,7 @@
 //! ID is that of the vote record. So a folder has the keys of today, maybe those of a change to come, and for a moment those
 //! whose time is over.
 
+use crate::erasure::{self, SecretFile};
 use crate::error::GenesisError;
 use crate::files;
 use crate::key_error::KeyFileError;
@@ -59,7 +60,7 @@ impl HotKeys {
         for key in [&KeyFile::generate(KeyKind::Network), &self.consensus] {
             let path = self.path(key.kind());
             let unfinished = path.with_extension("new");
-            files::erase(&unfinished)?;
+            SecretFile::erase(&unfinished)?;
             key.write_new(&unfinished)?;
             files::rename(&unfinished, &path)?;
         }
@@ -150,7 +151,24 @@ impl HotKeys {
     pub fn erase(&self) -> Result<(), GenesisError> {
         let key = self.path(KeyKind::Consensus);
         files::rename(&key, &key.with_extension(ERASED))?;
-        Self::finish_erasing(&self.home)
+        finish_erasing(&self.home, self.id)
+    }
+
+    /// Checks that [`Self::erase`] can overwrite the consensus key. It changes nothing.
+    ///
+    /// # Errors
+    /// Fails if the key is on a read-only file system, for example.
+    pub fn check_erasable(&self) -> Result<(), GenesisError> {
+        erasure::check_erasable(&self.path(KeyKind::Consensus))
+    }
+
+    /// Returns the consensus key files whose erasure has begun and is not complete. They may still hold their secrets.
+    ///
+    /// # Errors
+    /// Fails if the directory cannot be listed.
+    pub fn not_yet_erased(home: &Path) -> Result<Vec<PathBuf>, GenesisError> {
+        let ids = ids(home, KeyKind::Consensus, ERASED)?.into_iter();
+        Ok(ids.map(|id| path(home, KeyKind::Consensus, id).with_extension(ERASED)).collect())
     }
 
     /// Goes on where a crash has interrupted [`Self::erase`].
@@ -158,18 +176,30 @@ impl HotKeys {
     /// # Errors
     /// As there.
     pub fn finish_erasing(home: &Path) -> Result<(), GenesisError> {
-        for id in ids(home, KeyKind::Consensus, ERASED)? {
-            let network = path(home, KeyKind::Network, id);
-            let networks = ids(home, KeyKind::Network, KEY)?;
-            if networks.contains(&id) && networks.len() > 1 {
-                files::rename(&network, &network.with_extension(ERASED))?;
-            }
-            files::erase(&network.with_extension(ERASED))?;
-            files::remove_folder(&vote_record::folder(home, id))?;
-            files::erase(&path(home, KeyKind::Consensus, id).with_extension(ERASED))?;
-        }
-        Ok(())
+        // One key that cannot be erased must not keep the others on the disk.
+        let ids = ids(home, KeyKind::Consensus, ERASED)?;
+        let results: Vec<_> = ids.into_iter().map(|id| finish_erasing(home, id)).collect();
+        results.into_iter().collect()
     }
+}
+
+/// Erases the keys whose consensus key file has been renamed. That file is overwritten first and removed last, so its name
+/// marks the work as unfinished. Another process may be doing the same.
+fn finish_erasing(home: &Path, id: Option<VoteRecordId>) -> Result<(), GenesisError> {
+    let consensus = path(home, KeyKind::Consensus, id).with_extension(ERASED);
+    let overwritten = erasure::overwrite(&consensus);
+    let network = path(home, KeyKind::Network, id);
+    let networks = ids(home, KeyKind::Network, KEY)?;
+    if networks.contains(&id) && networks.len() > 1 {
+        let renamed = files::rename(&network, &network.with_extension(ERASED));
+        if network.symlink_metadata().is_ok() {
+            renamed?;
+        }
+    }
+    SecretFile::erase(&network.with_extension(ERASED))?;
+    overwritten?;
+    files::remove_folder(&vote_record::folder(home, id))?;
+    SecretFile::erase(&consensus)
 }
 
 /// The keys of a kind, but for one that another process erases meanwhile.
@@ -292,6 +322,21 @@ mod tests {
         assert_eq!(OwnKeys::load(home.path()).unwrap().hot().len(), 1, "it is no key any more");
         HotKeys::finish_erasing(home.path()).unwrap();
         assert_eq!((files(home.path()), old.record().exists()), (2, false));
+    }
+
+    #[test]
+    fn r46_a_key_that_cannot_be_erased_is_reported_and_does_not_keep_others() {
+        let home = tempfile::tempdir().unwrap();
+        let [stuck, other, _] = [(); 3].map(|()| HotKeys::make(home.path()).unwrap());
+        // Not even root can overwrite a directory, which stands for a file on a read-only mount here.
+        let key = stuck.path(KeyKind::Consensus);
+        std::fs::remove_file(&key).unwrap();
+        std::fs::create_dir(&key).unwrap();
+        assert!(stuck.check_erasable().is_err() && other.check_erasable().is_ok());
+        assert!(stuck.erase().is_err());
+        other.erase().unwrap();
+        assert!(HotKeys::finish_erasing(home.path()).is_err());
+        assert_eq!(HotKeys::not_yet_erased(home.path()).unwrap(), [key.with_extension(ERASED)]);
     }
 
     #[test]

@@ -109,9 +109,21 @@ impl KeyFile {
     /// When others can read the file, it is not a key file, of another kind, or its two keys do not belong
     /// together.
     pub fn load(path: &Path, kind: KeyKind) -> Result<Self, GenesisError> {
+        Self::load_unless(OTHERS, path, kind)
+    }
+
+    /// Reads a key from a file that its group may read, such as a supervisor's clean copy.
+    ///
+    /// # Errors
+    /// As [`Self::load`].
+    pub fn load_shared(path: &Path, kind: KeyKind) -> Result<Self, GenesisError> {
+        Self::load_unless(OTHERS & !0o040, path, kind)
+    }
+
+    fn load_unless(forbidden_mode: u32, path: &Path, kind: KeyKind) -> Result<Self, GenesisError> {
         let file = File::open(path).map_err(GenesisError::file("read", path))?;
         let mode = file.metadata().map_err(GenesisError::file("read", path))?.mode() & 0o777;
-        if mode & OTHERS != 0 {
+        if mode & forbidden_mode != 0 {
             return Err(GenesisError::Key(KeyFileError::Readable { path: path.to_owned(), mode }));
         }
         let text = Zeroizing::new(files::read_text(&file, path, FileKind::KEY)?);

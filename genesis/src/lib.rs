@@ -25,6 +25,8 @@
 //! ```
 
 mod document;
+#[cfg(feature = "files")]
+mod erasure;
 mod error;
 mod exact;
 #[cfg(feature = "files")]
@@ -51,6 +53,8 @@ mod state;
 pub mod vote_record;
 
 pub use document::{ACCOUNTS_MAX, DOCUMENT_BYTES_MAX, Genesis, GenesisAccount, VERSION, is_host_port};
+#[cfg(feature = "files")]
+pub use erasure::SecretFile;
 pub use error::GenesisError;
 pub use exact::unknown_field;
 #[cfg(feature = "files")]

@@ -21,7 +21,7 @@ impl LocalSigner {
     /// Creates a signer for the keys in `home`. No key is selected for voting yet.
     pub fn new(home: &Path, chain: ChainId) -> Self {
         if let Err(error) = HotKeys::finish_erasing(home) {
-            tracing::error!(%error, "a consensus key whose time is over is still there");
+            tracing::error!(%error, "cannot erase a retired consensus key. Destroy the file and its source yourself");
         }
         Self { home: home.to_owned(), chain, voting: None }
     }

@@ -121,6 +121,11 @@ fn show(home: &Path, output: Output) -> Result<(), CliError> {
         }
         rows.push((name, key.public().to_string()));
     }
+    let not_erased = HotKeys::not_yet_erased(home)?;
+    if !not_erased.is_empty() {
+        rows.extend(not_erased.iter().map(|path| ("not erased", path.display().to_string())));
+        object.insert("not_erased".to_owned(), json!(not_erased));
+    }
     if rows.is_empty() {
         return Err(CliError::Usage(format!("there are neither keys nor a card in {}", home.display())));
     }

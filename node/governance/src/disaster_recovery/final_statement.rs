@@ -13,7 +13,7 @@ use super::inputs::{OldChain, begins_with, read_seal};
 use crate::error::GovernanceError;
 use quorate_consensus::SealedBlock;
 use quorate_consensus::seal::{LastWord, SEAL_BLOCKS_MAX, SEAL_MAGIC, Seal, SealError};
-use quorate_genesis::{HotKeys, KeyKind};
+use quorate_genesis::{HotKeys, KeyKind, SecretFile};
 use quorate_ledger::LedgerError;
 use quorate_platform::ErrorContext;
 use quorate_signer::SignerError;
@@ -22,7 +22,7 @@ use quorate_types::codec::List;
 use quorate_types::{BlockHash, ChainId};
 use std::collections::BTreeMap;
 use std::fs::{self, File, OpenOptions};
-use std::io::{self, Read, Write};
+use std::io::{self, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
@@ -86,15 +86,14 @@ fn bodies(old: &OldChain, prepared: Option<BlockHash>) -> Result<Vec<SealedBlock
 }
 
 fn take_place(key: &Path, seal: &[u8]) -> io::Result<()> {
-    let mut secret = OpenOptions::new().write(true).open(key)?;
+    let secret = SecretFile::open(key)?;
     let unfinished = key.with_extension("sealing");
     let mut file =
         OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(&unfinished)?;
     file.write_all(seal)?;
     file.sync_all()?;
     rename(&unfinished, key)?;
-    io::copy(&mut io::repeat(b' ').take(secret.metadata()?.len()), &mut secret)?;
-    secret.sync_all()?;
+    secret.overwrite()?;
     rename(key, &key.with_extension("seal"))
 }
 

@@ -12,6 +12,7 @@ mod approve;
 mod change;
 mod decided;
 mod join;
+mod old_keys;
 mod remove;
 mod renew;
 mod review;

@@ -2,6 +2,7 @@
 
 use super::approval::{Approved, attended, check_home, nobody, own_seat};
 use super::change::{self, Change, Sender};
+use super::old_keys::OldKeys;
 use crate::cli::query::age;
 use crate::error::CliError;
 use clap::Args;
@@ -172,13 +173,15 @@ pub(super) fn run(args: &RenewArgs, output: Output) -> Result<(), CliError> {
     useless.into_iter().try_for_each(HotKeys::erase)?;
     let mut json = json!({ "validator": name, "start_with": null });
     let next = if is_in_place {
+        let mut old_keys = OldKeys::InUse;
         change::wait(output, || {
-            let is_done = !HotKeys::found(home)?.iter().any(is_old)
+            old_keys = OldKeys::look(home, old.consensus)?;
+            let is_done = !matches!(old_keys, OldKeys::InUse)
                 && Reachability::ask(&ChainState::ask(&chain.node)?)?.votes(&old);
             Ok((!is_done).then(|| "its node to take them up and erase the old ones; see its log".to_owned()))
         })?;
-        "Its node votes with them and has erased the old ones. Put the identity key back to its safe place."
-            .to_owned()
+        json["old_keys_erased"] = json!(matches!(old_keys, OldKeys::Erased));
+        old_keys.describe()
     } else {
         let options = change::patiently(output, || Ok(after.first_start()?))?;
         json["start_with"] = json!(options);
