@@ -6,12 +6,14 @@
 //! | `stream.rs` | [`BlockWithChanges`]: durable blocks with their state changes, for indexers |
 //! | `consumers.rs` | [`Consumers`]: registering as a consumer of those blocks, and acknowledging them |
 //! | `audit.rs` | all of it against genesis and the certificates |
+//! | `audit_changes.rs` | the journal's state changes against the certified state roots |
 //! | `kept.rs` | what is still known of blocks that are pruned |
 //! | `state_at.rs` | [`StateAt`]: the state at one height |
 //! | `sent.rs` | a transaction by account and nonce |
 //! | `recorded.rs` | [`Recorded`]: the same with proof of all that was read |
 
 mod audit;
+mod audit_changes;
 pub(super) mod blocks;
 mod consumers;
 mod kept;

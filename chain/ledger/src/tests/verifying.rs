@@ -62,6 +62,47 @@ fn r54_a_false_certificate_below_the_tip_is_found_by_the_second_walk() {
     assert!(audit(&opened).is_ok() && walk(&opened).is_err());
 }
 
+/// The store is intact, and the next block overwrites the forged value, so only the root of the forged block reveals it.
+#[test]
+fn r54_forged_changes_in_the_journal_are_found() {
+    let (disk, store) = (MemDisk::new(78), MemoryStore::default());
+    let mut opened = memory(&disk, &store).unwrap();
+    chain(&mut opened.ledger);
+    opened.ledger.checkpoint().unwrap();
+    let walk = |opened: &Opened| opened.reader.audit_changes(&genesis(), &mut || ControlFlow::Continue(()));
+    assert!(walk(&opened).unwrap());
+    let records: Vec<_> = opened.ledger.journal.scan(opened.ledger.journal.first()).collect();
+    drop(opened);
+
+    let forged = MemDisk::new(79);
+    let options = Options { record_bytes_max: 1 << 20, ..Options::bodies() };
+    let (mut journal, _) =
+        Journal::open(Arc::new(forged.clone()), Path::new("/journal"), Owner::Chain(CHAIN), options).unwrap();
+    for entry in records {
+        let mut entry = entry.unwrap();
+        if record::is_commit(entry.kind) {
+            let mut commit: CommitRecord = quorate_types::codec::decode(&entry.payload).unwrap();
+            if commit.height == Height(1) {
+                let account = |entry: &quorate_types::state::Entry| match &entry.value {
+                    Some(StateValue::Account(account)) => Some((entry.key.clone(), account.clone())),
+                    _ => None,
+                };
+                let (key, account) = commit.changes.iter().find_map(account).unwrap();
+                commit
+                    .changes
+                    .set(key, Some(StateValue::Account(Account { balance: Amount(77), ..account })));
+                entry.payload = encode(&commit);
+            }
+        }
+        assert_eq!(journal.append(entry.kind, &entry.payload).unwrap(), entry.position);
+    }
+    journal.sync().unwrap();
+    drop(journal);
+    let opened = memory(&forged, &store).unwrap();
+    audit(&opened).unwrap();
+    assert!(matches!(walk(&opened), Err(LedgerError::Damaged { height: Height(1), .. })));
+}
+
 /// Each with fitting checksums, in a store that opens.
 #[test]
 fn r54_an_audit_finds_what_an_intruder_has_written_into_the_store() {

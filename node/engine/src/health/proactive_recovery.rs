@@ -10,7 +10,7 @@ use crate::runtime::failure::Fatal;
 use bytes::Bytes;
 use futures::StreamExt;
 use quorate_config::{NodeConfig, Notice};
-use quorate_ledger::{Lack, LedgerError, Opened, Reader};
+use quorate_ledger::{GenesisState, Lack, LedgerError, Opened, Reader};
 use quorate_p2p::{Network, NetworkKey};
 use quorate_rpc::Recoveries;
 use quorate_rpc_client::types::recovery::{Check, Supervised};
@@ -62,8 +62,9 @@ impl Recovery {
         shown
             .send_modify(|shown| shown.check = Some(Check { mended: rebuilt.collect(), ..Check::default() }));
         let (reader, (running, mut rest)) = (opened.reader.clone(), Rest::new());
+        let genesis = config.genesis_state()?;
         let thread = fatal.thread("check", move || {
-            check(&reader, &shown, &mut rest);
+            check(&reader, genesis, &shown, &mut rest);
             // A thread that ends before its node stops it.
             let _ = rest.sleep(Duration::MAX);
         })?;
@@ -78,8 +79,13 @@ impl Recovery {
     }
 }
 
-/// The recovery waits for the first walk. The second takes its time, and takes the verdict back if it finds something.
-fn check(reader: &Reader, shown: &watch::Sender<Recoveries>, rest: &mut Rest) -> Option<()> {
+/// The recovery waits for the first walk. The later ones take their time, and take the verdict back if they find something.
+fn check(
+    reader: &Reader,
+    genesis: GenesisState,
+    shown: &watch::Sender<Recoveries>,
+    rest: &mut Rest,
+) -> Option<()> {
     let show = |percent, whole| {
         shown.send_modify(|shown| {
             shown.check = shown.check.take().map(|check| Check { percent, whole, ..check })
@@ -92,10 +98,11 @@ fn check(reader: &Reader, shown: &watch::Sender<Recoveries>, rest: &mut Rest) ->
         })
     })?;
     show(100, Some(is_whole));
+    let changes =
+        move |rest: &mut Rest| reader.audit_changes(&genesis, &mut || rest.share(|| false)).map(drop);
+    let certificates = |rest: &mut Rest| reader.audit_certificates(&mut || rest.share(|| false));
     if is_whole
-        && !verdict("older certificates", rest, |rest| {
-            reader.audit_certificates(&mut || rest.share(|| false))
-        })?
+        && !(verdict("state changes", rest, changes)? && verdict("older certificates", rest, certificates)?)
     {
         show(100, Some(false));
     }
