@@ -12,7 +12,7 @@ use libp2p::multiaddr::Protocol;
 use libp2p::swarm::SwarmEvent;
 use libp2p::tcp::tokio::TcpStream;
 use libp2p::{Multiaddr, Swarm, SwarmBuilder, Transport, noise, tcp, yamux};
-use std::net::SocketAddr;
+use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::time::Duration;
 
 /// How long a peer may leave unconfirmed what it is sent. After an outage the system's pauses between two attempts are as long
@@ -89,7 +89,22 @@ pub(crate) fn multiplexer() -> yamux::Config {
     config
 }
 
+/// Listens on an address, and returns it with the port that was found. `[::]` accepts IPv4 too.
 pub(crate) async fn listen(swarm: &mut Swarm<Behaviour>, address: SocketAddr) -> Result<SocketAddr, Error> {
+    if address.ip() != Ipv6Addr::UNSPECIFIED {
+        return listen_on(swarm, address).await;
+    }
+    // libp2p restricts its IPv6 sockets to IPv6, so IPv4 needs its own. That comes first, because a listener is reported
+    // only once the host has an address of its family, and every host has 127.0.0.1.
+    let port = listen_on(swarm, (Ipv4Addr::UNSPECIFIED, address.port()).into()).await?.port();
+    let address = SocketAddr::new(address.ip(), port);
+    match swarm.listen_on(multiaddr(&address)) {
+        Ok(_) => Ok(address),
+        Err(error) => Err(Error::Listen { address, reason: error.to_string() }),
+    }
+}
+
+async fn listen_on(swarm: &mut Swarm<Behaviour>, address: SocketAddr) -> Result<SocketAddr, Error> {
     let failed = |reason: String| Error::Listen { address, reason };
     swarm.listen_on(multiaddr(&address)).map_err(|error| failed(error.to_string()))?;
     let listening = async {

@@ -3,6 +3,7 @@
 mod bounds;
 mod budget;
 mod direct;
+mod dual_stack;
 mod gossip;
 mod membership;
 mod raw;
