@@ -21,6 +21,8 @@ use url::Url;
 
 /// How long a call may take: more than a node waits for a commit.
 pub const TIMEOUT: Duration = Duration::from_secs(60);
+/// How long an event stream may take to connect, including the TLS handshake.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 /// Longest answer that is read, bytes.
 pub const ANSWER_BYTES_MAX: u64 = 64 * 1024 * 1024;
 /// Idle connections that are kept, so that one after the other call needs no new one.
@@ -104,6 +106,10 @@ impl Client {
         let url = parse_url(url).ok_or_else(|| ClientError::Url(url.to_owned()))?;
         let config = Agent::config_builder()
             .timeout_global(whole)
+            // Without a limit on the whole call, each step needs its own. Connecting includes the TLS handshake.
+            .timeout_resolve(between)
+            .timeout_connect(between.map(|limit| limit.min(CONNECT_TIMEOUT)))
+            .timeout_send_request(between)
             .timeout_recv_response(between)
             .timeout_recv_body(between)
             .http_status_as_error(false)

@@ -164,6 +164,20 @@ mod tests {
     }
 
     #[test]
+    fn a_tls_handshake_that_gets_no_answer_times_out() {
+        // The system accepts the connection, and nobody reads from it.
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let client = Client::new(&format!("https://{}", listener.local_addr().unwrap())).unwrap();
+        let mut events = Events::new(&client, "", None).unwrap();
+        events.client = client.with_connections_of(Duration::from_millis(200)).unwrap();
+
+        let (sender, received) = mpsc::channel();
+        std::thread::spawn(move || sender.send(events.connect().map(drop)).unwrap());
+        let error = received.recv_timeout(CONNECTION_MAX / 2).expect("the client gives up").unwrap_err();
+        assert!(error.is_transient(), "{error}");
+    }
+
+    #[test]
     fn a_silent_connection_is_replaced_at_the_time_limit_and_the_stream_resumes() {
         let client = Client::new(&serve_one_block_then_nothing()).unwrap();
         let mut events = Events::new(&client, "type = block", None).unwrap();
