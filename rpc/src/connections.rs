@@ -115,8 +115,9 @@ impl Connections {
 
 /// One customer of a provider has 2^64 addresses.
 pub(crate) const fn network(address: IpAddr) -> IpAddr {
-    match address {
-        IpAddr::V4(_) => address,
+    // A listener on `[::]` reports IPv4 clients as `::ffff:a.b.c.d`, which would all fall into one network.
+    match address.to_canonical() {
+        IpAddr::V4(address) => IpAddr::V4(address),
         IpAddr::V6(address) => IpAddr::V6(Ipv6Addr::from_bits(address.to_bits() >> 64 << 64)),
     }
 }
@@ -259,6 +260,11 @@ mod tests {
 
     async fn is_ended(connection: &Connection) -> bool {
         timeout(Duration::ZERO, connection.ended()).await.is_ok()
+    }
+
+    #[test]
+    fn ipv4_clients_of_a_dual_stack_listener_are_told_apart() {
+        assert_eq!(network("::ffff:10.0.0.7".parse().unwrap()), address(7));
     }
 
     #[tokio::test]

@@ -3,8 +3,9 @@
 use crate::config::ServerConfig;
 use crate::connections::{Connection, Held, network};
 use crate::errors::ApiError;
-use crate::permission::{Allowed, Scope};
-use crate::tokens::{self, Tokens};
+use crate::live_tokens::{Grant, LiveTokens};
+use crate::permission::Scope;
+use crate::tokens;
 use crate::{json_rpc_transport, probes};
 use axum::body::{HttpBody, to_bytes};
 use axum::extract::{Request, State};
@@ -38,7 +39,7 @@ pub(crate) struct Guard {
     body_bytes_max: usize,
     timeout: Duration,
     names: Names,
-    tokens: Tokens,
+    pub(crate) tokens: LiveTokens,
     rate: Option<DefaultKeyedRateLimiter<IpAddr>>,
 }
 
@@ -100,7 +101,7 @@ impl Guard {
             body_bytes_max: config.body_bytes_max,
             timeout: config.request_timeout,
             names: names(config),
-            tokens: config.tokens.clone(),
+            tokens: LiveTokens::new(config.tokens.clone()),
             rate,
         }
     }
@@ -119,7 +120,7 @@ impl Guard {
         length.is_some_and(|length| length > self.body_bytes_max as u64)
     }
 
-    fn check(&self, request: &Request) -> Result<Allowed, ApiError> {
+    fn check(&self, request: &Request) -> Result<Grant, ApiError> {
         let headers = request.headers();
         let host = host(headers, request.uri());
         let shown = |text: &str| text.chars().take(128).collect::<String>();
@@ -147,7 +148,7 @@ impl Guard {
         }
         let path = request.uri().path();
         let authorization = text(headers, header::AUTHORIZATION);
-        let allowed = self.tokens.allow(authorization)?;
+        let grant = self.tokens.grant(authorization)?;
         // A password is sent by the browser itself, whichever page has it send a request.
         if let (Some(origin), Some(header)) = (text(headers, header::ORIGIN), authorization)
             && tokens::is_password(header)
@@ -157,9 +158,9 @@ impl Guard {
         }
         // All others check for themselves what they need.
         if path == "/metrics" || path.starts_with("/explorer") {
-            allowed.check(Scope::Read)?;
+            grant.allowed.check(Scope::Read)?;
         }
-        Ok(allowed)
+        Ok(grant)
     }
 }
 
@@ -190,17 +191,19 @@ pub(crate) async fn pass(State(guard): State<Arc<Guard>>, mut request: Request, 
         "/" => |error: &ApiError| json_rpc_transport::refuse(error),
         _ => |error: &ApiError| error.clone().into_response(),
     };
-    match guard.check(&request) {
-        Ok(allowed) => request.extensions_mut().insert(allowed),
+    let grant = match guard.check(&request) {
+        Ok(grant) => grant,
         Err(error) => return refuse(&error),
     };
+    request.extensions_mut().insert(grant.allowed);
+    request.extensions_mut().insert(grant.clone());
     let Ok(_place) = guard.places.try_acquire() else {
         return refuse(&Rejection::Busy.into());
     };
     let connection = request.extensions().get::<Arc<Connection>>().cloned();
     let _asking = connection.as_ref().map(Connection::ask);
     let answer = tokio::time::timeout(guard.timeout, next.run(request)).await;
-    let mut answer = answer.unwrap_or_else(|_| refuse(&ApiError::Timeout));
+    let mut answer = answer.map_or_else(|_| refuse(&ApiError::Timeout), |answer| grant.limit(answer));
     // What says nothing else is of this moment.
     answer.headers_mut().entry(header::CACHE_CONTROL).or_insert(HeaderValue::from_static("no-cache"));
     match connection {

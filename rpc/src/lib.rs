@@ -21,7 +21,7 @@
 //! | `previous_chain.rs` | opens the history of the chain that this one replaced in a disaster recovery |
 //! | `metrics.rs` `probes.rs` | `/metrics`, `/livez`, `/readyz` |
 //! | `admin.rs` | the operator's listener |
-//! | `server.rs` `guard.rs` `tokens.rs` `permission.rs` `tls.rs` | sockets, limits, who may do what |
+//! | `server.rs` `listener.rs` `guard.rs` `tokens.rs` `live_tokens.rs` `permission.rs` `tls.rs` | sockets, limits, who may do what |
 //!
 //! Parameters and answers are in the crate `quorate-rpc-types`, which the client shares; `docs/API.md` lists the calls.
 //!
@@ -41,6 +41,8 @@ mod events;
 mod explorer_backend;
 mod guard;
 mod json_rpc_transport;
+mod listener;
+mod live_tokens;
 mod methods_and_routes;
 mod metrics;
 mod permission;
@@ -67,6 +69,7 @@ pub use diagnosis::{Diagnosis, NotVoting};
 #[doc(hidden)]
 pub use errors::Fate as Known;
 pub use errors::{ApiError, ErrorKind, Fate, error_table};
+pub use live_tokens::LiveTokens;
 pub use previous_chain::Before;
 pub use quorate_rpc_types::node::{InFlightView, PeerSaid};
 pub use quorate_rpc_types::submit::EvidenceView;

@@ -9,6 +9,8 @@ use crate::diagnosis::Diagnosis;
 use crate::errors::ApiError;
 use crate::guard::{self, Client, Guard};
 use crate::json_rpc_transport::JsonRpc;
+use crate::listener::listen;
+use crate::live_tokens::LiveTokens;
 use crate::methods_and_routes::Calls;
 use crate::previous_chain::Before;
 use crate::tls::{self, Tls, TlsError};
@@ -163,7 +165,7 @@ impl Server {
             .layer(CatchPanicLayer::custom(guard::panicked));
         let tls = config.tls.clone().map(Tls::start).transpose()?;
         let bind = |source| ServeError::Bind { address: config.listen, source };
-        let listener = TcpListener::bind(config.listen).await.map_err(bind)?;
+        let listener = listen(config.listen).map_err(bind)?;
         let address = listener.local_addr().map_err(bind)?;
         Ok(Self { listener, address, router, config, tls, guard, stopping, diagnosis })
     }
@@ -179,6 +181,12 @@ impl Server {
     #[must_use]
     pub const fn local_addr(&self) -> SocketAddr {
         self.address
+    }
+
+    /// Returns the handle with which the tokens can be replaced while the server runs.
+    #[must_use]
+    pub fn tokens(&self) -> LiveTokens {
+        self.guard.tokens.clone()
     }
 
     /// Serves until `shutdown` is ready and the requests under way are answered or out of time.
@@ -240,8 +248,11 @@ impl Server {
                 match tls {
                     None => serve(stream, service, head_timeout, false, watcher).await,
                     Some(tls) => match timeout(TLS_TIMEOUT, tls.accept(stream)).await {
-                        Ok(Ok(stream)) => {
+                        Ok(Ok(mut stream)) => {
                             let http2 = stream.get_ref().1.alpn_protocol() == Some(tls::HTTP2);
+                            // Pings start only after the client's preface, for which HTTP/2 has no time-out.
+                            let silence = http2.then_some(head_timeout.max(2 * PING_EVERY));
+                            stream.get_mut().0.as_mut().set_read_timeout_pinned(silence);
                             serve(stream, service, head_timeout, http2, watcher).await;
                         }
                         Ok(Err(error)) => tracing::debug!(%error, "a client did not agree on TLS"),

@@ -11,6 +11,7 @@ use crate::connections::{Connection, Held};
 use crate::errors::ApiError;
 use crate::events::Follower;
 use crate::json_rpc_transport::{JsonRpc, Reply, Request, is_batch, is_subscription, refuse};
+use crate::live_tokens::Grant;
 use crate::methods_and_routes::bad_parameters;
 use crate::permission::{Allowed, Scope};
 use axum::Extension;
@@ -76,7 +77,7 @@ impl Door {
 /// `GET /websocket`.
 pub(crate) async fn upgrade(
     State(door): State<Door>,
-    Extension(allowed): Extension<Allowed>,
+    Extension(grant): Extension<Grant>,
     Extension(connection): Extension<Arc<Connection>>,
     upgrade: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
 ) -> Response {
@@ -84,7 +85,7 @@ pub(crate) async fn upgrade(
         Ok(upgrade) => upgrade
             .max_message_size(door.message_bytes_max)
             .max_frame_size(door.message_bytes_max)
-            .on_upgrade(move |socket| Session::new(door, allowed, connection).run(socket)),
+            .on_upgrade(move |socket| Session::new(door, grant.allowed, connection).run(socket, grant)),
         Err(error) => refuse(&ApiError::BadParameters(error.body_text())),
     }
 }
@@ -128,7 +129,8 @@ impl Session {
         Self { door, allowed, connection, tasks, subscriptions, next: 1, outgoing, queue }
     }
 
-    async fn run(mut self, mut socket: WebSocket) {
+    async fn run(mut self, mut socket: WebSocket, grant: Grant) {
+        let mut withdrawn = std::pin::pin!(grant.withdrawn());
         let mut stopping = self.door.json_rpc.api.stopping.clone();
         let mut heard = Instant::now();
         // An interval would begin with a ping at once, which says nothing of a client that has just come.
@@ -138,6 +140,7 @@ impl Session {
             tokio::select! {
                 // Others need its place, or the room of what it does not read.
                 () = self.connection.ended() => return,
+                () = &mut withdrawn => break (close_code::POLICY, "the API token was revoked or changed"),
                 Some((text, _held)) = self.queue.recv() => {
                     if let Err(reason) = self.send(&mut socket, Message::Text(text.into())).await {
                         break reason;

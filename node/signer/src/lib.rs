@@ -9,6 +9,7 @@
 //! ```
 
 mod error;
+mod listener;
 mod local;
 mod remote_client;
 mod remote_protocol;

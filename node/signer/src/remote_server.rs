@@ -71,7 +71,11 @@ impl SignerServer {
             SignerAddress::Socket(path) => bind_socket(path).map(Listener::Socket),
             SignerAddress::Tls(address, certificates) => {
                 let acceptor = TlsAcceptor::from(Arc::new(certificates.of_signer()?));
-                TcpListener::bind(address).await.map(|listener| Listener::Tls(listener, acceptor))
+                let listener = match address.parse() {
+                    Ok(address) => crate::listener::listen(address),
+                    Err(_) => TcpListener::bind(address).await,
+                };
+                listener.map(|listener| Listener::Tls(listener, acceptor))
             }
         };
         let listener =
