@@ -5,6 +5,7 @@ use crate::config_file::ConfigFile;
 use crate::error::ConfigError;
 use crate::home::load_genesis;
 use crate::peers::{PeerConfig, configured};
+use crate::reload::{PeerWatcher, TokenWatcher};
 use crate::retention::{DISK_RESERVE_BYTES, Retention};
 use crate::supervisor_notice::Notice;
 use quorate_genesis::{Genesis, OwnKeys, member};
@@ -56,6 +57,10 @@ pub struct NodeConfig {
     pub keep_pool: bool,
     /// The configured peers. Their addresses take precedence over those in validator descriptors.
     pub configured: Vec<PeerConfig>,
+    /// Reloads the configured peers while the node runs. It is `None` if they do not come from `config.toml`.
+    pub peer_watcher: Option<PeerWatcher>,
+    /// Reloads the API tokens while the node runs.
+    pub token_watcher: TokenWatcher,
 }
 
 impl NodeConfig {
@@ -97,6 +102,7 @@ impl NodeConfig {
     pub fn load(home: &Path, clean: Option<&Path>, settings: &ConfigFile) -> Result<Self, ConfigError> {
         crate::file_sizes::check(home, settings)?;
         let (genesis, json) = load_genesis(clean.unwrap_or(home))?;
+        let token_watcher = TokenWatcher::new(clean.unwrap_or(home));
         let told = clean.map(Notice::read).transpose()?.and_then(|notice| notice.trust);
         let (identity, ca) = (settings.signer_identity.as_deref(), settings.signer_ca.as_deref());
         let signer = settings
@@ -116,10 +122,15 @@ impl NodeConfig {
             disk_reserve_bytes: settings.disk_reserve_bytes.unwrap_or(DISK_RESERVE_BYTES),
             keep_pool: settings.keep_pool.unwrap_or(true),
             configured: configured(settings)?,
+            peer_watcher: PeerWatcher::new(clean.unwrap_or(home), settings),
+            token_watcher,
             genesis_json: json.into(),
             signer,
             trust: told.into_iter().chain(settings.trust).max_by_key(|pin| pin.epoch),
-            rpc: ServerConfig { tokens: api_tokens::load(clean.unwrap_or(home))?, ..settings.rpc(home)? },
+            rpc: ServerConfig {
+                tokens: api_tokens::load(clean.unwrap_or(home))?,
+                ..settings.rpc(home, clean)?
+            },
             admin_listen: settings.admin_listen,
             probe_listen: settings.probe_listen,
             p2p_listen: settings.p2p_listen.unwrap_or(P2P_LISTEN),

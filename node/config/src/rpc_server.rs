@@ -2,6 +2,7 @@
 
 use crate::config_file::ConfigFile;
 use crate::error::ConfigError;
+use crate::named_files::clean_copy;
 use quorate_genesis::{KeyFile, KeyKind};
 use quorate_rpc::{DemoAccount, ServerConfig, TlsFiles};
 use std::net::IpAddr;
@@ -12,22 +13,23 @@ use url::Url;
 pub(crate) const REQUESTS_PER_SECOND: u32 = 1_000;
 
 impl ConfigFile {
-    /// How clients are served; files are named from `home` on.
+    /// How clients are served; files are named from `home` on. A copy in `clean` takes the place of its original.
     ///
     /// # Errors
     /// When a certificate lacks its key, or a key cannot be read.
-    pub(crate) fn rpc(&self, home: &Path) -> Result<ServerConfig, ConfigError> {
+    pub(crate) fn rpc(&self, home: &Path, clean: Option<&Path>) -> Result<ServerConfig, ConfigError> {
+        let find = |named: &Path| clean_copy(clean, named).unwrap_or_else(|| home.join(named));
         let listen = self.rpc_listen();
         let tls = match (&self.tls_certificate, &self.tls_key) {
             (Some(certificate), Some(key)) => Some(TlsFiles {
-                certificate: home.join(certificate),
-                key: home.join(key),
-                client_ca: self.tls_client_ca.as_ref().map(|path| home.join(path)),
+                certificate: find(certificate),
+                key: find(key),
+                client_ca: self.tls_client_ca.as_deref().map(find),
             }),
             (None, None) if self.tls_client_ca.is_none() => None,
             _ => return Err(ConfigError::Invalid("TLS needs both tls_certificate and tls_key".to_owned())),
         };
-        let demo_accounts = self.demo_accounts.iter().flatten().map(|path| demo_account(&home.join(path)));
+        let demo_accounts = self.demo_accounts.iter().flatten().map(|path| demo_account(path, home, clean));
         let rate = if listen.ip().is_loopback() { 0 } else { REQUESTS_PER_SECOND };
         self.rpc_hosts.iter().flatten().try_for_each(|host| check_host(host))?;
         self.rpc_origins.iter().flatten().try_for_each(|origin| check_origin(origin))?;
@@ -72,14 +74,29 @@ fn check_origin(origin: &str) -> Result<(), ConfigError> {
 }
 
 /// It is called as its file.
-fn demo_account(path: &Path) -> Result<DemoAccount, ConfigError> {
+fn demo_account(path: &Path, home: &Path, clean: Option<&Path>) -> Result<DemoAccount, ConfigError> {
     let name = path.file_stem().unwrap_or_default().to_string_lossy().into_owned();
-    Ok(DemoAccount { name, key: KeyFile::load(path, KeyKind::Account)?.into_secret() })
+    let key = match clean_copy(clean, path) {
+        Some(copy) => KeyFile::load_shared(&copy, KeyKind::Account)?,
+        None => KeyFile::load(&home.join(path), KeyKind::Account)?,
+    };
+    Ok(DemoAccount { name, key: key.into_secret() })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn r54_a_clean_copy_takes_the_place_of_a_named_file() {
+        let (home, clean) = (Path::new("/home"), tempfile::tempdir().unwrap());
+        let copy = clean.path().join(crate::named_files::clean_copy_name("ca.pem".as_ref()));
+        std::fs::write(&copy, "").unwrap();
+        let text = "tls_certificate = '/etc/node.crt'\ntls_key = 'node.key'\ntls_client_ca = 'ca.pem'";
+        let tls =
+            toml::from_str::<ConfigFile>(text).unwrap().rpc(home, Some(clean.path())).unwrap().tls.unwrap();
+        assert_eq!((tls.certificate, tls.client_ca), ("/etc/node.crt".into(), Some(copy)));
+    }
 
     #[test]
     fn names_that_nobody_can_have_are_refused_with_the_right_ones() {

@@ -34,7 +34,7 @@ pub(crate) struct NodeArgs {
     /// Where clients are served [default: 127.0.0.1:26600].
     #[arg(long, env = "QUORATE_RPC_LISTEN", value_name = "ADDRESS:PORT")]
     rpc_listen: Option<SocketAddr>,
-    /// Where peers are served [default: 0.0.0.0:26601].
+    /// Where peers are served. `[::]:PORT` accepts IPv6 and IPv4 [default: 0.0.0.0:26601].
     #[arg(long, env = "QUORATE_P2P_LISTEN", value_name = "ADDRESS:PORT")]
     p2p_listen: Option<SocketAddr>,
     /// Where the operator is served: log, peers, the state of consensus [default: nowhere]. The token is in admin.token.
@@ -64,7 +64,7 @@ pub(crate) struct NodeArgs {
     /// Key file of an account from which everybody who reaches the explorer may send: only for networks to try things out.
     #[arg(long = "demo-account", env = "QUORATE_DEMO_ACCOUNTS", value_name = "FILE", value_delimiter = ',')]
     demo_accounts: Option<Vec<PathBuf>>,
-    /// Peers beside the validators, by network key.
+    /// Peers beside the validators, by network key. This replaces `peers` in config.toml, which the node reloads while it runs.
     #[arg(long = "peer", env = "QUORATE_PEERS", value_name = "KEY[@HOST:PORT]", value_delimiter = ',')]
     peers: Option<Vec<String>>,
     /// Refuse a chain that has other validators in this epoch; a member reads it out from `quorate validator status`.
@@ -208,9 +208,11 @@ pub(crate) fn run(args: NodeArgs) -> Result<(), CliError> {
     let (home, clean, stop_on_stdin_eof) = (args.home.clone(), args.clean.clone(), args.stop_on_stdin_eof);
     let files = raise_file_limit();
     let configured_in = clean.clone().unwrap_or_else(|| home.clone());
+    let has_peer_option = args.peers.is_some();
     let settings = ConfigFile::load(&configured_in)?.overridden_by(flags(args));
     let (log, _written) = Log::start(&settings)?;
     let mut config = NodeConfig::load(&home, clean.as_deref(), &settings)?;
+    config.peer_watcher.take_if(|_| has_peer_option);
     let share = clients_share(files, config.genesis.members().len() + config.configured.len());
     config.rpc.connections_max = config.rpc.connections_max.min(share);
     let options = Options::default().dedicated_process().build(COMMIT).on_set_log(log.setter());

@@ -9,8 +9,9 @@ use std::path::PathBuf;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum TokenCommand {
-    /// Make a token and print it: it is shown only once. The node has to be started again, and from then on serves nobody
-    /// without a token.
+    /// Create a token and print it once. From then on, the node rejects clients without a token.
+    ///
+    /// A running node applies the change within a second. Under a supervisor, run `quorate supervise --accept tokens` too.
     Add {
         /// Who it is for.
         name: String,
@@ -23,7 +24,9 @@ pub(crate) enum TokenCommand {
         #[command(flatten)]
         home: Home,
     },
-    /// Remove a token. The node has to be started again; under a supervisor, after `quorate supervise --accept tokens`.
+    /// Revoke a token, and end its open event streams and WebSocket connections.
+    ///
+    /// A running node applies the change within a second. Under a supervisor, run `quorate supervise --accept tokens` too.
     Remove {
         /// Who it was for.
         name: String,
@@ -57,8 +60,8 @@ pub(crate) fn run(command: &TokenCommand, output: Output) -> Result<(), CliError
             api_tokens::remove(&home.home, name)?;
             if api_tokens::list(&home.home)?.is_empty() {
                 output.progress(
-                    "that was the last one: once the node is started again it serves no client. To serve everybody, \
-                     remove tokens.toml",
+                    "that was the last token, so the node now rejects every client. To serve all clients, remove tokens.toml \
+                     and restart the node",
                 );
             }
             Ok(output.answer("removed", &json!({ "removed": name }))?)

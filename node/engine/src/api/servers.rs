@@ -46,6 +46,7 @@ pub(crate) async fn start(
     let server = server.await.map_err(ended)??.with_diagnosis(diagnosis);
     let rpc_address = server.local_addr();
     tracing::info!(rpc = %rpc_address, "listening for clients");
+    clients.spawn(super::token_reload::start(config.token_watcher.clone(), server.tokens(), stopped.clone()));
     let mut servers = vec![server];
     if let Some(listen) = config.probe_listen {
         let server = clients.spawn(RpcServer::bind_probes(listen, view.clone())).await.map_err(ended)??;

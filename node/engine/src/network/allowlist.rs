@@ -1,26 +1,28 @@
 //! Maintains the list of peers that may connect (R50).
 //!
-//! The list has the current validators, those of the last ten minutes, newcomers with a validator descriptor in
-//! `HOME/peers/`, configured peers, and during a recovery the peers that the supervisor names.
+//! The list has the current validators, those of the last ten minutes, newcomers and observers with a file in
+//! `HOME/peers/`, configured peers, and during a recovery the peers that the supervisor names. It follows changes of all
+//! of these while the node runs.
 
 use crate::runtime::clock;
-use quorate_config::{NodeConfig, Notice, PeerConfig, add_peer, newcomers_folder};
+use quorate_config::{NodeConfig, Notice, PeerConfig, PeerWatcher, add_peer, newcomers_folder};
 use quorate_consensus::message::EpochContext;
 use quorate_genesis::member;
 use quorate_ledger::{Reader, Tip};
 use quorate_p2p::{Network, NetworkKey, PeerAddress};
+use quorate_platform::files::read_text;
 use quorate_types::state::{StateKey, StateReader};
-use quorate_types::validator::{Card, Validator};
+use quorate_types::validator::Validator;
 use quorate_types::{Epoch, PublicKey, TimestampMs};
 use std::collections::BTreeMap;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 use tokio::sync::watch;
 
 /// How long validators are let in whose seat or network key is gone, milliseconds: they may not know of it yet.
 const FORMER_MS: u64 = 600_000;
-/// Cards in the folder that are looked at.
+/// The maximum number of files in `HOME/peers/` that are read.
 const CARDS_MAX: usize = 64;
 /// How often the folder is looked into.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
@@ -28,6 +30,7 @@ const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// Knows who is let in.
 pub(crate) struct Admission {
     configured: Vec<PeerConfig>,
+    watcher: Option<PeerWatcher>,
     /// Where the supervisor's notice is.
     clean: Option<PathBuf>,
     /// Where genesis says that its members are, by identity.
@@ -46,12 +49,14 @@ impl Admission {
         let cards = config.genesis.members().iter();
         let genesis = cards.map(|card| (card.validator.identity, card.address.to_string())).collect();
         let (configured, folder) = (config.configured.clone(), newcomers_folder(&config.home));
-        Self { configured, clean: config.clean.clone(), genesis, ..Self::of_chain(folder, reader) }
+        let watcher = config.peer_watcher.clone();
+        Self { configured, watcher, clean: config.clean.clone(), genesis, ..Self::of_chain(folder, reader) }
     }
 
     fn of_chain(folder: PathBuf, reader: Reader) -> Self {
         Self {
             configured: Vec::new(),
+            watcher: None,
             clean: None,
             genesis: BTreeMap::new(),
             reader,
@@ -64,12 +69,11 @@ impl Admission {
 
     /// Everybody who is let in at this time.
     pub(crate) fn admitted(&mut self, now: TimestampMs) -> Vec<PeerAddress> {
+        if let Some(configured) = self.watcher.as_mut().and_then(PeerWatcher::poll) {
+            self.configured = configured;
+        }
         // The cards before the tip: one that is seated meanwhile is in one of the two.
-        let cards = self
-            .newcomers
-            .look(&self.reader)
-            .map(|card| PeerConfig::new(card.validator.network, Some(card.address.to_string())));
-        let cards: Vec<_> = cards.collect();
+        let cards: Vec<_> = self.newcomers.look(&self.reader).collect();
         let tip = self.reader.tip();
         if self.epoch != Some(tip.epoch) {
             self.enter(&tip, now);
@@ -140,37 +144,72 @@ const fn is_recent(ended: TimestampMs, now: TimestampMs) -> bool {
     now.0 < ended.0.saturating_add(FORMER_MS)
 }
 
-/// The cards in a folder, read again when its files change.
+/// A peer that a file in `HOME/peers/` admits.
+struct PeerFile {
+    peer: PeerConfig,
+    /// The consensus key, if the file is a validator descriptor.
+    consensus: Option<PublicKey>,
+}
+
+impl PeerFile {
+    /// Reads a validator descriptor (`*.json`), or a file with one `KEY` or `KEY@HOST:PORT` (`*.peer`).
+    fn load(path: &Path) -> Result<Self, String> {
+        // Opening a pipe would block the node.
+        if !path.is_file() {
+            return Err("it is not a regular file".to_owned());
+        }
+        if path.extension() == Some("peer".as_ref()) {
+            let text = read_text(path).map_err(|error| error.to_string())?;
+            return Ok(Self { peer: text.trim().parse()?, consensus: None });
+        }
+        let card = member::load_card(path).map_err(|error| error.to_string())?;
+        let peer = PeerConfig::new(card.validator.network, Some(card.address.to_string()));
+        Ok(Self { peer, consensus: Some(card.validator.consensus) })
+    }
+}
+
+/// The peers in a directory, read again when its files change.
 #[derive(Default)]
 struct Newcomers {
     folder: PathBuf,
     files: Vec<(PathBuf, u64, SystemTime)>,
-    cards: Vec<(PathBuf, Card)>,
+    admitted: BTreeMap<PathBuf, PeerFile>,
 }
 
 impl Newcomers {
-    fn look(&mut self, reader: &Reader) -> impl Iterator<Item = &Card> {
+    fn look(&mut self, reader: &Reader) -> impl Iterator<Item = PeerConfig> {
         let file = |entry: std::io::Result<std::fs::DirEntry>| {
-            let path = Some(entry.ok()?.path()).filter(|path| path.extension() == Some("json".as_ref()))?;
+            let path = entry.ok()?.path();
+            path.extension().filter(|ending| *ending == "json" || *ending == "peer")?;
             let file = path.metadata().ok()?;
             Some((path, file.len(), file.modified().ok()?))
         };
-        let mut files: Vec<_> =
-            std::fs::read_dir(&self.folder).into_iter().flatten().filter_map(file).collect();
-        files.sort_unstable();
-        if files != self.files {
-            self.files = files;
-            self.read();
+        let listed = match std::fs::read_dir(&self.folder) {
+            Ok(entries) => Some(entries.filter_map(file).collect::<Vec<_>>()),
+            Err(error) if error.kind() == std::io::ErrorKind::NotFound => Some(Vec::new()),
+            // A passing lack of file descriptors must not disconnect anybody.
+            Err(error) => {
+                tracing::warn!(%error, "cannot list peers/, so its previous content stays in force");
+                None
+            }
+        };
+        if let Some(mut files) = listed {
+            files.sort_unstable();
+            if files != self.files {
+                self.files = files;
+                self.read();
+            }
         }
         // A card that has had its seat has served its purpose: it would let its keys in for ever.
-        self.cards.retain(|(path, card)| {
-            let seated = matches!(reader.get(&StateKey::Seated(card.validator.consensus)), Ok(Some(_)));
+        self.admitted.retain(|path, file| {
+            let seated =
+                file.consensus.is_some_and(|key| matches!(reader.get(&StateKey::Seated(key)), Ok(Some(_))));
             if seated {
                 let _ = std::fs::remove_file(path);
             }
             !seated
         });
-        self.cards.iter().map(|(_, card)| card)
+        self.admitted.values().map(|file| file.peer.clone())
     }
 
     fn read(&mut self) {
@@ -181,12 +220,14 @@ impl Newcomers {
                 "more cards in peers/ than are looked at"
             );
         }
-        self.cards.clear();
+        let mut before = std::mem::take(&mut self.admitted);
         for (path, ..) in self.files.iter().take(CARDS_MAX) {
-            match member::load_card(path) {
-                Ok(card) => self.cards.push((path.clone(), card)),
-                Err(error) => tracing::warn!(%error, "a card in peers/ is passed over"),
-            }
+            let loaded = PeerFile::load(path).inspect_err(|problem| {
+                let file = path.display();
+                tracing::warn!(%file, problem, "cannot read a file in peers/, so its previous content stays in force");
+            });
+            self.admitted
+                .extend(loaded.ok().or_else(|| before.remove(path)).map(|file| (path.clone(), file)));
         }
     }
 }

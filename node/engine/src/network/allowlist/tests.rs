@@ -49,3 +49,16 @@ fn r50_so_many_cards_let_their_nodes_in_until_they_have_had_a_seat() {
     assert_eq!(admitted(&mut admission, 2 * FORMER_MS), [0, 1, 2, 5]);
     assert!(!path(4).exists());
 }
+
+#[test]
+fn a_peer_file_admits_an_observer_until_it_is_removed_even_while_it_is_half_written() {
+    let (chain, folder) = (Chain::open(), tempfile::tempdir().unwrap());
+    let mut admission = Admission::of_chain(folder.path().to_owned(), chain.reader.clone());
+    let (path, key) = (folder.path().join("auditor.peer"), network_key(7).public().to_string());
+    for text in [format!("{key}\n").as_str(), &key[..9], ""] {
+        std::fs::write(&path, text).unwrap();
+        assert_eq!(admitted(&mut admission, 1), [0, 1, 2, 3, 7], "{text}");
+    }
+    std::fs::remove_file(&path).unwrap();
+    assert_eq!(admitted(&mut admission, 1), [0, 1, 2, 3]);
+}

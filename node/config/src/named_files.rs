@@ -1,0 +1,42 @@
+//! The files that settings name, and the clean copies that a supervised node reads in their place.
+
+use crate::config_file::ConfigFile;
+use crate::error::ConfigError;
+use crate::peers::configured;
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+/// Returns the name that the copy of a file has among the clean copies. `named` is the path as the setting gives it.
+pub fn clean_copy_name(named: &Path) -> String {
+    format!("file-{:.32}", blake3::hash(named.as_os_str().as_encoded_bytes()).to_hex().as_str())
+}
+
+/// Returns the supervisor's copy of a file, if it has one. It has none of a file that the node cannot write.
+pub(crate) fn clean_copy(clean: Option<&Path>, named: &Path) -> Option<PathBuf> {
+    clean.map(|clean| clean.join(clean_copy_name(named))).filter(|copy| copy.symlink_metadata().is_ok())
+}
+
+impl ConfigFile {
+    /// Returns the paths that the settings name, by setting. The files for a remote signer are left out, because a
+    /// supervised node cannot have one.
+    pub fn named_files(&self) -> BTreeMap<String, Vec<PathBuf>> {
+        let one = |path: &Option<PathBuf>| path.clone().map(|path| vec![path]);
+        let settings = [
+            ("tls_certificate", one(&self.tls_certificate)),
+            ("tls_key", one(&self.tls_key)),
+            ("tls_client_ca", one(&self.tls_client_ca)),
+            ("demo_accounts", self.demo_accounts.clone()),
+        ];
+        settings.into_iter().filter_map(|(name, paths)| Some((name.to_owned(), paths?))).collect()
+    }
+
+    /// Validates the settings that do not depend on other files.
+    ///
+    /// # Errors
+    /// Fails for the first setting with which a node would not start.
+    pub fn validate(&self) -> Result<(), ConfigError> {
+        self.ledger()?;
+        self.keeping()?;
+        configured(self).map(drop)
+    }
+}

@@ -1,0 +1,31 @@
+//! Applies changes of `tokens.toml` to the running API server.
+
+use quorate_config::TokenWatcher;
+use quorate_rpc::LiveTokens;
+use std::time::Duration;
+use tokio::sync::watch;
+use tokio::time::timeout;
+
+/// The interval between two looks at the file. A change takes effect at the second look.
+const LOOK_EVERY: Duration = Duration::from_millis(250);
+
+/// Applies the changes that were made while the ledger was being opened. Returns the task that applies later changes until
+/// the sender of `stopped` is dropped.
+pub(super) fn start(
+    mut watcher: TokenWatcher,
+    tokens: LiveTokens,
+    mut stopped: watch::Receiver<()>,
+) -> impl Future<Output = ()> {
+    let mut look = move || {
+        if let Some(new) = watcher.poll() {
+            tokens.replace(new);
+        }
+    };
+    look();
+    look();
+    async move {
+        while timeout(LOOK_EVERY, stopped.changed()).await.is_err() {
+            look();
+        }
+    }
+}

@@ -1,0 +1,100 @@
+//! Changes of API tokens and admitted peers that take effect while the node runs.
+
+use crate::devnet::Devnet;
+use crate::nodes::Node;
+use crate::program::{DEADLINE, succeed, wait_until};
+use crate::seats::path;
+use quorate_rpc_client::{Access, Client};
+use serde_json::Value;
+use std::fs;
+use std::io::{BufRead, BufReader, Read, Write};
+use std::net::TcpStream;
+use std::path::Path;
+
+/// Returns whether the node on this port serves a client with this token.
+pub(crate) fn is_served(port: u16, token: Option<&str>) -> bool {
+    let access = Access { token: token.map(str::to_owned), ..Access::default() };
+    match Client::with_access(&format!("http://127.0.0.1:{port}"), access).unwrap().status() {
+        Ok(_) => true,
+        Err(error) if error.reason().is_some() => false,
+        Err(error) => panic!("{error}"),
+    }
+}
+
+pub(crate) fn add_token(home: &Path, name: &str) -> String {
+    succeed(&["token", "add", name, "--read", "--home", &path(home)]).trim().to_owned()
+}
+
+/// Sends a request, and returns the connection once the response has begun with the expected status.
+fn open(port: u16, request: &str, token: &str, status: &str) -> BufReader<TcpStream> {
+    let mut stream = TcpStream::connect(("127.0.0.1", port)).unwrap();
+    stream.set_read_timeout(Some(DEADLINE)).unwrap();
+    write!(stream, "{request}\r\nhost: localhost\r\nauthorization: Bearer {token}\r\n\r\n").unwrap();
+    let (mut stream, mut line) = (BufReader::new(stream), String::new());
+    stream.read_line(&mut line).unwrap();
+    assert!(line.contains(status), "{line}");
+    stream
+}
+
+fn wait_for_log(home: &Path, words: &str) {
+    wait_until(words, || fs::read_to_string(home.join("node.log")).unwrap().contains(words));
+}
+
+#[test]
+fn tokens_are_added_and_revoked_and_a_broken_file_changes_nothing() {
+    let devnet = Devnet::start(1);
+    let (home, port) = (devnet.home(0), devnet.base_port);
+    let (kept, revoked) = (add_token(&home, "kept"), add_token(&home, "revoked"));
+    wait_until("tokens are required", || !is_served(port, None) && is_served(port, Some(&revoked)));
+
+    let upgrade = "GET /websocket HTTP/1.1\r\nconnection: upgrade\r\nupgrade: websocket\r\n\
+                   sec-websocket-version: 13\r\nsec-websocket-key: AAAAAAAAAAAAAAAAAAAAAA==";
+    let mut socket = open(port, upgrade, &revoked, "101");
+    let events = open(port, "GET /v1/events HTTP/1.1\r\nconnection: close", &revoked, "200");
+    succeed(&["token", "remove", "revoked", "--home", &path(&home)]);
+    wait_until("the token is revoked", || !is_served(port, Some(&revoked)));
+    let mut lines = events.lines();
+    wait_until("the event stream ends", || lines.next().transpose().unwrap().is_none());
+    let mut frames = Vec::new();
+    socket.read_to_end(&mut frames).unwrap();
+    assert!(String::from_utf8_lossy(&frames).contains("revoked"));
+
+    fs::write(home.join("tokens.toml"), "[[token]]\nname = \"ke").unwrap();
+    wait_for_log(&home, "cannot reload the file");
+    assert!(is_served(port, Some(&kept)) && !is_served(port, None));
+    fs::remove_file(home.join("tokens.toml")).unwrap();
+    wait_for_log(&home, "empty or missing");
+    assert!(is_served(port, Some(&kept)) && !is_served(port, None));
+}
+
+#[test]
+fn an_observer_is_admitted_and_removed_by_the_setting_and_by_a_file() {
+    let devnet = Devnet::start(1);
+    let (home, observer) = (devnet.home(0), devnet.beside("observer"));
+    let made = succeed(&["keys", "new", "--observer", "--home", &path(&observer), "--json"]);
+    let made: Value = serde_json::from_str(&made).unwrap();
+    let key = made["network"].as_str().unwrap();
+    let (rpc, p2p) = (devnet.spare_port(0), devnet.spare_port(1));
+    let config = format!("rpc_listen = '127.0.0.1:{rpc}'\np2p_listen = '127.0.0.1:{p2p}'\n");
+    fs::write(observer.join("config.toml"), config).unwrap();
+    fs::copy(devnet.dir().join("genesis.json"), observer.join("genesis.json")).unwrap();
+    let _observer = Node::start(&observer);
+    let wait_for_peers = |count| {
+        wait_until(&format!("{count} peers"), || devnet.node(0).status().unwrap().peers == count);
+    };
+
+    let config = fs::read_to_string(home.join("config.toml")).unwrap();
+    fs::write(home.join("config.toml"), format!("peers = ['{key}']\n{config}")).unwrap();
+    wait_for_peers(1);
+    fs::write(home.join("config.toml"), "peers = ['").unwrap();
+    wait_for_log(&home, "cannot reload the file");
+    assert_eq!(devnet.node(0).status().unwrap().peers, 1);
+    fs::write(home.join("config.toml"), config).unwrap();
+    wait_for_peers(0);
+
+    fs::create_dir_all(home.join("peers")).unwrap();
+    fs::write(home.join("peers/auditor.peer"), format!("{key}@127.0.0.1:{p2p}\n")).unwrap();
+    wait_for_peers(1);
+    fs::remove_file(home.join("peers/auditor.peer")).unwrap();
+    wait_for_peers(0);
+}
