@@ -38,7 +38,7 @@ use parsing::{gist, without_empty};
 use quorate_engine::process::{PROBE_COMMAND, probe_store, restart_process};
 use quorate_ledger::{LedgerError, SledStore};
 use quorate_platform::output::Output;
-use quorate_supervisor::MAINTENANCE_COMMAND;
+use quorate_supervisor::{LAUNCH_COMMAND, MAINTENANCE_COMMAND};
 use serde_json::json;
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -108,6 +108,8 @@ enum Command {
     },
     #[command(name = MAINTENANCE_COMMAND, hide = true)]
     Chore(supervise::ChoreArgs),
+    #[command(name = LAUNCH_COMMAND, hide = true)]
+    Launch(supervise::LaunchArgs),
 }
 
 /// What the arguments say; else the exit code, once it is said what is wrong with them.
@@ -149,6 +151,7 @@ pub(crate) fn run() -> ExitCode {
         Command::Node(args) => node::run(args),
         Command::Supervise(args) => supervise::run(args, output),
         Command::Chore(args) => supervise::chore(&args),
+        Command::Launch(args) => supervise::launch(&args),
         Command::Signer(args) => signer::run(&args),
         Command::Devnet(args) => devnet::run(&args, output),
         Command::Bench(args) => bench::run(args, output),

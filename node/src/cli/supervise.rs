@@ -14,7 +14,9 @@ use quorate_platform::clock::now;
 use quorate_platform::files::replace;
 use quorate_platform::output::{Output, quoted, table};
 use quorate_rpc_client::{Access, Client};
-use quorate_supervisor::{Directory, Identity, Options, Sandbox, Supervisor, User, run_maintenance};
+use quorate_supervisor::{
+    Directory, Identity, Options, Sandbox, Supervisor, User, run_launcher, run_maintenance,
+};
 use quorate_types::validator::KEYS_KEPT_MS;
 use serde_json::json;
 use std::collections::BTreeMap;
@@ -30,7 +32,7 @@ const LOOK_EVERY: Duration = Duration::from_millis(50);
 
 /// Run a validator's node, and recover it by the clock: a clean start, a verified ledger, new keys.
 ///
-/// At its first start it takes copies of program, configuration and genesis; the node runs only from these. Seats take turns,
+/// At its first start it takes copies of program, configuration, genesis, tokens and TLS files; the node runs only from these. Seats take turns,
 /// so all members should give the same --every. RECOVERY.md says what this protects from.
 #[derive(Debug, Args)]
 #[command(
@@ -80,8 +82,11 @@ pub(crate) struct SuperviseArgs {
     /// Show the last and the next recovery, without asking the node.
     #[arg(long)]
     show: bool,
-    /// Take the program, config.toml or tokens.toml for clean as it is now: after an upgrade, or a change of your own.
-    #[arg(long, value_name = "WHAT", value_parser = ["program", "config", "tokens"], value_delimiter = ',')]
+    /// Accept the current program, config.toml, tokens.toml or the files that settings name as clean.
+    ///
+    /// A new program must pass a trial run. Tokens, the `peers` setting and TLS files take effect while the node runs.
+    /// Everything else takes effect when the supervisor is restarted.
+    #[arg(long, value_name = "WHAT", value_parser = ["program", "config", "tokens", "files"], value_delimiter = ',')]
     accept: Vec<String>,
     /// The command that runs the node.
     #[arg(last = true, value_name = "NODE", requires_all = ["every", "signs", "key"])]
@@ -100,6 +105,19 @@ pub(crate) struct ChoreArgs {
 pub(crate) fn chore(ChoreArgs { home, clean }: &ChoreArgs) -> Result<(), CliError> {
     let _log = Log::start(&ConfigFile::load(clean)?)?;
     Ok(Output::new(true).answer("", &run_maintenance(home, clean)?)?)
+}
+
+/// The arguments of the hidden command with which a supervisor starts a process in a new session.
+#[derive(Debug, Args)]
+pub(crate) struct LaunchArgs {
+    #[arg(long)]
+    user: Option<User>,
+    #[arg(last = true, required = true)]
+    command: Vec<OsString>,
+}
+
+pub(crate) fn launch(args: &LaunchArgs) -> Result<(), CliError> {
+    Err(run_launcher(&args.command, args.user).into())
 }
 
 /// The value of `--every`.
@@ -135,11 +153,14 @@ pub(crate) fn run(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
         let changed = folder.accept(&args.accept)?;
         let next = if changed.is_empty() {
             "Nothing has changed."
+        } else if args.accept == ["tokens"] {
+            "A running node applies added, changed and revoked tokens within a second."
         } else {
-            "Restart the supervisor, and the node runs from these."
+            "A running node reloads tokens, the `peers` setting and TLS files. For any other change, restart the supervisor."
         };
+        let rows: Vec<_> = changed.iter().map(|(file, hash)| (file.as_str(), hash.clone())).collect();
         return Ok(
-            output.answer(&(table(&changed) + next), &json!({ "changed": BTreeMap::from_iter(changed) }))?
+            output.answer(&(table(&rows) + next), &json!({ "changed": BTreeMap::from_iter(changed) }))?
         );
     }
     if args.now {
@@ -195,8 +216,9 @@ fn supervise(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
         return refuse(&format!("a supervisor runs in {} already", quoted(folder.path())));
     };
     cell.prepare(&folder)?;
-    let taken = folder.adopt(in_path(program.as_ref())?, home)?;
-    let settings = ConfigFile::load(&folder.clean())?.overridden_by(flags(node));
+    let node_options = flags(node);
+    let taken = folder.adopt(in_path(program.as_ref())?, &cell, &node_options)?;
+    let settings = ConfigFile::load(&folder.clean())?.overridden_by(node_options);
     if settings.signer.is_some() {
         return refuse(
             "this node has its keys with a signer, where a supervisor cannot make new ones: there, use `quorate validator renew`",

@@ -2,15 +2,16 @@
 //!
 //! | Entry | Content |
 //! | --- | --- |
-//! | `clean/` | copies of the program, configuration, tokens and genesis document, and the notice. The node reads nothing else here |
+//! | `clean/` | copies of the program, configuration, tokens, genesis document and named files, and the notice. The node reads nothing else here |
 //! | `digests.json` | the source path and BLAKE3 hash of each copy |
+//! | `launch.json` | how the node is started, for `--accept` (`acceptance.rs`) |
 //! | `memory.json` | the supervisor's state (`saved_state.rs`) |
 //! | `now` | exists while a recovery has been requested |
 
 use crate::error::SupervisorError;
 use quorate_config::ConfigError;
+use quorate_config::ConfigFile;
 use quorate_config::api_tokens;
-use quorate_config::{ConfigFile, load_genesis};
 use quorate_platform::ErrorContext;
 use quorate_platform::PlatformError;
 use quorate_platform::files::{read_if_there, replace};
@@ -23,32 +24,46 @@ use std::fs::{self, DirBuilder, File, Permissions};
 use std::io::{self, ErrorKind, Read};
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
+use tempfile::TempDir;
 
 /// The program's name among the copies.
 pub(crate) const PROGRAM: &str = "quorate";
 /// What an operator may change.
-const CHANGING: [&str; 3] = [PROGRAM, "config.toml", "tokens.toml"];
+pub(crate) const CHANGING: [&str; 3] = [PROGRAM, "config.toml", "tokens.toml"];
 /// What is copied once: it says which chain this is.
-const LASTING: [&str; 2] = ["genesis.json", "genesis.state"];
-const DIGESTS: &str = "digests.json";
+pub(crate) const LASTING: [&str; 2] = ["genesis.json", "genesis.state"];
+/// The start of the name of each copy of a file that a setting names.
+const NAMED_PREFIX: &str = "file-";
+pub(crate) const DIGESTS: &str = "digests.json";
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-struct Digest {
+pub(crate) struct Digest {
     bytes: u64,
     blake3: String,
 }
 
 #[derive(Serialize, Deserialize)]
-struct Digests {
-    program: PathBuf,
-    home: PathBuf,
+pub(crate) struct Digests {
+    pub(crate) program: PathBuf,
+    pub(crate) home: PathBuf,
+    /// The original of each copy of a file that a setting names.
+    #[serde(default)]
+    pub(crate) named: BTreeMap<String, PathBuf>,
     /// A file that is not here must not be there.
     files: BTreeMap<String, Digest>,
 }
 
 impl Digests {
+    pub(crate) const fn new(program: PathBuf, home: PathBuf) -> Self {
+        Self { program, home, named: BTreeMap::new(), files: BTreeMap::new() }
+    }
+
     fn original(&self, name: &str) -> PathBuf {
-        if name == PROGRAM { self.program.clone() } else { self.home.join(name) }
+        match self.named.get(name) {
+            Some(path) => path.clone(),
+            None if name == PROGRAM => self.program.clone(),
+            None => self.home.join(name),
+        }
     }
 
     /// However large a file has become, no more of it is read than it should have.
@@ -61,7 +76,7 @@ impl Digests {
 }
 
 /// A plain file, if there is one: a pipe in its place would keep the supervisor for ever.
-fn open(path: &Path) -> io::Result<Option<File>> {
+pub(crate) fn open(path: &Path) -> io::Result<Option<File>> {
     let plain = |file: fs::Metadata| {
         if file.is_file() { Ok(()) } else { Err(io::Error::other("it is no plain file")) }
     };
@@ -79,18 +94,21 @@ fn digest(file: impl Read) -> io::Result<Digest> {
     Ok(Digest { bytes: hasher.count(), blake3: hasher.finalize().to_string() })
 }
 
-fn copy(from: &Path, to: &Path, mode: u32) -> io::Result<Option<Digest>> {
-    let Some(mut from) = open(from)? else { return Ok(None) };
+fn copy(mut from: impl Read, to: &Path, mode: u32) -> io::Result<Digest> {
     let mut copy = File::create_new(to)?;
     io::copy(&mut from, &mut copy)?;
     copy.set_permissions(Permissions::from_mode(mode))?;
     copy.sync_all()?;
-    digest(File::open(to)?).map(Some)
+    digest(File::open(to)?)
 }
 
 /// What `--accept` calls a file.
-fn called(name: &str) -> &str {
-    if name == PROGRAM { "program" } else { name.trim_end_matches(".toml") }
+pub(crate) fn called(name: &str) -> &str {
+    match name {
+        PROGRAM => "program",
+        _ if name.starts_with(NAMED_PREFIX) => "files",
+        _ => name.trim_end_matches(".toml"),
+    }
 }
 
 fn sync(folder: &Path) -> Result<(), SupervisorError> {
@@ -169,7 +187,7 @@ impl Directory {
         sync(&self.path)
     }
 
-    fn digests(&self) -> Result<Digests, SupervisorError> {
+    pub(crate) fn digests(&self) -> Result<Digests, SupervisorError> {
         let path = self.path.display();
         let none = || {
             SupervisorError::Invalid(format!(
@@ -179,76 +197,23 @@ impl Directory {
         self.read(DIGESTS)?.ok_or_else(none)
     }
 
-    /// Records the paths of the originals. The first call also copies them as clean, and returns their names and digests.
-    pub fn adopt(
-        &self,
-        program: PathBuf,
-        home: PathBuf,
-    ) -> Result<Vec<(&'static str, String)>, SupervisorError> {
-        if let Some(known) = self.read::<Digests>(DIGESTS)? {
-            return self.write(DIGESTS, &Digests { program, home, ..known }).map(|()| Vec::new());
-        }
-        load_genesis(&home)?;
-        self.take(Digests { program, home, files: BTreeMap::new() }, &[&CHANGING[..], &LASTING].concat())
-    }
-
-    /// Accepts the current program, configuration or tokens as clean, and returns those that changed. Each must be named,
-    /// so that an upgrade cannot also accept an intruder's tokens.
-    pub fn accept(&self, what: &[impl AsRef<str>]) -> Result<Vec<(&'static str, String)>, SupervisorError> {
-        let is_named = |name: &&str| what.iter().any(|what| what.as_ref() == called(name));
-        self.take(self.digests()?, &CHANGING.into_iter().filter(is_named).collect::<Vec<_>>())
-    }
-
-    fn take(
-        &self,
-        mut digests: Digests,
-        names: &[&'static str],
-    ) -> Result<Vec<(&'static str, String)>, SupervisorError> {
+    /// Begins a change of the clean copies.
+    pub(crate) fn stage(&self, digests: Digests) -> Result<Staged<'_>, SupervisorError> {
         let new = tempfile::Builder::new().permissions(Permissions::from_mode(0o700)).tempdir_in(&self.path);
-        let (new, mut changed) = (new.map_err(SupervisorError::file("write into", &self.path))?, Vec::new());
-        for &name in names {
-            let (from, mode) = (digests.original(name), if name == PROGRAM { 0o555 } else { 0o444 });
-            let digest =
-                copy(&from, &new.path().join(name), mode).map_err(SupervisorError::file("copy", &from))?;
-            if digest.is_none() && name == PROGRAM {
-                return Err(SupervisorError::file("copy", &from)(ErrorKind::NotFound.into()));
-            }
-            if digests.files.remove(name) != digest {
-                changed.push((
-                    name,
-                    digest.as_ref().map_or_else(|| "removed".to_owned(), |new| new.blake3.clone()),
-                ));
-            }
-            digests.files.extend(digest.map(|digest| (name.to_owned(), digest)));
+        let new = new.map_err(SupervisorError::file("write into", &self.path))?;
+        // A file system without hard links gets copies.
+        for name in digests.files.keys().filter(|name| self.clean().join(name).exists()) {
+            let (from, to) = (self.clean().join(name), new.path().join(name));
+            let linked = fs::hard_link(&from, &to).or_else(|_| fs::copy(&from, &to).map(drop));
+            linked.map_err(SupervisorError::file("copy", &from))?;
         }
-        // Before the node can read them: either may have been a link to one of the supervisor's secrets.
-        ConfigFile::load(new.path()).and_then(|_| api_tokens::load(new.path())).map_err(
-            |error| match error {
-                ConfigError::Platform(PlatformError::InvalidFile { path, message }) => {
-                    SupervisorError::in_file(
-                        &digests.home.join(path.file_name().unwrap_or_default()),
-                        message,
-                    )
-                }
-                error => error.into(),
-            },
-        )?;
-        for &name in names {
-            let to = self.clean().join(name);
-            if digests.files.contains_key(name) {
-                fs::rename(new.path().join(name), &to).map_err(SupervisorError::file("write", &to))?;
-            } else if to.exists() {
-                fs::remove_file(&to).map_err(SupervisorError::file("remove", &to))?;
-            }
-        }
-        sync(&self.clean())?;
-        self.write(DIGESTS, &digests).map(|()| changed)
+        Ok(Staged { folder: self, new, digests, touched: Vec::new(), changed: Vec::new() })
     }
 
     /// Before anything is started from the copies. Gives the originals that differ from them.
     pub(crate) fn check(&self) -> Result<Vec<String>, SupervisorError> {
         let (digests, mut found) = (self.digests()?, Vec::new());
-        for name in CHANGING.into_iter().chain(LASTING) {
+        for name in CHANGING.into_iter().chain(LASTING).chain(digests.named.keys().map(String::as_str)) {
             let (copy, original) = (self.clean().join(name), digests.original(name));
             let next = if LASTING.contains(&name) {
                 "Put a member's copy in its place".to_owned()
@@ -268,11 +233,93 @@ impl Directory {
             }
             if !digests.fit(name, &original) {
                 tracing::warn!(file = %original.display(), "changed, so the node runs from the clean copy. {next}");
-                let name = if name == PROGRAM { "the program" } else { name };
+                let name = match called(name) {
+                    "program" => "the program".into(),
+                    "files" => original.file_name().unwrap_or_default().to_string_lossy(),
+                    _ => name.into(),
+                };
                 found.push(format!("{name} was changed; the clean copy is used"));
             }
         }
         Ok(found)
+    }
+}
+
+/// The next version of the clean copies, in a directory of its own. Dropping it changes nothing.
+pub(crate) struct Staged<'a> {
+    folder: &'a Directory,
+    new: TempDir,
+    pub(crate) digests: Digests,
+    /// The copies that were made or removed.
+    touched: Vec<String>,
+    changed: Changed,
+}
+
+/// The files whose content has changed, each with its new BLAKE3 hash or the word `removed`.
+pub type Changed = Vec<(String, String)>;
+
+impl Staged<'_> {
+    pub(crate) fn path(&self) -> &Path {
+        self.new.path()
+    }
+
+    /// Replaces the copy `name` with `content`, or removes it if there is none.
+    pub(crate) fn put(
+        &mut self,
+        name: &str,
+        content: Option<impl Read>,
+        mode: u32,
+    ) -> Result<(), SupervisorError> {
+        let (from, to) = (self.digests.original(name), self.path().join(name));
+        if to.exists() {
+            fs::remove_file(&to).map_err(SupervisorError::file("remove", &to))?;
+        }
+        let digest = content.map(|content| copy(content, &to, mode)).transpose();
+        let digest = digest.map_err(SupervisorError::file("copy", &from))?;
+        if self.digests.files.remove(name) != digest {
+            let shown = if called(name) == "files" { from.display().to_string() } else { name.to_owned() };
+            let hash = digest.as_ref().map_or("removed", |new| &new.blake3);
+            self.changed.push((shown, hash.to_owned()));
+        }
+        self.digests.files.extend(digest.map(|digest| (name.to_owned(), digest)));
+        self.touched.push(name.to_owned());
+        Ok(())
+    }
+
+    /// Copies the originals with these names, and returns the resulting settings.
+    pub(crate) fn take(&mut self, names: &[&str]) -> Result<ConfigFile, SupervisorError> {
+        for &name in names {
+            let from = self.digests.original(name);
+            let file = open(&from).map_err(SupervisorError::file("copy", &from))?;
+            if file.is_none() && name == PROGRAM {
+                return Err(SupervisorError::file("copy", &from)(ErrorKind::NotFound.into()));
+            }
+            self.put(name, file, if name == PROGRAM { 0o555 } else { 0o444 })?;
+        }
+        // Before the node can read them: either may have been a link to one of the supervisor's secrets.
+        let loaded = api_tokens::load(self.path()).and_then(|_| ConfigFile::load(self.path()));
+        loaded.map_err(|error| match error {
+            ConfigError::Platform(PlatformError::InvalidFile { path, message }) => SupervisorError::in_file(
+                &self.digests.home.join(path.file_name().unwrap_or_default()),
+                message,
+            ),
+            error => error.into(),
+        })
+    }
+
+    /// Makes the staged files the clean copies. Each is replaced atomically, because a running node reloads some of them.
+    pub(crate) fn commit(self) -> Result<Changed, SupervisorError> {
+        let clean = self.folder.clean();
+        for name in &self.touched {
+            let to = clean.join(name);
+            if self.digests.files.contains_key(name) {
+                fs::rename(self.path().join(name), &to).map_err(SupervisorError::file("write", &to))?;
+            } else if to.exists() {
+                fs::remove_file(&to).map_err(SupervisorError::file("remove", &to))?;
+            }
+        }
+        sync(&clean)?;
+        self.folder.write(DIGESTS, &self.digests).map(|()| self.changed)
     }
 }
 
@@ -288,9 +335,13 @@ mod tests {
         let folder = Directory::make(&place.path().join("supervisor")).unwrap();
         assert!(Directory::make(place.path()).is_err(), "it has other things");
         fs::write(&program, "good").unwrap();
-        let digests =
-            Digests { program: program.clone(), home: place.path().to_owned(), files: BTreeMap::new() };
-        folder.take(digests, &CHANGING).unwrap();
+        let take = |digests, names: &[&str]| {
+            let mut staged = folder.stage(digests)?;
+            staged.take(names)?;
+            staged.commit()
+        };
+        let accept = |names: &[&str]| take(folder.digests().unwrap(), names);
+        take(Digests::new(program.clone(), place.path().to_owned()), &CHANGING).unwrap();
         assert_eq!(folder.check().unwrap(), [""; 0]);
 
         File::options().write(true).open(&program).unwrap().set_len(1 << 40).unwrap();
@@ -301,15 +352,11 @@ mod tests {
         fs::write(&program, "next").unwrap();
         fs::remove_file(&tokens).unwrap();
         assert!(
-            folder
-                .accept(&["program", "config"])
-                .unwrap_err()
-                .to_string()
-                .starts_with(config.to_str().unwrap())
+            accept(&[PROGRAM, "config.toml"]).unwrap_err().to_string().starts_with(config.to_str().unwrap())
         );
         assert_eq!(fs::read(folder.clean().join(PROGRAM)).unwrap(), b"good");
         fs::write(&config, "log = 'warn'").unwrap();
-        assert_eq!((folder.accept(&["config"]).unwrap().len(), folder.check().unwrap().len()), (1, 1));
+        assert_eq!((accept(&["config.toml"]).unwrap().len(), folder.check().unwrap().len()), (1, 1));
 
         replace(&folder.clean().join(PROGRAM), b"evil").unwrap();
         assert!(folder.check().unwrap_err().to_string().contains("does not have its digest"));

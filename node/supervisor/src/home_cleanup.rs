@@ -2,7 +2,7 @@
 
 use crate::error::SupervisorError;
 use quorate_config::newcomers_folder;
-use quorate_genesis::{HotKeys, KeyFile, KeyKind, member};
+use quorate_genesis::{HotKeys, KeyFile, KeyKind, SecretFile, member};
 use quorate_ledger::LedgerError;
 use quorate_platform::ErrorContext;
 use quorate_signer::VoteJournal;
@@ -21,8 +21,10 @@ pub(crate) fn tidy(home: &Path) -> Result<Vec<String>, SupervisorError> {
         trapped |= clear_traps(&path, LEVELS).map_err(SupervisorError::file("tidy", &path))?;
     }
     let mut cards = listed(&newcomers_folder(home));
-    cards.retain(|path| path.extension() == Some("json".as_ref()));
+    cards.retain(|path| path.extension().is_some_and(|ending| ending == "json" || ending == "peer"));
     cards.iter().try_for_each(|card| remove(card))?;
+    // An intruder may have read or chosen this token. The node generates a new one.
+    remove(&home.join("admin.token"))?;
     // A supervised node has no consumers, and a planted one would block pruning and state transfer.
     let consumers = home.join("data/consumers");
     let had_consumers = consumers.symlink_metadata().is_ok();
@@ -30,7 +32,10 @@ pub(crate) fn tidy(home: &Path) -> Result<Vec<String>, SupervisorError> {
     let found = [
         (had_consumers, "the consumer positions in data/consumers were removed"),
         (trapped, "files that the node could not use were put right"),
-        (!cards.is_empty(), "cards in peers/ were removed; a newcomer that waits must be approved again"),
+        (
+            !cards.is_empty(),
+            "cards in peers/ were removed; a newcomer that waits must be approved again, and observers belong in the `peers` setting",
+        ),
         (
             drop_unsound_keys(home)?,
             "hot keys or their vote record were damaged or missing; they vote no more",
@@ -50,6 +55,14 @@ pub(crate) fn remove(path: &Path) -> Result<(), SupervisorError> {
         .map_err(SupervisorError::file("remove", path))
 }
 
+/// Overwrites and removes a key file. A link or directory in its place is only removed, because it may lead anywhere.
+fn erase(path: &Path) -> Result<(), SupervisorError> {
+    if path.symlink_metadata().is_ok_and(|file| file.is_file()) {
+        return Ok(SecretFile::erase(path)?);
+    }
+    remove(path)
+}
+
 /// Removes pipes and their like, on which a reader waits for ever, and opens what its owner was locked out of. Gives whether
 /// there was any. A link to a folder is followed only at the top, where operators put one for another disk.
 fn clear_traps(path: &Path, levels: usize) -> io::Result<bool> {
@@ -60,7 +73,13 @@ fn clear_traps(path: &Path, levels: usize) -> io::Result<bool> {
     if path.is_symlink() && levels < LEVELS {
         return Ok(false);
     }
-    let (mode, needed) = (there.permissions().mode(), if there.is_dir() { 0o700 } else { 0o600 });
+    let needed = match path.parent() {
+        _ if there.is_dir() => 0o700,
+        // Operators install keys read-only.
+        Some(parent) if parent.ends_with("keys") => 0o400,
+        _ => 0o600,
+    };
+    let mode = there.permissions().mode();
     let mut found =
         mode & needed != needed && fs::set_permissions(path, Permissions::from_mode(mode | needed)).is_ok();
     for inner in if levels > 0 { listed(path) } else { Vec::new() } {
@@ -84,7 +103,7 @@ fn drop_unsound_keys(home: &Path) -> Result<bool, SupervisorError> {
     for kind in [KeyKind::Consensus, KeyKind::Network] {
         for (_, path) in key_files(home, kind).filter(|(_, path)| KeyFile::load(path, kind).is_err()) {
             found = true;
-            remove(&path)?;
+            erase(&path)?;
         }
     }
     for keys in HotKeys::found(home)? {
@@ -116,7 +135,7 @@ pub(crate) fn remove_lone_network_keys(home: &Path) -> Result<(), SupervisorErro
         // The node may be erasing the two just now.
         !consensus.exists() && !consensus.with_extension("erased").exists()
     };
-    key_files(home, KeyKind::Network).filter(is_lone).try_for_each(|(_, path)| remove(&path))
+    key_files(home, KeyKind::Network).filter(is_lone).try_for_each(|(_, path)| erase(&path))
 }
 
 #[cfg(test)]
@@ -132,6 +151,17 @@ mod tests {
         let consumers = home.path().join("data/consumers");
         fs::create_dir_all(&consumers).unwrap();
         assert!(tidy(home.path()).unwrap().concat().contains("data/consumers") && !consumers.exists());
+    }
+
+    #[test]
+    fn the_admin_token_is_discarded_and_read_only_keys_are_no_finding() {
+        let home = tempfile::tempdir().unwrap();
+        let key = HotKeys::make(home.path()).unwrap().path(KeyKind::Consensus);
+        fs::set_permissions(key, Permissions::from_mode(0o400)).unwrap();
+        let token = home.path().join("admin.token");
+        fs::write(&token, "chosen by an intruder").unwrap();
+        assert_eq!(tidy(home.path()).unwrap(), [""; 0]);
+        assert!(!token.exists());
     }
 
     #[test]

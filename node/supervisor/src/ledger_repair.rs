@@ -5,7 +5,7 @@
 
 use crate::error::SupervisorError;
 use crate::home_cleanup::{is_of_machine, remove};
-use quorate_config::{Notice, load_genesis};
+use quorate_config::{ConfigFile, Notice, load_genesis};
 use quorate_genesis::{Genesis, HotKeys};
 use quorate_governance::GovernanceError;
 use quorate_governance::check_trust;
@@ -109,7 +109,11 @@ fn open(data: &Path, genesis: &GenesisState, clean: &Path) -> Result<(), Supervi
     // With another level it would make indexes, or drop them.
     options.index = quorate_ledger::SledStore::noted_in(&data.join("state"))
         .map_or(options.index, |applied| applied.index);
-    Ok(check_trust(Notice::read(clean)?.trust, &options.open(data, genesis)?.reader)?)
+    options.cache_bytes = ConfigFile::load(clean)?.cache_bytes.unwrap_or(options.cache_bytes);
+    let opened = options.open(data, genesis)?;
+    check_trust(Notice::read(clean)?.trust, &opened.reader)?;
+    opened.reader.audit_changes(genesis, &mut || ControlFlow::Continue(()))?;
+    Ok(())
 }
 
 /// The vote records stay where they are.

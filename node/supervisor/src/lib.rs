@@ -6,11 +6,13 @@
 //! [`Supervisor::run`] alternates between `schedule.rs`, which waits for this validator's turn, and `recovery.rs`, which runs the
 //! stages of one recovery.
 
+mod acceptance;
 mod clean_copies;
 mod error;
 mod home_cleanup;
 mod identity_signing;
 mod key_rotation;
+mod launcher;
 mod ledger_repair;
 mod maintenance;
 mod processes;
@@ -20,9 +22,10 @@ mod saved_state;
 mod schedule;
 mod supervisor;
 
-pub use clean_copies::Directory;
+pub use clean_copies::{Changed, Directory};
 pub use error::SupervisorError;
 pub use identity_signing::{Identity, sign_renewal};
+pub use launcher::COMMAND as LAUNCH_COMMAND;
 pub use maintenance::{COMMAND as MAINTENANCE_COMMAND, work as run_maintenance};
-pub use sandbox::{Sandbox, User};
+pub use sandbox::{Sandbox, User, run_launcher};
 pub use supervisor::{Options, Supervisor};

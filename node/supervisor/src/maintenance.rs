@@ -6,6 +6,7 @@
 use crate::error::SupervisorError;
 use crate::home_cleanup::tidy;
 use crate::ledger_repair::{Doubt, mend};
+use quorate_config::{ConfigFile, api_tokens, load_genesis};
 use quorate_genesis::{HotKeys, member};
 use quorate_platform::files::replace;
 use quorate_types::PublicKey;
@@ -17,8 +18,13 @@ use std::path::Path;
 /// The hidden subcommand with which the supervisor runs a maintenance operation.
 pub const COMMAND: &str = "supervised-chore";
 
+/// The start of the error for a request that this release does not know. All releases have the same.
+pub(crate) const NO_CHORE: &str = "no chore";
+
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) enum Chore {
+    /// Loads the clean copies without touching the node's directory, and returns `true`.
+    Trial,
     /// Before a clean start. Gives what it has found.
     Tidy,
     /// After one that has failed. Gives what it has found.
@@ -32,7 +38,13 @@ pub(crate) enum Chore {
 /// Runs the maintenance operation that standard input describes, and returns its result.
 pub fn work(home: &Path, clean: &Path) -> Result<Value, SupervisorError> {
     let chore = serde_json::from_reader(std::io::stdin().lock());
-    Ok(match chore.map_err(|error| SupervisorError::Invalid(format!("no chore: {error}")))? {
+    Ok(match chore.map_err(|error| SupervisorError::Invalid(format!("{NO_CHORE}: {error}")))? {
+        Chore::Trial => {
+            ConfigFile::load(clean)?.validate()?;
+            api_tokens::load(clean)?;
+            load_genesis(clean)?;
+            json!(true)
+        }
         Chore::Tidy => json!(tidy(home)?),
         Chore::Mend(doubt) => json!(mend(home, clean, doubt)?),
         Chore::MakeKeys => {

@@ -1,29 +1,68 @@
 //! Starts and stops the node's process and all of its descendants. Processes that detach are reparented to the supervisor.
 
 use crate::error::SupervisorError;
-use crate::sandbox::SANDBOX;
 use quorate_platform::ErrorContext;
-use rustix::process::{Pid, Signal, WaitOptions, getpid, kill_process, kill_process_group, wait, waitpid};
+use rustix::process::{Pid, Signal, WaitOptions, getpid, kill_process, kill_process_group, wait};
+use std::collections::BTreeMap;
 use std::io::{Read, Write};
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::time::{Duration, Instant};
 
 /// How long a node may take to stop by itself. Nothing is lost if it is killed; its next start takes longer.
 const STOP_PATIENCE: Duration = Duration::from_secs(10);
-/// How often it is looked whether it has.
+/// How long killed processes may take to disappear. A debugger outside the supervisor can hold one for ever.
+const KILL_PATIENCE: Duration = Duration::from_secs(10);
+/// The interval between two checks of whether a process has ended.
 const LOOK_EVERY: Duration = Duration::from_millis(5);
 /// What a pipe holds; no answer is longer.
 const ANSWER_BYTES: u64 = 64 * 1024;
 
-fn children() -> Vec<Pid> {
-    let child = |entry: std::fs::DirEntry| {
-        let pid = Pid::from_raw(entry.file_name().to_str()?.parse().ok()?)?;
-        // State and parent stand behind the name, which may hold any bytes.
-        let stat = std::fs::read(entry.path().join("stat")).ok()?;
-        let parent = String::from_utf8_lossy(&stat).rsplit_once(") ")?.1.split(' ').nth(1)?.parse().ok()?;
-        (Pid::from_raw(parent) == Some(getpid())).then_some(pid)
-    };
-    std::fs::read_dir("/proc").into_iter().flatten().flatten().filter_map(child).collect()
+/// A process as `/proc` shows it.
+#[derive(Clone, Copy)]
+struct Process {
+    pid: Pid,
+    parent: Option<Pid>,
+    /// The start time in clock ticks, which tells it from a later process with the same id.
+    started: u64,
+}
+
+impl Process {
+    fn read(pid: Pid) -> Option<Self> {
+        // The other fields follow the name, which may hold any bytes.
+        let stat = std::fs::read(format!("/proc/{}/stat", pid.as_raw_nonzero())).ok()?;
+        let stat = String::from_utf8_lossy(&stat);
+        let fields: Vec<_> = stat.rsplit_once(") ")?.1.split(' ').collect();
+        let parent = Pid::from_raw(fields.get(1)?.parse().ok()?);
+        Some(Self { pid, parent, started: fields.get(19)?.parse().ok()? })
+    }
+
+    /// Kills the process and the group that it leads, unless its id has been reused.
+    fn kill(self) {
+        if Self::read(self.pid).is_some_and(|now| now.started == self.started) {
+            let _ = kill_process_group(self.pid, Signal::KILL);
+            let _ = kill_process(self.pid, Signal::KILL);
+        }
+    }
+}
+
+/// Returns the descendants of `ancestor`, except for the `spared` processes and their own descendants.
+fn descendants(ancestor: Pid, spared: &[Pid]) -> Vec<Process> {
+    let read =
+        |entry: std::fs::DirEntry| Process::read(Pid::from_raw(entry.file_name().to_str()?.parse().ok()?)?);
+    let mut children = BTreeMap::<_, Vec<Process>>::new();
+    for process in std::fs::read_dir("/proc").into_iter().flatten().flatten().filter_map(read) {
+        if !spared.contains(&process.pid) {
+            children.entry(process.parent.map(Pid::as_raw_nonzero)).or_default().push(process);
+        }
+    }
+    let mut found = Vec::new();
+    let mut parents = vec![ancestor];
+    while let Some(parent) = parents.pop() {
+        let next = children.remove(&Some(parent.as_raw_nonzero())).unwrap_or_default();
+        parents.extend(next.iter().map(|process| process.pid));
+        found.extend(next);
+    }
+    found
 }
 
 /// Makes this process the parent of every descendant whose own parent exits.
@@ -56,14 +95,14 @@ pub(crate) struct Processes {
 }
 
 impl Processes {
-    pub(crate) fn new() -> Result<Self, SupervisorError> {
+    pub(crate) fn new(is_sandboxed: bool) -> Result<Self, SupervisorError> {
         adopt_orphans().map_err(SupervisorError::system("cannot adopt processes"))?;
-        Ok(Self { node: None, spared: children(), is_sandboxed: false })
+        let spared = descendants(getpid(), &[]).iter().map(|process| process.pid).collect();
+        Ok(Self { node: None, spared, is_sandboxed })
     }
 
     /// The node stops when its standard input ends, so it does not outlive the supervisor.
     pub(crate) fn start(&mut self, mut command: Command) -> Result<(), SupervisorError> {
-        self.is_sandboxed = command.get_program() == SANDBOX;
         let node = self.node.insert(spawn(command.arg("--stop-on-stdin-eof").stdout(Stdio::null()))?);
         tracing::info!(pid = node.id(), "started the node");
         Ok(())
@@ -78,40 +117,68 @@ impl Processes {
         self.node.as_mut()?.try_wait().ok()?
     }
 
-    /// Ends all, whether they want to or not; gives what was wrong.
+    /// Ends the node and all its descendants, and returns the findings.
+    ///
+    /// It never blocks on one process. A traced process cannot be reaped before its tracer has let it go, and it may stop on
+    /// its way out without releasing its children. So all descendants are killed first, and then reaped in any order.
     pub(crate) fn end(&mut self) -> Result<Vec<String>, SupervisorError> {
-        let (mut found, began) = (Vec::new(), Instant::now());
+        let mut found = Vec::new();
         if let Some(mut node) = self.node.take() {
             drop(node.stdin.take());
-            while matches!(node.try_wait(), Ok(None)) && began.elapsed() < STOP_PATIENCE {
-                std::thread::sleep(LOOK_EVERY);
-            }
-            if matches!(node.try_wait(), Ok(None)) {
-                node.kill()
-                    .and_then(|()| node.wait())
-                    .map_err(SupervisorError::system("cannot kill the node"))?;
+            if !ends_within(&mut node, STOP_PATIENCE) {
                 found.push("the node did not stop, and was killed".to_owned());
             }
         }
-        // A child stays until it is waited for, and by then its own are adopted: with none left, nothing is.
-        while let Some(left) = children().into_iter().find(|child| !self.spared.contains(child)) {
-            let _ = kill_process_group(left, Signal::KILL);
-            let killed =
-                kill_process(left, Signal::KILL).and_then(|()| waitpid(Some(left), WaitOptions::empty()));
-            let killed = killed.map_err(|error| {
-                SupervisorError::system("cannot kill what the node has left")(error.into())
-            })?;
-            if !self.is_sandboxed && found.is_empty() && killed.is_some_and(|(_, status)| status.signaled()) {
-                found.push("the node had left processes behind, which were killed".to_owned());
+        let began = Instant::now();
+        loop {
+            let left = descendants(getpid(), &self.spared);
+            left.iter().copied().for_each(Process::kill);
+            let has_children = loop {
+                match wait(WaitOptions::NOHANG) {
+                    Ok(Some((pid, _))) if self.spared.contains(&pid) => {
+                        self.spared.retain(|spared| *spared != pid)
+                    }
+                    Ok(Some((_, status))) if status.signaled() && !self.is_sandboxed && found.is_empty() => {
+                        found.push("the node had left processes behind, which were killed".to_owned());
+                    }
+                    Ok(Some(_)) if began.elapsed() < KILL_PATIENCE => {}
+                    done => break done.is_ok(),
+                }
+            };
+            // A process that forks and exits can slip through one reading of /proc, but it is still a child.
+            if left.is_empty() && !(has_children && self.spared.is_empty()) {
+                return Ok(found);
             }
+            if began.elapsed() >= KILL_PATIENCE {
+                if left.is_empty() {
+                    return Err(SupervisorError::Invalid(
+                        "the node has left a process that /proc does not show: let the supervisor see all"
+                            .to_owned(),
+                    ));
+                }
+                let pids: Vec<_> = left.iter().map(|process| process.pid.as_raw_nonzero()).collect();
+                tracing::error!(
+                    ?pids,
+                    "killed processes do not disappear. Check for a debugger or a hung disk"
+                );
+                found.push("processes of the node were killed, but did not disappear".to_owned());
+                return Ok(found);
+            }
+            std::thread::sleep(LOOK_EVERY);
         }
-        if self.spared.is_empty() && matches!(wait(WaitOptions::NOHANG), Ok(None)) {
-            return Err(SupervisorError::Invalid(
-                "the node has left a process that /proc does not show: let the supervisor see all".to_owned(),
-            ));
-        }
-        Ok(found)
     }
+}
+
+/// Waits for the end of a child, but no longer than `patience`.
+fn ends_within(child: &mut Child, patience: Duration) -> bool {
+    let began = Instant::now();
+    while matches!(child.try_wait(), Ok(None)) {
+        if began.elapsed() >= patience {
+            return false;
+        }
+        std::thread::sleep(LOOK_EVERY);
+    }
+    true
 }
 
 impl Drop for Processes {
@@ -133,6 +200,12 @@ impl Errand {
         Ok(Self(child))
     }
 
+    /// Waits for [`Self::answer`], but no longer than `patience`.
+    pub(crate) fn answer_within(mut self, patience: Duration) -> Option<(ExitStatus, Vec<u8>)> {
+        ends_within(&mut self.0, patience);
+        self.answer()
+    }
+
     /// How it ended and what it said, once it has.
     pub(crate) fn answer(&mut self) -> Option<(ExitStatus, Vec<u8>)> {
         let (status, mut answer) = (self.0.try_wait().ok()??, Vec::new());
@@ -148,6 +221,10 @@ impl Errand {
 
 impl Drop for Errand {
     fn drop(&mut self) {
-        let _ = self.0.kill().and_then(|()| self.0.wait());
+        if matches!(self.0.try_wait(), Ok(None)) {
+            descendants(Pid::from_child(&self.0), &[]).into_iter().for_each(Process::kill);
+            let _ = self.0.kill();
+            ends_within(&mut self.0, KILL_PATIENCE);
+        }
     }
 }

@@ -2,12 +2,14 @@
 
 use crate::clean_copies::{Directory, PROGRAM};
 use crate::error::SupervisorError;
+use crate::launcher;
 use quorate_platform::ErrorContext;
 use rustix::process::geteuid;
-use std::ffi::OsStr;
+use serde::{Deserialize, Serialize};
+use std::ffi::{OsStr, OsString};
 use std::fs::{self, Permissions};
+use std::os::fd::AsRawFd;
 use std::os::unix::fs::{MetadataExt, PermissionsExt, chown};
-use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::str::FromStr;
@@ -15,7 +17,7 @@ use std::str::FromStr;
 /// How those variables begin that the node inherits. The rest may be what the signing command needs.
 const INHERITED: [&str; 7] = ["QUORATE_", "MIMALLOC_", "OTEL_", "RUST_", "LD_", "PATH", "TZ"];
 /// The program that starts a node in a fresh root folder.
-pub(crate) const SANDBOX: &str = "bwrap";
+const SANDBOX: &str = "bwrap";
 /// The supervisor's own among them.
 const WITHHELD: [&str; 2] = ["QUORATE_TOKEN", "QUORATE_VIA_TOKEN"];
 /// Where the node's folder and the clean copies are in a fresh root folder.
@@ -24,7 +26,7 @@ const INSIDE: [&str; 2] = ["/quorate/home", "/quorate/clean"];
 const NOT_TAKEN: [&str; 6] = ["dev", "proc", "quorate", "run", "sys", "tmp"];
 
 /// A user and group id, parsed from a user name or from `UID:GID`.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub struct User {
     id: u32,
     group: u32,
@@ -62,8 +64,13 @@ impl User {
     }
 }
 
+/// Runs the hidden subcommand [`LAUNCH_COMMAND`](crate::LAUNCH_COMMAND). It returns only if the program cannot be started.
+pub fn run_launcher(command: &[OsString], user: Option<User>) -> SupervisorError {
+    launcher::launch(command, user.map(|user| (user.id, user.group)))
+}
+
 /// The home directory, user and root directory of a supervised node.
-#[derive(Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Sandbox {
     pub(crate) home: PathBuf,
     pub(crate) user: Option<User>,
@@ -75,6 +82,58 @@ impl Sandbox {
     /// Both paths must be canonical.
     pub const fn new(home: PathBuf, user: Option<User>, root: Option<PathBuf>) -> Self {
         Self { home, user, root }
+    }
+
+    /// Describes a node that runs as the owner of its home directory.
+    pub(crate) fn of_owner(home: PathBuf) -> Result<Self, SupervisorError> {
+        let owner = home.metadata().map_err(SupervisorError::file("look at", &home))?;
+        Ok(Self::new(home, Some(User { id: owner.uid(), group: owner.gid() }), None))
+    }
+
+    /// Returns the path on the host of a file that the node's settings name.
+    pub(crate) fn host_path(&self, named: &Path) -> PathBuf {
+        match (&self.root, named.strip_prefix(INSIDE[0]), named.strip_prefix("/")) {
+            (Some(_), Ok(in_home), _) => self.home.join(in_home),
+            (Some(root), _, Ok(in_root)) => root.join(in_root),
+            _ => self.home.join(named),
+        }
+    }
+
+    /// Returns whether the node could change or replace a file, or any link on the way to it.
+    pub(crate) fn can_write(&self, path: &Path) -> bool {
+        /// The number of symbolic links that Linux follows in one path.
+        const LINKS: usize = 40;
+        let Some(user) = self.other_user() else { return true };
+        let follow = |link: &PathBuf| Some(link.parent()?.join(link.read_link().ok()?));
+        let mut steps = std::iter::successors(Some(path.to_owned()), follow).take(LINKS);
+        steps.any(|step| {
+            let resolved = step.ancestors().filter_map(|part| part.canonicalize().ok());
+            resolved.chain([step.clone()]).any(|part| user.reaches(&part).is_some())
+        })
+    }
+
+    /// Returns whether the owners and modes of an open file and its directories let the node read it.
+    pub(crate) fn can_read(&self, file: &fs::File) -> std::io::Result<bool> {
+        let Some(user) = self.other_user() else { return Ok(true) };
+        let allows = |entry: fs::Metadata, bit: u32| {
+            let bit = if entry.gid() == user.group { bit << 3 } else { bit };
+            entry.uid() == user.id || entry.mode() & bit != 0
+        };
+        // The path by which the file was opened may lead elsewhere by now.
+        let path = fs::read_link(format!("/proc/self/fd/{}", file.as_raw_fd()))?;
+        let mut directories = path.ancestors().skip(1);
+        Ok(allows(file.metadata()?, 0o4)
+            && directories.all(|directory| directory.metadata().is_ok_and(|entry| allows(entry, 0o1))))
+    }
+
+    /// Sets the mode of one of the supervisor's files, and gives it the node's group.
+    pub(crate) fn share(&self, path: &Path, mode: u32) -> Result<(), SupervisorError> {
+        let shared = match self.other_user() {
+            Some(user) => chown(path, None, Some(user.group))
+                .and_then(|()| fs::set_permissions(path, Permissions::from_mode(mode))),
+            None => fs::set_permissions(path, Permissions::from_mode(mode & 0o700)),
+        };
+        shared.map_err(SupervisorError::file("share", path))
     }
 
     fn other_user(&self) -> Option<User> {
@@ -104,11 +163,8 @@ impl Sandbox {
             }
             (None, _) => return Ok(()),
         };
-        for (path, mode) in [(folder.path(), 0o710), (&folder.clean(), 0o750)] {
-            let shared = chown(path, None, Some(user.group))
-                .and_then(|()| fs::set_permissions(path, Permissions::from_mode(mode)));
-            shared.map_err(SupervisorError::file("share", path))?;
-        }
+        self.share(folder.path(), 0o710)?;
+        self.share(&folder.clean(), 0o750)?;
         let own = std::env::current_exe().map_err(SupervisorError::system("cannot find this program"))?;
         match [folder.clean(), own].iter().find_map(|path| user.reaches(path)) {
             Some(part) => refuse(format!(
@@ -119,35 +175,33 @@ impl Sandbox {
         }
     }
 
-    /// A call of the clean program, which is told where the node's folder and the copies are.
+    /// Returns a call of the program in the directory `copies`, which is told where the node's directory and the copies are.
     pub(crate) fn command(
         &self,
-        folder: &Directory,
+        copies: &Path,
         arguments: &[impl AsRef<OsStr>],
     ) -> Result<Command, SupervisorError> {
-        let (mut command, [home, clean]) = match &self.root {
+        let (mut inner, [home, clean]) = match &self.root {
             Some(root) => (
-                self.in_fresh(root, folder).map_err(SupervisorError::file("list", root))?,
+                self.in_fresh(root, copies).map_err(SupervisorError::file("list", root))?,
                 INSIDE.map(PathBuf::from),
             ),
-            None => (Command::new(folder.clean().join(PROGRAM)), [self.home.clone(), folder.clean()]),
+            None => (Command::new(copies.join(PROGRAM)), [self.home.clone(), copies.to_owned()]),
         };
-        command.args(arguments).arg("--home").arg(home).arg("--clean").arg(clean);
+        inner.args(arguments).arg("--home").arg(home).arg("--clean").arg(clean);
+        let mut command = launcher::detached(&inner, self.other_user().map(|user| (user.id, user.group)))
+            .map_err(SupervisorError::system("cannot relay the node's log"))?;
         let is_inherited =
             |name: &str| INHERITED.iter().any(|start| name.starts_with(start)) && !WITHHELD.contains(&name);
         command
             .env_clear()
             .envs(std::env::vars_os().filter(|(name, _)| name.to_str().is_some_and(is_inherited)));
-        if let Some(user) = self.other_user() {
-            command.uid(user.id).gid(user.group);
-        }
-        // Ctrl-C goes to the terminal's whole group; the supervisor alone decides when the node stops.
-        command.current_dir("/").process_group(0);
+        command.current_dir("/");
         Ok(command)
     }
 
     /// Nothing can be written there but the node's folder, and `/tmp`, which goes with the process.
-    fn in_fresh(&self, root: &Path, folder: &Directory) -> std::io::Result<Command> {
+    fn in_fresh(&self, root: &Path, copies: &Path) -> std::io::Result<Command> {
         let mut command = Command::new(SANDBOX);
         command.args([
             "--unshare-pid",
@@ -174,7 +228,7 @@ impl Sandbox {
             command.arg("--ro-bind").args([&names, &names]);
         }
         let [home, clean] = INSIDE;
-        command.arg("--bind").arg(&self.home).arg(home).arg("--ro-bind").arg(folder.clean()).arg(clean);
+        command.arg("--bind").arg(&self.home).arg(home).arg("--ro-bind").arg(copies).arg(clean);
         command.args(["--dev", "/dev", "--proc", "/proc", "--tmpfs", "/tmp", "--remount-ro", "/"]);
         command.arg(Path::new(clean).join(PROGRAM));
         Ok(command)

@@ -113,7 +113,7 @@ impl Supervisor {
         stop_at_signal(Arc::clone(&stop))?;
         let mut this = Self {
             memory: Memory::load(&folder, &orders.cell.home, &genesis)?,
-            processes: Processes::new()?,
+            processes: Processes::new(orders.cell.root.is_some())?,
             chain: genesis.chain_id(),
             genesis_ms: genesis.timestamp_ms(),
             due: now(),
@@ -200,11 +200,11 @@ impl Supervisor {
 
     pub(crate) fn start_node(&mut self) -> Result<(), SupervisorError> {
         self.show()?;
-        self.processes.start(self.orders.cell.command(&self.folder, &self.orders.arguments)?)
+        self.processes.start(self.orders.cell.command(&self.folder.clean(), &self.orders.arguments)?)
     }
 
     pub(crate) fn chore<T: DeserializeOwned>(&mut self, chore: &Chore) -> Result<T, Break> {
-        let command = self.orders.cell.command(&self.folder, &[COMMAND])?;
+        let command = self.orders.cell.command(&self.folder.clean(), &[COMMAND])?;
         let mut errand = Errand::start(command, json!(chore).to_string().as_bytes())?;
         let (status, answer) =
             self.wait(|_| errand.answer().ok_or_else(|| "the node's folder is looked through".to_owned()))?;

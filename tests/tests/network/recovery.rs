@@ -2,10 +2,11 @@
 
 use crate::devnet::Devnet;
 use crate::program::{assert_says, command, fail, is_alive, program, send, succeed, wait_for, wait_until};
+use crate::reload::{add_token, is_served};
 use crate::seats::{path, secret};
 use quorate_rpc_client::types::recovery::RecoveryOf;
 use quorate_types::View;
-use rustix::process::{Signal, geteuid};
+use rustix::process::{Pid, Signal, geteuid, getsid};
 use std::fs::{self, File, Permissions};
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
@@ -121,6 +122,64 @@ fn r54_a_node_that_will_not_stop_is_recovered_and_all_are_told() {
     drop(supervisor);
     assert!(!is_alive(last));
     assert_says(&fail(&["supervise", "--dir", &dir, "--now"]), &["does not run"]);
+}
+
+/// A program that leaves a child behind at its first start as a node. The child traces the node, stops it when it exits,
+/// and never lets it go on.
+const TRACED_NODE: &str = r#"#!/usr/bin/env python3
+import ctypes, os, sys, time
+if sys.argv[1] == "node" and not os.path.exists("TRACER"):
+    libc, node = ctypes.CDLL(None), os.getpid()
+    libc.prctl(0x59616D61, ctypes.c_ulong(-1), 0, 0, 0)  # PR_SET_PTRACER_ANY
+    if os.fork() == 0:
+        while not os.path.exists("TRACER"):
+            time.sleep(0.02)
+        attached = libc.ptrace(0x4206, node, None, ctypes.c_void_p(0x40)) == 0  # PTRACE_SEIZE, PTRACE_O_TRACEEXIT
+        with open("TRACER", "w") as file:
+            file.write(str(os.getpid() if attached else 0))
+        time.sleep(120)
+        os._exit(0)
+os.execv("PROGRAM", ["quorate"] + sys.argv[1:])
+"#;
+
+#[test]
+#[ignore = "needs a system that lets a process trace its parent"]
+fn r54_a_child_that_traces_the_node_does_not_block_the_recovery() {
+    let (devnet, vault) = devnet();
+    let (node, tracer) = (devnet.beside("quorate"), path(devnet.beside("tracer")));
+    fs::write(&node, TRACED_NODE.replace("PROGRAM", &path(program())).replace("TRACER", &tracer)).unwrap();
+    let supervisor = Supervisor::start(&devnet, &node, &["--identity", &vault]);
+    devnet.wait_until_it_votes(3, 0);
+    fs::write(&tracer, "").unwrap();
+    let tracer: u32 = wait_for("the child attaches", || fs::read_to_string(&tracer).ok()?.parse().ok());
+    assert_ne!(tracer, 0, "skipped: this system forbids ptrace");
+    assert_says(&supervisor.ask("--now"), &["did not stop"]);
+    assert!(!is_alive(tracer));
+}
+
+#[test]
+fn r54_the_node_has_its_own_session_and_changes_apply_only_once_they_are_accepted() {
+    let (devnet, vault) = devnet();
+    let (node, port) = (devnet.beside("quorate"), devnet.base_port + 6);
+    let script = format!("#!/bin/sh\nexec {} \"$@\"\n", path(program()));
+    fs::write(&node, &script).unwrap();
+    let supervisor = Supervisor::start(&devnet, &node, &["--identity", &vault]);
+    devnet.wait_until_it_votes(3, 0);
+    let pid = Pid::from_raw(supervisor.node().cast_signed());
+    assert_eq!(getsid(pid).ok(), pid);
+
+    let token = add_token(&devnet.home(3), "teller");
+    let accept = |what| ["supervise", "--dir", &supervisor.dir, "--accept", what];
+    for broken in ["#!/bin/sh\nexit 3\n", "#!/bin/sh\nexit 0\n", "\x7fELF, cut short"] {
+        fs::write(&node, broken).unwrap();
+        assert_says(&fail(&accept("program,tokens")), &["failed its trial run", "Nothing was accepted"]);
+    }
+    assert_eq!(fs::read_to_string(format!("{}/clean/quorate", supervisor.dir)).unwrap(), script);
+    assert!(is_served(port, None));
+
+    fs::write(&node, script + "# the next release\n").unwrap();
+    assert_says(&succeed(&accept("program,tokens")), &["quorate", "tokens.toml"]);
+    wait_until("the token is required", || !is_served(port, None) && is_served(port, Some(&token)));
 }
 
 /// Its peers have other keys than genesis says, and nobody admits it: only another member's node can help.

@@ -1,0 +1,231 @@
+//! Decides which files become clean copies: at the supervisor's start, and when the operator runs `--accept`.
+//!
+//! A file that a setting names is copied if the node could write it. Other files are read in place, so a certificate that
+//! root renews in its own directory needs no acceptance.
+
+use crate::clean_copies::{
+    CHANGING, Changed, DIGESTS, Digests, Directory, LASTING, PROGRAM, Staged, called, open,
+};
+use crate::error::SupervisorError;
+use crate::maintenance::{COMMAND, Chore, NO_CHORE};
+use crate::processes::Errand;
+use crate::sandbox::Sandbox;
+use quorate_config::{ConfigFile, clean_copy_name, load_genesis};
+use quorate_platform::ErrorContext;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::{self, ErrorKind, Read, Seek};
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+const LAUNCH: &str = "launch.json";
+/// The maximum size of a file that a setting names, in bytes.
+const NAMED_FILE_BYTES_MAX: u64 = 1024 * 1024;
+/// How long a new program may take for its trial run.
+const TRIAL_PATIENCE: Duration = Duration::from_secs(30);
+/// The number of bytes of a failed trial run's log that are shown.
+const TRIAL_LOG_BYTES: u64 = 2048;
+
+/// How the supervisor starts the node.
+#[derive(Serialize, Deserialize)]
+struct Launch {
+    sandbox: Sandbox,
+    /// The files that the node's options and environment name, by setting.
+    named: BTreeMap<String, Vec<PathBuf>>,
+}
+
+impl Directory {
+    /// Records the paths of the originals and how the node is started. `options` has the settings from the node's command
+    /// line. The first call copies all files as clean, and later calls copy only files that no setting has named before.
+    pub fn adopt(
+        &self,
+        program: PathBuf,
+        sandbox: &Sandbox,
+        options: &ConfigFile,
+    ) -> Result<Changed, SupervisorError> {
+        let home = sandbox.home.clone();
+        let (digests, names) = match self.read::<Digests>(DIGESTS)? {
+            Some(mut known) => {
+                (known.program, known.home) = (program, home);
+                (known, Vec::new())
+            }
+            None => {
+                load_genesis(&home)?;
+                (Digests::new(program, home), [&CHANGING[..], &LASTING].concat())
+            }
+        };
+        let launch = Launch { sandbox: sandbox.clone(), named: options.named_files() };
+        let mut staged = self.stage(digests)?;
+        let settings = staged.take(&names)?;
+        launch.take_named(&mut staged, &settings, false)?;
+        self.write(LAUNCH, &launch)?;
+        staged.commit()
+    }
+
+    /// Accepts the current `program`, `config`, `tokens` or `files` as clean, and returns the files that changed. Each must
+    /// be named, so that an upgrade cannot also accept an intruder's tokens.
+    ///
+    /// # Errors
+    /// Fails without changing anything if a file is invalid, or if a new program fails its trial run.
+    pub fn accept(&self, what: &[impl AsRef<str>]) -> Result<Changed, SupervisorError> {
+        let is_named = |kind: &str| what.iter().any(|what| what.as_ref() == kind);
+        let names: Vec<_> = CHANGING.into_iter().filter(|name| is_named(called(name))).collect();
+        let mut staged = self.stage(self.digests()?)?;
+        let settings = staged.take(&names)?;
+        if is_named("config") {
+            settings.validate()?;
+        }
+        let launch = match self.read::<Launch>(LAUNCH)? {
+            Some(launch) => {
+                launch.take_named(&mut staged, &settings, is_named("files"))?;
+                launch
+            }
+            // A supervisor of an earlier release runs here. The named files are copied when it is restarted.
+            None => {
+                Launch { sandbox: Sandbox::of_owner(staged.digests.home.clone())?, named: BTreeMap::new() }
+            }
+        };
+        if names.contains(&PROGRAM) {
+            launch.try_program(&staged)?;
+        }
+        staged.commit()
+    }
+}
+
+impl Launch {
+    /// Copies the named files that have no copy yet, or all of them if `again` is set. Removes the copies that no setting
+    /// names any more.
+    fn take_named(
+        &self,
+        staged: &mut Staged<'_>,
+        settings: &ConfigFile,
+        again: bool,
+    ) -> Result<(), SupervisorError> {
+        let mut by_setting = settings.named_files();
+        by_setting.extend(self.named.clone());
+        let mut unused: BTreeSet<_> = staged.digests.named.keys().cloned().collect();
+        for named in by_setting.into_values().flatten().collect::<BTreeSet<_>>() {
+            let (name, original) = (clean_copy_name(&named), self.sandbox.host_path(&named));
+            if !again && unused.remove(&name) {
+                staged.digests.named.insert(name, original);
+            } else if self.sandbox.can_write(&original) {
+                let content = self.read_named(&original).map_err(SupervisorError::file("copy", &original))?;
+                unused.remove(&name);
+                staged.digests.named.insert(name.clone(), original);
+                staged.put(&name, Some(content.as_slice()), 0o400)?;
+            }
+        }
+        for name in unused {
+            staged.put(&name, None::<&[u8]>, 0)?;
+            staged.digests.named.remove(&name);
+        }
+        staged
+            .digests
+            .named
+            .keys()
+            .map(|name| staged.path().join(name))
+            .filter(|copy| copy.exists())
+            .try_for_each(|copy| self.sandbox.share(&copy, 0o440))
+    }
+
+    /// Reads a file unless the node is not allowed to, because the node may have linked it to one of the supervisor's secrets.
+    fn read_named(&self, path: &Path) -> io::Result<Vec<u8>> {
+        let file = open(path)?.ok_or(ErrorKind::NotFound)?;
+        if !self.sandbox.can_read(&file)? {
+            return Err(io::Error::other(
+                "the node's user cannot read it. Check its owner and mode, and whether it is a link",
+            ));
+        }
+        let mut content = Vec::new();
+        file.take(NAMED_FILE_BYTES_MAX + 1).read_to_end(&mut content)?;
+        if content.len() as u64 > NAMED_FILE_BYTES_MAX {
+            return Err(io::Error::other(format!("it is longer than {NAMED_FILE_BYTES_MAX} bytes")));
+        }
+        Ok(content)
+    }
+
+    /// Runs the staged program with the node's user and root directory, and has it load the staged files.
+    fn try_program(&self, staged: &Staged<'_>) -> Result<(), SupervisorError> {
+        self.sandbox.share(staged.path(), 0o750)?;
+        let failed = || SupervisorError::file("write into", staged.path());
+        let mut log = tempfile::tempfile_in(staged.path()).map_err(failed())?;
+        let mut command = self.sandbox.command(staged.path(), &[COMMAND])?;
+        command.stderr(log.try_clone().map_err(failed())?);
+        let ended =
+            Errand::start(command, json!(Chore::Trial).to_string().as_bytes())?.answer_within(TRIAL_PATIENCE);
+        let mut logged = Vec::new();
+        log.rewind().and_then(|()| log.take(TRIAL_LOG_BYTES).read_to_end(&mut logged)).map_err(failed())?;
+        let logged = String::from_utf8_lossy(&logged).replace(char::is_control, " ");
+        let why = match ended {
+            Some((status, answer)) if status.success() && answer.trim_ascii() == b"true" => return Ok(()),
+            // An earlier release rejects the request only after it has started and loaded the configuration.
+            Some(_) if logged.contains(NO_CHORE) => return Ok(()),
+            Some((status, _)) if status.success() => "it does not answer as Quorate does".to_owned(),
+            Some((status, _)) => format!("it ended with {status}"),
+            None => format!("it did not end within {} s", TRIAL_PATIENCE.as_secs()),
+        };
+        let logged = if logged.trim().is_empty() { String::new() } else { format!(" ({})", logged.trim()) };
+        Err(SupervisorError::Invalid(format!(
+            "{} failed its trial run: {why}{logged}. Nothing was accepted. Install a program that runs on this host with \
+             this configuration, and try again",
+            staged.digests.program.display()
+        )))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::fs;
+
+    /// Returns a supervisor's directory that has adopted a home whose options name `ca.pem`.
+    fn adopted(home: &Path) -> Directory {
+        let folder = Directory::make(&home.join("supervisor")).unwrap();
+        folder.write(DIGESTS, &Digests::new(home.join(PROGRAM), home.to_owned())).unwrap();
+        fs::write(home.join("ca.pem"), "ours").unwrap();
+        let mut options = ConfigFile::default();
+        options.tls_client_ca = Some("ca.pem".into());
+        folder.adopt(home.join(PROGRAM), &Sandbox::new(home.to_owned(), None, None), &options).unwrap();
+        folder
+    }
+
+    #[test]
+    fn r54_a_named_file_changes_only_when_it_is_accepted_by_name() {
+        let home = tempfile::tempdir().unwrap();
+        let folder = adopted(home.path());
+        let copy = |name: &str| fs::read_to_string(folder.clean().join(clean_copy_name(name.as_ref()))).ok();
+        fs::write(home.path().join("ca.pem"), "theirs").unwrap();
+        fs::write(home.path().join("key.pem"), "key").unwrap();
+        fs::write(home.path().join("config.toml"), "tls_key = 'key.pem'").unwrap();
+        folder.accept(&["config", "tokens"]).unwrap();
+        assert_eq!((copy("ca.pem").unwrap(), copy("key.pem").unwrap()), ("ours".into(), "key".into()));
+        assert_eq!(folder.check().unwrap(), ["ca.pem was changed; the clean copy is used"]);
+
+        fs::remove_file(home.path().join("config.toml")).unwrap();
+        folder.accept(&["config", "files"]).unwrap();
+        assert_eq!((copy("ca.pem").unwrap(), copy("key.pem")), ("theirs".into(), None));
+        assert_eq!(folder.check().unwrap(), [""; 0]);
+    }
+
+    #[test]
+    fn a_named_file_is_copied_up_to_its_size_limit() {
+        let home = tempfile::tempdir().unwrap();
+        let folder = adopted(home.path());
+        for (more, is_accepted) in [(0, true), (1, false)] {
+            fs::File::create(home.path().join("ca.pem"))
+                .unwrap()
+                .set_len(NAMED_FILE_BYTES_MAX + more)
+                .unwrap();
+            assert_eq!(folder.accept(&["files"]).is_ok(), is_accepted);
+        }
+    }
+
+    #[test]
+    fn r54_a_link_to_a_secret_of_the_supervisor_is_not_copied() {
+        let secret = tempfile::NamedTempFile::new().unwrap();
+        let sandbox = Sandbox::new(PathBuf::new(), "54321:54321".parse().ok(), None);
+        let error = Launch { sandbox, named: BTreeMap::new() }.read_named(secret.path()).unwrap_err();
+        assert!(error.to_string().contains("cannot read it"), "{error}");
+    }
+}
