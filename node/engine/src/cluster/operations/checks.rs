@@ -88,7 +88,7 @@ impl Consortium {
             Keeps::Last(blocks) => self.ledger().tip().height.0.saturating_sub(blocks),
         };
         if let Some(before) = self.held[node].replace(first..=tip) {
-            for height in ((*before.start()).0.max(expired_up_to + 1)..=before.end().0).map(Height) {
+            for height in (before.start().0.max(expired_up_to + 1)..=before.end().0).map(Height) {
                 let is_there = reader.header(height).is_ok_and(|header| header.is_some());
                 assert!(
                     is_there,
