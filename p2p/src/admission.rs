@@ -62,10 +62,12 @@ impl Task {
 
     /// Dials whom it is time to dial.
     pub(crate) fn dial(&mut self) {
-        let settled = |key: NetworkKey| {
-            self.sessions.contains(key) || key.peer_id().is_ok_and(|peer| self.peers.key(&peer).is_none())
-        };
-        for (key, address) in self.dialer.due(Instant::now(), settled) {
+        for (key, address) in self.dialer.due(Instant::now(), |key| self.sessions.contains(key)) {
+            if key.peer_id().is_ok_and(|peer| self.peers.key(&peer).is_none()) {
+                // The peer is refused for a while.
+                self.dialer.found(key);
+                continue;
+            }
             let commands = self.commands.clone();
             tokio::spawn(async move {
                 let found = resolve(address.as_str()).await.map_err(|error| error.to_string());

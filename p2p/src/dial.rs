@@ -34,6 +34,8 @@ const OTHER_SIDE_FIRST: Duration = Duration::from_secs(3);
 /// When a node that has just started tries once all the same. Peers that have started with it have dialled by then; those that have
 /// waited for it for long may not for seconds.
 const AFTER_START: Duration = Duration::from_millis(200);
+/// How long an address is not dialled while another key that answers there is connected.
+const OCCUPIED_FOR: Duration = Duration::from_secs(30);
 /// How long a name may take to resolve. The system asks its second server after five seconds, and a third after ten.
 const RESOLVE_TIMEOUT: Duration = Duration::from_secs(15);
 /// Addresses of one name that are tried.
@@ -50,6 +52,9 @@ struct Target {
     early: Option<Instant>,
     /// Its name is being looked up.
     looked_up: bool,
+    /// Another key that was last known at this address, and when. Its node would take a dial for a sign that this node has
+    /// restarted, and drop their working connection. During a key rotation, it needs that connection before it changes keys.
+    occupant: Option<(NetworkKey, Instant)>,
 }
 
 /// The peers to be dialled.
@@ -75,11 +80,14 @@ impl Dialer {
     /// Dials exactly these from now on. Who is new, or has moved, is dialled as if for the first time.
     pub(crate) fn set_peers(&mut self, now: Instant, peers: &[PeerAddress]) {
         let mut targets = BTreeMap::new();
+        let previous: BTreeMap<_, _> =
+            self.targets.iter().map(|(key, old)| (old.address.clone(), *key)).collect();
         for peer in peers {
             let Some(address) = peer.address.clone() else { continue };
             let target = match self.targets.remove(&peer.key) {
                 Some(target) if target.address == address => target,
                 _ => Target {
+                    occupant: previous.get(&address).map(|key| (*key, now)),
                     address,
                     pause: PAUSE_MIN,
                     quick: QUICK_DIALS,
@@ -111,6 +119,13 @@ impl Dialer {
         }
     }
 
+    /// Records that `occupant` has answered a dial that was meant for `key`.
+    pub(crate) fn answered_by(&mut self, now: Instant, key: NetworkKey, occupant: NetworkKey) {
+        if let Some(target) = self.targets.get_mut(&key) {
+            target.occupant = Some((occupant, now));
+        }
+    }
+
     /// The address of a peer has been looked up.
     pub(crate) fn found(&mut self, key: NetworkKey) {
         if let Some(target) = self.targets.get_mut(&key) {
@@ -126,6 +141,11 @@ impl Dialer {
     ) -> Vec<(NetworkKey, String)> {
         let mut due = Vec::new();
         for (key, target) in &mut self.targets {
+            let is_occupied =
+                |(other, since): (NetworkKey, Instant)| now < since + OCCUPIED_FOR && connected(other);
+            if target.occupant.is_some_and(is_occupied) {
+                continue;
+            }
             let is_early = target.early.take_if(|early| *early <= now).is_some();
             if !(is_early || target.due <= now) || target.looked_up || connected(*key) {
                 continue;
@@ -272,6 +292,25 @@ mod tests {
         }
         dialer.set_peers(&[PeerAddress { key: LARGE, address: Some("localhost:2".into()) }]);
         assert_eq!(dialer.due(false), [(LARGE, "localhost:2".to_owned())]);
+    }
+
+    #[test]
+    fn an_address_is_not_dialled_while_its_previous_key_is_connected() {
+        const NEW: NetworkKey = NetworkKey([3; 32]);
+        let Clocked(mut dialer, now) = Clocked::new(SMALL, LARGE);
+        dialer.set_peers(now, &[PeerAddress { key: NEW, address: Some("localhost:1".into()) }]);
+        assert!(dialer.due(now, |key| key == LARGE).is_empty());
+        assert_eq!(dialer.due(now, |_| false).len(), 1, "the old key has gone");
+        dialer.found(NEW);
+
+        let later = now + OCCUPIED_FOR;
+        dialer.answered_by(later, NEW, LARGE);
+        assert!(dialer.due(later, |key| key == LARGE).is_empty());
+        assert_eq!(
+            dialer.due(later + OCCUPIED_FOR, |key| key == LARGE).len(),
+            1,
+            "the address may have moved"
+        );
     }
 
     /// A silent server makes each look-up take long: they must not pile up.

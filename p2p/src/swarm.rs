@@ -20,7 +20,7 @@ use futures::StreamExt;
 use libp2p::gossipsub::{self, MessageAcceptance, MessageId};
 use libp2p::request_response::{self, OutboundRequestId};
 use libp2p::swarm::dial_opts::DialOpts;
-use libp2p::swarm::{ConnectionId, SwarmEvent};
+use libp2p::swarm::{ConnectionId, DialError, SwarmEvent};
 use libp2p::{PeerId, Swarm, identify, ping};
 use libp2p_stream::Control;
 use std::collections::{BTreeMap, HashMap, HashSet};
@@ -228,8 +228,11 @@ impl Task {
                 if let Some(key) = self.peers.key(&peer_id)
                     && self.sessions.leave(key, connection_id)
                 {
+                    // A peer that dials this address for another key closes at once. That must not postpone dials to it.
+                    if self.peers.is_connected(key) {
+                        self.dialer.disconnected(Instant::now(), key);
+                    }
                     self.end_session(key);
-                    self.dialer.disconnected(Instant::now(), key);
                 }
             }
             SwarmEvent::OutgoingConnectionError { peer_id, error, .. } => {
@@ -237,6 +240,11 @@ impl Task {
                 if let Some(key) =
                     peer_id.and_then(|peer| self.peers.key(&peer)).filter(|key| !self.sessions.contains(*key))
                 {
+                    if let DialError::WrongPeerId { obtained, .. } = &error
+                        && let Some(occupant) = self.peers.key(obtained)
+                    {
+                        self.dialer.answered_by(Instant::now(), key, occupant);
+                    }
                     self.failed(key, &reason(&error));
                 }
             }
