@@ -78,8 +78,8 @@ pub(crate) struct Progress {
     pub(crate) height: Height,
     /// Transactions in the pool.
     pub(crate) waiting: usize,
-    /// Those of them that nothing is missing for.
-    pub(crate) ready: usize,
+    /// Whether the next block could hold any of them.
+    pub(crate) is_any_ready: bool,
 }
 
 /// Sends transactions from local clients to the other nodes, once the mempool has accepted them.

@@ -53,10 +53,10 @@ struct Stall {
 
 impl Stall {
     fn look(&mut self, progress: Progress) -> Option<TimestampMs> {
-        if progress.ready == 0 || progress.height != self.height {
+        if !progress.is_any_ready || progress.height != self.height {
             (self.height, self.since) = (progress.height, None);
         }
-        if progress.ready > 0 {
+        if progress.is_any_ready {
             self.since.get_or_insert_with(now);
         }
         self.since

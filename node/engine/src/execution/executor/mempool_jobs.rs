@@ -98,7 +98,7 @@ impl Executor {
         self.links.metrics.pool_bytes.set(self.pool.bytes() as i64);
         self.links.metrics.pool_gapped.set(self.pool.gapped() as i64);
         let (height, waiting) = (self.ledger.tip().height, self.pool.len());
-        self.links.progress.send_replace(Progress { height, waiting, ready: waiting - self.pool.gapped() });
+        self.links.progress.send_replace(Progress { height, waiting, is_any_ready: any });
     }
 
     /// Gives what clients brought and the pool has taken.
