@@ -1,4 +1,4 @@
-# What an operator has to know of. Each alert has its remedy in docs/OPERATIONS.md, under its name.
+# Alert rules for Quorate nodes. docs/operating/monitoring.md explains how to respond to each alert.
 groups:
   - name: quorate
     rules:
@@ -7,81 +7,115 @@ groups:
         for: 10s
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }}: no block is committed. `quorate why` says who is missing."
+          summary: "{{ $labels.instance }} sees no quorum, or no commits although transactions are waiting. Run `quorate why` for the cause."
       - alert: NodeHalted
         expr: quorate_halted == 1 or quorate_record_lost == 1
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} has stopped taking part; its log and `quorate why` say why."
+          summary: "{{ $labels.instance }} has halted or has an incomplete vote log, so it does not vote. Run `quorate why` for the cause."
       - alert: NodeDown
         expr: up{job="quorate"} == 0
         for: 30s
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} does not answer."
+          summary: "Prometheus cannot scrape {{ $labels.instance }}. Check that the node is running."
       - alert: ValidatorAbsent
         expr: quorate_validator_present == 0
         for: 30s
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} does not hear validator {{ $labels.validator }} ({{ $labels.name }})."
+          summary: "{{ $labels.instance }} reports that validator {{ $labels.validator }} ({{ $labels.name }}) is unreachable or does not vote."
+      - alert: ValidatorNotVoting
+        expr: quorate_validator_not_voting == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} reports that validator {{ $labels.validator }} ({{ $labels.name }}) is running but does not vote. Run `quorate why` for the cause."
+      - alert: ValidatorDuplicated
+        expr: quorate_validator_duplicated == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "Two copies of validator {{ $labels.validator }} ({{ $labels.name }}) are running. Stop one of them now, and then rotate its keys."
+      - alert: ValidatorUndialable
+        expr: quorate_validator_undialable == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} reports that the address of validator {{ $labels.validator }} ({{ $labels.name }}) cannot be dialled. Check its firewall and its registered address."
       - alert: ValidatorDoesNotSign
         expr: quorate_validator_signed_blocks == 0 and on (instance) delta(quorate_height[10m]) > 100
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "Validator {{ $labels.validator }} ({{ $labels.name }}) is in none of the last 100 certificates."
+          summary: "Validator {{ $labels.validator }} ({{ $labels.name }}) has signed none of the last 100 commit certificates."
       - alert: FallingBehind
         expr: quorate_highest_height - quorate_height > 100
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} lacks {{ $value }} heights of the others."
+          summary: "{{ $labels.instance }} is {{ $value }} blocks behind the validators."
       - alert: ViewChanges
         expr: changes(quorate_view[5m]) > 5
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} has changed its view {{ $value }} times in five minutes."
+          summary: "{{ $labels.instance }} has seen {{ $value }} view changes in five minutes. A primary may be slow or unreachable."
       - alert: ClockOffset
         expr: abs(quorate_validator_clock_ahead_seconds) > 1
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "The clocks of {{ $labels.instance }} and validator {{ $labels.validator }} are {{ $value }} s apart."
+          summary: "The clocks of {{ $labels.instance }} and validator {{ $labels.validator }} differ by {{ $value }} s. Check NTP on both."
       - alert: DiskFillsUp
         expr: quorate_disk_free_bytes < 4 * quorate_disk_reserve_bytes
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B free, and stops taking part when its reserve is reached."
+          summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B of free disk space. It pauses when less than `disk_reserve_bytes` is left."
       - alert: BaseStuck
         expr: quorate_base_waiting + quorate_bases_damaged > 0
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} cannot make, fetch or mend a base; `quorate query sync` says why."
+          summary: "{{ $labels.instance }} cannot create, download or repair a state snapshot. Run `quorate query sync` for the cause."
       - alert: MempoolFull
         expr: quorate_mempool_transactions > 80000 or quorate_mempool_bytes > 50000000
         for: 30s
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }}: the mempool is four fifths full; soon transactions are refused."
+          summary: "The mempool of {{ $labels.instance }} is about 80 % full. When it is full, the node rejects or evicts transactions."
       - alert: SlowDisk
         expr: |
           histogram_quantile(0.99, rate(quorate_stage_seconds_bucket{stage="Persist"}[5m])) > 0.1
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }}: one in a hundred writes of votes takes {{ $value | humanizeDuration }}."
+          summary: "The 99th percentile of vote log writes on {{ $labels.instance }} is {{ $value | humanizeDuration }}. Use a faster disk."
+      - alert: CertificateExpires
+        expr: quorate_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: "The certificate `{{ $labels.setting }}` of {{ $labels.instance }} expires within 14 days, or has expired. Replace it."
+      - alert: TrustUnreached
+        expr: quorate_trust_unreached == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The `trust` setting of {{ $labels.instance }} names an epoch that no reachable validator has reached. Run `quorate why` for the next step."
+      - alert: StalePeers
+        expr: quorate_peers_stale > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has configured peers with an outdated key or address. Run `quorate why` to list them."
       - alert: WindowTooLong
-        # A node without a supervisor has no bound of its own: half a year.
+        # A node without a supervisor reports a bound of 0, so half a year is used instead.
         expr: quorate_window_seconds > (quorate_window_bound_seconds > 0 or quorate_window_bound_seconds + 183 * 86400)
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "The window of vulnerability has grown to {{ $value | humanizeDuration }}; `quorate validator status` shows whose keys are oldest."
+          summary: "The window of vulnerability has grown to {{ $value | humanizeDuration }}. Run `quorate validator status` to see which validator must rotate its keys."
       - alert: RecoveryFoundSomething
         expr: quorate_validator_recovery_findings > 0 and time() - quorate_validator_recovered_timestamp_seconds < 86400
         labels: { severity: warning }
         annotations:
-          summary: "The last recovery of validator {{ $labels.validator }} ({{ $labels.name }}) had to mend something."
+          summary: "The last proactive recovery of validator {{ $labels.validator }} ({{ $labels.name }}) found changed or damaged data. Run `quorate validator status` for the findings."

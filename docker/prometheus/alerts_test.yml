@@ -1,4 +1,4 @@
-# `promtool test rules alerts_test.yml`: each alert fires in the situation that it is for, and none in a quiet hour.
+# Checks that each alert fires in its situation, and that none fires in a quiet hour. Run `promtool test rules alerts_test.yml`.
 rule_files: [alerts.yml]
 evaluation_interval: 10s
 
@@ -24,6 +24,12 @@ tests:
       - { series: 'quorate_mempool_bytes{instance="a"}', values: "9000x360" }
       - { series: 'quorate_stage_seconds_bucket{instance="a", stage="Persist", le="0.05"}', values: "0+100x360" }
       - { series: 'quorate_stage_seconds_bucket{instance="a", stage="Persist", le="+Inf"}', values: "0+100x360" }
+      - { series: 'quorate_validator_not_voting{instance="a", validator="2", name="port"}', values: "0x360" }
+      - { series: 'quorate_validator_duplicated{instance="a", validator="2", name="port"}', values: "0x360" }
+      - { series: 'quorate_validator_undialable{instance="a", validator="2", name="port"}', values: "0x360" }
+      - { series: 'quorate_certificate_expiry_timestamp_seconds{instance="a", setting="signer_ca"}', values: "7776000x360" }
+      - { series: 'quorate_trust_unreached{instance="a"}', values: "0x360" }
+      - { series: 'quorate_peers_stale{instance="a"}', values: "0x360" }
     alert_rule_test:
       - { eval_time: 60m, alertname: Halted }
       - { eval_time: 60m, alertname: NodeHalted }
@@ -36,8 +42,14 @@ tests:
       - { eval_time: 60m, alertname: DiskFillsUp }
       - { eval_time: 60m, alertname: MempoolFull }
       - { eval_time: 60m, alertname: SlowDisk }
+      - { eval_time: 60m, alertname: ValidatorNotVoting }
+      - { eval_time: 60m, alertname: ValidatorDuplicated }
+      - { eval_time: 60m, alertname: ValidatorUndialable }
+      - { eval_time: 60m, alertname: CertificateExpires }
+      - { eval_time: 60m, alertname: TrustUnreached }
+      - { eval_time: 60m, alertname: StalePeers }
 
-  - name: two of four are gone, one of them long ago, and blocks stand still
+  - name: two of four validators are down, and no block is committed
     interval: 10s
     input_series:
       - { series: 'up{job="quorate", instance="a"}', values: "0x20" }
@@ -50,21 +62,21 @@ tests:
         alertname: Halted
         exp_alerts:
           - exp_labels: { severity: critical, instance: a }
-            exp_annotations: { summary: "a: no block is committed. `quorate why` says who is missing." }
+            exp_annotations: { summary: "a sees no quorum, or no commits although transactions are waiting. Run `quorate why` for the cause." }
           - exp_labels: { severity: critical, instance: b }
-            exp_annotations: { summary: "b: no block is committed. `quorate why` says who is missing." }
+            exp_annotations: { summary: "b sees no quorum, or no commits although transactions are waiting. Run `quorate why` for the cause." }
       - eval_time: 1m
         alertname: NodeDown
         exp_alerts:
           - exp_labels: { severity: warning, instance: a, job: quorate }
-            exp_annotations: { summary: "a does not answer." }
+            exp_annotations: { summary: "Prometheus cannot scrape a. Check that the node is running." }
       - eval_time: 1m
         alertname: ValidatorAbsent
         exp_alerts:
           - exp_labels: { severity: warning, instance: b, validator: "2", name: port }
-            exp_annotations: { summary: "b does not hear validator 2 (port)." }
+            exp_annotations: { summary: "b reports that validator 2 (port) is unreachable or does not vote." }
 
-  - name: a node has stopped, its disk fills, its pool is full, its clock is wrong, it lags and its disk is slow
+  - name: a node has halted and is behind, with a full mempool, a wrong clock, and a slow and nearly full disk
     interval: 10s
     input_series:
       - { series: 'quorate_halted{instance="a"}', values: "1x120" }
@@ -83,37 +95,37 @@ tests:
         alertname: NodeHalted
         exp_alerts:
           - exp_labels: { severity: critical, instance: a }
-            exp_annotations: { summary: "a has stopped taking part; its log and `quorate why` say why." }
+            exp_annotations: { summary: "a has halted or has an incomplete vote log, so it does not vote. Run `quorate why` for the cause." }
       - eval_time: 15m
         alertname: FallingBehind
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
-            exp_annotations: { summary: "a lacks 200 heights of the others." }
+            exp_annotations: { summary: "a is 200 blocks behind the validators." }
       - eval_time: 15m
         alertname: ViewChanges
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
-            exp_annotations: { summary: "a has changed its view 30 times in five minutes." }
+            exp_annotations: { summary: "a has seen 30 view changes in five minutes. A primary may be slow or unreachable." }
       - eval_time: 15m
         alertname: ClockOffset
         exp_alerts:
           - exp_labels: { severity: warning, instance: a, validator: "2", name: port }
-            exp_annotations: { summary: "The clocks of a and validator 2 are 4 s apart." }
+            exp_annotations: { summary: "The clocks of a and validator 2 differ by 4 s. Check NTP on both." }
       - eval_time: 15m
         alertname: DiskFillsUp
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
-            exp_annotations: { summary: "a has 1GiB free, and stops taking part when its reserve is reached." }
+            exp_annotations: { summary: "a has 1GiB of free disk space. It pauses when less than `disk_reserve_bytes` is left." }
       - eval_time: 15m
         alertname: MempoolFull
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
-            exp_annotations: { summary: "a: the mempool is four fifths full; soon transactions are refused." }
+            exp_annotations: { summary: "The mempool of a is about 80 % full. When it is full, the node rejects or evicts transactions." }
       - eval_time: 15m
         alertname: SlowDisk
         exp_alerts:
           - exp_labels: { severity: warning, instance: a, stage: Persist }
-            exp_annotations: { summary: "a: one in a hundred writes of votes takes 198ms." }
+            exp_annotations: { summary: "The 99th percentile of vote log writes on a is 198ms. Use a faster disk." }
 
   - name: a validator runs and signs nothing
     interval: 10s
@@ -125,9 +137,9 @@ tests:
         alertname: ValidatorDoesNotSign
         exp_alerts:
           - exp_labels: { severity: warning, instance: a, validator: "2", name: port }
-            exp_annotations: { summary: "Validator 2 (port) is in none of the last 100 certificates." }
+            exp_annotations: { summary: "Validator 2 (port) has signed none of the last 100 commit certificates." }
 
-  - name: one base is mended soon, another is never made
+  - name: one state snapshot is repaired quickly, and another is never created
     interval: 1m
     input_series:
       - { series: 'quorate_bases_damaged{instance="a"}', values: "0x12 1x2 0x5" }
@@ -139,7 +151,7 @@ tests:
         alertname: BaseStuck
         exp_alerts:
           - exp_labels: { severity: warning, instance: b }
-            exp_annotations: { summary: "b cannot make, fetch or mend a base; `quorate query sync` says why." }
+            exp_annotations: { summary: "b cannot create, download or repair a state snapshot. Run `quorate query sync` for the cause." }
 
   - name: a window of 80 days is past one bound, and one of 200 past that of a node without a supervisor
     interval: 1m
@@ -157,9 +169,9 @@ tests:
         alertname: WindowTooLong
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
-            exp_annotations: { summary: "The window of vulnerability has grown to 80d 0h 0m 0s; `quorate validator status` shows whose keys are oldest." }
+            exp_annotations: { summary: "The window of vulnerability has grown to 80d 0h 0m 0s. Run `quorate validator status` to see which validator must rotate its keys." }
           - exp_labels: { severity: warning, instance: c }
-            exp_annotations: { summary: "The window of vulnerability has grown to 200d 0h 0m 0s; `quorate validator status` shows whose keys are oldest." }
+            exp_annotations: { summary: "The window of vulnerability has grown to 200d 0h 0m 0s. Run `quorate validator status` to see which validator must rotate its keys." }
 
   - name: one recovery has found something today, another two days ago
     interval: 1m
@@ -173,4 +185,74 @@ tests:
         alertname: RecoveryFoundSomething
         exp_alerts:
           - exp_labels: { severity: warning, validator: "2", name: port }
-            exp_annotations: { summary: "The last recovery of validator 2 (port) had to mend something." }
+            exp_annotations: { summary: "The last proactive recovery of validator 2 (port) found changed or damaged data. Run `quorate validator status` for the findings." }
+
+  - name: one validator has stopped voting, and another is catching up after a restart
+    interval: 10s
+    input_series:
+      - { series: 'quorate_validator_not_voting{instance="a", validator="2", name="port"}', values: "1x20" }
+      - { series: 'quorate_validator_not_voting{instance="a", validator="3", name="bank"}', values: "0x9 1x3 0x6" }
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: ValidatorNotVoting
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a, validator: "2", name: port }
+            exp_annotations: { summary: "a reports that validator 2 (port) is running but does not vote. Run `quorate why` for the cause." }
+
+  - name: a second copy of a validator starts
+    interval: 10s
+    input_series:
+      - { series: 'quorate_validator_duplicated{instance="a", validator="2", name="port"}', values: "0x5 1x3" }
+    alert_rule_test:
+      - { eval_time: 50s, alertname: ValidatorDuplicated }
+      - eval_time: 1m
+        alertname: ValidatorDuplicated
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: a, validator: "2", name: port }
+            exp_annotations: { summary: "Two copies of validator 2 (port) are running. Stop one of them now, and then rotate its keys." }
+
+  - name: one address has been undialable for long, and another only briefly
+    interval: 1m
+    input_series:
+      - { series: 'quorate_validator_undialable{instance="a", validator="2", name="port"}', values: "1x20" }
+      - { series: 'quorate_validator_undialable{instance="a", validator="3", name="bank"}', values: "0x12 1x3 0x4" }
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: ValidatorUndialable
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a, validator: "2", name: port }
+            exp_annotations: { summary: "a reports that the address of validator 2 (port) cannot be dialled. Check its firewall and its registered address." }
+
+  - name: certificates expire in 13 and in 15 days, and one has expired
+    interval: 1m
+    input_series:
+      - { series: 'quorate_certificate_expiry_timestamp_seconds{instance="a", setting="tls_certificate"}', values: "1123200x5" }
+      - { series: 'quorate_certificate_expiry_timestamp_seconds{instance="a", setting="tls_client_ca"}', values: "1296000x5" }
+      - { series: 'quorate_certificate_expiry_timestamp_seconds{instance="a", setting="signer"}', values: "60x5" }
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: CertificateExpires
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a, setting: signer }
+            exp_annotations: { summary: "The certificate `signer` of a expires within 14 days, or has expired. Replace it." }
+          - exp_labels: { severity: warning, instance: a, setting: tls_certificate }
+            exp_annotations: { summary: "The certificate `tls_certificate` of a expires within 14 days, or has expired. Replace it." }
+
+  - name: one node keeps outdated trust and peer settings, and another has them only briefly
+    interval: 1m
+    input_series:
+      - { series: 'quorate_trust_unreached{instance="a"}', values: "1x20" }
+      - { series: 'quorate_peers_stale{instance="a"}', values: "2x20" }
+      - { series: 'quorate_trust_unreached{instance="b"}', values: "0x12 1x3 0x4" }
+      - { series: 'quorate_peers_stale{instance="b"}', values: "0x12 1x3 0x4" }
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: TrustUnreached
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations: { summary: "The `trust` setting of a names an epoch that no reachable validator has reached. Run `quorate why` for the next step." }
+      - eval_time: 15m
+        alertname: StalePeers
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations: { summary: "a has configured peers with an outdated key or address. Run `quorate why` to list them." }

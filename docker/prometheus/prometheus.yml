@@ -4,14 +4,14 @@ global:
 
 rule_files: [alerts.yml]
 
-# Whom alerts are sent to. Without it they are on the page /alerts only.
+# The Alertmanager that receives alerts. Without one, alerts appear only on the /alerts page.
 #alerting:
 #  alertmanagers:
 #    - static_configs: [{ targets: ["alertmanager:9093"] }]
 
 scrape_configs:
   - job_name: quorate
-    # For nodes that want a token (quorate token add prometheus --read) or serve by TLS:
+    # Enable these lines for nodes that require a token (quorate token add prometheus --read) or use TLS.
     #authorization: { credentials_file: /etc/prometheus/token }
     #scheme: https
     #tls_config: { ca_file: /etc/prometheus/ca.pem }
