@@ -1,6 +1,6 @@
 #!/bin/sh
-# Builds the program as it is published, into target/dist. Same commit, same Rust, same C compiler, same bytes: wherever
-# checkout and cargo's folder are. Arguments go to cargo.
+# Builds the release binary into target/dist. With the same commit, Rust version and C compiler, the output is identical
+# wherever the checkout and the Cargo directory are. Arguments are passed to cargo.
 set -e
 unset RUSTFLAGS
 cd "$(dirname "$0")/.."

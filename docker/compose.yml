@@ -1,12 +1,13 @@
-# Four validators, an observer and Prometheus on one machine, as four organisations would run them on theirs:
+# Runs four validators, an observer and Prometheus on one machine. Each validator is set up as a separate member would do it.
 #
 #   docker compose -f docker/compose.yml up          (or docker-compose)
 #
 # Explorer: http://localhost:26600/explorer    Prometheus: http://localhost:9090
 #
-# Other ports than 26600 to 26608:  QUORATE_PORTS=280 docker compose …     (28000 to 28008)
+# The nodes use ports 26600 to 26608. To use 28000 to 28008 instead:  QUORATE_PORTS=280 docker compose …
 #
-# Each validator has a volume with its own keys. Only cards and the genesis document are in the volume that all see.
+# Each validator keeps its keys in its own volume. The shared volume holds only public data: the validator descriptors, the
+# observer's public key and the genesis document.
 
 x-node: &node
   image: "${QUORATE_IMAGE:-quorate}"
@@ -17,7 +18,7 @@ x-node: &node
   security_opt: ["no-new-privileges:true"]
   logging: { driver: json-file, options: { max-size: 10m, max-file: "3" } }
 
-# Makes a member's keys and its card, once.
+# Creates a member's keys and validator descriptor (card.json) at the first start.
 x-member: &member
   <<: *node
   restart: "no"
@@ -45,7 +46,7 @@ x-validator: &validator
       QUORATE_PEERS=$$(cat /consortium/observer.key) exec quorate node
 
 services:
-  # Builds the image, once for all.
+  # This service also builds the image that the others use.
   member-0:
     <<: *member
     pull_policy: if_not_present
@@ -63,7 +64,7 @@ services:
         test -e /quorate/keys/network.json || quorate keys new --observer --home /quorate
         quorate keys show --json --home /quorate | sed 's/.*"network":"\([0-9a-f]*\)".*/\1/' > /consortium/observer.key
 
-  # Joins the cards, once. The account is there to try the network: its key stays with the client.
+  # Creates the genesis document at the first start, with one demo account whose key stays in the client's volume.
   genesis:
     <<: *member
     depends_on:
@@ -118,7 +119,7 @@ services:
     volumes: ["prometheus:/var/lib/prometheus"]
     ports: ["127.0.0.1:9090:9090"]
 
-  # To try the network:  docker compose -f docker/compose.yml run --rm client tx transfer …
+  # A command-line client for the demo account:  docker compose -f docker/compose.yml run --rm client tx transfer …
   client:
     <<: *node
     profiles: [client]

@@ -1,26 +1,26 @@
 #!/usr/bin/env bash
-# All that a release consists of, from the commit that is checked out: program, licence notices, a tarball of both, Debian's
-# package, what it is made of (CycloneDX), sums. The program is built twice, in different folders, and must be the same. Takes
-# about 25 minutes on two cores.
+# Builds all release files from the current commit: the program, its licence notices, a tarball of both, the Debian package,
+# a software bill of materials (CycloneDX) and checksums. The program is built twice in different directories, and both builds
+# must be identical. This takes about 25 minutes on two cores.
 #
-#   docker/release.sh FOLDER [--without-advisories]     FOLDER: must not be there yet
+#   docker/release.sh DIRECTORY [--without-advisories]     DIRECTORY must not exist yet.
 set -euo pipefail
 out=$(realpath -m "$1") without=${2:-}
-[[ $without =~ ^(--without-advisories)?$ ]] || { echo "there is no option $without" >&2; exit 2; }
+[[ $without =~ ^(--without-advisories)?$ ]] || { echo "unknown option $without" >&2; exit 2; }
 cd "$(dirname "$0")/.."
-[ -z "$(git status --porcelain)" ] || { echo "there are changes that no commit has: git status" >&2; exit 1; }
-[ ! -e "$out" ] || { echo "$out is there already" >&2; exit 1; }
+[ -z "$(git status --porcelain)" ] || { echo "the checkout has uncommitted changes. See git status." >&2; exit 1; }
+[ ! -e "$out" ] || { echo "$out already exists" >&2; exit 1; }
 tools=$(realpath -m "${CARGO_TARGET_DIR:-target}/tools")
 export PATH="$PATH:$tools/bin"
 tool() { command -v "$1" >/dev/null 2>&1 || { echo "== building $1"; cargo install -q --locked --root "$tools" --version "$2" "$1"; }; }
 tool cargo-deny 0.22.2
 tool cargo-cyclonedx 0.5.10
 
-echo "== licences, versions, sources and known weaknesses of the libraries"
+echo "== checking the licences, versions, sources and known vulnerabilities of the dependencies"
 deny() { cargo deny --config .cargo/deny.toml "$@"; }
 deny check licenses bans sources
 if [ -z "$without" ]; then
-    deny fetch db || { echo "known weaknesses can't be looked up; --without-advisories goes on without" >&2; exit 1; }
+    deny fetch db || { echo "cannot fetch the vulnerability database. Pass --without-advisories to skip this check." >&2; exit 1; }
     deny check advisories
 fi
 
@@ -39,7 +39,7 @@ done
 cmp "$work"/{one,another/folder}/target/dist/quorate
 made=$work/made
 install -D "$work/one/target/dist/quorate" "$made/quorate"
-{ rustc --version; cc --version | head -1; echo "known weaknesses: ${without:+not }checked"; } >"$made/quorate.built-with"
+{ rustc --version; cc --version | head -1; echo "known vulnerabilities: ${without:+not }checked"; } >"$made/quorate.built-with"
 
 echo "== packing"
 version=$(sed -n '/^\[workspace.package\]/,/^\[/s/^version = "\(.*\)"/\1/p' Cargo.toml)

@@ -1,4 +1,4 @@
-# Clients and Prometheus call from namespaces with this label:  kubectl label namespace NAME quorate-clients=yes
+# Admits clients and Prometheus from namespaces with this label:  kubectl label namespace NAME quorate-clients=yes
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: { name: clients }

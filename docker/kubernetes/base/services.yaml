@@ -1,4 +1,4 @@
-# For peers, whatever the node's state: they are what gets it going again.
+# The service for peers. It includes a pod that is not ready, because the node needs its peers to become ready.
 apiVersion: v1
 kind: Service
 metadata: { name: p2p }
@@ -8,7 +8,7 @@ spec:
   selector: { app: quorate }
   ports: [{ name: p2p, port: 26601 }]
 ---
-# For clients, while the node is ready.
+# The service for clients. It includes the pod only while the node is ready.
 apiVersion: v1
 kind: Service
 metadata: { name: rpc }
@@ -16,7 +16,7 @@ spec:
   selector: { app: quorate }
   ports: [{ name: rpc, port: 26600 }]
 ---
-# For Prometheus, whatever the node's state: a node that stands still is the one to look at.
+# The service for Prometheus. It includes a pod that is not ready, so that a halted node is still monitored.
 apiVersion: v1
 kind: Service
 metadata: { name: metrics, labels: { app: quorate-metrics } }

@@ -3,16 +3,16 @@ kind: StatefulSet
 metadata: { name: validator }
 spec:
   serviceName: p2p
-  # Never more: a key votes in one place.
+  # Never run more than one replica, because two nodes with the same key can sign conflicting votes.
   replicas: 1
-  # A pod that never becomes ready is replaced as soon as the manifest is mended.
+  # With this policy, a corrected manifest replaces a pod even if that pod never became ready.
   podManagementPolicy: Parallel
   selector: { matchLabels: { app: quorate } }
   template:
-    # `votes` is for the budget for disruptions: an observer has the first label only.
+    # The PodDisruptionBudget selects validators by the label `votes`. Give an observer only the label `app`.
     metadata: { labels: { app: quorate, votes: "yes" } }
     spec:
-      # They would set variables for each service, and those of one named quorate-… look like the node's own.
+      # Service links set environment variables. Those of a service named quorate-… would look like the node's settings.
       enableServiceLinks: false
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 60
@@ -28,8 +28,9 @@ spec:
           image: quorate
           imagePullPolicy: IfNotPresent
           workingDir: /quorate
-          # The node refuses keys that its group can read, and those of a Secret are. A key without its vote record must
-          # not vote (R47), and nobody but its operator knows whether this is its first start: so the record is handed over.
+          # The keys are copied because a Secret's files are readable by the group, and the node rejects such key files.
+          # A consensus key must not vote without its vote log. Only the operator knows whether an empty volume is new or
+          # was lost, so the pod waits until the operator provides the vote log with hand-over.sh.
           command:
             - sh
             - -ec
@@ -38,7 +39,7 @@ spec:
               install -m 400 /member/*.json keys/
               cp /consortium/genesis.json genesis.json
               if ls keys | grep -q ^consensus && ! test -e data; then
-                  echo "This key lacks its vote record. At its first start: hand-over.sh. After that: it never votes again."
+                  echo "Waiting for the vote log (vote record) of this key. If the key is new, run hand-over.sh. If the volume was lost, rotate the keys."
                   until test -e data; do sleep 1; done
               fi
           securityContext: &confined
@@ -64,17 +65,17 @@ spec:
           ports:
             - { name: rpc, containerPort: 26600 }
             - { name: p2p, containerPort: 26601 }
-          # It answers once the ledger is open. That takes long when the store is made again from the journal: up to a day.
+          # The node responds once its ledger is open. This probe allows a day, because rebuilding the state store can be slow.
           startupProbe: { httpGet: { path: /livez, port: rpc }, periodSeconds: 5, failureThreshold: 17280 }
-          # Says nothing of peers and blocks: a halted node that is started again is still halted.
+          # This probe ignores peers and blocks, because a restart does not repair a halted node.
           livenessProbe: { httpGet: { path: /livez, port: rpc }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
-          # Neither halted nor behind, and it hears a quorum. Only clients are kept away; peers and Prometheus reach it all the time.
+          # The node is ready if it is neither halted nor behind, and a quorum is voting. Readiness affects only clients.
           readinessProbe: { httpGet: { path: "/readyz?quorum=true", port: rpc }, periodSeconds: 5, timeoutSeconds: 5 }
           securityContext: *confined
           resources: *resources
           volumeMounts: [*home, *keys]
       volumes:
-        # In memory: who copies the volume has no key.
+        # The keys stay in memory, so a copy of the persistent volume does not contain them.
         - { name: keys, emptyDir: { medium: Memory, sizeLimit: 1Mi } }
         - { name: member, secret: { secretName: validator-keys } }
         - { name: consortium, configMap: { name: genesis } }

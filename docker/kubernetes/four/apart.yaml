@@ -1,4 +1,4 @@
-# Each on a machine of its own if there are four.
+# Spreads the validators over different machines where possible.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata: { name: any }

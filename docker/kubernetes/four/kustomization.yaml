@@ -1,4 +1,4 @@
-# Four validators in one namespace, to try a network:
+# A test network of four validators in one namespace. To start it:
 #
 #   for bank in bank-a bank-b bank-c bank-d; do
 #       quorate keys new --home $bank --name $bank --address $bank-p2p:26601

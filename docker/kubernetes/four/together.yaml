@@ -1,4 +1,4 @@
-# Validators hear each other and nobody else.
+# Only Quorate pods in this namespace may connect to the peer port.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: { name: validators }
@@ -9,7 +9,7 @@ spec:
     - from: [{ podSelector: { matchLabels: { app: quorate } } }]
       ports: [{ port: 26601 }]
 ---
-# Four validators go on without one (f = 1): never drain two at a time.
+# A network of four stops if two validators are down, so only one may be evicted at a time.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata: { name: validators }

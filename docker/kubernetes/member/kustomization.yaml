@@ -1,2 +1,2 @@
-# A member's validator in the member's own cluster; docs/INSTALL.md has the steps.
+# One validator in its member's own cluster. See docs/operating/kubernetes.md for the steps.
 resources: [../base, peers.yaml]

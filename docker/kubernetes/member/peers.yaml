@@ -1,4 +1,5 @@
-# The others' validators come from outside, to the address on this one's card. Who they are is shown by their keys.
+# Exposes the peer port to the other members' validators, which dial the address in this validator's descriptor.
+# The node authenticates them by their network keys.
 apiVersion: v1
 kind: Service
 metadata: { name: peers }
