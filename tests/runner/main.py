@@ -1,4 +1,4 @@
-"""Runs Quorate's tests and checks. `tests/run` is the entry point, and docs/TESTING.md is the guide.
+"""Runs Quorate's tests and checks. `tests/run` is the entry point, and docs/internals/testing.md is the guide.
 
 `steps.py` defines the commands. When the test build has ended, `rust_tests.py` finds the tests in its binaries, and
 `tiers.py` selects those of the tier. `scheduler.py` runs each command and each test in its own process, `verdicts.py`

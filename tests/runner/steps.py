@@ -71,10 +71,19 @@ STEPS = {
     ),
     "vectors": Step("quick", "golden vectors, recomputed in Python", "python3 -B tests/vectors/check.py", "tests"),
     "runner": Step("quick", "tests of this runner", "python3 -B -m unittest discover -s tests/runner", "tests"),
+    "transcript": Step("quick", "the parser of examples", "python3 -B -m unittest discover -s tests/manual", "tests"),
     "sim": Step("full", "200 simulated seeds", "{sim} --seeds 200 --from 1", "tests", needs_build=True, nice=10),
     "test": Step("quick", "the tier's Rust tests, or those of both tiers when it is named", needs_build=True),
-    "tools": Step("full", "installs bubblewrap, ShellCheck and the WebAssembly target", "tests/runner/install-tools.sh"),
+    "tools": Step("full", "installs bubblewrap, curl, ShellCheck and the Wasm target", "tests/runner/install-tools.sh"),
     "scripts": Step("full", "Ruff, mypy and ShellCheck", "python3 -B tests/runner/lint_scripts.py"),
+    # The deadline allows for compiling mdBook and lychee where they cannot be installed from conda-forge.
+    "manual": Step(
+        "full",
+        "the manual as a site, and its links",
+        "python3 -B tests/manual/build_site.py",
+        nice=10,
+        deadline_seconds=3600,
+    ),
     "doctest": Step(
         "full", "examples in doc comments", "cargo test --locked --workspace --doc", "cargo", needs_build=True, nice=10
     ),
@@ -96,6 +105,14 @@ STEPS = {
         deadline_seconds=4500,
     ),
     "api": Step("full", "a devnet against its OpenAPI document", "tests/api/check.sh {quorate}", needs_build=True),
+    "examples": Step(
+        "full",
+        "the console examples of the README and the tutorials",
+        "python3 -B tests/manual/examples.py {quorate}",
+        "clusters",
+        needs_build=True,
+        deadline_seconds=900,
+    ),
     "proxy": Step("full", "a node behind nginx", "tests/proxy/check.sh {quorate}", needs_build=True),
     "alerts": Step("full", "Prometheus alert rules", "tests/alerts/check.sh"),
     "kubernetes": Step("full", "Kubernetes manifests", "tests/kubernetes/check.sh {quorate}", needs_build=True),

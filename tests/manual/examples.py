@@ -1,0 +1,207 @@
+"""Runs the console examples of the README and the tutorials, and compares their output with the pages.
+
+Each page runs from top to bottom in one Bash shell and an empty directory. docs/internals/testing.md describes the
+format of the examples. A devnet is moved to free ports, so it does not meet other tests or a contributor's own devnet.
+"""
+
+from __future__ import annotations
+
+import argparse
+import contextlib
+import os
+import re
+import select
+import shlex
+import shutil
+import signal
+import socket
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Iterator
+from pathlib import Path
+
+from transcript import Example, parse
+
+ROOT = Path(__file__).resolve().parents[2]
+#: The Rust tests use ports from 12,000, the other scripts use those from 20,000, and a default devnet uses 26,600.
+PORTS = range(11_000, 12_000)
+PORTS_PER_DEVNET = 20
+#: These commands keep running, so they are started in the background and their output is read up to `ready`.
+DEVNET_COMMANDS = ("quorate devnet", "cargo run -- devnet")
+#: These commands only read, and a node may need a moment to reflect the previous command. They are repeated.
+QUERY = re.compile(r"quorate (why|query|validator status)\b")
+QUERY_SECONDS = 15
+COMMAND_SECONDS = 90
+STOP_SECONDS = 30
+POLL_SECONDS = 0.2
+#: On a busy machine, a view change can alter the heights and proposers that a page shows. A wrong page always fails.
+ATTEMPTS = 3
+
+
+class ExampleError(Exception):
+    """A command failed, did not end, or printed something other than the page shows."""
+
+    def __init__(self, example: Example, problem: str, output: str) -> None:
+        expected = "".join(f"{line}\n" for line in example.expected)
+        super().__init__(f"{example.line}: {problem}\n$ {example.command}\n-- expected\n{expected}-- printed\n{output}")
+
+
+def listen(port: int) -> socket.socket:
+    """Returns a listener on a loopback port. Raises OSError if the port is in use."""
+    return socket.create_server(("127.0.0.1", port))
+
+
+def reserve_ports() -> tuple[int, socket.socket]:
+    """Returns the first port of a free range, and a listener that keeps other runs of this script out of the range."""
+    for first in PORTS[::PORTS_PER_DEVNET]:
+        last = first + PORTS_PER_DEVNET - 1
+        with contextlib.suppress(OSError):
+            for port in range(first, last):
+                listen(port).close()
+            return first, listen(last)
+    sys.exit(f"no {PORTS_PER_DEVNET} consecutive ports are free between {PORTS.start} and {PORTS.stop}")
+
+
+class Terminal:
+    """The shell of one page, and the devnet that the page starts."""
+
+    def __init__(self, program: Path, scratch: Path, base_port: int) -> None:
+        self.directory = scratch / "work"
+        self.output = scratch / "output"
+        self.devnet_output = scratch / "devnet-output"
+        self.base_port = base_port
+        self.devnet: subprocess.Popen[bytes] | None = None
+        self.directory.mkdir()
+        (scratch / "bin").mkdir()
+        (scratch / "bin/quorate").symlink_to(program)
+        self.environment = {name: value for name, value in os.environ.items() if not name.startswith("QUORATE_")}
+        self.environment.update(
+            PATH=f"{scratch / 'bin'}{os.pathsep}{os.environ['PATH']}",
+            QUORATE_RPC=f"http://127.0.0.1:{base_port}",
+            no_proxy="127.0.0.1",
+        )
+        # The shell has its own process group, so that `close` can end a command that hangs.
+        self.shell = subprocess.Popen(
+            ["bash"],
+            cwd=self.directory,
+            env=self.environment,
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            bufsize=0,
+            start_new_session=True,
+        )
+
+    def check(self, example: Example) -> None:
+        """Runs an example. Raises ExampleError unless it succeeds with the expected output."""
+        deadline = time.monotonic() + (QUERY_SECONDS if QUERY.match(example.command) else 0)
+        while True:
+            status, output = self._start_devnet(example) if example.command in DEVNET_COMMANDS else self._run(example)
+            if status == 0 and example.matches(output):
+                return
+            if time.monotonic() >= deadline:
+                raise ExampleError(example, f"exit status {status}" if status else "the output differs", output)
+            time.sleep(POLL_SECONDS)
+
+    def _run(self, example: Example) -> tuple[int, str]:
+        assert self.shell.stdin and self.shell.stdout
+        redirections = f"</dev/null >{shlex.quote(str(self.output))} 2>&1"
+        self.shell.stdin.write(f"eval {shlex.quote(example.command)} {redirections}; echo $?\n".encode())
+        has_ended = select.select([self.shell.stdout], [], [], COMMAND_SECONDS)[0]
+        status = self.shell.stdout.readline() if has_ended else b""
+        output = self.output.read_text(errors="replace")
+        if not status:
+            problem = "the shell has exited" if has_ended else f"the command did not end within {COMMAND_SECONDS} s"
+            raise ExampleError(example, problem, output)
+        return int(status), output
+
+    def _start_devnet(self, example: Example) -> tuple[int, str]:
+        self._stop_devnet()
+        with self.devnet_output.open("wb") as file:
+            self.devnet = subprocess.Popen(
+                ["quorate", "devnet", "--base-port", str(self.base_port)],
+                cwd=self.directory,
+                env=self.environment,
+                stdin=subprocess.DEVNULL,
+                stdout=file,
+                stderr=subprocess.STDOUT,
+            )
+        deadline = time.monotonic() + COMMAND_SECONDS
+        while True:
+            time.sleep(POLL_SECONDS)
+            output = self.devnet_output.read_text(errors="replace")
+            if ready := re.search(r"^ready.*\n", output, re.MULTILINE):
+                return 0, output[: ready.end()]
+            if self.devnet.poll() is not None or time.monotonic() >= deadline:
+                raise ExampleError(example, "the devnet did not become ready", output)
+
+    def _stop_devnet(self) -> None:
+        if self.devnet is None:
+            return
+        self.devnet.terminate()
+        try:
+            self.devnet.wait(STOP_SECONDS)
+        except subprocess.TimeoutExpired:
+            # The validators stop by themselves when the devnet's process has ended.
+            self.devnet.kill()
+            self.devnet.wait()
+
+    def close(self) -> None:
+        """Ends the shell, its commands and the devnet."""
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(self.shell.pid, signal.SIGKILL)
+        self.shell.communicate()
+        self._stop_devnet()
+
+
+@contextlib.contextmanager
+def open_terminal(program: Path) -> Iterator[Terminal]:
+    """Provides a terminal with its own directory and ports."""
+    base_port, reservation = reserve_ports()
+    with (
+        reservation,
+        tempfile.TemporaryDirectory() as scratch,
+        contextlib.closing(Terminal(program, Path(scratch), base_port)) as terminal,
+    ):
+        yield terminal
+
+
+def check_page(program: Path, page: Path, examples: list[Example]) -> bool:
+    """Runs the examples of one page, prints the result and returns whether they passed."""
+    for attempt in range(1, ATTEMPTS + 1):
+        began = time.monotonic()
+        try:
+            with open_terminal(program) as terminal:
+                for example in examples:
+                    terminal.check(example)
+        except ExampleError as error:
+            print(f"attempt {attempt} of {ATTEMPTS} failed at {page}:{error}", flush=True)
+        else:
+            print(f"{page}: {len(examples)} commands passed in {time.monotonic() - began:.0f} s", flush=True)
+            return True
+    return False
+
+
+def main() -> int:
+    """Checks the pages on the command line, or else the README and all tutorials. Returns the exit status."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("program", type=Path, help="the quorate binary")
+    parser.add_argument("pages", type=Path, nargs="*", help="Markdown files [default: the README and the tutorials]")
+    options = parser.parse_args()
+    if not shutil.which("curl"):
+        print("skipped: the tutorials need curl (Debian: apt-get install curl)")
+        return 77
+    # Exiting by an exception stops the devnet and removes its directory.
+    for number in (signal.SIGTERM, signal.SIGHUP):
+        signal.signal(number, lambda *_: sys.exit(130))
+    pages = options.pages or [ROOT / "README.md", *sorted(ROOT.glob("docs/getting-started/*.md"))]
+    examples = {page: parse(page.read_text(encoding="utf-8")) for page in pages}
+    results = [check_page(options.program.resolve(), page, found) for page, found in examples.items() if found]
+    if not results:
+        print("none of the pages has a console example")
+    return 0 if results and all(results) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
