@@ -1,5 +1,9 @@
-//! Proof that a validator signed two things that no honest one signs together (R37). Anybody who knows the
-//! validator set of the epoch can check it.
+//! Evidence of equivocation (double signing).
+//!
+//! A validator equivocates when it signs two different messages where the protocol allows only one. The two signed
+//! messages form an [`Evidence`], which anyone who knows the epoch's validator set can check with
+//! [`Evidence::verify`]. A replica reports the evidence that it finds as an
+//! [`Effect::Evidence`](crate::Effect::Evidence) (R37).
 
 use crate::message::{EpochContext, Invalid, NewView, ProposalClaim, Signed, SignedViewChange};
 use borsh::{BorshDeserialize, BorshSerialize};
@@ -8,40 +12,42 @@ use quorate_types::crypto::Domain;
 use quorate_types::{Epoch, ValidatorIndex};
 use std::sync::Arc;
 
-/// Two payloads for one slot. The discriminants never change meaning.
+/// Two conflicting messages that were signed by the same validator.
+///
+/// The discriminants are part of the encoding and never change their meaning.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 #[borsh(use_discriminant = true)]
 #[repr(u8)]
 pub enum Evidence {
-    /// Two blocks for one view and height.
+    /// Proposals of two different blocks for the same view and height.
     Proposals(Signed<ProposalClaim>, Signed<ProposalClaim>) = 1,
-    /// Two Prepares for one view and height.
+    /// Two different Prepare votes for the same view and height.
     Prepares(Signed<PrepareVote>, Signed<PrepareVote>) = 2,
-    /// Two Commits for one view and height.
+    /// Two Commit votes for the same view and height that differ in their block or execution result.
     Commits(Signed<CommitVote>, Signed<CommitVote>) = 3,
-    /// Two ViewChanges for one view.
+    /// Two different ViewChange messages for the same target view.
     ViewChanges(Box<(SignedViewChange, SignedViewChange)>) = 4,
-    /// Two NewViews for one view, by its primary.
+    /// The index of a primary, and two different NewView messages that it signed for the same view.
     NewViews(ValidatorIndex, Arc<NewView>, Arc<NewView>) = 5,
 }
 
-/// What was signed twice.
+/// The kind of message that a validator signed twice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum EvidenceKind {
-    /// A proposal.
+    /// The validator signed two conflicting proposals.
     Proposal,
-    /// A Prepare.
+    /// The validator signed two conflicting Prepare votes.
     Prepare,
-    /// A Commit.
+    /// The validator signed two conflicting Commit votes.
     Commit,
-    /// A ViewChange.
+    /// The validator signed two conflicting ViewChange messages.
     ViewChange,
-    /// A NewView.
+    /// The validator signed two conflicting NewView messages.
     NewView,
 }
 
 impl Evidence {
-    /// What was signed twice.
+    /// Returns the kind of message that was signed twice.
     #[must_use]
     pub const fn kind(&self) -> EvidenceKind {
         match self {
@@ -53,7 +59,7 @@ impl Evidence {
         }
     }
 
-    /// Whose signatures they are.
+    /// Returns the validator that the evidence accuses. This does not verify the signatures.
     #[must_use]
     pub fn accused(&self) -> ValidatorIndex {
         match self {
@@ -65,7 +71,7 @@ impl Evidence {
         }
     }
 
-    /// In which epoch: its validator set is the one to verify against.
+    /// Returns the epoch of the messages. Verify the evidence against the validator set of this epoch.
     #[must_use]
     pub fn epoch(&self) -> Epoch {
         match self {
@@ -77,10 +83,12 @@ impl Evidence {
         }
     }
 
-    /// Checks that one validator signed two different payloads for one slot; gives who.
+    /// Verifies that one validator signed both messages and that they conflict. Returns the index of that
+    /// validator.
     ///
     /// # Errors
-    /// Says why it proves nothing.
+    /// Returns [`Invalid::Epoch`] if a message is not from the epoch of `context`, [`Invalid::Signature`] if a
+    /// signature is invalid, and [`Invalid::Contradiction`] if the messages do not conflict.
     pub fn verify(&self, context: &EpochContext) -> Result<ValidatorIndex, Invalid> {
         let context = context.judge();
         let contradict = match self {

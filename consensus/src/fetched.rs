@@ -1,4 +1,9 @@
-//! What others answer to a request proves itself, or is refused: anybody may be asked.
+//! Verification of blocks that were downloaded from peers.
+//!
+//! A replica that has fallen behind asks its driver to download blocks. The driver may ask any peer, trusted or
+//! not, because it verifies every response before the replica sees it. Use [`certified`] for the committed blocks
+//! that an [`Effect::Sync`](crate::Effect::Sync) requests, and [`body`] for the single block that an
+//! [`Effect::FetchBlock`](crate::Effect::FetchBlock) requests by its hash.
 
 use crate::message::{EpochContext, SealedBlock, Verified};
 use quorate_types::certificate::{CertificateError, PATH_HEADERS_MAX};
@@ -6,42 +11,48 @@ use quorate_types::codec::List;
 use quorate_types::crypto::{SignatureCheck, strict};
 use quorate_types::{Block, BlockHash, CommitCertificate, Header, Height};
 
-/// A block as it comes: with headers up to the one that its certificate is for (R22).
+/// An unverified block from a peer, with a path of headers and a commit certificate.
+///
+/// The path is empty if the certificate is for the block itself. Otherwise it holds the headers from the block's
+/// child up to the certified descendant (R22).
 pub type Claimed = (Block, List<Header, 0, PATH_HEADERS_MAX>, CommitCertificate);
 
-/// A block and the certificate that proves it, for [`Input::Certified`](crate::Input::Certified).
+/// A block with the verified commit certificate that proves it, ready for
+/// [`Input::Certified`](crate::Input::Certified).
 pub type Certified = (SealedBlock, Verified<CommitCertificate>);
 
-/// Why an answer is refused.
+/// The reason why blocks from a peer were rejected.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Unproven {
-    /// Not the block that was asked for.
+    /// The block does not have the expected height, or its certificate is from an earlier epoch.
     #[error("a block of height {found} instead of {expected}")]
     Height {
-        /// What came.
+        /// The height of the block that the peer sent.
         found: Height,
-        /// What should have come.
+        /// The height that was expected next.
         expected: Height,
     },
-    /// Another body than the header's.
+    /// The block's transactions do not match its header.
     #[error("a block whose transactions do not fit its header")]
     Body,
-    /// The headers lead nowhere.
+    /// The headers between the block and its certified descendant do not form a hash chain.
     #[error("headers that do not follow each other")]
     Path,
-    /// The certificate proves something else.
+    /// The commit certificate is for neither the block nor the last header of its path.
     #[error("a certificate for another block")]
     Other,
-    /// The certificate does not hold.
+    /// The commit certificate does not carry valid signatures from a quorum.
     #[error("{0}")]
     Certificate(#[from] CertificateError),
 }
 
-/// Checks blocks that were asked for from a height on. Blocks of later epochs are left for the next answer,
-/// which is checked when their epoch has begun.
+/// Verifies consecutive committed blocks that start at height `from`, and returns them with their certificates.
+///
+/// Verification stops without an error at the first certificate of a later epoch than that of `context`. Request
+/// the remaining blocks again when their epoch has started and its validator set is known.
 ///
 /// # Errors
-/// Says what is not proven; none of the blocks is to be used then.
+/// Returns the first check that failed. In that case, discard all blocks of the response.
 pub fn certified(
     blocks: impl IntoIterator<Item = Claimed>,
     from: Height,
@@ -50,10 +61,10 @@ pub fn certified(
     certified_by(blocks, from, context, strict)
 }
 
-/// The same, with another check of signatures.
+/// Verifies blocks like [`certified`], but checks signatures with the function `holds`.
 ///
 /// # Errors
-/// Says what is not proven; none of the blocks is to be used then.
+/// Returns the first check that failed. In that case, discard all blocks of the response.
 pub fn certified_by(
     blocks: impl IntoIterator<Item = Claimed>,
     from: Height,
@@ -83,7 +94,9 @@ pub fn certified_by(
     Ok(checked)
 }
 
-/// The body that was asked for, if this is it.
+/// Verifies a block that was requested by its hash.
+///
+/// Returns `None` if the block's hash is not `asked`, or if its transactions do not match its header.
 #[must_use]
 pub fn body(block: Block, asked: BlockHash) -> Option<SealedBlock> {
     SealedBlock::new(block).filter(|block| block.hash() == asked)

@@ -1,5 +1,12 @@
-//! What must survive a crash, as records in the order in which they were made, and the state that they
-//! add up to (R9–R14).
+//! The vote log, which prevents a validator from double signing after a crash.
+//!
+//! Before a replica sends a vote, it emits a [`Record`] in an [`Effect::Persist`](crate::Effect::Persist), and
+//! waits until the driver confirms that the record is durable. To restart, the driver reads the records in their
+//! original order, applies each to a default [`DurableState`] with [`DurableState::apply`], and passes the result
+//! to [`Replica::start`](crate::Replica::start).
+//!
+//! To compact the log, call [`DurableState::forget`], append the state as a [`Record::Snapshot`], and delete the
+//! earlier records once the snapshot is durable. Each consensus key has its own vote log (R9–R14, R47).
 
 use crate::message::{NewView, ViewChangeClaims};
 use borsh::{BorshDeserialize, BorshSerialize};
@@ -8,46 +15,54 @@ use quorate_types::{CommitCertificate, Epoch, Height, PreparedCertificate, View}
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Numbers the records of one run of a replica; that N is durable says that all up to N are.
+/// The sequence number of a vote log record, counted from the latest start of the replica.
+///
+/// Confirming one number as durable also confirms all lower numbers.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct PersistId(pub u64);
 
-/// A ViewChange as it must be sent again, byte for byte (R12).
+/// A ViewChange as stored in the vote log, so that the replica can retransmit exactly the same bytes (R12).
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct ViewChangeRecord {
-    /// What is signed.
+    /// The claims that the replica signs.
     pub claims: ViewChangeClaims,
-    /// Proof of the claimed C.
+    /// The commit certificate that proves the claims, if they name one.
     pub committed: Option<CommitCertificate>,
-    /// Proof of the claimed P.
+    /// The prepared certificate that proves the claims, if they name one.
     pub prepared: Option<PreparedCertificate>,
 }
 
-/// One thing that is durable before something else is sent. The discriminants never change meaning.
+/// An entry of the vote log. The replica sends a message only after the entries that it depends on are durable.
+///
+/// The discriminants are part of the storage format and never change their meaning.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 #[borsh(use_discriminant = true)]
 #[repr(u8)]
 pub enum Record {
-    /// The process has started for the n-th time; asks carry n (R26).
+    /// The replica has started for the given number of times. Its Ask messages include this number (R26).
     Start(u64) = 1,
-    /// This view was entered, by this NewView (R12).
+    /// The replica has entered the view that this NewView starts (R12).
     Entered(Arc<NewView>) = 2,
-    /// A Prepare will be sent (R10).
+    /// The replica is about to send this Prepare vote (R10).
     Prepare(PrepareVote) = 3,
-    /// A Commit will be sent, justified by this P (R11).
+    /// The replica is about to send this Commit vote, which the prepared certificate justifies (R11).
     Commit(CommitVote, PreparedCertificate) = 4,
-    /// A ViewChange will be sent (R12).
+    /// The replica is about to send this ViewChange (R12).
     ViewChange(ViewChangeRecord) = 5,
-    /// Proposals of this epoch and view may be sent up to this height (R10).
+    /// The primary may propose blocks up to the given height in the given epoch and view.
+    ///
+    /// One lease covers many proposals, so the primary need not write to disk before each. After a restart, it
+    /// proposes nothing at or below that height in the same view (R10).
     Lease(Epoch, View, Height) = 6,
-    /// Everything so far; what was before may be forgotten.
+    /// The accumulated state of all earlier records, which may be deleted once this record is durable.
     Snapshot(Box<DurableState>) = 7,
-    /// This epoch has begun; what was signed in the one before is kept until it is released (R45, R46).
+    /// The given epoch has started. The votes of the previous epoch are kept until a
+    /// [`Record::Released`] (R45, R46).
     Epoch(Epoch) = 8,
-    /// Others showed a newer signature than this record holds: it is not whole, and nothing is signed with
-    /// its key any more (R47).
+    /// A peer has shown a message signed with this key that is missing from the vote log. The key never votes
+    /// again (R47).
     Lost = 9,
-    /// A quorum is in this epoch: nothing can be signed in the one before any more (R46).
+    /// A quorum has entered the current epoch, so the votes of the previous epoch are no longer needed (R46).
     Released = 10,
 }
 
@@ -65,37 +80,44 @@ impl Record {
     }
 }
 
-/// What the records add up to. A replica starts from it alone (R14).
+/// The state that results from applying all records of a vote log in order.
+///
+/// A replica restarts from this state and its ledger. The default value is the state of a key that has never been
+/// used. Never substitute it for a lost vote log, because the validator could then double sign (R14, R47).
 #[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct DurableState {
-    /// Epoch of everything below.
+    /// The epoch to which the view, the votes and the certificates in this state belong.
     pub epoch: Epoch,
-    /// How often the process has started.
+    /// The number of times that the replica has started.
     pub starts: u64,
-    /// The view entered last.
+    /// The view that the replica entered most recently.
     pub view: View,
-    /// The NewView by which it was entered; `None` for view 0.
+    /// The NewView that started the current view, or `None` in view 0.
     pub new_view: Option<Arc<NewView>>,
-    /// Prepares of this view.
+    /// The replica's Prepare votes in the current view, by height.
     pub prepares: BTreeMap<Height, PrepareVote>,
-    /// Commits of this view.
+    /// The replica's Commit votes in the current view, by height.
     pub commits: BTreeMap<Height, CommitVote>,
-    /// The highest P by key, never lowered (R19).
+    /// The highest prepared certificate by view and then height. It is never lowered within an epoch (R19).
     pub highest_prepared: Option<PreparedCertificate>,
-    /// The ViewChange with the highest target.
+    /// The replica's ViewChange with the highest target view in this epoch.
     pub view_change: Option<ViewChangeRecord>,
-    /// Up to which height proposals of this view may have been sent.
+    /// The highest height that the replica may have proposed in the current view, or `None` if it has no lease.
     pub lease: Option<Height>,
-    /// Found not to be whole: nothing is signed any more (R47).
+    /// Whether the vote log was found to be incomplete, in which case the key never votes again (R47).
     pub lost: bool,
-    /// The same of the epoch before, until a quorum has left that (R46): a replica whose chain is lost, but
-    /// not this record, goes through it again. That one has none itself.
+    /// The state of the previous epoch, kept until a quorum has left that epoch.
+    ///
+    /// A replica that loses its ledger but keeps its vote log passes through the previous epoch again, and must not
+    /// contradict its votes there. The nested state never has a `previous` of its own (R46).
     #[borsh(deserialize_with = "previous::one_level")]
     pub previous: Option<Box<Self>>,
 }
 
 impl DurableState {
-    /// Whether nothing was ever voted for, nor a view asked for.
+    /// Checks whether the vote log is still in its initial state, apart from the start counter and the lease.
+    ///
+    /// This is the case if the key has never voted, sent a ViewChange, or entered a later view or epoch.
     #[must_use]
     pub fn is_unused(&self) -> bool {
         *self == Self { starts: self.starts, lease: self.lease, ..Self::default() }
@@ -157,7 +179,7 @@ mod previous {
 const VOTES_KEPT: u64 = 128;
 
 impl DurableState {
-    /// Adds a record.
+    /// Updates the state with one record. Records must be applied in the order in which the replica emitted them.
     pub fn apply(&mut self, record: Record) {
         if record.epoch().is_some_and(|epoch| epoch != self.epoch) {
             // Signed again in the epoch before; what is of none of the two was never signed by this replica.
@@ -205,7 +227,9 @@ impl DurableState {
         }
     }
 
-    /// The start of a later epoch: nothing is signed in it yet (R45).
+    /// Returns the state at the start of the later epoch `epoch`, which has no votes yet.
+    ///
+    /// The current state is kept in its `previous` field (R45).
     #[must_use]
     pub fn next_epoch(&self, epoch: Epoch) -> Self {
         let mut previous = self.clone();
@@ -221,7 +245,10 @@ impl DurableState {
         }
     }
 
-    /// Forgets votes that a commit at `tip` has settled; the highest of each kind stays (R42).
+    /// Discards old votes that a commit at height `tip` has made unnecessary.
+    ///
+    /// Votes for the last 128 heights up to `tip` are kept, and so are the highest Prepare and the highest
+    /// Commit (R42).
     pub fn forget(&mut self, tip: Height) {
         let floor = Height(tip.0.saturating_sub(VOTES_KEPT)).min(self.forgotten_up_to());
         let highest_commit = self.commits.last_key_value().map(|(height, _)| *height);

@@ -1,33 +1,41 @@
-//! The look before a seat changes (R46b). A change cannot be taken back by validators that commit nothing, so whoever sends one
-//! first finds out whether the next set will.
+//! The readiness check before a validator set change.
+//!
+//! If the new validator set cannot commit blocks, it cannot commit a change that restores the old set either. So
+//! before you submit a change, find out which validators of the new set are running, and pass the findings to
+//! [`roll_call()`] (R46b).
 
 use quorate_types::validator::Validator;
 use quorate_types::{ValidatorIndex, ValidatorSet};
 
-/// What is known of a validator of the next set.
+/// The observed state of one validator of the new set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reply {
-    /// It runs, and hears the newcomer if there is one.
+    /// The validator is running and, if a validator is joining, receives that validator's messages.
     Up,
-    /// It may run, and does not hear the newcomer.
+    /// The validator may be running, but is not known to receive the messages of the joining validator.
     Deaf,
-    /// Nobody counts on it.
+    /// The validator is assumed to be offline, and does not count towards the quorum.
     Down,
 }
 
-/// Why a change must wait; seats are those of the next set.
+/// The reason why a validator set change must wait. The indices refer to the new validator set.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Missing {
-    /// These do not hear the newcomer. That a quorum does is not enough: liars among it may fall silent.
+    /// These validators do not receive the messages of the joining validator.
+    ///
+    /// Reaching only a quorum is not enough, because Byzantine members of that quorum may stop voting later.
     Deaf(Vec<ValidatorIndex>),
-    /// Without these, which are down, there is no quorum.
+    /// These validators are offline, and the remaining ones do not form a quorum.
     Quorum(Vec<ValidatorIndex>),
 }
 
-/// Whether a quorum of the next set is up, and all who are up hear the newcomer.
+/// Checks that a quorum of the new validator set `next` is running, and that all running validators receive the
+/// messages of the joining validator.
+///
+/// `reply` returns the observed state of each validator.
 ///
 /// # Errors
-/// Says who is missing.
+/// Returns the validators that prevent the change.
 pub fn roll_call(next: &ValidatorSet, reply: impl Fn(&Validator) -> Reply) -> Result<(), Missing> {
     let those = |wanted: Reply| -> Vec<_> {
         next.seats().filter(|(_, seat)| reply(seat) == wanted).map(|(index, _)| index).collect()

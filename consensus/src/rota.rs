@@ -1,28 +1,38 @@
-//! When a seat recovers, and what that buys (R55).
+//! The schedule for proactive recovery.
+//!
+//! In proactive recovery, each validator regularly restarts from a clean program, verifies its ledger and rotates
+//! its keys, which removes any undetected intruder. A [`Rota`] spreads these recoveries evenly over a period, so
+//! that the validators take turns (R55).
 
 use quorate_types::validator::KEYS_KEPT_MS;
 use quorate_types::{TimestampMs, ValidatorIndex};
 
-/// The turns of all seats: each has one in every period, and they lie evenly apart.
+/// A proactive recovery schedule, which gives each validator one turn per period at evenly spaced times.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Rota {
-    /// The time of genesis, from which periods are counted.
+    /// The genesis time, from which the periods are counted.
     pub began: TimestampMs,
-    /// T: the period, milliseconds.
+    /// The length of the recovery period, in milliseconds.
     pub every_ms: u64,
-    /// n.
+    /// The number of validators.
     pub seats: usize,
 }
 
 impl Rota {
-    /// T/n: from one seat's turn to the next one's. So long a seat waits for a missing validator.
+    /// Returns the time in milliseconds between the turns of two consecutive validators.
+    ///
+    /// This is also the longest time for which a validator postpones its recovery while another validator is
+    /// offline.
     #[must_use]
     pub fn share_ms(&self) -> u64 {
         self.every_ms / self.seats.max(1) as u64
     }
 
-    /// A seat's first turn after its last recovery, though not before it may have new keys (R53). Whatever is said of seat and
-    /// seats, that is at most a period later.
+    /// Returns the time of the next recovery of validator `seat`, whose last recovery was at `since`.
+    ///
+    /// The result is the validator's first turn after `since`, but at least 10 minutes after `since`, which is the
+    /// minimum interval between key rotations. That turn is at most one period away, even if an intruder has
+    /// falsified the validator's index or the number of validators (R53, R55).
     #[must_use]
     pub fn due(&self, seat: ValidatorIndex, since: TimestampMs) -> TimestampMs {
         let period = i128::from(self.every_ms.max(1));
@@ -31,13 +41,20 @@ impl Rota {
         TimestampMs(since.0.saturating_add(KEYS_KEPT_MS.max(left as u64)))
     }
 
-    /// When a recovery that is due begins. An intruder can say that somebody is missing, so the wait has an end.
+    /// Returns the time at which a recovery that is scheduled for `due` should begin.
+    ///
+    /// If another validator is offline, the recovery is postponed by [`Self::share_ms`]. The delay is limited
+    /// because an intruder could falsely report a validator as offline.
     #[must_use]
     pub fn begins(&self, due: TimestampMs, somebody_is_missing: bool) -> TimestampMs {
         TimestampMs(due.0.saturating_add(if somebody_is_missing { self.share_ms() } else { 0 }))
     }
 
-    /// The window that holds while all seats keep their turns, and no recovery takes longer than this.
+    /// Returns the window of vulnerability in milliseconds, the period within which at most f validators may be
+    /// compromised.
+    ///
+    /// The result assumes that every validator keeps to the schedule and that no recovery takes longer than
+    /// `recovery_ms`.
     #[must_use]
     pub fn window_ms(&self, recovery_ms: u64) -> u64 {
         self.every_ms.saturating_add(self.share_ms()).saturating_add(recovery_ms).saturating_mul(2)

@@ -1,9 +1,9 @@
-//! Time as data: it comes in with each step.
+//! The current time, which the driver passes to every step.
 
 use quorate_types::TimestampMs;
 use std::ops::Add;
 
-/// Milliseconds of a monotonic clock with any origin.
+/// A reading of a monotonic clock, in milliseconds since an arbitrary origin.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Time(pub u64);
 
@@ -14,11 +14,12 @@ impl Add<u64> for Time {
     }
 }
 
-/// When a step happens, by both clocks.
+/// The current time, according to both the monotonic clock and the wall clock.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Now {
-    /// Monotonic: for time-outs.
+    /// The monotonic time, which drives all timeouts. It must never decrease while a replica runs.
     pub time: Time,
-    /// Wall clock: for block times only (R6).
+    /// The wall clock time in milliseconds since the Unix epoch, used for block timestamps and never for
+    /// timeouts (R6).
     pub clock: TimestampMs,
 }

@@ -1,4 +1,4 @@
-//! A proposal that names its transactions instead of carrying them: who has them already makes it whole.
+//! Compact proposals, which list transaction ids so that receivers can rebuild the block from their mempools.
 
 use super::verify::{EpochContext, Invalid, Judge, Verified};
 use super::{Message, Proposal, ProposalClaim, SealedBlock};
@@ -9,24 +9,28 @@ use quorate_types::crypto::Domain;
 use quorate_types::{Block, Epoch, Header, ShortId, Signature, Transaction, View};
 use std::sync::Arc;
 
-/// A [`Proposal`] with the short ids of its block's transactions, in their order. The header binds what they stand
-/// for, so a wrong one costs the block that it would be, and nothing else.
+/// A [`Proposal`] that lists the short ids of its transactions instead of the transactions themselves.
+///
+/// The receiver rebuilds the block from its mempool. The signed header commits to the real transactions, so a wrong
+/// short id can make the rebuilding fail, but cannot produce a different block.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct CompactProposal {
-    /// Epoch of the proposal.
+    /// The epoch in which the block is proposed.
     pub epoch: Epoch,
-    /// View of the proposal.
+    /// The view in which the block is proposed.
     pub view: View,
-    /// The block's header.
+    /// The header of the proposed block.
     pub header: Header,
-    /// Which transactions it has.
+    /// The short ids of the block's transactions, in block order.
     pub transactions: List<ShortId, 0, BLOCK_TRANSACTIONS_MAX>,
-    /// That of the proposal.
+    /// The primary's signature, which is the same as in the complete [`Proposal`].
     pub signature: Signature,
 }
 
 impl CompactProposal {
-    /// A proposal without its transactions; `None` if it has too many, which no decoded one has.
+    /// Creates the compact form of a proposal.
+    ///
+    /// Returns `None` if the block exceeds the maximum number of transactions, which a decoded proposal never does.
     #[must_use]
     pub fn of(proposal: &Proposal) -> Option<Self> {
         let Proposal { epoch, view, block, signature } = proposal;
@@ -45,10 +49,11 @@ impl CompactProposal {
         ProposalClaim { epoch: *epoch, view: *view, height: header.height, block: header.hash() }
     }
 
-    /// Checks it against its epoch, as [`super::verify`] checks the proposal.
+    /// Verifies that the compact proposal belongs to the epoch of `context` and is signed by the primary of its
+    /// view.
     ///
     /// # Errors
-    /// Says what does not hold; [`Invalid::Epoch`] is no fault of the sender.
+    /// Returns the check that failed. [`Invalid::Epoch`] does not mean that the sender is faulty.
     pub fn verify(self, context: &EpochContext) -> Result<Verified<Self>, Invalid> {
         let judge = context.judge();
         check_proposal(&self.claim(), &self.header, &self.signature, &judge)?;
@@ -72,14 +77,16 @@ pub(super) fn check_proposal(
 }
 
 impl Verified<CompactProposal> {
-    /// The proposal with these transactions; `None` if they are not those that the header binds.
+    /// Rebuilds the complete proposal from the given transactions, which must be in block order.
+    ///
+    /// Returns `None` if the transactions do not match the header.
     #[must_use]
     pub fn whole(&self, transactions: Vec<Transaction>) -> Option<Verified<Message>> {
         let header = self.get().header.clone();
         self.of_block(SealedBlock::new(Block { header, transactions: List::new(transactions).ok()? })?)
     }
 
-    /// The proposal of this block; `None` if it is another block's.
+    /// Rebuilds the complete proposal from its block. Returns `None` if `block` is not the proposed block.
     #[must_use]
     pub fn of_block(&self, block: SealedBlock) -> Option<Verified<Message>> {
         let CompactProposal { epoch, view, header, signature, .. } = self.get();

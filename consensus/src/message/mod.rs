@@ -1,17 +1,19 @@
-//! What replicas say to each other.
+//! The messages that replicas exchange, and their signing and verification.
 //!
-//! | file | what |
-//! | --- | --- |
-//! | `mod.rs` | the messages and what of each is signed |
-//! | `sealed.rs` | a block with its hash |
-//! | `signable.rs` | what a key is asked to sign, wherever it is |
-//! | `compact.rs` | a proposal that names its transactions |
-//! | `view_change.rs` | ViewChange, NewView and the anchor that follows from them (R18–R25) |
-//! | `newest.rs` | the question of a restarted replica, and its answer (R47) |
-//! | `verify.rs` | the checks after which a message is [`Verified`] |
+//! A [`Message`] is one of the following:
 //!
-//! Every signature covers `domain ‖ chain id ‖ payload`. The signer is a seat of the epoch's set; whoever
-//! passes a message on need not be its signer (R34).
+//! - A [`Proposal`], a Prepare vote or a Commit vote, which form the normal case of PBFT.
+//! - An [`Ask`], [`Suspect`], [`ViewChange`] or [`NewView`], which replace the primary.
+//! - A [`Status`] or a commit certificate, which help a lagging replica to catch up.
+//! - A [`Recall`] or its response [`Newest`], which detect an outdated vote log after a restart.
+//!
+//! Messages are encoded with Borsh. Check each incoming message with [`verify()`], which returns the [`Verified`]
+//! wrapper that the replica requires. The replica emits its own messages as [`Unsigned`] values, which the driver
+//! signs with [`Unsigned::sign`].
+//!
+//! Every signature covers a domain tag for the kind of message, the chain id and the payload. Signers are
+//! identified by their index in the epoch's validator set. Any peer may relay a message, unless
+//! [`Message::is_first_hand`] returns `true` for it (R34).
 
 mod compact;
 #[cfg(test)]
@@ -46,42 +48,42 @@ use std::sync::Arc;
 /// A payload with its signer and signature.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Signed<T> {
-    /// What is said.
+    /// The content that was signed.
     pub payload: T,
-    /// Who says it.
+    /// The signer's index in the validator set of the payload's epoch.
     pub signer: ValidatorIndex,
-    /// Over domain, chain and payload.
+    /// The signature over the domain tag, the chain id and the payload.
     pub signature: Signature,
 }
 
-/// What a primary signs of a block that it proposes; the header's hash binds the rest.
+/// The part of a proposal that the primary signs. The block hash commits to the rest of the block.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct ProposalClaim {
-    /// Epoch of the proposal.
+    /// The epoch in which the block is proposed.
     pub epoch: Epoch,
-    /// View of the proposal.
+    /// The view in which the block is proposed.
     pub view: View,
-    /// Height of the block.
+    /// The height of the proposed block.
     pub height: Height,
-    /// The block.
+    /// The hash of the proposed block.
     pub block: BlockHash,
 }
 
-/// A block proposed by the primary of its view.
+/// A block that the primary of a view has proposed and signed. PBFT calls this message a pre-prepare.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Proposal {
-    /// Epoch of the proposal.
+    /// The epoch in which the block is proposed.
     pub epoch: Epoch,
-    /// View of the proposal.
+    /// The view in which the block is proposed.
     pub view: View,
-    /// The block with all its transactions.
+    /// The proposed block, with all its transactions.
     pub block: SealedBlock,
-    /// Of the primary of (epoch, view), over the [`ProposalClaim`].
+    /// The signature of the view's primary over the [`ProposalClaim`].
     pub signature: Signature,
 }
 
 impl Proposal {
-    /// What the signature covers.
+    /// Returns the part of the proposal that the signature covers.
     #[must_use]
     pub fn claim(&self) -> ProposalClaim {
         ProposalClaim {
@@ -92,90 +94,103 @@ impl Proposal {
         }
     }
 
-    /// What was signed, without the block.
+    /// Returns the signed part of the proposal with its signature, without the block.
+    ///
+    /// `primary` must be the primary of the proposal's view.
     #[must_use]
     pub fn signed_claim(&self, primary: ValidatorIndex) -> Signed<ProposalClaim> {
         Signed { payload: self.claim(), signer: primary, signature: self.signature }
     }
 }
 
-/// Orders the asks of one validator: by the start of its process, then by sequence.
+/// A counter that orders the [`Ask`] messages of one validator, first by `start` and then by `sequence`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, BorshDeserialize)]
 pub struct AskCounter {
-    /// Which start of the process, counted durably.
+    /// The number of times that the validator has started, which is stored in its vote log.
     pub start: u64,
-    /// Which ask since then.
+    /// The sequence number of the Ask since that start, counted from 0.
     pub sequence: u64,
 }
 
-/// "I want view `target`" — or, with `target` = the own view, "I no longer want another" (R26).
+/// A validator's request for a view change.
+///
+/// A validator sends an Ask when its view timer expires, and continues to vote. It stops voting and sends a
+/// [`ViewChange`] only when f + 1 validators have asked for a later view. An Ask whose target is the sender's
+/// current view withdraws the sender's earlier request (R26).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Ask {
-    /// Epoch of the views.
+    /// The epoch to which the requested view belongs.
     pub epoch: Epoch,
-    /// The view asked for.
+    /// The requested view.
     pub target: View,
-    /// Which ask of this validator it is; the highest counts.
+    /// The position of this Ask among those of its sender. Only the Ask with the highest counter counts.
     pub counter: AskCounter,
 }
 
-/// "This primary keeps a transaction waiting" (R39).
+/// A validator's complaint that the primary is delaying or censoring a transaction.
+///
+/// Replicas ask for a view change once a quorum has complained or asked. A primary also sends a Suspect against
+/// itself to give up its view (R39, R58).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Suspect {
-    /// Epoch of the view.
+    /// The epoch to which the view belongs.
     pub epoch: Epoch,
     /// The view whose primary is suspected.
     pub view: View,
-    /// The transaction that waits.
+    /// The id of the delayed transaction, or all zeros if the primary is giving up its own view.
     pub transaction: TransactionId,
 }
 
-/// Where a replica is (R33, R34).
+/// A replica's report of its progress, which lets its peers detect who is missing blocks or messages (R33, R34).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Status {
-    /// Its epoch.
+    /// The sender's current epoch.
     pub epoch: Epoch,
-    /// The view that it has entered last.
+    /// The view that the sender entered most recently.
     pub view: View,
-    /// Its committed tip.
+    /// The height of the sender's highest committed block.
     pub tip: Height,
-    /// The tip's block.
+    /// The hash of the sender's highest committed block.
     pub tip_block: BlockHash,
-    /// The highest height that it has prepared.
+    /// The highest height for which the sender holds a prepared certificate in its view, or `tip` if it holds none.
     pub prepared: Height,
 }
 
-/// Everything that goes over a consensus stream. The discriminants never change meaning.
+/// A consensus message between replicas.
+///
+/// The discriminants are part of the wire format and never change their meaning.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 #[borsh(use_discriminant = true)]
 #[repr(u8)]
 pub enum Message {
-    /// PBFT's pre-prepare.
+    /// The primary's proposal of a block, which PBFT calls a pre-prepare.
     Proposal(Arc<Proposal>) = 1,
-    /// First vote.
+    /// A vote of the first round, stating that the signer has accepted the proposed block.
     Prepare(Signed<PrepareVote>) = 2,
-    /// Second vote.
+    /// A vote of the second round, stating that the signer holds a prepared certificate and giving its execution
+    /// result.
     Commit(Signed<CommitVote>) = 3,
-    /// Wish for a view, or its withdrawal.
+    /// A request for a view change, or the withdrawal of such a request.
     Ask(Signed<Ask>) = 4,
-    /// What a replica knows at the end of its view.
+    /// A replica's highest certificates, sent when it stops voting in order to move to a later view.
     ViewChange(Arc<ViewChange>) = 5,
-    /// Start of a view.
+    /// The new primary's announcement that its view has started.
     NewView(Arc<NewView>) = 6,
-    /// Where the sender is.
+    /// A report of the sender's epoch, view and highest committed block.
     Status(Signed<Status>) = 7,
-    /// A commit certificate, which proves itself.
+    /// A commit certificate. It needs no signature from the sender because it contains those of a quorum.
     Certificate(Arc<CommitCertificate>) = 8,
-    /// A primary keeps a transaction waiting.
+    /// A complaint that the primary is delaying a transaction.
     Suspect(Signed<Suspect>) = 9,
-    /// A restarted replica asks what it signed.
+    /// A validator's request for the newest messages that its peers have seen it sign, sent before it starts to
+    /// vote.
     Recall(Signed<Recall>) = 10,
-    /// Answer to that.
+    /// The response to a [`Recall`].
     Newest(Arc<Signed<Newest>>) = 11,
 }
 
 impl Message {
-    /// Epoch of what it says.
+    /// Returns the epoch to which the message belongs.
     #[must_use]
     pub fn epoch(&self) -> Epoch {
         match self {
@@ -193,8 +208,10 @@ impl Message {
         }
     }
 
-    /// Whether only its signer sends it. A driver passes such a message on to the core only if it came from
-    /// there, so that nobody can use up what a validator is owed with its old messages (R30).
+    /// Checks whether this kind of message may be sent only by its signer, and never relayed.
+    ///
+    /// The driver must drop such a message unless it arrived on the signer's own connection. Responses to each
+    /// validator are rate-limited, so a peer could otherwise exhaust that limit by replaying old messages (R30).
     #[must_use]
     pub const fn is_first_hand(&self) -> bool {
         match self {
@@ -208,7 +225,9 @@ impl Message {
         }
     }
 
-    /// Whose signature is on it; `None` for a certificate, which many have signed.
+    /// Returns the validator that should have signed the message, without verifying the signature.
+    ///
+    /// Returns `None` for a commit certificate, which has many signers.
     #[must_use]
     pub fn signer(&self, context: &EpochContext) -> Option<ValidatorIndex> {
         Some(match self {
@@ -227,40 +246,42 @@ impl Message {
     }
 }
 
-/// A message before it is signed; the driver signs it with the consensus key.
+/// A message from the local replica that the driver still has to sign with the consensus key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Unsigned {
-    /// A proposal of this block.
+    /// A proposal of the given block in the given epoch and view.
     Proposal(Epoch, View, SealedBlock),
-    /// A Prepare vote.
+    /// A Prepare vote for a block.
     Prepare(PrepareVote),
-    /// A Commit vote.
+    /// A Commit vote for a block and its execution result.
     Commit(CommitVote),
-    /// A wish for a view.
+    /// A request for a view change, or the withdrawal of such a request.
     Ask(Ask),
-    /// A ViewChange: the claims are signed, the certificates attached.
+    /// A ViewChange message. The signature covers the claims, and the two certificates are attached to prove them.
     ViewChange(ViewChangeClaims, Option<CommitCertificate>, Option<quorate_types::PreparedCertificate>),
-    /// A NewView.
+    /// A NewView message, which starts a view in which the local replica is the primary.
     NewView(NewViewContents),
-    /// A status.
+    /// A report of the local replica's progress.
     Status(Status),
-    /// A suspicion.
+    /// A complaint that the primary is delaying a transaction.
     Suspect(Suspect),
-    /// A question after a restart.
+    /// A request for the newest messages that peers have seen the local replica sign.
     Recall(Recall),
-    /// An answer to another's.
+    /// A response to another validator's [`Recall`].
     Newest(Box<Newest>),
 }
 
 impl Unsigned {
-    /// Signs as validator `signer`. The same payload always gives the same bytes (R37).
+    /// Signs the message with `key`, the consensus key of validator `signer`.
+    ///
+    /// Signing is deterministic, so a retransmitted message has the same bytes as the original (R37).
     #[must_use]
     pub fn sign(self, chain: ChainId, signer: ValidatorIndex, key: &SecretKey) -> Message {
         let signature = self.signable().sign(chain, key);
         self.with_signature(signer, signature)
     }
 
-    /// What the signature covers.
+    /// Returns the data that the signature must cover, for example to send it to a remote signer.
     #[must_use]
     pub fn signable(&self) -> Signable {
         match self {
@@ -280,7 +301,9 @@ impl Unsigned {
         }
     }
 
-    /// The message, once validator `signer` has signed [`Self::signable`].
+    /// Builds the signed message from the signature of validator `signer` over [`Self::signable`].
+    ///
+    /// This does not verify the signature.
     #[must_use]
     pub fn with_signature(self, signer: ValidatorIndex, signature: Signature) -> Message {
         match self {
@@ -303,11 +326,12 @@ impl Unsigned {
     }
 }
 
-/// What goes out: something to be signed first, or something signed by whomever that is passed on.
+/// A message that the replica asks its driver to send.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outgoing {
-    /// To be signed by the own key; a copy comes back as an input.
+    /// A message of the local replica. The driver signs it, sends it, and passes a copy back as an
+    /// [`Input::Message`](crate::Input::Message).
     Own(Unsigned),
-    /// Passed on as it is.
+    /// A message that is already signed, possibly by another validator. The driver sends it unchanged.
     Signed(Message),
 }

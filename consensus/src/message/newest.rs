@@ -1,4 +1,4 @@
-//! What a validator is told when it asks, after a restart, for the newest thing that others saw it sign (R42, R47).
+//! The messages with which a restarted validator checks that its vote log is complete (R42, R47).
 
 use super::{NewView, ProposalClaim, Signed, SignedViewChange};
 use borsh::{BorshDeserialize, BorshSerialize};
@@ -6,41 +6,49 @@ use quorate_types::certificate::{CommitVote, PrepareVote};
 use quorate_types::{Epoch, TimestampMs, ValidatorIndex};
 use std::sync::Arc;
 
-/// "What is the newest that you saw me sign?" Asked after every start, before the first vote (R47).
+/// A validator's request for the newest messages that its peers have seen it sign.
+///
+/// A validator sends a Recall after every start and at the beginning of every epoch, and does not vote until a
+/// quorum, including itself, has responded. The responses reveal an outdated vote log, such as one restored from a
+/// backup, before it can cause double signing (R47).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Recall {
-    /// Epoch of the signatures asked for.
+    /// The epoch whose messages are requested.
     pub epoch: Epoch,
-    /// Which start of the process asks.
+    /// The number of times that the requesting validator has started, according to its vote log.
     pub start: u64,
-    /// Its wall clock then: a lost record counts its starts anew, so that the number alone would not tell an
-    /// old answer from a new one.
+    /// The requester's wall clock time when it made the request.
+    ///
+    /// An outdated vote log repeats start numbers, so `start` alone would not distinguish an old response from a
+    /// new one.
     pub clock: TimestampMs,
 }
 
-/// The newest of each kind that one validator signed in an epoch (R42); each proves itself.
+/// The newest message of each kind that one validator is known to have signed in an epoch.
+///
+/// Each message carries that validator's signature, so a peer cannot fabricate one (R42).
 #[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct NewestSigned {
-    /// By view, then height.
+    /// The validator's proposal with the highest view, and the highest height within that view.
     pub proposal: Option<Signed<ProposalClaim>>,
-    /// By view, then height.
+    /// The validator's Prepare vote with the highest view, and the highest height within that view.
     pub prepare: Option<Signed<PrepareVote>>,
-    /// By view, then height.
+    /// The validator's Commit vote with the highest view, and the highest height within that view.
     pub commit: Option<Signed<CommitVote>>,
-    /// By target.
+    /// The validator's ViewChange with the highest target view.
     pub view_change: Option<SignedViewChange>,
-    /// By view.
+    /// The validator's NewView with the highest view.
     pub new_view: Option<Arc<NewView>>,
 }
 
-/// Answer to a [`Recall`].
+/// The response to a [`Recall`].
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Newest {
-    /// Who asked.
+    /// The validator that sent the request.
     pub asker: ValidatorIndex,
-    /// What it asked.
+    /// The request that this message responds to.
     pub recall: Recall,
-    /// What the answering validator has seen.
+    /// The newest messages that the responder has seen the requester sign.
     pub seen: NewestSigned,
 }
 

@@ -1,4 +1,4 @@
-//! A block whose transactions are known to be those that its header binds, with its hash at hand.
+//! A block whose transactions are known to match its header.
 
 use borsh::io::{Read, Result as IoResult, Write};
 use borsh::{BorshDeserialize, BorshSerialize};
@@ -6,7 +6,10 @@ use quorate_types::codec::invalid;
 use quorate_types::{Block, BlockHash, Header, Height};
 use std::sync::Arc;
 
-/// A clone is a counted reference.
+/// A block whose transactions are known to match its header, together with its cached hash.
+///
+/// Cloning is cheap because the block is reference-counted. This type is unrelated to the final signed statements
+/// of the [`seal`](crate::seal) module.
 #[derive(Clone, Debug)]
 pub struct SealedBlock {
     hash: BlockHash,
@@ -14,31 +17,31 @@ pub struct SealedBlock {
 }
 
 impl SealedBlock {
-    /// `None` when the transactions are not those that the header binds.
+    /// Checks and wraps a block. Returns `None` if the block's transactions do not match its header.
     #[must_use]
     pub fn new(block: Block) -> Option<Self> {
         block.is_bound().then(|| Self { hash: block.hash(), block: Arc::new(block) })
     }
 
-    /// The header's hash.
+    /// Returns the block hash, which is the hash of the header.
     #[must_use]
     pub const fn hash(&self) -> BlockHash {
         self.hash
     }
 
-    /// The block's height.
+    /// Returns the height of the block.
     #[must_use]
     pub fn height(&self) -> Height {
         self.block.header.height
     }
 
-    /// The block's header.
+    /// Returns the header of the block.
     #[must_use]
     pub fn header(&self) -> &Header {
         &self.block.header
     }
 
-    /// The block.
+    /// Returns the complete block, with its header and transactions.
     #[must_use]
     pub const fn block(&self) -> &Arc<Block> {
         &self.block

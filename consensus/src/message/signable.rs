@@ -1,4 +1,4 @@
-//! What a consensus key is asked to sign, wherever that key is.
+//! Signing requests for a consensus key, which may be held by the node or by a remote signer.
 
 use borsh::io::{Read, Result, Write};
 use borsh::{BorshDeserialize, BorshSerialize};
@@ -22,7 +22,11 @@ const DOMAINS: [Domain; 11] = [
     Domain::Attest,
 ];
 
-/// The payload of a message or an attestation, with its domain. Encoded: the tag and the payload, each behind its length.
+/// A request to sign a consensus message or an attestation with the consensus key.
+///
+/// The encoding consists of the domain tag and the payload, each prefixed with its length. Decoding rejects all
+/// other domains, so a remote signer cannot be tricked into signing a validator descriptor or a validator set
+/// change.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Signable {
     domain: Domain,
@@ -34,13 +38,13 @@ impl Signable {
         Self { domain, payload: encode(payload) }
     }
 
-    /// The bytes that a signature on this chain covers.
+    /// Returns the exact bytes that a signature of this request covers on the given chain.
     #[must_use]
     pub fn signed_bytes(&self, chain: ChainId) -> Vec<u8> {
         signed_bytes(self.domain, chain, &Encoded(&self.payload))
     }
 
-    /// Signs it.
+    /// Signs the request with `key` for the given chain.
     #[must_use]
     pub fn sign(&self, chain: ChainId, key: &SecretKey) -> Signature {
         key.sign(self.domain, chain, &Encoded(&self.payload))

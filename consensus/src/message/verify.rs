@@ -1,5 +1,5 @@
-//! The checks that need no state of the replica but its epoch: signatures, certificates, and that a NewView
-//! follows from what it carries. They run outside of the core, on whichever thread has time.
+//! Stateless verification of messages: signatures, certificates and internal consistency. These checks need only
+//! the epoch's context, so they can run outside the replica on any thread.
 
 use super::compact::check_proposal;
 use super::view_change::Highest;
@@ -13,65 +13,73 @@ use quorate_types::{
 };
 use std::sync::Arc;
 
-/// What messages of an epoch are checked against.
+/// The information about an epoch that is needed to verify its messages.
+///
+/// An epoch is a range of blocks with one validator set.
 #[derive(Clone, Debug)]
 pub struct EpochContext {
-    /// The chain.
+    /// The chain id, which every signature covers.
     pub chain: ChainId,
-    /// The epoch.
+    /// The number of the epoch, counted from 0.
     pub epoch: Epoch,
-    /// Its validators.
+    /// The validator set of the epoch.
     pub set: Arc<ValidatorSet>,
-    /// Height of the last block before the epoch.
+    /// The height of the last block before the epoch, which is 0 for the first epoch.
     pub start_height: Height,
-    /// That block; the chain id at height 0.
+    /// The hash of the last block before the epoch. For the first epoch, use [`ChainId::genesis_block`].
     pub start_block: BlockHash,
-    /// Its result.
+    /// The hash of the execution result of the last block before the epoch.
     pub start_result: ResultHash,
 }
 
-/// Why a message is refused.
+/// The reason why a message failed verification.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Invalid {
-    /// Of another epoch: not wrong, but nothing to be done with it.
+    /// The message belongs to the given epoch, which is not the one that it was verified against.
+    ///
+    /// The message cannot be used, but its sender may simply be ahead or behind.
     #[error("of epoch {0}")]
     Epoch(Epoch),
-    /// A signature does not hold, or its signer has no seat.
+    /// The signature of the given validator is invalid, or the validator set has no such index.
     #[error("not signed by validator {0}")]
     Signature(ValidatorIndex),
-    /// A certificate does not hold.
+    /// A certificate in the message does not carry valid signatures from a quorum.
     #[error("{0}")]
     Certificate(#[from] CertificateError),
-    /// Parts of the message contradict each other.
+    /// The parts of the message are inconsistent. The text describes the inconsistency.
     #[error("{0}")]
     Contradiction(&'static str),
 }
 
 impl Invalid {
-    /// Whether no honest replica could have sent it.
+    /// Checks whether the error shows that the sender is faulty, because no honest replica sends such a message.
     #[must_use]
     pub const fn is_peer_fault(&self) -> bool {
         !matches!(self, Self::Epoch(_))
     }
 }
 
-/// Something that has passed [`verify`], or that the caller vouches for.
+/// A value that has passed verification, or that the caller has declared to be authentic.
+///
+/// The replica accepts messages only in this wrapper. Obtain one from [`verify()`] or [`Verified::vouched`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Verified<T>(T);
 
 impl<T> Verified<T> {
-    /// For what was signed by the own key just now, or is known to be authentic by construction (the
-    /// simulator): the caller vouches that [`verify`] would pass.
+    /// Marks a value as verified without checking it.
+    ///
+    /// Use this only if verification is certain to succeed, for example for a message that the driver has just
+    /// signed itself. Passing an unchecked message from a peer to the replica breaks the safety of the protocol.
     pub const fn vouched(value: T) -> Self {
         Self(value)
     }
 
-    /// What was verified.
+    /// Returns a reference to the verified value.
     pub const fn get(&self) -> &T {
         &self.0
     }
 
-    /// What was verified.
+    /// Unwraps the verified value.
     pub fn into_inner(self) -> T {
         self.0
     }
@@ -135,18 +143,21 @@ impl EpochContext {
     }
 }
 
-/// Checks a message against its epoch.
+/// Verifies the epoch, signatures, certificates and internal consistency of a message.
+///
+/// This function needs no state of the replica, so it can run on any thread. It does not validate the transactions
+/// of a proposed block.
 ///
 /// # Errors
-/// Says what does not hold; [`Invalid::Epoch`] is no fault of the sender.
+/// Returns the check that failed. [`Invalid::Epoch`] does not mean that the sender is faulty.
 pub fn verify(message: Message, context: &EpochContext) -> Result<Verified<Message>, Invalid> {
     verify_by(message, context, strict)
 }
 
-/// The same, with another check of signatures.
+/// Verifies a message like [`verify()`], but checks signatures with the function `holds`.
 ///
 /// # Errors
-/// Says what does not hold; [`Invalid::Epoch`] is no fault of the sender.
+/// Returns the check that failed. [`Invalid::Epoch`] does not mean that the sender is faulty.
 pub fn verify_by(
     message: Message,
     context: &EpochContext,

@@ -1,4 +1,4 @@
-//! ViewChange, NewView, and the anchor that both sides compute from the same claims.
+//! The ViewChange and NewView messages, and the computation of the block from which a new view starts.
 
 use super::{EpochContext, Signed};
 use borsh::{BorshDeserialize, BorshSerialize};
@@ -8,46 +8,53 @@ use quorate_types::{
     BlockHash, CommitCertificate, Epoch, Height, PreparedCertificate, ResultHash, Signature, View,
 };
 
-/// What a ViewChange says of its sender's highest commit certificate (by height). `view` is `None` for the
-/// start of the epoch, which needs no certificate: everyone in the epoch holds it (R18).
+/// A summary of the commit certificate with the greatest height that the sender of a [`ViewChange`] holds.
+///
+/// If the sender holds none of this epoch, the claim describes the last block before the epoch. That claim needs no
+/// certificate, because every replica in the epoch has committed the block (R18).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct CommitClaim {
-    /// View of the certificate.
+    /// The view of the commit certificate, or `None` if the claim describes the last block before the epoch.
     pub view: Option<View>,
-    /// Height of the block.
+    /// The height of the committed block.
     pub height: Height,
-    /// The block.
+    /// The hash of the committed block.
     pub block: BlockHash,
-    /// Its result.
+    /// The hash of the committed block's execution result.
     pub result: ResultHash,
 }
 
-/// What a ViewChange says of its sender's highest prepared certificate (by view, then height).
+/// A summary of the highest prepared certificate that the sender of a [`ViewChange`] holds.
+///
+/// Prepared certificates are compared by view first, and then by height.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct PrepareClaim {
-    /// View of the certificate.
+    /// The view of the prepared certificate.
     pub view: View,
-    /// Height of the block.
+    /// The height of the prepared block.
     pub height: Height,
-    /// The block.
+    /// The hash of the prepared block.
     pub block: BlockHash,
 }
 
-/// The signed part of a ViewChange.
+/// The signed part of a [`ViewChange`], which summarises the sender's highest certificates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct ViewChangeClaims {
-    /// Epoch of the views.
+    /// The epoch in which the view change takes place.
     pub epoch: Epoch,
-    /// The view to be entered.
+    /// The view that the sender is changing to.
     pub target: View,
-    /// C, the highest by height.
+    /// The sender's commit certificate with the greatest height.
     pub committed: CommitClaim,
-    /// P, the highest by key.
+    /// The sender's highest prepared certificate by view and then height, or `None` if it holds none in this epoch.
     pub prepared: Option<PrepareClaim>,
 }
 
 impl ViewChangeClaims {
-    /// What these certificates of the epoch prove; without a C, its start is what is committed.
+    /// Builds the claims that the given certificates prove. Both certificates must belong to the epoch of
+    /// `context`.
+    ///
+    /// If `committed` is `None`, the claims name the last block before the epoch as the highest committed block.
     #[must_use]
     pub fn of(
         context: &EpochContext,
@@ -73,74 +80,87 @@ impl ViewChangeClaims {
     }
 }
 
-/// Claims with their signature, as NewView carries them.
+/// The claims of a [`ViewChange`] with their signature but without their certificates, as a [`NewView`] carries
+/// them.
 pub type SignedViewChange = Signed<ViewChangeClaims>;
 
-/// A ViewChange: signed claims, and beside them the certificates that prove the claims (R24).
+/// The message with which a replica stops voting in its view and reports its highest certificates.
+///
+/// The new primary collects these messages from a quorum to build a [`NewView`] (R18, R24).
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct ViewChange {
-    /// What the sender claims.
+    /// The sender's signed summary of its highest certificates.
     pub claims: SignedViewChange,
-    /// Proof of `committed`; `None` exactly where its view is `None`.
+    /// The commit certificate that proves the claims. It is `None` if and only if the claims name the last block
+    /// before the epoch.
     pub committed: Option<CommitCertificate>,
-    /// Proof of `prepared`; `None` exactly where that is `None`.
+    /// The prepared certificate that proves the claims. It is `None` if and only if the claims name no prepared
+    /// block.
     pub prepared: Option<PreparedCertificate>,
 }
 
-/// The certificate with the highest key among the claims of a NewView.
+/// The highest certificate that the ViewChange messages in a [`NewView`] claim.
+///
+/// Certificates are compared by their *key*, the pair (view, height). A commit certificate wins a tie.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub enum KeyCertificate {
-    /// Nobody claims more than the start of the epoch.
+    /// No ViewChange claims a certificate of this epoch, so the view starts from the last block before the epoch.
     EpochStart,
-    /// A prepared certificate.
+    /// The highest certificate is this prepared certificate.
     Prepared(PreparedCertificate),
-    /// A commit certificate.
+    /// The highest certificate is this commit certificate.
     Committed(CommitCertificate),
 }
 
-/// The signed part of a NewView.
+/// The signed part of a [`NewView`].
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct NewViewContents {
-    /// Epoch of the view.
+    /// The epoch to which the new view belongs.
     pub epoch: Epoch,
     /// The view that starts.
     pub view: View,
-    /// The claims of q validators, ascending by validator.
+    /// The signed ViewChange claims of a quorum, in ascending order of validator index.
     pub view_changes: List<SignedViewChange, 1, VALIDATORS_MAX>,
-    /// Proof of the highest key among them.
+    /// The highest certificate among the claims, compared by view and then by height.
     pub key: KeyCertificate,
-    /// Proof of the highest C by height among them; `None` where that is the start of the epoch.
+    /// The commit certificate with the greatest height among the claims, or `None` if they name none of this epoch.
     pub committed: Option<CommitCertificate>,
 }
 
-/// Start of a view, signed by its primary.
+/// The message with which the new primary starts its view.
+///
+/// It carries the ViewChange claims of a quorum, from which every replica computes the view's
+/// [`Anchor`] (R24, R25).
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct NewView {
-    /// What starts, and from what.
+    /// The new view's number, with the claims and certificates that justify starting it.
     pub contents: NewViewContents,
-    /// Of the primary of (epoch, view).
+    /// The signature of the new view's primary over `contents`.
     pub signature: Signature,
 }
 
-/// Whether a view starts from a committed or from a prepared block.
+/// The status of the block from which a view starts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub enum AnchorKind {
-    /// A committed block (or the start of the epoch): the view goes on above it.
+    /// The block is committed, or is the last block before the epoch. The view continues with the next height.
     Committed,
-    /// A prepared block: an implicit proposal of the new view (R20).
+    /// The block is only prepared. The replicas vote on it again as if the new primary had proposed it (R20).
     Prepared,
 }
 
-/// The block on which a view starts.
+/// The block from which a view starts.
+///
+/// Every replica computes the anchor from the claims in the [`NewView`], and accepts only blocks that extend it.
+/// This ensures that a view change never reverts a committed block (R19).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Anchor {
-    /// Committed or prepared.
+    /// Whether the anchor block is committed or only prepared.
     pub kind: AnchorKind,
-    /// View of its certificate; `None` for the start of the epoch.
+    /// The view of the anchor block's certificate, or `None` for the last block before the epoch.
     pub view: Option<View>,
-    /// Its height.
+    /// The height of the anchor block.
     pub height: Height,
-    /// The block.
+    /// The hash of the anchor block.
     pub block: BlockHash,
 }
 
@@ -224,7 +244,10 @@ impl Highest {
 }
 
 impl NewViewContents {
-    /// The block on which the view starts, recomputed from the claims (R19, R25); `None` for an empty set.
+    /// Computes the block from which the view starts. Returns `None` if there are no claims.
+    ///
+    /// The anchor is the block of the highest certificate by view and then height. If a claimed commit certificate
+    /// has a greater height than that, its block is the anchor instead (R19, R25).
     #[must_use]
     pub fn anchor(&self) -> Option<Anchor> {
         Highest::of(self.view_changes.iter().map(|signed| &signed.payload)).map(|highest| highest.anchor())

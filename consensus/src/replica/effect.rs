@@ -1,4 +1,4 @@
-//! What goes into the replica and what comes out.
+//! The inputs that a replica processes and the effects that it returns.
 
 use crate::evidence::Evidence;
 use crate::message::{EpochContext, Message, Outgoing, SealedBlock, Signed, Unsigned, Verified};
@@ -10,22 +10,24 @@ use quorate_types::{
     ValidatorIndex, View,
 };
 
-/// What the driver calls a peer, which need not have a seat in this epoch.
+/// An identifier that the driver assigns to a peer. The peer need not be a validator in the current epoch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Peer(pub u64);
 
-/// Which transactions wait that the next block could hold (R32).
+/// A summary of the mempool transactions that the next block could include.
+///
+/// The replica uses it to decide when to propose, and to detect a primary that ignores transactions (R32).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Pending {
-    /// None.
+    /// No transaction is ready for the next block.
     #[default]
     Nothing,
-    /// Some.
+    /// At least one transaction is ready for the next block.
     Some {
-        /// The one that has waited longest, beside those for which no primary is suspected any more (R40); `None`
-        /// when only such wait.
+        /// The ready transaction that has waited longest, ignoring those named by an [`Effect::Excuse`]. It is
+        /// `None` if all ready transactions are excused (R40).
         oldest: Option<TransactionId>,
-        /// Whether they fill a block.
+        /// Whether the ready transactions would fill a block.
         full: bool,
     },
 }
@@ -45,224 +47,271 @@ impl Pending {
     }
 }
 
-/// Something that happened.
+/// An event that the driver passes to [`Replica::step`](super::Replica::step).
 #[derive(Clone, Debug)]
 pub enum Input {
-    /// A message that has passed verification, the own ones included once they are signed.
+    /// A verified consensus message. This includes the replica's own messages, once the driver has signed them.
     Message(Verified<Message>),
-    /// Nothing but time has passed.
+    /// Time has passed. Send this input when [`Replica::deadline`](super::Replica::deadline) is reached.
     Tick,
-    /// All records up to this one are durable.
+    /// All vote log records up to and including this one are durable. This responds to [`Effect::Persist`].
     Persisted(PersistId),
-    /// The body is durable.
+    /// The block with this hash is durable. This responds to [`Effect::StoreBody`].
     BodyStored(BlockHash),
-    /// The verdict of R6 on a block asked for by [`Effect::Validate`].
+    /// The driver has validated a proposed block. This responds to [`Effect::Validate`] (R6).
     Validated {
-        /// Which block.
+        /// The hash of the validated block.
         block: BlockHash,
-        /// Whether it may be prepared.
+        /// Whether the block is valid, so that the replica may vote for it.
         valid: bool,
     },
-    /// The result of a block asked for by [`Effect::Execute`].
+    /// The driver has executed a block. This responds to [`Effect::Execute`].
     Executed {
-        /// Which block.
+        /// The hash of the executed block.
         block: BlockHash,
-        /// What it gave.
+        /// The hash of the block's execution result.
         result: ResultHash,
-        /// Whether it changed the validator set or a key: then it is the last block of its epoch (R45).
+        /// Whether the block changed the validator set or a validator's keys, which makes it the last block of its
+        /// epoch (R45).
         ends_epoch: bool,
     },
-    /// Executing this block has changed the chain's parameters or its rules; told before [`Self::Executed`]. Its children are
-    /// made by these rules, and from its commit on the core goes by these parameters. Told of the tip, it holds at once: a
-    /// core that is not told goes by version 1 and its [`Config`](super::Config).
+    /// Executing a block has changed the chain parameters or the protocol version.
+    ///
+    /// Send this input before the block's [`Self::Executed`]. The block's children use the new protocol version,
+    /// and the replica uses the new parameters once the block is committed. If the block is the tip, the change
+    /// applies immediately. Until it receives this input, a replica uses the [`Config`](super::Config) and the
+    /// protocol version that it was started with (R51).
     Parameters {
-        /// Which block.
+        /// The hash of the block that made the change.
         block: BlockHash,
-        /// All of them.
+        /// All chain parameters after the block, including the unchanged ones.
         parameters: Box<Parameters>,
-        /// The version of the rules, as headers carry it.
+        /// The protocol version after the block, as block headers record it.
         rules: u16,
     },
-    /// The transactions for a child of `parent`, requested by [`Effect::RequestBatch`]. The list may be empty.
+    /// The transactions for the next proposal. This responds to [`Effect::RequestBatch`], and the list may be
+    /// empty.
     ///
-    /// The block is dated by the clock of the step that takes this input, and the primary does not validate it again. If
-    /// validity depends on a block's time, pass the time for which the transactions were selected.
+    /// The block's timestamp comes from the wall clock time of the step that processes this input, and the primary
+    /// does not validate the block again. If validity depends on the block's timestamp, pass the time for which the
+    /// transactions were selected.
     Batch {
-        /// Whose child.
+        /// The hash of the new block's parent, as given in the request.
         parent: BlockHash,
-        /// In order.
+        /// The selected transactions, in block order.
         transactions: Vec<Transaction>,
     },
-    /// Which transactions wait; told when it changes, and again after each commit.
+    /// The current summary of the mempool. Send this input whenever the summary changes, and after every commit.
     Pending(Pending),
-    /// The block that was committed at this height could have held more (R38); told before [`Self::Pending`] is
-    /// told after the commit.
+    /// The block committed at this height had room for more transactions.
+    ///
+    /// The replica counts such blocks to detect censorship. Send this input before the [`Self::Pending`] that
+    /// follows the commit (R38).
     Room(Height),
-    /// A block that was asked for by its hash.
+    /// A block that was requested by its hash. This responds to [`Effect::FetchBlock`].
     Block(SealedBlock),
-    /// A block from sync with a certificate that has passed verification, of it or of a descendant. The
-    /// driver has checked that the headers lead from the one to the other, as in R22. Blocks come in ascending
-    /// height; those more than the window and 16 heights above the tip are ignored, and asked for again.
+    /// A committed block that was downloaded from a peer. This responds to [`Effect::Sync`] and
+    /// [`Effect::SyncWithPeer`].
+    ///
+    /// The driver must have verified the certificate, and the headers that link the block to it, for example with
+    /// [`fetched::certified`](crate::fetched::certified). Send blocks in ascending order of height. The replica
+    /// ignores blocks that are more than the window plus [`AHEAD_MAX`](super::AHEAD_MAX) heights above its tip, and
+    /// requests them again later (R22).
     Certified {
-        /// The block.
+        /// The committed block.
         block: SealedBlock,
-        /// Its certificate.
+        /// The commit certificate of the block or of one of its descendants.
         certificate: Verified<CommitCertificate>,
     },
-    /// The block that ended the epoch is committed and its certificate durable: the next epoch (R45).
+    /// The next epoch starts.
+    ///
+    /// Send this input once the last block of the current epoch is committed and its certificate is durable (R45).
     EpochStarted {
-        /// The next epoch, its set, and the block that it starts from.
+        /// The new epoch, with its validator set and the block that it starts from.
         context: EpochContext,
-        /// The own seat in it.
+        /// The replica's index in the new validator set, or `None` if it is an observer.
         me: Option<ValidatorIndex>,
     },
-    /// [`Self::EpochStarted`] for a validator that votes with another key from then on, by that key's own record (R47).
+    /// The next epoch starts, and the validator votes with a different consensus key from now on.
+    ///
+    /// Send this input instead of [`Self::EpochStarted`] after a key rotation (R45, R47).
     KeyChanged {
-        /// As there.
+        /// The new epoch, with its validator set and the block that it starts from.
         context: EpochContext,
-        /// The seat that the key has.
+        /// The index of the new key in the new validator set.
         me: ValidatorIndex,
-        /// What the key's record adds up to. From now on [`Effect::Persist`] is for that one.
+        /// The state of the new key's vote log. Every later [`Effect::Persist`] must be written to that log.
         record: Box<DurableState>,
     },
-    /// The wire to a validator is new: what was sent to it before may be lost (R33). A hint; its absence costs
-    /// time and nothing else.
+    /// A connection to this validator has been established, so earlier messages to it may have been lost.
+    ///
+    /// This input is optional. Without it, the replica only takes longer to retransmit (R33).
     Connected(ValidatorIndex),
-    /// The wire to a validator is gone: what it sent last may have reached some validators only (R33). A hint
-    /// as well.
+    /// The connection to this validator has been lost, so its last broadcast may have reached only some validators.
+    ///
+    /// This input is optional. Without it, the replicas only take longer to exchange the missing proposals (R33).
     Disconnected(ValidatorIndex),
-    /// This peer has sent something of another epoch (R46).
+    /// A peer has sent a message that belongs to an epoch other than the replica's (R46).
     OtherEpoch {
-        /// Who.
+        /// The peer that sent the message.
         peer: Peer,
-        /// Of which epoch.
+        /// The epoch of the message.
         epoch: Epoch,
     },
 }
 
-/// Something to be done, in this order.
+/// An action that the replica asks its driver to perform. The driver must handle effects in the order returned.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Effect {
-    /// Append to the vote journal and sync; answer [`Input::Persisted`].
+    /// Append the record to the vote log and sync it to disk. Then respond with [`Input::Persisted`].
+    ///
+    /// One sync may cover several records.
     Persist(PersistId, Record),
-    /// Make the body durable; answer [`Input::BodyStored`].
+    /// Write the uncommitted block to durable storage. Then respond with [`Input::BodyStored`].
     StoreBody(SealedBlock),
-    /// Send to every validator; an own message also comes back as an input.
+    /// Send the message to all other validators. If it is [`Outgoing::Own`], sign it first and also pass it back as
+    /// an [`Input::Message`].
     Broadcast(Outgoing),
-    /// Send to one validator.
+    /// Send the message to the given validator. If it is [`Outgoing::Own`], sign it first.
     Send(ValidatorIndex, Outgoing),
-    /// Sign and feed back, send to nobody.
+    /// Sign the message and pass it back as an [`Input::Message`], without sending it to any peer.
     Sign(Unsigned),
-    /// Choose transactions for a child of this block; answer [`Input::Batch`].
+    /// Select transactions from the mempool for a new block. Then respond with [`Input::Batch`].
+    ///
+    /// The transactions must be valid on top of the parent, because the primary does not validate its own block.
     RequestBatch {
-        /// The block to build on.
+        /// The hash of the new block's parent, which may be uncommitted.
         parent: BlockHash,
         /// The height of the new block.
         height: Height,
     },
-    /// Check a fresh block by R6; answer [`Input::Validated`].
+    /// Check the version, limits and transactions of a proposed block against its parent's state. Then respond with
+    /// [`Input::Validated`].
+    ///
+    /// The replica has already checked the block's parent, proposer and timestamp (R6).
     Validate(SealedBlock),
-    /// Execute on its parent's state, without committing; answer [`Input::Executed`]. Executions that the
-    /// next commit does not build on may be dropped with it (R23).
+    /// Execute the block on its parent's state without committing it. Then respond with [`Input::Executed`].
+    ///
+    /// The result is tentative. At each commit, the driver may drop the results that do not descend from the
+    /// committed block (R23).
     Execute(SealedBlock),
-    /// The block is final: make certificate and effects durable. Its execution was answered before.
+    /// The block is final. Make the block, its certificate and its state changes durable.
+    ///
+    /// Blocks are committed in ascending order of height, and only after the driver has reported their execution.
     Commit {
-        /// The block.
+        /// The committed block.
         block: SealedBlock,
-        /// Its certificate, or that of the last header of `path`.
+        /// The commit certificate of the block or, if `path` is not empty, of the last header in `path`.
         certificate: CommitCertificate,
-        /// Headers from its child to the certified block (R22); empty if it has its own certificate.
+        /// The headers from the block's child up to the certified descendant. It is empty if the block has its own
+        /// certificate (R22).
         path: Vec<Header>,
     },
-    /// Look for a block's body on the own disk, then request it from all validators. Answer with [`Input::Block`].
+    /// Look for the block with this hash on the local disk, and otherwise request it from all validators. Then
+    /// respond with [`Input::Block`].
     FetchBlock(BlockHash),
-    /// Fetch certified blocks above the own tip, up to this height at least; answer [`Input::Certified`].
+    /// Download the committed blocks above the tip from a validator. Respond with one [`Input::Certified`] per
+    /// block.
     Sync {
-        /// Who said to have it.
+        /// The validator to download from, which has reported or signed a higher block.
         peer: ValidatorIndex,
-        /// Its tip.
+        /// The height that the download should reach, at least.
         to: Height,
     },
-    /// Send the oldest waiting transactions to all validators (R33, R38).
+    /// Send the oldest transactions in the mempool directly to all validators, in case the primary lacks
+    /// them (R33, R38).
     RelayTransactions {
-        /// This one before all others, if it still waits.
+        /// The transaction to send before all others, if it is still in the mempool.
         first: Option<TransactionId>,
     },
-    /// From now on this transaction is not the oldest of [`Pending`], as long as it waits: so many primaries had no
-    /// use for it that one of them must have had a reason (R40).
+    /// Stop reporting this transaction as the oldest one in [`Pending`] for as long as it stays in the mempool.
+    ///
+    /// f + 1 different primaries have left the transaction out. At least one of them is honest, so the transaction
+    /// no longer justifies a view change (R40).
     Excuse(TransactionId),
-    /// The view has dropped this block: its tentative execution may go, its body stays (R23).
+    /// A view change has abandoned the block with this hash. Drop its tentative execution result, but keep the
+    /// stored block (R23).
     Discard(BlockHash),
-    /// This peer is in an earlier epoch: send it the C that ended that one (R46).
+    /// A peer is in an earlier epoch. Send it the commit certificate that ended that epoch (R46).
     ShowEpochEnd {
-        /// Who.
+        /// The peer that is behind.
         peer: Peer,
-        /// The epoch that it is in.
+        /// The epoch that the peer is in.
         epoch: Epoch,
     },
-    /// This peer is in a later epoch: fetch certified blocks from it (R46).
+    /// A peer is in a later epoch. Download committed blocks from it, and respond with one [`Input::Certified`] per
+    /// block (R46).
     SyncWithPeer {
-        /// Who.
+        /// The peer that is ahead.
         peer: Peer,
     },
-    /// The epoch has its first certificate: what was kept of the one before may go (R46).
+    /// The first block of the current epoch is committed, so resources kept for the previous epoch may be
+    /// deleted (R46).
     ReleaseOldEpoch(OldEpoch),
-    /// Others showed something newer than the own vote record: it is not whole. Nothing is signed with this
-    /// key any more; the replica follows as an observer (R47).
+    /// The vote log is incomplete, because a peer has shown a message signed with this key that the log lacks.
+    ///
+    /// The replica never votes with this key again, and follows the chain as an observer. Alert the operator, who
+    /// must rotate the key (R47).
     RecordLost(Lost),
-    /// A validator has signed contradicting things (R37).
+    /// A validator has signed two conflicting messages. Store the evidence and alert the operator (R37).
     Evidence(Evidence),
-    /// Validators have committed one block with so many results that none can reach a quorum (R37): their
-    /// votes, for an alarm. The replica goes on; repair of whoever is wrong ends it.
+    /// The Commit votes for one block name different execution results, and no result can reach a quorum any more.
+    ///
+    /// Alert the operator with these votes. The replica keeps running, but the block cannot be committed until the
+    /// validators with a wrong result are repaired (R37).
     ResultsDiffer(Vec<Signed<CommitVote>>),
-    /// The replica has stopped voting (R36).
+    /// The replica has stopped voting because its chain or execution result conflicts with a certificate. Alert the
+    /// operator (R36).
     Halted(Halt),
 }
 
-/// What was kept of the epoch before (R46).
+/// The resource of the previous epoch that an [`Effect::ReleaseOldEpoch`] allows the driver to delete (R46).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum OldEpoch {
-    /// Told by no replica any more: it has no data that only the old epoch needs.
+    /// Data that only the previous epoch needs. The replica keeps no such data, so it never emits this variant.
     Data,
-    /// Each consensus key that had a seat and has none now is to be erased.
+    /// The consensus keys that were in an earlier validator set and are not in the current one.
+    ///
+    /// Erase each key for which [`Replica::is_retired`](super::Replica::is_retired) returns `true`.
     Key,
 }
 
-/// What showed that the vote record is not whole (R47).
+/// A description of the signed message which showed that the vote log is incomplete (R47).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("others hold a {what} of view {view} signed with this key that the vote record does not know of")]
 pub struct Lost {
-    /// View of what was signed.
+    /// The view of the message that is missing from the vote log.
     pub view: View,
-    /// What it was.
+    /// The kind of the missing message: `proposal`, `Prepare`, `Commit`, `ViewChange` or `NewView`.
     pub what: &'static str,
 }
 
-/// Why a replica has stopped voting: it needs repair, not time (R36).
+/// The reason why a replica has stopped voting. The condition does not pass by itself, so the node needs
+/// repair (R36).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Halt {
-    /// A quorum certified another result than the own execution gave.
+    /// A quorum has certified an execution result that differs from the local one.
     #[error("block {block} at height {height}: own result {own}, certified {certified}")]
     Result {
-        /// Where.
+        /// The height of the block whose results differ.
         height: Height,
-        /// Which block.
+        /// The hash of the block whose results differ.
         block: BlockHash,
-        /// What the own execution gave.
+        /// The hash of the result that the local execution produced.
         own: ResultHash,
-        /// What the quorum says.
+        /// The hash of the result that the quorum certified.
         certified: ResultHash,
     },
-    /// The own committed chain is not the certified one.
+    /// The locally committed chain conflicts with a certificate, or with the block from which a view starts.
     #[error("the own block at height {height} is {own}, view {view} stands on {other}")]
     Chain {
-        /// Where.
+        /// The height at which the chains differ.
         height: Height,
-        /// In which view it was noticed.
+        /// The view of the conflicting certificate, or the view that starts from the conflicting chain.
         view: View,
-        /// The own block.
+        /// The hash of the locally committed block.
         own: BlockHash,
-        /// The other.
+        /// The hash of the conflicting block.
         other: BlockHash,
     },
 }

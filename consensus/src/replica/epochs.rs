@@ -91,16 +91,22 @@ impl Replica {
         }
     }
 
-    /// R46: whether the epoch is not the first one and has no block yet. It opens with an empty one if nothing waits.
+    /// Checks whether the current epoch is a later one than the first and has no committed block yet.
+    ///
+    /// The primary then proposes a block immediately, even if it is empty (R46).
     #[must_use]
     pub fn is_opening(&self) -> bool {
         let context = &self.epoch.context;
         context.epoch > Epoch::ZERO && self.epoch.tip.height == context.start_height
     }
 
-    /// R46: whether an own consensus key is to be erased: it had a seat, has none in this epoch, and the epoch has a C.
-    /// `seated_in` is the epoch in which it got its seat, if the ledger knows of one; the ledger may be an epoch ahead.
-    /// To be asked at start and at [`Effect::ReleaseOldEpoch`].
+    /// Checks whether the driver should erase one of its consensus keys.
+    ///
+    /// A key is retired if it has been in a validator set, is not in the current one, and the current epoch has a
+    /// committed block. `seated_in` is the epoch in which the key joined the validator set, or `None` if the ledger
+    /// records none. The ledger may be one epoch ahead of the replica.
+    ///
+    /// Call this for each key at startup and on [`Effect::ReleaseOldEpoch`] (R46).
     #[must_use]
     pub fn is_retired(&self, key: PublicKey, seated_in: Option<Epoch>) -> bool {
         let had_seat =

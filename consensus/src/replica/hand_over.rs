@@ -9,8 +9,12 @@ use quorate_types::TransactionId;
 const NO_TRANSACTION: TransactionId = TransactionId([0; 32]);
 
 impl Replica {
-    /// Before a planned stop: a primary gives its view up, any other replica does nothing. The effects are to be carried out as
-    /// those of a step; the driver then goes on for a moment, while [`Self::is_handing_over`].
+    /// Gives up the current view before a planned shutdown, so that the other validators need not wait for a
+    /// timeout.
+    ///
+    /// On a replica that is not the primary, this acts like an [`Input::Tick`]. Handle the returned effects like
+    /// those of [`Self::step`], and keep the replica running for a limited time while [`Self::is_handing_over`]
+    /// returns `true` (R58).
     pub fn hand_over(&mut self, now: Now) -> Vec<Effect> {
         self.give_view_up();
         self.step(now, Input::Tick)
@@ -27,7 +31,9 @@ impl Replica {
         }
     }
 
-    /// Whether its view was given up, and the next one has not begun: others may need this replica's ViewChange.
+    /// Checks whether the primary has given up the current view and the next view has not started yet.
+    ///
+    /// During that time, the other validators may still need this replica's ViewChange.
     #[must_use]
     pub const fn is_handing_over(&self) -> bool {
         self.view.is_given_up

@@ -54,9 +54,14 @@ impl LateVotes {
 }
 
 impl Replica {
-    /// Keeps a vote that nobody has verified, if it cannot decide anything; false if it is to be verified and taken in as ever.
-    /// `sender` is whom the transport has authenticated: only a validator's own votes are set aside, so a forged one can take the
-    /// place of none but the forger's. A driver that calls this must call [`Self::needs_first`] for every other message.
+    /// Stores an unverified vote if it can no longer affect the outcome, which saves a signature check.
+    ///
+    /// Returns `true` if the vote was stored. Otherwise, verify it and pass it to [`Self::step`] as usual. `sender`
+    /// is the validator that the transport has authenticated. Only the sender's own votes are stored, so a forged
+    /// vote can displace only another vote of the forger.
+    ///
+    /// This optimisation is optional. A driver that uses it must call [`Self::needs_first`] for every other
+    /// message (R59).
     pub fn set_aside(&mut self, sender: ValidatorIndex, vote: &Message) -> bool {
         let Some((signer, slot)) = Slot::of(vote) else { return false };
         let (view, tip) = (self.view.number, self.epoch.tip.height);
@@ -74,8 +79,11 @@ impl Replica {
         is_late
     }
 
-    /// Votes that were set aside, and that the driver now verifies and gives to [`Self::step`] before this verified message: all of
-    /// a validator that asks what it signed (R47), and the one that another vote may contradict (R37).
+    /// Removes and returns the votes stored by [`Self::set_aside`] that must be processed before the verified
+    /// `message`.
+    ///
+    /// Verify these votes and pass them to [`Self::step`] first. For a Recall, they are all stored votes of its
+    /// signer. For a vote, the result is the stored vote that it might conflict with (R37, R47, R59).
     pub fn needs_first(&mut self, message: &Message) -> Vec<Message> {
         let late = &mut self.epoch.late.0;
         if let Message::Recall(recall) = message {

@@ -1,5 +1,5 @@
-//! Known mistakes, made on purpose in test builds, so that tests show that they would be found. Without the
-//! feature `mistakes`, which only the tests' crate turns on, none of this is compiled.
+//! Injected bugs, which show that the tests detect a violation of each rule. They are compiled only with the
+//! `mistakes` feature, which only the test crate enables.
 
 #[cfg(feature = "mistakes")]
 use super::blocks::Asked;
@@ -9,94 +9,103 @@ use crate::message::{Anchor, AnchorKind, Highest, KeyCertificate, NewViewContent
 #[cfg(feature = "mistakes")]
 use quorate_types::{BlockHash, PreparedCertificate};
 
-/// A rule broken on purpose.
+/// A bug that a test can inject with [`Replica::make`](super::Replica::make), to show that the bug would be
+/// detected.
+///
+/// This type exists only with the `mistakes` feature. Never enable that feature in production.
 #[cfg(feature = "mistakes")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Mistake {
-    /// R19: P is forgotten when its height is committed.
+    /// The replica forgets its highest prepared certificate when that height is committed (R19).
     LowersPAtCommit,
-    /// R19, R21: the anchor is the highest P or C by key, even below the highest C by height, which is not
-    /// adopted then.
+    /// The anchor is the highest certificate by view and height even if a commit certificate has a greater height,
+    /// and that commit certificate is ignored (R19, R21).
     NoHeightFloor,
-    /// R19: the anchor is the highest P or C by height alone.
+    /// The anchor is the certificate with the greatest height, regardless of its view (R19).
     AnchorByHeightOnly,
-    /// R25: the anchor is what the NewView's certificate says, whatever its ViewChanges claim.
+    /// The anchor is taken from the NewView's certificate instead of being recomputed from the ViewChange
+    /// claims (R25).
     AnchorNotRecomputed,
-    /// R19: the anchor is the highest P, whatever is committed.
+    /// The anchor is the highest prepared certificate, regardless of any commit certificate (R19).
     AnchorOnPreparedOnly,
-    /// R18: a ViewChange claims no P.
+    /// A ViewChange omits the sender's prepared certificate (R18).
     LosesPrepared,
-    /// R13: the replica goes on voting in the view that it has asked to leave.
+    /// The replica continues to vote in its view after it has sent a ViewChange (R13).
     VotesAfterViewChange,
-    /// R5, R9: height by height, as PBFT numbers its requests: a proposal is prepared when it comes, whether
-    /// or not its parent is here.
+    /// The replica prepares a proposal on arrival even if it lacks the parent, as if heights were independent
+    /// sequence numbers (R5, R9).
     PrepareWithoutParent,
-    /// R2: votes of different views add up.
+    /// Votes from different views count towards one certificate (R2).
     MixedViews,
-    /// R21: a proposal below a prepared anchor is accepted.
+    /// The replica accepts a proposal below a prepared anchor (R21).
     PrepareBelowAnchor,
-    /// R28: while changing, only ViewChanges for exactly the own target keep the timer running.
+    /// During a view change, only ViewChange messages for exactly the replica's target view keep the timer
+    /// running (R28).
     TimerForExactView,
-    /// R26: an expired timer falls silent at once.
+    /// The replica stops voting as soon as its timer expires, instead of sending an Ask (R26).
     SilentAsker,
-    /// R13: votes that wait for the disk still leave after the view has been left, and the ViewChange reports
-    /// only what is durable.
+    /// Votes that are waiting for the disk are still sent after a view change has started, and the ViewChange
+    /// reports only durable state (R13).
     KeepsWithheldVotes,
-    /// R18: at the start of an epoch the certificate that ended the last one counts with its own view.
+    /// The certificate that ended the previous epoch counts in the new epoch with its old view number (R18).
     OldEpochViewCounts,
-    /// R26: an ask is never taken back.
+    /// The replica never withdraws an Ask (R26).
     NeverWithdraws,
-    /// R6: a block's time must not be ahead of the own clock, whatever its parent's is.
+    /// The replica rejects a timestamp that is too far ahead of its clock, even if it is only 1 ms after the
+    /// parent's (R6).
     NoParentPlusOne,
-    /// R39: only Suspects are counted, not asks beside them.
+    /// Only Suspect messages count towards a quorum against the primary, and Ask messages do not (R39).
     SuspectsLiterally,
-    /// R29: a Suspect is sent once.
+    /// The replica never retransmits its Suspect message (R29).
     SuspectNotResent,
-    /// R38: who passes a transaction over is not suspected for it.
+    /// The replica does not suspect a primary that keeps leaving out a transaction (R38).
     PassedOverUnnoticed,
-    /// R40: no transaction is ever excused.
+    /// A transaction keeps causing Suspect messages even after f + 1 primaries have left it out (R40).
     ExcusesNothing,
-    /// R41: a slow primary is not suspected.
+    /// The replica does not suspect a slow primary (R41).
     SlownessUnnoticed,
-    /// R26: a restarted replica counts its asks from zero again.
+    /// A restarted replica counts its Ask messages from zero again (R26).
     CounterRestarts,
-    /// R27: an Ask counts before any ViewChange.
+    /// A validator's Ask overrides its ViewChange, even if the ViewChange has a higher target (R27).
     AskBeatsViewChange,
-    /// R33: a replica that is changing views relays nothing and says nothing.
+    /// During a view change, the replica relays no transactions and does not report its status at half the timeout
+    /// or on a new connection (R33).
     MuteRelaysNothing,
-    /// R31: the time-out never grows.
+    /// The view timeout never increases (R31).
     TimeoutNeverDoubles,
-    /// R47: nobody is asked before the first vote.
+    /// The replica votes after a start without checking its vote log against its peers (R47).
     VotesUnasked,
-    /// R7: its second sentence is left out (no mistake, but longer chains).
+    /// The replica accepts a full window of blocks before its view has a commit certificate. This is safe, and lets
+    /// tests reach longer uncommitted chains (R7).
     NoWindowBound,
-    /// R2: one signer fills two places of a certificate.
+    /// One validator's signature counts twice in a certificate (R2).
     CountsSignerTwice,
-    /// 2f votes are taken for a quorum.
+    /// The replica treats 2f votes as a quorum.
     QuorumOf2f,
-    /// 2f+1 votes are taken for a quorum, whatever n is.
+    /// The replica treats 2f + 1 votes as a quorum, which is too few for some numbers of validators.
     QuorumOf2fPlus1,
-    /// R8: a height counts as voted only while the record has the vote.
+    /// The replica votes again at heights whose votes the vote log has discarded (R8).
     VotesWhereForgotten,
-    /// R47: who has lost the record of one key never votes with the next one either.
+    /// A validator that has lost the vote log of one key does not vote with its next key either (R47).
     LossFollowsNode,
-    /// R6: a primary dates blocks as far back as their parents.
+    /// The replica accepts any timestamp after the parent's, however old it is (R6).
     NoOldestTime,
-    /// R6: a block's time may be behind the own clock by no more than it may be ahead.
+    /// The replica allows `max_ahead_ms` instead of two hours for clock differences when it rejects old
+    /// timestamps (R6).
     OldestTimeTooLate,
-    /// R45: the last block of an epoch has a child in it.
+    /// The replica accepts a child of an epoch's last block within the same epoch (R45).
     ChildOfLastBlock,
-    /// R45: the highest P goes on into the next epoch.
+    /// The highest prepared certificate is carried over into the next epoch (R45).
     CarriesPrepared,
-    /// R46: no key is ever erased.
+    /// Retired consensus keys are never erased (R46).
     KeepsOldKeys,
-    /// R46: a key is erased whose seat is yet to come.
+    /// A consensus key is erased although it has yet to join the validator set (R46).
     ErasesUnseatedKey,
-    /// R46: a new key votes only once its epoch has a C.
+    /// A new consensus key votes only after its epoch has a commit certificate (R46).
     NewKeyWaits,
-    /// R10: a lease is given back down to the tip, whatever is in flight.
+    /// Before a shutdown, the primary lowers its lease to the tip although it has proposed higher blocks (R10).
     GivesBackTooMuch,
-    /// R59: the vote that would complete a quorum is taken for a late one.
+    /// The vote that would complete a quorum is set aside as unnecessary (R59).
     SetsNeededVoteAside,
 }
 
@@ -143,7 +152,7 @@ impl super::Replica {
         self.epoch.blocks.never_evicts = true;
     }
 
-    /// Makes a mistake from now on; to be called right after [`super::Replica::start`].
+    /// Injects a bug from now on. Call this immediately after [`super::Replica::start`].
     pub fn make(&mut self, mistake: Mistake) {
         self.mistakes.insert(mistake);
         self.epoch.make(mistake);

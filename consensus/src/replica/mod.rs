@@ -1,30 +1,39 @@
-//! The replica: PBFT's states and steps.
+//! The PBFT state machine.
 //!
-//! | file | rules |
-//! | --- | --- |
-//! | `mod.rs` | what lives as long as the process, and one `match` over everything that can happen |
-//! | `epoch_state.rs` | what lives as long as an epoch |
-//! | `view_state.rs` | what lives as long as a view |
-//! | `normal.rs` | accepting, preparing, committing: R3–R9, R11, R15–R17 |
-//! | `primary.rs` | lease, batch, proposal, heartbeat: R6, R10 |
-//! | `decide.rs` | certificates, execution, the committed tip: R8, R22, R36, R42, R43 |
-//! | `view_change.rs` | asking, falling silent, ViewChange: R13, R18, R26–R28 |
-//! | `new_view.rs` | NewView, entering a view, its anchor: R12, R16, R17, R19–R25, R29 |
-//! | `suspect.rs` | a primary that keeps transactions waiting, or is not heard of: R39, R41 |
-//! | `fairness.rs` | a primary that passes a transaction over: R38, R40 |
-//! | `rate.rs` | a primary that is much slower than those before: R41 |
-//! | `hand_over.rs` | a primary that is about to stop, or may not propose: R58 |
-//! | `overlap.rs` | how long a batch waits behind a block in flight |
-//! | `late.rs` | votes that need not be verified yet: R59 |
-//! | `sync.rs` | status, resending, helping others, timers: R28–R34, R48 |
-//! | `wires.rs` | hints of the transport: R33 |
-//! | `recall.rs` | what was signed before the start: R42, R47 |
-//! | `epochs.rs` | from one validator set to the next: R45, R46 |
-//! | `restart.rs` | from the durable record: R14 |
-//! | `outbox.rs` | persist, then send: R9–R13 |
-//! | `votes.rs` `asks.rs` `blocks.rs` `timers.rs` | the tables |
-//! | `effect.rs` `observe.rs` | the interface |
-//! | `mistakes.rs` | rules broken on purpose, in test builds only |
+//! A [`Replica`] processes one [`Input`] at a time and returns a list of [`Effect`] values for its driver to
+//! perform. It is configured with a [`Config`]. The [crate documentation](crate) explains the protocol and shows a
+//! minimal driver.
+//!
+//! # Source layout
+//!
+//! The replica's state has three lifetimes: the process, the epoch and the view. Entering a view or an epoch
+//! replaces the corresponding state as a whole, so anything that must outlive it belongs one level higher.
+//!
+//! | File | Contents | Rules |
+//! | --- | --- | --- |
+//! | `mod.rs` | State of the process, and the dispatch of inputs | |
+//! | `epoch_state.rs` | State of one epoch | |
+//! | `view_state.rs` | State of one view | |
+//! | `normal.rs` | Accepting proposals, and Prepare and Commit votes | R3–R9, R11, R15–R17 |
+//! | `primary.rs` | Leases, batches, proposals and empty blocks | R6, R10 |
+//! | `decide.rs` | Executing and committing certified blocks | R8, R22, R36, R42, R43 |
+//! | `view_change.rs` | Ask and ViewChange messages | R13, R18, R26–R28 |
+//! | `new_view.rs` | NewView messages, entering a view, and its anchor | R12, R16, R17, R19–R25, R29 |
+//! | `suspect.rs` | Detecting a primary that delays transactions or is silent | R39, R41 |
+//! | `fairness.rs` | Detecting censorship | R38, R40 |
+//! | `rate.rs` | Detecting a slow primary | R41 |
+//! | `hand_over.rs` | Giving up a view voluntarily | R58 |
+//! | `overlap.rs` | Deciding whether to pipeline blocks | |
+//! | `late.rs` | Deferred verification of surplus votes | R59 |
+//! | `sync.rs` | Status messages, retransmission and catching up | R28–R34, R48 |
+//! | `wires.rs` | Reacting to new and lost connections | R33 |
+//! | `recall.rs` | Checking the vote log against peers after a start | R42, R47 |
+//! | `epochs.rs` | Validator set changes | R45, R46 |
+//! | `restart.rs` | Starting from the vote log | R14 |
+//! | `outbox.rs` | Withholding messages until their records are durable | R9–R13 |
+//! | `votes.rs`, `asks.rs`, `blocks.rs`, `timers.rs` | Tables of votes, view requests, blocks and timers | |
+//! | `effect.rs`, `observe.rs` | Inputs, effects and accessors | |
+//! | `mistakes.rs` | Injected bugs, for test builds only | |
 
 #[macro_use]
 mod mistakes;
@@ -76,38 +85,42 @@ use std::collections::BTreeMap;
 use std::collections::BTreeSet;
 use view_state::ViewState;
 
-/// Heights above the window for which proposals and votes are buffered.
+/// The number of heights beyond the window for which a replica buffers proposals, votes and downloaded blocks.
 pub const AHEAD_MAX: u64 = 16;
 /// Committed heights whose hash and result are remembered, for anchors below the tip (R17, R36).
 const RECENT_MAX: usize = 128;
 /// Certificates above the tip that wait for their blocks.
 const DECIDED_MAX: usize = 256;
 
-/// What a replica needs to know of its chain and itself.
+/// The configuration with which a [`Replica`] starts.
 #[derive(Clone, Debug)]
 pub struct Config {
-    /// Its epoch and validators.
+    /// The current epoch and its validator set.
     pub context: EpochContext,
-    /// Its seat; `None` for an observer, who follows without voting.
+    /// The replica's index in the validator set, or `None` for an observer, which follows the chain without voting.
     pub me: Option<ValidatorIndex>,
-    /// W: heights in flight above the committed tip.
+    /// The maximum number of heights above the highest committed block that may be in progress at once.
     pub window: u64,
-    /// First time-out of a view, milliseconds.
+    /// The initial and minimum view timeout, in milliseconds. A replica asks for a view change if its view makes no
+    /// progress within the timeout.
     pub timeout_base_ms: u64,
-    /// Largest time-out, milliseconds.
+    /// The maximum view timeout, in milliseconds. The timeout doubles up to this limit when views keep failing.
     pub timeout_max_ms: u64,
-    /// How often unanswered things are sent again, milliseconds.
+    /// The interval in milliseconds at which the replica retransmits unanswered messages.
     pub status_ms: u64,
-    /// How far a proposal's time may be ahead of the own clock, milliseconds (R6).
+    /// The maximum time in milliseconds by which a proposal's timestamp may be ahead of the local clock. A proposal
+    /// with a later timestamp waits (R6).
     pub max_ahead_ms: u64,
-    /// How long a primary with a block in flight waits for more transactions, milliseconds.
+    /// The minimum time in milliseconds that the primary waits for more transactions while its previous block is
+    /// uncommitted. A full block does not wait.
     pub batch_wait_ms: u64,
-    /// An empty block after so long without any, milliseconds; 0 is never.
+    /// Idle time in milliseconds after which the primary proposes an empty block. Set it to 0 to disable these
+    /// blocks.
     pub max_idle_ms: u64,
 }
 
 impl Config {
-    /// That of a chain with these parameters.
+    /// Creates a configuration that takes the window and all time intervals from the chain parameters.
     #[must_use]
     pub fn new(context: EpochContext, me: Option<ValidatorIndex>, parameters: &Parameters) -> Self {
         Self {
@@ -153,40 +166,41 @@ impl Settings {
     }
 }
 
-/// The highest committed block.
+/// The highest committed block, called the tip.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CommittedTip {
-    /// Its height; 0 is genesis.
+    /// The height of the block, which is 0 for the genesis state.
     pub height: Height,
-    /// The block; the chain id at height 0.
+    /// The hash of the block. At height 0, it is the chain id.
     pub block: BlockHash,
-    /// Its result.
+    /// The hash of the block's execution result.
     pub result: ResultHash,
-    /// Its time.
+    /// The timestamp in the block's header.
     pub timestamp_ms: TimestampMs,
-    /// Its certificate, or that of a descendant; `None` at the start of an epoch.
+    /// The commit certificate of the block or of a descendant. It is `None` at the start of an epoch.
     pub certificate: Option<CommitCertificate>,
 }
 
-/// What [`CommittedTip`] was called.
+/// An alias of [`CommittedTip`], kept for compatibility.
 pub use CommittedTip as Tip;
 
-/// Whether a replica votes in its view.
+/// The state of a replica with respect to view changes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Phase {
-    /// It has entered its view and votes in it.
+    /// The replica has entered its view and takes part in PBFT's normal case.
     Normal,
-    /// It has asked for `target` by a ViewChange and is silent until that or a later view starts.
+    /// The replica has stopped voting and sends a ViewChange. It resumes when view `target` or a later view starts.
     Changing {
-        /// The view asked for.
+        /// The view that the replica is changing to.
         target: View,
     },
 }
 
-/// A replica of PBFT. Feed it with [`Replica::step`], carry out what it returns, in order.
+/// The PBFT state machine of one validator or observer.
 ///
-/// Each value is replaced as a whole when its time is over: `view` by the next view, `epoch` and `view` by the
-/// next epoch. Whatever is to survive that is a field here.
+/// Create a replica with [`Replica::start`], pass every event to [`Replica::step`], and perform the returned
+/// effects in order. The replica does no I/O and reads no clock, so the same inputs always produce the same
+/// effects. The [crate documentation](crate) has an example.
 #[derive(Debug)]
 pub struct Replica {
     /// What it was told at start, or the validators have decided since.
@@ -233,7 +247,9 @@ pub struct Replica {
 }
 
 impl Replica {
-    /// Takes one input at time `now`; gives what is to be done, in order.
+    /// Processes one input at time `now`, and returns the effects that the driver must perform in order.
+    ///
+    /// Read [`Self::deadline`] again after each step, because any input can change it.
     pub fn step(&mut self, now: Now, input: Input) -> Vec<Effect> {
         self.now = now;
         match input {

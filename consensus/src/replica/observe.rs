@@ -1,80 +1,87 @@
-//! What others may see of a replica.
+//! Read-only access to the state of a replica.
 
 use super::{CommittedTip, Halt, Phase, Replica};
 use crate::message::Anchor;
 use crate::time::Time;
 use quorate_types::{BlockHash, Epoch, Height, ValidatorIndex, View};
 
-/// A height that is being decided on.
+/// The voting progress of a block that is not committed yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct InFlight {
-    /// Which.
+    /// The height of the block.
     pub height: Height,
-    /// The block that the replica has accepted there in its view.
+    /// The hash of the block that the replica has accepted or prepared at this height.
     pub block: BlockHash,
-    /// Whose Prepares for it the replica holds.
+    /// The validators whose Prepare votes for the block the replica has received.
     pub prepared: Vec<ValidatorIndex>,
-    /// Whose Commits for it the replica holds.
+    /// The validators whose Commit votes for the block the replica has received.
     pub committed: Vec<ValidatorIndex>,
 }
 
 impl Replica {
-    /// When the next [`crate::Input::Tick`] is due.
+    /// Returns the time at which the driver must send the next [`crate::Input::Tick`], or `None` if no timer is
+    /// running.
     #[must_use]
     pub fn deadline(&self) -> Option<Time> {
         self.epoch.timers.earliest(&self.view.timer)
     }
 
-    /// The committed tip.
+    /// Returns the highest committed block.
     #[must_use]
     pub const fn tip(&self) -> &CommittedTip {
         &self.epoch.tip
     }
 
-    /// The view entered last.
+    /// Returns the view that the replica entered most recently.
     #[must_use]
     pub const fn view(&self) -> View {
         self.view.number
     }
 
-    /// Whether it votes in its view or is changing to another.
+    /// Returns whether the replica is operating normally in its view or changing to a later view.
     #[must_use]
     pub const fn phase(&self) -> Phase {
         self.view.phase
     }
 
-    /// Its epoch.
+    /// Returns the current epoch.
     #[must_use]
     pub const fn epoch(&self) -> Epoch {
         self.epoch.context.epoch
     }
 
-    /// Its seat, if it may vote with it.
+    /// Returns the replica's index in the validator set.
+    ///
+    /// Returns `None` for an observer, and for a validator whose vote log does not allow it to vote in this epoch.
     #[must_use]
     pub const fn seat(&self) -> Option<ValidatorIndex> {
         self.epoch.me
     }
 
-    /// Whether others have shown that its vote record is not whole (R47).
+    /// Checks whether the vote log was found to be incomplete, in which case the current key never votes
+    /// again (R47).
     #[must_use]
     pub const fn has_lost_record(&self) -> bool {
         self.has_lost_record
     }
 
-    /// Why it has stopped voting, if it has.
+    /// Returns the reason why the replica has halted, or `None` if it has not.
     #[must_use]
     pub const fn halted(&self) -> Option<Halt> {
         self.halted
     }
 
-    /// The primary of the current view.
+    /// Returns the primary of the current view.
     #[must_use]
     pub fn primary(&self) -> ValidatorIndex {
         self.epoch.primary(self.view.number)
     }
 
-    /// The blocks above the tip that it has accepted in its view, lowest first; at most a window of them. If the one that it
-    /// has prepared last is higher still, that follows: others may have committed it in an earlier view.
+    /// Returns the voting progress of the uncommitted blocks that the replica has accepted in its view, lowest
+    /// first.
+    ///
+    /// There is at most one window of such blocks. If the replica's highest prepared block is higher still, it is
+    /// listed last, because other validators may have committed it in an earlier view.
     #[must_use]
     pub fn in_flight(&self) -> Vec<InFlight> {
         let one = |view: View, height: Height, block: BlockHash| {
@@ -95,13 +102,13 @@ impl Replica {
         all
     }
 
-    /// The block on which its view started.
+    /// Returns the block from which the current view started.
     #[must_use]
     pub const fn anchor(&self) -> Anchor {
         self.view.anchor
     }
 
-    /// What it does, as text for developers: it may look otherwise in any version.
+    /// Returns a description of the replica's state for debugging. The format may change in any release.
     #[must_use]
     pub fn summary(&self) -> String {
         format!(
@@ -125,13 +132,16 @@ impl Replica {
         )
     }
 
-    /// What the last block that it voted on took from its acceptance to its commit, milliseconds; 0 before an epoch's first.
+    /// Returns the latency of the latest commit in milliseconds, from accepting the proposal to committing the
+    /// block.
+    ///
+    /// Blocks that were only downloaded do not count. The value is 0 until the first such commit of an epoch.
     #[must_use]
     pub fn commit_ms(&self) -> u64 {
         self.epoch.timeout.latency_ms()
     }
 
-    /// The present time-out of a view, milliseconds.
+    /// Returns the current view timeout, in milliseconds.
     #[must_use]
     pub const fn timeout_ms(&self) -> u64 {
         self.epoch.timeout.ms()

@@ -127,8 +127,11 @@ impl Replica {
         height <= self.view.proposing.lease
     }
 
-    /// Before a planned stop: a primary records that it has used no more of its lease than it has, so that it may go on in its view
-    /// after the start (R10). The effects are to be carried out as those of a step; the driver ends once the record is durable.
+    /// Records the highest height that this primary has actually proposed, in preparation for a planned shutdown.
+    ///
+    /// A primary reserves heights in advance with a [`Record::Lease`], and may not propose at those heights after a
+    /// restart. Releasing the unused heights lets it continue in the same view. Handle the returned effects like
+    /// those of [`Self::step`], and shut down once the record is durable (R10).
     pub fn give_lease_back(&mut self) -> Vec<Effect> {
         let Proposing { lease, lease_asked, proposed_up_to, inherited, .. } = self.view.proposing;
         if lease > proposed_up_to || lease_asked.is_some() {

@@ -20,9 +20,16 @@ use std::collections::BTreeMap;
 use std::collections::BTreeSet;
 
 impl Replica {
-    /// Starts from `durable` at the ledger's `tip`, with the durable bodies above it. `ancestors` are hashes
-    /// and results of committed heights below the tip, as many as are at hand. The effects are to be carried
-    /// out as those of a step. The chain goes by version 1 of the rules; for others see [`Self::start_by`].
+    /// Starts a replica from its vote log and its ledger, on a chain that uses protocol version 1.
+    ///
+    /// - `durable` is the state of the consensus key's vote log.
+    /// - `tip` is the highest committed block in the ledger.
+    /// - `ancestors` gives the height, hash and result of committed blocks below the tip. The replica uses up to
+    ///   128 recent blocks to detect conflicts and to vote on a block again after a view change.
+    /// - `bodies` are the stored blocks above the tip (see [`Effect::StoreBody`]).
+    ///
+    /// Returns the replica and its first effects. Handle them like those of [`Self::step`]. For other protocol
+    /// versions, use [`Self::start_by`] (R14).
     #[must_use]
     pub fn start(
         now: Now,
@@ -35,7 +42,7 @@ impl Replica {
         Self::start_by(PROTOCOL_VERSION, now, config, durable, tip, ancestors, bodies)
     }
 
-    /// The same on a chain whose next block is of this version.
+    /// Starts a replica like [`Self::start`], on a chain whose next block has the protocol version `rules`.
     #[must_use]
     pub fn start_by(
         rules: u16,

@@ -1,50 +1,54 @@
-//! Why there is no seal, or no end of the chain that follows from seals.
+//! Errors in creating, reading and combining final signed statements.
 
 use crate::message::Invalid;
 use quorate_types::codec::DecodeError;
 use quorate_types::{BlockHash, ChainId, Epoch, Height, PublicKey};
 
-/// Why a seal cannot be made, read or used.
+/// The reason why a final signed statement cannot be created, read or used.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum SealError {
-    /// The record is not whole (R47), so its last word could hide a Commit.
+    /// The vote log is incomplete, so a statement based on it could omit a committed block (R47).
     #[error("the key has signed more than its vote record holds")]
     Lost,
-    /// A record or a seal is of a later epoch than the ledger, which lacks that epoch's set.
+    /// A vote log or statement is from a later epoch than the ledger, which therefore lacks the validator set to
+    /// verify it.
     #[error("it is of epoch {found}, and the ledger ends in epoch {ledger}")]
     Ahead {
-        /// That of the record or seal.
+        /// The epoch of the vote log or statement.
         found: Epoch,
-        /// That of the ledger's next block.
+        /// The epoch of the ledger's next block.
         ledger: Epoch,
     },
-    /// The bytes are something else.
+    /// The data does not begin with the header of a final signed statement.
     #[error("this is no seal")]
     Magic,
-    /// Another program wrote it.
+    /// The statement has the given format version, which this program does not support.
     #[error("the seal has format {0}, which this program does not know")]
     Version(u16),
-    /// The bytes are cut short or changed.
+    /// The statement cannot be decoded because it is truncated or corrupted.
     #[error("the seal is damaged or cut short ({0})")]
     Damaged(#[from] DecodeError),
-    /// It ends another chain.
+    /// The statement belongs to another chain, which has the given id.
     #[error("the seal is of another chain, {0}")]
     Chain(ChainId),
-    /// It is an ordinary ViewChange, or somebody else's.
+    /// The statement lacks a valid final signature from the given key.
+    ///
+    /// This includes an ordinary ViewChange that is presented as a final statement, and a wrong validator index.
     #[error("the key {0} has not signed this seal")]
     Signature(PublicKey),
-    /// Its certificates do not prove what it claims.
+    /// The statement's certificates do not prove its claims.
     #[error("the seal does not hold: {0}")]
     Invalid(#[from] Invalid),
-    /// A block between the ledger's tip and the anchor is in no seal.
+    /// A block between the ledger's tip and the end of the chain is in none of the statements.
     #[error("block {height} ({block}) is in no seal and not in the ledger")]
     Missing {
-        /// The highest one that is missing.
+        /// The height of the highest missing block.
         height: Height,
-        /// Its hash.
+        /// The hash of the highest missing block.
         block: BlockHash,
     },
-    /// Certificates contradict each other: more than f validators have lied.
+    /// The inputs certify different blocks at the given height, which shows that more than f validators have double
+    /// signed.
     #[error("seals and ledger certify different blocks at height {0}")]
     Fork(Height),
 }

@@ -1,4 +1,4 @@
-//! What a survivor writes out before it erases its keys.
+//! The final signed statement that a surviving validator writes before it erases its consensus keys.
 
 use super::error::SealError;
 use crate::message::{EpochContext, SealedBlock, Signed, ViewChange, ViewChangeClaims};
@@ -9,32 +9,40 @@ use quorate_types::crypto::{Domain, SecretKey};
 use quorate_types::mistakes::Mistake;
 use quorate_types::{ChainId, CommitCertificate, PublicKey, Signature, ValidatorIndex, View};
 
-/// What a seal's bytes begin with.
+/// The bytes with which every encoded [`Seal`] begins.
 pub const SEAL_MAGIC: &[u8; 8] = b"QUORSEAL";
 const VERSION: u16 = 1;
-/// The view that a seal changes to; no chain gets there by counting.
+/// The target view of the ViewChange in a final signed statement. It is too high for any running chain to reach.
 pub const SEAL_VIEW: View = View(1 << 62);
-/// The signer of a last word whose key has no seat in its epoch. It may have one in the next.
+/// The signer index of a [`LastWord`] whose key is not in the validator set of its epoch. The key may be in the
+/// next set.
 pub const NO_SEAT: ValidatorIndex = ValidatorIndex(u16::MAX);
-/// Most keys of a seal.
+/// The maximum number of consensus keys in one [`Seal`].
 pub const SEAL_KEYS_MAX: usize = 64;
-/// Most blocks of a seal: all that a ledger keeps above its tip.
+/// The maximum number of blocks in one [`Seal`].
 pub const SEAL_BLOCKS_MAX: usize = 1_024;
 
-/// The last thing that a consensus key signs. It also says that the key has signed nothing in any later epoch.
+/// The last message that a consensus key signs, which reports the highest certificates that its validator holds.
+///
+/// The message also declares that the key has signed nothing in any later epoch.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct LastWord {
-    /// The key: seats move from epoch to epoch, and a new key has none yet.
+    /// The public consensus key. An index would not identify it, because indices change between epochs and a new
+    /// key has none yet.
     pub key: PublicKey,
-    /// For [`SEAL_VIEW`].
+    /// The key's ViewChange for the view [`SEAL_VIEW`].
     pub view_change: ViewChange,
 }
 
 impl LastWord {
-    /// Of a key with this record, beside a ledger whose next block is of `context` and whose tip has this certificate.
+    /// Signs the last message of `key`. The key must never sign anything afterwards.
+    ///
+    /// `context` is the epoch of the ledger's next block, `tip` is the commit certificate of the ledger's highest
+    /// block, and `record` is the state of the key's vote log.
     ///
     /// # Errors
-    /// [`SealError::Lost`]; [`SealError::Ahead`] when the ledger has lost an epoch that the record was in.
+    /// Returns [`SealError::Lost`] if the vote log is incomplete, and [`SealError::Ahead`] if it is from a later
+    /// epoch than the ledger.
     pub fn sign(
         context: &EpochContext,
         tip: Option<&CommitCertificate>,
@@ -45,10 +53,12 @@ impl LastWord {
         Self::sign_by(context, tip, record, key.public(), sign)
     }
 
-    /// The same, with another way to sign for [`Domain::ViewChange`].
+    /// Signs a last message like [`Self::sign`], but obtains the signature from the function `sign`.
+    ///
+    /// The function must sign the claims with the private half of `key`, in the domain [`Domain::ViewChange`].
     ///
     /// # Errors
-    /// As [`Self::sign`].
+    /// Returns the same errors as [`Self::sign`].
     pub fn sign_by(
         context: &EpochContext,
         tip: Option<&CommitCertificate>,
@@ -75,28 +85,31 @@ impl LastWord {
     }
 }
 
-/// What one survivor knows beyond its ledger.
+/// A surviving validator's final signed statement, with its highest certificates and its uncommitted blocks.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Seal {
-    /// The chain that ends.
+    /// The id of the chain that has lost its quorum.
     pub chain: ChainId,
-    /// One for each consensus key that it had.
+    /// The last message of each consensus key that the validator held.
     pub words: List<LastWord, 1, SEAL_KEYS_MAX>,
-    /// The bodies above its tip (R43). Nobody signs them: only those count that a certificate leads to.
+    /// The stored blocks above the validator's tip. They are not signed, so only those that a certificate leads to
+    /// are used (R43).
     pub blocks: List<SealedBlock, 0, SEAL_BLOCKS_MAX>,
 }
 
 impl Seal {
-    /// As its file has it.
+    /// Encodes the statement in its file format: [`SEAL_MAGIC`], the format version and the contents.
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
         encode(&(SEAL_MAGIC, VERSION, self))
     }
 
-    /// Decodes what anybody wrote; [`Survivors::add`](super::Survivors::add) verifies it.
+    /// Decodes a statement from untrusted bytes, without verifying it. [`Survivors::add`](super::Survivors::add)
+    /// does the verification.
     ///
     /// # Errors
-    /// [`SealError::Magic`], [`SealError::Version`], [`SealError::Damaged`].
+    /// Returns [`SealError::Magic`] if the bytes are not a statement, [`SealError::Version`] if the format version
+    /// is unsupported, and [`SealError::Damaged`] if the contents cannot be decoded.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, SealError> {
         let versioned = bytes.strip_prefix(SEAL_MAGIC).and_then(<[u8]>::split_first_chunk);
         let (version, rest) = versioned.ok_or(SealError::Magic)?;

@@ -1,20 +1,19 @@
-//! The end of a chain that has lost its quorum for good (R49): a last view change, to a view that never starts.
+//! Disaster recovery: determining the last block of a chain that has permanently lost its quorum.
 //!
-//! ```text
-//!  vote record + tip ──► LastWord (one a key) ──┐
-//!  bodies above the tip ────────────────────────┴─► Seal ──┐
-//!                                                   Seal ──┼─► Survivors ──► Ending: the blocks up to the anchor
-//!                        the longest ledger that is left ──┘        └──────► Count: whether they are enough
-//! ```
+//! The procedure is a last view change, to a view that never starts:
 //!
-//! n − q + 1 seats meet every quorum. So one of them has signed a Commit for whatever was certified, and R19's anchor over
-//! their last words extends it; and the q − 1 keys that may be left certify nothing more.
+//! 1. Each surviving validator signs a [`LastWord`] with each of its consensus keys, which reports its highest
+//!    certificates. It combines them with its uncommitted blocks into a final signed statement, a [`Seal`], and
+//!    erases the keys.
+//! 2. [`Survivors`] verifies the statements against the longest surviving ledger.
+//! 3. [`Survivors::ending`] returns the blocks to execute on top of that ledger, and [`Survivors::counts`] reports
+//!    whether there are enough statements. The resulting state can then start a new chain.
 //!
-//! | file | what |
-//! | --- | --- |
-//! | `format.rs` | [`Seal`] and [`LastWord`]: making them, and their bytes |
-//! | `survivors.rs` | [`Survivors`]: verifying, the anchor, the count |
-//! | `error.rs` | [`SealError`] |
+//! With n validators and a quorum of q, any n − q + 1 validators overlap with every quorum. So at least one of
+//! that many signers has voted for each committed block, and the selected last block extends all of them. The
+//! remaining q − 1 keys are too few to commit anything else (R19, R49).
+//!
+//! `docs/operating/disaster-recovery.md` describes the procedure for operators.
 
 mod error;
 mod format;

@@ -1,4 +1,4 @@
-//! Seals taken together: where the chain ends, and whether they are enough to say so.
+//! Combines final signed statements to determine where the chain ends, and whether there are enough of them.
 
 use super::error::SealError;
 use super::format::{LastWord, NO_SEAT, SEAL_VIEW, Seal};
@@ -10,37 +10,42 @@ use quorate_types::{BlockHash, Epoch, Height, PublicKey, ResultHash, ValidatorIn
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// How many seats of an epoch have sealed, and how many must (R49).
+/// The number of final signed statements from the validators of one epoch, and the number required (R49).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Count {
-    /// The epoch.
+    /// The epoch whose validators are counted.
     pub epoch: Epoch,
-    /// The seats whose keys have sealed, ascending.
+    /// The validators that have signed a statement, in ascending order of index.
     pub sealed: Vec<ValidatorIndex>,
-    /// n − q + 1, and one more for each liar.
+    /// The number of statements required: n − q + 1, plus one for each tolerated Byzantine signer.
     pub needed: usize,
 }
 
 impl Count {
-    /// Whether every quorum of the epoch has an honest member among them.
+    /// Checks whether there are enough statements, so that every quorum of the epoch includes an honest signer of
+    /// one.
     #[must_use]
     pub const fn is_enough(&self) -> bool {
         self.sealed.len() >= self.needed
     }
 }
 
-/// What the chain has above the ledger's tip.
+/// The final blocks of the old chain, which must be executed on top of the ledger.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Ending {
-    /// Ascending from the tip's child; the last one ends the chain. Without any, the tip does.
+    /// The blocks above the ledger's tip in ascending order, ending with the last block of the chain. If the list
+    /// is empty, the tip is the last block.
     pub blocks: Vec<SealedBlock>,
-    /// The highest of tip and blocks that a commit certificate proves, and its result: execution must give that.
+    /// The height and result hash of the highest block that a commit certificate proves, which may be the tip.
+    /// Executing the blocks must reproduce this result.
     pub certified: (Height, ResultHash),
-    /// A higher block that a P or C is left of, but that cannot be reached for lack of a body. Only with too few seals.
+    /// The height of a higher prepared or committed block that had to be abandoned because a block is missing.
+    ///
+    /// Only [`Survivors::salvage`] sets this field.
     pub given_up: Option<Height>,
 }
 
-/// Verified seals, on top of a ledger.
+/// A collection of verified final signed statements, together with the tip of the ledger that they extend.
 #[derive(Clone, Debug)]
 pub struct Survivors {
     context: EpochContext,
@@ -53,8 +58,11 @@ pub struct Survivors {
 }
 
 impl Survivors {
-    /// None yet. `tip` is that of the longest ledger that is left, whoever's it is, and `context` is of its next block: an
-    /// epoch whose end is certified needs no seals.
+    /// Creates an empty collection on top of a ledger.
+    ///
+    /// `tip` is the highest block of the longest surviving ledger, which may come from any node. `context` is the
+    /// epoch of that ledger's next block. Earlier epochs need no statements, because their last blocks are
+    /// certified.
     #[must_use]
     pub fn new(context: EpochContext, tip: &CommittedTip) -> Self {
         let certificate = tip.certificate.as_ref().filter(|certificate| certificate.epoch == context.epoch);
@@ -69,18 +77,21 @@ impl Survivors {
         }
     }
 
-    /// Verifies a seal and takes it in. One of an earlier epoch counts for its keys: they have signed nothing since.
+    /// Verifies a statement and adds it to the collection.
+    ///
+    /// A statement from an earlier epoch still counts for its keys, because they have signed nothing since.
     ///
     /// # Errors
-    /// Says what does not hold, and takes nothing in; [`SealError::Ahead`] asks for a longer ledger.
+    /// Returns the check that failed, and leaves the collection unchanged. After [`SealError::Ahead`], try again
+    /// with a longer ledger.
     pub fn add(&mut self, seal: &Seal) -> Result<(), SealError> {
         self.add_by(seal, strict)
     }
 
-    /// The same, with another check of signatures.
+    /// Adds a statement like [`Self::add`], but checks signatures with the function `holds`.
     ///
     /// # Errors
-    /// As [`Self::add`].
+    /// Returns the same errors as [`Self::add`].
     pub fn add_by(&mut self, seal: &Seal, holds: SignatureCheck) -> Result<(), SealError> {
         if seal.chain != self.context.chain {
             return Err(SealError::Chain(seal.chain));
@@ -122,14 +133,17 @@ impl Survivors {
         Highest::of(&self.claims).unwrap_or(Highest { key: own.into(), committed: own })
     }
 
-    /// R19 over the seals and the ledger.
+    /// Returns the last block of the chain, selected from the statements and the ledger as in a view change (R19).
     #[must_use]
     pub fn anchor(&self) -> Anchor {
         self.highest().anchor()
     }
 
-    /// R49's counts, all of which must be enough: of the ledger's epoch and, if executing the [`Ending`] gave a `next` set, of
-    /// that. The dead may have gone on there.
+    /// Counts the statements for each epoch that needs them. Recovery is safe only if every count is enough.
+    ///
+    /// The first count is for the ledger's epoch. If executing the [`Ending`] changed the validator set, pass the
+    /// new set as `next` to get a second count, because the lost validators may have continued in that epoch.
+    /// `liars` is the number of Byzantine signers to tolerate (R49).
     #[must_use]
     pub fn counts(&self, next: Option<&ValidatorSet>, liars: usize) -> Vec<Count> {
         let count = |epoch, set: &ValidatorSet| {
@@ -143,21 +157,30 @@ impl Survivors {
         [own].into_iter().chain(next.map(|set| count(self.context.epoch.next(), set))).collect()
     }
 
-    /// The blocks up to the anchor. With enough seals every block that was ever certified is among them or in the ledger.
+    /// Returns the blocks from the ledger's tip up to [`Self::anchor`].
+    ///
+    /// If there are enough statements, every block that was ever committed is among these blocks or in the ledger.
     ///
     /// # Errors
-    /// [`SealError::Missing`] asks for a longer ledger; [`SealError::Fork`].
+    /// Returns [`SealError::Missing`] if a block is unavailable, in which case a longer ledger is needed. Returns
+    /// [`SealError::Fork`] if the inputs certify conflicting blocks.
     pub fn ending(&self) -> Result<Ending, SealError> {
         let anchor = self.anchor();
         self.up_to(anchor.height, anchor.block)
     }
 
-    /// What too few seals can save: every certified block that one of them has signed a Commit for, unless
-    /// [`Ending::given_up`] says otherwise. R19 would not do: it lets a C of a later view beat a higher P, because enough
-    /// seals would have a P of that view too. So this is the highest P if that extends the highest C, and else that C.
+    /// Returns the blocks that can be saved when there are too few statements. Other committed blocks may be lost.
+    ///
+    /// The result includes every committed block for which one of the signers sent a Commit vote, unless
+    /// [`Ending::given_up`] is set. It ends with the highest prepared block if that extends the highest committed
+    /// block, and otherwise with the highest committed block.
+    ///
+    /// [`Self::ending`] is not suitable in this case. It prefers a commit certificate of a later view to a higher
+    /// prepared block, which is correct only if the statements include the prepared certificates of that
+    /// view (R19).
     ///
     /// # Errors
-    /// As [`Self::ending`], for a C that is higher than the ledger's.
+    /// Returns the errors of [`Self::ending`] if the highest commit certificate cannot be linked to the ledger.
     pub fn salvage(&self) -> Result<Ending, SealError> {
         let committed = self.highest().committed;
         let certain = match self.up_to(committed.height, committed.block) {

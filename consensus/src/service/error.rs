@@ -1,4 +1,4 @@
-//! Why a host refuses something, or cannot go on.
+//! The errors that a host returns.
 
 use super::operation::OPERATION_BYTES_MAX;
 use super::pool::WAITING_MAX;
@@ -8,82 +8,89 @@ use quorate_types::certificate::CertificateError;
 use quorate_types::codec::DecodeError;
 use quorate_types::{Height, ValidatorIndex};
 
-/// What a call to a host may fail with.
+/// An error returned by a [`Host`](super::Host) or by [`storage::initialise`](super::storage::initialise).
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The disk. The host is at its end: what is durable is not known any more.
+    /// A storage operation failed. The host stops, because it no longer knows which data is durable.
     #[error("storage: {0}")]
     Storage(#[from] std::io::Error),
-    /// An earlier call failed for good.
+    /// The host has stopped after a fatal error in an earlier call.
     #[error("the host has stopped")]
     Stopped,
-    /// The key has no seat in the validator set.
+    /// The host's key is not in the validator set.
     #[error("the key is of none of the validators")]
     NoSeat,
-    /// The storage was never initialised, or is lost. A key without its record never votes (R47).
+    /// The storage was never initialised, or its contents were lost. A key without its vote log must never
+    /// vote (R47).
     #[error("the storage has no record of this key")]
     NoRecord,
-    /// The storage is another key's, or another network's.
+    /// The storage belongs to another key or network, or was already initialised before a call to
+    /// [`storage::initialise`](super::storage::initialise).
     #[error("the storage is of another key or network")]
     OtherOwner,
-    /// What is stored does not fit together.
+    /// A stored entry is corrupt or inconsistent with other entries. The host stops.
     #[error("stored {what}: {why}")]
     Damaged {
-        /// Which entry.
+        /// The name of the damaged entry.
         what: String,
-        /// What is wrong with it.
+        /// A description of the damage.
         why: String,
     },
-    /// The service executed a committed block again, with another result: it is not deterministic, or not the
-    /// service that executed it first.
+    /// Executing the committed block at this height did not reproduce its certified result. The host stops.
+    ///
+    /// The service is not deterministic, or it differs from the service that first executed the block.
     #[error("the block at height {0} gives another result than it did")]
     Diverged(Height),
-    /// A block came to be proven only by one so far above it that the proof is too long to keep. The next
-    /// start fetches it with a shorter one.
+    /// The certificate for the block at this height belongs to such a distant descendant that the proof cannot be
+    /// stored.
+    ///
+    /// The host stops. After a restart, it downloads the block with a shorter proof.
     #[error("the proof of the block at height {0} is too long")]
     LongProof(Height),
-    /// An operation that the service does not take.
+    /// [`Service::validate`](super::Service::validate) rejected the submitted operation.
     #[error("the service does not take this operation")]
     InvalidOperation,
-    /// An operation that is too long.
+    /// The submitted operation has the given size in bytes, which exceeds [`OPERATION_BYTES_MAX`].
     #[error("an operation of {0} bytes, allowed are {OPERATION_BYTES_MAX}")]
     LongOperation(usize),
-    /// Too many operations wait. Try again after the next reply.
+    /// Too many operations, or too many bytes, are pending on this host. Try again after the next reply.
     #[error("{WAITING_MAX} operations, or too many bytes, wait already")]
     Full,
-    /// Others have seen signatures that the own record does not know of: nothing is signed any more (R47).
+    /// The vote log is incomplete, so the host no longer votes or accepts operations with this key (R47).
     #[error("the vote record is not whole: this key signs nothing any more")]
     RecordLost,
-    /// No other host has this seat.
+    /// A message came from the given validator index, which is the host's own or is not in the validator set.
     #[error("seat {0} is of no other host")]
     Stranger(ValidatorIndex),
-    /// A message that only its signer sends, from another.
+    /// The given host relayed a message that only its signer may send.
     #[error("host {0} passes on what only its signer sends")]
     SecondHand(ValidatorIndex),
-    /// A message that is too long.
+    /// A received message has the given size in bytes, which exceeds [`MESSAGE_BYTES_MAX`].
     #[error("a message of {0} bytes, allowed are {MESSAGE_BYTES_MAX}")]
     LongMessage(usize),
-    /// Bytes that are no message.
+    /// A received message cannot be decoded.
     #[error("{0}")]
     Encoding(#[from] DecodeError),
-    /// A consensus message that does not hold.
+    /// A received consensus message failed verification.
     #[error("{0}")]
     Message(#[from] Invalid),
-    /// A certificate that does not hold.
+    /// The commit certificate of a received block failed verification.
     #[error("{0}")]
     Certificate(#[from] CertificateError),
-    /// Blocks that do not follow each other or are not proven.
+    /// Received blocks are not consecutive, or are not linked to their certificates. The text gives the reason.
     #[error("{0}")]
     Blocks(&'static str),
-    /// An operation passed on by a host that no host should have signed.
+    /// A relayed operation is not validly signed by a host, or the service rejects it.
     #[error("an operation that is not signed by a host, or not taken by the service")]
     ForgedOperation,
 }
 
 impl Error {
-    /// Whether no correct host could have sent it: its sender, if the transport vouches for who that is, may
-    /// be cut off. The host goes on as if nothing had come. A message of another epoch is such a fault too:
-    /// here there is only one.
+    /// Checks whether the error was caused by a message that no correct host would send.
+    ///
+    /// The host has rejected the message and keeps running. If the transport authenticates senders, you may
+    /// disconnect the sender. A message from another epoch also counts as a fault, because a service has only one
+    /// epoch.
     #[must_use]
     pub const fn is_peer_fault(&self) -> bool {
         matches!(
@@ -99,7 +106,7 @@ impl Error {
         )
     }
 
-    /// Whether the same call may succeed later.
+    /// Checks whether the same call may succeed if it is repeated later.
     #[must_use]
     pub const fn is_transient(&self) -> bool {
         matches!(self, Self::Full)

@@ -1,4 +1,4 @@
-//! The host: a replica with everything that it needs, behind four calls.
+//! The host, which combines a replica with a service, a mempool and storage.
 
 use super::execution::Execution;
 use super::operation;
@@ -18,35 +18,40 @@ use quorate_types::crypto::SecretKey;
 use quorate_types::{BlockHash, Height, Nonce, Transaction, ValidatorIndex, View};
 use std::collections::{BTreeMap, VecDeque};
 
-/// What a host wants done or known.
+/// A message to send or an event to handle, returned by [`Host::outputs`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Output {
-    /// To be sent to every other host.
+    /// Send these bytes to all other hosts.
     Broadcast(Vec<u8>),
-    /// To be sent to one host.
+    /// Send these bytes to the host with the given validator index.
     Send(ValidatorIndex, Vec<u8>),
-    /// A submitted operation is executed, for ever.
+    /// An operation that was submitted to this host has been committed and executed. The reply is final.
     Reply(Box<Reply>),
-    /// A block is executed, for ever; its operations may be any host's.
+    /// A block has been committed and executed. It may contain operations from any host.
     Committed(Box<Committed>),
-    /// Somebody should look.
+    /// The host has detected a fault that needs an operator's attention.
     Alarm(Alarm),
 }
 
-/// What time does not heal.
+/// A fault that does not pass by itself and needs an operator's attention.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Alarm {
-    /// A host has signed contradicting things (R37).
+    /// A host has signed two conflicting messages (R37).
     Evidence(Box<Evidence>),
-    /// Hosts have different results for one block, so many that none has a quorum (R37).
+    /// These Commit votes for one block name different execution results, and no result can reach a quorum.
+    ///
+    /// Check that the service is deterministic and the same on all hosts (R37).
     ResultsDiffer(Vec<Signed<CommitVote>>),
-    /// This host has stopped voting: its service or its disk differs from a quorum's (R36).
+    /// This host has stopped voting because its chain or execution result conflicts with a certificate (R36).
     Halted(Halt),
-    /// This host's record is not whole. It follows and signs nothing more (R47).
+    /// This host's vote log is incomplete. It keeps following the chain, but never votes or accepts operations
+    /// again (R47).
     RecordLost(Lost),
 }
 
-/// A replica of a service.
+/// One replica of a [`Service`] `S`, which keeps its data in a [`Storage`] `D`.
+///
+/// Run one host on each machine. The [module documentation](crate::service) explains how to drive it.
 #[derive(Debug)]
 pub struct Host<S, D> {
     pub(super) settings: Settings,
@@ -90,10 +95,12 @@ pub struct Host<S, D> {
 }
 
 impl<S: Service, D: Storage> Host<S, D> {
-    /// Orders an operation. Its [`Output::Reply`] carries the ticket.
+    /// Submits an operation for ordering and execution. Returns the ticket that its [`Output::Reply`] will carry.
     ///
     /// # Errors
-    /// When the service does not take it, too many wait, or the host has stopped or signs nothing any more.
+    /// Returns [`Error::InvalidOperation`], [`Error::LongOperation`], [`Error::Full`] or [`Error::RecordLost`] if
+    /// the operation is rejected, in which case the host keeps running. Any other error means that the host has
+    /// stopped.
     pub fn submit(&mut self, now: Now, operation: &[u8]) -> Result<Ticket, Error> {
         self.begin(now)?;
         if self.lost {
@@ -115,11 +122,14 @@ impl<S: Service, D: Storage> Host<S, D> {
         Ok(ticket)
     }
 
-    /// Takes in what another host sent. The transport should vouch for `from`: if it does not, liars can cost
-    /// others their answers and so time, but nothing is ever signed or executed because of that name.
+    /// Processes a message from the host with the validator index `from`.
+    ///
+    /// The transport should authenticate the sender. Safety does not depend on this, but an attacker who
+    /// impersonates a host can exhaust the rate limit for responses to that host and so delay it.
     ///
     /// # Errors
-    /// [`Error::is_peer_fault`]: refused, the host goes on. All others: the host has stopped.
+    /// If [`Error::is_peer_fault`] returns `true`, the message was rejected and the host keeps running. Any other
+    /// error means that the host has stopped.
     pub fn receive(&mut self, now: Now, from: ValidatorIndex, bytes: &[u8]) -> Result<(), Error> {
         self.begin(now)?;
         let taken = self.on_message(from, bytes);
@@ -127,52 +137,52 @@ impl<S: Service, D: Storage> Host<S, D> {
         self.run()
     }
 
-    /// Lets time pass; to be called at [`Self::deadline`] if nothing else was called since, and harmless at
-    /// any time.
+    /// Processes expired timers. Call this at [`Self::deadline`]. Additional calls are harmless.
     ///
     /// # Errors
-    /// When the host has stopped.
+    /// Returns an error if the host has stopped, or stops during this call.
     pub fn tick(&mut self, now: Now) -> Result<(), Error> {
         self.begin(now)?;
         self.run()
     }
 
-    /// When [`Self::tick`] is due.
+    /// Returns the time at which [`Self::tick`] must be called next, or `None` if no timer is running or the host
+    /// has stopped.
     #[must_use]
     pub fn deadline(&self) -> Option<Time> {
         self.replica.deadline().filter(|_| !self.stopped)
     }
 
-    /// Takes what has come out since the last time, in order.
+    /// Removes and returns the outputs that were produced since the previous call, oldest first.
     pub fn outputs(&mut self) -> Vec<Output> {
         std::mem::take(&mut self.outputs)
     }
 
-    /// The service at the committed state.
+    /// Returns the service in this host's latest committed state, which may lag behind other hosts.
     #[must_use]
     pub const fn service(&self) -> &S {
         self.execution.service()
     }
 
-    /// The highest committed block.
+    /// Returns the highest block that this host has committed.
     #[must_use]
     pub const fn tip(&self) -> &CommittedTip {
         self.replica.tip()
     }
 
-    /// The current view.
+    /// Returns the view that this host entered most recently.
     #[must_use]
     pub const fn view(&self) -> View {
         self.replica.view()
     }
 
-    /// The host that leads the current view.
+    /// Returns the validator index of the current view's primary.
     #[must_use]
     pub fn primary(&self) -> ValidatorIndex {
         self.replica.primary()
     }
 
-    /// Ends the host, as a crash would: the storage is all that is left.
+    /// Stops the host and returns its storage. As in a crash, all state that is not in the storage is lost.
     pub fn into_storage(self) -> D {
         self.storage
     }

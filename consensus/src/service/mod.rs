@@ -1,30 +1,36 @@
-//! Replicating one's own service: PBFT as a library with a simple interface (PBFT §6.2).
+//! Replication of your own deterministic state machine, behind a simple interface.
 //!
-//! A service is a deterministic state machine: bytes in, bytes out. Implement [`Service`], give one instance
-//! to a [`Host`] on each machine, and all hosts execute the same operations in the same order, while up to
-//! f = ⌊(n−1)/3⌋ of the n machines do whatever they like.
+//! Implement [`Service`], whose operations and replies are byte strings, and run it in a [`Host`] on each of n
+//! machines. All correct hosts execute the same operations in the same order, as long as at most f = ⌊(n−1)/3⌋
+//! machines are Byzantine. The interface follows the library in the PBFT paper (section 6.2).
 //!
 //! ```text
-//!   submit(operation) ─►┌───────────────────────────┐─► Output::Reply: answer and its certificate
-//!   receive(from, bytes)│           Host            │─► Output::Broadcast, Output::Send: bytes for others
-//!   tick  at deadline() │ Replica · Service · pool  │─► Output::Committed, Output::Alarm
+//!   submit(operation) ─►┌───────────────────────────┐─► Output::Reply: a reply and its proof
+//!   receive(from, bytes)│           Host            │─► Output::Broadcast, Output::Send: messages
+//!   tick at deadline()  │ Replica, Service, mempool │─► Output::Committed, Output::Alarm
 //!                       └───────────┬───────────────┘
 //!                                   ▼
-//!                            Storage: durable
+//!                                Storage
 //! ```
 //!
-//! The host is as pure as the [`Replica`](crate::Replica) inside it: the program that embeds it owns the
-//! clock, the disk (through [`Storage`]) and the network. It has four duties:
+//! # Running a host
 //!
-//! 1. Call [`Host::receive`] with what arrives, and [`Host::tick`] at [`Host::deadline`] if nothing did.
-//! 2. After each call, take [`Host::outputs`] and send the bytes, at most [`MESSAGE_BYTES_MAX`] each. Messages
-//!    may be lost, repeated and reordered: the hosts repeat what counts. Whatever has to be durable before a
-//!    message leaves, is. Connections should know their peers: [`Host::receive`] is told who sent what.
-//! 3. Call [`storage::initialise`] once, when a machine's key is made. A host without its record never votes
-//!    (R47): after a lost disk the machine needs a new key, and so a new network.
-//! 4. Stop the host when a call gives an error that is no fault of a peer ([`Error::is_peer_fault`]).
+//! A host has no clock, socket or disk of its own. Your program supplies the time, the network and an
+//! implementation of [`Storage`].
 //!
-//! A whole service, and its replication:
+//! 1. Call [`storage::initialise`] once, when you create a machine's key. This creates the vote log, without
+//!    which a host does not start.
+//! 2. Start the host with [`Host::start`], and submit operations with [`Host::submit`].
+//! 3. Pass each incoming message to [`Host::receive`], together with its authenticated sender. If nothing arrives
+//!    before [`Host::deadline`], call [`Host::tick`].
+//! 4. After each call, take [`Host::outputs`], send the messages and handle the replies. A message has at most
+//!    [`MESSAGE_BYTES_MAX`] bytes, and the data that it depends on is already durable. The network may lose,
+//!    duplicate and reorder messages, because the hosts retransmit.
+//! 5. Stop the host if `receive` or `tick` returns an error for which [`Error::is_peer_fault`] is `false`.
+//!
+//! # Example
+//!
+//! Four hosts in one process replicate a counter, and one of them returns a reply with a proof.
 //!
 //! ```
 //! use quorate_types::validator::fixture::{consensus_key, validator_set};
@@ -32,7 +38,7 @@
 //! use quorate_consensus::service::{Host, Memory, Output, Service, Settings, storage};
 //! use quorate_consensus::{Now, Time};
 //!
-//! /// Adds up what it is told; an operation is one byte.
+//! /// A counter. Each operation is one byte, which is added to the total.
 //! #[derive(Clone, Default)]
 //! struct Sum(u64);
 //!
@@ -86,38 +92,36 @@
 //! # }
 //! ```
 //!
-//! `examples/kv.rs` is a key-value service on a simulated network whose primary dies; `tests/tests/service.rs`
-//! runs it over TCP.
+//! `examples/kv.rs` replicates a key-value store on a simulated network whose primary fails.
+//! `tests/tests/service.rs` in the repository runs hosts over TCP.
 //!
-//! **What is promised.** An operation for which a [`Reply`] came is executed exactly once, in the same place of
-//! the same order, by every correct host, for ever; the reply proves itself to anybody who knows the validator
-//! set ([`Reply::verify`]). An operation that was submitted to a host that stopped before its reply may still
-//! be executed, once. Operations submitted to one host execute in the order of submission, unless that host
-//! was restarted while some of an earlier run were on their way. To read what is certainly the latest,
-//! submit the read as an operation; [`Host::service`] gives the own, perhaps older, committed state.
+//! # Guarantees
 //!
-//! **How operations travel.** As transactions of the chain's blocks: one data entry with the operation as its
-//! value, signed with the host's consensus key under the domain of transactions, numbered by a nonce. So the
-//! hosts are the clients; whoever else wants to use the service talks to a host, and if hosts are not to be
-//! believed, operations carry their author's signature and [`Service::validate`] checks it. A block's result
-//! binds [`Service::digest`], the nonces and all replies.
+//! - An operation that has received a [`Reply`] is executed exactly once, at the same position, by every correct
+//!   host. Anyone who knows the validator set can check the reply with [`Reply::verify`].
+//! - If a host stops before it replies, the operation may still be executed, at most once.
+//! - Operations submitted to one host execute in the order of submission, unless the host restarted while earlier
+//!   operations were still pending.
 //!
-//! **What it does not do.** The validator set is fixed: the host stays in epoch 0 and refuses messages of
-//! others. A start executes all committed operations again, and a host that fell behind executes what it
-//! missed; there is no transfer of states. `quorate-chain` and the node have both.
+//! [`Host::service`] returns the host's own committed state, which may be out of date. To read the latest state,
+//! submit the read as an operation.
 //!
-//! | file | what |
-//! | --- | --- |
-//! | `host.rs` | the host: its parts, its calls |
-//! | `start.rs` | from what is stored (R14) |
-//! | `effects.rs` | carrying out what the replica asks for |
-//! | `peers.rs` | what comes from other hosts: verification, catching up |
-//! | `execution.rs` | states by block, results, the validity of blocks (R6) |
-//! | `operation.rs` | an operation as a transaction |
-//! | `pool.rs` | operations that wait for a block |
-//! | `reply.rs` | replies and committed blocks, with their proofs |
-//! | `storage.rs` | what is kept, and where |
-//! | `wire.rs` | what hosts say to each other; sizes |
+//! # Authentication
+//!
+//! The host wraps each operation in a transaction, numbers it with a nonce and signs it with its consensus key.
+//! Each block's execution result commits to [`Service::digest`], the nonces and all replies.
+//!
+//! The library therefore authenticates hosts, but not their clients. If you do not trust the hosts, include the
+//! author's signature in each operation and check it in [`Service::validate`].
+//!
+//! # Limits
+//!
+//! - The validator set is fixed, so a host stays in epoch 0 and rejects messages from other epochs. A machine that
+//!   loses its disk needs a new key, and therefore a new network (R47).
+//! - There is no state sync. A host executes all committed operations again when it starts, and a lagging host
+//!   executes everything that it missed.
+//!
+//! A complete Quorate node supports both validator set changes and state sync.
 
 mod effects;
 mod error;
@@ -143,22 +147,26 @@ pub use settings::Settings;
 pub use storage::{Memory, Storage};
 pub use wire::MESSAGE_BYTES_MAX;
 
-/// A deterministic state machine to be replicated.
+/// A deterministic state machine that a [`Host`] replicates.
 ///
-/// The host keeps a clone for each block in flight, because a block executes before it is final and its
-/// predecessor's state may be needed again. At most `Settings::window` are alive, and a few more after failed
-/// views; a service with a large state keeps it in structures that share (behind `Arc`, or persistent ones).
+/// The host executes blocks before they are final, so it keeps one clone of the service for each uncommitted block.
+/// That is at most [`Settings::window`] clones, plus a few after failed views. If the state is large, make cloning
+/// cheap with `Arc` or persistent data structures.
 pub trait Service: Clone {
-    /// Whether the operation may be ordered at all: its form, the signature of its author. Asked by every host
-    /// about every operation before it gets into a block, at different times, so the answer depends on the
-    /// operation and on what never changes in `self`, and on nothing else. What the present state does not
-    /// allow is for [`Self::execute`] to refuse in its reply.
+    /// Decides whether an operation may be included in a block, for example by checking its format and its author's
+    /// signature.
+    ///
+    /// Hosts call this at different times and in different states, and must all reach the same decision. So the
+    /// result may depend only on the operation and on parts of `self` that never change. Put checks of the current
+    /// state in [`Self::execute`], and report their failure in the reply.
     fn validate(&self, operation: &[u8]) -> bool;
 
-    /// Executes a valid operation; gives the reply. Same state and same operation give the same state and the
-    /// same reply on every machine: no clock, no randomness, no order of hash maps. It must not panic.
+    /// Applies a valid operation to the state, and returns the reply.
+    ///
+    /// The same state and operation must produce the same new state and reply on every machine. Do not use clocks,
+    /// randomness or the iteration order of hash maps. This function must not panic.
     fn execute(&mut self, operation: &[u8]) -> Vec<u8>;
 
-    /// A collision-resistant hash of the whole state, taken after each block.
+    /// Returns a collision-resistant hash of the whole state. The host calls this after each block.
     fn digest(&self) -> [u8; 32];
 }

@@ -8,7 +8,7 @@ use quorate_types::{
     AccountId, ChainId, Height, Nonce, PublicKey, Transaction, ValidatorIndex, ValidatorSet,
 };
 
-/// Longest operation, bytes.
+/// The maximum size of an operation, in bytes.
 pub const OPERATION_BYTES_MAX: usize = DATA_VALUE_BYTES_MAX;
 
 /// An operation and where it comes from.

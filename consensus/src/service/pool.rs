@@ -5,7 +5,8 @@ use super::error::Error;
 use quorate_types::{Nonce, Transaction, TransactionId, ValidatorIndex};
 use std::collections::BTreeMap;
 
-/// Most operations of one host that wait at any host.
+/// The maximum number of uncommitted operations from one host. Beyond it, [`Host::submit`](super::Host::submit)
+/// returns [`Error::Full`].
 pub const WAITING_MAX: usize = 512;
 /// Most bytes of one host's waiting operations.
 const LANE_BYTES_MAX: usize = 1024 * 1024;

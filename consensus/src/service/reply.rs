@@ -1,4 +1,4 @@
-//! What became of operations, with proofs for whoever knows only the validator set.
+//! Replies and committed blocks, with proofs that anyone who knows the validator set can verify.
 
 use crate::message::SealedBlock;
 use borsh::{BorshDeserialize, BorshSerialize};
@@ -8,7 +8,7 @@ use quorate_types::instruction::Instruction;
 use quorate_types::merkle::MerkleProof;
 use quorate_types::{CertifiedHeader, ChainId, Epoch, Transaction, TransactionId, ValidatorSet};
 
-/// Names a submitted operation, within one run of its host.
+/// An identifier that matches a submitted operation with its [`Reply`]. It is unique only until the host restarts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Ticket(pub u64);
 
@@ -25,28 +25,30 @@ fn operation(transaction: &Transaction) -> &[u8] {
     }
 }
 
-/// Proof that a quorum executed an operation and gave one reply.
+/// A proof that a quorum of hosts executed an operation and produced a particular reply.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct ReplyProof {
-    /// The operation, signed by the host that it was submitted to.
+    /// The transaction that carries the operation, signed by the host to which it was submitted.
     pub transaction: Transaction,
-    /// Its block's header and result, and the commit certificate (`block.commit`) for both.
+    /// The header and execution result of the operation's block, with the commit certificate (`block.commit`) that
+    /// proves both.
     pub block: CertifiedHeader,
-    /// The reply's place among the block's replies.
+    /// The Merkle proof that the reply is among the replies of the block.
     pub receipt: MerkleProof,
 }
 
 impl ReplyProof {
-    /// The operation.
+    /// Returns the bytes of the operation.
     #[must_use]
     pub fn operation(&self) -> &[u8] {
         operation(&self.transaction)
     }
 
-    /// Proves to whoever knows the hosts' keys that [`Self::operation`] was executed with this reply.
+    /// Verifies that the hosts in `set` executed [`Self::operation`] on the network `chain` and produced `reply`.
     ///
     /// # Errors
-    /// Says what does not hold.
+    /// Returns an error if the commit certificate is invalid, or if the proof is for a different operation or
+    /// reply.
     pub fn verify(&self, reply: &[u8], set: &ValidatorSet, chain: ChainId) -> Result<(), CertificateError> {
         self.block.verify(Epoch::ZERO, set, chain)?;
         let receipt = receipt_hash(self.transaction.id(), reply);
@@ -58,38 +60,39 @@ impl ReplyProof {
     }
 }
 
-/// The answer to a submitted operation, final.
+/// The final reply to a submitted operation, with its proof.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Reply {
-    /// Which operation.
+    /// The ticket that [`Host::submit`](super::Host::submit) returned for the operation.
     pub ticket: Ticket,
-    /// What [`Service::execute`](super::Service::execute) gave.
+    /// The bytes that [`Service::execute`](super::Service::execute) returned.
     pub bytes: Vec<u8>,
-    /// Proof of it.
+    /// The proof that a quorum of hosts produced this reply.
     pub proof: ReplyProof,
 }
 
 impl Reply {
-    /// [`ReplyProof::verify`] of these bytes.
+    /// Verifies this reply against the validator set with [`ReplyProof::verify`].
     ///
     /// # Errors
-    /// Says what does not hold.
+    /// Returns an error if the commit certificate is invalid, or if the proof is for a different operation or
+    /// reply.
     pub fn verify(&self, set: &ValidatorSet, chain: ChainId) -> Result<(), CertificateError> {
         self.proof.verify(&self.bytes, set, chain)
     }
 }
 
-/// A committed block.
+/// A committed block with its proof.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Committed {
-    /// The block.
+    /// The block, whose transactions carry the operations.
     pub block: SealedBlock,
-    /// Its header and result, and the commit certificate (`proof.commit`) for both.
+    /// The block's header and execution result, with the commit certificate (`proof.commit`) that proves both.
     pub proof: CertifiedHeader,
 }
 
 impl Committed {
-    /// Its operations, of all hosts, in the order of execution.
+    /// Returns the block's operations, from all hosts, in execution order.
     pub fn operations(&self) -> impl Iterator<Item = &[u8]> {
         self.block.block().transactions.iter().map(operation)
     }

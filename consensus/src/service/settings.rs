@@ -1,4 +1,4 @@
-//! What all hosts of a network agree on.
+//! The settings that all hosts of a network share.
 
 use quorate_types::parameters::Parameters;
 use quorate_types::{ChainId, ValidatorSet};
@@ -7,30 +7,32 @@ use std::sync::Arc;
 /// Largest W: heights in flight; a proof's path of headers is never longer than the chain allows.
 pub(super) const WINDOW_MAX: u64 = 64;
 
-/// The network, the same on all its hosts.
+/// The settings of a network of hosts. They must be the same on every host.
 #[derive(Clone, Debug)]
 pub struct Settings {
-    /// Names the network; every signature binds it. Hash whatever describes it: the service, its version, its
-    /// first state.
+    /// The network's identifier, which every signature covers. Use a hash of the service's name, version and
+    /// initial state.
     pub chain: ChainId,
-    /// The hosts' consensus keys, in the order of their seats.
+    /// The validator set, which lists the consensus keys of the hosts. A host's position in it is its validator
+    /// index.
     pub set: Arc<ValidatorSet>,
-    /// W, heights in flight: 1 to 64 (others are taken for the nearest of these).
+    /// The maximum number of uncommitted blocks in progress at once. The value is clamped to the range 1 to 64.
     pub window: u64,
-    /// First time-out of a view, milliseconds; a few times the time of a commit.
+    /// The initial and minimum view timeout, in milliseconds. Set it to a few times the latency of a commit.
     pub timeout_base_ms: u64,
-    /// Largest time-out, milliseconds; no smaller than the worst recovery time.
+    /// The maximum view timeout, in milliseconds. Set it to at least the longest time that a host needs to recover.
     pub timeout_max_ms: u64,
-    /// How often unanswered things are sent again, milliseconds.
+    /// The interval in milliseconds at which a host retransmits unanswered messages.
     pub status_ms: u64,
-    /// How far a block's time may be ahead of the own clock, milliseconds.
+    /// The maximum time in milliseconds by which a proposed block's timestamp may be ahead of the local clock.
     pub max_ahead_ms: u64,
-    /// How long a primary with a block in flight waits for more operations, milliseconds.
+    /// The minimum time in milliseconds that the primary waits for more operations while its previous block is
+    /// uncommitted. A full block does not wait.
     pub batch_wait_ms: u64,
 }
 
 impl Settings {
-    /// With the times that the node uses by default.
+    /// Creates settings with the default window and time intervals of a Quorate node.
     #[must_use]
     pub fn new(chain: ChainId, set: ValidatorSet) -> Self {
         let defaults = Parameters::default();

@@ -19,12 +19,15 @@ use quorate_types::{BlockHash, Epoch, Height, ResultHash, TimestampMs, Validator
 use std::collections::{BTreeMap, VecDeque};
 
 impl<S: Service, D: Storage> Host<S, D> {
-    /// Starts the host whose key this is. `service` is as it was before the first operation; it executes every
-    /// committed operation again. The storage was made by [`super::storage::initialise`].
+    /// Starts or restarts the host that has the consensus key `key`.
+    ///
+    /// `storage` must have been prepared for this key with [`super::storage::initialise`]. Always pass `service` in
+    /// its initial state, because the host executes all stored operations again.
     ///
     /// # Errors
-    /// When the key has no seat, the storage is not its own, cannot be read or is damaged, or the service now
-    /// gives other results.
+    /// Returns an error if the key is not in the validator set, or if the storage is uninitialised, unreadable,
+    /// damaged or owned by another key or network. Returns [`Error::Diverged`] if the service does not reproduce
+    /// the stored results.
     pub fn start(
         now: Now,
         settings: Settings,

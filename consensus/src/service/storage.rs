@@ -1,4 +1,7 @@
-//! What a host keeps: a map of few kinds of entries, each durable once it is put.
+//! Durable storage for a host's vote log and blocks.
+//!
+//! Implement [`Storage`] on top of files or a database, and call [`initialise`] once when you create the host's
+//! key. For tests, [`Memory`] keeps the entries in memory.
 
 use super::error::Error;
 use quorate_types::codec::encode;
@@ -7,52 +10,59 @@ use quorate_types::{BlockHash, ChainId, Height};
 use std::collections::BTreeMap;
 use std::io;
 
-/// Names an entry.
+/// The key of an entry in a [`Storage`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Key {
-    /// Whose storage it is: network and key. Written once.
+    /// The chain id and public key that own the storage. This entry is written once, by [`initialise`].
     Owner,
-    /// The n-th record of the vote journal.
+    /// The vote log record with the given sequence number.
     Record(u64),
-    /// The body of a block that is not committed yet.
+    /// The uncommitted block with the given hash.
     Body(BlockHash),
-    /// A committed block with its proof.
+    /// The committed block at the given height, with its proof.
     Block(Height),
 }
 
-/// A durable map. Directories of files, a log, an embedded database will do.
+/// A durable key-value store for one host. A directory of files, a log or an embedded database can implement it.
 pub trait Storage {
-    /// Makes all entries durable: once it returns `Ok`, no crash and no loss of power undoes it. Before that
-    /// any of them may be there or not, but each whole or not at all. One call is one sync.
+    /// Writes the entries durably, so that they survive a crash or power loss once this function returns `Ok`.
+    ///
+    /// If the call is interrupted, any subset of the entries may have been written, but each entry must be either
+    /// complete or absent. The host batches its writes, so one sync to disk per call is enough.
     ///
     /// # Errors
-    /// When it is not certain that all are durable. The host then stops.
+    /// Returns an error unless all entries are certain to be durable. The host then stops.
     fn put(&mut self, entries: &[(Key, Vec<u8>)]) -> io::Result<()>;
 
-    /// The value put last under this key.
+    /// Returns the value that was most recently written under `key`, or `None` if there is none.
     ///
     /// # Errors
-    /// When it cannot be read, or is not as it was put.
+    /// Returns an error if the value cannot be read or is corrupt.
     fn get(&self, key: Key) -> io::Result<Option<Vec<u8>>>;
 
-    /// Forgets entries. They may come back after a crash.
+    /// Deletes the entries with the given keys. The deletion need not be durable, so they may reappear after a
+    /// crash.
     ///
     /// # Errors
-    /// When the storage is unusable.
+    /// Returns an error if the storage is unusable.
     fn remove(&mut self, keys: &[Key]) -> io::Result<()>;
 
-    /// The keys of all records and bodies, in ascending order; others may be among them.
+    /// Returns the keys of all [`Key::Record`] and [`Key::Body`] entries in ascending order. The list may include
+    /// other keys.
     ///
     /// # Errors
-    /// When they cannot be read.
+    /// Returns an error if the keys cannot be read.
     fn keys(&self) -> io::Result<Vec<Key>>;
 }
 
-/// Makes an empty storage the record of `key` on network `chain`. To be called once in the life of a key, when
-/// it is made: a host that finds no record refuses to start, and so never contradicts what a lost one says (R47).
+/// Creates an empty vote log for `key` on the network `chain`.
+///
+/// Call this exactly once, when you create the key. A host refuses to start without its vote log, which prevents
+/// double signing after a lost disk. Initialising a second storage for the same key defeats that protection (R47).
 ///
 /// # Errors
-/// When it is already somebody's ([`Error::OtherOwner`]), or the storage fails.
+/// Returns [`Error::OtherOwner`] if the storage is already initialised, and [`Error::Storage`] if it cannot be read
+/// or written.
 pub fn initialise<D: Storage>(storage: &mut D, chain: ChainId, key: &SecretKey) -> Result<(), Error> {
     if storage.get(Key::Owner)?.is_some() {
         return Err(Error::OtherOwner);
@@ -65,8 +75,10 @@ pub(super) fn owner(chain: ChainId, key: &SecretKey) -> Vec<u8> {
     encode(&(chain, key.public()))
 }
 
-/// A storage in memory: survives the host that used it ([`Host::into_storage`](super::Host::into_storage)), but
-/// not the process. For tests and simulations.
+/// An in-memory [`Storage`] for tests and simulations.
+///
+/// Its contents are lost when the process exits. To simulate a restart, take it back from the host with
+/// [`Host::into_storage`](super::Host::into_storage).
 #[derive(Clone, Debug, Default)]
 pub struct Memory {
     entries: BTreeMap<Key, Vec<u8>>,

@@ -9,7 +9,7 @@ use quorate_types::transaction::TRANSACTION_BYTES_MAX;
 use quorate_types::validator::VALIDATORS_MAX;
 use quorate_types::{BlockHash, CommitCertificate, Header, Height, ResultHash, Transaction};
 
-/// Longest message between hosts, bytes.
+/// The maximum size of a message between hosts, in bytes.
 pub const MESSAGE_BYTES_MAX: usize = 1024 * 1024;
 /// Most operations of a block.
 pub(super) const BLOCK_OPERATIONS_MAX: usize = 1024;
