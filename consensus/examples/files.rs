@@ -1,7 +1,7 @@
-//! A file service in the shape of Castro and Liskov's BFS: operations as NFS has them, executed by four replicas of the
-//! consensus core, with a client that takes only certified replies. The primary dies half way.
+//! A replicated file service modelled on Castro and Liskov's BFS. Four hosts execute NFS-like operations, and the client
+//! verifies the certificate of every reply. The primary is stopped halfway through.
 //!
-//! `cargo run -p quorate-consensus --example files -- [SEED]`. The folder that members use is `quorate files`.
+//! `cargo run -p quorate-consensus --example files -- [SEED]`. For the node's shared folders, see `quorate files`.
 
 mod support;
 
@@ -133,19 +133,24 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     let settings = Settings::new(ChainId(*blake3::hash(b"files example").as_bytes()), validator_set(4));
     let empty = Files { inodes: [(ROOT, Inode::Directory(BTreeMap::new()))].into(), last: ROOT };
     let mut network = support::Network::start(&settings, &empty, seed)?;
-    let primary = network.primary().ok_or("no hosts")?;
-    let client_of = settings.set.indices().find(|seat| *seat != primary).ok_or("only one host")?;
+    let primary = network.primary().ok_or("no host is running")?;
+    let client_of =
+        settings.set.indices().find(|seat| *seat != primary).ok_or("the example needs at least two hosts")?;
     for (round, (operation, expected)) in script().into_iter().enumerate() {
         if round == 4 {
-            println!("{:>6} ms  the primary dies", network.now_ms());
+            println!("{:>6} ms  stopping the primary", network.now_ms());
             network.kill(primary);
         }
-        let certified = network.execute(client_of, &encode(&operation))?.ok_or("no reply")?;
+        let certified = network
+            .execute(client_of, &encode(&operation))?
+            .ok_or("the operation received no reply in time")?;
         certified.verify(&settings.set, settings.chain)?;
         let reply: Reply = decode(&certified.bytes)?;
         println!("{:>6} ms  {operation:?} -> {reply:?}", network.now_ms());
         if reply != expected {
-            return Err(format!("one server would have said {expected:?}").into());
+            return Err(
+                format!("wrong reply: an unreplicated server would have returned {expected:?}").into()
+            );
         }
     }
     network.restart(primary, &empty)?;
@@ -154,9 +159,9 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     };
     network.run_until(|network| digests(network).len() == 1)?;
     println!(
-        "{:>6} ms  the dead one is back; {} digest of all four",
+        "{:>6} ms  restarted the old primary. Distinct state digests among the four hosts: {}",
         network.now_ms(),
         digests(&network).len()
     );
-    if digests(&network).len() == 1 { Ok(()) } else { Err("the hosts do not agree".into()) }
+    if digests(&network).len() == 1 { Ok(()) } else { Err("the hosts ended in different states".into()) }
 }

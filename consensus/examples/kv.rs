@@ -1,4 +1,4 @@
-//! A replicated key-value service on four machines, of which one may fail: here the primary, half way.
+//! A replicated key-value service on four simulated hosts. The primary is stopped halfway through.
 //!
 //! `cargo run -p quorate-consensus --example kv -- [SEED]`
 
@@ -46,11 +46,12 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     let seed = std::env::args().nth(1).map_or(Ok(7), |seed| seed.parse())?;
     let settings = Settings::new(ChainId(*blake3::hash(b"kv example").as_bytes()), validator_set(4));
     let mut network = support::Network::start(&settings, &KeyValue::default(), seed)?;
-    let primary = network.primary().ok_or("no hosts")?;
-    let client_of = settings.set.indices().find(|seat| *seat != primary).ok_or("only one host")?;
+    let primary = network.primary().ok_or("no host is running")?;
+    let client_of =
+        settings.set.indices().find(|seat| *seat != primary).ok_or("the example needs at least two hosts")?;
     for round in 0..12 {
         if round == 6 {
-            println!("{:>6} ms  the primary dies", network.now_ms());
+            println!("{:>6} ms  stopping the primary", network.now_ms());
             network.kill(primary);
         }
         let key = format!("key {}", round / 3);
@@ -59,13 +60,15 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
             1 => Operation::Get(key),
             _ => Operation::Delete(key),
         };
-        let reply = network.execute(client_of, &encode(&operation))?.ok_or("no reply")?;
+        let reply = network
+            .execute(client_of, &encode(&operation))?
+            .ok_or("the operation received no reply in time")?;
         let certificate = &reply.proof.block.commit;
         certificate.verify(&settings.set, settings.chain)?;
         reply.verify(&settings.set, settings.chain)?;
         let (height, view, signers) = (certificate.height, certificate.view, certificate.signatures.len());
         let before: Option<String> = decode(&reply.bytes)?;
-        let proof = format!("height {height}, view {view}, certified by {signers}");
+        let proof = format!("height {height}, view {view}, certified by {signers} hosts");
         println!("{:>6} ms  {operation:?} -> {before:?}  ({proof})", network.now_ms());
     }
     network.restart(primary, &KeyValue::default())?;
@@ -74,6 +77,10 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     };
     network.run_until(|network| heights(network).len() == 1)?;
     let digests: BTreeSet<_> = network.hosts().map(|(_, host)| host.service().digest()).collect();
-    println!("{:>6} ms  the dead one is back; {} digest of all four", network.now_ms(), digests.len());
-    if digests.len() == 1 { Ok(()) } else { Err("the hosts do not agree".into()) }
+    println!(
+        "{:>6} ms  restarted the old primary. Distinct state digests among the four hosts: {}",
+        network.now_ms(),
+        digests.len()
+    );
+    if digests.len() == 1 { Ok(()) } else { Err("the hosts ended in different states".into()) }
 }

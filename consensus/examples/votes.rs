@@ -176,16 +176,20 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     println!("{n} validators, {heights} heights");
     for part in 1..=PARTS {
         while tip.0.0 < heights * part / PARTS {
-            tip = bench.commit(n, tip).ok_or("a block that does not fit its header")?;
+            tip = bench.commit(n, tip).ok_or("a generated block does not match its header")?;
         }
         let seconds = bench.spent.as_secs_f64();
         println!(
-            "height {:>8}: {:>9.0} votes/s in the core, {:.2} µs a block, {} KiB resident",
+            "height {:>8}: {:>9.0} votes/s in the replica, {:.2} µs per block, {} KiB resident",
             bench.replica.tip().height.0,
             bench.votes as f64 / seconds,
             seconds * 1e6 / tip.0.0 as f64,
             resident_kib()
         );
     }
-    if bench.replica.tip().height == tip.0 { Ok(()) } else { Err("not everything was committed".into()) }
+    if bench.replica.tip().height == tip.0 {
+        Ok(())
+    } else {
+        Err("the replica did not commit all proposed blocks".into())
+    }
 }

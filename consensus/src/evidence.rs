@@ -127,7 +127,9 @@ impl Evidence {
         if contradict {
             Ok(self.accused())
         } else {
-            Err(Invalid::Contradiction("evidence whose two parts may stand together"))
+            Err(Invalid::Contradiction(
+                "the evidence does not prove double signing, because its two messages do not conflict",
+            ))
         }
     }
 }

@@ -25,7 +25,7 @@ pub type Certified = (SealedBlock, Verified<CommitCertificate>);
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Unproven {
     /// The block does not have the expected height, or its certificate is from an earlier epoch.
-    #[error("a block of height {found} instead of {expected}")]
+    #[error("the peer sent block {found} where block {expected} of the current epoch was expected")]
     Height {
         /// The height of the block that the peer sent.
         found: Height,
@@ -33,13 +33,16 @@ pub enum Unproven {
         expected: Height,
     },
     /// The block's transactions do not match its header.
-    #[error("a block whose transactions do not fit its header")]
+    #[error("the peer sent a block whose transactions do not match its header")]
     Body,
     /// The headers between the block and its certified descendant do not form a hash chain.
-    #[error("headers that do not follow each other")]
+    #[error(
+        "the peer sent a block whose proof is invalid: the headers that should link the block to its \
+         commit certificate do not form a hash chain"
+    )]
     Path,
     /// The commit certificate is for neither the block nor the last header of its path.
-    #[error("a certificate for another block")]
+    #[error("the peer sent a block with a commit certificate that belongs to a different block")]
     Other,
     /// The commit certificate does not carry valid signatures from a quorum.
     #[error("{0}")]

@@ -154,7 +154,10 @@ mod previous {
         }
         let flat = Flat::deserialize_reader(reader)?;
         if bool::deserialize_reader(reader)? {
-            return Err(invalid("a vote record of more than two epochs"));
+            return Err(invalid(
+                "the vote log entry contains votes from more than two epochs, but only the current and \
+                 the previous epoch are allowed",
+            ));
         }
         let Flat { epoch, starts, view, new_view, prepares, commits, .. } = flat;
         let Flat { highest_prepared, view_change, lease, lost, .. } = flat;

@@ -70,7 +70,10 @@ pub(super) fn check_proposal(
 ) -> Result<(), Invalid> {
     context.in_epoch(claim.epoch)?;
     if header.epoch != claim.epoch {
-        return Err(Invalid::Contradiction("the block is of another epoch than its proposal"));
+        return Err(Invalid::Contradiction(
+            "the block proposal is invalid: the epoch in the block's header differs from the epoch of the \
+             proposal",
+        ));
     }
     let primary = context.set.primary(claim.epoch, claim.view);
     context.signed(Domain::Proposal, primary, claim, signature)

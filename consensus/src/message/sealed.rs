@@ -65,6 +65,6 @@ impl BorshSerialize for SealedBlock {
 impl BorshDeserialize for SealedBlock {
     fn deserialize_reader<R: Read>(reader: &mut R) -> IoResult<Self> {
         let block = Block::deserialize_reader(reader)?;
-        Self::new(block).ok_or_else(|| invalid("the transactions do not fit the header"))
+        Self::new(block).ok_or_else(|| invalid("the block's transactions do not match its header"))
     }
 }

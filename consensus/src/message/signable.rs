@@ -76,7 +76,8 @@ impl BorshDeserialize for Signable {
     fn deserialize_reader<R: Read>(reader: &mut R) -> Result<Self> {
         let (tag, payload) = <(Vec<u8>, Vec<u8>)>::deserialize_reader(reader)?;
         let domain = DOMAINS.into_iter().find(|domain| domain.tag() == tag);
-        Ok(Self { domain: domain.ok_or_else(|| invalid("nothing that a running validator signs"))?, payload })
+        let why = "a signer signs only consensus messages and attestations, and this request is neither";
+        Ok(Self { domain: domain.ok_or_else(|| invalid(why))?, payload })
     }
 }
 

@@ -38,10 +38,13 @@ pub enum Invalid {
     /// The message belongs to the given epoch, which is not the one that it was verified against.
     ///
     /// The message cannot be used, but its sender may simply be ahead or behind.
-    #[error("of epoch {0}")]
+    #[error(
+        "the consensus message belongs to epoch {0}, so it cannot be verified against the validator set \
+         of the current epoch"
+    )]
     Epoch(Epoch),
     /// The signature of the given validator is invalid, or the validator set has no such index.
-    #[error("not signed by validator {0}")]
+    #[error("the consensus message does not have a valid signature from validator {0}")]
     Signature(ValidatorIndex),
     /// A certificate in the message does not carry valid signatures from a quorum.
     #[error("{0}")]
@@ -197,7 +200,10 @@ fn verify_newest(newest: &Signed<Newest>, context: &Judge<'_>) -> Result<(), Inv
         seen.new_view.as_ref().map(|n| context.set.primary(n.contents.epoch, n.contents.view)),
     ];
     if signers.into_iter().flatten().any(|signer| signer != *asker) {
-        return Err(Invalid::Contradiction("an answer with somebody else's signature"));
+        return Err(Invalid::Contradiction(
+            "the response to a validator's request for its own latest votes is invalid: it contains a \
+             message that a different validator signed",
+        ));
     }
     if let Some(claim) = &seen.proposal {
         context.one(Domain::Proposal, claim.payload.epoch, claim)?;
@@ -223,7 +229,10 @@ fn check_claims(claims: &ViewChangeClaims, context: &EpochContext) -> Result<(),
     context.in_epoch(claims.epoch)?;
     let committed = &claims.committed;
     if committed.view >= Some(claims.target) || claims.prepared.is_some_and(|p| p.view >= claims.target) {
-        return Err(Invalid::Contradiction("a ViewChange with a certificate of its target or above"));
+        return Err(Invalid::Contradiction(
+            "the ViewChange message is invalid: it claims a certificate from the view that it requests, \
+             or from a later view",
+        ));
     }
     let from_start = match committed.view {
         Some(_) => committed.height > context.start_height,
@@ -235,7 +244,10 @@ fn check_claims(claims: &ViewChangeClaims, context: &EpochContext) -> Result<(),
     if from_start {
         Ok(())
     } else {
-        Err(Invalid::Contradiction("a ViewChange from another start of the epoch"))
+        Err(Invalid::Contradiction(
+            "the ViewChange message is invalid: the committed block that it claims is neither the block \
+             from which this epoch started nor a later one",
+        ))
     }
 }
 
@@ -257,7 +269,12 @@ fn verify_view_change(view_change: &ViewChange, context: &Judge<'_>) -> Result<(
         (Some(certificate), Some(_)) if committed_matches(certificate, claims) => {
             context.committed(certificate)?;
         }
-        _ => return Err(Invalid::Contradiction("a ViewChange without proof of its C")),
+        _ => {
+            return Err(Invalid::Contradiction(
+                "the ViewChange message is invalid: its commit certificate is missing or does not match the \
+                 committed block that it claims",
+            ));
+        }
     }
     match (&view_change.prepared, &claims.prepared) {
         (None, None) => {}
@@ -268,7 +285,12 @@ fn verify_view_change(view_change: &ViewChange, context: &Judge<'_>) -> Result<(
         {
             context.prepared(certificate)?;
         }
-        _ => return Err(Invalid::Contradiction("a ViewChange without proof of its P")),
+        _ => {
+            return Err(Invalid::Contradiction(
+                "the ViewChange message is invalid: its prepared certificate is missing or does not match \
+                 the prepared block that it claims",
+            ));
+        }
     }
     Ok(())
 }
@@ -283,17 +305,24 @@ fn verify_new_view(new_view: &NewView, context: &Judge<'_>) -> Result<(), Invali
     let view_changes = &contents.view_changes;
     if !view_changes.is_sorted_by(|a, b| a.signer < b.signer) || view_changes.len() < context.set.quorum().q()
     {
-        return Err(Invalid::Contradiction("a NewView without a quorum of distinct ViewChanges"));
+        return Err(Invalid::Contradiction(
+            "the NewView message is invalid: it does not contain ViewChange messages from a quorum of \
+             distinct validators in ascending order",
+        ));
     }
     for one in view_changes.iter() {
         if one.payload.target != contents.view {
-            return Err(Invalid::Contradiction("a NewView with a ViewChange for another view"));
+            return Err(Invalid::Contradiction(
+                "the NewView message is invalid: it contains a ViewChange message for a different view",
+            ));
         }
         check_claims(&one.payload, context)?;
         context.one(Domain::ViewChange, one.payload.epoch, one)?;
     }
     let Some(highest) = Highest::of(view_changes.iter().map(|one| &one.payload)) else {
-        return Err(Invalid::Contradiction("a NewView without ViewChanges"));
+        return Err(Invalid::Contradiction(
+            "the NewView message is invalid: it contains no ViewChange messages",
+        ));
     };
     check_key_certificate(&contents.key, &highest, context)?;
     let claim = highest.committed;
@@ -305,7 +334,10 @@ fn verify_new_view(new_view: &NewView, context: &Judge<'_>) -> Result<(), Invali
         {
             context.committed(c)
         }
-        _ => Err(Invalid::Contradiction("a NewView without proof of its highest C")),
+        _ => Err(Invalid::Contradiction(
+            "the NewView message is invalid: it lacks the commit certificate for the highest committed \
+             block that its ViewChange messages claim",
+        )),
     }
 }
 
@@ -332,6 +364,9 @@ fn check_key_certificate(
         {
             context.committed(c)
         }
-        _ => Err(Invalid::Contradiction("a NewView without proof of its highest key")),
+        _ => Err(Invalid::Contradiction(
+            "the NewView message is invalid: it lacks the most recent certificate, by view and then \
+             height, that its ViewChange messages claim",
+        )),
     }
 }

@@ -278,7 +278,10 @@ pub enum OldEpoch {
 
 /// A description of the signed message which showed that the vote log is incomplete (R47).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("others hold a {what} of view {view} signed with this key that the vote record does not know of")]
+#[error(
+    "another validator holds a {what} message for view {view} that was signed with this node's consensus \
+     key but is missing from its vote log, so the log is outdated or incomplete"
+)]
 pub struct Lost {
     /// The view of the message that is missing from the vote log.
     pub view: View,
@@ -291,7 +294,10 @@ pub struct Lost {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Halt {
     /// A quorum has certified an execution result that differs from the local one.
-    #[error("block {block} at height {height}: own result {own}, certified {certified}")]
+    #[error(
+        "executing block {block} at height {height} gave the result {own} on this node, but a quorum of \
+         validators certified the different result {certified}"
+    )]
     Result {
         /// The height of the block whose results differ.
         height: Height,
@@ -303,7 +309,10 @@ pub enum Halt {
         certified: ResultHash,
     },
     /// The locally committed chain conflicts with a certificate, or with the block from which a view starts.
-    #[error("the own block at height {height} is {own}, view {view} stands on {other}")]
+    #[error(
+        "this node's chain conflicts with that of the other validators: it has committed block {own} at \
+         height {height}, but view {view} builds on block {other} at that height"
+    )]
     Chain {
         /// The height at which the chains differ.
         height: Height,

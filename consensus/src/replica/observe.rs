@@ -112,8 +112,10 @@ impl Replica {
     #[must_use]
     pub fn summary(&self) -> String {
         format!(
-            "epoch {}\nseat {:?}\nview {}, led by {}\nphase {:?}\nanchor {:?}\ntip {:?}\ntime-out {} ms\n\
-             next deadline {:?}\nrecord lost {:?}\nrecalling {:?}\nhalted {:?}\ntimers {:#?}\n{:#?}\nvotes in flight {:#?}\n",
+            "epoch {}\nvalidator index {:?}\nview {}, primary is validator {}\nphase {:?}\n\
+             view started from block {:?}\nhighest committed block {:?}\nview timeout {} ms\n\
+             next timer deadline {:?}\nvote log incomplete {:?}\npending vote log check {:?}\nhalted {:?}\n\
+             timers {:#?}\n{:#?}\nvotes for uncommitted blocks {:#?}\n",
             self.epoch(),
             self.seat(),
             self.view.number,

@@ -8,11 +8,16 @@ use quorate_types::{BlockHash, ChainId, Epoch, Height, PublicKey};
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum SealError {
     /// The vote log is incomplete, so a statement based on it could omit a committed block (R47).
-    #[error("the key has signed more than its vote record holds")]
+    #[error(
+        "the vote log is incomplete, because the consensus key has signed messages that are missing from it"
+    )]
     Lost,
     /// A vote log or statement is from a later epoch than the ledger, which therefore lacks the validator set to
     /// verify it.
-    #[error("it is of epoch {found}, and the ledger ends in epoch {ledger}")]
+    #[error(
+        "the ledger lacks blocks: the vote log or final signed statement is from epoch {found}, but the \
+         ledger ends in epoch {ledger}"
+    )]
     Ahead {
         /// The epoch of the vote log or statement.
         found: Epoch,
@@ -20,27 +25,33 @@ pub enum SealError {
         ledger: Epoch,
     },
     /// The data does not begin with the header of a final signed statement.
-    #[error("this is no seal")]
+    #[error("the file is not a final signed statement, as written by `quorate validator seal`")]
     Magic,
     /// The statement has the given format version, which this program does not support.
-    #[error("the seal has format {0}, which this program does not know")]
+    #[error("the final signed statement has format version {0}, which this release of Quorate cannot read")]
     Version(u16),
     /// The statement cannot be decoded because it is truncated or corrupted.
-    #[error("the seal is damaged or cut short ({0})")]
+    #[error("the final signed statement is damaged or truncated ({0})")]
     Damaged(#[from] DecodeError),
     /// The statement belongs to another chain, which has the given id.
-    #[error("the seal is of another chain, {0}")]
+    #[error("the final signed statement belongs to a different chain, with the id {0}")]
     Chain(ChainId),
     /// The statement lacks a valid final signature from the given key.
     ///
     /// This includes an ordinary ViewChange that is presented as a final statement, and a wrong validator index.
-    #[error("the key {0} has not signed this seal")]
+    #[error(
+        "the final signed statement does not have a valid signature from the consensus key {0} that it \
+         names"
+    )]
     Signature(PublicKey),
     /// The statement's certificates do not prove its claims.
-    #[error("the seal does not hold: {0}")]
+    #[error("the final signed statement failed verification: {0}")]
     Invalid(#[from] Invalid),
     /// A block between the ledger's tip and the end of the chain is in none of the statements.
-    #[error("block {height} ({block}) is in no seal and not in the ledger")]
+    #[error(
+        "block {height} ({block}) is needed for the recovery, but is neither in the ledger nor in any \
+         final signed statement"
+    )]
     Missing {
         /// The height of the highest missing block.
         height: Height,
@@ -49,6 +60,9 @@ pub enum SealError {
     },
     /// The inputs certify different blocks at the given height, which shows that more than f validators have double
     /// signed.
-    #[error("seals and ledger certify different blocks at height {0}")]
+    #[error(
+        "the old chain has forked: the final signed statements and the ledger certify different blocks at \
+         height {0}"
+    )]
     Fork(Height),
 }

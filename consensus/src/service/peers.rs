@@ -78,13 +78,18 @@ impl<S: Service, D: Storage> Host<S, D> {
         let mut inputs = Vec::new();
         for CertifiedBlock { block, path, certificate } in blocks {
             if last.is_some_and(|last| block.height() != last.next()) {
-                return Err(Error::Blocks("blocks that do not follow each other"));
+                return Err(Error::Blocks(
+                    "rejected blocks from another host, because their heights are not consecutive",
+                ));
             }
             last = Some(block.height());
             let one_epoch = block.header().epoch == Epoch::ZERO && certificate.epoch == Epoch::ZERO;
             let certified = CertifiedBlock { block, path, certificate };
             if !one_epoch || !certified.leads_to_certificate() {
-                return Err(Error::Blocks("a block without a certificate of its own or of a descendant"));
+                return Err(Error::Blocks(
+                    "rejected a block from another host, because the commit certificate that came with it \
+                     proves neither the block nor one of its descendants in this epoch",
+                ));
             }
             let CertifiedBlock { block, certificate, .. } = certified;
             if block.height() > tip {

@@ -133,7 +133,7 @@ fn replay<S: Service, D: Storage>(
         let header = stored.block.header();
         let height = header.height;
         if (height, header.parent) != (tip.height.next(), tip.block) {
-            let why = "it does not follow on the one before".into();
+            let why = "the block is not the child of the previous stored block".into();
             return Err(Error::Damaged { what: format!("block {}", tip.height.next()), why });
         }
         let Some((result, _)) = execution.commit(&stored.block) else { return Err(Error::Diverged(height)) };
@@ -172,7 +172,9 @@ fn read<D: Storage>(storage: &D, tip: Height) -> Result<Stored, Error> {
         if matches!(key, Key::Owner | Key::Block(_)) {
             continue;
         }
-        let bytes = storage.get(key)?.ok_or_else(|| damaged(key, "it is gone".into()))?;
+        let bytes = storage
+            .get(key)?
+            .ok_or_else(|| damaged(key, "the storage lists the entry but returns no value for it".into()))?;
         match key {
             Key::Record(number) => {
                 let record: Record = decode(&bytes).map_err(|error| damaged(key, error.to_string()))?;
@@ -183,7 +185,7 @@ fn read<D: Storage>(storage: &D, tip: Height) -> Result<Stored, Error> {
             Key::Body(hash) => {
                 let body: SealedBlock = decode(&bytes).map_err(|error| damaged(key, error.to_string()))?;
                 if body.hash() != hash {
-                    return Err(damaged(key, "it is another block's".into()));
+                    return Err(damaged(key, "the entry contains a block with a different hash".into()));
                 }
                 if body.height() > tip {
                     stored.bodies.insert(hash, body);
