@@ -79,7 +79,7 @@ async fn main() -> Result<(), Box<dyn Error>> {
     while let Ok((batch, at)) = arrivals.try_recv() {
         took_ms.push(at.duration_since(published[&batch]).as_secs_f64() * 1_000.0);
     }
-    print!("{nodes} nodes, {broken} of {} pairs broken: ", pairs.len());
+    print!("{nodes} nodes, {broken} of {} pairs disconnected: ", pairs.len());
     tell(took_ms, nodes * BATCHES * (nodes - 1));
     Ok(())
 }
@@ -88,7 +88,7 @@ fn tell(mut took_ms: Vec<f64>, due: usize) {
     took_ms.sort_by(f64::total_cmp);
     let at = |share: f64| took_ms[(took_ms.len().saturating_sub(1) as f64 * share) as usize];
     println!(
-        "{} of {due} arrived, p50 {:.1} ms, p90 {:.1} ms, p99 {:.0} ms, max {:.0} ms",
+        "{} of {due} batches arrived, p50 {:.1} ms, p90 {:.1} ms, p99 {:.0} ms, max {:.0} ms",
         took_ms.len(),
         at(0.5),
         at(0.9),

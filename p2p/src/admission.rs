@@ -17,7 +17,13 @@ impl Task {
         for peer in &others {
             match peer.key.peer_id() {
                 Ok(id) => drop(allowed.insert(id, peer.key)),
-                Err(error) => tracing::warn!(%error, "a peer is passed over"),
+                Err(error) => {
+                    tracing::warn!(
+                        %error,
+                        "ignoring a peer because its network key is not a valid Ed25519 public key. Check \
+                         the configured peers"
+                    );
+                }
             }
         }
         let admitted: Vec<_> = allowed.keys().copied().collect();
@@ -46,7 +52,13 @@ impl Task {
         self.swarm.behaviour_mut().allowed.disallow_peer(peer);
         self.end_session(key);
         count(&self.counters.refusals);
-        tracing::warn!(peer = %key, why, seconds = lasts.as_secs(), "a peer is refused for a while");
+        tracing::warn!(
+            peer = %key,
+            why,
+            seconds = lasts.as_secs(),
+            "temporarily banned a peer that violated the protocol. If this recurs, contact the peer's \
+             operator"
+        );
     }
 
     /// Lets in again those whose time is over.
@@ -81,7 +93,12 @@ impl Task {
         let Some(address) = self.dialer.address(key) else { return };
         let why = format!("{address}: {why}");
         if self.unreached.borrow().get(&key) != Some(&why) {
-            tracing::info!(peer = %key, dialled = why, "a peer cannot be reached");
+            tracing::info!(
+                peer = %key,
+                dialled = why,
+                "cannot connect to a peer, and will keep trying. If this persists, check that the peer is \
+                 running, that its address is correct and that no firewall blocks it"
+            );
             self.unreached.send_modify(|unreached| drop(unreached.insert(key, why)));
         }
     }

@@ -28,7 +28,8 @@ pub(crate) async fn read_length<T: AsyncRead + Unpin + Send>(io: &mut T, max: us
     io.read_exact(&mut length).await?;
     let length = u32::from_le_bytes(length) as usize;
     if length > max {
-        let text = format!("{length} bytes announced, allowed are {max}");
+        let text =
+            format!("the peer announced a message of {length} bytes, which exceeds the limit of {max} bytes");
         return Err(io::Error::new(io::ErrorKind::InvalidData, text));
     }
     Ok(length)

@@ -79,10 +79,22 @@ impl Sender {
                     pauses = reopen_pauses();
                     match self.send(stream, &mut queue).await {
                         Ok(()) => return,
-                        Err(error) => tracing::debug!(peer = %self.key, %error, "a direct stream broke"),
+                        Err(error) => {
+                            tracing::debug!(
+                                peer = %self.key,
+                                %error,
+                                "the stream for sending consensus messages to a peer failed. Reopening it"
+                            );
+                        }
                     }
                 }
-                Err(error) => tracing::debug!(peer = %self.key, %error, "cannot open a direct stream"),
+                Err(error) => {
+                    tracing::debug!(
+                        peer = %self.key,
+                        %error,
+                        "cannot open the stream for sending consensus messages to a peer. Retrying"
+                    );
+                }
             }
             tokio::time::sleep(pauses.next().unwrap_or(REOPEN_PAUSE_MAX)).await;
         }
@@ -97,9 +109,15 @@ impl Sender {
                 .map_err(|error| io::Error::other(error.to_string()))?;
             let mut accepted = [0];
             stream.read_exact(&mut accepted).await?;
-            if accepted == [ACCEPTED] { Ok(stream) } else { Err(io::Error::other("not a direct stream")) }
+            if accepted == [ACCEPTED] {
+                Ok(stream)
+            } else {
+                Err(io::Error::other("the peer acknowledged the new stream with an unexpected byte"))
+            }
         };
-        timeout(ACCEPT_TIMEOUT, opening).await.map_err(|_| io::Error::other("nobody accepted the stream"))?
+        timeout(ACCEPT_TIMEOUT, opening)
+            .await
+            .map_err(|_| io::Error::other("timed out waiting for the peer to accept the new stream"))?
     }
 
     /// Writes what is queued until the queue is dropped.
@@ -111,7 +129,7 @@ impl Sender {
             let taken = tokio::select! {
                 taken = queue.recv_many(&mut frames, COALESCED_FRAMES_MAX) => taken,
                 // Notices a stream that was closed before a frame is lost to it.
-                _ = stream.read(&mut byte) => return Err(io::Error::other("closed by the peer")),
+                _ = stream.read(&mut byte) => return Err(io::Error::other("the peer closed the stream")),
             };
             if taken == 0 {
                 return stream.close().await;
@@ -200,11 +218,22 @@ impl Reader {
         }
         match self.read(stream).await {
             Err(error) if error.kind() == io::ErrorKind::InvalidData => {
-                tracing::debug!(peer = %self.key, %error, "a direct stream is unsound");
-                let why = "it announced a longer frame than there are";
+                tracing::debug!(
+                    peer = %self.key,
+                    %error,
+                    "received invalid data on a peer's stream of consensus messages. Banning the peer \
+                     temporarily"
+                );
+                let why = "the peer announced a message that exceeds the maximum message size";
                 drop(self.commands.send(Command::Refuse { peer: self.key, why }).await);
             }
-            Err(error) => tracing::debug!(peer = %self.key, %error, "a direct stream ended"),
+            Err(error) => {
+                tracing::debug!(
+                    peer = %self.key,
+                    %error,
+                    "a peer's incoming stream of consensus messages has closed"
+                );
+            }
             Ok(()) => {}
         }
     }

@@ -7,10 +7,13 @@ use std::net::SocketAddr;
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// The secret is no ed25519 seed, or a protocol could not be set up.
-    #[error("cannot set up the network: {0}")]
+    #[error("cannot set up peer-to-peer networking: {0}")]
     Setup(String),
     /// The listen address is taken or not this machine's.
-    #[error("cannot listen for peers on {address}: {reason}")]
+    #[error(
+        "cannot listen for peers on {address}: {reason}. Check that the address belongs to this machine \
+         and that no other process uses the port, or change `p2p_listen`"
+    )]
     Listen {
         /// Which address.
         address: SocketAddr,
@@ -18,7 +21,7 @@ pub enum Error {
         reason: String,
     },
     /// More bytes than allowed.
-    #[error("{bytes} bytes, allowed are {max}")]
+    #[error("the message is too large to send to peers: it has {bytes} bytes, and the limit is {max} bytes")]
     TooLarge {
         /// How many there are.
         bytes: usize,
@@ -26,13 +29,15 @@ pub enum Error {
         max: usize,
     },
     /// Too much waits to be sent already.
-    #[error("too much waits to be sent")]
+    #[error(
+        "cannot send to peers, because too many outgoing messages or requests are pending. Try again later"
+    )]
     Busy,
     /// The peer is not connected.
-    #[error("{0} is not connected")]
+    #[error("cannot send a request to peer {0}, because it is not connected")]
     NotConnected(NetworkKey),
     /// The peer did not answer in time, or refused.
-    #[error("{peer} did not answer: {reason}")]
+    #[error("peer {peer} did not answer a request: {reason}")]
     NoAnswer {
         /// Which peer.
         peer: NetworkKey,
@@ -40,7 +45,7 @@ pub enum Error {
         reason: String,
     },
     /// The network has been shut down.
-    #[error("the network has been shut down")]
+    #[error("this node's peer-to-peer networking has been shut down")]
     Stopped,
 }
 

@@ -91,7 +91,9 @@ where
 {
     let mut raw = Some(raw);
     let make = move |key: Keypair, names: &Names| {
-        let raw = raw.take().ok_or_else(|| Error::Setup("the transport is in use".to_owned()))?;
+        let why = "the network key cannot be changed, because the custom transport can be used only once. \
+                   Start the network with `start_on_each` instead of `start_on`";
+        let raw = raw.take().ok_or_else(|| Error::Setup(why.to_owned()))?;
         swarm(key, names, raw)
     };
     start_with(config, Box::new(make)).await
@@ -258,7 +260,7 @@ impl Network {
             answered.await.map_err(|_| Error::Stopped)?
         };
         let asked = tokio::time::timeout(REQUEST_TIMEOUT, asking).await;
-        asked.unwrap_or_else(|_| Err(Error::NoAnswer { peer: to, reason: "it took too long".into() }))
+        asked.unwrap_or_else(|_| Err(Error::NoAnswer { peer: to, reason: "the request timed out".into() }))
     }
 
     /// Who is connected now, ascending.

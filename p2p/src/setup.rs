@@ -77,7 +77,11 @@ fn limit(stream: TcpStream) -> TcpStream {
     {
         let milliseconds = u32::try_from(UNCONFIRMED_TIMEOUT.as_millis()).unwrap_or(u32::MAX);
         if let Err(error) = rustix::net::sockopt::set_tcp_user_timeout(&stream.0, milliseconds) {
-            tracing::debug!(%error, "dead connections are noticed later, by pings");
+            tracing::debug!(
+                %error,
+                "cannot set the TCP user timeout on a peer connection. If the connection fails, pings will \
+                 detect that more slowly"
+            );
         }
     }
     stream
@@ -111,7 +115,9 @@ async fn listen_on(swarm: &mut Swarm<Behaviour>, address: SocketAddr) -> Result<
         loop {
             match swarm.select_next_some().await {
                 SwarmEvent::NewListenAddr { address: found, .. } => {
-                    let port = port(&found).ok_or_else(|| failed(format!("no port in {found}")))?;
+                    let port = port(&found).ok_or_else(|| {
+                        failed(format!("the listener's address {found} contains no TCP port"))
+                    })?;
                     return Ok(SocketAddr::new(address.ip(), port));
                 }
                 SwarmEvent::ListenerError { error, .. } => return Err(failed(error.to_string())),
@@ -123,7 +129,7 @@ async fn listen_on(swarm: &mut Swarm<Behaviour>, address: SocketAddr) -> Result<
         }
     };
     let listened = tokio::time::timeout(LISTEN_TIMEOUT, listening).await;
-    listened.map_err(|_| failed("it takes too long".into()))?
+    listened.map_err(|_| failed("timed out waiting for the listener to start".into()))?
 }
 
 fn port(address: &Multiaddr) -> Option<u16> {

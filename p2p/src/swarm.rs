@@ -141,7 +141,8 @@ impl Task {
             self.end_session(peer);
         }
         for (_, (peer, answer)) in self.requests.drain() {
-            let _ = answer.send(Err(Error::NoAnswer { peer, reason: "the own key has changed".into() }));
+            let reason = "this node closed the connection to switch to a different network key".into();
+            let _ = answer.send(Err(Error::NoAnswer { peer, reason }));
         }
         // Its listener goes first.
         drop(std::mem::replace(&mut self.swarm, swarm));
@@ -151,7 +152,7 @@ impl Task {
         self.shown_local.send_replace(local);
         listen(&mut self.swarm, self.address).await?;
         self.set_peers();
-        tracing::info!(key = %local, "this node has another network key");
+        tracing::info!(key = %local, "switched to a different network key. Reconnecting to all peers");
         Ok(())
     }
 
@@ -167,7 +168,7 @@ impl Task {
                     }
                     Err(error) => {
                         count(&self.counters.publish_failed);
-                        tracing::debug!(%error, "a batch was not published");
+                        tracing::debug!(%error, "cannot gossip a batch of transactions to peers");
                     }
                 }
             }
@@ -190,12 +191,14 @@ impl Task {
                 // A port of its own: with the listener's, dials that cross may end with no connection at all.
                 let dial = DialOpts::peer_id(peer).addresses(addresses).allocate_new_port().build();
                 if let Err(error) = self.swarm.dial(dial) {
-                    tracing::debug!(%peer, %error, "not dialled");
+                    tracing::debug!(%peer, %error, "did not start a connection attempt to a peer");
                 }
             }
             Command::Ready { key, session } => self.on_ready(key, session),
             Command::Refuse { peer, why } => self.refuse(peer, why),
-            Command::Stop(_) | Command::ChangeKey { .. } => unreachable!("seen to by the loop"),
+            Command::Stop(_) | Command::ChangeKey { .. } => unreachable!(
+                "internal error: the network task's main loop must handle Stop and ChangeKey commands"
+            ),
         }
     }
 
@@ -221,7 +224,7 @@ impl Task {
                 self.on_connection(peer_id, connection_id, endpoint.is_dialer());
             }
             SwarmEvent::ConnectionClosed { peer_id, connection_id, cause, num_established, .. } => {
-                tracing::debug!(%peer_id, ?cause, "a connection closed");
+                tracing::debug!(%peer_id, ?cause, "a connection to a peer has closed");
                 if num_established > 0 {
                     self.name_topic_again();
                 }
@@ -236,7 +239,7 @@ impl Task {
                 }
             }
             SwarmEvent::OutgoingConnectionError { peer_id, error, .. } => {
-                tracing::debug!(?peer_id, %error, "a dial failed");
+                tracing::debug!(?peer_id, %error, "an outgoing connection to a peer failed");
                 if let Some(key) =
                     peer_id.and_then(|peer| self.peers.key(&peer)).filter(|key| !self.sessions.contains(*key))
                 {
@@ -249,9 +252,17 @@ impl Task {
                 }
             }
             SwarmEvent::IncomingConnectionError { send_back_addr, error, .. } => {
-                tracing::debug!(%send_back_addr, %error, "a connection was refused");
+                tracing::debug!(
+                    %send_back_addr,
+                    %error,
+                    "an incoming peer connection was rejected or failed during the handshake"
+                );
             }
-            SwarmEvent::ListenerClosed { reason, .. } => tracing::error!(?reason, "no longer listening"),
+            SwarmEvent::ListenerClosed { reason, .. } => tracing::error!(
+                ?reason,
+                "the peer-to-peer listener has closed, so peers cannot open new connections to it. \
+                 Restart the node to listen again"
+            ),
             SwarmEvent::Behaviour(event) => self.on_behaviour(event),
             _ => {}
         }
@@ -263,7 +274,11 @@ impl Task {
         let gossip = &mut self.swarm.behaviour_mut().gossip;
         gossip.unsubscribe(&self.names.topic);
         if let Err(error) = gossip.subscribe(&self.names.topic) {
-            tracing::warn!(%error, "gossip may not be heard");
+            tracing::warn!(
+                %error,
+                "cannot resubscribe to transaction gossip, so this node may miss transactions from its \
+                 peers. If this persists, restart the node"
+            );
         }
     }
 
@@ -274,14 +289,21 @@ impl Task {
             }
             BehaviourEvent::Gossip(gossipsub::Event::SlowPeer { peer_id, failed_messages }) => {
                 add(&self.counters.gossip_dropped, failed_messages.priority + failed_messages.non_priority);
-                tracing::debug!(%peer_id, "a peer takes gossip too slowly");
+                tracing::debug!(
+                    %peer_id,
+                    "dropped transaction gossip for a peer that is reading it too slowly"
+                );
             }
             BehaviourEvent::Requests(event) => self.on_request_event(event),
             BehaviourEvent::Identify(identify::Event::Received { peer_id, connection_id, info }) => {
                 self.on_chain(peer_id, connection_id, &info.protocol_version);
             }
             BehaviourEvent::Ping(ping::Event { peer, connection, result: Err(error) }) => {
-                tracing::debug!(%peer, %error, "a peer does not answer");
+                tracing::debug!(
+                    %peer,
+                    %error,
+                    "closing the connection to a peer that does not respond to pings"
+                );
                 self.swarm.close_connection(connection);
             }
             _ => {}
@@ -292,7 +314,12 @@ impl Task {
     fn on_chain(&mut self, peer: PeerId, connection: ConnectionId, identify: &str) {
         let other = (identify != self.names.identify).then(|| Names::chain_of(identify).to_owned());
         if let Some(chain) = &other {
-            tracing::warn!(%peer, %chain, "a peer of another chain: its genesis document differs");
+            tracing::warn!(
+                %peer,
+                %chain,
+                "disconnecting a peer that is on a different chain. Check that both nodes use the same \
+                 genesis document"
+            );
             self.swarm.close_connection(connection);
         }
         let Some(key) = self.peers.key(&peer) else { return };
@@ -397,7 +424,11 @@ impl Task {
             if let Some(key) = self.peers.key(&source)
                 && self.standing.reject(Instant::now(), source)
             {
-                tracing::warn!(peer = %key, "too many rejected batches: not heard in gossip for a while");
+                tracing::warn!(
+                    peer = %key,
+                    "ignoring a peer's transaction gossip for one minute, because it has sent too many \
+                     invalid batches"
+                );
                 gossip.blacklist_peer(&source);
             }
         }
