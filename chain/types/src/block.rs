@@ -1,8 +1,8 @@
-//! Blocks and their results.
+//! Blocks, block headers and execution results.
 //!
-//! The view is not in the header: a block that is proposed again in a later view keeps its hash. The result
-//! (state after the block) is not in its header either, because the block is ordered while it executes; the
-//! child's header and the commit certificate bind it.
+//! A header does not contain the view, so a block that is proposed again in a later view keeps its hash. It
+//! does not contain the block's own execution result either, because validators order a block while they
+//! execute it. The block's commit certificate and the next block's header commit to that result.
 
 use crate::codec::List;
 use crate::crypto::{Domain, hash};
@@ -15,62 +15,64 @@ use crate::transaction::Transaction;
 use borsh::{BorshDeserialize, BorshSerialize};
 use serde::{Deserialize, Serialize};
 
-/// Most transactions of a block, whatever the parameters say.
+/// Hard limit on the number of transactions in a block. The chain parameters can set a lower limit.
 pub const BLOCK_TRANSACTIONS_MAX: usize = 20_000;
-/// Most bytes of a block's transactions, whatever the parameters say.
+/// Hard limit on the total size of a block's transactions, in bytes. The chain parameters can set a lower
+/// limit.
 pub const BLOCK_BYTES_MAX: usize = 3 * 1024 * 1024;
-/// The first version of the rules, and of a header's field; [`crate::execution::Rules`] knows the others.
+/// The first protocol version. The latest one is [`crate::execution::RULES_LATEST`].
 pub const PROTOCOL_VERSION: u16 = 1;
 
-/// What a block's hash covers.
+/// A block header. The hash of the header is the block's hash.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Header {
-    /// Rules that the block follows.
+    /// The protocol version under which the block is validated and executed.
     pub version: u16,
-    /// Its place in the chain.
+    /// The block's position in the chain, starting at 1.
     pub height: Height,
-    /// The epoch whose set certifies it.
+    /// The epoch whose validator set certifies the block.
     pub epoch: Epoch,
-    /// The block before it; the chain id for the first one.
+    /// The hash of the previous block, or the chain id if this is the first block.
     pub parent: BlockHash,
-    /// When its first proposer made it, above its parent's time.
+    /// The time at which the block was first proposed, in Unix milliseconds. It is later than the previous
+    /// block's time.
     pub timestamp_ms: TimestampMs,
-    /// Merkle root over the transaction ids.
+    /// The Merkle root of the ids of the block's transactions.
     pub transactions_root: MerkleRoot,
-    /// How many transactions.
+    /// The number of transactions in the block.
     pub transaction_count: u32,
-    /// Result of the block before it.
+    /// The hash of the previous block's execution result.
     pub parent_result: ResultHash,
-    /// Who made it first.
+    /// The index of the validator that first proposed the block.
     pub proposer: ValidatorIndex,
 }
 
 impl Header {
-    /// The block's hash.
+    /// Returns the block's hash.
     #[must_use]
     pub fn hash(&self) -> BlockHash {
         BlockHash(hash(Domain::Header, self))
     }
 }
 
-/// A header and the transactions that it binds.
+/// A block, consisting of a header and the transactions that the header commits to.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Block {
-    /// The header.
+    /// The block's header.
     pub header: Header,
-    /// In the order in which they execute.
+    /// The block's transactions, in execution order.
     pub transactions: List<Transaction, 0, BLOCK_TRANSACTIONS_MAX>,
 }
 
 impl Block {
-    /// Hash of the header.
+    /// Returns the block's hash, which is the hash of its header.
     #[must_use]
     pub fn hash(&self) -> BlockHash {
         self.header.hash()
     }
 
-    /// Whether the transactions are those that the header binds.
+    /// Returns whether the transactions match the count and the Merkle root in the header.
     #[must_use]
     pub fn is_bound(&self) -> bool {
         self.transactions.len() == self.header.transaction_count as usize
@@ -78,27 +80,28 @@ impl Block {
     }
 }
 
-/// Merkle root over the ids.
+/// Computes the Merkle root of the ids of the given transactions.
 #[must_use]
 pub fn transactions_root(transactions: &[Transaction]) -> MerkleRoot {
     let ids: Vec<_> = transactions.iter().map(|t| t.id().0).collect();
     merkle::root(&ids)
 }
 
-/// What a block did; its hash is in every Commit vote for the block and in the child's header.
+/// The execution result of a block. Every Commit vote for the block and the next block's header contain its
+/// hash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct BlockResult {
-    /// Root of the state after the block.
+    /// The Merkle root of the state after the block.
     pub state_root: StateRoot,
-    /// Merkle root over the receipts' hashes.
+    /// The Merkle root of the hashes of the block's receipts.
     pub receipts_root: MerkleRoot,
-    /// The set that certifies the next block.
+    /// The hash of the validator set that certifies the next block.
     pub next_set_hash: ValidatorSetHash,
 }
 
 impl BlockResult {
-    /// Its hash.
+    /// Returns the hash of the execution result.
     #[must_use]
     pub fn hash(&self) -> ResultHash {
         ResultHash(hash(Domain::Result, self))

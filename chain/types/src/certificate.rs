@@ -1,4 +1,39 @@
-//! Votes and the certificates that a quorum of them makes; offline verification (R1, R2).
+//! Consensus votes, and the certificates that a quorum of votes forms.
+//!
+//! A [`CommitCertificate`] proves that a block and its execution result are final. Verifying one needs only
+//! the chain id and the validator set of the block's epoch. To learn that set from the genesis document, use
+//! a [`LightClient`](crate::proof::LightClient).
+//!
+//! # Example
+//!
+//! With four validators, a certificate needs three signatures.
+//!
+//! ```
+//! use quorate_types::certificate::fixture::commit_certificate;
+//! use quorate_types::certificate::{CertificateError, CommitVote};
+//! use quorate_types::validator::fixture::validator_set;
+//! use quorate_types::{BlockHash, ChainId, Epoch, Height, ResultHash, View};
+//!
+//! // The fixtures sign with well-known test keys.
+//! let chain = ChainId([7; 32]);
+//! let validators = validator_set(4);
+//! let vote = CommitVote {
+//!     epoch: Epoch::ZERO,
+//!     view: View::ZERO,
+//!     height: Height(1),
+//!     block: BlockHash([1; 32]),
+//!     result: ResultHash([2; 32]),
+//! };
+//!
+//! let complete = commit_certificate(chain, vote, &[0, 1, 3]);
+//! assert_eq!(complete.verify(&validators, chain), Ok(()));
+//!
+//! let short = commit_certificate(chain, vote, &[0, 1]);
+//! let error = CertificateError::BelowQuorum { found: 2, quorum: 3 };
+//! assert_eq!(short.verify(&validators, chain), Err(error));
+//! ```
+
+// Protocol rules R1, R2.
 
 use crate::block::{BlockResult, Header};
 use crate::codec::List;
@@ -8,99 +43,102 @@ use crate::validator::{VALIDATORS_MAX, ValidatorSet};
 use borsh::{BorshDeserialize, BorshSerialize};
 use serde::{Deserialize, Serialize};
 
-/// Most headers between a block without a certificate of its own and the one that proves it (R22).
+/// Maximum number of headers that link a block without its own certificate to a certified descendant.
+// Protocol rule R22.
 pub const PATH_HEADERS_MAX: usize = 256;
 
-/// Payload of a Prepare vote.
+/// The content that a validator signs in a Prepare vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, BorshDeserialize)]
 pub struct PrepareVote {
-    /// Epoch of the vote.
+    /// The epoch in which the vote was cast.
     pub epoch: Epoch,
-    /// View of the vote.
+    /// The view in which the vote was cast.
     pub view: View,
-    /// Height of the block.
+    /// The height of the block.
     pub height: Height,
-    /// The block.
+    /// The hash of the block.
     pub block: BlockHash,
 }
 
-/// Payload of a Commit vote.
+/// The content that a validator signs in a Commit vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, BorshDeserialize)]
 pub struct CommitVote {
-    /// Epoch of the vote.
+    /// The epoch in which the vote was cast.
     pub epoch: Epoch,
-    /// View of the vote.
+    /// The view in which the vote was cast.
     pub view: View,
-    /// Height of the block.
+    /// The height of the block.
     pub height: Height,
-    /// The block.
+    /// The hash of the block.
     pub block: BlockHash,
-    /// What the signer's execution of the block gave.
+    /// The hash of the result that the signer obtained by executing the block.
     pub result: ResultHash,
 }
 
-/// Who signed, and the signature.
+/// One validator's signature in a certificate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ValidatorSignature {
-    /// Seat in the epoch's set.
+    /// The signer's index in the validator set of the certificate's epoch.
     pub validator: ValidatorIndex,
-    /// Over the vote.
+    /// The signature on the vote, made with the validator's consensus key.
     pub signature: Signature,
 }
 
-/// Signatures of distinct validators in ascending order of their indices.
+/// The signatures of a certificate, from distinct validators and in ascending order of validator index.
 pub type Signatures = List<ValidatorSignature, 1, VALIDATORS_MAX>;
 
-/// q Prepares of one epoch, view and block (P).
+/// A prepared certificate, which is a quorum of Prepare votes for the same epoch, view and block.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct PreparedCertificate {
-    /// What all signed.
+    /// The vote that all signers signed.
     pub vote: PrepareVote,
-    /// Who signed it.
+    /// The validators' signatures, in ascending order of validator index.
     pub signatures: Signatures,
 }
 
-/// q Commits of one epoch, view, block and result (C): proves a block and the state after it.
+/// A commit certificate, which is a quorum of Commit votes for the same epoch, view, block and execution
+/// result. It proves that the block and the state after it are final.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct CommitCertificate {
-    /// Epoch of the votes.
+    /// The epoch in which the votes were cast.
     pub epoch: Epoch,
-    /// View of the votes.
+    /// The view in which the votes were cast.
     pub view: View,
-    /// Height of the block.
+    /// The height of the certified block.
     pub height: Height,
-    /// The block.
+    /// The hash of the certified block.
     pub block_hash: BlockHash,
-    /// Its result.
+    /// The hash of the certified block's execution result.
     pub result_hash: ResultHash,
-    /// Who signed it.
+    /// The validators' signatures, in ascending order of validator index.
     pub signatures: Signatures,
 }
 
-/// Why a certificate or a proof is refused.
+/// The reason why a certificate, a certified header or an attestation is invalid.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CertificateError {
-    /// Fewer signatures than a quorum.
-    #[error("{found} signatures, a quorum is {quorum}")]
+    /// The certificate has fewer signatures than a quorum.
+    #[error("the certificate has only {found} signatures, but a quorum is {quorum}")]
     BelowQuorum {
-        /// How many there are.
+        /// The number of signatures in the certificate.
         found: usize,
-        /// How many are needed.
+        /// The number of signatures that a quorum requires.
         quorum: usize,
     },
-    /// Repeated, unordered or unknown signers.
-    #[error("the signers are not distinct validators in ascending order")]
+    /// A signer is repeated, out of order or not in the validator set.
+    #[error("a signer is repeated, out of order or not in the validator set")]
     Signers,
-    /// A signature that does not hold.
-    #[error("the signature of validator {0} does not hold")]
+    /// The signature of the validator with this index is invalid.
+    #[error("the signature of validator {0} is invalid")]
     Signature(ValidatorIndex),
-    /// The certificate is for another block, result or epoch than the one to be proven.
+    /// The certificate is for something other than what was to be proven. The value names the difference,
+    /// such as `block`, `result` or `epoch`.
     #[error("the certificate is for another {0}")]
     Other(&'static str),
-    /// The headers do not lead from the block to the certified one.
-    #[error("the path of headers is broken at height {0}")]
+    /// The header at this height does not follow the previous header on the path to the certified block.
+    #[error("the header at height {0} does not follow the previous header in the proof")]
     Path(Height),
 }
 
@@ -130,19 +168,19 @@ fn verify_signatures<T: BorshSerialize>(
 }
 
 impl PreparedCertificate {
-    /// Checks signers and signatures against the set of its epoch (which the caller has chosen by
-    /// `vote.epoch`).
+    /// Verifies that a quorum of `set` signed the vote. Pass the validator set of the vote's epoch.
     ///
     /// # Errors
-    /// Says what does not hold.
+    /// Fails if there are too few signatures, if a signer is unknown, repeated or out of order, or if a
+    /// signature is invalid.
     pub fn verify(&self, set: &ValidatorSet, chain: ChainId) -> Result<(), CertificateError> {
         self.verify_by(set, chain, strict)
     }
 
-    /// The same, with another check of signatures.
+    /// Verifies the certificate as [`Self::verify`] does, but checks each signature with `holds`.
     ///
     /// # Errors
-    /// Says what does not hold.
+    /// Returns the same errors as [`Self::verify`].
     pub fn verify_by(
         &self,
         set: &ValidatorSet,
@@ -154,14 +192,14 @@ impl PreparedCertificate {
 }
 
 impl CommitCertificate {
-    /// Of one vote and the signatures on it; neither is checked.
+    /// Creates a certificate from a vote and its signatures, without verifying them.
     #[must_use]
     pub const fn new(vote: CommitVote, signatures: Signatures) -> Self {
         let CommitVote { epoch, view, height, block, result } = vote;
         Self { epoch, view, height, block_hash: block, result_hash: result, signatures }
     }
 
-    /// The vote that all signers signed.
+    /// Returns the vote that all signers signed.
     #[must_use]
     pub const fn vote(&self) -> CommitVote {
         CommitVote {
@@ -173,18 +211,19 @@ impl CommitCertificate {
         }
     }
 
-    /// Checks signers and signatures against the set of its epoch (which the caller has chosen by `epoch`).
+    /// Verifies that a quorum of `set` signed the vote. Pass the validator set of the certificate's epoch.
     ///
     /// # Errors
-    /// Says what does not hold.
+    /// Fails if there are too few signatures, if a signer is unknown, repeated or out of order, or if a
+    /// signature is invalid.
     pub fn verify(&self, set: &ValidatorSet, chain: ChainId) -> Result<(), CertificateError> {
         self.verify_by(set, chain, strict)
     }
 
-    /// The same, with another check of signatures.
+    /// Verifies the certificate as [`Self::verify`] does, but checks each signature with `holds`.
     ///
     /// # Errors
-    /// Says what does not hold.
+    /// Returns the same errors as [`Self::verify`].
     pub fn verify_by(
         &self,
         set: &ValidatorSet,
@@ -195,26 +234,29 @@ impl CommitCertificate {
     }
 }
 
-/// A header, its result and what proves both: a certificate for it, or for a descendant together with the
-/// headers up to that (R22: each child's header binds its parent's hash and result).
+/// A block header and its execution result, with the commit certificate that proves both. The certificate is
+/// either for the block itself, or for a descendant that is linked to it by a path of headers.
+// Protocol rule R22.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct CertifiedHeader {
-    /// The header to be proven.
+    /// The header of the block that is proven.
     pub header: Header,
-    /// The result to be proven.
+    /// The execution result of the block that is proven.
     pub result: BlockResult,
-    /// Headers after it, ascending, up to the certified one; empty if it has its own certificate.
+    /// The following headers in ascending order, up to and including the certified one. The list is empty if
+    /// the block has its own certificate.
     pub path: List<Header, 0, PATH_HEADERS_MAX>,
-    /// The certificate of the last header.
+    /// The commit certificate of the last header in `path`, or of `header` if `path` is empty.
     pub commit: CommitCertificate,
 }
 
 impl CertifiedHeader {
-    /// Proves header and result to whoever knows the set of the header's epoch; no other input is trusted.
+    /// Verifies that the header and the result are final. `set` must be the trusted validator set of `epoch`.
     ///
     /// # Errors
-    /// Says what does not hold.
+    /// Fails if the header is from another epoch, if the path does not lead to the certified block, or if the
+    /// certificate is invalid.
     pub fn verify(&self, epoch: Epoch, set: &ValidatorSet, chain: ChainId) -> Result<(), CertificateError> {
         if self.header.epoch != epoch {
             return Err(CertificateError::Other("epoch"));
@@ -224,11 +266,12 @@ impl CertifiedHeader {
     }
 }
 
-/// Checks that `path` leads from a header with this result to what `commit` certifies (R22), all in one epoch.
-/// Signatures are not checked.
+/// Checks that `path` links a header and its result to the block that `commit` certifies, all within one
+/// epoch. Each header commits to its parent's hash and result. This function does not verify signatures.
 ///
 /// # Errors
-/// Says what does not hold.
+/// Fails if the path is broken, or if the certificate is for another epoch, block or result.
+// Protocol rule R22.
 pub fn check_path(
     header: &Header,
     result: ResultHash,
@@ -254,7 +297,7 @@ pub fn check_path(
     if commit.result_hash == result { Ok(()) } else { Err(CertificateError::Other("result")) }
 }
 
-/// Certificates by the well-known keys of [`crate::validator::fixture`], for tests of this and other crates.
+/// Test certificates, signed with the well-known keys of [`crate::validator::fixture`].
 pub mod fixture {
     use super::{CommitCertificate, CommitVote, ValidatorSignature};
     use crate::codec::List;
@@ -262,10 +305,10 @@ pub mod fixture {
     use crate::ids::{ChainId, ValidatorIndex};
     use crate::validator::fixture::consensus_key;
 
-    /// The vote as signed by these validators, in this order.
+    /// Creates a certificate in which the validators with the given indices sign `vote`, in the given order.
     ///
     /// # Panics
-    /// When there are no signers, or more than a set has seats.
+    /// Panics if there are no signers or more than 128.
     #[must_use]
     #[allow(clippy::expect_used)]
     pub fn commit_certificate(chain: ChainId, vote: CommitVote, signers: &[u16]) -> CommitCertificate {

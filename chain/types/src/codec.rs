@@ -1,69 +1,73 @@
-//! The canonical byte form of everything that is signed, hashed, stored or sent: borsh with limits.
+//! The canonical binary encoding of everything that is signed, hashed, stored or sent.
 //!
-//! One value has one encoding: trailing bytes are refused, sets and maps are lists in strictly ascending
-//! order, and a length above its bound is refused before anything is allocated for it.
+//! The encoding is [Borsh](https://borsh.io) with length limits. Each value has exactly one encoding.
+//! Decoding rejects trailing bytes, and sets and maps are lists in strictly ascending order. The types
+//! [`List`], [`Bytes`] and [`Text`] reject a length above their limit before they allocate memory for it.
 
 use borsh::io::{Error, ErrorKind, Read, Result as IoResult, Write};
 use borsh::{BorshDeserialize, BorshSerialize};
 use serde::{Serialize, Serializer};
 use std::ops::Deref;
 
-/// Bytes that are not the canonical encoding of a value.
+/// An error for bytes that are not the canonical encoding of a value, or for a value that violates its
+/// limits. It contains the cause.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("not a canonical encoding: {0}")]
+#[error("invalid value or encoding: {0}")]
 pub struct DecodeError(pub String);
 
-/// Encodes; writing into memory cannot fail.
+/// Returns the canonical encoding of a value.
 pub fn encode<T: BorshSerialize + ?Sized>(value: &T) -> Vec<u8> {
     let mut bytes = Vec::with_capacity(128);
     encode_into(value, &mut bytes);
     bytes
 }
 
-/// Encodes behind what is there.
+/// Appends the canonical encoding of a value to `bytes`.
 pub fn encode_into<T: BorshSerialize + ?Sized>(value: &T, bytes: &mut Vec<u8>) {
     // A Vec never refuses a write, and no type of ours has a length above u32::MAX.
     let written = value.serialize(bytes);
     assert!(written.is_ok(), "encoding into memory cannot fail");
 }
 
-/// Decodes all of `bytes`.
+/// Decodes a value that occupies all of `bytes`.
 ///
 /// # Errors
-/// When the bytes are cut short, over a limit, out of order or have something behind them.
+/// Fails if the input is truncated, exceeds a limit, is out of order or has trailing bytes.
 pub fn decode<T: BorshDeserialize>(bytes: &[u8]) -> Result<T, DecodeError> {
     borsh::from_slice(bytes).map_err(|error| DecodeError(error.to_string()))
 }
 
-/// An error inside a hand-written decoder.
+/// Creates an `InvalidData` error for use in a manual implementation of `BorshDeserialize`.
 pub fn invalid(what: &str) -> Error {
     Error::new(ErrorKind::InvalidData, what)
 }
 
-/// A list of `MIN..=MAX` elements. Its length is checked before its elements are read.
+/// A list of `MIN` to `MAX` elements. Decoding checks the length before it reads the elements.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct List<T, const MIN: usize, const MAX: usize>(Vec<T>);
 
-/// Bytes, at most `MAX` of them; hex in JSON.
+/// A byte string of at most `MAX` bytes. Its JSON form is a hexadecimal string.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Bytes<const MAX: usize>(Vec<u8>);
 
-/// UTF-8 text without control characters, 1 to `MAX` bytes.
+/// A UTF-8 string of 1 to `MAX` bytes without control characters.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Text<const MAX: usize>(String);
 
 impl<T, const MIN: usize, const MAX: usize> List<T, MIN, MAX> {
+    /// Creates a list from a vector.
+    ///
     /// # Errors
-    /// When there are fewer than `MIN` or more than `MAX`.
+    /// Fails if there are fewer than `MIN` or more than `MAX` elements.
     pub fn new(items: Vec<T>) -> Result<Self, DecodeError> {
         if (MIN..=MAX).contains(&items.len()) {
             Ok(Self(items))
         } else {
-            Err(DecodeError(format!("{} elements, allowed are {MIN} to {MAX}", items.len())))
+            Err(DecodeError(format!("the list has {} elements, but must have {MIN} to {MAX}", items.len())))
         }
     }
 
-    /// The elements.
+    /// Converts the list into a vector.
     #[must_use]
     pub fn into_inner(self) -> Vec<T> {
         self.0
@@ -77,27 +81,31 @@ impl<T, const MAX: usize> Default for List<T, 0, MAX> {
 }
 
 impl<const MAX: usize> Bytes<MAX> {
+    /// Creates a byte string from a vector.
+    ///
     /// # Errors
-    /// When there are more than `MAX`.
+    /// Fails if there are more than `MAX` bytes.
     pub fn new(bytes: Vec<u8>) -> Result<Self, DecodeError> {
         if bytes.len() <= MAX {
             Ok(Self(bytes))
         } else {
-            Err(DecodeError(format!("{} bytes, allowed are {MAX}", bytes.len())))
+            Err(DecodeError(format!("the value has {} bytes, but the limit is {MAX}", bytes.len())))
         }
     }
 }
 
 impl<const MAX: usize> Text<MAX> {
+    /// Creates a text from a string.
+    ///
     /// # Errors
-    /// When it is empty, longer than `MAX` bytes or has control characters.
+    /// Fails if the string is empty, is longer than `MAX` bytes or contains a control character.
     pub fn new(text: impl Into<String>) -> Result<Self, DecodeError> {
         let text = text.into();
         if text.is_empty() || text.len() > MAX {
-            return Err(DecodeError(format!("text of {} bytes, allowed are 1 to {MAX}", text.len())));
+            return Err(DecodeError(format!("the text has {} bytes, but must have 1 to {MAX}", text.len())));
         }
         if text.chars().any(char::is_control) {
-            return Err(DecodeError("text with control characters".into()));
+            return Err(DecodeError("the text contains control characters".into()));
         }
         Ok(Self(text))
     }
@@ -106,7 +114,10 @@ impl<const MAX: usize> Text<MAX> {
 impl<const MAX: usize> Text<MAX> {
     /// A text of the program's own, which is known to be sound.
     pub(crate) fn literal(text: &'static str) -> Self {
-        debug_assert!(Self::new(text).is_ok(), "an unsound literal");
+        debug_assert!(
+            Self::new(text).is_ok(),
+            "a built-in text is empty, too long or contains control characters"
+        );
         Self(text.to_owned())
     }
 }
@@ -155,7 +166,11 @@ const PREALLOCATED_MAX: usize = 1024;
 
 fn read_length<R: Read>(reader: &mut R, min: usize, max: usize) -> IoResult<usize> {
     let length = u32::deserialize_reader(reader)? as usize;
-    if length < min || length > max { Err(invalid("length out of bounds")) } else { Ok(length) }
+    if length < min || length > max {
+        Err(invalid("a length is outside its allowed range"))
+    } else {
+        Ok(length)
+    }
 }
 
 impl<T: BorshDeserialize, const MIN: usize, const MAX: usize> BorshDeserialize for List<T, MIN, MAX> {
@@ -192,8 +207,8 @@ impl<const MAX: usize> BorshDeserialize for Bytes<MAX> {
 impl<const MAX: usize> BorshDeserialize for Text<MAX> {
     fn deserialize_reader<R: Read>(reader: &mut R) -> IoResult<Self> {
         let length = read_length(reader, 1, MAX)?;
-        let text =
-            String::from_utf8(read_bytes(reader, length)?).map_err(|_| invalid("text is not UTF-8"))?;
+        let text = String::from_utf8(read_bytes(reader, length)?)
+            .map_err(|_| invalid("a text is not valid UTF-8"))?;
         Self::new(text).map_err(|error| invalid(&error.0))
     }
 }

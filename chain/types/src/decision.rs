@@ -1,8 +1,16 @@
-//! What the members of the validators decide together: who has a seat, the chain's parameters and rules, and who is an admin.
+//! Governance proposals and their approvals.
 //!
-//! No account has a say in it: a quorum of the validators' identity keys signs, and for new keys of a seat its own (R52). Each
-//! signature names the whole decision and a time, from which it counts for 30 days, and only until the next decision, or that
-//! of a seat until its next change (R53).
+//! A governance proposal ([`Decision`]) changes the validator set, the chain parameters or the protocol
+//! version, or appoints a chain admin. It needs approvals from the identity keys of a quorum of the
+//! validators. A key rotation needs only the approval of that validator's own identity key. Accounts have no
+//! vote.
+//!
+//! An [`Approval`] signs the whole proposal and a time, and is valid for 30 days from that time. An approval
+//! of parameters or an admin also expires when any proposal of those kinds is applied. An approval to remove
+//! a validator or rotate its keys must be newer than the validator's admission or last key change,
+//! respectively.
+
+// Protocol rules R52, R53.
 
 use crate::codec::List;
 use crate::crypto::{Domain, SecretKey, verify_strict};
@@ -13,26 +21,27 @@ use crate::validator::{SeatChange, SeatError, VALIDATORS_MAX, ValidatorSet};
 use borsh::{BorshDeserialize, BorshSerialize};
 use serde::{Deserialize, Serialize};
 
-/// How long a signature counts, milliseconds.
+/// The time for which an approval is valid, in milliseconds (30 days).
 pub const APPROVAL_MS: u64 = 30 * 24 * 3_600_000;
-/// How far its time may be ahead of a block's, milliseconds: clocks differ.
+/// Maximum time by which an approval can be dated ahead of its block, in milliseconds. It allows for clock
+/// skew.
 pub const APPROVAL_AHEAD_MS: u64 = 60_000;
 
-/// One validator's signature under a decision.
+/// One validator's signature on a governance proposal.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Approval {
-    /// The seat whose identity key signed.
+    /// The index of the validator whose identity key signed.
     pub seat: ValidatorIndex,
-    /// When.
+    /// The time of signing, in Unix milliseconds.
     pub time_ms: TimestampMs,
-    /// Over the decision and the time.
+    /// The signature on the proposal and the time.
     pub signature: Signature,
 }
 
 impl Default for Approval {
-    /// One that counts nothing, in the place of those to come.
+    /// Returns a placeholder that is never valid, for use until real approvals have been collected.
     fn default() -> Self {
         let (seat, time_ms) = (ValidatorIndex::default(), TimestampMs::default());
         Self { seat, time_ms, signature: Signature([0; 64]) }
@@ -40,7 +49,9 @@ impl Default for Approval {
 }
 
 impl Approval {
-    /// Whether its time is right for a block of time `at` on a chain whose last decision was at `last` (R53).
+    /// Returns whether the approval's time is valid in a block with the time `at`. The approval must be later
+    /// than `last`, younger than [`APPROVAL_MS`], and at most [`APPROVAL_AHEAD_MS`] ahead of the block.
+    // Protocol rule R53.
     #[must_use]
     pub const fn counts(&self, last: TimestampMs, at: TimestampMs) -> bool {
         let time = self.time_ms.0;
@@ -50,73 +61,76 @@ impl Approval {
     }
 }
 
-/// Those of a decision, ascending by seat.
+/// The approvals of a governance proposal, in ascending order of validator index.
 pub type Approvals = List<Approval, 1, VALIDATORS_MAX>;
 
-/// What is decided.
+/// A governance proposal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Decision<'a> {
-    /// The chain's parameters, and the version of its rules.
+    /// A proposal to set the chain parameters and the protocol version.
     Parameters(&'a Parameters, u16),
-    /// An admin of the chain.
+    /// A proposal to make an account a chain admin.
     Admin(AccountId),
-    /// A seat of the validators.
+    /// A proposal to add, remove or replace a validator, or to rotate its keys.
     Seat(SeatChange<'a>),
 }
 
-/// Why approvals do not carry a decision.
+/// The reason why a governance proposal is rejected.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum DecisionError {
-    /// It is not the only step of its transaction.
-    #[error("what validators decide must be the only step of its transaction")]
+    /// The proposal is not the only step of its transaction, or the transaction is not alone in its block.
+    #[error("a governance proposal must be the only step of its transaction, and alone in its block")]
     NotAlone,
-    /// A seat that there is not, or that has signed before.
-    #[error("the approvals are out of order, or of a seat that there is not")]
+    /// The approvals are out of order, or one is from an unknown or repeated validator.
+    #[error("the approvals are out of order, or one is from a repeated or unknown validator")]
     Seats,
-    /// Too old, too early, or from before the last decision.
+    /// An approval has expired, is dated in the future, or predates a change that invalidates it.
     #[error(
-        "the approval of validator {seat} does not count: it is older than 30 days or than the last decision or change of the \
-         seat, or dated ahead of the chain; ask for a new one"
+        "the approval of validator {seat} is not valid at this time: it is over 30 days old, was superseded \
+         by a later change, or is dated in the future. Ask that validator for a new approval"
     )]
     Time {
-        /// Whose.
+        /// The index of the approving validator.
         seat: ValidatorIndex,
     },
-    /// It was signed by another key, or for another decision.
-    #[error("the approval of validator {seat} is not signed by its identity key, or is for something else")]
+    /// An approval was signed with another key or for another proposal.
+    #[error("the approval of validator {seat} is not signed by its identity key, or is for another proposal")]
     Signature {
-        /// Whose.
+        /// The index of the approving validator.
         seat: ValidatorIndex,
     },
-    /// New keys are for the seat itself to decide.
-    #[error("new keys of a seat are approved by its own identity key, and by no other")]
+    /// A key rotation has an approval from another validator.
+    #[error("a key rotation must be approved only by the identity key of the validator whose keys change")]
     NotOwn,
-    /// The validators cannot change so.
+    /// The validator set change is invalid.
     #[error("{0}")]
     Seat(#[from] SeatError),
-    /// Fewer than a quorum.
-    #[error("{found} validators have approved, {needed} must")]
+    /// The proposal has too few approvals.
+    #[error("the governance proposal has {found} approvals, but needs {needed}")]
     TooFew {
-        /// How many have.
+        /// The number of approvals that were given.
         found: usize,
-        /// How many must.
+        /// The number of approvals that are required.
         needed: usize,
     },
-    /// A parameter out of its range.
+    /// A proposed parameter is outside its allowed range.
     #[error("{0}")]
     Parameter(#[from] ParameterError),
-    /// Rules that are older than the chain's, or that this program does not know.
-    #[error("the chain goes by rules {now}; this program knows of no way from there to rules {wanted}")]
+    /// The proposed protocol version is older than the chain's, or this release does not support it.
+    #[error(
+        "cannot change the protocol version from {now} to {wanted}: that version is older, or this release \
+         does not support it"
+    )]
     Rules {
-        /// The chain's.
+        /// The chain's current protocol version.
         now: u16,
-        /// Those that were decided on.
+        /// The proposed protocol version.
         wanted: u16,
     },
 }
 
 impl Decision<'_> {
-    /// Signs it with the identity key of a seat.
+    /// Signs an approval of the proposal with the identity key of the validator at index `seat`.
     #[must_use]
     pub fn approve(
         &self,
@@ -135,7 +149,8 @@ impl Decision<'_> {
         Approval { seat, time_ms, signature }
     }
 
-    /// How many of these validators must approve it.
+    /// Returns the number of approvals that the proposal needs: one for a key rotation, and otherwise a
+    /// quorum of `set`.
     #[must_use]
     pub fn approvers(&self, set: &ValidatorSet) -> usize {
         match self.own_seat(set) {
@@ -145,7 +160,8 @@ impl Decision<'_> {
         }
     }
 
-    /// The only seat that has a say in it, if it is about that one's keys.
+    /// Returns the index of the validator whose keys the proposal rotates, or `None` if it is not a key
+    /// rotation. Only that validator can approve a key rotation.
     #[must_use]
     pub fn own_seat(&self, set: &ValidatorSet) -> Option<ValidatorIndex> {
         let Self::Seat(change) = self else { return None };
@@ -153,7 +169,8 @@ impl Decision<'_> {
         set.seat_of(identity).map(|(index, _)| index)
     }
 
-    /// Whether the identity key of a seat signed this.
+    /// Returns whether `approval` has a valid signature on this proposal by the validator that it names. It
+    /// does not check the approval's time.
     #[must_use]
     pub fn is_approved_by(&self, approval: &Approval, chain: ChainId, set: &ValidatorSet) -> bool {
         let Approval { seat, time_ms, signature } = approval;
@@ -169,11 +186,12 @@ impl Decision<'_> {
         }
     }
 
-    /// Whether those of `set` who must have approved it for a block of time `at`, after `last`: the last decision, or change of
-    /// the seat.
+    /// Checks that the proposal has the required approvals from `set` in a block with the time `at`. Each
+    /// approval must be later than `last`, which is the time of the last change that invalidates older
+    /// approvals.
     ///
     /// # Errors
-    /// Says whose approval does not count, or how many are missing.
+    /// Fails if approvals are missing or out of order, or if one has an invalid signer, time or signature.
     pub fn check(
         &self,
         approvals: &[Approval],

@@ -1,4 +1,4 @@
-//! What the chain starts from.
+//! The initial state of a chain.
 
 use crate::block::BlockResult;
 use crate::codec::Text;
@@ -10,25 +10,28 @@ use crate::state::{Asset, AssetRules, StateKey, StateValue, value_hash};
 use crate::validator::ValidatorSet;
 use std::collections::BTreeMap;
 
-/// What people call the native asset; it has no decimals.
+/// The symbol of the native asset. The native asset has no decimals.
 pub const NATIVE_SYMBOL: &str = "UNIT";
 
-/// The state at height 0, as the genesis document describes it.
+/// The state at height 0, as defined by the genesis document.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GenesisState {
-    /// Hash of the document.
+    /// The chain id, which is the hash of the genesis document.
     pub chain: ChainId,
-    /// Its time: every block's is later.
+    /// The genesis time. Every block has a later timestamp.
     pub timestamp_ms: TimestampMs,
-    /// The first epoch's validators.
+    /// The validator set of epoch 0.
     pub validators: ValidatorSet,
-    /// Every entry, parameters, validators and their seated keys included.
+    /// All state entries, including the chain parameters, the validator set and the record of used consensus
+    /// keys.
     pub entries: BTreeMap<StateKey, StateValue>,
 }
 
 impl GenesisState {
-    /// Adds the entries that every genesis has to those of its accounts: parameters, validators, and the native
-    /// asset, of which there is as much as its accounts hold.
+    /// Creates the initial state from the entries of its accounts.
+    ///
+    /// This adds the chain parameters, the validator set, the record of used consensus keys and the native
+    /// asset. The supply of the native asset is the sum of the accounts' balances.
     #[must_use]
     pub fn new(
         chain: ChainId,
@@ -47,10 +50,10 @@ impl GenesisState {
         Self { chain, timestamp_ms, validators, entries }
     }
 
-    /// What the first block's header and every proof start from.
+    /// Computes the execution result of height 0, whose hash is the `parent_result` of the first block.
     ///
     /// # Errors
-    /// When two keys have one hash, which nobody can bring about.
+    /// Fails only if two state keys have the same hash, which is computationally infeasible.
     pub fn result(&self) -> Result<BlockResult, Error> {
         let mut pairs: Vec<_> =
             self.entries.iter().map(|(key, value)| (key.hash(), value_hash(key, value))).collect();

@@ -1,20 +1,39 @@
-//! Numbers and hashes with a meaning, each a type of its own, so that a view is never taken for a height.
+//! Typed numbers, hashes and identifiers.
 //!
-//! Text form: numbers are plain, amounts decimal strings in JSON, hashes and keys 64 lower-case hex digits.
+//! Each meaning has its own type, so that a view, for example, cannot be passed as a height. In JSON, amounts
+//! are decimal strings and all other numbers are plain numbers. Hashes and keys are 64 lower-case hexadecimal
+//! digits.
+//!
+//! # Example
+//!
+//! An account's id is its first public key. It can be written in hexadecimal or in bech32m.
+//!
+//! ```
+//! use quorate_types::AccountId;
+//! use quorate_types::crypto::SecretKey;
+//!
+//! let key = SecretKey::from_seed(&[1; 32]);
+//! let account = AccountId::from(key.public());
+//! assert_eq!(account.to_string(), key.public().to_string());
+//!
+//! let address = account.bech32m();
+//! assert!(address.starts_with("quorate1"));
+//! assert_eq!(address.parse::<AccountId>(), Ok(account));
+//! ```
 
 use borsh::{BorshDeserialize, BorshSerialize};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::fmt;
 use std::str::FromStr;
 
-/// A text that is not an id of the kind asked for.
+/// An error from parsing a hash, key or account address.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ParseIdError {
-    /// Not exactly 64 lower-case hex digits.
-    #[error("expected 64 lower-case hex digits, found {0} characters or another alphabet")]
+    /// The text is not 64 lower-case hexadecimal digits. The value is its length in characters.
+    #[error("expected exactly 64 lower-case hex digits (the text has {0} characters)")]
     Hex(usize),
-    /// Neither that, nor the bech32m form of an account.
-    #[error("not an account: expected 64 lower-case hex digits, or quorate1… with a checksum that holds")]
+    /// The text is not an account address in hexadecimal or bech32m form.
+    #[error("invalid account address: expected 64 lower-case hex digits, or quorate1… with a valid checksum")]
     Account,
 }
 
@@ -30,16 +49,16 @@ macro_rules! number {
         pub struct $name(pub $inner);
 
         impl $name {
-            /// The first one.
+            /// The value 0.
             pub const ZERO: Self = Self(0);
 
-            /// The one after this; the type's maximum is never reached in practice and stays put.
+            /// Returns the value plus one, saturating at the maximum.
             #[must_use]
             pub const fn next(self) -> Self {
                 Self(self.0.saturating_add(1))
             }
 
-            /// The one before this; zero stays zero.
+            /// Returns the value minus one, saturating at zero.
             #[must_use]
             pub const fn previous(self) -> Self {
                 Self(self.0.saturating_sub(1))
@@ -55,31 +74,33 @@ macro_rules! number {
 }
 
 number! {
-    /// Position of a block in the chain; the genesis state is height 0, the first block 1.
+    /// The position of a block in the chain. The genesis state has height 0, and the first block has height
+    /// 1.
     Height(u64)
 }
 number! {
-    /// View within an epoch; view v is led by the primary of (epoch, v).
+    /// The number of a view, which is a period within an epoch during which one validator is the primary
+    /// (leader).
     View(u64)
 }
 number! {
-    /// Span of heights with one validator set.
+    /// The number of an epoch, which is a range of blocks with one validator set. The first epoch is 0.
     Epoch(u64)
 }
 number! {
-    /// Position of a validator in its epoch's set.
+    /// The position of a validator in its epoch's validator set, starting at 0.
     ValidatorIndex(u16)
 }
 number! {
-    /// Sequence number of an account's transactions: the next one to execute.
+    /// The sequence number of a transaction among those of its account, starting at 0.
     Nonce(u64)
 }
 number! {
-    /// Milliseconds since the Unix epoch, UTC.
+    /// A time in milliseconds since 1970-01-01 00:00:00 UTC.
     TimestampMs(u64)
 }
 
-/// Indivisible units of an asset; checked arithmetic only. A decimal string in JSON.
+/// An amount of an asset, counted in its smallest unit. Its JSON form is a decimal string.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize, BorshDeserialize,
 )]
@@ -174,29 +195,30 @@ macro_rules! bytes32 {
 }
 
 bytes32! {
-    /// Hash of the genesis document; every signature binds it.
+    /// The id of a chain, which is the hash of its genesis document. Signatures cover it, so they are valid
+    /// on only one chain.
     ChainId
 }
 bytes32! {
-    /// Hash of a block's header.
+    /// The hash of a block's header.
     BlockHash
 }
 bytes32! {
-    /// Hash of a block's result.
+    /// The hash of a block's execution result.
     ResultHash
 }
 bytes32! {
-    /// BLAKE3 of all bytes of a transaction.
+    /// The id of a transaction, which is the BLAKE3 hash of all its bytes, including the signatures.
     TransactionId
 }
 
-/// The first half of a transaction's id: what a compact proposal calls it by. Two transactions with one short id take
-/// 2^64 hashes to find, and then cost their block a round trip.
+/// The first 16 bytes of a transaction id, by which a compact block proposal refers to the transaction.
+/// Finding a collision takes about 2^64 hashes, and only delays the block by one network round trip.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, BorshSerialize, BorshDeserialize)]
 pub struct ShortId(pub [u8; 16]);
 
 impl TransactionId {
-    /// Its first half.
+    /// Returns the first 16 bytes of the id.
     #[must_use]
     pub const fn short(self) -> ShortId {
         let (half, _) = self.0.split_at(16);
@@ -207,46 +229,48 @@ impl TransactionId {
 }
 
 bytes32! {
-    /// Root of the partition tree over the whole state.
+    /// The root of the Merkle tree that contains the entire state.
     StateRoot
 }
 bytes32! {
-    /// Root of a binary Merkle tree over a list: transactions or receipts.
+    /// The root of a binary Merkle tree of a block's transactions or receipts.
     MerkleRoot
 }
 bytes32! {
-    /// Hash of a validator set.
+    /// The hash of a validator set.
     ValidatorSetHash
 }
 bytes32! {
-    /// An account: the bytes of its first public key, for ever, whichever keys act for it later. Read from bech32m,
-    /// too: see [`AccountId::bech32m`].
+    /// The address of an account, which is its first public key. It stays the same when the account's keys
+    /// are replaced. It is displayed in hexadecimal, and can also be parsed from the form that
+    /// [`AccountId::bech32m`] returns.
     AccountId from parse_account
 }
 bytes32! {
-    /// An asset; all zero is the one that genesis hands out.
+    /// The id of an asset. The native asset has the all-zero id.
     AssetId
 }
 bytes32! {
-    /// An organisation of the consortium: the identity key that stands for it.
+    /// The id of an organisation, which is its public identity key.
     OrganisationId
 }
 bytes32! {
-    /// Hash of a document or of a data entry's value.
+    /// A 32-byte hash, such as that of a document or of a data entry's value.
     Digest
 }
 bytes32! {
-    /// An ed25519 public key as its 32 bytes, not yet known to be a point on the curve.
+    /// The 32 bytes of an Ed25519 public key. The type does not guarantee that they are a valid point on the
+    /// curve.
     PublicKey
 }
 
 impl AssetId {
-    /// The asset that genesis balances are counted in.
+    /// The id of the native asset, whose supply the genesis document distributes.
     pub const NATIVE: Self = Self([0; 32]);
 }
 
 impl ChainId {
-    /// What stands for "the block at height 0": the first block's parent.
+    /// Returns the chain id as the block hash of height 0, which is the parent of the first block.
     #[must_use]
     pub const fn genesis_block(self) -> BlockHash {
         BlockHash(self.0)
@@ -254,7 +278,8 @@ impl ChainId {
 }
 
 impl AccountId {
-    /// The form for people (BIP 350): its checksum finds up to four wrong characters.
+    /// Returns the address in bech32m form (BIP 350), starting with `quorate1`. Its checksum detects up to
+    /// four mistyped characters.
     #[must_use]
     pub fn bech32m(self) -> String {
         // 32 bytes are far below what the form has room for.
@@ -268,7 +293,7 @@ impl From<PublicKey> for AccountId {
     }
 }
 
-/// An ed25519 signature, 64 bytes, 128 hex digits in JSON.
+/// An Ed25519 signature of 64 bytes. Its JSON form is 128 hexadecimal digits.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize, BorshDeserialize)]
 pub struct Signature(pub [u8; 64]);
 

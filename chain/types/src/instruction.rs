@@ -1,7 +1,9 @@
-//! Instructions: what a transaction does, step by step.
+//! The instructions that a transaction can contain.
 //!
-//! Each step acts for one account, the transaction's own unless it names another one, whose keys must then
-//! have signed too. So the steps of several parties are one atomic unit: all of them take effect, or none.
+//! A transaction is a list of steps that take effect together or not at all. Each [`Step`] is one
+//! [`Instruction`] and acts for one account, called its *actor*. The actor is the transaction's sender unless
+//! the step names another account, which must then sign the transaction too. Several parties can therefore
+//! act atomically.
 
 pub use crate::limits::{
     DATA_KEY_BYTES_MAX, DATA_VALUE_BYTES_MAX, DECIMALS_MAX, INSTRUCTIONS_MAX, MEMO_BYTES_MAX,
@@ -17,235 +19,256 @@ use crate::validator::{Card, NAME_BYTES_MAX, Presence, SeatChange};
 use borsh::{BorshDeserialize, BorshSerialize};
 use serde::{Deserialize, Serialize};
 
-/// An instruction, and the account for which it acts.
+/// A step of a transaction, which is an instruction and the account for which it acts.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Step {
-    /// Who acts; `None` is the transaction's account.
+    /// The account for which the step acts, and which must sign the transaction. If it is absent, the step
+    /// acts for the transaction's sender.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub actor: Option<AccountId>,
-    /// What it does.
+    /// The instruction to execute.
     #[serde(flatten)]
     pub instruction: Instruction,
 }
 
 impl From<Instruction> for Step {
-    /// A step of the transaction's account.
+    /// Creates a step that acts for the transaction's sender.
     fn from(instruction: Instruction) -> Self {
         Self { actor: None, instruction }
     }
 }
 
 impl Instruction {
-    /// This instruction as a step of `actor`.
+    /// Converts the instruction into a step that acts for `actor`.
     #[must_use]
     pub const fn by(self, actor: AccountId) -> Step {
         Step { actor: Some(actor), instruction: self }
     }
 }
 
-/// What a step does. The discriminants are part of the signed bytes and never change meaning.
+/// An operation on the ledger. The actor is the account for which the instruction's step acts.
+// The discriminants are part of the signed bytes and never change meaning.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[borsh(use_discriminant = true)]
 #[serde(tag = "type", rename_all = "snake_case")]
 #[repr(u8)]
 pub enum Instruction {
-    /// Makes an organisation. Of the chain's admins.
+    /// Creates an organisation. The actor must be a chain admin.
     RegisterOrganisation {
-        /// The identity key that stands for it.
+        /// The new organisation's id, which is its public identity key.
         organisation: OrganisationId,
-        /// What people call it.
+        /// The organisation's display name.
         name: Text<NAME_BYTES_MAX>,
     } = 8,
-    /// Lets an organisation's accounts transact, or no longer. Of the chain's admins.
+    /// Freezes, unfreezes, closes or reopens an organisation. The accounts of a frozen or closed organisation
+    /// cannot send transactions. The actor must be a chain admin.
     SetOrganisationStatus {
-        /// Which.
+        /// The organisation to change.
         organisation: OrganisationId,
-        /// What it is from now on; nothing follows `closed`.
+        /// The new status. From protocol version 2, a closed organisation can be reopened. In version 1, it
+        /// stays closed.
         status: AccountStatus,
     } = 9,
-    /// Makes an account. Of admins; where the chain is open, of anyone for a member without organisation.
+    /// Creates an account. The actor must be a chain admin or an admin of the new account's organisation. On
+    /// an open chain, any account can create a `member` account without an organisation.
     RegisterAccount {
-        /// Its first public key.
+        /// The new account's address, which is its first public key.
         account: AccountId,
-        /// The organisation it acts for.
+        /// The organisation to which the new account belongs, if any.
         organisation: Option<OrganisationId>,
-        /// What it may do.
+        /// The new account's roles. Only a chain admin can grant `issuer`.
         roles: Roles,
     } = 16,
-    /// Sets the keys that act for an account. Of the account itself, and of its admins.
+    /// Replaces an account's keys and threshold. The actor must be the account itself or an admin that
+    /// manages it. From protocol version 2, an organisation admin cannot replace an issuer's keys.
     SetAccountKeys {
-        /// Which.
+        /// The account whose keys are replaced.
         account: AccountId,
-        /// All of them, ascending; empty: the one that the account is named after.
+        /// The complete list of new keys with their weights, in ascending order of key. An empty list
+        /// restores the key in the account's address.
         keys: List<AccountKey, 0, ACCOUNT_KEYS_MAX>,
-        /// The weight that a transaction's signatures must reach.
+        /// The total weight that the signatures of a transaction must reach.
         threshold: u16,
     } = 17,
-    /// Sets what an account may do. Of its admins; the issuer's role is given and taken by the chain's.
+    /// Replaces an account's roles. The actor must be an admin that manages the account. Only a chain admin
+    /// can grant or revoke `issuer`.
     SetAccountRoles {
-        /// Which.
+        /// The account whose roles are replaced.
         account: AccountId,
-        /// All of them.
+        /// The complete set of new roles.
         roles: Roles,
     } = 18,
-    /// Freezes, thaws or closes an account. Of its admins; an account may close itself. What is closed holds
-    /// nothing and stays closed.
+    /// Freezes, unfreezes or closes an account. The actor must be an admin that manages the account, but an
+    /// account can also close itself. Closing is permanent and requires that the account holds no assets.
     SetAccountStatus {
-        /// Which.
+        /// The account to change.
         account: AccountId,
-        /// What it is from now on.
+        /// The account's new status.
         status: AccountStatus,
     } = 19,
-    /// Gives an account without organisation one. Of the chain's admins; an account that has transacted must sign it,
-    /// too. Known from version 2 of the rules on.
+    /// Assigns an account without an organisation to one. The actor must be a chain admin. If the account has
+    /// already sent a transaction, it must sign too. This instruction requires protocol version 2.
     SetAccountOrganisation {
-        /// Which.
+        /// The account to assign.
         account: AccountId,
-        /// The organisation it acts for from now on.
+        /// The organisation to which the account will belong permanently.
         organisation: OrganisationId,
     } = 20,
-    /// Moves an amount of an asset from the acting account to another.
+    /// Transfers an amount of an asset from the actor to another account.
     Transfer {
-        /// Who receives it. An account that is not there yet is made where the chain is open.
+        /// The recipient. On an open chain, the transfer creates this account if it does not exist.
         to: AccountId,
-        /// Which asset.
+        /// The asset to transfer.
         asset: AssetId,
-        /// How much; not zero.
+        /// The amount in the asset's smallest unit. It must not be zero.
         amount: Amount,
-        /// Free bytes for the receiver.
+        /// Arbitrary data for the recipient, of at most 256 bytes.
         memo: Bytes<MEMO_BYTES_MAX>,
     } = 32,
-    /// Makes an asset that the acting account issues; its id follows from issuer and symbol. Of issuers.
+    /// Creates an asset with the actor as its issuer. The asset's id is derived from the issuer and the
+    /// symbol. The actor must have the `issuer` role.
     CreateAsset {
-        /// What people call it; one of an issuer's assets.
+        /// The asset's symbol, such as `EUR`. It must be unique among the issuer's assets.
         symbol: Text<SYMBOL_BYTES_MAX>,
-        /// How many decimals people see; at most 38.
+        /// The number of decimals with which amounts are displayed, at most 38.
         decimals: u8,
-        /// What may happen to it.
+        /// Whether the asset is mintable, burnable and freezable.
         rules: AssetRules,
-        /// The most that may ever be there at a time.
+        /// The maximum supply in the asset's smallest unit, if there is a limit.
         supply_max: Option<Amount>,
-        /// What the issuer holds from the start; may be zero.
+        /// The initial supply in the asset's smallest unit, which the issuer receives. It can be zero.
         supply: Amount,
     } = 33,
-    /// Makes more of an asset. Of its issuer, if its rules allow.
+    /// Increases the supply of a mintable asset. The actor must be the asset's issuer.
     Mint {
-        /// Which asset.
+        /// The asset to mint.
         asset: AssetId,
-        /// Who receives it.
+        /// The account that receives the minted amount.
         to: AccountId,
-        /// How much; not zero.
+        /// The amount in the asset's smallest unit. It must not be zero.
         amount: Amount,
     } = 34,
-    /// Destroys what the acting account holds of an asset, if its rules allow.
+    /// Destroys an amount of a burnable asset from the actor's balance.
     Burn {
-        /// Which asset.
+        /// The asset to burn.
         asset: AssetId,
-        /// How much; not zero.
+        /// The amount in the asset's smallest unit. It must not be zero.
         amount: Amount,
     } = 35,
-    /// Stops an account from sending and receiving an asset, or lets it again. Of the asset's issuer, if its
-    /// rules allow.
+    /// Freezes or unfreezes one holder of a freezable asset. A frozen holder can neither send nor receive
+    /// that asset. The actor must be the asset's issuer. From protocol version 2, a chain admin can also
+    /// unfreeze a holder.
     FreezeHolder {
-        /// Which asset.
+        /// The asset to which the freeze applies.
         asset: AssetId,
-        /// Whose.
+        /// The account to freeze or unfreeze.
         holder: AccountId,
-        /// Whether it is frozen from now on.
+        /// `true` to freeze the holder, or `false` to unfreeze it.
         frozen: bool,
     } = 36,
-    /// Writes a data entry. Of its owner; where there is none, of the namespace's account.
+    /// Writes a data entry. The actor must be the entry's owner, or the namespace's account if the entry is
+    /// new. From protocol version 2, the namespace's account can also overwrite an entry whose owner is
+    /// closed.
     PutData {
-        /// The account whose namespace the key is in.
+        /// The account whose namespace contains the entry.
         namespace: AccountId,
-        /// The key within the namespace.
+        /// The entry's key within the namespace, of at most 128 bytes.
         key: Bytes<DATA_KEY_BYTES_MAX>,
-        /// The new value.
+        /// The new value, of at most 16 KiB.
         value: Bytes<DATA_VALUE_BYTES_MAX>,
     } = 48,
-    /// Removes a data entry. Of its owner.
+    /// Deletes a data entry. The actor must be the entry's owner. From protocol version 2, the namespace's
+    /// account or the owner's admins can also delete an entry whose owner is closed.
     DeleteData {
-        /// The account whose namespace the key is in.
+        /// The account whose namespace contains the entry.
         namespace: AccountId,
-        /// The key within the namespace.
+        /// The entry's key within the namespace.
         key: Bytes<DATA_KEY_BYTES_MAX>,
     } = 49,
-    /// Gives a data entry to another account. Of its owner.
+    /// Transfers a data entry to a new owner. The entry stays in its namespace. The actor must be the current
+    /// owner.
     TransferData {
-        /// The account whose namespace the key is in.
+        /// The account whose namespace contains the entry.
         namespace: AccountId,
-        /// The key within the namespace.
+        /// The entry's key within the namespace.
         key: Bytes<DATA_KEY_BYTES_MAX>,
-        /// Who owns it from now on.
+        /// The entry's new owner.
         to: AccountId,
     } = 50,
-    /// Records that the acting account knew a document at this height. Stays for ever.
+    /// Permanently records a document's hash, to prove that the actor knew the document at the time of the
+    /// block.
     AnchorDocument {
-        /// The document's hash, by whichever function its users agreed on.
+        /// The document's 32-byte hash. The application chooses the hash function.
         digest: Digest,
-        /// Its length, bytes.
+        /// The document's length in bytes.
         size: u64,
-        /// Free bytes: its name, type, function of the digest.
+        /// Arbitrary data of at most 1 KiB, such as the document's name, type or hash function.
         metadata: Bytes<METADATA_BYTES_MAX>,
     } = 51,
-    /// Fails unless an account holds so much.
+    /// Fails the transaction unless an account holds at least the given amount of an asset.
     RequireBalance {
-        /// Whose.
+        /// The account whose balance is checked.
         account: AccountId,
-        /// Of which asset.
+        /// The asset whose balance is checked.
         asset: AssetId,
-        /// At least this.
+        /// The minimum balance, in the asset's smallest unit.
         at_least: Amount,
     } = 64,
-    /// Fails unless a data entry has this value.
+    /// Fails the transaction unless a data entry has the expected value, or is absent as expected.
     RequireData {
-        /// The account whose namespace the key is in.
+        /// The account whose namespace contains the entry.
         namespace: AccountId,
-        /// The key within the namespace.
+        /// The entry's key within the namespace.
         key: Bytes<DATA_KEY_BYTES_MAX>,
-        /// BLAKE3 of the value; `None`: there must be no entry.
+        /// The BLAKE3 hash of the expected value. If no hash is given, the entry must not exist.
         digest: Option<Digest>,
     } = 65,
-    /// Fails unless the block is below this height.
+    /// Fails the transaction unless its block is below the given height.
     RequireHeightBelow {
-        /// The first height at which it fails.
+        /// The lowest height at which the transaction fails.
         height: Height,
     } = 66,
-    /// Gives a seat among the validators, takes one away, or gives it to another validator or new keys, from the next block on.
-    /// Of a quorum of the validators' identity keys, or for new keys of the seat's own; alone in its block.
+    /// Adds, removes or replaces a validator, or rotates its keys, with effect from the next block. A key
+    /// rotation needs the approval of that validator, and any other change needs a quorum. The instruction
+    /// must be alone in its block.
     ChangeSeat {
-        /// The identity that loses its seat. Whoever is on the card takes its place, and may be the same with new keys.
+        /// The identity key of the validator to remove or replace, if any. In a key rotation, it equals the
+        /// identity key in `card`.
         leaves: Option<PublicKey>,
-        /// Who gets a seat, and with which keys.
+        /// The validator descriptor of the validator to add, or with the new keys, if any.
         card: Option<Box<Card>>,
-        /// Who has agreed.
+        /// The validators' approvals, in ascending order of validator index.
         approvals: Approvals,
-        /// With a card: that somebody holds its consensus key, and is there.
+        /// A recent signature on the change by the new consensus key. It is required if `card` is given, and
+        /// must be absent otherwise.
         presence: Option<Presence>,
     } = 80,
-    /// Sets the chain's parameters and the version of its rules, from the next block on. Of a quorum of the validators'
-    /// identity keys; alone in its block.
+    /// Sets the chain parameters and the protocol version, with effect from the next block. The instruction
+    /// needs approvals from a quorum of the validators and must be alone in its block.
     SetParameters {
-        /// All of them.
+        /// The complete set of new chain parameters.
         parameters: Box<Parameters>,
-        /// The version of the rules; never lower than before.
+        /// The protocol version, which must not be lower than the current one.
         rules: u16,
-        /// Who has agreed.
+        /// The validators' approvals, in ascending order of validator index.
         approvals: Approvals,
     } = 81,
-    /// Makes an account an admin of the chain. Of a quorum of the validators' identity keys; alone in its block.
+    /// Makes an account a chain admin. The instruction needs approvals from a quorum of the validators and
+    /// must be alone in its block.
     NameAdmin {
-        /// Which; it must not belong to an organisation. It is made if it is not there, and thawed if it is frozen.
+        /// The account to appoint, which must not belong to an organisation. It is created if it does not
+        /// exist, and unfrozen if it is frozen.
         account: AccountId,
-        /// Who has agreed.
+        /// The validators' approvals, in ascending order of validator index.
         approvals: Approvals,
     } = 82,
 }
 
 impl Instruction {
-    /// What it says if that is for the validators to decide, and who has agreed.
+    /// Returns the instruction's governance proposal and approvals, or `None` if it is not a governance
+    /// instruction.
     #[must_use]
     pub fn decision(&self) -> Option<(Decision<'_>, &Approvals)> {
         match self {
@@ -260,7 +283,8 @@ impl Instruction {
         }
     }
 
-    /// Which programs can read it: 1 is all, 2 those since 0.2.0, 3 those since 0.3.0. Others take its bytes for damaged.
+    /// Returns the oldest generation of releases that can decode the instruction: 1 for all releases, 2 for
+    /// 0.2.0 and later, and 3 for 0.3.0 and later. Older releases treat it as damaged data.
     #[must_use]
     pub const fn readable_since(&self) -> u16 {
         match self {
@@ -271,7 +295,7 @@ impl Instruction {
     }
 }
 
-/// Changes of the seats of [`crate::validator::fixture`], for tests of this and other crates.
+/// Validator set changes for tests, based on the keys of [`crate::validator::fixture`].
 pub mod fixture {
     use super::{Decision, Instruction, List, SeatChange};
     use crate::crypto::SecretKey;
@@ -279,11 +303,13 @@ pub mod fixture {
     use crate::validator::fixture::{card, consensus_key, identity_key};
     use crate::validator::{Validator, ValidatorSet};
 
-    /// Takes a member's seat away, gives one to the card of another (member, keys), or both; signed by all who must, and by
-    /// the new key, at this time.
+    /// Creates an approved validator set change that is signed at the time `at`.
+    ///
+    /// `leaves` is the number of the test validator to remove. `joins` contains the numbers of the identity
+    /// key and the hot keys of the validator to add.
     ///
     /// # Panics
-    /// When a member of `present` is none of the fixture's.
+    /// Panics if an approver in `present` is not a test validator.
     #[must_use]
     #[allow(clippy::expect_used)]
     pub fn change_seat(
@@ -303,10 +329,11 @@ pub mod fixture {
         agreed(chain, present, change, at, identity, joins.map(|(_, keys)| consensus_key(keys)).as_ref())
     }
 
-    /// A change with the approvals that it needs, and the new consensus key's signature.
+    /// Creates the instruction for `change` with the required approvals, signed with the keys that `identity`
+    /// returns. If `consensus` is given, it signs as the new consensus key.
     ///
     /// # Panics
-    /// When `present` is empty.
+    /// Panics if `present` is empty.
     #[must_use]
     #[allow(clippy::expect_used)]
     pub fn agreed(

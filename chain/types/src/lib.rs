@@ -1,16 +1,59 @@
-//! What a block is and does: everything of the chain that decides about blocks, and so must do the same on every
-//! machine.
+//! The data types and deterministic logic of a Quorate blockchain.
 //!
-//! ```text
-//!  ids  codec  text  crypto  merkle  quorum      numbers, bytes, words, keys, hashes, sizes of quorums
-//!    └──► instruction  transaction  receipt  block  certificate  validator  parameters  decision
-//!            │                                   what is signed, hashed and sent
-//!            └──► state ──► execution            entries and their root; what a block does to them
-//!                   └────► genesis  proof        what the chain starts from; what a client can verify
+//! This crate defines transactions, blocks, commit certificates, the state and its Merkle proofs, and how a
+//! block is validated and executed. Use it to build and sign transactions or to verify a node's answers.
+//! Nodes run the same code.
+//!
+//! # Where to start
+//!
+//! - [`transaction`] and [`instruction`] build and sign transactions, and [`receipt`] describes their outcome.
+//! - [`block`], [`certificate`], [`validator`] and [`quorum`] define blocks and their finality.
+//! - [`proof`] verifies a node's answers as a light client.
+//! - [`state`] defines accounts, assets and data entries, and [`genesis`] defines the initial state.
+//! - [`execution`] validates a block and applies it to the state.
+//! - [`parameters`] and [`decision`] define the chain parameters and governance proposals.
+//! - [`ids`], [`codec`], [`crypto`] and [`merkle`] provide identifiers, the encoding, signatures and hashes.
+//!
+//! Every node must compute the same result for a block, so the crate does not read the clock or the disk.
+//!
+//! # Example
+//!
+//! This example signs a transfer and verifies the transaction as a node receives it.
+//!
+//! ```
+//! use quorate_types::codec::Bytes;
+//! use quorate_types::crypto::SecretKey;
+//! use quorate_types::{AccountId, Amount, AssetId, ChainId, Instruction, Nonce};
+//! use quorate_types::{Transaction, TransactionBody};
+//!
+//! // A real program takes the chain id from the genesis document and the key from a key file.
+//! let chain = ChainId([7; 32]);
+//! let key = SecretKey::from_seed(&[1; 32]);
+//! let sender = AccountId::from(key.public());
+//! let recipient = AccountId::from(SecretKey::from_seed(&[2; 32]).public());
+//!
+//! let transfer = Instruction::Transfer {
+//!     to: recipient,
+//!     asset: AssetId::NATIVE,
+//!     amount: Amount(25),
+//!     memo: Bytes::new(b"invoice 17".to_vec())?,
+//! };
+//! let body = TransactionBody::new(chain, sender, Nonce::ZERO, vec![transfer])?;
+//! let signed = Transaction::sign(body, chain, &[&key])?;
+//!
+//! let received = Transaction::from_bytes(signed.bytes())?;
+//! assert_eq!(received.id(), signed.id());
+//! assert!(received.verify_signatures(chain));
+//! assert!(!received.verify_signatures(ChainId([8; 32])));
+//! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! No clock, no disk, and no randomness but for new keys and for checking signatures in batches (the feature
-//! `random`): whatever decided by one of them would halt the chain.
+//! # Cargo features
+//!
+//! - `random` enables the functions that need the operating system's random numbers: key generation,
+//!   randomised signing, batch verification of signatures, and block validation, which uses batch verification.
+//! - `schema` implements `schemars::JsonSchema` for the types that appear in the API.
+//! - `mistakes` lets Quorate's own tests inject bugs. Never enable it in production.
 
 pub mod block;
 pub mod certificate;

@@ -1,24 +1,25 @@
-//! What can be decoded, and so what a committed block may hold.
+//! Hard limits on the contents of a transaction.
 //!
-//! Blocks are kept for ever, so these limits may grow, but never shrink: a test knows what was released. Whoever wants
-//! shorter memos from now on refuses them in new blocks only, in `execution/admission.rs`, and by a parameter of the
-//! chain, so that all validators change at the same height.
+//! Old blocks must stay decodable, so a later release can raise these limits but never lower them. A stricter
+//! limit must be a chain parameter that applies only to new blocks, so that all validators adopt it at the
+//! same height.
 
-/// Most instructions in a transaction.
+/// Maximum number of instructions in a transaction.
 pub const INSTRUCTIONS_MAX: usize = 64;
-/// Longest memo of a transfer, bytes.
+/// Maximum length of a transfer's memo, in bytes.
 pub const MEMO_BYTES_MAX: usize = 256;
-/// Longest key of a data entry, bytes.
+/// Maximum length of a data entry's key, in bytes.
 pub const DATA_KEY_BYTES_MAX: usize = 128;
-/// Longest value of a data entry, bytes.
+/// Maximum length of a data entry's value, in bytes.
 pub const DATA_VALUE_BYTES_MAX: usize = 16 * 1024;
-/// Longest metadata of a document, bytes.
+/// Maximum length of an anchored document's metadata, in bytes.
 pub const METADATA_BYTES_MAX: usize = 1024;
-/// Longest symbol of an asset, bytes.
+/// Maximum length of an asset's symbol, in bytes.
 pub const SYMBOL_BYTES_MAX: usize = 16;
-/// Most decimals of an asset.
+/// Maximum number of decimals of an asset.
 pub const DECIMALS_MAX: u8 = 38;
-/// No transaction costs more work, so a bound of so much never shuts one out.
+/// Upper bound on the cost of any transaction, in work units. A quota of this size can pay for every
+/// transaction.
 pub const TRANSACTION_WORK_MAX: u64 = 16_000;
 
 #[cfg(test)]

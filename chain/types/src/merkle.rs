@@ -1,9 +1,22 @@
-//! Binary Merkle tree over a list of hashes (transaction ids, receipt hashes), of the shape of RFC 6962 §2.1.
+//! The binary Merkle tree of a block's transaction ids or receipt hashes.
 //!
-//! A leaf is BLAKE3 keyed with `LEAF_KEY` over its item and 32 zero bytes, an inner node BLAKE3 keyed with
-//! `NODE_KEY` over its two digests: each is one block, so many are hashed side by side. A list of n > 1 splits at
-//! the largest power of two below n. The root binds the list's length through the tree's shape and the count in
-//! the header.
+//! The tree has the shape defined in RFC 6962, section 2.1, so a list of n > 1 items splits at the largest
+//! power of two below n. A leaf is the keyed BLAKE3 hash of its item and 32 zero bytes. An inner node is the
+//! keyed BLAKE3 hash of its two children, with a different key. The tree's shape and the count in the block
+//! header commit to the length of the list.
+//!
+//! # Example
+//!
+//! ```
+//! use quorate_types::merkle;
+//!
+//! let items = [[1; 32], [2; 32], [3; 32]];
+//! let root = merkle::root(&items);
+//! let proof = merkle::prove(&items, 1).expect("the index is within the list");
+//!
+//! assert!(proof.verify(root, &items[1]));
+//! assert!(!proof.verify(root, &items[2]));
+//! ```
 
 use crate::crypto::compress::{Block, key_words, keyed_hashes};
 use crate::ids::MerkleRoot;
@@ -12,7 +25,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::codec::List;
 
-/// Levels of the largest tree that a proof may come from: 2^32 leaves.
+/// Maximum number of levels in a proof, which allows for 2^32 items.
 pub const DEPTH_MAX: usize = 32;
 
 type Hash = [u8; 32];
@@ -64,7 +77,7 @@ const fn split(n: usize) -> usize {
     1 << (usize::BITS - 1 - (n - 1).leading_zeros())
 }
 
-/// Root of the list; of the empty list, BLAKE3 of nothing.
+/// Computes the Merkle root of a list. The root of an empty list is the BLAKE3 hash of the empty input.
 #[must_use]
 pub fn root(items: &[Hash]) -> MerkleRoot {
     MerkleRoot(subtree(items))
@@ -83,19 +96,19 @@ fn subtree(items: &[Hash]) -> Hash {
     level.pop().unwrap_or_else(|| *blake3::hash(&[]).as_bytes())
 }
 
-/// The siblings on the way from a leaf up to the root.
+/// A Merkle proof that an item is at a given position in a list.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct MerkleProof {
-    /// Position in the list.
+    /// The item's position in the list, starting at 0.
     pub index: u32,
-    /// Length of the list.
+    /// The number of items in the list.
     pub count: u32,
-    /// Sibling digests, leaf's level first.
+    /// The hashes of the sibling nodes on the path from the item to the root, starting at the item.
     pub siblings: List<crate::ids::MerkleRoot, 0, DEPTH_MAX>,
 }
 
-/// Proof that `items[index]` is at its place; `None` when the index is outside of the list.
+/// Creates a proof for `items[index]`, or returns `None` if the index is out of range.
 #[must_use]
 pub fn prove(items: &[Hash], index: usize) -> Option<MerkleProof> {
     if index >= items.len() {
@@ -123,7 +136,8 @@ pub fn prove(items: &[Hash], index: usize) -> Option<MerkleProof> {
 }
 
 impl MerkleProof {
-    /// Whether `item` is at `index` in the list of `count` with this root.
+    /// Returns whether `item` is at the proof's position in the list with the given root. The caller must
+    /// compare `count` with the trusted length of the list.
     #[must_use]
     pub fn verify(&self, root: MerkleRoot, item: &Hash) -> bool {
         let (mut position, mut count) = (self.index as usize, self.count as usize);

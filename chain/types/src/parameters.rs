@@ -1,4 +1,7 @@
-//! The chain's parameters: set in genesis, part of the state, the same for all.
+//! The chain parameters and their allowed ranges.
+//!
+//! The genesis document sets the initial values, and a governance proposal can change them. They are part of
+//! the state, so they are the same on all nodes.
 
 mod reversibility;
 
@@ -7,49 +10,59 @@ pub use reversibility::{AHEAD_MS_MAX, REFILL_SECONDS_MAX, STATUS_MS_MIN, TIMEOUT
 use borsh::{BorshDeserialize, BorshSerialize};
 use serde::{Deserialize, Serialize};
 
-/// Most heights that may be in flight above the committed tip.
+/// Upper limit for [`Parameters::window`], the number of uncommitted blocks that can be in progress at once.
 pub const WINDOW_MAX: u16 = 64;
 
-/// Every parameter. All times are milliseconds, all sizes bytes.
+/// The chain parameters, which control block size, consensus timeouts and quotas. Times are in milliseconds
+/// and sizes in bytes.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
 pub struct Parameters {
-    /// Whether anybody may come in: a transfer to an account that is not there makes it, and every member may
-    /// register others. Otherwise the chain is permissioned: only admins make accounts.
+    /// Whether accounts can be created without an admin. If true, a transfer to an unknown address creates
+    /// that account, and any member can register other members. If false, only admins can create accounts.
     pub open: bool,
-    /// Most transactions of a block.
+    /// Maximum number of transactions in a block.
     pub block_transactions_max: u32,
-    /// Most bytes of a block's transactions.
+    /// Maximum total size of a block's transactions, in bytes.
     pub block_bytes_max: u32,
-    /// How far a block's time may be ahead of a validator's clock (R6).
+    /// Maximum time in milliseconds by which a block's timestamp can be ahead of a validator's clock.
+    // Protocol rule R6.
     pub max_ahead_ms: u32,
-    /// First time-out of a view; doubles with each failed view (R31).
+    /// Initial time in milliseconds that validators wait for progress before they request a view change. The
+    /// timeout doubles when views keep failing.
+    // Protocol rule R31.
     pub timeout_base_ms: u32,
-    /// Largest time-out: at least `timeout_base_ms`, and as long as the slowest recovery takes.
+    /// Upper limit in milliseconds for the view change timeout. It must be at least `timeout_base_ms`, and
+    /// should cover the slowest recovery of a validator.
     pub timeout_max_ms: u32,
-    /// How often unanswered requests are sent again (R29).
+    /// Interval in milliseconds at which a validator resends unanswered consensus requests.
+    // Protocol rule R29.
     pub status_ms: u32,
-    /// After so long without transactions there is an empty block; 0: never.
+    /// Idle time in milliseconds after which the primary proposes an empty block. Set it to 0 to disable
+    /// these blocks.
     pub max_idle_ms: u32,
-    /// How long a primary with a block in flight waits for more transactions, at least.
+    /// Minimum time in milliseconds that the primary waits for more transactions while an earlier block is
+    /// still uncommitted.
     pub batch_wait_ms: u32,
-    /// Heights that may be in flight above the committed tip (W).
+    /// Maximum number of blocks above the last committed block that can be in progress at once.
     pub window: u16,
-    /// Most work units of a block; a unit is about a microsecond of one core. Keep it at or below 250 times
-    /// `timeout_base_ms`, a quarter of the time-out, or slow validators cost view changes.
+    /// Maximum total cost of a block's transactions, in work units. A unit takes at most about four
+    /// microseconds of one CPU core. Keep the value at or below 250 times `timeout_base_ms`, or slow
+    /// validators will cause view changes.
     pub block_work_max: u64,
-    /// Work units that an account may spend at once.
+    /// Maximum number of work units that an account can spend in a burst.
     pub account_work_max: u64,
-    /// Work units that an account gets back per second of the chain's time.
+    /// Rate at which an account's work quota refills, in work units per second of block time.
     pub account_work_per_second: u64,
-    /// Bytes of state that may be charged to an account.
+    /// Maximum size of the state entries that are charged to one account, in bytes.
     pub account_state_bytes_max: u64,
-    /// Work units that the accounts of an organisation may spend at once, together.
+    /// Maximum number of work units that all accounts of an organisation together can spend in a burst.
     pub organisation_work_max: u64,
-    /// Work units that an organisation gets back per second of the chain's time.
+    /// Rate at which an organisation's work quota refills, in work units per second of block time.
     pub organisation_work_per_second: u64,
-    /// Bytes of state that may be charged to the accounts of an organisation, together.
+    /// Maximum total size of the state entries that are charged to the accounts of one organisation, in
+    /// bytes.
     pub organisation_state_bytes_max: u64,
 }
 
@@ -77,16 +90,16 @@ impl Default for Parameters {
     }
 }
 
-/// What a parameter that is a number may be.
+/// The allowed range of a numeric chain parameter.
 #[derive(Clone, Copy, Debug)]
 pub struct ParameterLimits {
-    /// The parameter.
+    /// The parameter's name.
     pub name: &'static str,
-    /// What it counts.
+    /// The parameter's unit, such as `ms` or `bytes`.
     pub unit: &'static str,
-    /// Its least value.
+    /// The minimum allowed value.
     pub least: u64,
-    /// Its greatest value.
+    /// The maximum allowed value.
     pub greatest: u64,
     allowed: &'static str,
     value: fn(&Parameters) -> u64,
@@ -105,7 +118,8 @@ macro_rules! limits {
     };
 }
 
-/// Every parameter but `open`. Every transaction fits into a bound of work, and thousandths of it never overflow.
+/// The allowed ranges of all chain parameters except `open`. They ensure that every work limit admits the
+/// most expensive transaction, and that quota arithmetic cannot overflow.
 pub const LIMITS: &[ParameterLimits] = limits! {
     block_transactions_max: 1 to 20_000 "transactions";
     block_bytes_max: 65_536 to 3_145_728 "bytes";
@@ -125,19 +139,22 @@ pub const LIMITS: &[ParameterLimits] = limits! {
     organisation_state_bytes_max: 0 to 18_446_744_073_709_551_615 "bytes";
 };
 
-/// A parameter outside of its range.
+/// An error for a chain parameter that is outside its allowed range.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("parameter {name} = {value}: allowed are {allowed}")]
+#[error("invalid chain parameter {name} = {value}: the allowed values are {allowed}")]
 pub struct ParameterError {
-    /// Which.
+    /// The parameter's name.
     pub name: &'static str,
-    /// What it is.
+    /// The rejected value.
     pub value: u64,
-    /// What it may be.
+    /// A description of the allowed values.
     pub allowed: &'static str,
 }
 
 impl Parameters {
+    /// Checks that each parameter is within [`LIMITS`], and that `timeout_max_ms` is at least
+    /// `timeout_base_ms`.
+    ///
     /// # Errors
     /// Names the first parameter that is out of range.
     pub fn check(&self) -> Result<(), ParameterError> {
@@ -154,7 +171,8 @@ impl Parameters {
         Ok(())
     }
 
-    /// The most that `block_work_max` should be: a quarter of the time-out.
+    /// Returns the highest recommended `block_work_max`, which is 250 work units for each millisecond of
+    /// `timeout_base_ms`. In the worst case, a block of that size takes the whole timeout to execute.
     #[must_use]
     pub fn block_work_advised(&self) -> u64 {
         u64::from(self.timeout_base_ms) * 1_000 / 4
@@ -173,7 +191,10 @@ mod tests {
         let low = Parameters { timeout_max_ms: 5, ..Parameters::default() };
         assert_eq!(low.check().unwrap_err().name, "timeout_max_ms");
         let error = Parameters { status_ms: 9, ..Parameters::default() }.check().unwrap_err();
-        assert_eq!(error.to_string(), "parameter status_ms = 9: allowed are 10 to 60000");
+        assert_eq!(
+            error.to_string(),
+            "invalid chain parameter status_ms = 9: the allowed values are 10 to 60000"
+        );
     }
 
     #[test]

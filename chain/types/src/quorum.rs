@@ -1,41 +1,44 @@
-//! Quorum arithmetic for any number of validators.
+//! Quorum sizes for any number of validators.
 //!
-//! 2f+1 is a quorum only where n = 3f+1: with n = 5 and f = 1 two quorums of 3 need share no honest
-//! replica. ⌊(n+f)/2⌋+1 is right for every n (PBFT §2; the rules' section 1).
+//! The familiar 2f+1 is a safe quorum only if n = 3f+1. For example, with n = 5 and f = 1, two groups of
+//! three validators need not share an honest one. Quorate uses ⌊(n+f)/2⌋+1, which is safe for every n.
 
-/// The sizes that follow from n.
+/// The fault tolerance and quorum size of a validator set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Quorum {
     n: usize,
 }
 
 impl Quorum {
-    /// For `n` ≥ 1 validators.
+    /// Returns the sizes for a set of `n` validators.
+    ///
+    /// # Panics
+    /// Panics if `n` is 0.
     #[must_use]
     pub fn of(n: usize) -> Self {
-        assert!(n >= 1, "a validator set is never empty");
+        assert!(n >= 1, "a validator set must have at least one validator");
         Self { n }
     }
 
-    /// n, the number of validators.
+    /// Returns n, the number of validators.
     #[must_use]
     pub const fn n(self) -> usize {
         self.n
     }
 
-    /// f = ⌊(n−1)/3⌋, the faulty validators that are survived.
+    /// Returns f = ⌊(n−1)/3⌋, the number of Byzantine validators that the set tolerates.
     #[must_use]
     pub const fn f(self) -> usize {
         (self.n - 1) / 3
     }
 
-    /// q = ⌊(n+f)/2⌋+1, the votes that make a certificate.
+    /// Returns q = ⌊(n+f)/2⌋+1, the number of votes that form a certificate.
     #[must_use]
     pub const fn q(self) -> usize {
         (self.n + self.f()) / 2 + 1
     }
 
-    /// f+1: at least one of so many is honest.
+    /// Returns f+1, the smallest number of validators that must include an honest one.
     #[must_use]
     pub const fn one_honest(self) -> usize {
         self.f() + 1

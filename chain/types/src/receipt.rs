@@ -1,4 +1,6 @@
-//! Receipts: what became of each transaction of a block.
+//! Receipts, which record the outcome of each transaction in a block.
+//!
+//! A committed transaction has not necessarily succeeded. Check the `status` of its [`Receipt`].
 
 mod event;
 
@@ -13,10 +15,11 @@ use crate::transaction::Transaction;
 use borsh::{BorshDeserialize, BorshSerialize};
 use serde::{Deserialize, Serialize};
 
-/// Most events of a transaction.
+/// Maximum number of events in a receipt.
 pub const EVENTS_MAX: usize = 4 * INSTRUCTIONS_MAX;
 
-/// Why an instruction failed. The numbers are part of the receipts root and never change meaning.
+/// The reason why an instruction failed.
+// The discriminants are part of the receipts root and never change meaning.
 #[derive(
     Clone,
     Copy,
@@ -34,131 +37,142 @@ pub const EVENTS_MAX: usize = 4 * INSTRUCTIONS_MAX;
 #[serde(rename_all = "snake_case")]
 #[repr(u8)]
 pub enum ExecutionError {
-    /// The account holds less of the asset than it would send.
-    #[error("the balance is too small")]
+    /// The account's balance is less than the amount to transfer or burn.
+    #[error("the balance is insufficient")]
     InsufficientBalance = 1,
-    /// An amount of zero moves nothing.
-    #[error("the amount is zero")]
+    /// The amount is zero, which is not allowed.
+    #[error("the amount must not be zero")]
     ZeroAmount = 2,
-    /// The receiver would hold more than 2^128 − 1.
-    #[error("the receiver's balance would overflow")]
+    /// The recipient's balance would exceed 2^128 − 1.
+    #[error("the recipient's balance would overflow")]
     BalanceOverflow = 3,
-    /// The data entry, or the namespace where there is none yet, is another account's.
-    #[error("the data entry belongs to another account")]
+    /// The actor does not own the data entry, or tried to create an entry in another account's namespace.
+    #[error("the data entry or its namespace belongs to another account")]
     NotDataOwner = 4,
-    /// There is no such account, and the chain does not make accounts for receivers.
-    #[error("there is no account to receive it")]
+    /// The recipient does not exist, and transfers do not create accounts on this chain.
+    #[error("the recipient's account does not exist, and only an admin can create it on this chain")]
     UnknownReceiver = 5,
-    /// An account, a party or its organisation lost what it needs to act since the block began.
-    #[error("the account may no longer act: keys, roles or status changed in this block")]
+    /// An account lost its authorisation earlier in the block, or an account whose consent is required did
+    /// not sign.
+    #[error(
+        "an account lost its authorisation earlier in this block, or an account that must consent did not \
+         sign"
+    )]
     Unauthorised = 6,
-    /// The acting account lacks the role, or the account or asset is not its to manage.
-    #[error("the account is not permitted to do this")]
+    /// The actor lacks the required role, or does not manage the account or asset.
+    #[error("the account lacks the permission for this instruction")]
     NotPermitted = 7,
-    /// There is no such account.
-    #[error("there is no such account")]
+    /// An account that the instruction names does not exist.
+    #[error("the account does not exist")]
     UnknownAccount = 8,
-    /// The account is there already.
-    #[error("the account exists already")]
+    /// The account to be created already exists.
+    #[error("the account already exists")]
     AccountExists = 9,
-    /// The account is closed.
+    /// An account that the instruction names is closed.
     #[error("the account is closed")]
     AccountClosed = 10,
-    /// There is no such organisation.
-    #[error("there is no such organisation")]
+    /// The organisation does not exist.
+    #[error("the organisation does not exist")]
     UnknownOrganisation = 11,
-    /// The organisation is there already.
-    #[error("the organisation exists already")]
+    /// The organisation to be created already exists.
+    #[error("the organisation already exists")]
     OrganisationExists = 12,
     /// The organisation is closed.
     #[error("the organisation is closed")]
     OrganisationClosed = 13,
-    /// A key that is no canonical ed25519 key, or a weak one.
-    #[error("not a sound ed25519 public key")]
+    /// A public key is not a canonical Ed25519 key, or has small order.
+    #[error("the key is not a valid Ed25519 public key, or is weak")]
     WeakKey = 14,
-    /// Keys that are out of order or count nothing, or a threshold that they do not reach.
-    #[error("the keys are out of order, count nothing, or do not reach the threshold")]
-    BadKeys = 15,
-    /// The account still holds something.
-    #[error("the account still holds assets")]
-    HoldsAssets = 16,
-    /// There is no such asset.
-    #[error("there is no such asset")]
-    UnknownAsset = 17,
-    /// The issuer has an asset with this symbol.
-    #[error("the issuer has an asset with this symbol already")]
-    AssetExists = 18,
-    /// More decimals than an amount has.
-    #[error("too many decimals")]
-    TooManyDecimals = 19,
-    /// There would be more of the asset than may be.
-    #[error("the supply would exceed its bound")]
-    SupplyExceeded = 20,
-    /// The asset's rules do not allow it.
-    #[error("the asset's rules do not allow it")]
-    AgainstRules = 21,
-    /// The issuer has frozen the holder.
-    #[error("the issuer has frozen the holder")]
-    HolderFrozen = 22,
-    /// There is no such data entry.
-    #[error("there is no such data entry")]
-    UnknownData = 23,
-    /// The account has anchored the document already.
-    #[error("the account has anchored this document already")]
-    DocumentExists = 24,
-    /// So many bytes of state may not be charged to the account, or to its organisation.
-    #[error("the account, or its organisation, may not hold so many bytes of state")]
-    StateQuota = 25,
-    /// The condition on a balance does not hold.
-    #[error("the condition on a balance does not hold")]
-    ConditionBalance = 26,
-    /// The condition on a data entry does not hold.
-    #[error("the condition on a data entry does not hold")]
-    ConditionData = 27,
-    /// The condition on the height does not hold.
-    #[error("the condition on the height does not hold")]
-    ConditionHeight = 28,
-    /// The chain would be left without an admin, as far as anybody has seen.
+    /// The account keys are unsorted or repeated, a weight or the threshold is zero, or the weights add up to
+    /// less than the threshold.
     #[error(
-        "no other admin of the chain is known to be active: let another one do it, or first do something else"
+        "the account's keys must be sorted and distinct, and their weights must be above 0 and reach a \
+         threshold above 0"
+    )]
+    BadKeys = 15,
+    /// The account cannot be closed, because it still holds assets.
+    #[error("cannot close the account, because it still holds assets")]
+    HoldsAssets = 16,
+    /// The asset does not exist.
+    #[error("the asset does not exist")]
+    UnknownAsset = 17,
+    /// The issuer already has an asset with this symbol.
+    #[error("the issuer already has an asset with this symbol")]
+    AssetExists = 18,
+    /// The asset would have more than 38 decimals.
+    #[error("an asset can have at most 38 decimals")]
+    TooManyDecimals = 19,
+    /// The asset's supply would exceed its maximum.
+    #[error("the asset's supply would exceed its maximum")]
+    SupplyExceeded = 20,
+    /// The asset is not mintable, burnable or freezable as the instruction requires.
+    #[error("the asset was not created as mintable, burnable or freezable, as this instruction requires")]
+    AgainstRules = 21,
+    /// The asset's issuer has frozen the account that would send or receive the asset.
+    #[error("the asset's issuer has frozen the sender's or the recipient's balance")]
+    HolderFrozen = 22,
+    /// The data entry does not exist.
+    #[error("the data entry does not exist")]
+    UnknownData = 23,
+    /// The account has already anchored this document.
+    #[error("the account has already anchored this document")]
+    DocumentExists = 24,
+    /// The storage quota of the account or its organisation would be exceeded.
+    #[error("the storage quota of the account or its organisation would be exceeded")]
+    StateQuota = 25,
+    /// A `require_balance` condition is not met.
+    #[error("the balance is lower than the require_balance step requires")]
+    ConditionBalance = 26,
+    /// A `require_data` condition is not met.
+    #[error("the data entry does not match the require_data step")]
+    ConditionData = 27,
+    /// A `require_height_below` condition is not met.
+    #[error("the chain has reached the height limit of the require_height_below step")]
+    ConditionHeight = 28,
+    /// The last known active chain admin tried to give up that position, or to freeze or close itself.
+    #[error(
+        "the last known active chain admin cannot resign, freeze itself or close itself. Have another admin \
+         send the transaction, or appoint one first"
     )]
     LastAdmin = 29,
 }
 
-/// Success, or the first instruction that failed; then none of them took effect.
+/// The success or failure of a committed transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub enum ReceiptStatus {
-    /// Every instruction took effect.
+    /// All instructions took effect.
     Success,
-    /// Nothing took effect but the nonce.
+    /// An instruction failed, so none took effect. The transaction still used up its nonce and its work
+    /// units.
     Failed {
-        /// Which instruction, from 0.
+        /// The position of the failed instruction, starting at 0.
         instruction: u8,
-        /// Why.
+        /// The reason why the instruction failed.
         error: ExecutionError,
     },
 }
 
-/// What became of a transaction.
+/// The recorded outcome of a committed transaction.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Receipt {
-    /// Which.
+    /// The transaction's id.
     pub transaction: TransactionId,
-    /// How it ended.
+    /// Whether the transaction succeeded or failed.
     pub status: ReceiptStatus,
-    /// What it did; empty if it failed.
+    /// The events that the transaction caused. The list is empty if it failed.
     pub events: List<Event, 0, EVENTS_MAX>,
 }
 
 impl Receipt {
-    /// Its leaf in the receipts' tree.
+    /// Returns the receipt's hash, which is its item in the block's Merkle tree of receipts.
     #[must_use]
     pub fn hash(&self) -> [u8; 32] {
         hash(Domain::Receipt, self)
     }
 }
 
-/// The accounts that a transaction acts for or touches by an event, ascending, each once.
+/// Returns the accounts that a transaction involves, sorted and without duplicates. These are the sender, the
+/// sponsor, the actors and the accounts that its events name.
 #[must_use]
 pub fn accounts_of(transaction: &Transaction, receipt: &Receipt) -> Vec<AccountId> {
     let body = transaction.body();
@@ -171,7 +185,7 @@ pub fn accounts_of(transaction: &Transaction, receipt: &Receipt) -> Vec<AccountI
     accounts
 }
 
-/// Merkle root over the receipts' hashes.
+/// Computes the Merkle root of the hashes of the given receipts.
 #[must_use]
 pub fn receipts_root(receipts: &[Receipt]) -> MerkleRoot {
     let hashes: Vec<_> = receipts.iter().map(Receipt::hash).collect();

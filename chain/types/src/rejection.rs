@@ -1,5 +1,6 @@
-//! Why a transaction is not taken: one type on its whole way from ingest and pool to the client, whose codes are in
-//! `rpc/src/errors`.
+//! The reasons why a node rejects a submitted transaction.
+//!
+//! The API reports each reason with an error code. `docs/reference/errors.md` lists the codes.
 
 use crate::codec::DecodeError;
 use crate::decision::DecisionError;
@@ -10,102 +11,124 @@ use std::time::Duration;
 /// When to try again where nothing better is known.
 const RETRY_AFTER: Duration = Duration::from_secs(1);
 
-/// Why a transaction is not taken. It changed nothing.
+/// The reason why a node did not accept a transaction into its mempool. The submission had no effect.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Rejection {
-    /// The bytes are no transaction.
-    #[error("the bytes are not a transaction: {0}")]
+    /// The bytes cannot be decoded as a transaction.
+    #[error("cannot decode the transaction: {0}")]
     Undecodable(String),
-    /// More bytes than a transaction may have.
-    #[error("the transaction has {bytes} bytes, at most {max} are allowed")]
+    /// The transaction exceeds the size limit.
+    #[error("the transaction has {bytes} bytes, but the limit is {max}")]
     TooLarge {
-        /// How many it has.
+        /// The transaction's size in bytes.
         bytes: usize,
-        /// How many it may have.
+        /// The maximum size in bytes.
         max: usize,
     },
-    /// It is made for another chain.
-    #[error("the transaction is for another chain (tag {found}, this chain's is {expected})")]
+    /// The transaction was created for another chain.
+    #[error(
+        "the transaction is for another chain: its chain id starts with {found}, but this chain's starts \
+         with {expected}"
+    )]
     WrongChain {
-        /// Tag of this chain, hex.
+        /// The first four bytes of this chain's id, in hexadecimal.
         expected: String,
-        /// Tag in the transaction, hex.
+        /// The chain tag in the transaction, in hexadecimal.
         found: String,
     },
-    /// A signature does not hold.
-    #[error("a signature of the transaction does not hold")]
+    /// A signature is invalid.
+    #[error("a signature on the transaction is invalid")]
     InvalidSignature,
-    /// There is no such account.
-    #[error("there is no account {0}")]
+    /// The sender, an actor or the sponsor does not exist.
+    #[error("the account {0} does not exist")]
     UnknownAccount(AccountId),
-    /// The account or its sponsor is frozen or closed.
-    #[error("the account {0} may not transact: it is frozen or closed")]
+    /// The sender, an actor or the sponsor is frozen or closed, or its organisation is.
+    #[error("the account {0} cannot send transactions, because it or its organisation is frozen or closed")]
     AccountFrozen(AccountId),
-    /// None of the account's roles lets it transact.
-    #[error("the account {0} may not transact: it has none of the roles member, issuer, admin")]
+    /// The account has no role that permits sending transactions.
+    #[error("the account {0} cannot send transactions, because it lacks the role member, issuer or admin")]
     NoRole(AccountId),
-    /// Whoever pays has spent its quota.
-    #[error("the account {payer}, or its organisation, has spent its quota of work{}", retry(*.retry_ms))]
+    /// The paying account or its organisation has exhausted its work quota.
+    #[error("the account {payer} or its organisation has exhausted its work quota. {}", retry(*.retry_ms))]
     QuotaSpent {
         /// The account whose quota pays.
         payer: AccountId,
-        /// Milliseconds until there is enough, if nothing else is spent; `None`: never.
+        /// The time in milliseconds until the quota suffices, if nothing else uses it. `None` means that it
+        /// never will.
         retry_ms: Option<u64>,
     },
-    /// The keys that signed may not act for the account.
-    #[error("the signing keys may not act for the account {0}")]
+    /// The signatures do not authorise this account, or an unrelated key has signed.
+    #[error(
+        "the signatures do not authorise the account {0}: a required key is missing, or an unrelated key \
+         has signed"
+    )]
     Unauthorised(AccountId),
-    /// The nonce has been used or is too far ahead.
-    #[error("the nonce is {found}, the account's next is {expected}")]
+    /// The nonce has already been used or is too far ahead.
+    #[error("the transaction has nonce {found}, but the account's next nonce is {expected}")]
     WrongNonce {
-        /// The account's next nonce at the committed tip.
+        /// The account's next nonce after the latest committed block, or the first nonce that is missing from
+        /// the mempool.
         expected: Nonce,
-        /// The transaction's.
+        /// The nonce in the transaction.
         found: Nonce,
     },
-    /// Another transaction of the account with this nonce waits.
-    #[error("another transaction of the account with nonce {0} is waiting")]
+    /// The mempool already holds a different transaction with this nonce from the same account.
+    #[error(
+        "the mempool already has another transaction from this account with nonce {0}, and it cannot be \
+         replaced"
+    )]
     NonceTaken(Nonce),
-    /// It was valid only until a height that has passed.
-    #[error("the transaction was valid until height {valid_until}, the next block is {height}")]
+    /// The transaction's expiry height has passed.
+    #[error(
+        "the transaction has expired: it was valid until height {valid_until}, and the next block is \
+         {height}"
+    )]
     Expired {
-        /// Last height at which it could execute.
+        /// The last height at which the transaction could execute.
         valid_until: Height,
-        /// Height at which it would.
+        /// The height of the next block.
         height: Height,
     },
-    /// It waits in the pool already.
-    #[error("the transaction is waiting in the pool already")]
+    /// The transaction is already in the mempool.
+    #[error("the transaction is already in the mempool")]
     Duplicate,
-    /// The pool is full.
-    #[error("the pool is full; try again when blocks have been committed")]
+    /// The mempool is full, or the account has reached its share of it.
+    #[error("the mempool is full. Try again after more blocks have been committed")]
     PoolFull,
-    /// The node has more to check than it can; nothing is known of the transaction.
-    #[error("the node is busy; try again")]
+    /// The node is overloaded and has not checked the transaction.
+    #[error("the node is too busy to check the transaction. Try again shortly")]
     Busy,
     /// The node's disk is nearly full.
-    #[error("the node's disk is nearly full and it takes no transactions; send it to another node")]
+    #[error(
+        "the node accepts no transactions, because its disk is nearly full. Send the transaction to another \
+         node"
+    )]
     DiskLow,
-    /// The chain's rules do not know one of its instructions yet.
-    #[error("the chain goes by version {rules} of its rules, which does not know this instruction yet")]
+    /// The chain's protocol version does not support one of the instructions.
+    #[error("the chain uses protocol version {rules}, which does not support this instruction")]
     NotYet {
-        /// The chain's version.
+        /// The chain's protocol version.
         rules: u16,
     },
-    /// The validators have not decided what it says they have.
+    /// The transaction contains a governance proposal that is invalid or lacks approvals.
     #[error("{0}")]
     Undecided(DecisionError),
-    /// The node could not read its own state. The text is for the log, never for the client.
-    #[error("the node failed: {0}")]
+    /// The node could not read its own state. The text is meant for the log and must not be sent to the
+    /// client.
+    #[error("the node could not check the transaction because of an internal error: {0}")]
     Internal(String),
 }
 
 fn retry(after: Option<u64>) -> String {
-    after.map_or_else(|| ", and it does not come back".into(), |ms| format!("; try again in {ms} ms"))
+    after.map_or_else(
+        || "With the current chain parameters, the quota will never cover this transaction".into(),
+        |ms| format!("Try again in {ms} ms"),
+    )
 }
 
 impl Rejection {
-    /// When the same bytes may be taken, if nothing else happens meanwhile; `None`: never, or nobody can tell.
+    /// Returns how long to wait before submitting the same transaction again. `None` means that retrying will
+    /// not help, or that no delay is known.
     #[must_use]
     pub const fn retry_after(&self) -> Option<Duration> {
         match self {
@@ -115,7 +138,7 @@ impl Rejection {
         }
     }
 
-    /// Whether the same bytes may be taken a little later.
+    /// Returns whether the node may accept the same transaction later.
     #[must_use]
     pub const fn is_transient(&self) -> bool {
         self.retry_after().is_some() || matches!(self, Self::Internal(_))

@@ -25,21 +25,36 @@ macro_rules! text {
 }
 
 text! {
-    Amount: "^[0-9]{1,39}$", "Indivisible units of an asset, decimal.";
-    AssetId: "^[0-9a-f]{64}$", "An asset; all zero is the native one.";
-    BlockHash: "^[0-9a-f]{64}$", "Hash of a block's header; at height 0 the chain id.";
-    ChainId: "^[0-9a-f]{64}$", "Hash of the genesis document.";
-    Digest: "^[0-9a-f]{64}$", "A hash of 32 bytes.";
-    MerkleRoot: "^[0-9a-f]{64}$", "Root of a Merkle tree over a list.";
-    OrganisationId: "^[0-9a-f]{64}$", "An organisation: its identity key.";
-    PublicKey: "^[0-9a-f]{64}$", "An ed25519 public key.";
-    ResultHash: "^[0-9a-f]{64}$", "Hash of a block's result.";
-    StateRoot: "^[0-9a-f]{64}$", "Root of the whole state.";
-    TransactionId: "^[0-9a-f]{64}$", "BLAKE3 of a transaction's bytes.";
-    ValidatorSetHash: "^[0-9a-f]{64}$", "Hash of a validator set.";
-    Signature: "^[0-9a-f]{128}$", "An ed25519 signature.";
+    Amount: "^[0-9]{1,39}$",
+        "An amount of an asset in its smallest unit, as a decimal string.";
+    AssetId: "^[0-9a-f]{64}$",
+        "The id of an asset, in hexadecimal. The native asset has the all-zero id.";
+    BlockHash: "^[0-9a-f]{64}$",
+        "The hash of a block's header, in hexadecimal. At height 0, it is the chain id.";
+    ChainId: "^[0-9a-f]{64}$",
+        "The id of a chain, which is the hash of its genesis document, in hexadecimal.";
+    Digest: "^[0-9a-f]{64}$",
+        "A 32-byte hash, in hexadecimal.";
+    MerkleRoot: "^[0-9a-f]{64}$",
+        "The root of the Merkle tree of a block's transactions or receipts, or a node of that tree, in \
+         hexadecimal.";
+    OrganisationId: "^[0-9a-f]{64}$",
+        "The id of an organisation, which is its public identity key, in hexadecimal.";
+    PublicKey: "^[0-9a-f]{64}$",
+        "An Ed25519 public key, in hexadecimal.";
+    ResultHash: "^[0-9a-f]{64}$",
+        "The hash of a block's execution result, in hexadecimal.";
+    StateRoot: "^[0-9a-f]{64}$",
+        "The Merkle root of the entire state, in hexadecimal.";
+    TransactionId: "^[0-9a-f]{64}$",
+        "The id of a transaction, which is the BLAKE3 hash of all its bytes, in hexadecimal.";
+    ValidatorSetHash: "^[0-9a-f]{64}$",
+        "The hash of a validator set, in hexadecimal.";
+    Signature: "^[0-9a-f]{128}$",
+        "An Ed25519 signature, in hexadecimal.";
     AccountId: "^([0-9a-f]{64}|quorate1[02-9ac-hj-np-z]{58})$",
-        "An account: its first public key as hex. Taken as bech32m, too.";
+        "The address of an account, which is its first public key, in hexadecimal. Requests can also use \
+         the bech32m form (quorate1…).";
 }
 
 impl<T: JsonSchema, const MIN: usize, const MAX: usize> JsonSchema for List<T, MIN, MAX> {
@@ -98,7 +113,7 @@ impl<T> JsonSchema for Hexed<T> {
         json_schema!({
             "type": "string",
             "pattern": "^([0-9a-fA-F]{2})*$",
-            "description": "Canonical bytes, as they are hashed."
+            "description": "A value in its canonical binary encoding, in hexadecimal."
         })
     }
 }

@@ -1,28 +1,28 @@
-//! Text of people: how their programs save it, and how what strangers wrote can be shown.
+//! Decoding of text files, and safe display of untrusted text.
 
 use std::borrow::Cow;
 
-/// Why bytes are no text.
+/// The reason why a file cannot be decoded as text.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum TextError {
-    /// Neither UTF-8 nor UTF-16.
-    #[error("line {line} is not UTF-8, but perhaps of an old code page: save the file as UTF-8")]
+    /// The file is neither UTF-8 nor UTF-16, and may use a legacy code page.
+    #[error("line {line} is not UTF-8, and may use a legacy code page. Save the file as UTF-8")]
     CodePage {
-        /// The line of the first byte that does not fit.
+        /// The number of the line with the first invalid byte, starting at 1.
         line: usize,
     },
-    /// UTF-16 with a half of a character.
-    #[error("the file looks like UTF-16, but is not whole: save it as UTF-8")]
+    /// The file is UTF-16, but contains an incomplete character.
+    #[error("the file looks like UTF-16, but has an incomplete character. Save it as UTF-8")]
     Utf16,
-    /// UTF-32, which nobody needs.
-    #[error("the file is saved as UTF-32: save it as UTF-8")]
+    /// The file is UTF-32, which is not supported.
+    #[error("the file is UTF-32, which is not supported. Save it as UTF-8")]
     Utf32,
 }
 
-/// A text from the bytes of a file: UTF-8, or UTF-16 as Windows saves it. A byte order mark is no part of the text.
+/// Decodes the bytes of a UTF-8 or UTF-16 file, and removes any byte order mark.
 ///
 /// # Errors
-/// Says what the bytes are instead, and what to do.
+/// Fails if the bytes have another encoding or contain an invalid character.
 pub fn read(bytes: Vec<u8>) -> Result<String, TextError> {
     match *bytes.as_slice() {
         [0xff, 0xfe, 0, 0, ..] | [0, 0, 0xfe, 0xff, ..] => Err(TextError::Utf32),
@@ -52,23 +52,23 @@ fn utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<String, TextError> {
     text.ok().filter(|_| rest.is_empty()).ok_or(TextError::Utf16)
 }
 
-/// All of a text file, or of another source, of at most `max` bytes.
+/// Reads at most `max` bytes from a source and decodes them as [`read`] does.
 ///
 /// # Errors
-/// When it cannot be read, is longer, or no text.
+/// Fails if the source cannot be read, is longer than `max` bytes or is not valid text.
 pub fn read_from(source: impl std::io::Read, max: usize) -> std::io::Result<String> {
     use std::io::{Error, ErrorKind, Read};
     let mut bytes = Vec::new();
     source.take(max as u64 + 1).read_to_end(&mut bytes)?;
     if bytes.len() > max {
-        let what = format!("longer than the {max} bytes that are allowed");
+        let what = format!("the input is longer than the {max} bytes that are allowed");
         return Err(Error::new(ErrorKind::FileTooLarge, what));
     }
     read(bytes).map_err(|error| Error::new(ErrorKind::InvalidData, error))
 }
 
-/// Whether a character does something else than to be seen: control characters, marks that turn the line round, and what
-/// has no width. They can make one text look like another.
+/// Returns whether a character is invisible or changes how other text is displayed. This covers control
+/// characters, bidirectional marks and zero-width characters, which can disguise one text as another.
 #[must_use]
 pub const fn is_hidden(character: char) -> bool {
     matches!(character,
@@ -78,13 +78,14 @@ pub const fn is_hidden(character: char) -> bool {
         | '\u{1d173}'..='\u{1d17a}' | '\u{e0000}'..='\u{e0fff}')
 }
 
-/// What somebody else wrote, as it can be shown on one line: what is hidden in it is written out.
+/// Escapes the [hidden characters](is_hidden) in untrusted text, so that it can be displayed safely on one
+/// line.
 #[must_use]
 pub fn shown(text: &str) -> Cow<'_, str> {
     shown_but(text, |_| false)
 }
 
-/// The same of several lines, with their tabs.
+/// Escapes untrusted text as [`shown`] does, but keeps line feeds and tabs.
 #[must_use]
 pub fn shown_lines(text: &str) -> Cow<'_, str> {
     shown_but(text, |character| matches!(character, '\n' | '\t'))

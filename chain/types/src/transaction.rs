@@ -1,9 +1,13 @@
-//! Transactions: a body that says what, and witnesses that say who.
+//! Transactions and their signatures.
 //!
-//! Wire form: borsh(body) ‖ borsh(witnesses). The id is BLAKE3 of all of it. Each witness signs
-//! `tag ‖ chain id ‖ borsh(body)`. A witness names its key unless it is the account's first one, so a plain
-//! transfer carries no key twice; the keys ascend strictly, so nobody can make a second id for one body
-//! without a second signature.
+//! Create a [`TransactionBody`] and pass it to [`Transaction::sign`]. If several parties sign separately,
+//! combine their signatures with [`Transaction::with_signatures`]. The [crate documentation](crate) has an
+//! example.
+//!
+//! An encoded transaction is the body followed by its signatures, which the format calls *witnesses*. The
+//! transaction id is the BLAKE3 hash of all these bytes. Each witness signs the domain tag, the chain id and
+//! the encoded body. A witness omits its key if that key is the sender's address. Witnesses are in strictly
+//! ascending order of key, so the same body and signatures always give the same id.
 
 use crate::codec::{Bytes, DecodeError, List, decode, encode};
 use crate::crypto::{Domain, SecretKey, SignedMessage, signed_bytes};
@@ -13,12 +17,12 @@ use borsh::io::{Read, Result as IoResult, Write};
 use borsh::{BorshDeserialize, BorshSerialize};
 use std::sync::Arc;
 
-/// Longest encoding of a transaction, bytes. Two of them fit into a gossip batch.
+/// Maximum size of an encoded transaction, in bytes. Two transactions of this size fit into one gossip batch.
 pub const TRANSACTION_BYTES_MAX: usize = 30 * 1024;
-/// Most witnesses of a transaction.
+/// Maximum number of signatures on a transaction.
 pub const WITNESSES_MAX: usize = 16;
-/// The first four bytes of the chain id. It lets a node say "wrong chain" where the signature, which binds
-/// the whole chain id, could only say "invalid".
+/// The first four bytes of a chain id. The tag lets a node report that a transaction is for another chain,
+/// instead of reporting an invalid signature. The signature itself covers the whole chain id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct ChainTag(pub [u8; 4]);
 
@@ -29,28 +33,29 @@ impl From<ChainId> for ChainTag {
     }
 }
 
-/// What a transaction says.
+/// The signed content of a transaction.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct TransactionBody {
-    /// The chain it is for.
+    /// The tag of the chain for which the transaction is meant.
     pub chain: ChainTag,
-    /// The account that acts.
+    /// The account that sends the transaction.
     pub account: AccountId,
-    /// Exactly the account's next nonce when it executes.
+    /// The transaction's sequence number, which must equal the sender's next nonce when it executes.
     pub nonce: Nonce,
-    /// The last height at which it may execute; 0 is no limit.
+    /// The last height at which the transaction can execute. The value 0 means that it never expires.
     pub valid_until: Height,
-    /// The account whose quota pays, if not the acting one.
+    /// The account whose work quota pays for the transaction instead of the sender's, if any. It must sign
+    /// too.
     pub sponsor: Option<AccountId>,
-    /// What it does, all or nothing.
+    /// The steps, which take effect together or not at all.
     pub instructions: List<Step, 1, INSTRUCTIONS_MAX>,
 }
 
 impl TransactionBody {
-    /// A body without limit of height and without sponsor, whose steps all act for `account`.
+    /// Creates a body without an expiry height or a sponsor, in which all steps act for `account`.
     ///
     /// # Errors
-    /// When there is no instruction or there are too many.
+    /// Fails if there are no instructions or more than [`INSTRUCTIONS_MAX`].
     pub fn new(
         chain: ChainId,
         account: AccountId,
@@ -62,13 +67,13 @@ impl TransactionBody {
         Ok(Self { chain, account, nonce, valid_until, sponsor: None, instructions })
     }
 
-    /// The account for which a step acts.
+    /// Returns the account for which `step` acts.
     #[must_use]
     pub fn actor(&self, step: &Step) -> AccountId {
         step.actor.unwrap_or(self.account)
     }
 
-    /// The accounts beside the own one for which steps act, ascending, each once.
+    /// Returns the accounts other than the sender for which steps act, sorted and without duplicates.
     #[must_use]
     pub fn parties(&self) -> Vec<AccountId> {
         let mut parties: Vec<_> = self
@@ -83,12 +88,13 @@ impl TransactionBody {
     }
 }
 
-/// A signature over the body.
+/// A signature on a transaction body, with the key that made it.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Witness {
-    /// Who signed; `None` is the key that the account is named after.
+    /// The signer's public key, or `None` if the key is the sender's address.
     pub key: Option<PublicKey>,
-    /// Over `tag ‖ chain id ‖ borsh(body)`, by ZIP-215.
+    /// The signature on the domain tag, the chain id and the encoded body. It is verified under the ZIP-215
+    /// rules.
     pub signature: Signature,
 }
 
@@ -105,19 +111,23 @@ struct Inner {
     id: TransactionId,
 }
 
-/// A decoded transaction with its bytes and id; a clone is a reference count. It is well-formed, but its
-/// signatures may not have been checked.
+/// A well-formed signed transaction, with its encoding and id. It is cheap to clone.
+///
+/// Decoding does not verify the signatures. Call [`Self::verify_signatures`] to do that.
 #[derive(Clone, Debug)]
 pub struct Transaction(Arc<Inner>);
 
 impl Transaction {
-    /// Decodes one transaction from all of `bytes`.
+    /// Decodes a transaction that occupies all of `bytes`.
     ///
     /// # Errors
-    /// When it is too long, not canonical, or its witnesses are out of order.
+    /// Fails if the input is too long, is not canonically encoded or has its witnesses out of order.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, DecodeError> {
         if bytes.len() > TRANSACTION_BYTES_MAX {
-            return Err(DecodeError(format!("{} bytes, allowed are {TRANSACTION_BYTES_MAX}", bytes.len())));
+            return Err(DecodeError(format!(
+                "the transaction has {} bytes, but the limit is {TRANSACTION_BYTES_MAX}",
+                bytes.len()
+            )));
         }
         Self::from_parts(decode(bytes)?, bytes.to_vec())
     }
@@ -125,31 +135,37 @@ impl Transaction {
     fn from_parts(parts: Parts, bytes: Vec<u8>) -> Result<Self, DecodeError> {
         let account = PublicKey(parts.body.account.0);
         if parts.witnesses.iter().any(|w| w.key == Some(account)) {
-            return Err(DecodeError("a witness names the key that is left out".into()));
+            return Err(DecodeError(
+                "a signature includes the sender's own key, which the encoding must omit".into(),
+            ));
         }
         let keys: Vec<_> = parts.witnesses.iter().map(|w| w.key.unwrap_or(account)).collect();
         if !keys.is_sorted_by(|a, b| a < b) {
-            return Err(DecodeError("the witnesses' keys do not ascend".into()));
+            return Err(DecodeError(
+                "the signatures are not sorted by key, or a key has signed twice".into(),
+            ));
         }
         let id = TransactionId(*blake3::hash(&bytes).as_bytes());
         Ok(Self(Arc::new(Inner { parts, bytes, id })))
     }
 
-    /// Signs a body with `keys` (1 to 16, each once).
+    /// Signs a body with 1 to 16 distinct keys.
     ///
     /// # Errors
-    /// When there are too many keys or the whole is too long.
+    /// Fails if there are no keys or too many, if a key is repeated, or if the transaction exceeds
+    /// [`TRANSACTION_BYTES_MAX`].
     pub fn sign(body: TransactionBody, chain: ChainId, keys: &[&SecretKey]) -> Result<Self, DecodeError> {
         let sign = |key: &&SecretKey| (key.public(), key.sign(Domain::Transaction, chain, &body));
         let signatures = keys.iter().map(sign).collect();
         Self::with_signatures(body, signatures)
     }
 
-    /// A body with signatures over it (1 to 16, each of another key), made by [`SecretKey::sign`] for
-    /// [`Domain::Transaction`]. They are not verified.
+    /// Combines a body with 1 to 16 signatures from distinct keys, without verifying them. Create each
+    /// signature by calling [`SecretKey::sign`] on the body with [`Domain::Transaction`].
     ///
     /// # Errors
-    /// When there are too many, one key has two, or the whole is too long.
+    /// Fails if there are no signatures or too many, if a key is repeated, or if the transaction exceeds
+    /// [`TRANSACTION_BYTES_MAX`].
     pub fn with_signatures(
         body: TransactionBody,
         mut signatures: Vec<(PublicKey, Signature)>,
@@ -163,65 +179,70 @@ impl Transaction {
         Self::from_bytes(&bytes)
     }
 
-    /// Hash of all bytes.
+    /// Returns the transaction id, which is the hash of the body and the signatures.
     #[must_use]
     pub fn id(&self) -> TransactionId {
         self.0.id
     }
 
-    /// What it takes in memory, at most: its bytes, what they were decoded to, and what surrounds both.
+    /// Returns an upper estimate of the memory that the transaction occupies, in bytes.
     #[must_use]
     pub fn footprint(&self) -> usize {
         const SURROUNDING: usize = 512;
         SURROUNDING + 2 * self.bytes().len() + size_of_val(&*self.body().instructions)
     }
 
-    /// The wire form.
+    /// Returns the encoded transaction, as it is submitted to a node.
     #[must_use]
     pub fn bytes(&self) -> &[u8] {
         &self.0.bytes
     }
 
-    /// What it says.
+    /// Returns the transaction's signed content.
     #[must_use]
     pub fn body(&self) -> &TransactionBody {
         &self.0.parts.body
     }
 
-    /// Whether one was made of the other, or both of a third, by cutting off signatures or adding some: that changes the id,
-    /// and nothing that it does. Who says the same anew signs it anew, and shares no signature.
+    /// Returns whether the two transactions have the same body and at least one identical signature.
+    ///
+    /// Adding or removing a surplus signature changes a transaction's id, but not its effect. Two
+    /// transactions that were signed separately with randomised signatures have no signature in common.
     #[must_use]
     pub fn is_another_form_of(&self, other: &Self) -> bool {
         let theirs = &other.0.parts.witnesses;
         self.body() == other.body() && self.0.parts.witnesses.iter().any(|witness| theirs.contains(witness))
     }
 
-    /// Whether it says what the validators have decided: such a transaction is alone in its block.
+    /// Returns whether the transaction contains a governance proposal. Such a transaction must be alone in
+    /// its block.
     #[must_use]
     pub fn is_decision(&self) -> bool {
         self.body().instructions.iter().any(|step| step.instruction.decision().is_some())
     }
 
-    /// Which programs can read it; see [`crate::Instruction::readable_since`].
+    /// Returns the oldest generation of releases that can decode the transaction. See
+    /// [`crate::Instruction::readable_since`].
     #[must_use]
     pub fn readable_since(&self) -> u16 {
         let steps = self.body().instructions.iter();
         steps.map(|step| step.instruction.readable_since()).max().unwrap_or(1)
     }
 
-    /// The public keys that signed, ascending.
+    /// Returns the public keys of the signers in ascending order.
     pub fn signers(&self) -> impl Iterator<Item = PublicKey> + '_ {
         let account = PublicKey(self.body().account.0);
         self.0.parts.witnesses.iter().map(move |w| w.key.unwrap_or(account))
     }
 
-    /// The bytes that each witness signed.
+    /// Returns the bytes that each signer must have signed for the given chain.
     #[must_use]
     pub fn signed_bytes(&self, chain: ChainId) -> Vec<u8> {
         signed_bytes(Domain::Transaction, chain, self.body())
     }
 
-    /// What to check, given the bytes from [`Self::signed_bytes`].
+    /// Returns each signature with its key and message, for verification in a batch. Pass the result of
+    /// [`Self::signed_bytes`] as `message`.
     pub fn signed_messages<'a>(&'a self, message: &'a [u8]) -> impl Iterator<Item = SignedMessage<'a>> {
         self.signers().zip(self.0.parts.witnesses.iter()).map(move |(key, witness)| SignedMessage {
             key,
@@ -230,7 +251,8 @@ impl Transaction {
         })
     }
 
-    /// Whether every witness's signature is valid on this chain.
+    /// Returns whether all signatures are valid for the given chain. It does not check that the keys are
+    /// authorised for the accounts.
     #[must_use]
     pub fn verify_signatures(&self, chain: ChainId) -> bool {
         let message = self.signed_bytes(chain);
@@ -246,7 +268,7 @@ impl PartialEq for Transaction {
 
 impl Eq for Transaction {}
 
-/// Inside a block or a batch: the wire form behind its length.
+/// Encodes the transaction with a length prefix, as it appears in a block or a gossip batch.
 impl BorshSerialize for Transaction {
     fn serialize<W: Write>(&self, writer: &mut W) -> IoResult<()> {
         BorshSerialize::serialize(&self.0.bytes, writer)

@@ -1,8 +1,11 @@
-//! Validators: who may vote in an epoch, and with which keys.
+//! Validators, validator descriptors and validator sets.
 //!
-//! A validator has three keys. The *identity* key names it for ever, is kept offline and signs its cards;
-//! the *consensus* key signs votes and is replaced by governance or recovery; the *network* key opens
-//! connections. The set binds all three, so whoever knows the set knows whom to talk to.
+//! A validator has three keys. The *identity key* identifies it permanently, signs its descriptors and
+//! approvals, and is kept offline. The *consensus key* signs proposals and votes. The *network key*
+//! authenticates peer connections. Key rotation replaces the last two.
+//!
+//! A [`ValidatorSet`] contains all three public keys of each validator, so it determines both who can vote
+//! and which peers are validators.
 
 mod seat_change;
 
@@ -18,72 +21,75 @@ use borsh::{BorshDeserialize, BorshSerialize};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-/// Most validators of a set.
+/// Maximum number of validators in a validator set.
 pub const VALIDATORS_MAX: usize = 128;
-/// Longest name of a validator, bytes.
+/// Maximum length of the name of a validator or organisation, in bytes.
 pub const NAME_BYTES_MAX: usize = 64;
-/// Longest address of a node, bytes.
+/// Maximum length of a node's `host:port` address, in bytes.
 pub const ADDRESS_BYTES_MAX: usize = 256;
 
-/// One seat of the set.
+/// A member of a validator set, with its public keys.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Validator {
-    /// What people call it.
+    /// The validator's display name.
     pub name: Text<NAME_BYTES_MAX>,
-    /// The organisation that runs it.
+    /// The organisation that runs the validator.
     pub organisation: OrganisationId,
-    /// Signs cards and new keys; kept offline.
+    /// The public identity key, which permanently identifies the validator and signs its descriptors and
+    /// approvals.
     pub identity: PublicKey,
-    /// Signs votes.
+    /// The public consensus key, which signs proposals and votes.
     pub consensus: PublicKey,
-    /// Opens connections.
+    /// The public network key, which authenticates peer connections.
     pub network: PublicKey,
-    /// Always false: a mark that nothing sets. Who has it comes last in the order of primaries.
+    /// A reserved flag that is always false. A validator with this flag would come last in the order of
+    /// primaries.
     pub recovering: bool,
 }
 
-/// What a member says of itself before there is a chain: signed by its identity key, with proof that it
-/// holds the other two.
+/// A validator descriptor, which contains a validator's name, public keys and address. The identity key signs
+/// it, and the consensus and network keys sign it to prove their possession.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Card {
-    /// The seat it wants.
+    /// The validator's name, organisation and public keys.
     pub validator: Validator,
-    /// Where its node listens for peers, `host:port`.
+    /// The address at which the validator's node accepts peers, as `host:port`.
     pub address: Text<ADDRESS_BYTES_MAX>,
-    /// By the identity key, over validator and address.
+    /// The identity key's signature on `validator` and `address`.
     pub identity_signature: Signature,
-    /// By the consensus key, over the same (proof of possession).
+    /// The consensus key's signature on `validator` and `address`, which proves possession of that key.
     pub consensus_signature: Signature,
-    /// By the network key, over the same (proof of possession).
+    /// The network key's signature on `validator` and `address`, which proves possession of that key.
     pub network_signature: Signature,
 }
 
-/// Why a card or a set is refused.
+/// The reason why a validator descriptor or a validator set is invalid.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ValidatorError {
-    /// A key that no signature should be believed of.
+    /// A public key is malformed or weak.
     #[error("{0}")]
     Key(#[from] KeyError),
-    /// A signature on the card does not hold.
-    #[error("the card of {name} is not signed by its {key} key")]
+    /// A signature on a validator descriptor is invalid.
+    #[error("the validator descriptor of {name} has no valid signature from its {key} key")]
     Signature {
-        /// Whose card.
+        /// The name of the validator in the descriptor.
         name: String,
-        /// Which of its keys.
+        /// The key whose signature is invalid: `identity`, `consensus` or `network`.
         key: &'static str,
     },
-    /// A key has two seats, or two uses.
+    /// A key belongs to two validators, or has two purposes.
     #[error("the key {0} occurs twice in the validator set")]
     Repeated(PublicKey),
-    /// Too few or too many seats.
+    /// The validator set is empty or has more than [`VALIDATORS_MAX`] validators.
     #[error("{0}")]
     Size(#[from] DecodeError),
 }
 
 impl Card {
-    /// Makes a card; the chain id is zero, because there is no chain yet.
+    /// Creates a descriptor and signs it with the validator's three keys. The signatures use the all-zero
+    /// chain id, because the chain may not exist yet.
     #[must_use]
     pub fn sign(
         validator: Validator,
@@ -103,10 +109,10 @@ impl Card {
         }
     }
 
-    /// Checks keys and signatures.
+    /// Verifies the descriptor's three keys and signatures.
     ///
     /// # Errors
-    /// Names the key that is unsound or did not sign.
+    /// Fails if a key is malformed or weak, or if a signature is invalid.
     pub fn verify(&self) -> Result<(), ValidatorError> {
         let payload = (&self.validator, &self.address);
         let checks = [
@@ -124,14 +130,16 @@ impl Card {
     }
 }
 
-/// The validators of one epoch, in the order of their indices.
+/// The validators of one epoch. A validator's position in this list is its index.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ValidatorSet(List<Validator, 1, VALIDATORS_MAX>);
 
 impl ValidatorSet {
+    /// Creates a validator set in the given order.
+    ///
     /// # Errors
-    /// When it is empty or too large, a key is unsound, or a key occurs twice.
+    /// Fails if the list is empty or too long, or if a key is malformed, weak or repeated.
     pub fn new(validators: Vec<Validator>) -> Result<Self, ValidatorError> {
         for validator in &validators {
             for key in [validator.identity, validator.consensus, validator.network] {
@@ -154,47 +162,48 @@ impl ValidatorSet {
         Ok(Self(List::new(validators)?))
     }
 
-    /// The seats in order.
+    /// Returns the validators in index order.
     #[must_use]
     pub fn validators(&self) -> &[Validator] {
         &self.0
     }
 
-    /// The seat with this index.
+    /// Returns the validator with this index, or `None` if the index is out of range.
     #[must_use]
     pub fn get(&self, index: ValidatorIndex) -> Option<&Validator> {
         self.0.get(usize::from(index.0))
     }
 
-    /// The seats with their indices, in order.
+    /// Returns each validator with its index, in index order.
     pub fn seats(&self) -> impl ExactSizeIterator<Item = (ValidatorIndex, &Validator)> {
         self.0.iter().enumerate().map(|(place, seat)| (ValidatorIndex(place as u16), seat))
     }
 
-    /// All indices, ascending.
+    /// Returns all validator indices in ascending order.
     pub fn indices(&self) -> impl Iterator<Item = ValidatorIndex> + use<> {
         (0..u16::try_from(self.0.len()).unwrap_or(u16::MAX)).map(ValidatorIndex)
     }
 
-    /// The seat whose consensus key this is.
+    /// Returns the index of the validator with this consensus key, if any.
     #[must_use]
     pub fn index_of(&self, consensus: PublicKey) -> Option<ValidatorIndex> {
         self.seats().find(|(_, seat)| seat.consensus == consensus).map(|(index, _)| index)
     }
 
-    /// The seat of the member with this identity key.
+    /// Returns the validator with this identity key and its index, if any.
     #[must_use]
     pub fn seat_of(&self, identity: PublicKey) -> Option<(ValidatorIndex, &Validator)> {
         self.seats().find(|(_, seat)| seat.identity == identity)
     }
 
-    /// n, f and q of this set.
+    /// Returns the fault tolerance and the quorum size of the set.
     #[must_use]
     pub fn quorum(&self) -> Quorum {
         Quorum::of(self.0.len())
     }
 
-    /// Who leads view `view` of `epoch`: the order starts at (epoch mod n), recovering seats come last.
+    /// Returns the primary (leader) of a view, which is the validator at position (epoch + view) mod n.
+    /// Validators with the `recovering` flag come last in that order.
     #[must_use]
     pub fn primary(&self, epoch: Epoch, view: View) -> ValidatorIndex {
         let n = self.0.len() as u64;
@@ -206,31 +215,31 @@ impl ValidatorSet {
         order.nth(usize::try_from(turn).unwrap_or(0)).unwrap_or(ValidatorIndex::ZERO)
     }
 
-    /// What results and headers bind.
+    /// Returns the set's hash, as it appears in execution results and trusted checkpoints.
     #[must_use]
     pub fn hash(&self) -> ValidatorSetHash {
         ValidatorSetHash(hash(Domain::ValidatorSet, self))
     }
 }
 
-/// Fixed sets for tests of this and other crates.
+/// Validator sets with well-known secret keys. Use them only in tests.
 pub mod fixture {
     use super::{Card, SecretKey, Text, Validator, ValidatorSet};
     use crate::ids::OrganisationId;
 
-    /// The consensus key of validator `index` in [`validator_set`]; known to all, for tests only.
+    /// Returns the consensus key of the test validator `index` in [`validator_set`].
     #[must_use]
     pub fn consensus_key(index: u16) -> SecretKey {
         key(1, index)
     }
 
-    /// Its identity key.
+    /// Returns the identity key of the test validator `index`.
     #[must_use]
     pub fn identity_key(index: u16) -> SecretKey {
         key(2, index)
     }
 
-    /// Its network key.
+    /// Returns the network key of the test validator `index`.
     #[must_use]
     pub fn network_key(index: u16) -> SecretKey {
         key(3, index)
@@ -242,10 +251,10 @@ pub mod fixture {
         SecretKey::from_seed(&seed)
     }
 
-    /// A set of `n` ≤ 128 validators with well-known keys.
+    /// Creates a set of `n` test validators with well-known keys.
     ///
     /// # Panics
-    /// When `n` is 0 or above the maximum.
+    /// Panics if `n` is 0 or above 128.
     #[must_use]
     #[allow(clippy::expect_used)]
     pub fn validator_set(n: u16) -> ValidatorSet {
@@ -264,7 +273,8 @@ pub mod fixture {
         }
     }
 
-    /// The card of member `identity` with the consensus and network keys of that other number.
+    /// Creates the descriptor of the test validator `identity`, with the consensus and network keys of the
+    /// test validator `keys`.
     #[must_use]
     pub fn card(identity: u16, keys: u16) -> Card {
         let (validator, address) = (validator(identity, keys), Text::literal("localhost:1"));

@@ -3,7 +3,7 @@
 use crate::ids::{Amount, TimestampMs};
 
 impl Amount {
-    /// So many decimals of it: 525 of an asset with two are 5.25.
+    /// Formats the amount with the given number of decimals. For example, 525 with two decimals is `5.25`.
     #[must_use]
     pub fn with_decimals(self, decimals: u8) -> String {
         let (digits, decimals) = (self.0.to_string(), usize::from(decimals));
@@ -15,8 +15,8 @@ impl Amount {
         format!("{whole}.{part}")
     }
 
-    /// What somebody means who writes 5.25 of an asset with so many decimals; `None`: it is no such number, has more decimals,
-    /// or is more than there can be.
+    /// Parses a decimal number such as `5.25` into the smallest units of an asset with the given number of
+    /// decimals. Returns `None` if the text is not such a number, has too many decimals or is too large.
     #[must_use]
     pub fn from_decimal(text: &str, decimals: u8) -> Option<Self> {
         let (whole, part) = text.split_once('.').unwrap_or((text, "0"));
@@ -31,7 +31,7 @@ impl Amount {
 }
 
 impl TimestampMs {
-    /// In UTC, to the millisecond.
+    /// Formats the time as `YYYY-MM-DD hh:mm:ss.mmm UTC`.
     #[must_use]
     pub fn utc(self) -> String {
         let (days, rest) = (self.0 / 86_400_000, self.0 % 86_400_000);

@@ -9,9 +9,12 @@ use curve25519_dalek::{EdwardsPoint, Scalar};
 use hashbrown::HashMap;
 use sha2::{Digest, Sha512};
 
-/// The verdict on each of `signed`, in order. One multi-scalar multiplication if all are valid (from 64 on less
-/// than half of what they take one by one); if not, halves are tried, so a bad one among many costs about as much
-/// as two batches more. Where both halves have bad ones there are many, and all between them are verified one by one.
+/// Verifies transaction signatures in a batch, and returns whether each one is valid, in input order.
+///
+/// The results equal those of [`verify_zip215`]. If all signatures are valid, a batch of 64 or more takes
+/// less than half the time of verifying them individually. Otherwise the function bisects the batch, so one
+/// invalid signature costs about two more batches. If both halves of a range contain invalid signatures, it
+/// verifies that range individually.
 #[must_use]
 pub fn verify_batch(signed: &[SignedMessage<'_>]) -> Vec<bool> {
     let mut verdicts = vec![true; signed.len()];

@@ -4,63 +4,70 @@ use crate::codec::encode_into;
 use crate::ids::ChainId;
 use borsh::BorshSerialize;
 
-/// Every purpose that bytes are hashed or signed for.
+/// The purpose of a hash or signature. Each purpose has its own tag, so that a hash or signature that was
+/// made for one purpose is never valid for another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Domain {
-    /// Hash: block header.
+    /// The hash of a block header.
     Header,
-    /// Hash: result of a block.
+    /// The hash of a block's execution result.
     Result,
-    /// Hash: receipt of a transaction.
+    /// The hash of a transaction receipt.
     Receipt,
-    /// Hash: validator set.
+    /// The hash of a validator set.
     ValidatorSet,
-    /// Hash: genesis document.
+    /// The hash of the genesis document, which is the chain id.
     Genesis,
-    /// Hash: place of an entry in the state.
+    /// The hash of a state key, which determines the entry's position in the Merkle tree.
     StateKey,
-    /// Hash: value of an entry in the state.
+    /// The hash of a state entry's key and value.
     StateValue,
-    /// Hash: id of an asset, from issuer and symbol.
+    /// The hash of an issuer and a symbol, which is the asset id.
     Asset,
-    /// Signature: transaction body.
+    /// A signature on a transaction body.
     Transaction,
-    /// Signature: proposal of a block by its primary.
+    /// A primary's signature on a block proposal.
     Proposal,
-    /// Signature: Prepare vote.
+    /// A signature on a Prepare vote.
     Prepare,
-    /// Signature: Commit vote.
+    /// A signature on a Commit vote.
     Commit,
-    /// Signature: request for a new view.
+    /// A signature on an Ask message, which requests a later view.
     Ask,
-    /// Signature: claims of a ViewChange.
+    /// A signature on a ViewChange message.
     ViewChange,
-    /// Signature: NewView.
+    /// A signature on a NewView message.
     NewView,
-    /// Signature: suspicion of a primary.
+    /// A signature on a Suspect message, which reports that the primary is delaying a transaction.
     Suspect,
-    /// Signature: status of a replica.
+    /// A signature on a validator's Status message.
     Status,
-    /// Signature: a restarted replica's question for the newest thing it signed (R47).
+    /// A signature on a Recall message, in which a restarted validator requests the latest messages that its
+    /// peers have seen it sign.
+    // Protocol rule R47.
     Recall,
-    /// Signature: what a replica says when asked for the newest thing a validator signed.
+    /// A signature on the reply to a Recall message.
     Newest,
-    /// Signature: a member's card, by its identity key.
+    /// The identity key's signature on a validator descriptor.
     Card,
-    /// Signature: proof of possession of the keys on a card.
+    /// The signature of a consensus or network key on a validator descriptor, which proves possession of that
+    /// key.
     CardPossession,
-    /// Signature: change of a seat, by identity keys and by the new consensus key (R46b, R52).
+    /// A signature on a validator set change, made with an identity key or with the new consensus key.
+    // Protocol rules R46b, R52.
     Seat,
-    /// Signature: where a validator is, for a client that asks.
+    /// A validator's signature on an attestation of its latest block.
     Attest,
-    /// Signature: approval of parameters and rules, by an identity key (R52).
+    /// An identity key's approval of new chain parameters and a protocol version.
+    // Protocol rule R52.
     Parameters,
-    /// Signature: approval of an admin of the chain, by an identity key (R52).
+    /// An identity key's approval of a new chain admin.
+    // Protocol rule R52.
     Admin,
 }
 
 impl Domain {
-    /// The tag, prefix-free through its closing zero byte.
+    /// Returns the domain's tag. It ends with a zero byte, so no tag is a prefix of another.
     #[must_use]
     pub const fn tag(self) -> &'static [u8] {
         match self {
@@ -92,7 +99,7 @@ impl Domain {
         }
     }
 
-    /// All of them, for the test that no two tags are equal and for the documentation.
+    /// The list of all domains.
     pub const ALL: [Self; 25] = [
         Self::Header,
         Self::Result,
@@ -122,7 +129,7 @@ impl Domain {
     ];
 }
 
-/// BLAKE3 of tag ‖ borsh(value).
+/// Computes the BLAKE3 hash of the domain's tag followed by the canonical encoding of `value`.
 pub fn hash<T: BorshSerialize + ?Sized>(domain: Domain, value: &T) -> [u8; 32] {
     // One call over bytes in a row costs half of what an incremental hasher does for values this short.
     let mut bytes = Vec::with_capacity(256);
@@ -131,8 +138,9 @@ pub fn hash<T: BorshSerialize + ?Sized>(domain: Domain, value: &T) -> [u8; 32] {
     *blake3::hash(&bytes).as_bytes()
 }
 
-/// What a signature covers: tag ‖ chain id ‖ borsh(payload). A card, made before there is a chain,
-/// carries the zero chain id.
+/// Returns the bytes that a signature covers: the domain's tag, the chain id and the canonical encoding of
+/// `payload`. A validator descriptor is signed with the all-zero chain id, because it can be created before
+/// the chain exists.
 pub fn signed_bytes<T: BorshSerialize + ?Sized>(domain: Domain, chain: ChainId, payload: &T) -> Vec<u8> {
     let mut bytes = Vec::with_capacity(256);
     bytes.extend_from_slice(domain.tag());

@@ -6,54 +6,55 @@ use borsh::BorshSerialize;
 use ed25519_dalek::{Signer, SigningKey, VerifyingKey};
 use zeroize::Zeroizing;
 
-/// Why a key is refused.
+/// The reason why a public key cannot be registered.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum KeyError {
-    /// The bytes are no point of the curve, or not its one canonical encoding.
-    #[error("not the canonical encoding of an ed25519 public key")]
+    /// The bytes are not the canonical encoding of a point on the curve.
+    #[error("the key is not a canonically encoded Ed25519 public key")]
     NotCanonical,
-    /// A point of small order: anyone can sign for it.
-    #[error("a weak ed25519 public key (small order)")]
+    /// The key is a point of small order, so anyone can forge its signatures.
+    #[error("the Ed25519 public key is weak (small order), so anyone could sign for it")]
     Weak,
 }
 
-/// An ed25519 secret key; erased from memory when dropped.
+/// An Ed25519 secret key. It is erased from memory when it is dropped.
 #[derive(Clone)]
 pub struct SecretKey(SigningKey);
 
 impl SecretKey {
-    /// From its 32-byte seed.
+    /// Creates a key from its 32-byte seed.
     #[must_use]
     pub fn from_seed(seed: &[u8; 32]) -> Self {
         Self(SigningKey::from_bytes(seed))
     }
 
-    /// A new one from the operating system's randomness.
+    /// Generates a key from the operating system's random numbers.
     #[cfg(feature = "random")]
     #[must_use]
     pub fn generate() -> Self {
         Self(SigningKey::generate(&mut rand::rng()))
     }
 
-    /// The seed, for the key file; erased when dropped.
+    /// Returns the key's seed, as a key file stores it. The returned copy is erased when it is dropped.
     #[must_use]
     pub fn seed(&self) -> Zeroizing<[u8; 32]> {
         Zeroizing::new(self.0.to_bytes())
     }
 
-    /// Its public key.
+    /// Returns the corresponding public key.
     #[must_use]
     pub fn public(&self) -> PublicKey {
         PublicKey(self.0.verifying_key().to_bytes())
     }
 
-    /// Signs tag ‖ chain id ‖ borsh(payload). Deterministic: the same bytes give the same signature.
+    /// Signs `payload` for the given domain and chain. The same input always gives the same signature. See
+    /// [`signed_bytes`] for the bytes that are signed.
     pub fn sign<T: BorshSerialize + ?Sized>(&self, domain: Domain, chain: ChainId, payload: &T) -> Signature {
         Signature(self.0.sign(&signed_bytes(domain, chain, payload)).to_bytes())
     }
 
-    /// Signs the same, with randomness beside what is signed: each time another signature, that verifies like any other.
-    /// So two transactions that say the same, but were made apart, have two ids.
+    /// Signs as [`Self::sign`] does, but adds randomness, so that each call returns a different valid
+    /// signature. Use it to give two otherwise identical transactions different ids.
     #[cfg(feature = "random")]
     pub fn sign_anew<T: BorshSerialize + ?Sized>(
         &self,
@@ -78,10 +79,10 @@ impl std::fmt::Debug for SecretKey {
     }
 }
 
-/// Whether a key may be registered for an account or a validator.
+/// Checks that a public key can be registered for an account or a validator.
 ///
 /// # Errors
-/// When it is not a canonical point encoding or is of small order.
+/// Fails if the key is not canonically encoded or has small order.
 pub fn check_registrable(key: PublicKey) -> Result<(), KeyError> {
     let parsed = VerifyingKey::from_bytes(&key.0).map_err(|_| KeyError::NotCanonical)?;
     if parsed.to_edwards().compress().to_bytes() != key.0 {

@@ -1,18 +1,12 @@
-//! Keys, signatures and hashes, each bound to what it is for by a domain tag.
+//! Ed25519 keys and signatures, and BLAKE3 hashes.
 //!
-//! | file | what |
-//! | --- | --- |
-//! | `batch.rs` | transaction signatures in batches |
-//! | `compress.rs` | several keyed hashes side by side |
-//! | `domain.rs` | the table of tags; the bytes that are signed and hashed |
-//! | `keys.rs` | secret keys; the check that a registered key is a sound one |
-//! | `points.rs` | the keys that have signed of late, as points of the curve |
-//! | `strict.rs` | votes, cards, certificates: `verify_strict` |
-//! | `transactions.rs` | transaction signatures: ZIP-215, one by one |
+//! Signatures and the results of [`hash`] include a [`Domain`] tag that binds them to one purpose. Signatures
+//! also include the chain id.
 //!
-//! Two predicates on purpose. Votes and certificates are verified strictly: every implementation, a
-//! browser's too, gives the same verdict. Transactions are verified by ZIP-215 everywhere: its batch and
-//! single verdicts agree, so no crafted signature splits replicas that batch differently.
+//! There are two verification rules. Votes, certificates and validator descriptors use [`verify_strict`], on
+//! which all implementations agree, including those in browsers. Transactions use ZIP-215
+//! ([`verify_zip215`]), which gives the same result in a batch and individually. A crafted signature
+//! therefore cannot cause disagreement between validators that form their batches differently.
 
 #[cfg(feature = "random")]
 mod batch;

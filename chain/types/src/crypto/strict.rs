@@ -5,12 +5,12 @@ use crate::ids::{ChainId, PublicKey, Signature};
 use borsh::BorshSerialize;
 use ed25519_dalek::VerifyingKey;
 
-/// Whether a signature over these bytes holds for a key. Nodes have one, [`strict`]; the simulator has a second
-/// one, for speed.
+/// A function that returns whether a signature on the given bytes is valid for a key. Nodes always use
+/// [`strict`]. The simulator substitutes a faster function.
 pub type SignatureCheck = fn(PublicKey, &[u8], &Signature) -> bool;
 
-/// Whether `key` signed these bytes, by the strictest predicate there is: canonical points, none of small
-/// order, cofactorless equation.
+/// Returns whether `key` signed `bytes`, under the strictest Ed25519 rules. These require canonical points,
+/// reject points of small order and use the cofactorless equation.
 #[must_use]
 pub fn strict(key: PublicKey, bytes: &[u8], signature: &Signature) -> bool {
     let Ok(key) = VerifyingKey::from_bytes(&key.0) else { return false };
@@ -18,7 +18,7 @@ pub fn strict(key: PublicKey, bytes: &[u8], signature: &Signature) -> bool {
     key.verify_strict(bytes, &signature).is_ok()
 }
 
-/// Whether `key` signed the payload for this domain and chain, by [`strict`].
+/// Returns whether `key` signed `payload` for the given domain and chain, under the rules of [`strict`].
 pub fn verify_strict<T: BorshSerialize + ?Sized>(
     key: PublicKey,
     domain: Domain,

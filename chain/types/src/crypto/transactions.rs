@@ -3,18 +3,18 @@
 use crate::ids::{PublicKey, Signature};
 use ed25519_zebra::{Signature as ZebraSignature, VerificationKey};
 
-/// One signature to check.
+/// A signature to verify, with its key and message.
 #[derive(Clone, Copy, Debug)]
 pub struct SignedMessage<'a> {
-    /// Who is said to have signed.
+    /// The public key of the claimed signer.
     pub key: PublicKey,
-    /// The bytes that were signed, domain tag and chain id included.
+    /// The signed bytes, including the domain tag and the chain id.
     pub message: &'a [u8],
-    /// The signature.
+    /// The signature to verify.
     pub signature: Signature,
 }
 
-/// Whether one signature is valid.
+/// Returns whether a transaction signature is valid under the ZIP-215 rules.
 #[must_use]
 pub fn verify_zip215(signed: SignedMessage<'_>) -> bool {
     VerificationKey::try_from(signed.key.0)

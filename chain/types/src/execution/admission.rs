@@ -11,89 +11,104 @@ use crate::transaction::{ChainTag, Transaction};
 use hashbrown::HashMap;
 use hashbrown::hash_map::Entry;
 
-/// Why a transaction may not execute. Each has a code of its own in every answer to a client.
+/// The reason why a transaction cannot be included in a block. Each reason has its own error code in the API.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidTransaction {
-    /// The bytes are no transaction.
-    #[error("not a transaction: {0}")]
+    /// The bytes cannot be decoded as a transaction.
+    #[error("cannot decode the transaction: {0}")]
     Encoding(String),
-    /// It is made for another chain.
-    #[error("the transaction is for another chain (its chain tag is {found}, this chain's is {expected})")]
+    /// The transaction was created for another chain.
+    #[error(
+        "the transaction is for another chain: its chain id starts with {found}, but this chain's starts \
+         with {expected}"
+    )]
     WrongChain {
-        /// Tag of this chain, hex.
+        /// The first four bytes of this chain's id, in hexadecimal.
         expected: String,
-        /// Tag in the transaction, hex.
+        /// The chain tag in the transaction, in hexadecimal.
         found: String,
     },
-    /// A signature does not hold.
-    #[error("a signature of the transaction does not hold")]
+    /// A signature is invalid.
+    #[error("a signature on the transaction is invalid")]
     Signature,
-    /// There is no such account.
-    #[error("there is no account {0}")]
+    /// The sender, an actor or the sponsor does not exist.
+    #[error("the account {0} does not exist")]
     UnknownAccount(AccountId),
-    /// The account, a party or the sponsor may not transact.
-    #[error("the account {0} may not transact (it, or its organisation, is frozen or closed)")]
+    /// The sender, an actor or the sponsor is frozen or closed, or its organisation is.
+    #[error("the account {0} cannot send transactions, because it or its organisation is frozen or closed")]
     Inactive(AccountId),
-    /// None of the account's roles lets it transact.
-    #[error("the account {0} may not transact (it has none of the roles member, issuer, admin)")]
+    /// The account has no role that permits sending transactions.
+    #[error("the account {0} cannot send transactions, because it lacks the role member, issuer or admin")]
     NoRole(AccountId),
-    /// The keys that signed may not act for the account, a party or the sponsor.
-    #[error("the signing keys may not act for the account {0}")]
+    /// The signatures do not authorise the sender, an actor or the sponsor, or an unrelated key has signed.
+    #[error(
+        "the signatures do not authorise the account {0}: a required key is missing, or an unrelated key \
+         has signed"
+    )]
     Unauthorised(AccountId),
-    /// The nonce is not the next one.
-    #[error("the nonce is {found}, the account's next is {expected}")]
+    /// The nonce is not the account's next nonce.
+    #[error("the transaction has nonce {found}, but the account's next nonce is {expected}")]
     Nonce {
         /// The account's next nonce.
         expected: Nonce,
-        /// The transaction's.
+        /// The nonce in the transaction.
         found: Nonce,
     },
-    /// It was valid only until a height that has passed.
-    #[error("the transaction was valid until height {valid_until}, the next block is {height}")]
+    /// The transaction's expiry height has passed.
+    #[error(
+        "the transaction has expired: it was valid until height {valid_until}, and the next block is \
+         {height}"
+    )]
     Expired {
-        /// Last height at which it could execute.
+        /// The last height at which the transaction could execute.
         valid_until: Height,
-        /// Height at which it would.
+        /// The height of the block for which it was checked.
         height: Height,
     },
-    /// Whoever pays has spent its quota, or its organisation has.
-    #[error("the account {payer}, or its organisation, has spent its quota; {}", retry(*.retry_ms))]
+    /// The paying account or its organisation has exhausted its work quota.
+    #[error("the account {payer} or its organisation has exhausted its work quota. {}", retry(*.retry_ms))]
     Quota {
         /// The account whose quota pays.
         payer: AccountId,
-        /// Milliseconds until there is enough, if nothing else is spent; `None`: never.
+        /// The time in milliseconds until the quota suffices, if nothing else uses it. `None` means that it
+        /// never will.
         retry_ms: Option<u64>,
     },
-    /// The chain's rules do not know one of its instructions yet.
-    #[error("the chain goes by version {rules} of its rules, which does not know this instruction yet")]
+    /// The chain's protocol version does not support one of the instructions.
+    #[error("the chain uses protocol version {rules}, which does not support this instruction")]
     NotYet {
-        /// The chain's version.
+        /// The chain's protocol version.
         rules: u16,
     },
-    /// The validators have not decided what it says they have.
+    /// The transaction contains a governance proposal that is invalid or lacks approvals.
     #[error("{0}")]
     Undecided(#[from] DecisionError),
-    /// The state could not be read; not the transaction's fault.
+    /// The node could not read its state. The transaction itself may be valid.
     #[error("{0}")]
     State(#[from] StateError),
 }
 
 fn retry(after: Option<u64>) -> String {
-    after.map_or_else(|| "it does not come back".into(), |ms| format!("try again in {ms} ms"))
+    after.map_or_else(
+        || "With the current chain parameters, the quota will never cover this transaction".into(),
+        |ms| format!("Try again in {ms} ms"),
+    )
 }
 
 impl InvalidTransaction {
-    /// Whether honest nodes never pass on such bytes: no state could make them valid.
+    /// Returns whether the transaction is invalid in every state, which means that an honest peer would never
+    /// have forwarded it.
     #[must_use]
     pub const fn is_peer_fault(&self) -> bool {
         matches!(self, Self::Encoding(_) | Self::WrongChain { .. } | Self::Signature)
     }
 }
 
-/// What can be checked without state and without signatures.
+/// Checks a transaction's chain tag, and that it has not expired at `height`. This needs no state and
+/// verifies no signatures.
 ///
 /// # Errors
-/// [`InvalidTransaction::WrongChain`] or [`InvalidTransaction::Expired`].
+/// Returns [`InvalidTransaction::WrongChain`] or [`InvalidTransaction::Expired`].
 pub fn check_form(
     transaction: &Transaction,
     chain: ChainId,
@@ -113,8 +128,11 @@ pub fn check_form(
     Ok(())
 }
 
-/// Admits transactions one after the other to a block on a parent's state: authority, nonces, quotas (R6).
-/// What was admitted counts for those after it.
+/// A checker that admits transactions to a block one at a time, based on the state after the parent block.
+///
+/// It checks authorisation, nonces and quotas, and takes the transactions that it has already admitted into
+/// account. It does not verify the transactions' signatures or execute them.
+// Protocol rule R6.
 pub struct Admission<'a, R> {
     state: &'a R,
     /// `None`: looked up when it is needed.
@@ -148,21 +166,22 @@ impl Involved {
 }
 
 impl<'a, R: StateReader> Admission<'a, R> {
-    /// For a block of this time on this state.
+    /// Creates a checker for a block with the time `at`, whose parent has the given state.
     pub fn new(state: &'a R, parameters: &'a Parameters, at: TimestampMs) -> Self {
         let (accounts, places, organisations) = (Vec::new(), HashMap::new(), HashMap::new());
         let (rules, chain) = (None, None);
         Self { state, rules, chain, parameters, at, accounts, places, organisations, work: 0 }
     }
 
-    /// The same by rules that are known already to be the state's.
+    /// Sets the protocol version, which saves reading it from the state. `rules` must be the state's own
+    /// version.
     #[must_use]
     pub const fn by(mut self, rules: &'static Rules) -> Self {
         self.rules = Some(rules);
         self
     }
 
-    /// Also admits what the validators of this chain have decided.
+    /// Sets the chain id, which is needed to verify approvals. Without it, governance proposals are rejected.
     #[must_use]
     pub const fn on(mut self, chain: ChainId) -> Self {
         self.chain = Some(chain);
@@ -175,15 +194,15 @@ impl<'a, R: StateReader> Admission<'a, R> {
         Ok(*self.rules.insert(rules))
     }
 
-    /// Work units of a transaction.
+    /// Returns a transaction's cost in work units under the state's protocol version.
     ///
     /// # Errors
-    /// When the state could not be read.
+    /// Fails if the state cannot be read, or if this release does not support its protocol version.
     pub fn work_of(&mut self, transaction: &Transaction) -> Result<u64, InvalidTransaction> {
         Ok(self.rules()?.work(transaction))
     }
 
-    /// Makes room for so many transactions.
+    /// Reserves memory for the given number of transactions.
     #[must_use]
     pub fn for_count(mut self, transactions: usize) -> Self {
         self.accounts.reserve(transactions);
@@ -191,27 +210,30 @@ impl<'a, R: StateReader> Admission<'a, R> {
         self
     }
 
-    /// Work units of all that was admitted.
+    /// Returns the total cost of the admitted transactions, in work units.
     #[must_use]
     pub const fn work(&self) -> u64 {
         self.work
     }
 
-    /// Whether account, parties and sponsor may transact by these signatures, and the payer can pay; gives
-    /// the account's next nonce. Every signer must act for one of them.
+    /// Checks a transaction's authorisation and quota without admitting it, and returns the sender's next
+    /// nonce.
+    ///
+    /// The signers must authorise the sender, every actor and the sponsor, and no unrelated key may have
+    /// signed. The transaction's own nonce is not checked.
     ///
     /// # Errors
-    /// Says who may not, or that the state could not be read.
+    /// Returns the check that failed, or an error from reading the state.
     pub fn check(&mut self, transaction: &Transaction) -> Result<Nonce, InvalidTransaction> {
         let (involved, work) = (self.involved(transaction)?, self.work_of(transaction)?);
         self.check_with(transaction, &involved, work)
     }
 
-    /// Admits a transaction: [`Self::check`], and its nonce is the next one. One that is refused changes
-    /// nothing.
+    /// Admits a transaction if it passes [`Self::check`] and has the sender's next nonce. This uses up the
+    /// nonce and the work units. A rejected transaction changes nothing.
     ///
     /// # Errors
-    /// Why it is refused.
+    /// Returns the errors of [`Self::check`], or [`InvalidTransaction::Nonce`].
     pub fn admit(&mut self, transaction: &Transaction) -> Result<(), InvalidTransaction> {
         let (involved, work) = (self.involved(transaction)?, self.work_of(transaction)?);
         let (expected, found) = (self.check_with(transaction, &involved, work)?, transaction.body().nonce);

@@ -1,4 +1,4 @@
-//! What must hold in every state, for tests and fuzz targets of this and other crates.
+//! Checks of the state's invariants, for tests and fuzz targets.
 
 use crate::ids::{AccountId, Amount, AssetId};
 use crate::parameters::Parameters;
@@ -12,12 +12,13 @@ struct Sums {
     holdings: BTreeMap<AccountId, u32>,
 }
 
-/// Checks all entries of a state whose accounts hold this much of the native asset, and in which nothing was spent
-/// or charged that `parameters` do not allow: what is held adds up to the supply, accounts count their holdings,
-/// quotas are kept, and what is closed holds nothing.
+/// Asserts the invariants of a complete state whose native asset has the total supply `native`.
+///
+/// The balances of each asset must add up to its supply, each account must have a correct count of its
+/// holdings, no quota in `parameters` may be exceeded, and closed accounts must hold nothing.
 ///
 /// # Panics
-/// When something does not hold.
+/// Panics if an invariant is violated.
 pub fn check_state<'a>(
     entries: impl Iterator<Item = (&'a StateKey, &'a StateValue)> + Clone,
     parameters: &Parameters,
@@ -25,7 +26,11 @@ pub fn check_state<'a>(
 ) {
     let sums = sum(entries.clone());
     let mut held = sums.held;
-    assert_eq!(held.remove(&AssetId::NATIVE).unwrap_or(0), native.0, "the native supply");
+    assert_eq!(
+        held.remove(&AssetId::NATIVE).unwrap_or(0),
+        native.0,
+        "the native balances must add up to the native supply"
+    );
     for (key, value) in entries {
         match (key, value) {
             (StateKey::Account(id), StateValue::Account(account)) => {
@@ -42,7 +47,7 @@ pub fn check_state<'a>(
             _ => {}
         }
     }
-    assert!(held.is_empty(), "held of assets that are not there: {held:?}");
+    assert!(held.is_empty(), "accounts hold assets that do not exist: {held:?}");
 }
 
 fn sum<'a>(entries: impl Iterator<Item = (&'a StateKey, &'a StateValue)>) -> Sums {
@@ -51,7 +56,7 @@ fn sum<'a>(entries: impl Iterator<Item = (&'a StateKey, &'a StateValue)>) -> Sum
         let (asset, amount) = match (key, value) {
             (StateKey::Account(_), StateValue::Account(account)) => (AssetId::NATIVE, account.balance.0),
             (StateKey::Balance(account, asset), StateValue::Balance(holding)) => {
-                assert!(holding.amount.0 > 0 || holding.frozen, "an empty entry");
+                assert!(holding.amount.0 > 0 || holding.frozen, "a balance entry is zero but not frozen");
                 *sums.holdings.entry(*account).or_default() += 1;
                 (*asset, holding.amount.0)
             }
@@ -59,7 +64,7 @@ fn sum<'a>(entries: impl Iterator<Item = (&'a StateKey, &'a StateValue)>) -> Sum
         };
         let sum = sums.held.entry(asset).or_default();
         let more = sum.checked_add(amount);
-        assert!(more.is_some(), "more of {asset:?} than any supply");
+        assert!(more.is_some(), "the balances of {asset:?} overflow when they are added");
         *sum = more.unwrap_or_default();
     }
     sums
@@ -69,7 +74,10 @@ fn check_account(account: &Account, holdings: u32, parameters: &Parameters) {
     assert_eq!(account.holdings, holdings, "{account:?}");
     check_quota(&account.quota, parameters.account_work_max, parameters.account_state_bytes_max);
     let empty = account.balance.0 == 0 && account.holdings == 0;
-    assert!(account.status != AccountStatus::Closed || empty, "closed, but not empty: {account:?}");
+    assert!(
+        account.status != AccountStatus::Closed || empty,
+        "a closed account still holds assets: {account:?}"
+    );
 }
 
 fn check_quota(quota: &Quota, work_max: u64, state_bytes_max: u64) {
@@ -78,6 +86,6 @@ fn check_quota(quota: &Quota, work_max: u64, state_bytes_max: u64) {
 }
 
 fn check_asset(asset: &Asset, held: u128) {
-    assert_eq!(asset.supply.0, held, "what is held adds up to the supply: {asset:?}");
+    assert_eq!(asset.supply.0, held, "the balances must add up to the supply: {asset:?}");
     assert!(asset.supply_max.is_none_or(|most| asset.supply <= most), "{asset:?}");
 }

@@ -1,23 +1,17 @@
-//! What a block does to the state: the check that it may be executed at all (R6), and its execution.
+//! Validation and execution of blocks.
 //!
-//! | file | what |
-//! | --- | --- |
-//! | `admission.rs` | may this transaction execute at this height: chain, nonce, expiry, authority |
-//! | `validity.rs` | R6 for a whole block, against its parent's state |
-//! | `policy.rs` | the limits that mempools and primaries add to the consensus rules for governance proposals |
-//! | `rules.rs` | the versions of the rules: costs, limits, instructions |
-//! | `switches.rs` | the named differences in behaviour between protocol versions |
-//! | `quota.rs` | the buckets that pay for what a transaction costs |
-//! | `writes.rs` | how much a transaction makes every node write |
-//! | `draft.rs` | the entries that a block is changing, transaction by transaction |
-//! | `fixture.rs` | what must hold in every state, for tests |
-//! | `permission.rs` `admins.rs` | who may do what; the chain's last admin |
-//! | `instructions.rs` | the dispatch from each instruction to its function |
-//! | `accounts.rs` `assets.rs` `data.rs` | the instructions, one function each |
-//! | `decisions.rs` | those that the validators decide on |
+//! [`Admission`] checks whether transactions can be included in a block. `validate_block`, which needs the
+//! `random` feature, checks a whole block against the state after its parent. [`execute_block`] applies a
+//! valid block and returns the state changes and the receipts.
 //!
-//! A transaction of a valid block always consumes its nonce. If one of its instructions fails, none of them
-//! takes effect and the receipt says which and why.
+//! Every transaction in a valid block uses up its nonce and its work units. If one of its instructions fails,
+//! none of them takes effect, and the receipt names the failed instruction and the reason.
+//!
+//! A *work unit* measures the cost of processing a transaction, much like gas in Ethereum, except that nobody
+//! buys it. Quotas limit the work of each block, account and organisation. [`Rules`] holds the costs of each
+//! protocol version, and [`RIGHTS`] lists the permissions.
+
+// Protocol rule R6.
 
 mod accounts;
 mod admins;
@@ -56,20 +50,21 @@ use crate::transaction::Transaction;
 use draft::{Draft, Outcome, Stop};
 use instructions::execute_step;
 
-/// What execution of a block gave.
+/// The output of executing a block.
 #[derive(Debug)]
 pub struct Executed {
-    /// Every entry that it changed.
+    /// The state entries that the block changed.
     pub changes: Changes,
-    /// One a transaction, in order.
+    /// One receipt for each transaction, in block order.
     pub receipts: Vec<Receipt>,
 }
 
-/// Executes a valid block on its parent's state. Deterministic: equal inputs give equal outputs everywhere.
+/// Executes a valid block on the state after its parent. The same inputs give the same output on every
+/// machine.
 ///
 /// # Errors
-/// When the state cannot be read, or this program does not know the version of the block's rules; never because of what
-/// else the block holds.
+/// Fails if the state cannot be read, or if this release does not support the block's protocol version. A
+/// failed transaction is not an error, and is reported in its receipt.
 pub fn execute_block<R: StateReader>(
     parent_state: &R,
     parameters: &Parameters,

@@ -1,7 +1,8 @@
 //! Who may do what.
 //!
-//! [`RIGHTS`] is the table of version 2 of the rules: it decides, and `quorate genesis rights` and docs/LEDGER.md print it.
-//! Version 1 had fewer distinctions; `first` has them.
+//! [`RIGHTS`] is the table of version 2 of the rules: it decides, and `quorate genesis rights` and
+//! docs/reference/instructions.md print it. Version 1 had fewer distinctions; `permitted_in_version_1` has
+//! them.
 
 use super::admins;
 use super::draft::{Draft, Outcome};
@@ -10,82 +11,83 @@ use crate::ids::{AccountId, OrganisationId};
 use crate::receipt::ExecutionError;
 use crate::state::{Account, AccountStatus, Roles, Standing, StateReader};
 
-/// Something that needs a right.
+/// An operation that requires a permission.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Act {
-    /// Make, freeze, thaw, close and reopen organisations.
+    /// Create, freeze, unfreeze, close or reopen an organisation.
     Organisations,
-    /// Make an account: of an organisation, or with other roles than that of a member.
+    /// Create an account that has an organisation, or roles other than `member`.
     Register,
-    /// Make a member without organisation.
+    /// Create a `member` account without an organisation.
     RegisterMember,
-    /// Give an account without organisation one.
+    /// Assign an account without an organisation to one.
     SetOrganisation,
-    /// Set an account's keys.
+    /// Replace an account's keys.
     SetKeys,
-    /// Set its roles, but for the issuer's.
+    /// Change an account's roles, except for `issuer`.
     SetRoles,
-    /// Give and take the issuer's role.
+    /// Grant or revoke the `issuer` role.
     SetIssuer,
     /// Freeze an account.
     Freeze,
-    /// Thaw it.
+    /// Unfreeze an account.
     Thaw,
-    /// Close it; it holds nothing then.
+    /// Close an account that holds no assets.
     Close,
-    /// Transfer, burn.
+    /// Transfer or burn an account's assets.
     Spend,
     /// Create an asset.
     CreateAsset,
-    /// Make more of it.
+    /// Mint more of an asset.
     Mint,
-    /// Freeze a holder of it.
+    /// Freeze a holder of an asset.
     FreezeHolder,
-    /// Thaw a holder of it.
+    /// Unfreeze a holder of an asset.
     ThawHolder,
     /// Write a data entry.
     PutData,
-    /// Remove it.
+    /// Delete a data entry.
     DeleteData,
-    /// Give it to another account.
+    /// Transfer a data entry to another account.
     TransferData,
 }
 
-/// Who somebody is to whatever an act is done to.
+/// The relationship of the acting account to the account, asset or data entry that an operation affects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Who {
-    /// The account itself: its keys.
+    /// The affected account itself.
     Itself,
-    /// Any member, where the chain is open.
+    /// Any member, if the chain parameter `open` is set.
     Member,
-    /// An issuer.
+    /// Any account with the `issuer` role.
     Issuer,
-    /// An admin of the account's organisation, once the account has agreed to that.
+    /// An admin of the affected account's organisation, once the account has consented to that organisation.
     OrganisationAdmin,
-    /// The same, if it may give every role that the account has.
+    /// An organisation admin as in [`Self::OrganisationAdmin`], unless the affected account is an issuer.
     OrganisationAdminAbove,
-    /// The same, unless an admin of the chain froze the account.
+    /// An organisation admin as in [`Self::OrganisationAdmin`], unless a chain admin froze the affected
+    /// account.
     OrganisationAdminWhoFroze,
-    /// An admin of the chain: one without organisation.
+    /// A chain admin, which is an admin without an organisation.
     ChainAdmin,
-    /// Who issued the asset, by the asset's rules.
+    /// The asset's issuer, if the asset was created as mintable or freezable, respectively.
     AssetIssuer,
-    /// Who owns the data entry; where there is none, the account that its namespace is named after.
+    /// The data entry's owner, or the namespace's account if the entry does not exist yet.
     Owner,
-    /// The account that the namespace is named after, once the owner is closed.
+    /// The namespace's account, if the data entry's owner is closed.
     NamespaceOfClosed,
-    /// Who manages the owner, once that is closed.
+    /// An admin who manages the data entry's owner, if that owner is closed.
     AdminOfClosed,
 }
 
-/// Who may do something: any of these.
+/// A row of the permissions table, with an operation and the accounts that may perform it.
 #[derive(Clone, Copy, Debug)]
 pub struct Right {
-    /// What.
+    /// The operation that the row permits.
     pub act: Act,
-    /// In words.
+    /// A description of the operation, for display.
     pub what: &'static str,
-    /// Who.
+    /// The accounts that may perform the operation. Matching one of them is sufficient.
     pub who: &'static [Who],
 }
 
@@ -93,52 +95,61 @@ const fn right(act: Act, what: &'static str, who: &'static [Who]) -> Right {
     Right { act, what, who }
 }
 
-/// All rights of version 2 of the rules. What is not here, nobody may.
+/// The permissions of protocol version 2, as `quorate genesis rights` prints them. An account may perform one
+/// of these operations only if the table lists it.
 pub static RIGHTS: [Right; 18] = [
-    right(Act::Organisations, "make, freeze, close and reopen organisations", &[Who::ChainAdmin]),
-    right(Act::Register, "make an account", &[Who::OrganisationAdmin, Who::ChainAdmin]),
-    right(Act::RegisterMember, "make a member without organisation", &[Who::Member, Who::ChainAdmin]),
-    right(Act::SetOrganisation, "give an account without organisation one", &[Who::ChainAdmin]),
+    right(Act::Organisations, "create, freeze, close or reopen an organisation", &[Who::ChainAdmin]),
+    right(Act::Register, "create an account", &[Who::OrganisationAdmin, Who::ChainAdmin]),
+    right(Act::RegisterMember, "create a member without an organisation", &[Who::Member, Who::ChainAdmin]),
+    right(Act::SetOrganisation, "assign an account without an organisation to one", &[Who::ChainAdmin]),
     right(
         Act::SetKeys,
-        "set an account's keys",
+        "replace an account's keys",
         &[Who::Itself, Who::OrganisationAdminAbove, Who::ChainAdmin],
     ),
-    right(Act::SetRoles, "set its roles, but for the issuer's", &[Who::OrganisationAdmin, Who::ChainAdmin]),
-    right(Act::SetIssuer, "give and take the issuer's role", &[Who::ChainAdmin]),
-    right(Act::Freeze, "freeze it", &[Who::OrganisationAdmin, Who::ChainAdmin]),
-    right(Act::Thaw, "thaw it", &[Who::OrganisationAdminWhoFroze, Who::ChainAdmin]),
+    right(
+        Act::SetRoles,
+        "change an account's roles, except for issuer",
+        &[Who::OrganisationAdmin, Who::ChainAdmin],
+    ),
+    right(Act::SetIssuer, "grant or revoke the issuer role", &[Who::ChainAdmin]),
+    right(Act::Freeze, "freeze an account", &[Who::OrganisationAdmin, Who::ChainAdmin]),
+    right(Act::Thaw, "unfreeze an account", &[Who::OrganisationAdminWhoFroze, Who::ChainAdmin]),
     right(
         Act::Close,
-        "close it once it holds nothing",
+        "close an account that holds no assets",
         &[Who::Itself, Who::OrganisationAdmin, Who::ChainAdmin],
     ),
-    right(Act::Spend, "transfer and burn what it holds", &[Who::Itself]),
+    right(Act::Spend, "transfer or burn an account's assets", &[Who::Itself]),
     right(Act::CreateAsset, "create an asset", &[Who::Issuer]),
-    right(Act::Mint, "make more of it", &[Who::AssetIssuer]),
-    right(Act::FreezeHolder, "freeze a holder of it", &[Who::AssetIssuer]),
-    right(Act::ThawHolder, "thaw a holder of it", &[Who::AssetIssuer, Who::ChainAdmin]),
+    right(Act::Mint, "mint an asset", &[Who::AssetIssuer]),
+    right(Act::FreezeHolder, "freeze a holder of an asset", &[Who::AssetIssuer]),
+    right(Act::ThawHolder, "unfreeze a holder of an asset", &[Who::AssetIssuer, Who::ChainAdmin]),
     right(Act::PutData, "write a data entry", &[Who::Owner, Who::NamespaceOfClosed]),
-    right(Act::DeleteData, "remove it", &[Who::Owner, Who::NamespaceOfClosed, Who::AdminOfClosed]),
-    right(Act::TransferData, "give it to another account", &[Who::Owner]),
+    right(Act::DeleteData, "delete a data entry", &[Who::Owner, Who::NamespaceOfClosed, Who::AdminOfClosed]),
+    right(Act::TransferData, "transfer a data entry to another account", &[Who::Owner]),
 ];
 
 impl Who {
-    /// In words.
+    /// Returns a description of the accounts that this value stands for, for display.
     #[must_use]
     pub const fn words(self) -> &'static str {
         match self {
-            Self::Itself => "the account",
-            Self::Member => "any member, where the chain is open",
+            Self::Itself => "the account itself",
+            Self::Member => "any member, if the chain is open",
             Self::Issuer => "issuers",
-            Self::OrganisationAdmin => "admins of its organisation",
-            Self::OrganisationAdminAbove => "admins of its organisation, unless it is an issuer",
-            Self::OrganisationAdminWhoFroze => "admins of its organisation, unless a chain's admin froze it",
-            Self::ChainAdmin => "the chain's admins",
-            Self::AssetIssuer => "its issuer, by its rules",
-            Self::Owner => "its owner; of a new one, the namespace's account",
-            Self::NamespaceOfClosed => "the namespace's account, once the owner is closed",
-            Self::AdminOfClosed => "who manages the owner, once that is closed",
+            Self::OrganisationAdmin => "admins of the account's organisation",
+            Self::OrganisationAdminAbove => {
+                "admins of the account's organisation, unless the account is an issuer"
+            }
+            Self::OrganisationAdminWhoFroze => {
+                "admins of the account's organisation, unless a chain admin froze the account"
+            }
+            Self::ChainAdmin => "chain admins",
+            Self::AssetIssuer => "the asset's issuer, if the asset allows it",
+            Self::Owner => "the entry's owner (for a new entry, the namespace's account)",
+            Self::NamespaceOfClosed => "the namespace's account, if the owner is closed",
+            Self::AdminOfClosed => "the owner's admins, if the owner is closed",
         }
     }
 }

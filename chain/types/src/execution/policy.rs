@@ -9,7 +9,11 @@ use crate::ids::TimestampMs;
 use crate::parameters::Parameters;
 use crate::transaction::Transaction;
 
-/// Rejects a transaction that sets parameters which could not be changed back on a chain that has the `current` ones.
+/// Rejects a transaction that proposes parameters which could prevent the chain from changing them back.
+/// `current` are the chain's present parameters.
+///
+/// Mempools and honest primaries apply this check. It is not a consensus rule, so a block that violates it is
+/// still valid.
 ///
 /// # Errors
 /// Names the unsafe parameter. See [`Parameters::check_change`].
@@ -24,9 +28,10 @@ pub fn check_policy(transaction: &Transaction, current: &Parameters) -> Result<(
 
 /// Returns the earliest block time at which a primary should include a transaction.
 ///
-/// Applying a governance proposal voids the approvals that are dated at or before its block (R53). Approvals from clocks that
-/// are ahead would stay valid and could be applied again, so the proposal waits until their time. A change with a validator
-/// descriptor does not wait, because its consensus key can only be used once.
+/// Applying a governance proposal invalidates the approvals that are dated at or before its block. Approvals
+/// from clocks that are ahead would stay valid and could be applied again, so the proposal waits until their
+/// time. A change with a validator descriptor does not wait, because its consensus key can only be used once.
+// Protocol rule R53.
 #[must_use]
 pub fn earliest_block_time(transaction: &Transaction) -> TimestampMs {
     let decisions = transaction.body().instructions.iter().filter_map(|step| step.instruction.decision());

@@ -1,8 +1,8 @@
 //! What a transaction costs, and the token buckets that bound what accounts and organisations may spend.
 //!
-//! There are no fees, so quotas guard the chain. A unit of work is about a microsecond of one core of the
-//! reference machine, signature and state root included. Work comes back with the chain's time, not with its
-//! heights: a chain without transactions makes no blocks.
+//! There are no fees, so quotas guard the chain. A unit of work takes at most about four microseconds of one
+//! core. Work comes back with the chain's time, not with its heights: a chain without transactions makes no
+//! blocks.
 
 pub use crate::limits::TRANSACTION_WORK_MAX;
 
@@ -14,16 +14,18 @@ use crate::parameters::Parameters;
 use crate::state::{Account, Organisation, Quota};
 use crate::transaction::{TRANSACTION_BYTES_MAX, Transaction, WITNESSES_MAX};
 
-/// Work of a transaction beside its witnesses and instructions.
+/// The base cost of a transaction in protocol version 1, in work units. It excludes signatures, size and
+/// instructions.
 pub const TRANSACTION_WORK: u64 = 5;
-/// Work of a witness: verifying a signature in a batch.
+/// The cost of one transaction signature in protocol version 1, in work units.
 pub const WITNESS_WORK: u64 = 15;
 /// Work of checking that a key may be registered.
 const KEY_WORK: u64 = 15;
 
 const THOUSANDTHS: u64 = 1_000;
 
-/// Work units of a transaction by version 1 of the rules: fixed by its bytes. [`super::Rules::work`] knows all versions.
+/// Returns a transaction's cost in work units under protocol version 1. For any version, use
+/// [`super::Rules::work`].
 #[must_use]
 pub fn work(transaction: &Transaction) -> u64 {
     let steps: u64 =
@@ -32,7 +34,7 @@ pub fn work(transaction: &Transaction) -> u64 {
     TRANSACTION_WORK + WITNESS_WORK * transaction.signers().count() as u64 + kib + steps
 }
 
-/// Work units of an instruction by version 1 of the rules.
+/// Returns an instruction's cost in work units under protocol version 1.
 #[must_use]
 pub fn instruction_work(instruction: &Instruction) -> u64 {
     match instruction {
@@ -125,7 +127,8 @@ impl Limits {
     }
 }
 
-/// Work units that an account, and its organisation, may spend at a time.
+/// Returns the work units that an account can spend at the time `at`. If the account has an organisation,
+/// pass it too, and the result is the smaller of the two remaining quotas.
 #[must_use]
 pub fn work_left(
     parameters: &Parameters,

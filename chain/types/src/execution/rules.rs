@@ -10,30 +10,34 @@ use crate::parameters::{ParameterError, Parameters};
 use crate::state::{StateError, StateReader};
 use crate::transaction::{TRANSACTION_BYTES_MAX, Transaction, WITNESSES_MAX};
 
-/// The highest version that this program knows: that of new chains.
+/// The latest protocol version that this release supports. New chains start with it.
 pub const RULES_LATEST: u16 = 2;
 
-/// What differs from one version of the rules to the next.
+/// A protocol version, which determines how blocks are validated and executed.
 #[derive(Debug)]
 pub struct Rules {
-    /// As headers carry it.
+    /// The version number, as it appears in block headers.
     pub version: u16,
-    /// What a transaction costs.
+    /// The costs of transactions under this version.
     pub costs: Costs,
 }
 
-/// Work units. One is about a microsecond of one core.
+/// The costs of the parts of a transaction, in work units.
+///
+/// A work unit measures the cost of processing a transaction for quotas. The cost depends only on the
+/// transaction's contents. The costs of protocol version 2 are calibrated so that one unit takes at most
+/// about four microseconds of one CPU core in the worst case.
 #[derive(Debug)]
 pub struct Costs {
-    /// Each transaction.
+    /// The base cost of each transaction.
     pub transaction: u64,
-    /// Each witness: verifying a signature in a batch.
+    /// The cost of each signature.
     pub witness: u64,
-    /// Each whole KiB.
+    /// The cost of each whole KiB of the encoded transaction.
     pub kib: u64,
-    /// Each step that acts for another account than the transaction's.
+    /// The additional cost of each step that acts for an account other than the sender.
     pub actor: u64,
-    /// Each instruction, by itself.
+    /// The function that returns the cost of an instruction.
     pub instruction: fn(&Instruction) -> u64,
 }
 
@@ -105,13 +109,13 @@ const _: () = assert!(
 /// Units that the slowest validator does in a millisecond: one takes four microseconds at worst.
 const WORK_PER_MS: u64 = 250;
 
-/// Whether a chain that goes by a version of the rules may have these parameters.
+/// Checks that the chain parameters are valid under the protocol version `rules`.
 ///
-/// From version 2 on a full block is done within the longest time-out: views that fail make time-outs longer, so no block
-/// stops the chain for good.
+/// From version 2, a full block must be executable within `timeout_max_ms`. Timeouts grow when views fail, so
+/// no block can then stop the chain permanently.
 ///
 /// # Errors
-/// Names the first that is out of range.
+/// Names the first parameter that is out of range.
 pub fn check_parameters(rules: u16, parameters: &Parameters) -> Result<(), ParameterError> {
     parameters.check()?;
     let value = parameters.block_work_max;
@@ -119,11 +123,11 @@ pub fn check_parameters(rules: u16, parameters: &Parameters) -> Result<(), Param
     if !Switches::of(rules).block_work_fits_timeout || value <= in_time.max(TRANSACTION_WORK_MAX) {
         return Ok(());
     }
-    Err(ParameterError { name: "block_work_max", value, allowed: "16000 to 250 times timeout_max_ms" })
+    Err(ParameterError { name: "block_work_max", value, allowed: "16000 to (250 times timeout_max_ms)" })
 }
 
 impl Rules {
-    /// Those of a version; `None` if this program does not know it.
+    /// Returns the protocol version with this number, or `None` if this release does not support it.
     #[must_use]
     pub const fn of(version: u16) -> Option<&'static Self> {
         match version {
@@ -133,18 +137,19 @@ impl Rules {
         }
     }
 
-    /// Those of the next block on a state.
+    /// Returns the protocol version of the block that follows the given state.
     ///
     /// # Errors
-    /// [`StateError::Rules`] when this program does not know them; else when the state cannot be read.
+    /// Returns [`StateError::Rules`] if this release does not support the version. Also fails if the state
+    /// cannot be read.
     pub fn after<R: StateReader + ?Sized>(state: &R) -> Result<&'static Self, StateError> {
         Self::known(state.rules_entry()?.version)
     }
 
-    /// Those of a version.
+    /// Returns the protocol version with this number.
     ///
     /// # Errors
-    /// [`StateError::Rules`] when this program does not know them.
+    /// Returns [`StateError::Rules`] if this release does not support it.
     pub fn known(version: u16) -> Result<&'static Self, StateError> {
         Self::of(version).ok_or(StateError::Rules(version))
     }
@@ -160,7 +165,7 @@ impl Rules {
         self.version >= instruction.readable_since() || instruction.decision().is_some()
     }
 
-    /// Work units of a transaction: fixed by its bytes.
+    /// Returns a transaction's cost in work units. The cost depends only on the transaction's contents.
     #[must_use]
     pub fn work(&self, transaction: &Transaction) -> u64 {
         let (body, costs) = (transaction.body(), &self.costs);

@@ -10,51 +10,54 @@ use crate::ids::{BlockHash, ChainId, Epoch, Height, ResultHash, TimestampMs, Tra
 use crate::parameters::Parameters;
 use crate::state::{StateError, StateReader};
 
-/// What a block's header must agree with.
+/// The properties of a parent block against which its child's header is validated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Parent {
-    /// Height of the parent.
+    /// The parent's height.
     pub height: Height,
-    /// Its hash.
+    /// The parent's hash.
     pub block: BlockHash,
-    /// Its time.
+    /// The parent's timestamp.
     pub timestamp_ms: TimestampMs,
-    /// Its result by the own execution.
+    /// The hash of the result that this node obtained by executing the parent.
     pub result: ResultHash,
-    /// The epoch that the child must be of.
+    /// The epoch to which the child must belong.
     pub epoch: Epoch,
 }
 
-/// Why nobody may prepare a block.
+/// The reason why a validator cannot vote for a proposed block.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum BlockError {
-    /// A field of the header is not what the parent demands.
-    #[error("the block's {0} does not follow from its parent")]
+    /// The named header field is inconsistent with the parent block.
+    #[error("the {0} in the block's header is inconsistent with the parent block")]
     Header(&'static str),
-    /// The transactions are not those that the header binds.
-    #[error("the block's transactions do not fit its header")]
+    /// The transactions do not match the count or the Merkle root in the header.
+    #[error("the block's transactions do not match its header")]
     Transactions,
-    /// More transactions, bytes or work than allowed.
-    #[error("the block is over the limit of {0}")]
+    /// The block exceeds the named limit, which is `transactions`, `bytes` or `work`.
+    #[error("the block exceeds the chain's limit on {0} per block")]
     TooLarge(&'static str),
-    /// A transaction that may not execute at its place.
-    #[error("transaction {id}: {error}")]
+    /// A transaction is invalid at its position in the block.
+    #[error("the block contains the invalid transaction {id}: {error}")]
     Transaction {
-        /// Which.
+        /// The id of the invalid transaction.
         id: TransactionId,
-        /// Why not.
+        /// The reason why the transaction is invalid.
         error: InvalidTransaction,
     },
-    /// The parent ends its epoch and is not committed yet: a child waits for that (R45).
-    #[error("the block's parent {0} ends its epoch and is not committed yet")]
+    /// The parent is the last block of its epoch and is not committed yet. The child must wait for that
+    /// commit.
+    // Protocol rule R45.
+    #[error("cannot validate the block yet: its parent {0} ends an epoch and must be committed first")]
     EpochEnd(BlockHash),
-    /// The state could not be read; not the block's fault.
+    /// The node could not read its state. The block itself may be valid.
     #[error("{0}")]
     State(#[from] StateError),
 }
 
 impl BlockError {
-    /// Whether the block is bad, as opposed to early, or the own disk.
+    /// Returns whether the block is invalid. It returns `false` if the block only arrived too early or this
+    /// node could not read its state.
     #[must_use]
     pub const fn is_peer_fault(&self) -> bool {
         !matches!(
@@ -66,12 +69,15 @@ impl BlockError {
     }
 }
 
-/// Checks all of R6 that follows from block, parent and parent's state. `authentic` says whether a
-/// transaction's signatures are known to hold (they were checked when it entered the pool); the others are
-/// verified here, in one batch.
+/// Validates a proposed block against its parent and the state after the parent.
+///
+/// `authentic` returns whether a transaction's signatures have already been verified, for example by the
+/// mempool. All other signatures are verified here in one batch. The consensus core separately checks the
+/// proposer and compares the block's time with the local clock.
 ///
 /// # Errors
-/// Says what is wrong with the block.
+/// Returns the first check that failed.
+// Protocol rule R6.
 pub fn validate_block<R: StateReader>(
     parent_state: &R,
     parameters: &Parameters,

@@ -15,10 +15,11 @@ use crate::transaction::Transaction;
 use crate::validator::{NAME_BYTES_MAX, VALIDATORS_MAX};
 use std::collections::BTreeSet;
 
-/// Bytes that a transaction may make a node write for each of its own, journal and store together, like any other.
+/// The normal allowance of bytes that a node writes to its journal and state store for each byte of a
+/// transaction.
 pub const WRITTEN_PER_BYTE: u64 = 20;
-/// Bytes that the transactions of a block make a node write above that, if an honest primary made it. Two of the
-/// heaviest transactions fit in, so none waits for ever.
+/// Maximum total [`excess`] of the transactions in a block from an honest primary, in bytes. It fits two of
+/// the most expensive transactions, so no transaction is excluded for ever.
 pub const EXCESS_MAX: u64 = 4 * 1024 * 1024;
 
 /// What a step adds to receipts, at most: making an asset has two events.
@@ -56,11 +57,14 @@ const fn account(keys: usize) -> u64 {
     entry(PLAIN_ACCOUNT + ACCOUNT_KEY * keys as u64) + HISTORY
 }
 
-/// Bytes that a transaction makes a node write above [`WRITTEN_PER_BYTE`] for each of its own; 0 for nearly all. Not
-/// counted further than `enough`, so that it costs little to find out that something is too much.
+/// Estimates how many bytes a transaction makes a node write beyond its allowance of [`WRITTEN_PER_BYTE`]
+/// times its own size.
+///
+/// The result is an upper bound, and is 0 for nearly all transactions. To save time, counting stops once the
+/// result exceeds `enough`.
 ///
 /// # Errors
-/// When the state can't be read.
+/// Fails if the state cannot be read.
 pub fn excess<R: StateReader>(state: &R, transaction: &Transaction, enough: u64) -> Result<u64, StateError> {
     let free = WRITTEN_PER_BYTE * transaction.bytes().len() as u64;
     // Most write little whatever the state holds: it is not read for them.

@@ -46,7 +46,8 @@ const TIMING: [Bound; 4] = [
     },
     Bound {
         check: |new, _| {
-            let allowed = "30000 or less, so that no primary can make fresh approvals expire";
+            let allowed = "30000 or less, so that a Byzantine primary cannot make new approvals expire by advancing \
+                 the block time";
             require(new.max_ahead_ms <= AHEAD_MS_MAX, "max_ahead_ms", new.max_ahead_ms.into(), allowed)
         },
         inputs: |of| [of.max_ahead_ms.into(), 0],
@@ -99,7 +100,7 @@ const fn require(
 }
 
 impl Parameters {
-    /// Checks that the time-outs and clock tolerances leave a real network able to commit blocks.
+    /// Checks that the timeouts and clock tolerances leave a real network able to commit blocks.
     ///
     /// # Errors
     /// Names the first unsafe parameter.

@@ -9,42 +9,44 @@ use crate::validator::ValidatorSet;
 use borsh::{BorshDeserialize, BorshSerialize};
 use serde::{Deserialize, Serialize};
 
-/// Where a validator was when it was asked. It proves nothing of the chain, which certificates do; it proves that the
-/// validator knew of no later block after the challenge was made.
+/// A validator's statement of its latest committed block, made in response to a client's challenge. It shows
+/// that the validator knew of no later block after the challenge was created. It does not prove that the
+/// block is final, which requires a commit certificate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Attestation {
-    /// What the asker chose, so that nobody can keep an answer for later.
+    /// The value that the client chose, which prevents an old attestation from being replayed.
     pub challenge: Digest,
-    /// The validator's clock.
+    /// The time on the validator's clock, in Unix milliseconds.
     pub timestamp_ms: TimestampMs,
-    /// The epoch of the next height.
+    /// The epoch of the next block.
     pub epoch: Epoch,
-    /// Its committed tip.
+    /// The height of the validator's latest committed block.
     pub height: Height,
-    /// The tip's block; the chain id at height 0.
+    /// The hash of the latest committed block, or the chain id at height 0.
     pub block_hash: BlockHash,
-    /// The tip's result.
+    /// The hash of the latest committed block's execution result.
     pub result_hash: ResultHash,
 }
 
-/// An attestation, and who signed it.
+/// An attestation with the signature of the validator that made it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct SignedAttestation {
-    /// What it says.
+    /// The signed statement.
     pub attestation: Attestation,
-    /// Its seat in the epoch's set.
+    /// The signer's index in the validator set of the attestation's epoch.
     pub validator: ValidatorIndex,
-    /// By its consensus key.
+    /// The signature on the attestation, made with the validator's consensus key.
     pub signature: Signature,
 }
 
 impl SignedAttestation {
-    /// Checks that a validator of the epoch's set signed this for the challenge.
+    /// Verifies that a validator of `set` signed the attestation in response to `challenge`. Pass the
+    /// validator set of the attestation's epoch.
     ///
     /// # Errors
-    /// Says what does not hold.
+    /// Fails if the challenge differs, the signer is not in the set, or the signature is invalid.
     pub fn verify(
         &self,
         challenge: Digest,

@@ -4,13 +4,15 @@ use crate::certificate::CertifiedHeader;
 use crate::validator::ValidatorSet;
 use serde::{Deserialize, Serialize};
 
-/// The end of an epoch: its last block, and the validators of the next epoch, which the block's result binds (R45).
+/// A proof of a validator set change. It consists of an epoch's last block and the next validator set, whose
+/// hash is in that block's execution result.
+// Protocol rule R45.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct EpochEnd {
-    /// The last block of the epoch.
+    /// The last block of the epoch, certified by the outgoing validator set.
     pub last: CertifiedHeader,
-    /// Who certifies from the next height on.
+    /// The validator set that certifies blocks from the next height on.
     pub validators: ValidatorSet,
 }

@@ -6,39 +6,43 @@ use crate::ids::{BlockHash, Epoch, Height, ResultHash};
 use crate::validator::{Validator, ValidatorSet};
 use serde::{Deserialize, Serialize};
 
-/// What shows a fork to anybody, without a node. It does not say which side is the true one.
+/// Evidence of a fork, consisting of two conflicting blocks that were certified in the same epoch.
+/// [`LightClient::verify_fork`](super::LightClient::verify_fork) verifies it offline. The evidence does not
+/// show which block is on the real chain.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Fork {
-    /// The block that was known first.
+    /// The block that the client saw first.
     pub one: CertifiedHeader,
-    /// The block that contradicts it.
+    /// The block that conflicts with `one`.
     pub other: CertifiedHeader,
-    /// The validators of [`Self::first_epoch`].
+    /// The validator set of [`Self::first_epoch`].
     pub validators: ValidatorSet,
-    /// The ends of the epochs from there up to that of the blocks.
+    /// The validator set changes from [`Self::first_epoch`] to the epoch of the two blocks.
     pub light: Vec<EpochEnd>,
 }
 
 impl Fork {
-    /// Where its chain of sets begins: 0, or the epoch that its maker had pinned.
+    /// Returns the epoch of the first validator set in the evidence. This is usually 0, or the epoch of the
+    /// trusted checkpoint of the client that found the fork.
     #[must_use]
     pub fn first_epoch(&self) -> Epoch {
         self.light.first().map_or(&self.one, |end| &end.last).header.epoch
     }
 }
 
-/// What a [`Fork`] proves.
+/// The conclusion from verified [`Fork`] evidence.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Forked {
-    /// Whose validators certified both sides.
+    /// The epoch whose validators certified both blocks.
     pub epoch: Epoch,
-    /// Why no chain has both, in words.
+    /// A description of the conflict between the blocks.
     pub conflict: String,
-    /// Whose consensus keys signed both certificates.
+    /// The validators whose consensus keys signed both certificates.
     pub signed_both: Vec<Validator>,
-    /// Whether both are for one view and height, for which no honest validator signs twice. Otherwise more than f keys
-    /// were misused too, but they can have led an honest validator to sign both.
+    /// Whether the certificates are for the same view and height, which proves that each validator in
+    /// `signed_both` double-signed. Otherwise, more than f keys were misused too, but they may have led an
+    /// honest validator to sign both.
     pub equivocated: bool,
 }
 
@@ -58,6 +62,7 @@ impl Forked {
     }
 }
 
+// Evidence files store these texts, and verifying a file compares them. They must never change.
 fn conflict(low: &CertifiedHeader, high: &CertifiedHeader, set: &ValidatorSet) -> Option<String> {
     if let Some((height, ..)) =
         bound(low).find(|one| bound(high).any(|other| one.0 == other.0 && *one != other))

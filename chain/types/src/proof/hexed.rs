@@ -4,7 +4,8 @@ use crate::codec::{decode, encode};
 use borsh::{BorshDeserialize, BorshSerialize};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-/// A value whose JSON is the hex of its canonical bytes: what is hashed is what is sent.
+/// A wrapper whose JSON form is the value's canonical encoding in hexadecimal. A client therefore receives
+/// exactly the bytes that are hashed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Hexed<T>(pub T);
 

@@ -9,10 +9,14 @@ use crate::ids::{ChainId, Epoch, Height};
 use crate::validator::ValidatorSet;
 use serde::{Deserialize, Serialize};
 
-/// Knows the validators of each epoch up to one, and where and when each epoch ended: beyond that its keys prove nothing.
+/// A light client, which follows validator set changes and verifies blocks without storing the chain.
 ///
-/// Who steals the keys of a quorum of an epoch long past can still lead astray whoever does not know its end. So whoever has
-/// followed the chain for some time keeps what it knows, and whoever has not asks a member for a [`Pin`].
+/// It stores the validator set and the last block of each epoch that it has verified. It rejects later blocks
+/// that are signed with the keys of an epoch that has ended.
+///
+/// An attacker with a quorum's keys from a past epoch can deceive a client that does not know how that epoch
+/// ended (a long-range attack). To prevent this, save the client between runs, or give it a trusted
+/// checkpoint with [`Self::pinned`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LightClient {
@@ -41,7 +45,7 @@ fn of_epoch<T>(list: &[T], first: Epoch, epoch: Epoch) -> Option<&T> {
 }
 
 impl LightClient {
-    /// Trusts the genesis document: its hash and its validators.
+    /// Creates a client that trusts the chain id and the validator set of the genesis document.
     #[must_use]
     pub fn new(chain: ChainId, validators: ValidatorSet) -> Self {
         Self {
@@ -54,11 +58,15 @@ impl LightClient {
         }
     }
 
-    /// The same, but it takes no other set for the pinned epoch, and believes no block of an earlier one: the hash of a set
-    /// says nothing of what came before. If it knows only genesis, it skips the epochs between.
+    /// Adds a trusted checkpoint to the client.
+    ///
+    /// The client then rejects any other validator set for the checkpoint's epoch. It also rejects all blocks
+    /// of earlier epochs, because the hash of a validator set does not authenticate them. A client that knows
+    /// only the genesis validators skips directly to the checkpoint's epoch.
     ///
     /// # Errors
-    /// [`ProofError::NotPinned`] when it knows another set for that epoch.
+    /// Returns [`ProofError::NotPinned`] if the client already knows a different validator set for that
+    /// epoch.
     pub fn pinned(mut self, pin: Pin) -> Result<Self, ProofError> {
         self.pin = Some(pin);
         if let Ok(set) = self.validators(pin.epoch) {
@@ -67,31 +75,32 @@ impl LightClient {
         Ok(self)
     }
 
-    /// The chain.
+    /// Returns the chain id.
     #[must_use]
     pub const fn chain(&self) -> ChainId {
         self.chain
     }
 
-    /// The first epoch whose validators are known.
+    /// Returns the first epoch whose validator set the client knows.
     #[must_use]
     pub const fn first_epoch(&self) -> Epoch {
         self.first
     }
 
-    /// The last epoch whose validators are known.
+    /// Returns the latest epoch whose validator set the client knows.
     #[must_use]
     pub fn epoch(&self) -> Epoch {
         Epoch(self.first.0.saturating_add(self.ends.len() as u64))
     }
 
-    /// The pin, while its epoch is not reached. What was learnt on the way there is not to be kept yet.
+    /// Returns the trusted checkpoint if the client has not reached its epoch yet. Do not save the client in
+    /// that case, because the checkpoint has not confirmed what it has learnt.
     #[must_use]
     pub fn pin_ahead(&self) -> Option<Pin> {
         self.pin.filter(|pin| pin.epoch > self.epoch())
     }
 
-    /// The epoch whose end [`Self::learn`] needs next.
+    /// Returns the epoch whose [`EpochEnd`] must be passed to [`Self::learn`] next.
     #[must_use]
     pub fn lacks_end_of(&self) -> Epoch {
         self.skips_to().map_or(self.epoch(), Epoch::previous)
@@ -101,30 +110,32 @@ impl LightClient {
         self.pin_ahead().filter(|_| is_genesis(&self.epoch())).map(|pin| pin.epoch)
     }
 
-    /// The validators of an epoch.
+    /// Returns the validator set of an epoch.
     ///
     /// # Errors
-    /// [`ProofError::UnknownEpoch`].
+    /// Returns [`ProofError::UnknownEpoch`] if the client does not know that epoch.
     pub fn validators(&self, epoch: Epoch) -> Result<&ValidatorSet, ProofError> {
         of_epoch(&self.sets, self.first, epoch).ok_or(ProofError::UnknownEpoch(epoch))
     }
 
-    /// The last height of an epoch that is known to be over.
+    /// Returns the last height of an epoch, or `None` if the client does not know the epoch's end.
     #[must_use]
     pub fn end_of(&self, epoch: Epoch) -> Option<Height> {
         of_epoch(&self.ends, self.first, epoch).copied()
     }
 
-    /// The block at that height, if it was kept.
+    /// Returns the last block of an epoch, or `None` if the client has not stored it.
     #[must_use]
     pub fn last_of(&self, epoch: Epoch) -> Option<&CertifiedHeader> {
         of_epoch(&self.lasts, self.lasts.first()?.header.epoch, epoch)
     }
 
-    /// Proves header and result of a block.
+    /// Verifies that a block's header and execution result are final.
     ///
     /// # Errors
-    /// Says what does not hold; [`ProofError::Fork`] when it is certified, and contradicts the end of its epoch.
+    /// Fails if the block's epoch is unknown or precedes the trusted checkpoint, if its height is outside
+    /// that epoch, or if its certificate is invalid. Returns [`ProofError::Fork`] if the block is certified
+    /// but conflicts with the known end of its epoch.
     pub fn verify(&self, block: &CertifiedHeader) -> Result<(), ProofError> {
         let epoch = block.header.epoch;
         let pinned = self.pin.map_or(self.first, |pin| pin.epoch.max(self.first));
@@ -145,23 +156,25 @@ impl LightClient {
         if let Some(height) = self.end_of(epoch).filter(|end| block.commit.height > *end) {
             return Err(ProofError::SetChange {
                 height,
-                what: "was before this block: its signers had no say any more",
+                what: "precedes this block, so the block's signers were no longer its validators",
             });
         }
         let before = epoch.0.checked_sub(1).and_then(|before| self.end_of(Epoch(before)));
         if let Some(height) = before.filter(|end| block.header.height <= *end) {
             return Err(ProofError::SetChange {
                 height,
-                what: "was after this block: its signers had no say yet",
+                what: "is not before this block, so the block's signers were not yet its validators",
             });
         }
         Ok(())
     }
 
-    /// Checks that a block can be the chain's latest, for all that is known. Its signatures are not looked at.
+    /// Checks that a block could be the latest one, given the epochs that the client knows. This does not
+    /// verify signatures.
     ///
     /// # Errors
-    /// [`ProofError::Outdated`].
+    /// Returns [`ProofError::Outdated`] if the client knows that a later block exists in the block's epoch or
+    /// after it.
     pub fn check_latest(&self, block: &CertifiedHeader) -> Result<(), ProofError> {
         let (epoch, known) = (block.header.epoch, self.epoch());
         if epoch >= known || (epoch.next() == known && self.is_last(block)) {
@@ -176,7 +189,8 @@ impl LightClient {
             .is_some_and(|last| last.header == block.header && last.result == block.result)
     }
 
-    /// Whether this has come as far as `other` on the same chain, and agrees with it from its own first epoch on.
+    /// Returns whether this client is on the same chain as `other`, has reached at least the same epoch, and
+    /// agrees with it on all epochs that both know.
     #[must_use]
     pub fn continues(&self, other: &Self) -> bool {
         let agrees = |epoch| {
@@ -189,10 +203,11 @@ impl LightClient {
             && (self.first.max(other.first).0..=other.epoch().0).map(Epoch).all(agrees)
     }
 
-    /// Learns the validators of the next epoch.
+    /// Verifies the end of the latest known epoch, and advances to the next validator set.
     ///
     /// # Errors
-    /// When it is not the end of the last known epoch, or leads to another set than the pinned one.
+    /// Fails if `end` does not prove the end of the latest known epoch, or if the new set contradicts the
+    /// trusted checkpoint.
     pub fn follow(&mut self, end: &EpochEnd) -> Result<(), ProofError> {
         let refuse = |what| ProofError::SetChange { height: end.last.header.height, what };
         if end.last.header.epoch != self.epoch() {
@@ -201,10 +216,10 @@ impl LightClient {
         self.verify_in_epoch(&end.last)?;
         let next = end.last.result.next_set_hash;
         if next == self.validators(self.epoch())?.hash() {
-            return Err(refuse("changes nothing"));
+            return Err(refuse("leaves the validator set unchanged"));
         }
         if next != end.validators.hash() {
-            return Err(refuse("names other validators than the block's result"));
+            return Err(refuse("lists a validator set that differs from the one in the block's result"));
         }
         self.check_pin(self.epoch().next(), &end.validators)?;
         self.sets.push(end.validators.clone());
@@ -213,11 +228,15 @@ impl LightClient {
         Ok(())
     }
 
-    /// Takes the ends of epochs in their order, from any on: follows a new one, compares a known one, and passes over those
-    /// that a pin makes needless.
+    /// Processes the end of an epoch. Pass the ends in ascending order, starting no later than
+    /// [`Self::lacks_end_of`].
+    ///
+    /// The client follows a new end, compares a known end with its own record, and ignores ends that the
+    /// trusted checkpoint makes unnecessary.
     ///
     /// # Errors
-    /// As [`Self::follow`]; [`ProofError::Fork`] when a known epoch is certified to have ended otherwise.
+    /// Returns the errors of [`Self::follow`], or [`ProofError::Fork`] if a known epoch has a different
+    /// certified end.
     pub fn learn(&mut self, end: &EpochEnd) -> Result<(), ProofError> {
         let epoch = end.last.header.epoch;
         if self.skips_to().is_some() {
@@ -249,10 +268,12 @@ impl LightClient {
         }
     }
 
-    /// Looks for a contradiction between two blocks that have been verified.
+    /// Checks that two blocks, which must already be verified, do not conflict. Blocks of different epochs
+    /// are not compared.
     ///
     /// # Errors
-    /// [`ProofError::Fork`], with the evidence.
+    /// Returns [`ProofError::Fork`] with the evidence if they conflict, or [`ProofError::UnknownEpoch`] if
+    /// their epoch is unknown.
     pub fn compare(&self, one: &CertifiedHeader, other: &CertifiedHeader) -> Result<(), ProofError> {
         let epoch = one.header.epoch;
         if epoch != other.header.epoch || Forked::of(one, other, self.validators(epoch)?).is_none() {
@@ -267,10 +288,11 @@ impl LightClient {
         Err(ProofError::Fork(Box::new(Fork { one: one.clone(), other: other.clone(), validators, light })))
     }
 
-    /// What evidence proves to whoever knows what this does.
+    /// Verifies evidence of a fork against the validator sets that this client trusts.
     ///
     /// # Errors
-    /// Says what does not hold.
+    /// Fails if the evidence cannot be linked to a trusted validator set, a certificate is invalid, or the
+    /// blocks do not conflict.
     pub fn verify_fork(mut self, fork: &Fork) -> Result<Forked, ProofError> {
         let epoch = fork.one.header.epoch;
         // That earlier keys are not to be believed is the very thing that the evidence says.
@@ -285,7 +307,8 @@ impl LightClient {
         let set = self.validators(epoch)?;
         fork.one.verify(epoch, set, self.chain)?;
         fork.other.verify(epoch, set, self.chain)?;
-        Forked::of(&fork.one, &fork.other, set)
-            .ok_or_else(|| ProofError::Other("two blocks that one chain can have".to_owned()))
+        Forked::of(&fork.one, &fork.other, set).ok_or_else(|| {
+            ProofError::Other("two blocks that do not conflict, so it shows no fork".to_owned())
+        })
     }
 }

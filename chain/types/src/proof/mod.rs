@@ -1,24 +1,83 @@
-//! Proofs that a node hands out with its answers, and their verification by whoever knows the genesis document.
+//! Proofs that let a client verify a node's answers without trusting the node.
 //!
-//! ```text
-//!  genesis ─► LightClient ──set changes──► the validators of an epoch
-//!                                              │ sign
-//!  entry / transaction / receipts ─► roots ─► header and result
+//! A [`Proof`] links state entries, transactions or receipts to a block header and its commit certificate. A
+//! [`LightClient`] supplies the validator set that must have signed the certificate. It starts from the
+//! genesis document or a trusted checkpoint ([`Pin`]), and learns each later set from an [`EpochEnd`]. If it
+//! finds two conflicting certified blocks, it returns [`Fork`] evidence.
+//!
+//! A proof shows what was true at one height, but not that this height is the latest. To check that, compare
+//! the block's time with your clock, or ask validators for an [`Attestation`].
+//!
+//! # Example
+//!
+//! This example verifies the proof of an account and then reads the balance from it. A real client receives
+//! `proof` from a node, and takes `chain` and `validators` from the genesis document.
+//!
 //! ```
+//! use quorate_types::proof::{LightClient, ProvenState};
+//! use quorate_types::state::StateReader;
+//! use quorate_types::{AccountId, Amount};
+//! # use quorate_types::certificate::{CommitVote, fixture::commit_certificate};
+//! # use quorate_types::codec::List;
+//! # use quorate_types::proof::{Content, EntryProof, Hexed, Proof};
+//! # use quorate_types::state::tree::{Error, LeafSource, Pair, Prefix, Tree};
+//! # use quorate_types::state::{Account, StateKey, StateValue, value_hash};
+//! # use quorate_types::{BlockResult, CertifiedHeader, ChainId, Epoch, Header, Height, StateRoot, View};
+//! # struct NoStore;
+//! # impl LeafSource for NoStore {
+//! #     fn leaf(&self, _: &Prefix) -> Result<Vec<Pair>, Error> {
+//! #         Ok(Vec::new())
+//! #     }
+//! # }
+//! # let chain = ChainId([7; 32]);
+//! # let validators = quorate_types::validator::fixture::validator_set(4);
+//! # let alice = AccountId([1; 32]);
+//! # let key = StateKey::Account(alice);
+//! # let value = StateValue::Account(Account { balance: Amount(100), ..Account::default() });
+//! # let changes = std::collections::BTreeMap::from([(key.hash(), Some(value_hash(&key, &value)))]);
+//! # let tree = Tree::EMPTY.update(&NoStore, &changes)?;
+//! # let path = tree.prove(&NoStore, &key.hash())?;
+//! # let header = Header {
+//! #     version: 2,
+//! #     height: Height(1),
+//! #     epoch: Epoch::ZERO,
+//! #     parent: chain.genesis_block(),
+//! #     timestamp_ms: Default::default(),
+//! #     transactions_root: Default::default(),
+//! #     transaction_count: 0,
+//! #     parent_result: Default::default(),
+//! #     proposer: Default::default(),
+//! # };
+//! # let result = BlockResult {
+//! #     state_root: StateRoot(tree.root()),
+//! #     receipts_root: Default::default(),
+//! #     next_set_hash: validators.hash(),
+//! # };
+//! # let vote = CommitVote {
+//! #     epoch: header.epoch,
+//! #     view: View::ZERO,
+//! #     height: header.height,
+//! #     block: header.hash(),
+//! #     result: result.hash(),
+//! # };
+//! # let commit = commit_certificate(chain, vote, &[0, 1, 2]);
+//! # let entry = EntryProof { key: Hexed(key), value: Some(Hexed(value)), path: Hexed(path) };
+//! # let proof = Proof {
+//! #     block: CertifiedHeader { header, result, path: List::default(), commit },
+//! #     content: Content::State(List::new(vec![entry])?),
+//! # };
 //!
-//! | file | what |
-//! | --- | --- |
-//! | `mod.rs` | [`Proof`]: a certified header, and what hangs on it |
-//! | `light.rs` | [`LightClient`]: follows the changes of the validators |
-//! | `epoch_end.rs` | [`EpochEnd`]: one such change |
-//! | `pin.rs` | [`Pin`]: an epoch's validators, known from outside the chain |
-//! | `fork.rs` | [`Fork`]: evidence that validators certified two chains |
-//! | `state.rs` | [`ProvenState`]: the proven entries, to be read like any other state |
-//! | `attestation.rs` | [`Attestation`]: where one validator is now |
-//! | `hexed.rs` | canonical bytes as hex in JSON |
+//! let client = LightClient::new(chain, validators);
+//! proof.verify(&client)?;
 //!
-//! Nothing here is trusted but the chain id and the first validators. A proof says what was so at a height; whether
-//! that height is recent, the header's time and an [`Attestation`] say.
+//! let state = ProvenState::of(&proof)?;
+//! let balance = state.account_entry(alice)?.map(|account| account.balance);
+//! assert_eq!(balance, Some(Amount(100)));
+//!
+//! // An account that the proof does not cover is an error, and is not reported as absent.
+//! assert!(state.account_entry(AccountId([2; 32])).is_err());
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
 
 mod attestation;
 mod epoch_end;
@@ -46,132 +105,144 @@ use crate::state::{StateKey, StateValue, tree, value_hash};
 use crate::transaction::Transaction;
 use serde::{Deserialize, Serialize};
 
-/// Most entries that one proof is for.
+/// Maximum number of state entries in one proof.
 pub const ENTRIES_MAX: usize = 1_024;
 
-/// An entry of the state, or that there is none.
+/// A Merkle proof of a state entry's value, or of its absence.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct EntryProof {
-    /// Where it is.
+    /// The entry's key, canonically encoded.
     pub key: Hexed<StateKey>,
-    /// What is there; `null`: nothing.
+    /// The entry's value, canonically encoded, or null if the entry does not exist.
     pub value: Option<Hexed<StateValue>>,
-    /// From there up to the state root.
+    /// The Merkle path from the entry to the state root, canonically encoded.
     pub path: Hexed<tree::Proof>,
 }
 
-/// A transaction and what became of it.
+/// A Merkle proof that a block contains a transaction and its receipt.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct TransactionProof {
-    /// The transaction.
+    /// The transaction, canonically encoded.
     pub transaction: Hexed<Transaction>,
-    /// Its receipt.
+    /// The transaction's receipt, canonically encoded.
     pub receipt: Hexed<Receipt>,
-    /// From the transaction up to the header's `transactions_root`.
+    /// The Merkle path from the transaction's id to `transactions_root` in the block header.
     pub transaction_path: MerkleProof,
-    /// From the receipt up to the result's `receipts_root`.
+    /// The Merkle path from the receipt's hash to `receipts_root` in the execution result.
     pub receipt_path: MerkleProof,
 }
 
-/// What hangs on a certified header.
+/// The data that a proof links to a certified block header.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Content {
-    /// Nothing more: header and result are what was asked for.
+    /// No further data. The proof covers only the header and the execution result.
     Header,
-    /// Entries of the state after the block.
+    /// Entries of the state after the block, each with its Merkle proof.
     State(List<EntryProof, 1, ENTRIES_MAX>),
-    /// One of the block's transactions.
+    /// One transaction of the block with its receipt and their Merkle proofs.
     Transaction(Box<TransactionProof>),
-    /// All of the block's transactions.
+    /// All transactions of the block, in order.
     Transactions(List<Hexed<Transaction>, 0, BLOCK_TRANSACTIONS_MAX>),
-    /// All of the block's receipts.
+    /// All receipts of the block, in order.
     Receipts(List<Hexed<Receipt>, 0, BLOCK_TRANSACTIONS_MAX>),
 }
 
-/// What proves an answer to whoever knows the validators of its epoch.
+/// A proof of an answer, which anyone who knows the validator set of the block's epoch can verify.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Proof {
-    /// The block, its result, and the signatures on both.
+    /// The block's header and execution result, with the commit certificate that proves them.
     pub block: CertifiedHeader,
-    /// What hangs on it.
+    /// The data that is proven against the block's Merkle roots.
     pub content: Content,
 }
 
-/// Why a proof proves nothing.
+/// The reason why a proof is rejected.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ProofError {
-    /// The certificate does not hold for the header.
+    /// The commit certificate is invalid or does not certify the header.
     #[error("{0}")]
     Certificate(#[from] CertificateError),
-    /// The validators of that epoch are not known (yet).
-    #[error("the validators of epoch {0} are not known: follow the changes of the validators up to there")]
+    /// The light client does not know the validator set of this epoch.
+    #[error(
+        "the validator set of epoch {0} is unknown: the validator set changes up to that epoch are needed \
+         first"
+    )]
     UnknownEpoch(Epoch),
-    /// A set change that does not follow the last known one.
-    #[error("the change of the validators at height {height} {what}")]
+    /// A validator set change is invalid, or a block lies outside its epoch.
+    #[error("the validator set change at height {height} {what}")]
     SetChange {
-        /// Where it says it was.
+        /// The height of the validator set change.
         height: Height,
-        /// What is wrong with it.
+        /// A description of the problem.
         what: &'static str,
     },
-    /// An entry does not lead up to the state root.
-    #[error("an entry does not fit the state root: {0}")]
+    /// The Merkle proof of a state entry does not match the state root.
+    #[error("the Merkle proof of a state entry is invalid: {0}")]
     Entry(String),
-    /// A transaction, a receipt or a list of them does not lead up to its root.
-    #[error("the {0} not those of the block")]
+    /// The transactions or receipts in the proof do not match the block's Merkle root.
+    #[error("the {0} not what the block's Merkle root commits to")]
     List(&'static str),
-    /// Entries that the answer follows from are not in the proof.
-    #[error("the proof lacks what the answer follows from: {0}")]
+    /// The proof lacks data that the answer depends on.
+    #[error("the proof lacks data that the answer depends on: {0}")]
     Incomplete(String),
-    /// The proof holds, but for something else than was asked for or answered.
+    /// The proof is for something other than the request or the answer. The value describes what it is for.
     #[error("the proof is for {0}")]
     Other(String),
-    /// Another set than the pinned one.
-    #[error("the validators of epoch {} have the hash {found}, not the pinned {}: check the pin with a member; if it is right, this is a false chain", pin.epoch, pin.set)]
+    /// A validator set differs from the one in the trusted checkpoint.
+    #[error(
+        "the validator set of epoch {} has the hash {found}, but the trusted checkpoint has {}. Confirm the \
+         checkpoint with a member. If it is correct, this chain is forged", pin.epoch, pin.set)]
     NotPinned {
-        /// What was pinned.
+        /// The trusted checkpoint.
         pin: Pin,
-        /// The hash of the other set.
+        /// The hash of the validator set that was found.
         found: ValidatorSetHash,
     },
-    /// A block from before the epoch at which trust begins.
+    /// The block is from an epoch before the trusted checkpoint.
     #[error(
-        "it is signed in epoch {epoch}, and no keys from before the pinned epoch {pinned} are believed: get a newer answer, or check an old one by the genesis document alone"
+        "the block is from epoch {epoch}, before the trusted checkpoint in epoch {pinned}. Request a newer \
+         answer, or verify the old one with only the genesis document"
     )]
     BeforePin {
         /// The block's epoch.
         epoch: Epoch,
-        /// The first one that is believed.
+        /// The first epoch that the client trusts.
         pinned: Epoch,
     },
-    /// What should be the latest is of an epoch that is over.
+    /// A block that was presented as the latest is from an epoch that has ended.
     #[error(
-        "it is signed in epoch {epoch}, but the chain is known to have reached epoch {known}: the node is behind or lies; ask another"
+        "the block is from epoch {epoch}, but the chain is known to have reached epoch {known}. The node is \
+         behind or dishonest, so query another one"
     )]
     Outdated {
         /// The block's epoch.
         epoch: Epoch,
-        /// The last known one.
+        /// The latest epoch that the client knows.
         known: Epoch,
     },
-    /// A certified block that contradicts another.
-    #[error("a fork: keys of epoch {} have certified blocks at heights {} and {} that no one chain can have", .0.one.header.epoch, .0.one.header.height, .0.other.header.height)]
+    /// Two certified blocks conflict. The value is the evidence of the fork.
+    #[error(
+        "found a fork: keys of epoch {} certified conflicting blocks at heights {} and {}",
+        .0.one.header.epoch, .0.one.header.height, .0.other.header.height
+    )]
     Fork(Box<Fork>),
 }
 
 impl Proof {
-    /// Proves everything in it, or nothing.
+    /// Verifies the block's certificate and all content of the proof. The caller must also check that the
+    /// content is what it requested.
     ///
     /// # Errors
-    /// Says what does not hold.
+    /// Returns the errors of [`LightClient::verify`], or fails if any content does not match the block's
+    /// Merkle roots.
     pub fn verify(&self, trusted: &LightClient) -> Result<(), ProofError> {
         let (header, result) = (&self.block.header, &self.block.result);
         trusted.verify(&self.block)?;
@@ -202,7 +273,7 @@ impl EntryProof {
         if found == self.value.as_ref().map(|value| value_hash(&self.key.0, &value.0)) {
             Ok(())
         } else {
-            Err(ProofError::Entry("another value is there".to_owned()))
+            Err(ProofError::Entry("the proven value differs from the given one".to_owned()))
         }
     }
 }

@@ -5,18 +5,19 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::fmt;
 use std::str::FromStr;
 
-/// Who the validators of an epoch are, known from outside the chain. `EPOCH:HASH` as text and in JSON.
+/// A trusted checkpoint, consisting of an epoch and the hash of its validator set. Obtain it from a member
+/// that you trust. Its text and JSON form is `EPOCH:HASH`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Pin {
-    /// The epoch.
+    /// The checkpoint's epoch.
     pub epoch: Epoch,
-    /// The hash of its validators.
+    /// The hash of that epoch's validator set.
     pub set: ValidatorSetHash,
 }
 
-/// A text that is no [`Pin`].
+/// An error from parsing a trusted checkpoint ([`Pin`]).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{0}: expected EPOCH:HASH, as `quorate validator status` prints it")]
+#[error("invalid trusted checkpoint: {0}. Expected EPOCH:HASH, as `quorate validator status` prints it")]
 pub struct ParsePinError(&'static str);
 
 impl fmt::Display for Pin {
@@ -28,7 +29,8 @@ impl fmt::Display for Pin {
 impl FromStr for Pin {
     type Err = ParsePinError;
 
-    /// People type what was read out to them: the hash may have capitals and spaces.
+    /// Parses `EPOCH:HASH`. The hash can contain capital letters and spaces, because people may type it from
+    /// dictation.
     fn from_str(text: &str) -> Result<Self, ParsePinError> {
         let (epoch, set) = text.split_once(':').ok_or(ParsePinError("the colon is missing"))?;
         let epoch = epoch.trim().parse().map_err(|_| ParsePinError("the epoch is not a number"))?;

@@ -5,19 +5,20 @@ use crate::ids::{AccountId, AssetId};
 use crate::state::{Holdings, StateError, StateKey, StateReader, StateValue};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The entries of a proof. Asked for another one, it says that the proof lacks it: nothing is ever taken for absent
-/// that is not proven to be.
+/// A [`StateReader`] for the entries of a verified proof. Reading a key that the proof does not cover returns
+/// an error, so an entry is reported as absent only if its absence is proven.
 #[derive(Clone, Debug)]
 pub struct ProvenState<'a>(BTreeMap<&'a StateKey, Option<&'a StateValue>>);
 
 impl<'a> ProvenState<'a> {
-    /// Of a proof that has been verified.
+    /// Creates a reader for a proof's entries. Call [`Proof::verify`] first, because this function verifies
+    /// nothing.
     ///
     /// # Errors
-    /// [`ProofError::Other`] when it is not for entries of the state.
+    /// Returns [`ProofError::Other`] if the proof is not for state entries.
     pub fn of(proof: &'a Proof) -> Result<Self, ProofError> {
         let Content::State(entries) = &proof.content else {
-            return Err(ProofError::Other("no entries of the state".to_owned()));
+            return Err(ProofError::Other("something other than state entries".to_owned()));
         };
         // One by one: collecting would bring a sort into the browsers' verifier.
         let mut found = BTreeMap::new();
@@ -27,7 +28,7 @@ impl<'a> ProvenState<'a> {
         Ok(Self(found))
     }
 
-    /// All of them, ascending by key.
+    /// Returns all proven entries in ascending order of key. A value of `None` is a proven absence.
     pub fn entries(&self) -> impl Iterator<Item = (&'a StateKey, Option<&'a StateValue>)> + '_ {
         self.0.iter().map(|(key, value)| (*key, *value))
     }
@@ -37,13 +38,13 @@ impl StateReader for ProvenState<'_> {
     fn get(&self, key: &StateKey) -> Result<Option<StateValue>, StateError> {
         match self.0.get(key) {
             Some(value) => Ok(value.cloned()),
-            None => Err(StateError::Store(format!("the proof has no entry {key:?}"))),
+            None => Err(StateError::Store(format!("the proof does not cover the entry {key:?}"))),
         }
     }
 }
 
-/// What is proven to be there. That nothing is left out, the number in the account itself shows: so what is proven to be
-/// absent must not count.
+/// Lists only the balances that are proven to exist. The `holdings` count in the account then shows whether
+/// any were omitted.
 impl Holdings for ProvenState<'_> {
     fn held(&self, account: AccountId) -> Result<BTreeSet<AssetId>, StateError> {
         let asset = |(key, value): (&&StateKey, &Option<&StateValue>)| match (key, value) {

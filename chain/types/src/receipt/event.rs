@@ -8,158 +8,158 @@ use arrayvec::ArrayVec;
 use borsh::{BorshDeserialize, BorshSerialize};
 use serde::{Deserialize, Serialize};
 
-/// Something that an instruction did.
+/// An effect of a successful instruction, as listed in the transaction's receipt.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[borsh(use_discriminant = true)]
 #[serde(tag = "type", rename_all = "snake_case")]
 #[repr(u8)]
 pub enum Event {
-    /// An organisation was made.
+    /// An organisation was created.
     OrganisationRegistered {
-        /// Which.
+        /// The new organisation.
         organisation: OrganisationId,
     } = 8,
-    /// An organisation was frozen, thawed or closed.
+    /// An organisation was frozen, unfrozen, closed or reopened.
     OrganisationStatusSet {
-        /// Which.
+        /// The organisation whose status was set.
         organisation: OrganisationId,
-        /// What it is now.
+        /// The organisation's new status.
         status: AccountStatus,
     } = 9,
-    /// An account was made.
+    /// An account was created.
     AccountRegistered {
-        /// Which.
+        /// The new account.
         account: AccountId,
-        /// The organisation it acts for.
+        /// The organisation to which the account belongs, if any.
         organisation: Option<OrganisationId>,
-        /// What it may do.
+        /// The account's roles.
         roles: Roles,
     } = 16,
-    /// An account's keys were set.
+    /// An account's keys and threshold were replaced.
     AccountKeysSet {
-        /// Whose.
+        /// The account whose keys were replaced.
         account: AccountId,
     } = 17,
-    /// An account's roles were set.
+    /// An account's roles were replaced.
     AccountRolesSet {
-        /// Whose.
+        /// The account whose roles were replaced.
         account: AccountId,
-        /// What it may do now.
+        /// The account's new roles.
         roles: Roles,
     } = 18,
-    /// An account was frozen, thawed or closed.
+    /// An account was frozen, unfrozen or closed.
     AccountStatusSet {
-        /// Which.
+        /// The account whose status was set.
         account: AccountId,
-        /// What it is now.
+        /// The account's new status.
         status: AccountStatus,
     } = 19,
-    /// An account belongs to an organisation now.
+    /// An account was assigned to an organisation.
     AccountOrganisationSet {
-        /// Which.
+        /// The account that was assigned.
         account: AccountId,
-        /// The organisation that it acts for.
+        /// The organisation to which the account now belongs.
         organisation: OrganisationId,
     } = 20,
-    /// An amount moved.
+    /// An amount of an asset was transferred.
     Transferred {
-        /// From whom.
+        /// The account that sent the amount.
         from: AccountId,
-        /// To whom.
+        /// The account that received the amount.
         to: AccountId,
-        /// Of which asset.
+        /// The asset that was transferred.
         asset: AssetId,
-        /// How much.
+        /// The amount in the asset's smallest unit.
         amount: Amount,
     } = 32,
-    /// An asset was made.
+    /// An asset was created.
     AssetCreated {
-        /// Which.
+        /// The new asset's id.
         asset: AssetId,
-        /// Who issues it.
+        /// The account that issues the asset.
         issuer: AccountId,
     } = 33,
-    /// There is more of an asset.
+    /// An amount of an asset was minted.
     Minted {
-        /// Of which asset.
+        /// The asset that was minted.
         asset: AssetId,
-        /// Who received it.
+        /// The account that received the amount.
         to: AccountId,
-        /// How much.
+        /// The amount in the asset's smallest unit.
         amount: Amount,
     } = 34,
-    /// There is less of an asset.
+    /// An amount of an asset was burned.
     Burned {
-        /// Of which asset.
+        /// The asset that was burned.
         asset: AssetId,
-        /// Who held it.
+        /// The account that held the amount.
         from: AccountId,
-        /// How much.
+        /// The amount in the asset's smallest unit.
         amount: Amount,
     } = 35,
-    /// A holder of an asset was frozen or thawed.
+    /// A holder of an asset was frozen or unfrozen.
     HolderFrozen {
-        /// Of which asset.
+        /// The asset to which the freeze applies.
         asset: AssetId,
-        /// Who holds it.
+        /// The account that was frozen or unfrozen.
         holder: AccountId,
-        /// Whether it is frozen now.
+        /// Whether the holder is now frozen.
         frozen: bool,
     } = 36,
     /// A data entry was written.
     DataPut {
-        /// In whose namespace.
+        /// The account whose namespace contains the entry.
         namespace: AccountId,
-        /// Which key.
+        /// The entry's key within the namespace.
         key: Bytes<DATA_KEY_BYTES_MAX>,
     } = 48,
-    /// A data entry was removed.
+    /// A data entry was deleted.
     DataDeleted {
-        /// In whose namespace.
+        /// The account whose namespace contained the entry.
         namespace: AccountId,
-        /// Which key.
+        /// The entry's key within the namespace.
         key: Bytes<DATA_KEY_BYTES_MAX>,
     } = 49,
-    /// A data entry has another owner.
+    /// A data entry was transferred to a new owner.
     DataTransferred {
-        /// In whose namespace.
+        /// The account whose namespace contains the entry.
         namespace: AccountId,
-        /// Which key.
+        /// The entry's key within the namespace.
         key: Bytes<DATA_KEY_BYTES_MAX>,
-        /// Whose it was.
+        /// The entry's previous owner.
         from: AccountId,
-        /// Whose it is.
+        /// The entry's new owner.
         to: AccountId,
     } = 50,
-    /// A document was anchored.
+    /// A document's hash was recorded on the ledger.
     DocumentAnchored {
-        /// Who knew it.
+        /// The account that anchored the document.
         account: AccountId,
-        /// Its hash.
+        /// The document's hash.
         digest: Digest,
     } = 51,
-    /// The validators are others, or one has new keys, from the next block on.
+    /// A validator was added, removed or replaced, or its keys were rotated, with effect from the next block.
     SeatChanged {
-        /// The identity that has lost its seat.
+        /// The identity key of the validator that was removed or replaced, if any.
         left: Option<PublicKey>,
-        /// The identity that has got one; the same one has new keys.
+        /// The identity key of the validator that was added, if any. It equals `left` in a key rotation.
         joined: Option<PublicKey>,
     } = 80,
-    /// The chain has other parameters, or other rules, from the next block on.
+    /// The chain parameters and the protocol version were set, with effect from the next block.
     ParametersSet {
-        /// The version of its rules.
+        /// The protocol version from the next block on.
         rules: u16,
     } = 81,
-    /// The validators have named an admin of the chain.
+    /// A governance proposal appointed a chain admin.
     AdminNamed {
-        /// Which account.
+        /// The account that became a chain admin.
         account: AccountId,
     } = 82,
 }
 
 impl Event {
-    /// The names of all, as in JSON.
+    /// The names of all event types, as they appear in the JSON field `type`.
     pub const NAMES: [&'static str; 19] = [
         "organisation_registered",
         "organisation_status_set",
@@ -182,7 +182,7 @@ impl Event {
         "seat_changed",
     ];
 
-    /// Its name, as in JSON.
+    /// Returns the name of the event's type, as it appears in the JSON field `type`.
     #[must_use]
     pub const fn name(&self) -> &'static str {
         let place = match self {
@@ -209,7 +209,7 @@ impl Event {
         Self::NAMES[place]
     }
 
-    /// The accounts that it touches.
+    /// Returns the accounts that the event names.
     #[must_use]
     pub fn accounts(&self) -> ArrayVec<AccountId, 3> {
         match self {
@@ -235,7 +235,7 @@ impl Event {
         }
     }
 
-    /// The asset that it is about.
+    /// Returns the asset that the event concerns, if any.
     #[must_use]
     pub const fn asset(&self) -> Option<AssetId> {
         match self {
@@ -248,7 +248,7 @@ impl Event {
         }
     }
 
-    /// The key of the data entry that it is about.
+    /// Returns the key of the data entry that the event concerns, if any.
     #[must_use]
     pub fn data_key(&self) -> Option<&[u8]> {
         match self {

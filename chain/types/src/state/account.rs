@@ -9,26 +9,28 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::fmt;
 use std::ops::BitOr;
 
-/// Most keys that act for an account.
+/// Maximum number of keys of a multisig account.
 pub const ACCOUNT_KEYS_MAX: usize = 16;
 
-/// What an account may do: a set of roles, a bit each. In JSON a list of names.
+/// A set of account roles. Its JSON form is a list of role names.
 #[derive(Clone, Copy, PartialEq, Eq, Default, BorshSerialize)]
 pub struct Roles(u16);
 
 impl Roles {
-    /// None: a name in the registry that may not transact.
+    /// The empty set. An account without roles cannot send transactions.
     pub const NONE: Self = Self(0);
-    /// Manages the accounts of its organisation; without one, all accounts and organisations.
+    /// The role that manages the accounts of its own organisation. An admin without an organisation is a
+    /// chain admin and manages all accounts and organisations.
     pub const ADMIN: Self = Self(1);
-    /// Creates assets and mints them.
+    /// The role that creates and mints assets.
     pub const ISSUER: Self = Self(2);
-    /// Transacts: transfers, data, documents.
+    /// The role that sends ordinary transactions, such as transfers, data entries and anchored documents.
     pub const MEMBER: Self = Self(4);
-    /// Reads, for interfaces that ask who reads; transacts only with another role beside.
+    /// A role that is only recorded in the registry, for applications to interpret. It does not permit
+    /// sending transactions.
     pub const AUDITOR: Self = Self(8);
 
-    /// All of them.
+    /// The set of all roles.
     pub const ALL: Self = Self(15);
 
     const NAMES: [(Self, &'static str); 4] = [
@@ -38,30 +40,30 @@ impl Roles {
         (Self::AUDITOR, "auditor"),
     ];
 
-    /// Whether all of `roles` are in it.
+    /// Returns whether this set contains all of `roles`.
     #[must_use]
     pub const fn has(self, roles: Self) -> bool {
         self.0 & roles.0 == roles.0
     }
 
-    /// The roles that are in just one of both.
+    /// Returns the roles that are in exactly one of the two sets.
     #[must_use]
     pub const fn differing(self, other: Self) -> Self {
         Self(self.0 ^ other.0)
     }
 
-    /// Whether they let an account transact.
+    /// Returns whether the roles permit sending transactions, which requires `admin`, `issuer` or `member`.
     #[must_use]
     pub const fn transact(self) -> bool {
         self.0 & (Self::ADMIN.0 | Self::ISSUER.0 | Self::MEMBER.0) != 0
     }
 
-    /// The names, in the order of the bits.
+    /// Returns the names of the roles in the set, in the order `admin`, `issuer`, `member`, `auditor`.
     pub fn names(self) -> impl Iterator<Item = &'static str> {
         Self::NAMES.into_iter().filter(move |(role, _)| self.has(*role)).map(|(_, name)| name)
     }
 
-    /// The role with this name.
+    /// Returns the role with this name, or `None` if the name is unknown.
     #[must_use]
     pub fn named(name: &str) -> Option<Self> {
         Self::NAMES.into_iter().find(|(_, known)| *known == name).map(|(role, _)| role)
@@ -91,7 +93,11 @@ impl fmt::Debug for Roles {
 impl BorshDeserialize for Roles {
     fn deserialize_reader<R: Read>(reader: &mut R) -> IoResult<Self> {
         let bits = u16::deserialize_reader(reader)?;
-        if bits <= Self::ALL.0 { Ok(Self(bits)) } else { Err(invalid("unknown roles")) }
+        if bits <= Self::ALL.0 {
+            Ok(Self(bits))
+        } else {
+            Err(invalid("the set of roles contains an unknown role"))
+        }
     }
 }
 
@@ -106,90 +112,95 @@ impl<'de> Deserialize<'de> for Roles {
         let names = <Vec<String> as Deserialize>::deserialize(deserializer)?;
         names.iter().try_fold(Self::NONE, |roles, name| match Self::named(name) {
             Some(role) => Ok(roles | role),
-            None => Err(serde::de::Error::custom(format!("{name:?} is no role"))),
+            None => Err(serde::de::Error::custom(format!(
+                "unknown role {name:?}: expected admin, issuer, member or auditor"
+            ))),
         })
     }
 }
 
-/// Whether an account or organisation may transact.
+/// The status of an account or organisation, which determines whether it can send transactions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[borsh(use_discriminant = true)]
 #[serde(rename_all = "snake_case")]
 #[repr(u8)]
 pub enum AccountStatus {
-    /// It may.
+    /// The account, or the organisation's accounts, can send the transactions that their roles permit.
     Active = 0,
-    /// It may not until it is thawed. It may receive.
+    /// The account, or the organisation's accounts, can receive assets but cannot send transactions.
     Frozen = 1,
-    /// It may never again, nor receive.
+    /// A closed account can never send or receive again. The accounts of a closed organisation cannot send
+    /// transactions, but from protocol version 2 the organisation can be reopened.
     Closed = 2,
 }
 
-/// What has been spent of a token bucket, and what is held of the state.
+/// The usage of an account's or organisation's work quota and storage quota.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize, Serialize, Deserialize,
 )]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Quota {
-    /// Thousandths of a work unit spent at `at`; they come back with time.
+    /// The used part of the work quota at the time `at`, in thousandths of a work unit. It decreases as the
+    /// quota refills.
     pub spent: u64,
-    /// When `spent` was reckoned: the time of a block.
+    /// The block time at which `spent` was last updated, in Unix milliseconds.
     pub at: TimestampMs,
-    /// Bytes of state that are charged to it.
+    /// The size of the state entries that are charged to this quota, in bytes.
     pub state_bytes: u64,
 }
 
-/// A member of the consortium, for which accounts act.
+/// An organisation, which groups accounts under common admins and quotas.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Organisation {
-    /// What people call it.
+    /// The organisation's display name.
     pub name: Text<NAME_BYTES_MAX>,
-    /// Whether its accounts may transact.
+    /// The organisation's status. Its accounts can send transactions only while it is active.
     pub status: AccountStatus,
-    /// What its accounts have spent together.
+    /// The combined quota usage of the organisation's accounts.
     pub quota: Quota,
 }
 
 impl Organisation {
-    /// An active one that has spent nothing.
+    /// Creates an active organisation with unused quotas.
     #[must_use]
     pub fn new(name: Text<NAME_BYTES_MAX>) -> Self {
         Self { name, status: AccountStatus::Active, quota: Quota::default() }
     }
 }
 
-/// A key that acts for an account.
+/// A public key that can sign for an account, with its weight.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct AccountKey {
-    /// The key.
+    /// The Ed25519 public key.
     pub key: PublicKey,
-    /// What its signature counts; not zero.
+    /// The weight that the key's signature contributes to the account's threshold. It must not be zero.
     pub weight: u16,
 }
 
-/// An account.
+/// The state of an account.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Account {
-    /// The nonce of its next transaction.
+    /// The nonce that the account's next transaction must have.
     pub nonce: Nonce,
-    /// What it holds of the native asset: here, so that a transfer changes two entries and not four.
+    /// The account's balance of the native asset. Balances of other assets are separate state entries.
     pub balance: Amount,
-    /// The organisation it acts for, if any; for ever.
+    /// The organisation to which the account belongs, if any. Once set, it never changes.
     pub organisation: Option<OrganisationId>,
-    /// The keys that act for it, ascending; empty: the one that it is named after, with weight 1.
+    /// The account's keys in ascending order. If the list is empty, the only key is the account's address,
+    /// with weight 1.
     pub keys: List<AccountKey, 0, ACCOUNT_KEYS_MAX>,
-    /// The weight that a transaction's signatures must reach.
+    /// The total weight that the signatures of a transaction must reach.
     pub threshold: u16,
-    /// What it may do.
+    /// The account's roles.
     pub roles: Roles,
-    /// Whether it may transact.
+    /// Whether the account is active, frozen or closed.
     pub status: AccountStatus,
-    /// How many entries of other assets it has.
+    /// The number of balance entries that the account has for assets other than the native one.
     pub holdings: u32,
-    /// What it has spent.
+    /// The usage of the account's work quota and storage quota.
     pub quota: Quota,
 }
 
@@ -199,12 +210,12 @@ impl Default for Account {
     }
 }
 
-/// Why keys and a threshold are refused.
+/// An error for an invalid combination of account keys and threshold. See [`check_keys`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct KeysError;
 
 impl Account {
-    /// An active one that holds nothing, with the key that it is named after.
+    /// Creates an active account without assets, whose only key is its address.
     #[must_use]
     pub fn new(organisation: Option<OrganisationId>, roles: Roles) -> Self {
         Self {
@@ -229,25 +240,26 @@ impl Account {
         }
     }
 
-    /// Whether this key is one of the account `id`.
+    /// Returns whether `key` is one of the account's keys. `id` is the account's address.
     #[must_use]
     pub fn acts(&self, id: AccountId, key: PublicKey) -> bool {
         self.weight(id, key).is_some()
     }
 
-    /// Whether the weights of those of `signers` that are keys of the account `id` reach its threshold.
-    /// `signers` are distinct.
+    /// Returns whether the weights of `signers` reach the account's threshold. `id` is the account's address.
+    /// The signers must be distinct, and keys of other accounts are ignored.
     pub fn authorises(&self, id: AccountId, signers: impl IntoIterator<Item = PublicKey>) -> bool {
         let weights = signers.into_iter().filter_map(|key| self.weight(id, key));
         weights.map(u32::from).sum::<u32>() >= u32::from(self.threshold)
     }
 }
 
-/// Whether these keys and this threshold can act for an account: ascending, each with a weight, together
-/// reaching the threshold.
+/// Checks that a list of keys and a threshold are valid for an account. An empty list counts as one key of
+/// weight 1.
 ///
 /// # Errors
-/// When they can't.
+/// Fails unless the keys are in strictly ascending order, no weight is zero, and the threshold is between 1
+/// and the sum of the weights.
 pub fn check_keys(keys: &[AccountKey], threshold: u16) -> Result<(), KeysError> {
     let sum: u32 = keys.iter().map(|key| u32::from(key.weight)).sum();
     let sum = if keys.is_empty() { 1 } else { sum };

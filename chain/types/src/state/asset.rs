@@ -8,18 +8,19 @@ use borsh::io::{Read, Result as IoResult, Write};
 use borsh::{BorshDeserialize, BorshSerialize};
 use serde::{Deserialize, Serialize};
 
-/// What may happen to an asset. One byte: bit 0 mint, 1 burn, 2 freeze.
+/// The operations that an asset permits, which are fixed when it is created.
+// Encoded as one byte: bit 0 mint, 1 burn, 2 freeze.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct AssetRules {
-    /// Its issuer may make more.
+    /// Whether the issuer can mint more of the asset.
     #[serde(default)]
     pub mint: bool,
-    /// Whoever holds it may destroy it.
+    /// Whether holders can burn their own balance.
     #[serde(default)]
     pub burn: bool,
-    /// Its issuer may freeze holders.
+    /// Whether the issuer can freeze individual holders.
     #[serde(default)]
     pub freeze: bool,
 }
@@ -38,40 +39,40 @@ impl BorshDeserialize for AssetRules {
         if bits < 8 {
             Ok(Self { mint: bit(0), burn: bit(1), freeze: bit(2) })
         } else {
-            Err(invalid("unknown rules of an asset"))
+            Err(invalid("the asset has a flag other than mint, burn and freeze"))
         }
     }
 }
 
-/// An asset.
+/// The definition and the current supply of an asset.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Asset {
-    /// Who made it and may mint it; `None` for the native one.
+    /// The account that created the asset, or `None` for the native asset.
     pub issuer: Option<AccountId>,
-    /// What people call it.
+    /// The asset's symbol, such as `EUR`. Different issuers can use the same symbol.
     pub symbol: Text<SYMBOL_BYTES_MAX>,
-    /// How many decimals people see.
+    /// The number of decimals with which amounts are displayed.
     pub decimals: u8,
-    /// What may happen to it.
+    /// Whether the asset is mintable, burnable and freezable.
     pub rules: AssetRules,
-    /// The most that may ever be there at a time.
+    /// The maximum supply, if there is a limit.
     pub supply_max: Option<Amount>,
-    /// What there is: the sum of all that accounts hold.
+    /// The current supply, which is the sum of all balances.
     pub supply: Amount,
 }
 
-/// The id of the asset that this issuer calls by this symbol.
+/// Derives an asset's id from its issuer and symbol.
 #[must_use]
 pub fn asset_id(issuer: AccountId, symbol: &Text<SYMBOL_BYTES_MAX>) -> AssetId {
     AssetId(hash(Domain::Asset, &(issuer, symbol)))
 }
 
-/// What an account holds of an asset that is not the native one.
+/// An account's balance of one asset.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Holding {
-    /// How much; zero only while frozen.
+    /// The balance in the asset's smallest unit. A stored balance can be zero only while it is frozen.
     pub amount: Amount,
-    /// Whether the issuer has stopped it from sending and receiving.
+    /// Whether the issuer has frozen the holder, so that it can neither send nor receive the asset.
     pub frozen: bool,
 }
 

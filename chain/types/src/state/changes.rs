@@ -10,18 +10,19 @@ use std::hash::BuildHasher;
 use std::ops::Deref;
 use std::sync::Arc;
 
-/// A place in the state, and what is there.
+/// A state key and its value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Entry {
-    /// Where.
+    /// The entry's key.
     pub key: StateKey,
-    /// What; `None`: nothing, or nothing any more.
+    /// The entry's value, or `None` if the entry is absent or was deleted.
     pub value: Option<StateValue>,
 }
 
-/// Changed entries, ascending by key, each once. `None` removes an entry.
+/// The state entries that a block changed, in ascending order of key and without duplicates. A value of
+/// `None` deletes the entry.
 ///
-/// Encoding: that of a map, so how many (4 bytes), then key and value of each.
+/// The encoding is a 4-byte count, followed by the key and the value of each entry.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Changes(Vec<Entry>);
 
@@ -29,13 +30,13 @@ pub struct Changes(Vec<Entry>);
 const DECODED_ROOM: usize = 4_096;
 
 impl Changes {
-    /// What it does to an entry; `None` when it leaves it alone.
+    /// Returns the change to `key`, or `None` if the key is unchanged.
     #[must_use]
     pub fn entry(&self, key: &StateKey) -> Option<&Entry> {
         self.0.get(self.place(key).ok()?)
     }
 
-    /// The value that it gives an entry.
+    /// Returns the new value of `key`, or `None` if the key is unchanged or deleted.
     #[must_use]
     pub fn value(&self, key: &StateKey) -> Option<&StateValue> {
         self.entry(key)?.value.as_ref()
@@ -45,7 +46,8 @@ impl Changes {
         self.0.binary_search_by(|entry| entry.key.cmp(key))
     }
 
-    /// Sets what it does to an entry. For few: what is behind moves.
+    /// Sets the change to `key`. Inserting takes linear time, so collect an iterator to build a large set of
+    /// changes.
     pub fn set(&mut self, key: StateKey, value: Option<StateValue>) {
         let place = self.place(&key);
         let entry = Entry { key, value };
@@ -71,7 +73,7 @@ impl IntoIterator for Changes {
     }
 }
 
-/// In any order; of a key the last one.
+/// Collects changes in any order. If a key occurs more than once, the last value is kept.
 impl FromIterator<(StateKey, Option<StateValue>)> for Changes {
     fn from_iter<I: IntoIterator<Item = (StateKey, Option<StateValue>)>>(changes: I) -> Self {
         let entries = changes.into_iter().map(|(key, value)| Some(Entry { key, value }));
@@ -87,7 +89,8 @@ impl FromIterator<(StateKey, Option<StateValue>)> for Changes {
 
 impl BorshSerialize for Changes {
     fn serialize<W: Write>(&self, writer: &mut W) -> IoResult<()> {
-        let count = u32::try_from(self.0.len()).map_err(|_| invalid("too many changes"))?;
+        let count = u32::try_from(self.0.len())
+            .map_err(|_| invalid("the block has too many state changes to encode"))?;
         count.serialize(writer)?;
         self.0.iter().try_for_each(|entry| (&entry.key, &entry.value).serialize(writer))
     }
@@ -100,7 +103,7 @@ impl BorshDeserialize for Changes {
         for _ in 0..count {
             let (key, value) = BorshDeserialize::deserialize_reader(reader)?;
             if entries.last().is_some_and(|last| last.key >= key) {
-                return Err(invalid("changes out of order"));
+                return Err(invalid("the state changes are not sorted by key"));
             }
             entries.push(Entry { key, value });
         }

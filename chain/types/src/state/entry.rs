@@ -11,175 +11,182 @@ use crate::parameters::Parameters;
 use crate::validator::{ADDRESS_BYTES_MAX, ValidatorSet};
 use borsh::{BorshDeserialize, BorshSerialize};
 
-/// Most of the chain's admins that the state lists.
+/// Maximum number of chain admins that [`StateKey::Admins`] records. The chain can have more admins.
 pub const ADMINS_MAX: usize = 8;
 
-/// Where an entry is: its kind and its name within the kind.
+/// The key of a state entry, consisting of the entry's kind and its identifier.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize, BorshDeserialize)]
 #[borsh(use_discriminant = true)]
 #[repr(u8)]
 pub enum StateKey {
-    /// The chain's parameters.
+    /// The key of the chain parameters.
     Parameters = 1,
-    /// The validators of the next block.
+    /// The key of the validator set that certifies the next block.
     Validators = 2,
-    /// A consensus key that is or was a validator's (R46b).
+    /// The key of the record that a consensus key is or was in the validator set, which prevents its reuse.
+    // Protocol rule R46b.
     Seated(PublicKey) = 3,
-    /// What is to be known of a member's seat, by its identity key. Without this entry it has the seat since genesis.
+    /// The key of a validator's address and change times, by identity key. The entry is absent if the
+    /// validator is unchanged since genesis.
     Seat(PublicKey) = 4,
-    /// The version of the chain's rules. Without this entry it is 1.
+    /// The key of the chain's protocol version. If the entry is absent, the version is 1.
     Rules = 5,
-    /// Some admins of the chain.
+    /// The key of the list of known chain admins, which is used to prevent the last one from resigning.
     Admins = 6,
-    /// An organisation.
+    /// The key of an organisation.
     Organisation(OrganisationId) = 16,
-    /// An account.
+    /// The key of an account.
     Account(AccountId) = 17,
-    /// What its organisation may do with an account, if that is not plain.
+    /// The key of an account's [`Standing`]. The entry is absent if it has the default value.
     Standing(AccountId) = 18,
-    /// What an account holds of an asset that is not the native one.
+    /// The key of an account's balance of an asset other than the native one.
     Balance(AccountId, AssetId) = 32,
-    /// An asset.
+    /// The key of an asset's definition.
     Asset(AssetId) = 33,
-    /// What is to be known of a holding beside the balance.
+    /// The key of the [`HoldingNote`] for an account and an asset.
     HoldingNote(AccountId, AssetId) = 34,
-    /// A data entry: namespace and key.
+    /// The key of a data entry, by namespace and key.
     Data(AccountId, Bytes<DATA_KEY_BYTES_MAX>) = 48,
-    /// A document: who anchored it, and its digest.
+    /// The key of an anchored document, by anchoring account and digest.
     Document(AccountId, Digest) = 49,
-    /// The value of a data entry that is long.
+    /// The key of a data entry's separately stored value, by namespace and key. From protocol version 2,
+    /// values above 1 KiB are stored this way.
     DataValue(AccountId, Bytes<DATA_KEY_BYTES_MAX>) = 51,
 }
 
 impl StateKey {
-    /// Its place in the partition tree.
+    /// Returns the key's hash, which determines the entry's position in the state's Merkle tree.
     #[must_use]
     pub fn hash(&self) -> KeyHash {
         KeyHash(hash(Domain::StateKey, self))
     }
 }
 
-/// What an entry holds; the variant always fits the key's kind.
+/// The value of a state entry. The variant always corresponds to the kind of the [`StateKey`].
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 #[borsh(use_discriminant = true)]
 #[repr(u8)]
 pub enum StateValue {
-    /// Of [`StateKey::Parameters`].
+    /// The chain parameters, stored under [`StateKey::Parameters`].
     Parameters(Parameters) = 1,
-    /// Of [`StateKey::Validators`]: the epoch and its set.
+    /// The next block's epoch and validator set, stored under [`StateKey::Validators`].
     Validators(Epoch, ValidatorSet) = 2,
-    /// Of [`StateKey::Seated`]: the first epoch in which the key votes.
+    /// The first epoch in which a consensus key could vote, stored under [`StateKey::Seated`].
     Seated(Epoch) = 3,
-    /// Of [`StateKey::Seat`].
+    /// A validator's address and change times, stored under [`StateKey::Seat`].
     Seat(SeatEntry) = 4,
-    /// Of [`StateKey::Rules`].
+    /// The protocol version, stored under [`StateKey::Rules`].
     Rules(RulesEntry) = 5,
-    /// Of [`StateKey::Admins`].
+    /// The known chain admins, stored under [`StateKey::Admins`].
     Admins(List<AccountId, 0, ADMINS_MAX>) = 6,
-    /// Of [`StateKey::Organisation`].
+    /// An organisation, stored under [`StateKey::Organisation`].
     Organisation(Organisation) = 16,
-    /// Of [`StateKey::Account`].
+    /// An account, stored under [`StateKey::Account`].
     Account(Account) = 17,
-    /// Of [`StateKey::Standing`].
+    /// An account's relationship to its organisation, stored under [`StateKey::Standing`].
     Standing(Standing) = 18,
-    /// Of [`StateKey::Balance`].
+    /// An account's balance of an asset, stored under [`StateKey::Balance`].
     Balance(Holding) = 32,
-    /// Of [`StateKey::Asset`].
+    /// An asset's definition, stored under [`StateKey::Asset`].
     Asset(Asset) = 33,
-    /// Of [`StateKey::HoldingNote`].
+    /// Additional information about a balance, stored under [`StateKey::HoldingNote`].
     HoldingNote(HoldingNote) = 34,
-    /// Of [`StateKey::Data`].
+    /// A data entry including its value, stored under [`StateKey::Data`].
     Data(DataEntry) = 48,
-    /// Of [`StateKey::Document`].
+    /// An anchored document, stored under [`StateKey::Document`].
     Document(Document) = 49,
-    /// Of [`StateKey::Data`], where the value is apart.
+    /// A data entry without its value, stored under [`StateKey::Data`] if the value is stored separately.
     DataHead(DataHead) = 50,
-    /// Of [`StateKey::DataValue`].
+    /// A data entry's value, stored under [`StateKey::DataValue`].
     DataValue(Bytes<DATA_VALUE_BYTES_MAX>) = 51,
 }
 
-/// What the tree's leaf holds of an entry: BLAKE3 over tag ‖ borsh(key, value).
+/// Computes the hash that the Merkle tree stores for an entry. It covers both the key and the value.
 #[must_use]
 pub fn value_hash(key: &StateKey, value: &StateValue) -> ValueHash {
     ValueHash(hash(Domain::StateValue, &(key, value)))
 }
 
-/// A data entry.
+/// A value that an account has stored on the ledger, with its ownership.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct DataEntry {
-    /// Who may change it.
+    /// The account that can overwrite, delete or transfer the entry.
     pub owner: AccountId,
-    /// Whose quota its bytes are charged to: who wrote it last.
+    /// The account whose storage quota is charged, which is the one that last wrote the entry.
     pub payer: AccountId,
-    /// Its bytes.
+    /// The stored bytes.
     pub value: Bytes<DATA_VALUE_BYTES_MAX>,
-    /// The height at which it was last written.
+    /// The height at which the entry was last written.
     pub height: Height,
 }
 
-/// A data entry without its value: who owns it can change without writing that again.
+/// The metadata of a data entry whose value is stored separately, so that a change of owner does not rewrite
+/// the value.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct DataHead {
-    /// Who may change it.
+    /// The account that can overwrite, delete or transfer the entry.
     pub owner: AccountId,
-    /// Whose quota its bytes are charged to.
+    /// The account whose storage quota is charged.
     pub payer: AccountId,
-    /// The height at which it was last written.
+    /// The height at which the entry was last written.
     pub height: Height,
-    /// BLAKE3 of the value.
+    /// The BLAKE3 hash of the value.
     pub digest: Digest,
-    /// The value's length, bytes.
+    /// The value's length in bytes.
     pub length: u32,
 }
 
-/// Which rules a chain goes by.
+/// The state entry that records the chain's protocol version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct RulesEntry {
-    /// The version: that of the next block's header.
+    /// The protocol version of the next block.
     pub version: u16,
-    /// The time of the block with the last decision of the validators: earlier approvals count no more (R53).
+    /// The time of the last block that set the parameters or appointed an admin. Earlier approvals of such
+    /// proposals are no longer valid.
+    // Protocol rule R53.
     pub decided: TimestampMs,
 }
 
-/// A member's seat, beside what the set says of it.
+/// The information about a validator that is not part of the validator set.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct SeatEntry {
-    /// Where its node listens for peers, `host:port`.
+    /// The address at which the validator's node accepts peers, as `host:port`.
     pub address: Text<ADDRESS_BYTES_MAX>,
-    /// The time of the block that gave it the seat; 0 is genesis.
+    /// The time of the block that added the validator, or 0 for a genesis validator.
     pub taken_ms: TimestampMs,
-    /// The time of the block that gave it its keys.
+    /// The time of the block that registered the validator's current keys.
     pub changed_ms: TimestampMs,
 }
 
-/// What an account's own entry has no place for.
+/// The flags that limit an organisation's power over one of its accounts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Standing {
-    /// Whether it agreed to its organisation before its first transaction.
+    /// Whether the account consented to its organisation before it sent its first transaction.
     pub agreed: bool,
-    /// Whether an admin of the chain froze it: then its organisation's admins do not thaw it.
+    /// Whether a chain admin froze the account, in which case the organisation's admins cannot unfreeze it.
     pub frozen_by_chain: bool,
 }
 
-/// What a balance has no place for.
+/// Additional information about an account's balance of an asset. It exists if another account pays for the
+/// balance entry, or if the holder is frozen without a balance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct HoldingNote {
-    /// Whose quota this entry and the balance are charged to.
+    /// The account whose storage quota is charged for this note and the balance entry.
     pub payer: AccountId,
-    /// Whether it is frozen though it holds nothing.
+    /// Whether the holder is frozen while it has no balance.
     pub frozen: bool,
 }
 
-/// That somebody knew a document.
+/// The record that an account knew a document at a certain time.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Document {
-    /// Its length, bytes, as they said.
+    /// The document's length in bytes, as the account declared it.
     pub size: u64,
-    /// What they said of it.
+    /// The metadata that the account supplied.
     pub metadata: Bytes<METADATA_BYTES_MAX>,
-    /// The height at which it was anchored.
+    /// The height of the block that anchored the document.
     pub height: Height,
-    /// The time of that block.
+    /// The time of the block that anchored the document.
     pub timestamp_ms: TimestampMs,
 }
 

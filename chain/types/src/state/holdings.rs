@@ -4,22 +4,24 @@ use super::{Account, Holding, StateError, StateKey, StateReader, StateValue};
 use crate::ids::{AccountId, AssetId};
 use std::collections::BTreeSet;
 
-/// Most balances of an account that are listed.
+/// Maximum number of balances that [`balances`] returns for an account.
 pub const BALANCES_MAX: usize = 1_000;
 
-/// A state that knows what to look for under an account.
+/// A state that can list the assets which an account holds.
 pub trait Holdings: StateReader {
-    /// Assets beside the native one of which the account may hold something: all of them, or as many as are listed.
+    /// Returns the assets other than the native one that the account may hold. The set can include assets
+    /// without a balance, and can be cut off after [`BALANCES_MAX`] assets.
     ///
     /// # Errors
-    /// When the store fails.
+    /// Fails if the state store cannot be read.
     fn held(&self, account: AccountId) -> Result<BTreeSet<AssetId>, StateError>;
 }
 
-/// What an account holds, ascending by asset; at most [`BALANCES_MAX`].
+/// Returns up to [`BALANCES_MAX`] balances of an account, in ascending order of asset id. The native asset is
+/// included if its balance is not zero.
 ///
 /// # Errors
-/// When the store fails, or lacks balances that the account says there are.
+/// Fails if the state cannot be read, or has fewer balances than the account's `holdings` count.
 pub fn balances<S: Holdings>(
     state: &S,
     id: AccountId,
@@ -46,7 +48,10 @@ pub fn balances<S: Holdings>(
         }
     }
     if all && balances.len() < BALANCES_MAX && held < account.holdings {
-        return Err(StateError::Missing(format!("{held} of {} holdings of {id}", account.holdings)));
+        return Err(StateError::Missing(format!(
+            "only {held} of the {} balances of the account {id} were found",
+            account.holdings
+        )));
     }
     Ok(balances)
 }

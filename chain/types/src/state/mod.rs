@@ -1,15 +1,10 @@
-//! The state: entries, where they are, and the root over all of them.
+//! The ledger's state, which contains accounts, balances, assets, data entries, parameters and validators.
 //!
-//! | file | what |
-//! | --- | --- |
-//! | `entry.rs` | kinds of entries, their keys and values |
-//! | `account.rs` `asset.rs` | accounts, organisations, keys, roles; assets and holdings |
-//! | `changes.rs` | what a block changed |
-//! | `version.rs` | the state at one block: what it changed over its parent, and its tree |
-//! | `tree/` | the partition tree that commits to all entries |
+//! The state maps each [`StateKey`] to a [`StateValue`], and a [`StateReader`] reads it. The Merkle tree in
+//! [`tree`] commits to all entries with one hash, the state root.
 //!
-//! A block executes on its parent's version and makes a new one. Versions of blocks that are not committed
-//! are overlays in memory; dropping one undoes it.
+//! Executing a block produces [`Changes`], which turn the parent's [`Version`] of the state into a new one.
+//! The versions of uncommitted blocks exist only in memory, so dropping one discards its changes.
 
 mod account;
 mod asset;

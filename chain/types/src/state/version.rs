@@ -11,29 +11,29 @@ use crate::parameters::Parameters;
 use crate::validator::ValidatorSet;
 use std::sync::Arc;
 
-/// An entry or digest that could not be read.
+/// An error from reading the state.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum StateError {
-    /// The store failed or holds bytes that do not fit their checksum.
-    #[error("reading the state: {0}")]
+    /// The store could not be read or contains damaged data, or a proof does not cover the requested entry.
+    #[error("cannot read the state: {0}")]
     Store(String),
-    /// A stored leaf does not fit the tree.
-    #[error("the state does not fit its root: {0}")]
+    /// Stored data does not match the state's Merkle tree.
+    #[error("the stored state does not match its Merkle root: {0}")]
     Tree(String),
-    /// Entries that others say there are.
-    #[error("the state has only {0}")]
+    /// An entry that must exist is missing.
+    #[error("the state is incomplete: {0}")]
     Missing(String),
-    /// The state at a height that is not kept.
-    #[error("the state is kept for heights {first} to {last} only; ask for one of these")]
+    /// The node does not keep the state at the requested height.
+    #[error("this node keeps the state only for heights {first} to {last}. Request a height in that range")]
     Pruned {
-        /// The lowest height that can be read.
+        /// The lowest height whose state can be read.
         first: Height,
-        /// The highest: the tip's.
+        /// The highest height whose state can be read, which is that of the latest committed block.
         last: Height,
     },
-    /// The chain goes by rules that are newer than this program.
+    /// The chain uses this protocol version, which this release does not support.
     #[error(
-        "the chain goes on by version {0} of its rules, which this program does not know: install a newer one"
+        "the chain uses protocol version {0}, which this release does not support. Install a newer release"
     )]
     Rules(u16),
 }
@@ -44,29 +44,29 @@ impl From<super::tree::Error> for StateError {
     }
 }
 
-/// Reads entries of one version of the state.
+/// Read access to the state at one height. Implementations need to provide only [`Self::get`].
 pub trait StateReader {
-    /// The entry's value; `None` if there is none.
+    /// Returns the value of an entry, or `None` if it does not exist.
     ///
     /// # Errors
-    /// When the store fails.
+    /// Fails if the state cannot be read.
     fn get(&self, key: &StateKey) -> Result<Option<StateValue>, StateError>;
 
-    /// The chain's parameters in this version.
+    /// Returns the chain parameters.
     ///
     /// # Errors
-    /// When the store fails, or there are none.
+    /// Fails if the state cannot be read or has no parameters.
     fn parameters(&self) -> Result<Parameters, StateError> {
         match self.get(&StateKey::Parameters)? {
             Some(StateValue::Parameters(parameters)) => Ok(parameters),
-            _ => Err(StateError::Store("the state has no parameters".into())),
+            _ => Err(StateError::Store("the chain parameters are missing".into())),
         }
     }
 
-    /// Which rules the next block goes by.
+    /// Returns the entry with the protocol version of the next block.
     ///
     /// # Errors
-    /// When the store fails.
+    /// Fails if the state cannot be read.
     fn rules_entry(&self) -> Result<RulesEntry, StateError> {
         match self.get(&StateKey::Rules)? {
             Some(StateValue::Rules(rules)) => Ok(rules),
@@ -74,10 +74,11 @@ pub trait StateReader {
         }
     }
 
-    /// What is to be known of a member's seat; `None` if it has had that since genesis, or has none.
+    /// Returns the address and change times of the validator with this identity key. Returns `None` if there
+    /// is no such validator, or if it is unchanged since genesis.
     ///
     /// # Errors
-    /// When the store fails.
+    /// Fails if the state cannot be read.
     fn seat_entry(&self, identity: PublicKey) -> Result<Option<SeatEntry>, StateError> {
         match self.get(&StateKey::Seat(identity))? {
             Some(StateValue::Seat(seat)) => Ok(Some(seat)),
@@ -85,21 +86,22 @@ pub trait StateReader {
         }
     }
 
-    /// The validators of the next block, and their epoch.
+    /// Returns the epoch and the validator set of the next block.
     ///
     /// # Errors
-    /// When the store fails, or has none.
+    /// Fails if the state cannot be read or has no validator set.
     fn validators_entry(&self) -> Result<(Epoch, ValidatorSet), StateError> {
         match self.get(&StateKey::Validators)? {
             Some(StateValue::Validators(epoch, set)) => Ok((epoch, set)),
-            _ => Err(StateError::Missing("no validators".into())),
+            _ => Err(StateError::Missing("the validator set is missing".into())),
         }
     }
 
-    /// A data entry with its value, wherever that is; `None` if there is none.
+    /// Returns a data entry with its value, even if the value is stored separately. Returns `None` if the
+    /// entry does not exist.
     ///
     /// # Errors
-    /// When the store fails, or lacks the value.
+    /// Fails if the state cannot be read, or if the separately stored value is missing.
     fn data_entry(
         &self,
         namespace: AccountId,
@@ -114,14 +116,16 @@ pub trait StateReader {
             Some(StateValue::DataValue(value)) => {
                 Ok(Some(DataEntry { owner: head.owner, payer: head.payer, value, height: head.height }))
             }
-            _ => Err(StateError::Missing(format!("the head of a data entry of {namespace}, not its value"))),
+            _ => Err(StateError::Missing(format!(
+                "the value of a data entry in the namespace {namespace} is missing"
+            ))),
         }
     }
 
-    /// An account; `None` if there is none.
+    /// Returns an account, or `None` if it does not exist.
     ///
     /// # Errors
-    /// When the store fails.
+    /// Fails if the state cannot be read.
     fn account_entry(&self, id: AccountId) -> Result<Option<Account>, StateError> {
         match self.get(&StateKey::Account(id))? {
             Some(StateValue::Account(account)) => Ok(Some(account)),
@@ -129,10 +133,10 @@ pub trait StateReader {
         }
     }
 
-    /// An organisation; `None` if there is none.
+    /// Returns an organisation, or `None` if it does not exist.
     ///
     /// # Errors
-    /// When the store fails.
+    /// Fails if the state cannot be read.
     fn organisation_entry(&self, id: OrganisationId) -> Result<Option<Organisation>, StateError> {
         match self.get(&StateKey::Organisation(id))? {
             Some(StateValue::Organisation(organisation)) => Ok(Some(organisation)),
@@ -141,8 +145,8 @@ pub trait StateReader {
     }
 }
 
-/// The state after a block: its changes over the parent's version, and the tree over all entries. Versions
-/// form a chain down to the committed one, whose entries are in the store.
+/// The state after one block, represented by the block's changes and the Merkle tree of all entries. Each
+/// version refers to its parent's version, down to the committed version that the store holds.
 #[derive(Clone)]
 pub struct Version(Arc<Inner>);
 
@@ -155,17 +159,17 @@ struct Inner {
 }
 
 impl Version {
-    /// The version that the store holds, with its tree.
+    /// Creates the version that the store holds, from its Merkle tree.
     #[must_use]
     pub fn stored(tree: Tree) -> Self {
         let changed = Arc::new(Indexed::new(Changes::default()));
         Self(Arc::new(Inner { parent: None, changed, tree }))
     }
 
-    /// The version after `changes`.
+    /// Returns the version that results from applying `changes` to this one.
     ///
     /// # Errors
-    /// When a leaf that must be read from the store is damaged.
+    /// Fails if a leaf that must be read from the store is damaged or unreadable.
     pub fn child(&self, source: &dyn LeafSource, changes: Changes) -> Result<Self, StateError> {
         let changed = Arc::new(Indexed::new(changes));
         let values = changed
@@ -175,36 +179,38 @@ impl Version {
         Ok(Self(Arc::new(Inner { parent: Some(self.clone()), changed, tree })))
     }
 
-    /// The root over all entries.
+    /// Returns the state root.
     #[must_use]
     pub fn root(&self) -> StateRoot {
         StateRoot(self.0.tree.root())
     }
 
-    /// The tree.
+    /// Returns the Merkle tree of all entries.
     #[must_use]
     pub fn tree(&self) -> &Tree {
         &self.0.tree
     }
 
-    /// What the block changed.
+    /// Returns the entries that this version's block changed.
     #[must_use]
     pub fn changes(&self) -> &Arc<Changes> {
         &self.0.changed.changes
     }
 
-    /// The keys' hashes, ascending, and the places of their entries in [`Self::changes`].
+    /// Returns the hashes of the changed keys in ascending order, each with the index of its entry in
+    /// [`Self::changes`].
     #[must_use]
     pub fn places(&self) -> &[(KeyHash, u32)] {
         &self.0.changed.hashed
     }
 
-    /// What the block changed, ascending by the keys' hashes.
+    /// Returns the entries that this version's block changed, in ascending order of key hash.
     pub fn hashed(&self) -> impl Iterator<Item = (&KeyHash, &Entry)> {
         self.0.changed.hashed()
     }
 
-    /// The entry as this version or an unstored ancestor changed it; `None` if none of them did.
+    /// Returns the latest change to `key` in this version or its ancestors in memory. If it returns `None`,
+    /// read the key from the store.
     #[must_use]
     pub fn overlaid(&self, key: &StateKey) -> Option<&Entry> {
         let mut version = self;
@@ -216,14 +222,15 @@ impl Version {
         }
     }
 
-    /// The same version with the leaves that it changed given back to the store, which holds what it says of them.
+    /// Returns this version as the stored one, with the leaves that it changed released from memory. The
+    /// store must already hold its changes.
     #[must_use]
     pub fn evicted(&self) -> Self {
         Self::stored(self.without_leaves_of(self))
     }
 
-    /// As [`Self::evicted`], but it still tells what it changed. The ways to these keys are not copied again unless another
-    /// version shares them.
+    /// Converts this version as [`Self::evicted`] does, but keeps its list of changes. Tree nodes are copied
+    /// only if another version shares them.
     #[must_use]
     pub fn into_evicted(self) -> Self {
         let Inner { changed, mut tree, .. } = Arc::unwrap_or_clone(self.0);
@@ -236,16 +243,16 @@ impl Version {
         self.0.tree.evict(&flushed.0.tree, flushed.places().iter().map(|(hash, _)| *hash))
     }
 
-    /// The same version on top of `parent`, once the store holds `flushed`, an ancestor: the chain of versions
-    /// stays as short as what is not stored, and the leaves that only `flushed` loaded are given back (see
-    /// [`Tree::evict`]).
+    /// Returns this version with `parent` as its new parent, after the store has received its ancestor
+    /// `flushed`. This shortens the chain of versions in memory, and releases the leaves that only `flushed`
+    /// changed (see [`Tree::evict`]).
     #[must_use]
     pub fn rebased(&self, parent: &Self, flushed: &Self) -> Self {
         let (tree, changed) = (self.without_leaves_of(flushed), Arc::clone(&self.0.changed));
         Self(Arc::new(Inner { parent: Some(parent.clone()), changed, tree }))
     }
 
-    /// The same version with another's tree: a mistake that only test builds make.
+    /// Returns this version with the tree of `other`. This injects a bug and exists only for tests.
     #[cfg(feature = "mistakes")]
     #[must_use]
     pub fn rooted_as(&self, other: &Self) -> Self {
@@ -254,7 +261,8 @@ impl Version {
         Self(Arc::new(Inner { parent, changed, tree }))
     }
 
-    /// How many versions there are from this one down to the stored one.
+    /// Returns the number of versions above the stored one, including this version. It is 0 for the stored
+    /// version.
     #[must_use]
     pub fn depth(&self) -> usize {
         self.0.parent.as_ref().map_or(0, |parent| parent.depth() + 1)

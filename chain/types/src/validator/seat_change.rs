@@ -7,58 +7,65 @@ use crate::mistakes::Mistake;
 use borsh::{BorshDeserialize, BorshSerialize};
 use serde::{Deserialize, Serialize};
 
-/// How far the time of a [`Presence`] may be from its block's, either way, milliseconds.
+/// Maximum difference between the time of a [`Presence`] and the time of its block, in milliseconds.
 pub const PRESENCE_MS: u64 = 60_000;
-/// How long a seat keeps its keys, milliseconds: new ones are approved so long after its last change at the earliest (R53).
+/// Minimum time between a validator's last key change and the approval of its next key rotation, in
+/// milliseconds.
+// Protocol rule R53.
 pub const KEYS_KEPT_MS: u64 = 600_000;
 
-/// A seat is given, taken away, given to another validator, or gets new keys.
+/// A validator set change, which adds, removes or replaces one validator, or rotates its keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SeatChange<'a> {
-    /// The identity that loses its seat.
+    /// The identity key of the validator to remove or replace, if any.
     pub leaves: Option<PublicKey>,
-    /// Who gets one: in the place of whoever loses it, and maybe the same with new keys.
+    /// The descriptor of the validator to add, if any. In a key rotation, its identity key equals `leaves`.
     pub card: Option<&'a Card>,
 }
 
-/// What a new consensus key signs of its change: that somebody holds it, and is there (R46b).
+/// The new consensus key's signature on a validator set change. It proves that someone holds the key at the
+/// time of the change.
+// Protocol rule R46b.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Presence {
-    /// When.
+    /// The time of signing, in Unix milliseconds. It must be within one minute of the block's time.
     pub time_ms: TimestampMs,
-    /// Over the change and the time.
+    /// The signature on the change and the time.
     pub signature: Signature,
 }
 
-/// Why a seat cannot change so.
+/// The reason why a validator set change is invalid.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum SeatError {
-    /// Neither is one lost nor gained.
-    #[error("it changes no seat")]
+    /// The change neither adds nor removes a validator.
+    #[error("the validator set change neither adds nor removes a validator")]
     Nothing,
-    /// Who is to lose it has none.
-    #[error("{0} has no seat")]
+    /// The identity key to remove is not in the validator set.
+    #[error("the identity key {0} is not in the validator set")]
     NoSeat(PublicKey),
-    /// The next set, or the card, is unsound.
+    /// The descriptor or the resulting validator set is invalid.
     #[error("{0}")]
     Set(#[from] ValidatorError),
-    /// A card of a validator that is marked as recovering, as none is any more.
-    #[error("the card of {0} has the mark \"recovering\"")]
+    /// The descriptor of the named validator has the reserved `recovering` flag.
+    #[error("the validator descriptor of {0} has `recovering` set, but it must be false")]
     Marked(String),
-    /// A key that had a seat, whoever's: what it signed then must stay all that it signed.
-    #[error("the consensus key {0} had a seat before; make new keys")]
+    /// The consensus key is or was in the validator set. A consensus key can be registered only once.
+    #[error("the consensus key {0} has already been used on this chain. Create new keys")]
     KeyUsed(PublicKey),
-    /// Nobody shows that the new consensus key is in use, or not lately.
+    /// The new consensus key's signature on the change is missing, invalid or not recent.
     #[error(
-        "the new consensus key has not signed the change within a minute of the block: send it again from its validator"
+        "the new consensus key has not signed the validator set change within a minute of the block's time. \
+         Submit the change again from the validator that holds the key"
     )]
     Absent,
 }
 
 impl SeatChange<'_> {
-    /// Whether a validator gets new keys and nothing else changes: that is for itself to decide (R52).
+    /// Returns whether the change is a key rotation, in which the validator keeps its identity key, name and
+    /// organisation. Only that validator approves such a change.
+    // Protocol rule R52.
     #[must_use]
     pub fn is_renewal(&self, present: &ValidatorSet) -> bool {
         let seat = self.leaves.and_then(|identity| present.seat_of(identity));
@@ -68,16 +75,18 @@ impl SeatChange<'_> {
         })
     }
 
-    /// Whether the same member keeps the seat.
+    /// Returns whether the removed and the added validator have the same identity key.
     #[must_use]
     pub fn keeps_seat(&self) -> bool {
         self.leaves.is_some() && self.leaves == self.card.map(|card| card.validator.identity)
     }
 
-    /// The validators of the next epoch: a new one comes last, or into the place of whoever leaves.
+    /// Returns the validator set after the change. A new validator takes the position of the one that it
+    /// replaces, or is otherwise appended.
     ///
     /// # Errors
-    /// Says why there can be no such set.
+    /// Fails if the change is empty, if the validator to remove is not in the set, or if the new set is
+    /// empty, too large or has a repeated key.
     pub fn apply(&self, present: &ValidatorSet) -> Result<ValidatorSet, SeatError> {
         let place = |identity| present.seat_of(identity).ok_or(SeatError::NoSeat(identity));
         let place = self.leaves.map(place).transpose()?.map(|(index, _)| usize::from(index.0));
@@ -91,7 +100,7 @@ impl SeatChange<'_> {
         Ok(ValidatorSet::distinct(seats)?)
     }
 
-    /// Signs it with the new consensus key.
+    /// Signs the change with the new consensus key at the given time.
     #[must_use]
     pub fn attend(&self, chain: ChainId, time_ms: TimestampMs, consensus: &SecretKey) -> Presence {
         let signature = consensus.sign(Domain::Seat, chain, &self.payload(time_ms));
@@ -106,10 +115,11 @@ impl SeatChange<'_> {
         (self.leaves, self.card, time_ms)
     }
 
-    /// Whether the card is sound, and whoever holds its consensus key was there at about the time `at`.
+    /// Verifies the descriptor, and that its consensus key signed the change within [`PRESENCE_MS`] of the
+    /// block time `at`. A change without a descriptor must have no `presence`.
     ///
     /// # Errors
-    /// Says what is wrong.
+    /// Fails if the descriptor is invalid, or if `presence` is missing, unexpected, invalid or not recent.
     pub fn check_card(
         &self,
         presence: Option<&Presence>,

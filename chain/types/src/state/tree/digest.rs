@@ -18,7 +18,7 @@ use crate::crypto::compress::{key_words, keyed_hashes};
 /// Bytes of one (key hash, value hash) pair.
 pub(super) const PAIR_BYTES: usize = 64;
 
-/// Digest of a subtree without keys, and so the root of an empty state.
+/// The digest of an empty subtree, which is also the root of an empty state.
 pub const EMPTY: Digest = *b"quorate/state-tree/v1/empty-node";
 const LEAF_KEY: Digest = *b"quorate/state-tree/v1/leaf-pairs";
 const PAIR_KEY: Digest = *b"quorate/state-tree/v1/inner-pair";
@@ -49,15 +49,15 @@ fn levels(children: &[Digest; 16]) -> ([Digest; 8], [Digest; 4], [Digest; 2]) {
     (eight, four, two)
 }
 
-/// Digest of an inner node from its children's, in the order of their nibbles.
+/// Computes the digest of an inner node from the digests of its 16 children, in nibble order.
 #[must_use]
 pub fn inner_digest(children: &[Digest; 16]) -> Digest {
     let (_, _, [left, right]) = levels(children);
     pair(&left, &right)
 }
 
-/// Digest of the subtree that these pairs make if they are at most [`LEAF_KEYS_MAX`]: a leaf, or empty.
-/// `None` when they are more. The caller has seen to their order.
+/// Computes the digest of a leaf from its pairs, which must be in ascending order. Returns [`EMPTY`] if there
+/// are no pairs, and `None` if there are more than [`LEAF_KEYS_MAX`].
 #[must_use]
 pub fn leaf_digest(pairs: &[Pair]) -> Option<Digest> {
     if pairs.is_empty() {

@@ -3,46 +3,46 @@
 use super::hashes::KeyHash;
 use super::prefix::Prefix;
 
-/// An error of the partition tree.
+/// An error from the state's Merkle tree or from one of its proofs.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// What the store holds under this prefix is not what the tree's digest covers: the store is damaged
-    /// there, or it is of another version than the tree.
-    #[error("stored leaf {prefix} does not match its digest")]
+    /// A stored leaf does not match its digest. The store is damaged, or holds a different version of the
+    /// state than the tree.
+    #[error("the stored leaf {prefix} of the state's Merkle tree does not match its hash")]
     Corrupt {
-        /// Where; everything outside of it is unaffected.
+        /// The position of the leaf. Keys outside this prefix are unaffected.
         prefix: Prefix,
     },
     /// The store could not be read.
-    #[error("cannot read stored leaf: {0}")]
+    #[error("cannot read a stored leaf of the state's Merkle tree: {0}")]
     Source(#[source] Box<dyn std::error::Error + Send + Sync>),
-    /// A full build was given keys out of strictly ascending order.
-    #[error("key {key:?} is not above the one before it")]
+    /// The keys that were passed to a full build are not in strictly ascending order.
+    #[error("cannot build the state's Merkle tree: the key {key:?} is out of order")]
     Unsorted {
         /// The first key that is out of order.
         key: KeyHash,
     },
-    /// The proof's leaf holds keys that don't belong where the asked key leads.
-    #[error("the proof is about another key")]
+    /// The leaf in the proof contains keys that do not belong at the position of the requested key.
+    #[error("the Merkle proof is for another key")]
     ForeignLeaf,
-    /// The proof is of another root.
-    #[error("the proof does not lead to the root")]
+    /// The proof leads to a different root.
+    #[error("the Merkle proof does not lead to the state root")]
     WrongRoot,
 }
 
 impl Error {
-    /// Wraps what the store said.
+    /// Wraps an error from the store in [`Error::Source`].
     pub fn source(error: impl std::error::Error + Send + Sync + 'static) -> Self {
         Self::Source(Box::new(error))
     }
 
-    /// Whether whoever sent the proof is to blame.
+    /// Returns whether the error means that a proof is invalid, which is the fault of its sender.
     #[must_use]
     pub const fn is_peer_fault(&self) -> bool {
         matches!(self, Self::ForeignLeaf | Self::WrongRoot)
     }
 
-    /// Whether the same call may succeed later with nothing repaired.
+    /// Returns whether the same call may succeed later without a repair.
     #[must_use]
     pub const fn is_transient(&self) -> bool {
         matches!(self, Self::Source(_))

@@ -3,31 +3,32 @@
 use borsh::{BorshDeserialize, BorshSerialize};
 use std::fmt;
 
-/// A hash of 32 bytes: a key's, a value's or a subtree's.
+/// A 32-byte hash of a key, a value or a subtree.
 pub type Digest = [u8; 32];
 
-/// BLAKE3 of a state key: its place in the tree.
+/// The BLAKE3 hash of a state key, which determines the key's position in the tree.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize, BorshDeserialize)]
 pub struct KeyHash(pub Digest);
 
-/// BLAKE3 of a state value.
+/// The BLAKE3 hash of a state entry's value.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize, BorshDeserialize)]
 pub struct ValueHash(pub Digest);
 
-/// What a leaf holds for each of its keys.
+/// The key hash and value hash that a leaf stores for one entry.
 pub type Pair = (KeyHash, ValueHash);
 
 /// A key and its new value hash; `None` deletes the key.
 pub(super) type Change = (KeyHash, Option<ValueHash>);
 
 impl KeyHash {
-    /// The hash of a key's bytes.
+    /// Hashes raw key bytes without a domain tag. For a ledger entry, use
+    /// [`StateKey::hash`](crate::state::StateKey::hash).
     #[must_use]
     pub fn of(key: &[u8]) -> Self {
         Self(*blake3::hash(key).as_bytes())
     }
 
-    /// The next hash; `None` after the last one.
+    /// Returns the next hash in ascending order, or `None` if this is the highest.
     #[must_use]
     pub fn successor(&self) -> Option<Self> {
         let mut next = *self;
@@ -48,7 +49,8 @@ impl KeyHash {
 }
 
 impl ValueHash {
-    /// The hash of a value's bytes.
+    /// Hashes raw value bytes without a domain tag. For a ledger entry, use
+    /// [`value_hash`](crate::state::value_hash).
     #[must_use]
     pub fn of(value: &[u8]) -> Self {
         Self(*blake3::hash(value).as_bytes())

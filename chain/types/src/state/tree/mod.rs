@@ -1,28 +1,27 @@
-//! The partition tree: one digest for the whole state, with proofs, cheap versions and a walk for diffs.
+//! The Merkle tree that commits to the entire state.
 //!
-//! A 16-ary tree over the nibbles of key hashes (PBFT §6.3: hierarchical state partitions, copy-on-write).
-//! A subtree with at most [`LEAF_KEYS_MAX`] keys is a leaf, one with more an inner node, so the shape follows
-//! from the content alone, whatever the order of changes that led to it.
+//! The tree has 16 branches per node, and the nibbles (hexadecimal digits) of a key's hash select its path. A
+//! subtree with at most [`LEAF_KEYS_MAX`] keys is a leaf, and a larger one is an inner node. The shape
+//! therefore depends only on the content, not on the order of changes. The design follows the partition tree
+//! of PBFT (section 6.3).
 //!
 //! ```text
 //!                      root  = inner
-//!            0 ┌────── 1 ─┬─── … ──┬─ f          16 children, hashed as a binary tree of 4 levels:
-//!              │          │        │             a proof carries 4 siblings a level
+//!            0 ┌────── 1 ─┬─── … ──┬─ f          16 children, hashed as a binary tree of 4 levels,
+//!              │          │        │             so a proof has 4 sibling digests per inner node
 //!            leaf       inner    empty
 //!         ≤ 32 pairs   0 … f
-//!      (key, value hash) └── leaf: its pairs loaded, or digest and count with the pairs in the store
+//!      (key, value hash) └── leaf: pairs in memory, or only a digest and count with the pairs in the store
 //! ```
 //!
-//! - [`Tree`] is one immutable version; a clone is one counted reference. [`Tree::update`] copies the
-//!   touched nodes only. The version of a block that is not committed is simply dropped.
-//! - Changed leaves stay loaded until the store holds them and [`Tree::evict`] gives them back. A stored leaf
-//!   is read through [`LeafSource`] and checked against its digest each time.
-//! - `digest.rs` what is hashed · `prefix.rs` places · `node.rs` nodes and stored leaves · `update.rs`,
-//!   `build.rs`, `evict.rs` making versions · `saved.rs`, `refresh.rs` what a checkpoint keeps of one, and
-//!   bringing it up to date · `walk.rs` leaf after leaf · `proof.rs` proofs · `summary.rs` nodes shown to other replicas.
+//! A [`Tree`] is one immutable version and is cheap to clone. [`Tree::update`] creates a new version and
+//! copies only the nodes that change. [`Tree::prove`] creates a [`Proof`] of a key's value or absence.
 //!
-//! Keys ground into one subtree cost what the depth costs: at most 63 levels, as at most 16 different keys
-//! share 63 nibbles.
+//! A changed leaf stays in memory until the store holds it and [`Tree::evict`] releases it. After that, the
+//! tree reads the leaf through a [`LeafSource`] and verifies it against its digest.
+//!
+//! An attacker who searches for keys with a common prefix can only make their paths longer. The limit is 63
+//! levels, because at most 16 different hashes share 63 nibbles.
 
 mod build;
 mod digest;
@@ -53,44 +52,45 @@ use std::collections::BTreeMap;
 use std::io::{self, Read, Write};
 use std::sync::Arc;
 
-/// Keys of the largest leaf.
+/// Maximum number of keys in a leaf.
 pub const LEAF_KEYS_MAX: usize = 32;
 
-/// Nibbles of a key hash: no path is longer.
+/// The number of nibbles in a key hash, which limits the depth of the tree.
 pub const DEPTH_MAX: usize = 64;
 
-/// The stored state, as far as the tree reads it.
+/// The store from which a tree reads the leaves that are not in memory.
 pub trait LeafSource {
-    /// All (key hash, value hash) pairs below `prefix`, ascending, as they were at the version whose stored
-    /// leaf is read (see [`Tree::evict`]). The tree checks them; a source need not.
+    /// Returns all pairs under `prefix` in ascending order, as of the tree version that is being read (see
+    /// [`Tree::evict`]). The tree verifies them, so the source does not need to.
     ///
     /// # Errors
-    /// [`Error::Source`] when the store cannot be read.
+    /// Returns [`Error::Source`] if the store cannot be read.
     fn leaf(&self, prefix: &Prefix) -> Result<Vec<Pair>, Error>;
 
-    /// The content that has this leaf digest, if the source kept it: a digest names one content, whatever the
-    /// version. A source that must really read says nothing.
+    /// Returns the cached pairs of the leaf with this digest, if any. The digest identifies the content in
+    /// every version. The default implementation has no cache.
     fn known(&self, digest: &Digest) -> Option<Arc<[Pair]>> {
         let _ = digest;
         None
     }
 
-    /// Told of a leaf that was read and fits its digest, so that it may be kept.
+    /// Receives a leaf that the tree has read and verified, so that the source can cache it. The default
+    /// implementation does nothing.
     fn learn(&self, digest: &Digest, pairs: &Arc<[Pair]>) {
         let _ = (digest, pairs);
     }
 }
 
-/// A store that gives all pairs below a prefix, however many there are.
+/// A store that can return all pairs under a prefix, without a limit on their number.
 pub trait RangeSource: LeafSource {
-    /// All pairs below `prefix`, ascending.
+    /// Returns all pairs under `prefix` in ascending order.
     ///
     /// # Errors
-    /// [`Error::Source`] when the store cannot be read.
+    /// Returns [`Error::Source`] if the store cannot be read.
     fn pairs_below(&self, prefix: &Prefix) -> Result<Vec<Pair>, Error>;
 }
 
-/// One version of the state's partition tree. Cheap to clone; never changes.
+/// One immutable version of the state's Merkle tree. It is cheap to clone.
 #[derive(Clone, Debug)]
 pub struct Tree {
     root: Node,
@@ -103,50 +103,50 @@ impl Default for Tree {
 }
 
 impl Tree {
-    /// The tree of a state without keys.
+    /// The tree of an empty state.
     pub const EMPTY: Self = Self { root: Node::Empty };
 
-    /// Builds from all pairs of the store in strictly ascending order; keeps digests, no pairs.
+    /// Builds a tree from all pairs of a store, in strictly ascending order. The tree keeps only digests in
+    /// memory.
     ///
     /// # Errors
-    /// [`Error::Unsorted`] when a key is not above the one before it, and the iterator's own errors.
+    /// Returns [`Error::Unsorted`] if the keys are out of order, or the first error from the iterator.
     pub fn try_build(pairs: impl IntoIterator<Item = Result<Pair, Error>>) -> Result<Self, Error> {
         let root = build::Builder::new(pairs.into_iter()).subtree(&Prefix::ROOT)?;
         Ok(Self { root })
     }
 
-    /// [`Tree::try_build`] from a source that does not fail.
+    /// Builds a tree as [`Tree::try_build`] does, from an iterator that cannot fail.
     ///
     /// # Errors
-    /// [`Error::Unsorted`] when a key is not above the one before it.
+    /// Returns [`Error::Unsorted`] if the keys are out of order.
     pub fn build(pairs: impl IntoIterator<Item = Pair>) -> Result<Self, Error> {
         Self::try_build(pairs.into_iter().map(Ok))
     }
 
-    /// The state root; [`EMPTY`] without keys.
+    /// Returns the state root, which is [`EMPTY`] if the tree has no keys.
     #[must_use]
     pub fn root(&self) -> Digest {
         self.root.digest()
     }
 
-    /// Number of keys.
+    /// Returns the number of keys.
     #[must_use]
     pub fn len(&self) -> u64 {
         self.root.count()
     }
 
-    /// Whether there are no keys.
+    /// Returns whether the tree has no keys.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
-    /// The version after `changes`, `None` for a deletion; this one stays as it is. Deleting a key that isn't
-    /// there is no change.
+    /// Returns a new version with `changes` applied. A value of `None` deletes the key, if it exists.
     ///
     /// # Errors
-    /// [`Error::Corrupt`] or [`Error::Source`] when a stored leaf that is changed, or merged after deletions,
-    /// cannot be had.
+    /// Returns [`Error::Corrupt`] or [`Error::Source`] if a stored leaf that must be changed or merged is
+    /// damaged or unreadable.
     pub fn update(
         &self,
         source: &dyn LeafSource,
@@ -172,19 +172,20 @@ impl Tree {
         Ok(Self { root: update::apply(&self.root, source, 0, &changes)? })
     }
 
-    /// This version with those loaded leaves given back to the store that it shares with `flushed`, looked
-    /// for on the ways to `keys`: all keys changed since the flush before, in any order. Root and content
-    /// stay.
+    /// Returns a copy of this version that releases from memory the leaves which the store now holds. The
+    /// root and the content are unchanged.
     ///
-    /// When it is legal: the store holds exactly the content of `flushed`, completely written, and this
-    /// version is `flushed` itself or made from it by updates. Call it on the later versions that are to live
-    /// on (the tip; tentative ones may simply keep their leaves until they are dropped) with `flushed` as it
-    /// was before its own eviction: what that gave back is no longer shared, and would stay in memory.
+    /// The store must hold exactly the content of `flushed`, completely written. This version must be
+    /// `flushed` or derived from it by updates. `keys` are all keys that changed since the previous flush, in
+    /// any order. Leaves on or next to their paths are released if this version shares them with `flushed`.
     ///
-    /// Versions *before* `flushed` must from then on be read through a source that undoes what was flushed
-    /// since (reverse deltas), or not at all: their stored leaves are of older content. A mistake is found,
-    /// not served: such a leaf answers [`Error::Corrupt`]. While a flush is under way, this version and
-    /// those after it may be used freely: what the flush overwrites is loaded in all of them.
+    /// Call this on each later version that you keep, and pass `flushed` as it was before its own eviction.
+    /// Otherwise the leaves are no longer shared and stay in memory. Short-lived versions can keep their
+    /// leaves until they are dropped.
+    ///
+    /// Versions older than `flushed` can afterwards be read only through a source that undoes the flushed
+    /// changes. With any other source, a changed leaf returns [`Error::Corrupt`] instead of wrong data. This
+    /// version and later ones stay usable during a flush, because they hold the overwritten leaves in memory.
     #[must_use]
     pub fn evict(&self, flushed: &Self, keys: impl IntoIterator<Item = KeyHash>) -> Self {
         let mut keys: Vec<_> = keys.into_iter().collect();
@@ -200,27 +201,27 @@ impl Tree {
         }
     }
 
-    /// This version with every loaded leaf given back. Legal only when the store holds exactly this version's
-    /// content (after genesis or a state transfer was written); walks the whole tree.
+    /// Returns a copy of this version with all leaves released from memory. The store must hold exactly this
+    /// version's content, as it does after genesis or state sync. This visits the whole tree.
     #[must_use]
     pub fn evict_all(&self) -> Self {
         Self { root: evict::evict_all(&self.root) }
     }
 
-    /// The key's value hash.
+    /// Returns the value hash of a key, or `None` if the key is absent.
     ///
     /// # Errors
-    /// As [`Tree::prove`].
+    /// Returns the same errors as [`Tree::prove`].
     pub fn get(&self, source: &dyn LeafSource, key: &KeyHash) -> Result<Option<ValueHash>, Error> {
         let (depth, node) = self.descend(key, DEPTH_MAX);
         let Some(pairs) = node.pairs(source, &Prefix::of(key, depth))? else { return Ok(None) };
         Ok(pairs.iter().find(|pair| pair.0 == *key).map(|pair| pair.1))
     }
 
-    /// Proof of the key's value hash, or that it isn't there.
+    /// Creates a proof of a key's value hash, or of its absence.
     ///
     /// # Errors
-    /// [`Error::Corrupt`] or [`Error::Source`] when the key's leaf is stored and cannot be had.
+    /// Returns [`Error::Corrupt`] or [`Error::Source`] if the key's stored leaf is damaged or unreadable.
     pub fn prove(&self, source: &dyn LeafSource, key: &KeyHash) -> Result<Proof, Error> {
         let mut levels = Vec::new();
         let mut node = &self.root;
@@ -235,19 +236,19 @@ impl Tree {
         Proof::new(levels, pairs).ok_or(Error::Corrupt { prefix })
     }
 
-    /// What other replicas need to know of the node at `prefix`: a state transfer or repair walks down where
-    /// digests differ. `None` when the tree has no node there, as a leaf or nothing lies above.
+    /// Returns a summary of the node at `prefix`, with which two trees can be compared from the root down.
+    /// Returns `None` if the path ends at a leaf or an empty subtree above `prefix`.
     #[must_use]
     pub fn node(&self, prefix: &Prefix) -> Option<Summary> {
         let (depth, node) = self.descend(&prefix.path(), prefix.depth());
         (depth == prefix.depth()).then(|| Summary::of(node))
     }
 
-    /// The pairs of the leaf at `prefix`, ascending and checked; `None` when there is an inner node or no
-    /// node. A scrub reads every leaf this way.
+    /// Returns the verified pairs of the leaf at `prefix` in ascending order. Returns `None` if there is an
+    /// inner node or no node at that position.
     ///
     /// # Errors
-    /// [`Error::Corrupt`] or [`Error::Source`] when the leaf is stored and cannot be had.
+    /// Returns [`Error::Corrupt`] or [`Error::Source`] if the stored leaf is damaged or unreadable.
     pub fn leaf(&self, source: &dyn LeafSource, prefix: &Prefix) -> Result<Option<Vec<Pair>>, Error> {
         let (depth, node) = self.descend(&prefix.path(), prefix.depth());
         if depth != prefix.depth() {
@@ -256,16 +257,15 @@ impl Tree {
         Ok(node.pairs(source, prefix)?.map(|pairs| pairs.to_vec()))
     }
 
-    /// The leaf of `key`, if its pairs are in memory, with its digest: what a source may [`learn`]
-    /// before the leaf is given back to the store.
-    ///
-    /// [`learn`]: LeafSource::learn
+    /// Returns the digest and the pairs of the leaf for `key`, if that leaf is in memory. Use it to fill a
+    /// cache through [`LeafSource::learn`] before the leaf is released.
     #[must_use]
     pub fn loaded_leaf(&self, key: &KeyHash) -> Option<(&Digest, &Arc<[Pair]>)> {
         self.descend(key, DEPTH_MAX).1.loaded()
     }
 
-    /// The digest of the leaf in which a key is, or would be; `None` where there is none.
+    /// Returns the digest of the leaf that contains or would contain `key`, or `None` if that subtree is
+    /// empty.
     #[must_use]
     pub fn leaf_digest(&self, key: &KeyHash) -> Option<Digest> {
         match self.descend(key, DEPTH_MAX).1 {
@@ -274,12 +274,15 @@ impl Tree {
         }
     }
 
-    /// This version with the leaves of `keys` read again from the store, whatever their digests were: for a
-    /// tree of an older version over a store that holds a later one, when `keys` are all that changed between.
-    /// The caller compares the root with one that it trusts.
+    /// Returns a copy of this version in which the leaves of `keys` are read again from the store, ignoring
+    /// their old digests.
+    ///
+    /// Use it to bring an older tree up to date with a newer store. `keys` must include every key that
+    /// changed in between. The caller must compare the resulting root with a trusted one.
     ///
     /// # Errors
-    /// [`Error::Corrupt`] or [`Error::Source`] when the store cannot be read, or a leaf beside does not fit.
+    /// Returns [`Error::Corrupt`] or [`Error::Source`] if a neighbouring leaf is damaged or the store cannot
+    /// be read.
     pub fn refreshed(
         &self,
         source: &dyn RangeSource,
@@ -294,23 +297,25 @@ impl Tree {
         Ok(Self { root: refresh::refresh(&self.root, source, 0, &keys)? })
     }
 
-    /// Writes shape, counts and leaf digests, 33 bytes a leaf; the pairs stay with the store.
+    /// Writes the tree's shape and the count and digest of each leaf, which takes 33 bytes per leaf. The
+    /// pairs are not written.
     ///
     /// # Errors
-    /// The writer's.
+    /// Returns any error from the writer.
     pub fn save(&self, into: &mut dyn Write) -> io::Result<()> {
         saved::save(&self.root, into)
     }
 
-    /// Reads what [`Tree::save`] wrote. Whether it is the tree it is said to be shows its root.
+    /// Reads a tree that [`Tree::save`] wrote. The caller must compare its root with a trusted one.
     ///
     /// # Errors
-    /// The reader's, and `InvalidData` for bytes that are no tree.
+    /// Returns any error from the reader, or `InvalidData` if the bytes do not describe a tree.
     pub fn load(from: &mut dyn Read) -> io::Result<Self> {
         Ok(Self { root: saved::load(from, 0)? })
     }
 
-    /// The first leaf whose keys are at or above `from`, for a walk over all of them: its prefix.
+    /// Returns the prefix of the first leaf whose range contains `from` or lies above it. Use it to iterate
+    /// over all leaves.
     #[must_use]
     pub fn leaf_from(&self, from: &KeyHash) -> Option<Prefix> {
         walk::leaf_from(&self.root, &Prefix::ROOT, from)

@@ -116,7 +116,7 @@ impl Node {
     /// An inner node; the children hold more than [`LEAF_KEYS_MAX`] keys.
     pub(super) fn inner(children: [Self; 16]) -> Self {
         let count = children.iter().map(Self::count).sum();
-        assert!(count > LEAF_KEYS_MAX as u64, "so few keys make a leaf");
+        assert!(count > LEAF_KEYS_MAX as u64, "an inner node must have more keys than a leaf can hold");
         let digest = inner_digest(&std::array::from_fn(|nibble| children[nibble].digest()));
         Self::Inner(Arc::new(Inner { digest, count, children }))
     }

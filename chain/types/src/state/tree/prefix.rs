@@ -7,10 +7,11 @@ use borsh::io::{Read, Result as IoResult};
 use borsh::{BorshDeserialize, BorshSerialize};
 use std::fmt;
 
-/// 0 to 64 nibbles of a key hash. Ordered by path: a prefix sorts before what lies below it.
+/// A position in the tree, given by the first 0 to 64 nibbles of the key hashes under it. A prefix sorts
+/// before its descendants.
 ///
-/// Text form: its hex digits and `*`. Encoding: the 32 bytes, nibbles behind the prefix zero, then the
-/// length as one byte.
+/// It is displayed as its hexadecimal digits followed by `*`. Its encoding is 32 bytes, in which the unused
+/// nibbles are zero, followed by one byte for the length.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize)]
 pub struct Prefix {
     bytes: [u8; 32],
@@ -18,10 +19,10 @@ pub struct Prefix {
 }
 
 impl Prefix {
-    /// The whole tree.
+    /// The empty prefix, which covers the whole tree.
     pub const ROOT: Self = Self { bytes: [0; 32], length: 0 };
 
-    /// The first `length` nibbles of a key hash; all 64 when `length` is above that.
+    /// Returns the first `length` nibbles of a key hash. A length above 64 is treated as 64.
     #[must_use]
     pub fn of(key: &KeyHash, length: usize) -> Self {
         let length = length.min(DEPTH_MAX);
@@ -33,13 +34,14 @@ impl Prefix {
         Self { bytes, length: length as u8 }
     }
 
-    /// How many nibbles: the depth of the node at this prefix.
+    /// Returns the number of nibbles, which is the depth of the node at this prefix.
     #[must_use]
     pub const fn depth(&self) -> usize {
         self.length as usize
     }
 
-    /// The place one level down; `None` for a nibble above 15 or below a prefix of 64 nibbles.
+    /// Returns the prefix extended by one nibble, or `None` if `nibble` is above 15 or the prefix already has
+    /// 64 nibbles.
     #[must_use]
     pub fn child(&self, nibble: u8) -> Option<Self> {
         if nibble > 15 || self.depth() >= DEPTH_MAX {
@@ -50,13 +52,13 @@ impl Prefix {
         Some(child)
     }
 
-    /// Whether the key lies below this prefix.
+    /// Returns whether the key hash starts with this prefix.
     #[must_use]
     pub fn contains(&self, key: &KeyHash) -> bool {
         Self::of(key, self.depth()) == *self
     }
 
-    /// The lowest and the highest key hash below this prefix, both inclusive: what a store scans.
+    /// Returns the lowest and the highest key hash that start with this prefix.
     #[must_use]
     pub fn range(&self) -> (KeyHash, KeyHash) {
         let mut last = self.bytes;
@@ -79,7 +81,7 @@ impl BorshDeserialize for Prefix {
         let length = u8::deserialize_reader(reader)?;
         let prefix = Self { bytes, length };
         if usize::from(length) > DEPTH_MAX || Self::of(&KeyHash(bytes), usize::from(length)) != prefix {
-            return Err(invalid("not a prefix in canonical form"));
+            return Err(invalid("a Merkle tree prefix is not canonically encoded"));
         }
         Ok(prefix)
     }

@@ -13,10 +13,11 @@ use crate::codec::{List, invalid};
 use borsh::io::{Read, Result as IoResult};
 use borsh::{BorshDeserialize, BorshSerialize};
 
-/// No encoded proof is longer, in bytes.
+/// Maximum size of an encoded [`Proof`], in bytes.
 pub const PROOF_BYTES_MAX: usize = 8 + DEPTH_MAX * SIBLINGS * 32 + LEAF_KEYS_MAX * PAIR_BYTES;
 
-/// What leads from a root to one key's leaf.
+/// A Merkle proof of one key's value hash or absence. It contains the key's whole leaf and the path from the
+/// root to that leaf.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize)]
 pub struct Proof {
     /// The siblings in each inner node on the way, root first; in a node the highest pair first.
@@ -31,10 +32,12 @@ impl Proof {
         Some(Self { levels: List::new(levels).ok()?, leaf: List::new(leaf).ok()? })
     }
 
-    /// The key's value hash in the state with this root; `None` when the state does not have the key.
+    /// Verifies the proof against `root`, and returns the key's value hash, or `None` if the key is proven to
+    /// be absent.
     ///
     /// # Errors
-    /// [`Error::ForeignLeaf`] or [`Error::WrongRoot`] when the proof shows neither.
+    /// Returns [`Error::ForeignLeaf`] or [`Error::WrongRoot`] if the proof is not valid for this key and
+    /// root.
     pub fn verify(&self, root: &Digest, key: &KeyHash) -> Result<Option<ValueHash>, Error> {
         let place = Prefix::of(key, self.levels.len());
         if !self.leaf.iter().all(|(key, _)| place.contains(key)) {
@@ -53,7 +56,7 @@ impl Proof {
         Ok(self.leaf.iter().find(|pair| pair.0 == *key).map(|pair| pair.1))
     }
 
-    /// Inner nodes between the root and the leaf.
+    /// Returns the number of inner nodes on the path from the root to the leaf.
     #[must_use]
     pub fn depth(&self) -> usize {
         self.levels.len()
@@ -65,7 +68,7 @@ impl BorshDeserialize for Proof {
         let levels = List::deserialize_reader(reader)?;
         let leaf = List::<Pair, 0, LEAF_KEYS_MAX>::deserialize_reader(reader)?;
         if !leaf.is_sorted_by(|a, b| a.0 < b.0) {
-            return Err(invalid("pairs of a leaf out of order"));
+            return Err(invalid("the entries of a Merkle tree leaf are out of order"));
         }
         Ok(Self { levels, leaf })
     }

@@ -48,5 +48,5 @@ pub(super) fn load(from: &mut dyn Read, depth: usize) -> io::Result<Node> {
 }
 
 fn no_tree() -> io::Error {
-    io::Error::new(ErrorKind::InvalidData, "these bytes are no tree")
+    io::Error::new(ErrorKind::InvalidData, "the data is not a valid saved Merkle tree")
 }

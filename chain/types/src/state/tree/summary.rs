@@ -8,26 +8,26 @@ use crate::codec::invalid;
 use borsh::io::{Read, Result as IoResult};
 use borsh::{BorshDeserialize, BorshSerialize};
 
-/// What lies at a place of the tree.
+/// A description of one node of the tree.
 ///
-/// From a peer, only what [`Summary::digest`] covers is proven, once it equals a digest that is trusted: the
-/// children of an inner node, and that a subtree is empty. Counts are hints until the pairs are here.
+/// If a summary comes from a peer, compare [`Summary::digest`] with a trusted digest. A match proves the
+/// children of an inner node, or that a subtree is empty. It does not prove the counts.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize)]
 pub enum Summary {
-    /// No keys.
+    /// A subtree without keys.
     Empty,
-    /// 1 to [`LEAF_KEYS_MAX`] keys.
+    /// A leaf with 1 to [`LEAF_KEYS_MAX`] keys.
     Leaf {
-        /// Over the pairs, see [`leaf_digest`](super::leaf_digest).
+        /// The digest of the leaf's pairs. See [`leaf_digest`](super::leaf_digest).
         digest: Digest,
-        /// How many keys.
+        /// The number of keys in the leaf.
         count: u8,
     },
-    /// More than [`LEAF_KEYS_MAX`] keys.
+    /// An inner node with more than [`LEAF_KEYS_MAX`] keys under it.
     Inner {
-        /// Digests of the children, by nibble; [`EMPTY`] where there is none.
+        /// The digests of the children in nibble order. An empty child has the digest [`EMPTY`].
         children: Box<[Digest; 16]>,
-        /// How many keys below.
+        /// The number of keys under the node.
         count: u64,
     },
 }
@@ -44,7 +44,7 @@ impl Summary {
         }
     }
 
-    /// Digest of the node; an inner node's is computed from its children.
+    /// Returns the node's digest. For an inner node, it is computed from the children.
     #[must_use]
     pub fn digest(&self) -> Digest {
         match self {
@@ -54,7 +54,7 @@ impl Summary {
         }
     }
 
-    /// How many keys, as said.
+    /// Returns the number of keys that the summary declares.
     #[must_use]
     pub const fn count(&self) -> u64 {
         match self {
@@ -77,13 +77,13 @@ impl BorshDeserialize for Summary {
                 children: Box::new(<[Digest; 16]>::deserialize_reader(reader)?),
                 count: u64::deserialize_reader(reader)?,
             },
-            _ => return Err(invalid("unknown kind of node")),
+            _ => return Err(invalid("unknown kind of Merkle tree node")),
         };
         let leaf = (1..=LEAF_KEYS_MAX as u64).contains(&summary.count());
         if leaf == matches!(summary, Self::Leaf { .. }) && summary.count() > 0 {
             Ok(summary)
         } else {
-            Err(invalid("a node of that kind has another number of keys"))
+            Err(invalid("a Merkle tree node has an invalid number of keys for its kind"))
         }
     }
 }
