@@ -1,5 +1,6 @@
 //! What each instruction takes at its worst, beside what it costs: processor time and bytes written, journal and store
-//! together. The costs of version 2 of the rules, and their table in docs/LEDGER.md, come from here.
+//! together. The costs of version 2 of the rules, and their table in docs/reference/instructions.md,
+//! come from here.
 
 use crate::meter::timed;
 use crate::setup::{CHAIN, id, unsigned_steps};

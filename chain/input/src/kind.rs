@@ -94,7 +94,8 @@ impl FileKind {
     pub fn too_long(self) -> String {
         let Self { name, bytes_max, .. } = self;
         format!(
-            "longer than the {bytes_max} bytes that are allowed for {name}. Check that this is the right file"
+            "the file is longer than the {bytes_max} bytes that are allowed for {name}. Check that this is \
+             the right file"
         )
     }
 
@@ -118,7 +119,10 @@ impl FileKind {
             let cause = if limit == self.bytes_max {
                 self.too_long()
             } else {
-                format!("longer than the {limit} bytes that are allowed from a pipe. Save it to a file first")
+                format!(
+                    "the input is longer than the {limit} bytes that are allowed from a pipe. Save it to a \
+                     file first"
+                )
             };
             io::Error::new(ErrorKind::FileTooLarge, cause)
         };

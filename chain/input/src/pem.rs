@@ -59,7 +59,9 @@ pub fn certificates(file: &[u8]) -> Result<Vec<Vec<u8>>, Invalid> {
         .map(Block::der)
         .collect::<Result<Vec<_>, _>>()?;
     if all.is_empty() {
-        return Err(Invalid::new("no certificate in it: expected a line -----BEGIN CERTIFICATE-----"));
+        return Err(Invalid::new(
+            "the file contains no certificate: expected a line -----BEGIN CERTIFICATE-----",
+        ));
     }
     Ok(all)
 }
@@ -71,9 +73,9 @@ pub fn certificates(file: &[u8]) -> Result<Vec<Vec<u8>>, Invalid> {
 pub fn private_key(file: &[u8]) -> Result<String, Invalid> {
     let blocks = blocks(file)?;
     let mut keys = blocks.iter().filter(|block| block.is_key());
-    let key = keys
-        .next()
-        .ok_or_else(|| Invalid::new("no key in it: expected a line -----BEGIN PRIVATE KEY-----"))?;
+    let key = keys.next().ok_or_else(|| {
+        Invalid::new("the file contains no key: expected a line -----BEGIN PRIVATE KEY-----")
+    })?;
     if let Some(second) = keys.next() {
         return Err(second.invalid("is a second key. Keep only the key of the certificate"));
     }
@@ -209,7 +211,7 @@ mod tests {
         for (file, expected) in [
             (key.repeat(2).into_bytes(), "second key"),
             (block("ENCRYPTED PRIVATE KEY").into_bytes(), "passphrase"),
-            (block("CERTIFICATE").into_bytes(), "no key in it"),
+            (block("CERTIFICATE").into_bytes(), "contains no key"),
             (DER.to_vec(), "DER"),
         ] {
             assert!(private_key(&file).unwrap_err().to_string().contains(expected), "{expected}");

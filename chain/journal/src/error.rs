@@ -11,7 +11,7 @@ use super::owner::Owner;
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// The file system refused.
-    #[error("{operation} {}: {source}{}", path.display(), Lack::next_step(source))]
+    #[error("cannot {operation} {}: {source}{}", path.display(), Lack::next_step(source))]
     Io {
         /// What was tried.
         operation: &'static str,
@@ -31,7 +31,9 @@ pub enum Error {
         what: Corruption,
     },
     /// A segment was written by a version that this one can't read.
-    #[error("{} has journal format {found}, this program reads {}", path.display(), VERSION)]
+    #[error(
+        "{} has journal format {found}, but this release reads format {}. Use the release that wrote the \
+         file", path.display(), VERSION)]
     Version {
         /// The segment's file.
         path: PathBuf,
@@ -40,7 +42,8 @@ pub enum Error {
     },
     /// A segment of another journal is where this one's should be. Put the right file back.
     #[error(
-        "{} is of the journal of {found}; here belongs that of {expected}. Put the right file back", path.display()
+        "the journal file {} belongs to {found}, but this directory is for {expected}. Restore the correct \
+         file", path.display()
     )]
     Foreign {
         /// The segment's file.
@@ -51,10 +54,10 @@ pub enum Error {
         expected: Owner,
     },
     /// The options contradict each other.
-    #[error("journal options: {0}")]
+    #[error("invalid journal options: {0}")]
     Options(&'static str),
     /// A payload is longer than `record_bytes_max`.
-    #[error("record of {bytes} bytes, at most {max} fit")]
+    #[error("cannot append a journal record of {bytes} bytes, because the limit is {max}")]
     TooLarge {
         /// Its length.
         bytes: u64,
@@ -62,10 +65,13 @@ pub enum Error {
         max: u64,
     },
     /// A sync failed before, so nothing is known to be durable any more: the node must stop.
-    #[error("an earlier sync of the journal failed")]
+    #[error(
+        "the journal cannot be used, because an earlier write or sync to disk failed. Check the disk and \
+         restart the node"
+    )]
     Poisoned,
     /// The position was pruned.
-    #[error("position {position} was pruned, the first is {first}")]
+    #[error("the journal record at {position} was pruned. The first remaining record is at {first}")]
     Pruned {
         /// What was asked for.
         position: Position,
@@ -73,7 +79,7 @@ pub enum Error {
         first: Position,
     },
     /// No record starts at or can start at this position.
-    #[error("no record at position {position}, the journal ends at {end}")]
+    #[error("the journal has no record at position {position}. It ends at {end}")]
     OutOfRange {
         /// What was asked for.
         position: Position,
@@ -92,28 +98,28 @@ pub enum Error {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum Corruption {
     /// The segment's header is damaged.
-    #[error("segment header is damaged")]
+    #[error("the header of the journal file is damaged")]
     SegmentHeader,
     /// The segment is of another journal of the same owner, or its first sequence number doesn't follow.
-    #[error("segment does not belong here")]
+    #[error("the file is from another journal, or does not continue the previous file")]
     ForeignSegment,
     /// A segment between others is missing.
-    #[error("segment is missing")]
+    #[error("this file of the journal is missing")]
     MissingSegment,
     /// The file doesn't have the length its header says.
-    #[error("segment has the wrong length")]
+    #[error("the length of the journal file differs from the length in its header")]
     SegmentLength,
     /// The record's header is damaged.
-    #[error("record header is damaged")]
+    #[error("the header of a journal record is damaged")]
     RecordHeader,
     /// The record's payload is damaged.
-    #[error("record payload is damaged")]
+    #[error("the content of a journal record is damaged")]
     RecordPayload,
     /// Records that were durable are missing here.
-    #[error("record is missing")]
+    #[error("a journal record that had been synced to disk is missing")]
     MissingRecord,
     /// The record's sequence number doesn't follow the one before.
-    #[error("record is out of sequence")]
+    #[error("a journal record is out of sequence")]
     Sequence,
 }
 

@@ -58,12 +58,13 @@ impl fmt::Display for Lack {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Self::Space => "make space on that disk",
-            Self::Files => "let the node open more files (LimitNOFILE of its service, or ulimit -n)",
+            Self::Files => "raise the node's limit on open files (LimitNOFILE of its service, or ulimit -n)",
             Self::Memory => "give the node more memory",
             Self::Permission => {
-                "let the node's user write there, and look whether the disk is mounted read-only"
+                "check that the node's user has permission to access that path, and that the disk is not \
+                 mounted read-only"
             }
-            Self::Disk => "the disk failed: look at the system's log (dmesg)",
+            Self::Disk => "the disk reported a failure, so check the kernel log (dmesg)",
         })
     }
 }

@@ -54,7 +54,7 @@ impl fmt::Display for Owner {
         match self {
             Self::Chain(chain) => write!(f, "the chain {chain}"),
             Self::Votes(id) if *id == [0; 16] => f.write_str("a node without a consensus key"),
-            Self::Votes(id) => write!(f, "the vote record {}", hex::encode(id)),
+            Self::Votes(id) => write!(f, "the vote log {}", hex::encode(id)),
         }
     }
 }

@@ -183,7 +183,9 @@ pub(super) fn state_value_hash(entry: &[u8]) -> ValueHash {
 
 /// A stored state entry as the tree sees it.
 pub(super) fn pair(key: &[u8], entry: &[u8]) -> Result<Pair, StoreError> {
-    let hash = key.try_into().map_err(|_| StoreError::Failed("a key that is no hash".into()))?;
+    let hash = key
+        .try_into()
+        .map_err(|_| StoreError::Failed("the key of a state entry is not a 32-byte hash".into()))?;
     Ok((KeyHash(hash), state_value_hash(entry)))
 }
 

@@ -10,12 +10,13 @@ use std::path::PathBuf;
 #[derive(Debug, thiserror::Error)]
 pub enum LedgerError {
     /// Another process has the folder.
-    #[error("{0} is in use by another process; stop that one, or use another folder")]
+    #[error("{0} is in use by another process. Stop that process, or use another directory")]
     Locked(PathBuf),
     /// The folder holds another chain.
     #[error(
-        "{path} holds the chain {found}, not {expected}. Either the genesis document is the wrong one, or the folder \
-         was begun with a wrong one: then move its chain, state and journal/chain aside, and leave journal/votes"
+        "{path} holds the chain {found}, but the genesis document is for {expected}. Check that the genesis \
+         document is the right one. If it is, move chain, state and journal/chain out of that directory, \
+         but leave journal/votes (the vote log) in place"
     )]
     OtherChain {
         /// The folder.
@@ -28,12 +29,12 @@ pub enum LedgerError {
     /// The file that says whose the data folder is says nothing that makes sense. It may be removed: the journal's
     /// files say it too.
     #[error(
-        "{0} is damaged: it must hold the chain's id and the folder's format. Remove it: it is written again, and \
-         the journal's own files show whether the folder is of this chain"
+        "{0} is damaged: it should contain the chain id and the data format version. Delete this file. The \
+         node recreates it after checking that the journal belongs to this chain"
     )]
     ChainFile(PathBuf),
     /// The journal failed or is damaged.
-    #[error("journal: {0}")]
+    #[error("cannot use the block journal: {0}")]
     Journal(journal::Error),
     /// sled failed or holds a damaged value.
     #[error("{0}")]
@@ -42,7 +43,10 @@ pub enum LedgerError {
     #[error("{0}")]
     State(StateError),
     /// A state or a block of a height that is not kept.
-    #[error("that is kept for heights {first} to {last} only; ask for one of these")]
+    #[error(
+        "this node keeps the requested data only for heights {first} to {last}. Request a height in that \
+         range"
+    )]
     Pruned {
         /// The lowest height that can be read.
         first: Height,
@@ -50,7 +54,10 @@ pub enum LedgerError {
         last: Height,
     },
     /// This node does not index what is asked for.
-    #[error("this node does not index {what} (index = {own}); ask one with index = {level}, or set it so")]
+    #[error(
+        "this node does not index {what} (index = {own}). Query a node with index = {level}, or change this \
+         node's setting"
+    )]
     NotIndexed {
         /// What was asked for.
         what: &'static str,
@@ -60,13 +67,17 @@ pub enum LedgerError {
         own: IndexLevel,
     },
     /// Something stored turned out damaged while the ledger was running. The next opening makes it again.
-    #[error("the ledger has stopped: {0}; start the node again, it then mends what can be mended")]
+    #[error(
+        "the ledger has stopped: {0}. Restart the node, which rebuilds a damaged state store. If the error \
+         returns, run `quorate ledger verify`"
+    )]
     Failed(String),
     /// The folder is of an older program.
     #[error(
-        "{path} has format {found}, this program has format {expected}; export the chain with the program that \
-         made it (quorate ledger export), move the old ledger aside, but leave journal/votes where it is, and import \
-         the chain (quorate ledger import)"
+        "{path} has format {found}, but this release uses data format {expected}. If the directory's format \
+         is higher, install a newer release. If it is lower, run `quorate ledger export` with the release \
+         that wrote it, move the old ledger aside but leave journal/votes (the vote log) in place, and run \
+         `quorate ledger import`"
     )]
     OtherFormat {
         /// The folder.
@@ -77,7 +88,7 @@ pub enum LedgerError {
         expected: u32,
     },
     /// Opening was stopped by who asked for it; the next one goes on.
-    #[error("opening was interrupted; the next one goes on")]
+    #[error("opening the ledger was interrupted. It continues at the next start")]
     Interrupted,
     /// A file beside journal and store could not be read or written.
     #[error("{path}: {source}{}", Lack::next_step(source))]
@@ -96,16 +107,19 @@ pub enum LedgerError {
         what: String,
     },
     /// The caller commits what it has not executed.
-    #[error("block {0} was not executed on the committed tip")]
+    #[error("block {0} has not been executed on top of the latest committed block")]
     NotExecuted(BlockHash),
     /// The parent ends its epoch and is not committed yet: no child is executed before (R45).
-    #[error("block {0} ends its epoch and is not committed yet")]
+    #[error("block {0} ends an epoch and must be committed before its child can be executed")]
     EpochEnd(BlockHash),
     /// The certificate, or the path of headers to its block, does not fit the block.
-    #[error("the certificate does not fit block {0}")]
+    #[error("the commit certificate does not match block {0}")]
     Certificate(BlockHash),
     /// A quorum certified another result than the own execution gave (R36).
-    #[error("the chain has the result {certified} at height {height}, this node has {own}")]
+    #[error(
+        "this node's execution of block {height} gave the result {own}, but the validators certified \
+         {certified}"
+    )]
     Diverged {
         /// The height whose results differ.
         height: Height,
@@ -115,10 +129,10 @@ pub enum LedgerError {
         certified: ResultHash,
     },
     /// So many executed blocks wait for their commit, each needed by the next, that no more fit.
-    #[error("{0} executed blocks wait for their commit; no more fit")]
+    #[error("cannot execute another block, because {0} executed blocks are already waiting to be committed")]
     OverlaysFull(usize),
     /// Too many bodies wait for a commit. This is never returned, because the journal keeps any number of them.
-    #[error("{0} bodies wait for a commit; no more fit")]
+    #[error("cannot store another block, because {0} blocks are already waiting to be committed")]
     BodiesFull(usize),
 }
 
@@ -157,10 +171,10 @@ impl LedgerError {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum StoreError {
     /// The store's own failure.
-    #[error("store: {0}")]
+    #[error("state store error: {0}")]
     Failed(String),
     /// A value that does not fit its checksum.
-    #[error("store: the value at {table} {key} is damaged")]
+    #[error("the state store has a damaged value in the table {table} at the key {key}")]
     Damaged {
         /// Which table.
         table: &'static str,

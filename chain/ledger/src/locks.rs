@@ -60,7 +60,10 @@ impl Held {
         if cfg!(debug_assertions) {
             HELD.with_borrow_mut(|held| {
                 if let Some(last) = held.iter().max() {
-                    assert!(*last < rank, "takes the lock {rank:?} while it holds {last:?}");
+                    assert!(
+                        *last < rank,
+                        "lock order violation: the thread takes the lock {rank:?} while it holds {last:?}"
+                    );
                 }
                 held.push(rank);
             });
@@ -72,7 +75,11 @@ impl Held {
     fn check_alone(&self) {
         if cfg!(debug_assertions) {
             HELD.with_borrow(|held| {
-                assert!(held.len() == 1, "waits with the lock {:?} while it holds {held:?}", self.0)
+                assert!(
+                    held.len() == 1,
+                    "lock order violation: the thread waits with the lock {:?} while it holds {held:?}",
+                    self.0
+                )
             });
         }
     }

@@ -50,7 +50,7 @@ impl FromStr for IndexLevel {
             "none" => Ok(Self::None),
             "tx" => Ok(Self::Tx),
             "full" => Ok(Self::Full),
-            _ => Err(format!("index level {text:?}: not full, tx or none")),
+            _ => Err(format!("unknown index level {text:?}: expected full, tx or none")),
         }
     }
 }

@@ -188,7 +188,10 @@ fn read<T: BorshDeserialize>(
 }
 
 fn missing(position: Position, what: &str) -> LedgerError {
-    LedgerError::Damaged { height: Height::ZERO, what: format!("the journal has no {what} at {position}") }
+    LedgerError::Damaged {
+        height: Height::ZERO,
+        what: format!("the journal has no valid {what} record at {position}"),
+    }
 }
 
 pub(super) fn read_body(journal: &journal::Reader, position: Position) -> Result<Block, LedgerError> {

@@ -89,7 +89,7 @@ pub(super) fn catch_up(
         None => begin::begin(truth, store, level, watch)?,
     };
     if truth.shelf.is_pruned() && applied.scan_from < journal.first() {
-        return Err(damaged(applied.height, "the store is older than the blocks that are kept"));
+        return Err(damaged(applied.height, "the state store needs blocks that have been pruned"));
     }
     let kept = store.saved_tree().filter(|kept| kept.applied.scan_from >= journal.first());
     let manifest = store.manifest();
@@ -127,7 +127,12 @@ pub(super) fn catch_up(
                     replay.commit(&found, entry.position)?;
                 }
             }
-            kind => return Err(damaged(replay.tip.height, &format!("a journal record of kind {kind}"))),
+            kind => {
+                return Err(damaged(
+                    replay.tip.height,
+                    &format!("the journal has a record of the unknown kind {kind}"),
+                ));
+            }
         }
     }
     replay.write()?;
@@ -164,7 +169,10 @@ impl Replay<'_> {
             && header.epoch == self.tip.epoch
             && commit.certificate.epoch == self.tip.epoch;
         if !follows || block.hash() != commit.block {
-            return Err(damaged(commit.height, "a commit does not follow the one before it"));
+            return Err(damaged(
+                commit.height,
+                "a committed block in the journal does not follow the previous one",
+            ));
         }
         for changes in found.others(&self.journal.reader()) {
             self.set(changes?);
@@ -183,7 +191,10 @@ impl Replay<'_> {
             self.write()?;
         }
         if self.replayed.is_multiple_of(PROGRESS_HEIGHTS) {
-            tracing::info!(height = commit.height.0, "replaying the journal");
+            tracing::info!(
+                height = commit.height.0,
+                "replaying blocks from the journal into the state store"
+            );
         }
         match (self.watch)(commit.height) {
             ControlFlow::Continue(()) => Ok(()),
@@ -206,16 +217,24 @@ impl Replay<'_> {
             match kept.tree.refreshed(&Stored(self.store), touched) {
                 Ok(tree) if tree.root() == certified => return Ok((tree, true)),
                 Ok(_) => {
-                    tracing::warn!("the kept tree does not lead to the certified root; reading the state")
+                    tracing::warn!(
+                        "the saved Merkle tree does not match the certified state root, so it is rebuilt \
+                         from the state"
+                    )
                 }
-                Err(error) => tracing::warn!(%error, "the kept tree does not fit; reading the state"),
+                Err(error) => {
+                    tracing::warn!(
+                        %error,
+                        "cannot update the saved Merkle tree, so it is rebuilt from the state"
+                    )
+                }
             }
         }
         let tree = Tree::try_build(pairs_below(self.store, &Prefix::ROOT)).map_err(StateError::from)?;
         if tree.root() == certified || Mistake::VoteBeforeRootFits.is_made() {
             Ok((tree, false))
         } else {
-            Err(damaged(self.tip.height, "the state does not have the certified root"))
+            Err(damaged(self.tip.height, "the stored state does not match the certified state root"))
         }
     }
 }
@@ -227,7 +246,7 @@ fn tip_at(
     height: Height,
 ) -> Result<Tip, LedgerError> {
     if shelf.is_pruned() && height < shelf.first() {
-        let behind = || damaged(height, "the store is older than the blocks that are kept");
+        let behind = || damaged(height, "the state store needs blocks that have been pruned");
         return shelf.tip(&*shelf.at(height).ok_or_else(behind)?);
     }
     let start = Tip::genesis(genesis)?;
@@ -235,13 +254,19 @@ fn tip_at(
         return Ok(start);
     }
     let place: Option<BlockPlace> = stored(store, Table::Blocks, height.0)?;
-    let place = place.ok_or_else(|| damaged(height, "the applied block is missing"))?;
+    let place = place.ok_or_else(|| {
+        damaged(height, "the last block that was applied to the state store is missing from its index")
+    })?;
     let commit = read_commit(&journal.reader(), place.commit)?;
     let block = read_body(&journal.reader(), place.body)?;
     // Not from the state, which may hold later changes already.
     let epoch = block.header.epoch;
     let begun: Option<EpochStart> = stored(store, Table::Epochs, epoch.0)?;
-    let validators = begun.ok_or_else(|| damaged(height, "its epoch has no validators"))?.validators;
+    let validators = begun
+        .ok_or_else(|| {
+            damaged(height, "the validator set of the block's epoch is missing from the state store")
+        })?
+        .validators;
     let tip = Tip { epoch, validators: Arc::new(validators), ..start };
     Ok(tip.after(&block.header, &commit.as_ref()))
 }
@@ -276,7 +301,7 @@ pub(super) fn reindex(
     tip: Height,
     (indexed, level): (IndexLevel, IndexLevel),
 ) -> Result<(), LedgerError> {
-    tracing::info!(%level, heights = tip.0, "making the indexes from the journal");
+    tracing::info!(%level, heights = tip.0, "building the indexes from the journal");
     let batch = |height| {
         let applied = Applied { height: Height(height), scan_from: journal.first(), index: level };
         Batch::new(applied, Tree::EMPTY, 0)
@@ -285,7 +310,7 @@ pub(super) fn reindex(
     runs.begin_at(shelf.first(), level);
     for height in shelf.first().0..=tip.0 {
         let place: Option<BlockPlace> = stored(store, Table::Blocks, height)?;
-        let place = place.ok_or_else(|| damaged(Height(height), "the block is missing"))?;
+        let place = place.ok_or_else(|| damaged(Height(height), "the block is missing from the ledger"))?;
         let record = read_commit(&journal.reader(), place.commit)?;
         let block = read_body(&journal.reader(), place.body)?;
         let commit = Commit { record: record.as_ref(), position: place.commit, block: &block };
@@ -296,7 +321,7 @@ pub(super) fn reindex(
             write(store, runs, &std::mem::replace(&mut next, batch(height)))?;
         }
         if height.is_multiple_of(PROGRESS_HEIGHTS) {
-            tracing::info!(height, of = tip.0, "making the indexes from the journal");
+            tracing::info!(height, of = tip.0, "building the indexes from the journal");
         }
     }
     Ok(())

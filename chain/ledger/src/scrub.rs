@@ -108,7 +108,10 @@ impl Scrub {
                 walk.place = Place::Start;
                 walk.status.running = false;
                 walk.status.rounds += 1;
-                tracing::info!(height = walk.status.height.0, "the scrub found no damage");
+                tracing::info!(
+                    height = walk.status.height.0,
+                    "the background check of stored data (scrub) found no damage"
+                );
                 return Ok(false);
             }
         }
@@ -146,10 +149,12 @@ impl Scrub {
         let commit = read_commit(&self.shared.journal, place.commit)?;
         let block = read_body(&self.shared.journal, place.body)?;
         if block.hash() != place.hash || commit.block != place.hash || commit.height != height {
-            return Err(damaged("the journal has another block"));
+            return Err(damaged("the journal holds a different block than the index expects"));
         }
         if !fits(&block, &commit) {
-            return Err(damaged("the block's parts do not fit each other"));
+            return Err(damaged(
+                "the block's transactions, receipts or result do not match its header or certificate",
+            ));
         }
         Ok((block, commit))
     }
@@ -158,13 +163,13 @@ impl Scrub {
         let damaged = |what: &str| LedgerError::Damaged { height, what: what.to_owned() };
         let (block, commit) = self.read_whole(height, place)?;
         if self.shared.block_height(commit.block)? != Some(height) {
-            return Err(damaged("the block's hash leads elsewhere"));
+            return Err(damaged("the index of block hashes has a missing or wrong entry for this block"));
         }
         if self.shared.options.index >= IndexLevel::Tx {
             for (transaction, index) in block.transactions.iter().zip(0u32..) {
                 let found = self.shared.transaction_place(transaction.id())?;
                 if found.is_none_or(|found| (found.height, found.index) != (height, index)) {
-                    return Err(damaged("the index leads to another transaction"));
+                    return Err(damaged("the transaction index has a missing or wrong entry for this block"));
                 }
             }
         }
@@ -187,7 +192,7 @@ impl Scrub {
 
     /// One walk, paced; `false` when the ledger closes or has failed.
     fn round(&self, closes: &Receiver<()>) -> bool {
-        tracing::info!("the scrub begins");
+        tracing::info!("starting the background check of stored data (scrub)");
         let mut told = 0;
         loop {
             let began = Instant::now();
@@ -195,7 +200,11 @@ impl Scrub {
                 Ok(true) => {}
                 Ok(false) => return true,
                 Err(error) if is_passing(&error) => {
-                    tracing::warn!(%error, "the scrub waits");
+                    tracing::warn!(
+                        %error,
+                        "the background check of stored data (scrub) is paused for a minute, because a \
+                         system resource is exhausted"
+                    );
                     if !pause(closes, LACKING_PAUSE) {
                         return false;
                     }
@@ -206,7 +215,11 @@ impl Scrub {
             let ScrubStatus { state_percent, height, .. } = self.status();
             if state_percent / 10 > told {
                 told = state_percent / 10;
-                tracing::info!(state_percent, height = height.0, "scrubbing");
+                tracing::info!(
+                    state_percent,
+                    height = height.0,
+                    "the background check of stored data (scrub) is in progress"
+                );
             }
             if !pause(closes, (began.elapsed() * PAUSE_FACTOR).max(PAUSE_MIN)) {
                 return false;

@@ -107,13 +107,19 @@ impl Default for Limits {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum Refused {
     /// It is in the pool already, perhaps with more or fewer signatures.
-    #[error("the transaction is waiting in the pool already")]
+    #[error("the transaction is already in the mempool")]
     Duplicate,
     /// Another transaction of the account with this nonce waits.
-    #[error("another transaction of the account with nonce {0} is waiting")]
+    #[error(
+        "the mempool already has another transaction from this account with nonce {0}, and it cannot be \
+         replaced"
+    )]
     NonceTaken(Nonce),
     /// The nonce has been used, or is too far ahead.
-    #[error("the nonce is {found}, the account's next is {expected} and at most {ahead_max} ahead may wait")]
+    #[error(
+        "the transaction has nonce {found}, but the mempool accepts only {ahead_max} nonces, starting at \
+         the account's next nonce {expected}"
+    )]
     Nonce {
         /// The account's next nonce.
         expected: Nonce,
@@ -123,7 +129,10 @@ pub enum Refused {
         ahead_max: usize,
     },
     /// One before it is missing, and enough such wait already.
-    #[error("the nonce is {found}, but nothing with nonce {missing} is waiting; send that first")]
+    #[error(
+        "the mempool has no room for nonce {found} while the account's nonce {missing} is missing. Send \
+         that transaction first"
+    )]
     Gapped {
         /// The first that is missing.
         missing: Nonce,
@@ -131,7 +140,7 @@ pub enum Refused {
         found: Nonce,
     },
     /// The pool is full, for this account at least.
-    #[error("the pool is full; try again when blocks have been committed")]
+    #[error("the mempool is full. Try again after more blocks have been committed")]
     Full,
 }
 

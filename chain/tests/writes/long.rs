@@ -160,7 +160,7 @@ fn changes_that_are_damaged_are_found() {
     let verified = verify(data, &genesis, &VerifyOptions::default(), &mut go_on).unwrap();
     let listed = verified.findings.listed();
     assert!(
-        listed.iter().any(|damage| damage.what.contains("some of its changes are missing")),
+        listed.iter().any(|damage| damage.what.contains("some of its state changes are missing")),
         "{listed:?}"
     );
     assert_eq!(verified.findings.first_height(), Some(Height(1)));

@@ -31,14 +31,14 @@ fn check_with_root(text: &str, kind: FileKind, root: Option<Shape>) -> Result<us
         return Err(Invalid::new(kind.too_long()));
     }
     if text.trim_start().is_empty() {
-        return Err(Invalid::new(format_args!("it is empty, but should be {} in JSON", kind.name())));
+        return Err(Invalid::new(format_args!("the file is empty, but should be {} in JSON", kind.name())));
     }
     let mut values = 0;
     walk(text, &mut |path, shape| {
         values += 1;
         match root {
             _ if values > kind.values_max() => Err(format!(
-                "more than the {} values that are allowed for {}",
+                "the file has more than the {} values that are allowed for {}",
                 kind.values_max(),
                 kind.name()
             )),

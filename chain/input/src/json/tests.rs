@@ -44,7 +44,7 @@ fn an_unknown_tag_is_named() {
 fn a_file_of_another_shape_is_rejected() {
     for (text, expected) in [
         ("[false, 5]", "line 1: expected an object"),
-        (" \n", "it is empty"),
+        (" \n", "the file is empty"),
         ("{\"window\": 4", "line 1: the JSON ends too early"),
         ("// note\n{}", "line 1: invalid JSON at column 1: JSON has no comments"),
         ("```json\n{}\n```", "line 1: invalid JSON at column 1: this is a Markdown code fence"),

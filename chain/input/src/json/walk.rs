@@ -150,7 +150,9 @@ impl<'de> Visitor<'de> for &mut Walker<'_> {
             }
             self.path.push(Segment::Field(name.clone()));
             if !seen.insert(name) {
-                return Err(A::Error::custom("duplicate field: it is there twice. Keep only one"));
+                return Err(A::Error::custom(
+                    "duplicate field: it occurs twice in the same object. Keep only one",
+                ));
             }
             fields.next_value_seed(&mut *self)?;
             self.path.pop();

@@ -118,8 +118,15 @@ fn missing_segments_and_erased_records_are_told() {
     assert_eq!(entries.len(), records.len() - lost);
     let said: Vec<_> = damage.iter().map(ToString::to_string).collect();
     assert_eq!(said.len(), 2, "{said:?}");
-    assert!(said[0].contains("0000000002.journal") && said[0].contains("segment is missing"), "{said:?}");
-    assert!(said[1].contains("0000000003.journal") && said[1].contains("record is missing"), "{said:?}");
+    assert!(
+        said[0].contains("0000000002.journal") && said[0].contains("this file of the journal is missing"),
+        "{said:?}"
+    );
+    assert!(
+        said[1].contains("0000000003.journal")
+            && said[1].contains("record that had been synced to disk is missing"),
+        "{said:?}"
+    );
 }
 
 #[test]

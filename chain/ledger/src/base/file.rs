@@ -66,7 +66,7 @@ impl BaseFile {
         if rows.remainder() != self.id.ranges.to_le_bytes()
             || self.read(0, HEAD_BYTES as usize)? != self.head()
         {
-            return Err(self.damaged("it does not begin or end as this base does"));
+            return Err(self.damaged("the file's header or trailer does not match this state snapshot"));
         }
         let rows: Vec<Row> =
             rows.map(decode).collect::<Result<_, _>>().map_err(|error| self.damaged(error))?;
@@ -83,7 +83,8 @@ impl BaseFile {
         let row = self.read(row_at(&self.id, index), ROW_BYTES)?;
         let row =
             decode(&row).ok().filter(|row: &Row| (1..=RANGE_BYTES_MAX).contains(&(row.length as usize)));
-        let row = row.ok_or_else(|| self.damaged("a row of its table is none"))?;
+        let row =
+            row.ok_or_else(|| self.damaged("an entry in the state snapshot's table of ranges is invalid"))?;
         let bytes = self.read(row.offset, row.length as usize)?;
         row.open(&bytes).map_err(|what| self.damaged(what))?;
         Ok(bytes)

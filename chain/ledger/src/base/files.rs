@@ -94,8 +94,10 @@ impl Folder {
 
     /// A base is not begun, as fewer bytes are free.
     pub(crate) fn no_room(&self, height: Height, bytes: u64) -> LedgerError {
-        let needs =
-            format!("it needs {} MiB of free space, twice the reserve included", bytes.div_ceil(1 << 20));
+        let needs = format!(
+            "the state snapshot needs {} MiB of free space, including twice disk_reserve_bytes",
+            bytes.div_ceil(1 << 20)
+        );
         failed(&self.path(Kind::Base, height.0))(io::Error::new(ErrorKind::StorageFull, needs))
     }
 

@@ -37,22 +37,30 @@ impl Row {
     pub(crate) fn open(&self, mut bytes: &[u8]) -> Result<Vec<Item>, String> {
         let prefix = self.prefix;
         if bytes.len() != self.length as usize {
-            return Err(format!("the range {prefix} has {} bytes, not {}", bytes.len(), self.length));
+            return Err(format!(
+                "the range {prefix} of the state snapshot has {} bytes instead of {}",
+                bytes.len(),
+                self.length
+            ));
         }
         let mut items: Vec<Item> = Vec::new();
         while !bytes.is_empty() {
             let from = bytes;
-            let (key, _) = <(StateKey, StateValue)>::deserialize(&mut bytes)
-                .map_err(|_| format!("the range {prefix} holds what is no entry"))?;
+            let (key, _) = <(StateKey, StateValue)>::deserialize(&mut bytes).map_err(|_| {
+                format!("the range {prefix} of the state snapshot contains an entry that cannot be decoded")
+            })?;
             let key = key.hash();
             if !prefix.contains(&key) || items.last().is_some_and(|last| last.pair.0 >= key) {
-                return Err(format!("the range {prefix} has an entry out of its place"));
+                return Err(format!(
+                    "the range {prefix} of the state snapshot has an entry that is out of order or belongs \
+                     to another range"
+                ));
             }
             items.push(Item::new(key, from[..from.len() - bytes.len()].to_vec()));
         }
         let pairs: Vec<_> = items.iter().map(|item| item.pair).collect();
         if digest(&prefix, &pairs) != self.digest && !Mistake::RangeWithoutProof.is_made() {
-            return Err(format!("the range {prefix} does not fit the state root"));
+            return Err(format!("the range {prefix} of the state snapshot does not match the state root"));
         }
         Ok(items)
     }

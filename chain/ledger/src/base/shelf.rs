@@ -45,7 +45,7 @@ impl Base {
         if let Err(LedgerError::Damaged { what, .. }) = &read
             && self.damage.set(what.clone()).is_ok()
         {
-            tracing::error!(height = self.id.height.0, what, "a base is damaged");
+            tracing::error!(height = self.id.height.0, what, "a state snapshot is damaged");
         }
         read
     }
@@ -133,8 +133,9 @@ impl Shelf {
     }
 
     pub(crate) fn no_base(&self) -> LedgerError {
-        let what = "the blocks below are pruned, and no base is whole. A node that is started \
-                    mends it from its peers; without peers: quorate backup restore";
+        let what = "cannot rebuild the state, because earlier blocks are pruned and no state snapshot is intact. \
+             Start the node to fetch a snapshot from its peers. If it has no peers, use `quorate backup \
+             restore`";
         LedgerError::Damaged { height: self.first(), what: what.into() }
     }
 
@@ -327,7 +328,7 @@ impl Shelf {
     pub fn wait(&self, why: Option<String>) {
         let mut shown = self.shown.lock();
         if let Some(why) = why.as_ref().filter(|_| shown.waits != why) {
-            tracing::warn!(why, "the bases wait");
+            tracing::warn!(why, "work on state snapshots is delayed");
         }
         shown.waits = why;
     }
@@ -340,7 +341,7 @@ impl Shelf {
     pub(crate) fn begin(&self, task: Task, height: Height, total: u64) -> Working<'_> {
         let now = Instant::now();
         self.shown.lock().work = Some(Work { task, height, done: 0, total, began: now, told: now });
-        tracing::info!(height = height.0, bytes = total, "{} a base", task.name());
+        tracing::info!(height = height.0, bytes = total, "{} a state snapshot", task.name());
         Working(self)
     }
 }
@@ -362,7 +363,7 @@ impl Working<'_> {
                 of = work.total,
                 bytes_per_s = work.rate(),
                 seconds_left = work.left().map(|left| left.as_secs()),
-                "{} a base",
+                "{} a state snapshot",
                 work.task.name()
             );
         }

@@ -29,11 +29,11 @@ pub(crate) fn check_table(rows: &[Row], id: &BaseId, root: StateRoot) -> Result<
     });
     let is_named = rows.len() == id.ranges as usize && table_digest(rows) == id.table;
     if !is_named || end.is_none_or(|end| end - HEAD_BYTES != id.bytes) {
-        return Err("the table is not the one that the base is named by".into());
+        return Err("the table of ranges does not match the state snapshot's id".into());
     }
     let mut left = rows;
     if subtree(&Prefix::ROOT, &mut left) != root.0 || !left.is_empty() {
-        return Err("the table does not hash to the certified state root".into());
+        return Err("the state snapshot's table of ranges does not match the certified state root".into());
     }
     Ok(())
 }

@@ -10,8 +10,8 @@ use quorate_types::Height;
 pub enum StreamError {
     /// The block was pruned, or state transfer skipped it. This node will not have it again.
     #[error(
-        "block {height} is not stored on this node, because it was pruned or skipped by state transfer. The first \
-         stored block is {first}. Read the missing blocks from an archive node"
+        "block {height} is not stored on this node, because it was pruned or skipped by state sync. The \
+         first stored block is {first}. Read the missing blocks from an archive node"
     )]
     #[non_exhaustive]
     Pruned {

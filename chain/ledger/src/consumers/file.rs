@@ -1,7 +1,7 @@
 //! The stored positions of consumers: two checksummed files that are overwritten in turn.
 //!
 //! A write never touches the file with the newest complete generation, so a crash leaves either the old positions or
-//! the new ones. `docs/FORMATS.md` describes the bytes.
+//! the new ones. `docs/reference/formats.md` describes the bytes.
 
 use super::positions::{CONSUMER_NAME_BYTES_MAX, CONSUMERS_MAX, Positions, is_valid_name};
 use crate::error::LedgerError;

@@ -62,7 +62,8 @@ impl Reader {
             let own =
                 self.audit_blocks(&tip, &light, progress).and_then(|()| self.audit_state(&next, progress));
             next.store(SHARES, Ordering::Relaxed);
-            let panicked = |_| Err(LedgerError::Failed("reading the state has panicked".into()));
+            let panicked =
+                |_| Err(LedgerError::Failed("a thread panicked while it was verifying the state".into()));
             helpers.into_iter().map(|helper| helper.join().unwrap_or_else(panicked)).fold(own, Result::and)
         })?;
         self.shared.check()
@@ -96,19 +97,27 @@ impl Reader {
     fn audit_epochs(&self, tip: &Tip, progress: Progress<'_>) -> Result<LightClient, LedgerError> {
         let first = &self.shelf().first_validators;
         let begins_so = self.validators_of(Epoch::ZERO)?.as_ref() == Some(first);
-        require(begins_so, Height::ZERO, "the first validators are not those of genesis")?;
+        require(
+            begins_so,
+            Height::ZERO,
+            "the stored validator set of epoch 0 differs from the genesis document",
+        )?;
         let mut light = LightClient::new(self.chain(), first.clone());
         while light.epoch() < tip.epoch {
             tell(progress, 0)?;
             let end = self
                 .end_of(light.epoch())?
-                .ok_or_else(|| forged(tip.height, "the end of an epoch is missing"))?;
-            require(end.last.header.epoch == light.epoch(), tip.height, "an epoch has the end of another")?;
+                .ok_or_else(|| forged(tip.height, "the last block of an epoch is missing"))?;
+            require(
+                end.last.header.epoch == light.epoch(),
+                tip.height,
+                "the block that is stored as the end of an epoch belongs to another epoch",
+            )?;
             light.follow(&end).map_err(|error| forged(end.last.header.height, error))?;
         }
         let are_certified = light.validators(tip.epoch).is_ok_and(|set| *set == *tip.validators)
             && tip.validators.hash() == tip.result.next_set_hash;
-        require(are_certified, tip.height, "the validators are not the certified ones")?;
+        require(are_certified, tip.height, "the stored validator set differs from the certified one")?;
         Ok(light)
     }
 
@@ -122,14 +131,18 @@ impl Reader {
             require(
                 follow && note.certified.header.height == height,
                 height,
-                "a base has the note of another",
+                "the headers that are stored with a state snapshot do not belong to it",
             )?;
             for epoch in (0..base.id.epoch.0).map(Epoch) {
                 let (last, next) = self.shelf().needed_end(epoch)?;
                 verify(light, &last)?;
                 let is_end = last.header.epoch == epoch && last.result.next_set_hash == next.hash();
                 let leads_on = light.validators(epoch.next()).is_ok_and(|set| *set == next);
-                require(is_end && leads_on, height, "a base has a false end of an epoch")?;
+                require(
+                    is_end && leads_on,
+                    height,
+                    "a validator set change that is stored with a state snapshot does not match the chain",
+                )?;
             }
         }
         Ok(())
@@ -148,7 +161,7 @@ impl Reader {
             require(
                 (last.header.hash(), last.result.hash()) == named,
                 tip.height,
-                "the tip is not the certified block",
+                "the latest stored block does not match its commit certificate",
             )?;
         }
         for height in (first..=tip.height.0).rev().map(Height) {
@@ -156,10 +169,10 @@ impl Reader {
             let Some((block, commit)) =
                 self.shared.read_block(height, |place| self.scrub.read_whole(height, place))?
             else {
-                return require(height < self.first_block(), height, "there is no block");
+                return require(height < self.first_block(), height, "the block is missing from the ledger");
             };
             let is_named = (commit.block, commit.result.hash()) == named && block.header.height == height;
-            require(is_named, height, "the block is not the parent of the next")?;
+            require(is_named, height, "the stored block is not the parent that the next block names")?;
             named = (block.header.parent, block.header.parent_result);
         }
         Ok(())

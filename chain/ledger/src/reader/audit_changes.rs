@@ -67,12 +67,12 @@ impl Reader {
                         if tree.root() != root {
                             return Err(damaged(
                                 height,
-                                "the journal's changes do not give the certified state",
+                                "the state changes in the journal do not produce the certified state root",
                             ));
                         }
                     }
                     None if height < self.first_block() => continue 'start,
-                    None => return Err(damaged(height, "there is no block")),
+                    None => return Err(damaged(height, "the block is missing from the ledger")),
                 }
             }
             return Ok(true);
@@ -133,7 +133,10 @@ impl Reader {
                 let value = entry.value.as_ref().map(|value| value_hash(&entry.key, value));
                 let is_repeated = hashes.insert(entry.key.hash(), value).is_some();
                 if is_repeated || !is_commit && entry.key <= StateKey::Validators {
-                    return Err(damaged(height, "the journal has a change twice, or in the wrong record"));
+                    return Err(damaged(
+                        height,
+                        "the journal contains a state change twice, or in the wrong record",
+                    ));
                 }
             }
             Ok(())

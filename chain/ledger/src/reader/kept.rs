@@ -33,7 +33,7 @@ impl Reader {
     pub(crate) fn lacks(&self, height: Height) -> LedgerError {
         match self.first_block() {
             first if height < first => LedgerError::Pruned { first, last: self.tip().height },
-            _ => LedgerError::Damaged { height, what: "there is no block".into() },
+            _ => LedgerError::Damaged { height, what: "the block is missing from the ledger".into() },
         }
     }
 

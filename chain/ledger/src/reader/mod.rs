@@ -185,7 +185,7 @@ impl Reader {
         let Some(committed) = self.block(place.height)? else { return Ok(None) };
         let found = committed.transaction(place.index).filter(|found| found.transaction.id() == id);
         found.map(Some).ok_or_else(|| {
-            let what = format!("the index leads to another transaction than {id}");
+            let what = format!("the index entry for the transaction {id} points to a different transaction");
             LedgerError::Damaged { height: place.height, what }
         })
     }
@@ -304,7 +304,10 @@ impl Reader {
 }
 
 fn another_block(height: Height, hash: BlockHash) -> LedgerError {
-    LedgerError::Damaged { height, what: format!("the journal's block is not {hash}") }
+    LedgerError::Damaged {
+        height,
+        what: format!("the block in the journal does not have the expected hash {hash}"),
+    }
 }
 
 impl StateReader for Reader {

@@ -98,7 +98,9 @@ impl StateAt {
     /// As [`Self::get`].
     pub fn judge<T>(&self, read: Result<T, StateError>) -> Result<T, LedgerError> {
         match read {
-            Err(StateError::Missing(what)) => Err(self.shared.missing(format!("{what} are in the store"))),
+            Err(StateError::Missing(what)) => {
+                Err(self.shared.missing(format!("the state is incomplete: {what}")))
+            }
             read => Ok(read?),
         }
     }
@@ -114,7 +116,7 @@ impl StateAt {
         let proof = self.tree.prove(&leaves, &hash).map_err(|error| self.not_proven(&error.into()))?;
         let proven = proof.verify(&self.tree.root(), &hash).map_err(StateError::from)?;
         if proven != value.as_ref().map(|value| value_hash(key, value)) {
-            let what = format!("the entry at {key:?} does not fit the state root");
+            let what = format!("the stored entry {key:?} does not match the state root");
             return Err(self.not_proven(&StateError::Tree(what)));
         }
         Ok(StateProof { tip: Arc::clone(&self.tip), value, proof })

@@ -27,7 +27,10 @@ pub(super) fn begin(
         match at_base(truth, base, store, level, watch) {
             Ok(Some(applied)) => return Ok(applied),
             Err(error) if base.is_good() => return Err(error),
-            _ => tracing::warn!(height = base.id.height.0, "the store cannot be made from this base"),
+            _ => tracing::warn!(
+                height = base.id.height.0,
+                "cannot rebuild the state store from this state snapshot"
+            ),
         }
     }
     if !truth.shelf.is_pruned() {
@@ -141,7 +144,7 @@ fn index(
             .commit;
         let block = read_body(&journal.reader(), commit.body)?;
         if commit.height != next || block.hash() != commit.block {
-            return Err(damaged(next, "a commit does not follow the one before it"));
+            return Err(damaged(next, "a committed block in the journal does not follow the previous one"));
         }
         applied = Applied { height: next, scan_from: body_above.unwrap_or(position), index };
         batch.index(&Commit { record: commit.as_ref(), position, block: &block }, index);
@@ -150,7 +153,7 @@ fn index(
             write(store, runs, &std::mem::replace(&mut batch, Batch::new(applied, Tree::EMPTY, 0)))?;
         }
         if next.0.is_multiple_of(PROGRESS_HEIGHTS) {
-            tracing::info!(height = next.0, of = base.id.height.0, "making the indexes from the journal");
+            tracing::info!(height = next.0, of = base.id.height.0, "building the indexes from the journal");
         }
         go_on(watch, next)?;
     }

@@ -37,7 +37,11 @@ impl Build {
     pub(super) fn push(&mut self, store: &dyn Store, (key, value): Entry<'_>) -> Result<(), StoreError> {
         let widths = self.run.index.widths();
         if (key.len(), value.len()) != widths || self.last_key().is_some_and(|last| last >= key) {
-            let what = format!("{} can't take {} next", self.run, hex::encode(key));
+            let what = format!(
+                "cannot add the key {} to {}: it is out of order or has the wrong length",
+                hex::encode(key),
+                self.run
+            );
             return Err(StoreError::Failed(what));
         }
         if self.entries.len() >= self.run.index.page_entries() * (widths.0 + widths.1) {

@@ -168,7 +168,7 @@ impl Cursor {
             Some(next) => self.turn(store, &next),
             None if self.seen == self.run.entries => Ok(()),
             None => {
-                let what = format!("{} has {} entries, not {}", self.run, self.seen, self.run.entries);
+                let what = format!("{} has {} entries instead of {}", self.run, self.seen, self.run.entries);
                 Err(StoreError::Failed(what))
             }
         }

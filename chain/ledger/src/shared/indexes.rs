@@ -73,7 +73,8 @@ impl Shared {
             }
             manifest = now;
         }
-        Err(StoreError::Failed("runs are merged faster than they can be read".into()).into())
+        Err(StoreError::Failed("cannot read an index, because it was compacted during every attempt".into())
+            .into())
     }
 
     /// What an index whose entries are set once has at a key.
@@ -97,7 +98,7 @@ impl Shared {
         if height < self.shelf.first() {
             return Ok(None);
         }
-        self.there(place, height <= tip, || format!("the place of block {height} is missing"))
+        self.there(place, height <= tip, || format!("the index entry for block {height} is missing"))
     }
 
     /// Reads something of a block; `None` above the tip and for what is pruned, meanwhile too.
@@ -127,7 +128,7 @@ impl Shared {
     pub(crate) fn epoch_start(&self, epoch: Epoch) -> Result<Option<EpochStart>, LedgerError> {
         let last = self.tip().epoch;
         let start = self.index(Table::Epochs, &epoch.0.to_be_bytes())?;
-        self.there(start, epoch <= last, || format!("the start of epoch {epoch} is missing"))
+        self.there(start, epoch <= last, || format!("the index entry for epoch {epoch} is missing"))
     }
 
     /// Refuses what this node does not index.

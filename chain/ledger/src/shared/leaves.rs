@@ -53,7 +53,9 @@ impl Shared {
                 return Ok(entries.into_iter().filter_map(|(hash, value)| Some((hash, value?))).collect());
             }
         }
-        Err(StateError::Store(format!("the leaf {prefix} changes faster than it can be read")))
+        Err(StateError::Store(format!(
+            "the Merkle tree leaf {prefix} changed during every attempt to read it"
+        )))
     }
 }
 

@@ -157,9 +157,13 @@ impl Shared {
     /// Something stored is damaged: the ledger stops, and the next opening makes the store again.
     pub(super) fn fail(&self, what: &str) {
         if self.stop(what) {
-            tracing::error!("the store is made again at the next start");
+            tracing::error!("the state store will be rebuilt at the next start");
             if let Err(error) = self.store.mark_damaged(what) {
-                tracing::error!(%error, "and could not be marked so; move the folder data/state away");
+                tracing::error!(
+                    %error,
+                    "cannot mark the state store as damaged. Move the directory data/state aside before the \
+                     next start, so that it is rebuilt"
+                );
             }
         }
     }
@@ -240,7 +244,7 @@ impl Shared {
         let entry = leaf.entry().map_err(|error| error.to_string())?;
         let entry = entry.filter(|entry| state_value_hash(entry) == expected);
         let value = entry.and_then(|entry| state_value(key, &entry));
-        value.map(Some).ok_or_else(|| format!("the entry at {key:?} does not fit the state root"))
+        value.map(Some).ok_or_else(|| format!("the stored entry {key:?} does not match the state root"))
     }
 
     /// What a block is about to overwrite at the tip.

@@ -103,13 +103,13 @@ impl Run {
 
     /// A page of it that should be there is not.
     pub(crate) fn lost(&self, key: &[u8]) -> StoreError {
-        StoreError::Failed(format!("a page of {self} is missing: {}", hex::encode(key)))
+        StoreError::Failed(format!("a page of {self} is missing (first key: {})", hex::encode(key)))
     }
 }
 
 impl fmt::Display for Run {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "the index {} of heights {} to {}", self.index.name(), self.first, self.last)
+        write!(f, "the {} index for heights {} to {}", self.index.name(), self.first, self.last)
     }
 }
 
@@ -185,7 +185,10 @@ impl Manifest {
             }
             let expected = if index.is_kept(level) { height } else { Height::ZERO };
             if last != Some(expected) {
-                let what = format!("the runs of the index {} do not reach to height {height}", index.name());
+                let what = format!(
+                    "the {} index does not cover exactly the blocks up to height {height}",
+                    index.name()
+                );
                 return Err(StoreError::Failed(what));
             }
         }

@@ -145,7 +145,7 @@ pub trait Store: Send + Sync {
 
 /// Runs what may panic inside of sled, which it does on some damage.
 pub(super) fn guarded<T, E: From<StoreError>>(run: impl FnOnce() -> Result<T, E>) -> Result<T, E> {
-    let panicked = |_| Err(StoreError::Failed("sled panicked".into()).into());
+    let panicked = |_| Err(StoreError::Failed("the database engine (sled) panicked".into()).into());
     catch_unwind(AssertUnwindSafe(run)).unwrap_or_else(panicked)
 }
 

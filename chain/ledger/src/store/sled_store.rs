@@ -216,7 +216,10 @@ impl SledStore {
                 return Ok(aside);
             }
         }
-        Err(io::Error::other("a thousand damaged stores lie beside this one; remove some"))
+        Err(io::Error::other(
+            "cannot move the damaged state store aside, because 999 state.damaged-N directories already \
+             exist. Delete some of them",
+        ))
     }
 
     fn remove(&self, name: &str) -> Result<(), StoreError> {
@@ -224,11 +227,11 @@ impl SledStore {
     }
 
     fn database(&self) -> Result<&sled::Db, StoreError> {
-        self.database.as_ref().ok_or_else(|| failed("the store is closed"))
+        self.database.as_ref().ok_or_else(|| failed("the database is closed"))
     }
 
     fn table(&self, name: &str) -> Result<&sled::Tree, StoreError> {
-        self.tables.get(name).ok_or_else(|| failed("no such table"))
+        self.tables.get(name).ok_or_else(|| failed("a database table is missing"))
     }
 
     /// Reads or writes a bounded amount; on damaged files that may panic, or never end.
@@ -323,7 +326,9 @@ fn open_sled(path: &Path, cache_bytes: u64) -> Result<(sled::Db, Tables), Unopen
     let opened = catch_unwind(AssertUnwindSafe(open));
     // It may have panicked over what the system refused a thread of its.
     config.global_error()?;
-    Ok(opened.map_err(|_| Unopened::Damaged(failed("sled panicked while opening")))??)
+    Ok(opened.map_err(|_| {
+        Unopened::Damaged(failed("the database engine (sled) panicked while opening its files"))
+    })??)
 }
 
 const fn name(layer: Layer) -> &'static str {
@@ -423,12 +428,19 @@ impl Store for SledStore {
     fn saved_tree(&self) -> Option<TreeFile> {
         let read =
             || found(File::open(self.folder.join(TREE)))?.map(BufReader::new).map(TreeFile::read).transpose();
-        read().inspect_err(|error| tracing::warn!(%error, "the kept tree can't be used")).ok()?
+        let warn = |error: &io::Error| {
+            tracing::warn!(%error, "cannot read the saved Merkle tree, so it is rebuilt from the state");
+        };
+        read().inspect_err(warn).ok()?
     }
 
     fn mark_damaged(&self, what: &str) -> Result<(), StoreError> {
         if let Some(error) = self.refused() {
-            tracing::error!(%error, "the store is not damaged, so it is not made again");
+            tracing::error!(
+                %error,
+                "the state store will not be rebuilt, because the failure came from the operating system \
+                 and not from damaged data"
+            );
             return Ok(());
         }
         files::write_damaged(&self.folder, what).map_err(|error| self.denied(error))

@@ -65,7 +65,8 @@ impl TreeFile {
     /// # Errors
     /// The reader's, and `InvalidData` when these are not the bytes that were written.
     pub fn read(from: impl Read) -> io::Result<Self> {
-        let damaged = || io::Error::new(ErrorKind::InvalidData, "the file of the tree is damaged");
+        let damaged =
+            || io::Error::new(ErrorKind::InvalidData, "the file with the saved Merkle tree is damaged");
         let mut from = Hashing { inner: from, hasher: blake3::Hasher::new() };
         let mut magic = [0; 8];
         from.read_exact(&mut magic)?;

@@ -320,7 +320,7 @@ fn an_account_holds_what_it_says() {
     assert_eq!(opened.reader.account(id(1)).unwrap().unwrap().balances, [(asset, holding)]);
     store.set(Table::Holdings, &[id(1).0, asset.0].concat(), None).unwrap();
     let error = opened.reader.account(id(1)).unwrap_err();
-    assert!(error.to_string().contains("0 of 1 holdings"), "{error}");
+    assert!(error.to_string().contains("0 of the 1 balances"), "{error}");
 }
 
 /// With a checksum that fits, as a page has it that lost its last changes.

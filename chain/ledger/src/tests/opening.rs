@@ -66,7 +66,7 @@ fn a_damaged_chain_file_is_named_and_may_be_removed() {
     // The journal knows whose it is.
     let other = GenesisState { chain: ChainId([8; 32]), ..genesis() };
     let refused = Ledger::open(folder.path(), &other).unwrap_err();
-    assert!(refused.to_string().contains("is of the journal of the chain"), "{refused}");
+    assert!(refused.to_string().contains("belongs to the chain"), "{refused}");
     assert_eq!(summary(&Ledger::open(folder.path(), &genesis()).unwrap()), whole);
     assert_eq!(fs::read(&path).unwrap(), text);
 }

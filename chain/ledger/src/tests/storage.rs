@@ -306,7 +306,7 @@ fn runs_are_read_again_a_bounded_number_of_times() {
         Err::<(), _>(StoreError::Failed("gone".into()))
     };
     let error = shared.read_runs(gone).unwrap_err();
-    assert!(error.to_string().contains("faster"), "{error}");
+    assert!(error.to_string().contains("compacted during every attempt"), "{error}");
     assert_eq!((reads.get(), shared.failure()), (indexes::RUN_READS_MAX, None));
     let lost = |_: &Manifest| Err::<(), _>(StoreError::Failed("lost".into()));
     assert!(shared.read_runs(lost).is_err() && shared.failure().is_some());

@@ -218,9 +218,12 @@ fn all_damage_is_told_with_the_height_from_which_on_and_what_is_still_good() {
     let (findings, text) = (&verified.findings, said(&verified.findings));
     assert_eq!(findings.first_height(), Some(Height(4)), "{text}");
     assert_eq!((verified.tip, verified.proven), (Height(11), 3), "{text}");
-    assert_eq!(text.matches("record payload is damaged").count(), 2, "{text}");
-    assert!(text.contains("the journal goes on with 5") && text.contains("goes on with 10"), "{text}");
-    assert!(text.contains("validators of its epoch are not known"), "{text}");
+    assert_eq!(text.matches("content of a journal record is damaged").count(), 2, "{text}");
+    assert!(
+        text.contains("the journal continues with block 5") && text.contains("continues with block 10"),
+        "{text}"
+    );
+    assert!(text.contains("made its validator set unknown"), "{text}");
     assert_eq!(findings.remedy(), Remedy::Import);
 }
 
@@ -283,45 +286,45 @@ fn whatever_is_wrong_in_the_store_is_found() {
                 assert!(store.damage(Table::State, key, |bytes| bytes[3] ^= 1));
             }
         }),
-        ("root that the tip's certificate binds", |store| {
+        ("certified state root of the latest block", |store| {
             let key = StateKey::Account(id(2));
             let entry =
                 encode(&(&key, StateValue::Account(Account { balance: Amount(77), ..Account::default() })));
             store.set(Table::State, &key.hash().0, Some(&entry)).unwrap();
         }),
-        ("root that the tip's certificate binds", |store| {
+        ("certified state root of the latest block", |store| {
             let key = StateKey::Seated(key(1).public());
             let entry = encode(&(&key, StateValue::Seated(Epoch(0))));
             store.set(Table::State, &key.hash().0, Some(&entry)).unwrap();
         }),
-        ("another key", |store| {
+        ("the wrong key", |store| {
             let [first, second] = [0, 1].map(|at| store.keys(Table::State)[at].clone());
             let entry = store.get(Table::State, &first).unwrap().unwrap();
             store.set(Table::State, &second, Some(&entry)).unwrap();
         }),
-        ("blocks leads elsewhere", |store| {
+        ("blocks index has a missing or wrong entry", |store| {
             store.set(Table::Blocks, &3u64.to_be_bytes(), None).unwrap();
         }),
-        ("hashes of heights 1 to 8 leads elsewhere", |store| {
+        ("hashes index for heights 1 to 8 has missing or wrong entries", |store| {
             let page = &pages(store, Index::Hashes)[0];
             let mut bytes = store.get(Table::Runs, page).unwrap().unwrap();
             *bytes.last_mut().unwrap() = 1;
             store.set(Table::Runs, page, Some(&bytes)).unwrap();
         }),
-        ("the value at runs", |store| {
+        ("damaged value in the table runs", |store| {
             let page = &pages(store, Index::Transactions)[0];
             assert!(store.damage(Table::Runs, page, |bytes| bytes[40] ^= 1));
         }),
-        ("transactions of heights 1 to 8 has 23 entries, not 22", |store| {
+        ("transactions index for heights 1 to 8 has 23 entries instead of 22", |store| {
             let page = &pages(store, Index::Transactions)[0];
             let mut bytes = store.get(Table::Runs, page).unwrap().unwrap();
             bytes.extend([0xff; 44]);
             store.set(Table::Runs, page, Some(&bytes)).unwrap();
         }),
-        ("history of heights 1 to 8 is missing", |store| {
+        ("history index for heights 1 to 8 is missing", |store| {
             store.set(Table::Runs, &pages(store, Index::History)[0], None).unwrap();
         }),
-        ("no index leads to", |store| {
+        ("missing from the holdings index", |store| {
             let key = StateKey::Balance(id(2), AssetId([5; 32]));
             let entry = encode(&(&key, StateValue::Balance(Holding { amount: Amount(1), frozen: false })));
             store.set(Table::State, &key.hash().0, Some(&entry)).unwrap();

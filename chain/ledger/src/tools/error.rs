@@ -13,16 +13,19 @@ pub enum ToolError {
     #[error(transparent)]
     Ledger(#[from] LedgerError),
     /// There is nothing to look at.
-    #[error("there is no ledger in {0}; is it the `data` folder of a node that has run?")]
+    #[error(
+        "there is no ledger in {0}. Check that this is the `data` directory of a node that has been started \
+         before"
+    )]
     NoLedger(PathBuf),
     /// [`Progress`](super::Progress) said so.
-    #[error("stopped before the end; nothing is half-written")]
+    #[error("the command was interrupted before it finished. No data was damaged")]
     Interrupted,
     /// The archive can't be read, or not written.
     #[error(transparent)]
     Archive(#[from] ArchiveError),
     /// A block of the archive does not prove itself.
-    #[error("archive record {record} at byte {offset}: block {height} is refused: {why}")]
+    #[error("archive record {record} at byte {offset}: block {height} is rejected: {why}")]
     Refused {
         /// Number of the record, from 0.
         record: u64,
@@ -34,7 +37,7 @@ pub enum ToolError {
         why: LinkError,
     },
     /// The own execution of a certified block gave something else, or the ledger failed with it.
-    #[error("archive record {record} at byte {offset}: block {height}: {source}")]
+    #[error("archive record {record} at byte {offset}: cannot import block {height}: {source}")]
     Import {
         /// Number of the record, from 0.
         record: u64,
@@ -46,7 +49,7 @@ pub enum ToolError {
         source: LedgerError,
     },
     /// The archive is of another chain.
-    #[error("the archive is of chain {found}, the ledger of {expected}")]
+    #[error("the archive is for the chain {found}, but the ledger is for {expected}")]
     OtherChain {
         /// The ledger's.
         expected: ChainId,
@@ -54,7 +57,10 @@ pub enum ToolError {
         found: ChainId,
     },
     /// The archive has another block at a height of the ledger: one of the two is not of this chain.
-    #[error("at height {height} the archive has the block {archived}, the ledger {own}")]
+    #[error(
+        "the archive conflicts with the ledger at height {height}: the archive has the block {archived}, \
+         but the ledger has {own}"
+    )]
     Fork {
         /// Where they differ.
         height: Height,
@@ -64,7 +70,10 @@ pub enum ToolError {
         own: BlockHash,
     },
     /// The archive begins above what the ledger can take next.
-    #[error("the archive begins at height {first}, the ledger needs {next}; import an earlier part first")]
+    #[error(
+        "the archive begins at height {first}, but the ledger needs block {next} next. Import an archive \
+         with the earlier blocks first"
+    )]
     Gap {
         /// The archive's first height.
         first: Height,
@@ -72,7 +81,7 @@ pub enum ToolError {
         next: Height,
     },
     /// The heights that are asked for are not there.
-    #[error("there are no heights {from} to {to}; the ledger has 1 to {tip}")]
+    #[error("the heights {from} to {to} are not a range within the ledger, whose last block is {tip}")]
     Heights {
         /// The first one asked for.
         from: Height,
@@ -82,7 +91,7 @@ pub enum ToolError {
         tip: Height,
     },
     /// A block of the own ledger does not prove itself: it is not handed on.
-    #[error("block {height} of this ledger does not hold ({why}); run `quorate ledger verify`")]
+    #[error("block {height} of this ledger fails verification ({why}). Run `quorate ledger verify`")]
     Unproven {
         /// Which one.
         height: Height,
@@ -91,8 +100,9 @@ pub enum ToolError {
     },
     /// The journal, which the store would be made from, is damaged.
     #[error(
-        "the journal is damaged in {places} places, the first is: {first}; the store was left as it is. Run \
-         `quorate ledger verify`, then import a peer's export"
+        "cannot rebuild the state store, because the journal is damaged in {places} places. The first is: \
+         {first}. Nothing was changed. Run `quorate ledger verify` for details, then replace the ledger as \
+         docs/operating/ledger-tools.md describes"
     )]
     JournalDamaged {
         /// How many places.

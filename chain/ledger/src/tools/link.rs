@@ -14,22 +14,22 @@ use std::sync::Arc;
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LinkError {
     /// It is of another height.
-    #[error("it is of height {0}")]
+    #[error("the block has the unexpected height {0}")]
     Height(Height),
     /// Its parent is another block.
-    #[error("its parent is not the block before it")]
+    #[error("the block's parent hash does not match the previous block")]
     Parent,
     /// Its header says another result of its parent.
-    #[error("its header has another result of the block before it")]
+    #[error("the block's header does not match the previous block's execution result")]
     ParentResult,
     /// Its transactions are not those of its header.
-    #[error("its transactions are not those that its header binds")]
+    #[error("the block's transactions do not match its header")]
     Transactions,
     /// Header, result, path or signatures do not fit.
-    #[error("its certificate does not hold: {0}")]
+    #[error("the block's commit certificate is invalid: {0}")]
     Certificate(#[from] CertificateError),
     /// The certified result changes the validators to a set that is not the one known of.
-    #[error("the next validators are not those that its result binds")]
+    #[error("the next validator set does not match the hash in the block's execution result")]
     NextValidators,
 }
 

@@ -57,7 +57,11 @@ fn page<T: BorshSerialize>(items: &[T]) -> Option<Vec<u8>> {
 
 /// What cannot be read is not served.
 fn served(found: Result<Option<Vec<u8>>, LedgerError>) -> Vec<u8> {
-    found.inspect_err(|error| tracing::debug!(%error, "not served")).ok().flatten().unwrap_or_default()
+    found
+        .inspect_err(|error| tracing::debug!(%error, "cannot answer a request for state snapshot data"))
+        .ok()
+        .flatten()
+        .unwrap_or_default()
 }
 
 impl Shelf {

@@ -134,12 +134,12 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
         source.credit = if is_quick { (source.credit + 1).min(WINDOW - 1) } else { 0 };
         source.silences = if answer.is_some() { 0 } else { source.silences + 1 };
         let verdict = match (answer, ask, &mut self.taking) {
-            (None, ..) if source.silences >= SILENCES => Err("it does not answer".to_owned()),
+            (None, ..) if source.silences >= SILENCES => Err("the peer does not answer".to_owned()),
             (Some([]), ..) => {
                 source.proving = None;
                 source.lacks.insert(ask);
                 if source.lacks.len() > LACKS {
-                    Err("it lacks the base that it offers".to_owned())
+                    Err("the peer does not have the state snapshot that it offered".to_owned())
                 } else {
                     Ok(())
                 }
@@ -176,7 +176,12 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
     }
 
     fn blame(&mut self, peer: P, why: String) {
-        tracing::warn!(%peer, height = self.choice.id.height.0, why, "a source of a base is of no use");
+        tracing::warn!(
+            %peer,
+            height = self.choice.id.height.0,
+            why,
+            "no longer using this peer as a source of the state snapshot"
+        );
         self.sources.remove(&peer);
         self.blamed.insert(peer.to_string(), why);
         self.shelf.blame(self.blamed.clone());
@@ -217,9 +222,9 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
         let is_late = |source: &Source| source.asked.values().any(|at| now >= *at + PATIENCE);
         let silent = self.sources.iter().filter(|(_, source)| source.credit == 0 && is_late(source));
         let silent: Vec<_> = silent.map(|(peer, _)| *peer).collect();
-        silent.into_iter().for_each(|peer| self.blame(peer, "it does not answer in time".into()));
+        silent.into_iter().for_each(|peer| self.blame(peer, "the peer does not answer in time".into()));
         for peer in std::mem::take(&mut self.choice.dissenters) {
-            self.blame(peer, "it offers another base for this height".into());
+            self.blame(peer, "the peer offers a different state snapshot for this height".into());
         }
         self.shelf.blame(self.blamed);
         let (header, height) = (taking.header().clone(), self.choice.id.height);
@@ -232,20 +237,24 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
             return self.shelf.keep_from(height.next()).map(Ok);
         }
         self.shelf.remove(height)?;
-        Ok(Err(format!("the snapshot at height {height} is no longer needed")))
+        Ok(Err(format!("the state snapshot at height {height} is no longer needed")))
     }
 
     fn lack(&self) -> String {
         let height = self.choice.id.height;
         match (&self.taking, self.sources.values().find_map(|source| source.lacks.first())) {
             (Some(taking), _) => {
-                format!("no peer has sent {} ranges of the base at height {height}", taking.missing.len())
+                format!(
+                    "{} ranges of the state snapshot at height {height} could not be fetched from any peer",
+                    taking.missing.len()
+                )
             }
             (None, Some(Ask::Opening(epoch))) => format!(
-                "no peer has a block of the trusted epoch {epoch}, which must vouch for the base at height {height}. If that \
-                 epoch waits for this node, give --trust the one before"
+                "no peer has a block of the trusted epoch {epoch}, which is needed to verify the state \
+                 snapshot at height {height}. If that epoch cannot commit a block without this node, set \
+                 --trust to the previous epoch"
             ),
-            (None, _) => format!("no peer has proven the base at height {height}"),
+            (None, _) => format!("no peer has sent a valid proof of the state snapshot at height {height}"),
         }
     }
 }

@@ -78,7 +78,10 @@ impl Proving {
 
     fn take_ends(&mut self, answer: &[u8]) -> Result<(), Refusal> {
         self.ends_bytes += answer.len();
-        require(self.ends_bytes <= ENDS_BYTES_MAX, "the ends of its epochs have more than 256 MiB")?;
+        require(
+            self.ends_bytes <= ENDS_BYTES_MAX,
+            "the validator set changes for the state snapshot exceed 256 MiB",
+        )?;
         for (last, validators) in decode::<Ends>(answer)?.into_inner() {
             if self.light.epoch() < self.id.epoch {
                 let end = EpochEnd { last, validators };
@@ -94,7 +97,7 @@ impl Proving {
         if let Some(pin) = self.trust.take_if(|pin| pin.epoch <= header.epoch) {
             require(
                 self.light.validators(pin.epoch)?.hash() == pin.set,
-                "its validators are not the trusted ones",
+                "the state snapshot's validator set differs from the trusted checkpoint",
             )?;
         }
         self.light.verify(&note.certified)?;
@@ -102,11 +105,14 @@ impl Proving {
         let is_named = header.height == self.id.height
             && result.next_set_hash == self.light.validators(self.id.epoch)?.hash()
             && ends_digest(&self.ends) == self.id.ends;
-        require(is_named, "the note is of another base")?;
+        require(is_named, "the certified header belongs to a different state snapshot")?;
         let follow =
             note.headers().zip(note.earlier.iter()).all(|(child, parent)| child.parent == parent.hash());
         let are_all = note.earlier.len() as u64 == header.height.previous().0.min(EARLIER_MAX as u64);
-        require(follow && are_all, "the note's headers do not follow each other")?;
+        require(
+            follow && are_all,
+            "the headers before the state snapshot are incomplete or do not form a chain",
+        )?;
         self.note = Some(note);
         Ok(())
     }
@@ -115,7 +121,7 @@ impl Proving {
         let pin = self
             .trust
             .filter(|pin| pin.set == set.hash())
-            .ok_or("its validators are not the trusted ones")?;
+            .ok_or("the peer's validator set differs from the trusted checkpoint")?;
         first.verify(pin.epoch, &set, self.light.chain())?;
         self.descend(first.header)
     }
@@ -123,7 +129,7 @@ impl Proving {
     fn take_headers(&mut self, headers: Headers) -> Result<(), Refusal> {
         for header in headers.into_inner() {
             let Some(child) = self.trusted.take() else { break };
-            require(child.parent == header.hash(), "its headers do not follow each other")?;
+            require(child.parent == header.hash(), "the peer's block headers do not form a chain")?;
             self.descend(header)?;
         }
         Ok(())
@@ -135,14 +141,14 @@ impl Proving {
             self.trusted = Some(header);
             return Ok(());
         }
-        let base = &self.note.as_ref().ok_or("there is no note")?.certified;
+        let base = &self.note.as_ref().ok_or("the state snapshot's certified header is missing")?.certified;
         self.trust = None;
         let is_child = header.parent == base.header.hash() && header.parent_result == base.result.hash();
-        require(is_child, "the base is not of the chain that the trusted validators go on with")
+        require(is_child, "the state snapshot's block is not an ancestor of the blocks of the trusted epoch")
     }
 
     fn take_rows(&mut self, rows: Rows) -> Result<(), Refusal> {
-        require(self.id.ranges <= RANGES_MAX, "its table has more rows than any")?;
+        require(self.id.ranges <= RANGES_MAX, "the state snapshot has more ranges than are allowed")?;
         self.rows.extend(rows.into_inner());
         match &self.note {
             Some(note) if self.wants().is_none() => {

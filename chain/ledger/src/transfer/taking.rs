@@ -30,7 +30,9 @@ impl<'a> Taking<'a> {
     ) -> Result<Self, LedgerError> {
         let is_proven = proven.wants().is_none();
         let Proving { id, ends, note, rows, .. } = proven;
-        let note = note.filter(|_| is_proven).ok_or_else(|| damaged(id.height, "the base is not proven"))?;
+        let note = note.filter(|_| is_proven).ok_or_else(|| {
+            damaged(id.height, "cannot fetch the state snapshot before its proof has been verified")
+        })?;
         if shelf.at(id.height).is_some_and(|own| own.id != id) {
             shelf.remove(id.height)?;
         }

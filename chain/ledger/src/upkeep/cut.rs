@@ -36,7 +36,10 @@ impl Cutter {
     /// Whether a range was written by it.
     pub(super) fn push(&mut self, item: Item) -> Result<bool, LedgerError> {
         if self.last.replace(item.pair.0) >= Some(item.pair.0) {
-            return Err(damaged(Height::ZERO, "the disk gave sorted changes out of order"));
+            return Err(damaged(
+                Height::ZERO,
+                "the temporary file for a new state snapshot returned its entries out of order",
+            ));
         }
         let end = self.held.back().map_or(self.written, |(_, end)| *end) + item.bytes.len() as u64;
         self.held.push_back((item, end));
@@ -53,7 +56,10 @@ impl Cutter {
 
     /// Writes the next subtree or divides it. Either all of it is held, or too much.
     fn cut(&mut self) -> Result<(), LedgerError> {
-        let prefix = self.open.pop().ok_or_else(|| damaged(Height::ZERO, "an entry lies in no subtree"))?;
+        let prefix = self
+            .open
+            .pop()
+            .ok_or_else(|| damaged(Height::ZERO, "an entry of the new state snapshot belongs to no range"))?;
         let below = self.held.partition_point(|(item, _)| prefix.contains(&item.pair.0));
         if self.is_too_much(below) {
             self.open.extend((0..16).rev().filter_map(|nibble| prefix.child(nibble)));

@@ -73,7 +73,7 @@ impl Upkeep {
         let mut file = BaseFile { file, chain: shelf.chain(), id, root: note.certified.result.state_root };
         file.close(&rows)?;
         shelf.add(&file, note, &ends, pace)?;
-        tracing::info!(height = height.0, bytes = id.bytes, ranges = id.ranges, "made a base");
+        tracing::info!(height = height.0, bytes = id.bytes, ranges = id.ranges, "created a state snapshot");
         Ok(())
     }
 
@@ -99,8 +99,10 @@ impl Upkeep {
     }
 
     fn note(&self, height: Height) -> Result<Note, LedgerError> {
-        let certified =
-            self.reader.certified(height)?.ok_or_else(|| damaged(height, "the block is missing"))?;
+        let certified = self
+            .reader
+            .certified(height)?
+            .ok_or_else(|| damaged(height, "the block is missing from the ledger"))?;
         let earlier =
             (1..height.0).rev().take(EARLIER_MAX).map_while(|at| self.reader.header(Height(at)).transpose());
         let earlier =

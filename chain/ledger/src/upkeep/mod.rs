@@ -137,7 +137,7 @@ impl Upkeep {
     ) -> Result<(), LedgerError> {
         let journal = &self.shared.journal;
         let found = self.shared.read_block(height, |place| read_long_commit(journal, place.commit))?;
-        let found = found.ok_or_else(|| damaged(height, "the block is missing"))?;
+        let found = found.ok_or_else(|| damaged(height, "the block is missing from the ledger"))?;
         take(&found.commit.changes)?;
         found.others(journal).try_for_each(|changes| take(&changes?))
     }

@@ -61,7 +61,7 @@ impl Upkeep {
                 rest(pace)?;
             }
             pruning.swept = first;
-            tracing::info!(first = first.0, freed_bytes = freed, "the blocks below are pruned");
+            tracing::info!(first = first.0, freed_bytes = freed, "pruned old blocks");
         }
         Ok(())
     }

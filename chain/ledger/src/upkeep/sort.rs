@@ -91,7 +91,9 @@ impl Sorted {
         {
             let chunk = decode::<Vec<Change>>(&self.file.read(offset, length)?);
             run.read = chunk
-                .map_err(|_| damaged(Height::ZERO, "the disk gave other sorted changes than it got"))?
+                .map_err(|_| {
+                    damaged(Height::ZERO, "the temporary file for a new state snapshot was damaged on disk")
+                })?
                 .into_iter();
         }
         self.heads.extend(run.read.next().map(|(key, entry)| ((key, number), entry)));

@@ -173,7 +173,7 @@ pub(crate) fn open_watched(
         Ok(store) => store,
         Err(Unopened::Refused(error)) => return Err(refused(&folder, error)),
         Err(Unopened::Damaged(error)) => {
-            tracing::warn!(%error, "the store does not open; making it again");
+            tracing::warn!(%error, "cannot open the state store, so it is being rebuilt");
             rebuilt = Some(error.to_string());
             new_store(&folder, cache_bytes)?
         }
@@ -313,7 +313,10 @@ fn bring_up(
     };
     match found.map_err(|error| cause(store.as_ref(), error)) {
         Err(error) if error.is_of_store() && !(store.applied().is_none() && truth.shelf.is_bare()) => {
-            tracing::warn!(%error, "the store does not fit the journal; making it again");
+            tracing::warn!(
+                %error,
+                "the state store is damaged or does not match the journal, so it is being rebuilt"
+            );
             store = remake(store)?;
             let replayed = catch_up(truth, store.as_ref(), level, watch);
             let replayed = replayed.map_err(|error| cause(store.as_ref(), error))?;
@@ -329,7 +332,8 @@ fn check_noted(store: &dyn Store) -> Result<(), StoreError> {
     let heights = (0u64.to_be_bytes(), u64::MAX.to_be_bytes());
     if store.applied().is_none() && !store.range(Table::Blocks, &heights.0, &heights.1, 1)?.is_empty() {
         return Err(StoreError::Failed(
-            "`applied`, the note of its last checkpoint, is damaged or missing".into(),
+            "the file `applied`, which records the last block in the state store, is damaged or missing"
+                .into(),
         ));
     }
     Ok(())
@@ -338,7 +342,7 @@ fn check_noted(store: &dyn Store) -> Result<(), StoreError> {
 fn parameters(shared: &Shared, tip: &Tip) -> Result<Parameters, LedgerError> {
     match shared.read(None, &StateKey::Parameters)? {
         Some(StateValue::Parameters(parameters)) => Ok(parameters),
-        _ => Err(damaged(tip.height, "the state has no parameters")),
+        _ => Err(damaged(tip.height, "the chain parameters are missing from the state")),
     }
 }
 
@@ -355,7 +359,10 @@ fn context(tip: &Tip, parameters: Parameters, rules: u16) -> Context {
 /// Moves what is in the folder aside and makes an empty store there.
 fn new_store(folder: &Path, cache_bytes: u64) -> Result<SledStore, LedgerError> {
     let aside = SledStore::move_aside(folder).map_err(|source| io(folder, source))?;
-    tracing::warn!(aside = %aside.display(), "moved the damaged store aside");
+    tracing::warn!(
+        aside = %aside.display(),
+        "moved the damaged state store aside. You can delete it after the rebuild"
+    );
     SledStore::try_open(folder, cache_bytes).map_err(|why| match why {
         Unopened::Refused(error) => refused(folder, error),
         Unopened::Damaged(error) => error.into(),

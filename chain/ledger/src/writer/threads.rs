@@ -41,7 +41,10 @@ impl Threads {
 
     fn spawn(&mut self, name: &str, run: impl FnOnce() + Send + 'static) -> Result<(), LedgerError> {
         let spawned = std::thread::Builder::new().name(name.into()).spawn(run);
-        self.running.push(spawned.map_err(|error| LedgerError::Failed(format!("no thread: {error}")))?);
+        self.running
+            .push(spawned.map_err(|error| {
+                LedgerError::Failed(format!("cannot start a background thread: {error}"))
+            })?);
         Ok(())
     }
 }

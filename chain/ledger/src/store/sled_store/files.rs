@@ -37,7 +37,10 @@ pub(super) fn remove_unfinished_snapshots(sled: &Path) -> io::Result<()> {
     for entry in found(fs::read_dir(sled))?.into_iter().flatten() {
         let path = entry?.path();
         if path.extension().is_some_and(|extension| extension == "generating") {
-            tracing::warn!(path = %path.display(), "removing an unfinished snapshot of sled");
+            tracing::warn!(
+                path = %path.display(),
+                "removing an incomplete recovery file of the state store's database engine (sled)"
+            );
             fs::remove_file(path)?;
         }
     }

@@ -94,10 +94,14 @@ pub(super) fn lookout(watch: Arc<Watch>, folder: PathBuf) -> impl FnMut() + Send
             return;
         }
         told = true;
-        let what = format!("a call into {} has computed for {:?} without an end", folder.display(), PATIENCE);
-        tracing::error!(what, "the store is damaged; the next opening makes it again");
+        let what = format!(
+            "a database operation in {} has used {:?} of CPU time without finishing",
+            folder.display(),
+            PATIENCE
+        );
+        tracing::error!(what, "the state store is damaged and will be rebuilt at the next start");
         if let Err(error) = files::write_damaged(&folder, &what) {
-            tracing::error!(%error, "cannot note that the store is damaged");
+            tracing::error!(%error, "cannot mark the state store as damaged");
         }
         if let Some(then) = WHEN_STUCK.get() {
             then(failed(what));

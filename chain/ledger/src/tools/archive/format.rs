@@ -147,7 +147,8 @@ impl<W: Write> ArchiveWriter<W> {
 
     fn record(&mut self, kind: u8, payload: &[u8]) -> io::Result<()> {
         if payload.len() > ARCHIVE_RECORD_BYTES_MAX {
-            let what = format!("a block of {} bytes does not fit into an archive", payload.len());
+            let what =
+                format!("a block of {} bytes exceeds the size limit of an archive record", payload.len());
             return Err(io::Error::new(io::ErrorKind::InvalidInput, what));
         }
         let mut start = [0; 8];

@@ -27,38 +27,40 @@ pub enum ArchiveFault {
     #[error("{0}")]
     Io(#[from] io::Error),
     /// It is no archive.
-    #[error("this is no archive of Quorate")]
+    #[error("the input is not a Quorate block archive")]
     Magic,
     /// Another program wrote it.
     #[error(
-        "the archive has format {0}, this program reads {ARCHIVE_VERSION}; use the program that wrote it"
+        "the archive has format {0}, but this release reads format {ARCHIVE_VERSION}. Use the release that \
+         wrote it"
     )]
     Version(u16),
     /// The header is damaged.
-    #[error("the header is damaged")]
+    #[error("the archive's header is damaged")]
     Header,
     /// The stream ends in the middle.
     #[error(
-        "the archive is cut short here; every block before is whole. `quorate ledger export --resume` goes on, \
-         and an import of the whole file takes up where it stopped"
+        "the archive is truncated here, but all earlier blocks are intact. Complete it with `quorate ledger \
+         export --resume`, then run the import again to continue"
     )]
     Cut,
     /// A length that no block has.
     #[error(
-        "a record of {0} bytes, at most {ARCHIVE_RECORD_BYTES_MAX} may be; the archive is damaged or forged"
+        "the record declares {0} bytes, but the limit is {ARCHIVE_RECORD_BYTES_MAX}. The archive is damaged \
+         or forged"
     )]
     TooLong(u64),
     /// The bytes are not what was written.
-    #[error("the checksum does not fit: the archive is damaged here; fetch it again")]
+    #[error("the checksum does not match, so the archive is damaged here. Copy or export it again")]
     Checksum,
     /// A kind that there is not.
-    #[error("a record of unknown kind {0}")]
+    #[error("the record has the unknown kind {0}")]
     Kind(u8),
     /// A block that can't be decoded.
     #[error("{0}")]
     Content(DecodeError),
     /// A height out of order.
-    #[error("a block of height {found}, {expected} comes next")]
+    #[error("expected block {expected}, but found block {found}")]
     Height {
         /// Which comes next.
         expected: Height,
@@ -66,7 +68,7 @@ pub enum ArchiveFault {
         found: Height,
     },
     /// The end says another number of blocks.
-    #[error("the end says {said} blocks, there are {found}")]
+    #[error("the archive's end record declares {said} blocks, but the archive contains {found}")]
     Count {
         /// What it says.
         said: u64,
@@ -74,7 +76,7 @@ pub enum ArchiveFault {
         found: u64,
     },
     /// Something stands behind the end.
-    #[error("there are bytes behind the archive's end")]
+    #[error("there is unexpected data after the end of the archive")]
     Trailing,
 }
 

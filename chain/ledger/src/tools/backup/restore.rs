@@ -29,7 +29,9 @@ fn array<const N: usize>(source: &mut impl Read) -> std::io::Result<[u8; N]> {
 fn part(source: &mut impl Read) -> Result<Vec<u8>, BackupError> {
     let length = u32::from_le_bytes(array(source)?) as usize;
     if length > PART_BYTES_MAX {
-        return Err(refused(format!("a part has {length} bytes, which no backup's has")));
+        return Err(refused(format!(
+            "the backup is damaged: a section declares {length} bytes, which exceeds the limit"
+        )));
     }
     let mut bytes = vec![0; length];
     source.read_exact(&mut bytes)?;
@@ -63,15 +65,18 @@ pub fn restore_backup_with_executor(
     progress: &mut dyn Progress,
 ) -> Result<Backup, BackupError> {
     if journal_folder(data).exists() {
-        return Err(refused(format!("there is a ledger in {}", data.display())));
+        return Err(refused(format!(
+            "{} already contains a ledger. Restore into a directory without one",
+            data.display()
+        )));
     }
     if array(&mut source)? != MAGIC {
-        return Err(refused("this is no backup of Quorate"));
+        return Err(refused("the input is not a Quorate backup"));
     }
     let found = ChainId(array(&mut source)?);
     if found != genesis.chain {
         return Err(refused(format!(
-            "it is of the chain {found}, the genesis document of {}",
+            "the backup is for the chain {found}, but the genesis document is for {}",
             genesis.chain
         )));
     }
@@ -91,12 +96,16 @@ pub fn restore_backup_with_executor(
         let last = tip.certificate.as_ref().map(|last| last.epoch).unwrap_or_default();
         if last < pin.epoch {
             return Err(refused(format!(
-                "it ends in epoch {last}, so the validators of epoch {} cannot vouch for it",
+                "the backup ends in epoch {last}, so a trusted checkpoint for epoch {} cannot confirm it. \
+                 Use a checkpoint for the backup's last epoch",
                 pin.epoch
             )));
         }
         if opened.reader.validators_of(pin.epoch)?.map(|set| set.hash()) != Some(pin.set) {
-            return Err(refused(format!("it has other validators than {pin}")));
+            return Err(refused(format!(
+                "the backup's validator set differs from the trusted checkpoint {pin}. Confirm the \
+                 checkpoint with a member. If it is correct, do not use this backup"
+            )));
         }
     }
     Ok(Backup { base, tip: tip.height, timestamp_ms: tip.timestamp_ms, epoch: tip.epoch })

@@ -22,10 +22,10 @@ pub enum HistoryError {
     #[error(transparent)]
     Tool(#[from] Box<ToolError>),
     /// Of another chain or height, or no history at all.
-    #[error("this is not the history that the genesis document names")]
+    #[error("the file is not the block history of the predecessor chain that the genesis document names")]
     Other,
     /// The last block does not bind these bytes.
-    #[error("the history is damaged or cut short at block {0}")]
+    #[error("the predecessor chain's history is damaged or truncated at block {0}")]
     Damaged(Height),
 }
 

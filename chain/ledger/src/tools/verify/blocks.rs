@@ -134,7 +134,11 @@ impl Blocks {
                 Ok(header) => {
                     self.bodies.insert(entry.position, header.height);
                 }
-                Err(_) => findings.add(Part::Journal, Some(next), format!("{}: no block", place())),
+                Err(_) => findings.add(
+                    Part::Journal,
+                    Some(next),
+                    format!("{}: cannot decode the block record", place()),
+                ),
             },
             // Of the commit behind them, or of one that a crash kept from being written.
             record::CHANGES => {}
@@ -146,10 +150,18 @@ impl Blocks {
                         self.others(&found, &place(), store, findings);
                     }
                 }
-                Err(_) => findings.add(Part::Journal, Some(next), format!("{}: no commit", place())),
+                Err(_) => findings.add(
+                    Part::Journal,
+                    Some(next),
+                    format!("{}: cannot decode the commit record", place()),
+                ),
             },
             kind => {
-                findings.add(Part::Journal, Some(next), format!("{}: a record of kind {kind}", place()));
+                findings.add(
+                    Part::Journal,
+                    Some(next),
+                    format!("{}: the record has the unknown kind {kind}", place()),
+                );
             }
         }
         Ok(())
@@ -162,7 +174,8 @@ impl Blocks {
             match changes {
                 Ok(changes) => store.changes(height, &changes),
                 Err(error) => {
-                    let what = format!("{place}: block {height}: some of its changes are missing: {error}");
+                    let what =
+                        format!("{place}: block {height}: some of its state changes are missing: {error}");
                     findings.add(Part::Journal, Some(height), what);
                 }
             }
@@ -182,11 +195,14 @@ impl Blocks {
             findings.add(Part::Journal, Some(height), format!("{place}: block {height}: {what}"));
         };
         if height < next {
-            report(height, format!("it is committed again, {next} comes next"));
+            report(height, format!("the block is committed a second time, where block {next} was expected"));
             return Ok(());
         }
         if height > next {
-            report(next, format!("the journal goes on with {height}; the blocks between are missing"));
+            report(
+                next,
+                format!("the journal continues with block {height}, so the blocks before that are missing"),
+            );
             // A change of the validators may be among what is missing.
             let same_epoch = |(epoch, _): &(Epoch, _)| *epoch == commit.certificate.epoch;
             let voters = self.link.voters.take().filter(same_epoch);
@@ -196,7 +212,10 @@ impl Blocks {
         let body = read_body(&self.journal, commit.body).ok();
         let body = body.filter(|block| block.hash() == commit.block && block.header.height == height);
         let Some(block) = body else {
-            report(height, format!("its body at {} is missing or another", commit.body));
+            report(
+                height,
+                format!("the block's body at {} is missing or belongs to another block", commit.body),
+            );
             self.skip(commit);
             store.commit(commit);
             return Ok(());
@@ -232,10 +251,12 @@ impl Blocks {
         let proof = Proof { block, result, path, certificate };
         self.link.check(self.chain, &proof).map_err(|error| error.to_string())?;
         if self.link.voters.is_none() {
-            return Err("the validators of its epoch are not known because of earlier damage".into());
+            return Err(
+                "cannot verify the block, because earlier damage has made its validator set unknown".into()
+            );
         }
         if receipts.len() != block.transactions.len() || receipts_root(receipts) != result.receipts_root {
-            return Err("its receipts are not those that its result binds".into());
+            return Err("the block's receipts do not match its execution result".into());
         }
         Ok(())
     }

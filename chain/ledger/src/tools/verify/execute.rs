@@ -79,7 +79,9 @@ impl Execution {
             }
             Err(error) => {
                 self.stopped = true;
-                return Ok(Some(format!("executed again: {error}; no later block was executed")));
+                return Ok(Some(format!(
+                    "executing the block again failed: {error}. No later block was executed"
+                )));
             }
         }
         Ok(None)

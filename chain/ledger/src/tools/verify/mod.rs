@@ -130,7 +130,7 @@ impl WithExecutor<VerifyOptions> {
         let store = if folder.join("sled").is_dir() {
             SledStore::open(&folder, super::CACHE_BYTES).map(|store| Box::new(store) as Box<dyn Store>)
         } else {
-            Err(StoreError::Failed(format!("there is no store in {}", folder.display())))
+            Err(StoreError::Failed(format!("there is no state store in {}", folder.display())))
         };
         let verified = walk(
             (survey, Shelf::open(data, genesis)?),
@@ -172,8 +172,10 @@ fn walk(
     let mut findings = Findings::default();
     shelf.check(&mut || progress.at(Stage::Journal, 0, survey.bytes())).map_err(ToolError::of_long_work)?;
     let damage = shelf.status().bases.into_iter().filter_map(|(_, damage)| damage);
-    for what in damage.chain(shelf.is_bare().then(|| "no base is whole".to_owned())) {
-        findings.add(Part::Store, None, format!("{what}; only a running node mends that"));
+    for what in damage
+        .chain(shelf.is_bare().then(|| "the ledger is pruned, and no state snapshot is intact".to_owned()))
+    {
+        findings.add(Part::Store, None, format!("{what}. Start the node, which repairs state snapshots"));
     }
     let first = (shelf.first(), shelf.validators_at(shelf.first())?.0);
     let mut store = StoreCheck::new(store, first, &mut findings);
@@ -195,7 +197,7 @@ fn walk(
     let state = if to_the_tip {
         store.finish(blocks.tip_result(), &mut findings, progress)?
     } else {
-        StateVerdict::NotChecked("the tip was left out".into())
+        StateVerdict::NotChecked("the requested range ends before the latest block".into())
     };
     Ok(Verified {
         tip: blocks.tip(),

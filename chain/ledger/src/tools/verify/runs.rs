@@ -86,7 +86,7 @@ impl RunCheck {
             let what = match found {
                 Err(error) => error.to_string(),
                 Ok(sum) if is_known && sum != entered.sum => {
-                    format!("store: {run} leads elsewhere, or nowhere")
+                    format!("{run} has missing or wrong entries")
                 }
                 Ok(_) => continue,
             };

@@ -55,7 +55,9 @@ impl StoreCheck {
         findings: &mut Findings,
     ) -> Self {
         let store = store.and_then(|store| {
-            let applied = store.applied().ok_or("the store has no checkpoint that can be believed")?;
+            let applied = store
+                .applied()
+                .ok_or("the state store has no valid record of the last block that was applied to it")?;
             Ok((store, applied))
         });
         let store = store.map_err(|what: String| findings.add(Part::Store, None, what)).ok();
@@ -108,7 +110,7 @@ impl StoreCheck {
             *self.expected.entry(table).or_default() += 1;
             let what = match guarded::<_, StoreError>(|| Ok(store.get(table, &key)? == value)) {
                 Ok(true) => continue,
-                Ok(false) => format!("the index {} leads elsewhere, or nowhere", table.name()),
+                Ok(false) => format!("the {} index has a missing or wrong entry", table.name()),
                 Err(error) => error.to_string(),
             };
             findings.add(Part::Store, Some(height), format!("block {height}: {what}"));
@@ -146,11 +148,11 @@ impl StoreCheck {
         let Some(tree) = verdict else { return Ok(StateVerdict::Damaged) };
         match root {
             Some(root) if !journal_is_whole && tree.root() != root.0 => {
-                let why = "what the journal has lost may have changed the state";
+                let why = "the missing journal records may have changed the state";
                 Ok(StateVerdict::NotChecked(why.into()))
             }
             Some(root) if findings.count() == before && tree.root() != root.0 => {
-                let what = "the state does not have the root that the tip's certificate binds";
+                let what = "the stored state does not match the certified state root of the latest block";
                 findings.add(Part::Store, None, what.into());
                 Ok(StateVerdict::Damaged)
             }
@@ -240,19 +242,19 @@ impl Walk<'_> {
 
     /// An entry of the state as a pair of the tree.
     fn entry(&mut self, (key, entry): &(Vec<u8>, Vec<u8>)) -> Result<Pair, String> {
-        let place = || format!("store: the state entry {}", hex::encode(key));
-        let hash = key_hash(key).ok_or_else(|| format!("{} has no key", place()))?;
+        let place = || format!("the stored state entry {}", hex::encode(key));
+        let hash = key_hash(key).ok_or_else(|| format!("{} has an invalid key", place()))?;
         let (state_key, _) = decode::<(StateKey, StateValue)>(entry)
-            .map_err(|error| format!("{} can't be decoded: {error}", place()))?;
+            .map_err(|error| format!("{} cannot be decoded: {error}", place()))?;
         if state_key.hash() != hash {
-            return Err(format!("{} is of another key", place()));
+            return Err(format!("{} is stored under the wrong key", place()));
         }
         if let StateKey::Balance(account, asset) = state_key {
             self.holdings += 1;
             let holding = [account.0, asset.0].concat();
             let listed = guarded(|| self.store.get(Table::Holdings, &holding));
             if !matches!(listed, Ok(Some(_))) {
-                return Err(format!("{} is a balance that no index leads to", place()));
+                return Err(format!("{} is a balance that is missing from the holdings index", place()));
             }
         }
         Ok((hash, state_value_hash(entry)))
@@ -281,9 +283,7 @@ impl Walk<'_> {
             };
             if let Some(expected) = expected.filter(|expected| found > *expected) {
                 let name = table.name();
-                self.damaged(format!(
-                    "store: the index {name} has {found} entries, of which {expected} belong"
-                ));
+                self.damaged(format!("the {name} index has {found} entries instead of {expected}"));
             }
         }
         Ok(())
