@@ -150,10 +150,19 @@ impl Document {
             (None, false) => {}
             (Some(old), true) if self.accounts.is_empty() => {
                 let known = Some(old.rules).filter(|rules| (1..=RULES_LATEST).contains(rules));
-                return known
-                    .ok_or_else(|| unfit("its rules are not known here: use the other members' program"));
+                return known.ok_or_else(|| {
+                    unfit(
+                        "this release does not support the predecessor chain's protocol version. Use the \
+                         same release as the other members",
+                    )
+                });
             }
-            _ => return Err(unfit("documents of version 4 have it in the place of accounts, and no others")),
+            _ => {
+                return Err(unfit(
+                    "this field is allowed only in a genesis document of version 4, which must have it and \
+                     must list no accounts",
+                ));
+            }
         }
         let found = VERSIONS.iter().find(|(version, _)| *version == self.version);
         found.map(|(_, rules)| *rules).ok_or(GenesisError::Version(self.version))
@@ -214,7 +223,7 @@ impl Genesis {
         let found = VERSIONS.iter().find(|(_, known)| *known == rules);
         let (version, _) = *found.ok_or_else(|| GenesisError::NotExact {
             place: "rules".to_owned(),
-            what: format!("no chain begins by version {rules}; there are 1 and 2"),
+            what: format!("a new chain cannot start with protocol version {rules}. Use 1 or 2"),
         })?;
         Self::check(Document { version, ..self.document })
     }
@@ -355,7 +364,8 @@ pub(crate) fn check_dialled(address: &str) -> Result<(), GenesisError> {
         return Ok(());
     }
     let why = format!(
-        "at {address} a node can listen, but nobody can dial it: name this machine as the others see it"
+        "other nodes cannot connect to the wildcard address {address}. Use the host name or IP address at \
+         which they reach this machine"
     );
     Err(GenesisError::NotExact { place: "a member's address".to_owned(), what: why })
 }

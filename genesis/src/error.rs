@@ -40,16 +40,19 @@ pub enum GenesisError {
         what: String,
     },
     /// Longer than a document may be.
-    #[error("longer than the {max} bytes that are allowed")]
+    #[error("the genesis document is longer than the {max} bytes that are allowed")]
     TooLong {
         /// How long it may be.
         max: usize,
     },
     /// A version that this program does not know.
-    #[error("document version {0} is not known here: use the other members' program")]
+    #[error(
+        "this release does not support genesis document version {0}. Use the same release as the other \
+         members"
+    )]
     Version(u32),
     /// More accounts than a document may have.
-    #[error("{count} accounts, at most {max} are allowed")]
+    #[error("the genesis document has {count} accounts, but the limit is {max}")]
     Accounts {
         /// How many there are.
         count: usize,
@@ -57,10 +60,10 @@ pub enum GenesisError {
         max: usize,
     },
     /// Two accounts of one address.
-    #[error("the account {0} occurs twice")]
+    #[error("the account {0} occurs twice in the genesis document")]
     DuplicateAccount(AccountId),
     /// An account's address is no sound key.
-    #[error("the account {address}: {source}")]
+    #[error("the account {address} has an invalid address or key: {source}")]
     Address {
         /// Which account.
         address: AccountId,
@@ -69,7 +72,8 @@ pub enum GenesisError {
     },
     /// An account's keys and threshold cannot act.
     #[error(
-        "the account {address}: its keys must ascend, each with a weight above 0, and reach a threshold above 0"
+        "the account {address} has invalid keys: they must be sorted and distinct, and their weights must \
+         be above 0 and reach a threshold above 0"
     )]
     Keys {
         /// Which account.
@@ -77,12 +81,15 @@ pub enum GenesisError {
     },
     /// Nobody could ever register an account.
     #[error(
-        "the chain is permissioned (`open` is false) and has no admin: give an account without organisation the \
-         role `admin`, or nobody can ever register another one"
+        "the chain is permissioned (`open` is false) but has no admin to create accounts. Give the role \
+         `admin` to an account without an organisation"
     )]
     NoAdmin,
     /// An account of an organisation that is no member's.
-    #[error("the account {address} is of organisation {organisation}, which is no member's")]
+    #[error(
+        "the account {address} belongs to the organisation {organisation}, but no member in the genesis \
+         document has that organisation"
+    )]
     UnknownOrganisation {
         /// Which account.
         address: AccountId,
@@ -90,16 +97,16 @@ pub enum GenesisError {
         organisation: OrganisationId,
     },
     /// All balances together do not fit into an amount.
-    #[error("the sum of all balances is above 2^128 - 1")]
+    #[error("the sum of all genesis balances exceeds 2^128 - 1")]
     SupplyOverflow,
     /// Two members of one name.
-    #[error("two members are called {0:?}")]
+    #[error("two members have the name {0:?}. Give each member a unique name")]
     DuplicateName(String),
     /// A card that asks to start as recovering.
-    #[error("the card of {0:?} has `recovering`: nobody recovers at genesis")]
+    #[error("the validator descriptor of {0:?} has `recovering` set, but it must be false")]
     Recovering(String),
     /// An address that nobody can be reached at.
-    #[error("{name:?} has the address {address:?}, which is not HOST:PORT")]
+    #[error("the member {name:?} has the address {address:?}, which is not of the form HOST:PORT")]
     HostPort {
         /// Whose.
         name: String,

@@ -53,7 +53,7 @@ fn difference(place: &str, said: &Value, understood: &Value) -> Option<(String, 
             pairs.find_map(|(i, (a, b))| difference(&format!("{place}[{i}]"), a, b))
         }
         _ if said == understood => None,
-        _ => Some((place.to_owned(), format!("{said} should be written as {understood}"))),
+        _ => Some((place.to_owned(), format!("the value {said} must be written as {understood}"))),
     }
 }
 

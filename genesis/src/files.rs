@@ -26,7 +26,7 @@ pub(crate) fn write_new(path: &Path, mode: u32, bytes: &[u8]) -> Result<(), Gene
             if error.kind() == ErrorKind::AlreadyExists {
                 GenesisError::Key(KeyFileError::Exists { path: path.to_owned() })
             } else {
-                GenesisError::file("make", path)(error)
+                GenesisError::file("create", path)(error)
             }
         })?;
     file.write_all(bytes).and_then(|()| file.sync_all()).map_err(GenesisError::file("write", path))?;
@@ -43,7 +43,7 @@ pub(crate) fn make_folder(path: &Path, mode: u32) -> Result<(), GenesisError> {
     }
     match DirBuilder::new().mode(mode).create(path) {
         Err(error) if error.kind() != ErrorKind::AlreadyExists => {
-            Err(GenesisError::file("make the folder", path)(error))
+            Err(GenesisError::file("create the directory", path)(error))
         }
         _ => path.parent().map_or(Ok(()), sync_folder),
     }
@@ -59,14 +59,16 @@ pub(crate) fn rename(from: &Path, to: &Path) -> Result<(), GenesisError> {
 pub(crate) fn remove_folder(path: &Path) -> Result<(), GenesisError> {
     match std::fs::remove_dir_all(path) {
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
-        Err(error) => Err(GenesisError::file("remove the folder", path)(error)),
+        Err(error) => Err(GenesisError::file("remove the directory", path)(error)),
         Ok(()) => path.parent().map_or(Ok(()), sync_folder),
     }
 }
 
 pub(crate) fn sync_folder(path: &Path) -> Result<(), GenesisError> {
     let path = if path.as_os_str().is_empty() { Path::new(".") } else { path };
-    File::open(path).and_then(|folder| folder.sync_all()).map_err(GenesisError::file("sync the folder", path))
+    File::open(path)
+        .and_then(|folder| folder.sync_all())
+        .map_err(GenesisError::file("sync the directory", path))
 }
 
 /// Reads an open text file within the limits of its kind.

@@ -36,7 +36,7 @@ impl Inheritance {
         if Tree::build(pairs).is_ok_and(|tree| tree.root() == root.0) {
             Ok(Self { chain: of.chain, root, entries })
         } else {
-            Err(unfit(&format!("its entries do not add up to the root {root}")))
+            Err(unfit(&format!("its entries do not match the state root {root}")))
         }
     }
 
@@ -46,7 +46,7 @@ impl Inheritance {
     /// When it cannot be read, or is not exactly that state.
     pub fn read(of: &Predecessor, mut source: impl Read) -> Result<Self, GenesisError> {
         let entries = read_entries(of, &mut source).map_err(|error| match error.kind() {
-            ErrorKind::InvalidData => unfit(&format!("it is damaged or cut short ({error})")),
+            ErrorKind::InvalidData => unfit(&format!("it is damaged or truncated ({error})")),
             _ => unfit(&error.to_string()),
         })?;
         Self::new(of, entries)
@@ -74,29 +74,31 @@ impl Inheritance {
 
 fn read_entries(of: &Predecessor, source: &mut impl Read) -> io::Result<BTreeMap<StateKey, StateValue>> {
     if <[u8; 10]>::deserialize_reader(source)? != HEAD {
-        return Err(io::Error::other("the file is something else"));
+        return Err(io::Error::other("it is not a Quorate genesis state file"));
     }
     let (chain, count) = <(ChainId, u64)>::deserialize_reader(source)?;
     if (chain, count) != (of.chain, of.entries) {
-        return Err(io::Error::other(format!("it has {count} entries of chain {chain}")));
+        return Err(io::Error::other(format!(
+            "it has {count} entries of the chain {chain}, which is the wrong number or chain"
+        )));
     }
     let mut entries: Vec<(StateKey, StateValue)> = Vec::new();
     for _ in 0..count {
         let (key, value) = BorshDeserialize::deserialize_reader(source)?;
         if entries.last().is_some_and(|(last, _)| *last >= key) {
-            return Err(invalid("entries out of order"));
+            return Err(invalid("the state entries are out of order"));
         }
         entries.push((key, value));
     }
     if source.read(&mut [0])? > 0 {
-        return Err(invalid("bytes behind the last entry"));
+        return Err(invalid("there is unexpected data after the last state entry"));
     }
     Ok(entries.into_iter().collect())
 }
 
 pub(crate) fn unfit(what: &str) -> GenesisError {
     GenesisError::NotExact {
-        place: "not the state that the genesis document names".to_owned(),
+        place: "the file is not the state that the genesis document names".to_owned(),
         what: what.to_owned(),
     }
 }

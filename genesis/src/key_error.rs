@@ -9,7 +9,8 @@ use std::path::PathBuf;
 pub enum KeyFileError {
     /// Others than its owner can read a key file.
     #[error(
-        "{} can be read by others (mode {mode:03o}), so its key may be known to them; if it is not: chmod 600 {}",
+        "the key file {} can be read by others (mode {mode:03o}). If someone else may have read it, replace \
+         the key. Otherwise run: chmod 600 {}",
         path.display(), path.display()
     )]
     Readable {
@@ -19,7 +20,7 @@ pub enum KeyFileError {
         mode: u32,
     },
     /// A key of one kind where another is needed.
-    #[error("{} holds a key of kind {found}, needed is one of kind {expected}", path.display())]
+    #[error("{} holds a key of kind {found}, but a key of kind {expected} is required", path.display())]
     Kind {
         /// The file.
         path: PathBuf,
@@ -29,7 +30,10 @@ pub enum KeyFileError {
         expected: KeyKind,
     },
     /// The public key in the file is not that of the secret key in it.
-    #[error("{}: the secret key is not that of {public}", path.display())]
+    #[error(
+        "the key file {} is damaged: its secret key does not match its public key {public}",
+        path.display()
+    )]
     Mismatch {
         /// The file.
         path: PathBuf,
@@ -37,25 +41,30 @@ pub enum KeyFileError {
         public: PublicKey,
     },
     /// A key file with a vote record that it must not have, or without the one it must have.
-    #[error("{}: `vote_record` belongs into the file of a consensus key, and only there", path.display())]
+    #[error(
+        "the key file {} is invalid: a consensus key must have the field `vote_record`, and other keys must \
+         not", path.display())]
     Unmarked {
         /// The file.
         path: PathBuf,
     },
     /// A key would be overwritten.
-    #[error("{} is there already; keys are never overwritten", path.display())]
+    #[error(
+        "{} already exists, and is not overwritten in order to protect existing keys. Choose another path",
+        path.display()
+    )]
     Exists {
         /// The file.
         path: PathBuf,
     },
     /// The journal of a new vote record could not be made.
-    #[error("cannot make the vote record: {0}")]
+    #[error("cannot create the vote log: {0}")]
     VoteJournal(#[from] quorate_journal::Error),
     /// The consensus key has no vote record in this folder, or only a part of one (R47).
     #[error(
-        "the vote record {} is missing: this consensus key may have voted in a folder that is lost, and must \
-         never vote again (R47). Put the folder back as it was, or give the seat new keys: quorate validator \
-         renew", path.display()
+        "the vote log {} is missing. Without it, this consensus key must not vote, because it could \
+         double-sign. If the directory was only moved or unmounted, put it back, but never use an old copy. \
+         If it is lost, rotate the keys with `quorate validator renew`", path.display()
     )]
     VoteRecordMissing {
         /// Where it should be.
@@ -63,8 +72,8 @@ pub enum KeyFileError {
     },
     /// The vote record in this folder is another key's (R47).
     #[error(
-        "the vote record {} was not made with this consensus key: the key may have voted elsewhere, and must \
-         not vote here (R47)", path.display()
+        "the vote log {} does not belong to this consensus key. The key must not vote without its own vote \
+         log, because it could double-sign. Check that keys/ and data/ come from the same node", path.display()
     )]
     VoteRecordOther {
         /// The record.

@@ -119,7 +119,7 @@ pub fn create_observer(home: &Path) -> Result<PublicKey, GenesisError> {
 
 fn refuse_existing(paths: impl Iterator<Item = PathBuf>) -> Result<(), GenesisError> {
     for path in paths {
-        if path.try_exists().map_err(GenesisError::file("look for", &path))? {
+        if path.try_exists().map_err(GenesisError::file("check for", &path))? {
             return Err(GenesisError::Key(KeyFileError::Exists { path }));
         }
     }
@@ -189,7 +189,7 @@ mod tests {
         assert!(is_host_port("[::1]:26601"));
         for everywhere in ["0.0.0.0:26601", "[::]:26601"] {
             let error = create(home.path(), "bank", everywhere, None).unwrap_err().to_string();
-            assert!(error.contains("listen"), "{error}");
+            assert!(error.contains("wildcard address"), "{error}");
         }
     }
 

@@ -14,11 +14,11 @@ pub(crate) fn check(what: &str, name: &str) -> Result<(), GenesisError> {
     if let Some(hidden) = name.chars().find(|character| is_hidden(*character)) {
         return Err(bad(
             what,
-            format!("{name:?} has a character that cannot be seen, U+{:04X}", u32::from(hidden)),
+            format!("{name:?} contains the invisible character U+{:04X}. Remove it", u32::from(hidden)),
         ));
     }
     if name.trim() != name {
-        return Err(bad(what, format!("{name:?} begins or ends with a space")));
+        return Err(bad(what, format!("{name:?} begins or ends with a space. Remove it")));
     }
     Ok(())
 }
@@ -38,7 +38,10 @@ pub(crate) fn check_apart<'a>(names: impl IntoIterator<Item = &'a str>) -> Resul
         if let Some(other) = seen.insert(look(name), name) {
             return Err(match other == name {
                 true => GenesisError::DuplicateName(name.to_owned()),
-                false => bad("two members' names", format!("{other:?} and {name:?} look alike")),
+                false => bad(
+                    "two members' names",
+                    format!("{other:?} and {name:?} look alike. Choose names that cannot be confused"),
+                ),
             });
         }
     }

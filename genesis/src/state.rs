@@ -43,7 +43,8 @@ impl Genesis {
         read.map(Some).map_err(|why| GenesisError::NotExact {
             place: path.display().to_string(),
             what: format!(
-                "{why}. This chain starts from the last state of another: copy that file from a member"
+                "{why}. This chain starts from the last state of a predecessor chain, so copy that file \
+                 from another member"
             ),
         })
     }
@@ -67,8 +68,11 @@ impl Genesis {
         for seat in self.validator_set().validators() {
             if entries.insert(StateKey::Seated(seat.consensus), StateValue::Seated(Epoch::ZERO)).is_some() {
                 return Err(GenesisError::NotExact {
-                    place: format!("the card of {}", &*seat.name),
-                    what: "its consensus key had a seat on the old chain. Make new keys in a new folder: quorate keys new".to_owned(),
+                    place: format!("the validator descriptor of {}", &*seat.name),
+                    what:
+                        "its consensus key was already used on the predecessor chain. Create new keys in a \
+                         new directory with `quorate keys new`"
+                            .to_owned(),
                 });
             }
         }

@@ -68,7 +68,7 @@ pub(crate) fn check_in(folder: &Path, key: &KeyFile) -> Result<(), GenesisError>
         }
         Some(_) => {}
     }
-    if has_journal(folder).map_err(GenesisError::file("look into", folder))? {
+    if has_journal(folder).map_err(GenesisError::file("read the directory", folder))? {
         Ok(())
     } else {
         Err(GenesisError::Key(KeyFileError::VoteRecordMissing { path: folder.join("*.journal") }))

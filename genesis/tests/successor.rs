@@ -93,7 +93,7 @@ fn r49_a_successor_has_the_old_state_with_new_seats() {
         let refused = |genesis| inherit(&genesis).unwrap_err().to_string();
         assert!(
             refused(successor(&predecessor, 2, Parameters::default()))
-                .contains("had a seat on the old chain")
+                .contains("already used on the predecessor chain")
         );
         let other = Parameters { window: 3, ..Parameters::default() };
         let changed = inherit(&successor(&predecessor, 11, other.clone())).unwrap().entries;
