@@ -1,18 +1,20 @@
-//! What a node wants to see before it answers: a token, a certificate.
+//! The API token and TLS certificates for a node that restricts access.
 
 use crate::error::ClientError;
 use quorate_input::pem;
 use rustls::RootCertStore;
 use ureq::tls::{Certificate, ClientCert, PrivateKey, RootCerts, TlsConfig};
 
-/// How a node is reached that does not serve everybody. All PEM.
+/// The credentials and TLS settings for connecting to a node. Pass them to
+/// [`Client::with_access`](crate::Client::with_access).
 #[derive(Clone, Debug, Default)]
 pub struct Access {
-    /// The token that the node wants.
+    /// The API token, which is sent as a bearer token. Leave it `None` if the node requires none.
     pub token: Option<String>,
-    /// Who signed the node's certificate; `None`: the authorities that browsers trust.
+    /// The CA certificates that may sign the node's certificate, in PEM format. With `None`, the client trusts the
+    /// public CAs that browsers trust.
     pub ca: Option<Vec<u8>>,
-    /// The own certificate, with those between it and one that the node trusts, and its key.
+    /// The client's certificate chain and its private key, both in PEM format, for a node that requires mutual TLS.
     pub certificate: Option<(Vec<u8>, Vec<u8>)>,
 }
 
@@ -30,7 +32,7 @@ fn authorities(file: &[u8]) -> Result<RootCerts, ClientError> {
     let all = certificates(file)?;
     for (certificate, number) in all.iter().zip(1..) {
         RootCertStore::empty().add(certificate.der().into()).map_err(|error| {
-            unusable(format_args!("entry {number} of the CA file is no valid certificate: {error}"))
+            unusable(format_args!("entry {number} of the CA file is not a valid certificate: {error}"))
         })?;
     }
     Ok(RootCerts::from(all))

@@ -1,4 +1,4 @@
-//! Calls for high rates: many transactions in one request, and what became of all that was committed.
+//! The bulk endpoints, which submit many transactions and read their outcomes with few requests.
 
 use crate::client::{Client, Failed};
 use crate::error::ClientError;
@@ -8,32 +8,32 @@ use quorate_types::{Height, TimestampMs, TransactionId};
 use serde::Deserialize;
 use std::time::Duration;
 
-/// Of [`Client::broadcast_many`]: all that are not refused are taken.
+/// The result of [`Client::broadcast_many`]. The node accepted every transaction that is not listed in `refused`.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct Many {
-    /// How many were taken.
+    /// The number of transactions that the node accepted into its mempool.
     pub taken: u32,
-    /// The others.
+    /// The transactions that the node rejected, in the order of the request.
     pub refused: Vec<Refused>,
 }
 
-/// One of many that was refused.
+/// A transaction that the node rejected in a call to [`Client::broadcast_many`].
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct Refused {
-    /// Its place in the request, from 0.
+    /// The transaction's index in the request, counted from 0.
     pub index: usize,
-    /// Why.
+    /// The reason for the rejection.
     pub error: RpcError,
 }
 
-/// What became of a block's transactions.
+/// The outcomes of one block's transactions, as returned by [`Client::outcomes`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BlockOutcomes {
-    /// Which block.
+    /// The height of the block.
     pub height: Height,
-    /// The block's time.
+    /// The timestamp of the block, in Unix milliseconds.
     pub timestamp_ms: TimestampMs,
-    /// Its transactions in their order, and whether they took effect.
+    /// The id of each transaction in execution order, with `true` if it succeeded and `false` if it failed.
     pub transactions: Vec<(TransactionId, bool)>,
 }
 
@@ -41,11 +41,14 @@ pub struct BlockOutcomes {
 type Block = (Height, TimestampMs, Vec<(TransactionId, bool)>);
 
 impl Client {
-    /// Hands over many transactions; answers once each has been checked. `list` is a borsh list of their bytes: a
-    /// count, then each with its length before it (all `u32`, little-endian).
+    /// Submits up to 1,000 transactions in one request, and returns once the node has checked them all.
+    ///
+    /// `list` is a Borsh list of encoded transactions. It starts with their count, and each transaction is preceded by
+    /// its length. The count and the lengths are little-endian `u32` values.
     ///
     /// # Errors
-    /// As [`Self::call`]; a transaction that is refused is no error.
+    /// Fails in the same cases as [`Self::call`]. A rejected transaction is not an error, but is listed in
+    /// [`Many::refused`].
     pub fn broadcast_many(&self, list: &[u8]) -> Result<Many, ClientError> {
         let url = self.path("v1/transactions/batch");
         let request = self.authorised(self.agent.post(&url)).content_type("application/octet-stream");
@@ -53,11 +56,14 @@ impl Client {
         self.json(status, &body)
     }
 
-    /// What became of the transactions of the blocks from a height on, as many as one answer takes. Waits so long
-    /// for the first of them, but no longer than the node allows; none: it has not come.
+    /// Returns the transaction outcomes of consecutive blocks, starting at height `from`.
+    ///
+    /// The node limits the number of blocks in a response, so call this method again to get the rest. If block `from`
+    /// is not committed yet, the node waits for up to `wait`, but at most 10 seconds. The list is empty if the block
+    /// does not arrive in that time.
     ///
     /// # Errors
-    /// As [`Self::call`].
+    /// Fails in the same cases as [`Self::call`].
     pub fn outcomes(&self, from: Height, wait: Duration) -> Result<Vec<BlockOutcomes>, ClientError> {
         let url = self.path(&format!("v1/outcomes?from={from}&wait_ms={}", wait.as_millis()));
         let (status, body) = self.read(self.authorised(self.agent.get(&url)).call())?;

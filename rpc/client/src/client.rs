@@ -1,4 +1,4 @@
-//! The calls.
+//! The HTTP client and its most common API methods.
 
 use crate::access::Access;
 use crate::error::ClientError;
@@ -19,16 +19,19 @@ use ureq::unversioned::transport::DefaultConnector;
 use ureq::{Agent, Body, RequestBuilder};
 use url::Url;
 
-/// How long a call may take: more than a node waits for a commit.
+/// The default time limit of a request. It is longer than a node waits for a transaction to be committed.
 pub const TIMEOUT: Duration = Duration::from_secs(60);
 /// How long an event stream may take to connect, including the TLS handshake.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
-/// Longest answer that is read, bytes.
+/// The maximum size of a response that the client reads, in bytes (64 MiB).
 pub const ANSWER_BYTES_MAX: u64 = 64 * 1024 * 1024;
 /// Idle connections that are kept, so that one after the other call needs no new one.
 const IDLE_CONNECTIONS_MAX: usize = 4;
 
-/// Calls one node; blocks until it has answered. A clone shares the connections.
+/// A blocking client of one node's API.
+///
+/// It trusts the node's responses. Use [`VerifyingClient`](crate::VerifyingClient) to verify them. Clones share one
+/// connection pool. The client follows no redirects and ignores proxy settings in the environment.
 #[derive(Clone, Debug)]
 pub struct Client {
     pub(crate) agent: Agent,
@@ -64,34 +67,37 @@ fn parse_url(text: &str) -> Option<String> {
 }
 
 impl Client {
-    /// Of the node at `url`, as in `http://127.0.0.1:26600`. Nothing is sent yet.
+    /// Creates a client for the node at `url`, such as `http://127.0.0.1:26600`. It connects on the first request.
     ///
     /// # Errors
-    /// When it is not an `http` or `https` address.
+    /// Returns [`ClientError::Url`] if `url` is not an `http` or `https` URL, or if it has a user name, password, query
+    /// or fragment.
     pub fn new(url: &str) -> Result<Self, ClientError> {
         Self::with_timeout(url, TIMEOUT)
     }
 
-    /// Of a node that does not serve everybody.
+    /// Creates a client for a node that requires an API token, a client certificate or a private CA.
     ///
     /// # Errors
-    /// As [`Self::new`]; when a certificate is none.
+    /// Returns [`ClientError::Url`] if the URL is invalid, and [`ClientError::Certificate`] if a certificate or key
+    /// cannot be read.
     pub fn with_access(url: &str, access: Access) -> Result<Self, ClientError> {
         Self::open(url, access, Some(TIMEOUT), None)
     }
 
-    /// As [`Self::new`], but with another limit on the time that a call takes.
+    /// Creates a client like [`Self::new`], with `timeout` instead of [`TIMEOUT`] as the time limit of each request.
     ///
     /// # Errors
-    /// As [`Self::new`].
+    /// Returns [`ClientError::Url`] if the URL is invalid.
     pub fn with_timeout(url: &str, timeout: Duration) -> Result<Self, ClientError> {
         Self::open(url, Access::default(), Some(timeout), None)
     }
 
-    /// The same node, with another limit on the time that a call takes.
+    /// Creates a client with the same node and credentials as this one, and with `timeout` as the time limit of each
+    /// request.
     ///
     /// # Errors
-    /// As [`Self::with_access`].
+    /// Fails in the same cases as [`Self::with_access`].
     pub fn within(&self, timeout: Duration) -> Result<Self, ClientError> {
         Self::open(&self.url, self.access.clone(), Some(timeout), None)
     }
@@ -135,10 +141,13 @@ impl Client {
         }
     }
 
-    /// Calls any method; `params` is an object of parameters by name.
+    /// Calls a JSON-RPC method by name. `params` is a JSON object with the named parameters.
+    ///
+    /// Prefer [`Self::ask`], which checks the types of the parameters and the response at compile time.
     ///
     /// # Errors
-    /// When the node cannot be reached, refuses, or answers something else than a `T`.
+    /// Returns [`ClientError::Unreachable`] if the connection fails or times out, [`ClientError::Rpc`] if the node
+    /// returns an error, and [`ClientError::NotANode`] if the response cannot be decoded as a `T`.
     pub fn call<T: DeserializeOwned>(&self, method: &str, params: &Value) -> Result<T, ClientError> {
         let request = json!({ "jsonrpc": "2.0", "id": 1, "method": method, "params": params });
         let (status, body) = self.read(self.authorised(self.agent.post(&self.url)).send_json(&request))?;
@@ -147,7 +156,10 @@ impl Client {
         match (answer.result, answer.error) {
             (_, Some(error)) => Err(error.into()),
             (Some(result), None) => Ok(result),
-            (None, None) => Err(self.not_a_node(status, "neither result nor error".to_owned())),
+            (None, None) => {
+                Err(self
+                    .not_a_node(status, "the JSON-RPC response has neither a result nor an error".to_owned()))
+            }
         }
     }
 
@@ -164,12 +176,14 @@ impl Client {
         let body = response.body_mut().with_config().limit(ANSWER_BYTES_MAX + 1).read_to_vec();
         let body = body.map_err(|error| match error {
             ureq::Error::BodyExceedsLimit(_) => {
-                self.not_a_node(status, format!("an answer of more than {ANSWER_BYTES_MAX} bytes"))
+                self.not_a_node(status, format!("the response is larger than {ANSWER_BYTES_MAX} bytes"))
             }
             error => unreachable(error),
         })?;
         if !fits(&body) {
-            return Err(self.not_a_node(status, format!("an answer of more than {VALUES_MAX} values")));
+            return Err(
+                self.not_a_node(status, format!("the response has more than {VALUES_MAX} JSON values"))
+            );
         }
         Ok((status, body))
     }
@@ -196,18 +210,20 @@ impl Client {
         ClientError::NotANode { url: self.url.clone(), status, what }
     }
 
-    /// Whether the node answers at all, which it does without a token.
+    /// Checks that the node responds to its liveness probe (`/livez`), which needs no API token.
     ///
     /// # Errors
-    /// As [`Self::call`].
+    /// Returns [`ClientError::Unreachable`] if the connection fails, and [`ClientError::NotANode`] if the HTTP status
+    /// is not 200.
     pub fn live(&self) -> Result<(), ClientError> {
         self.text(self.agent.get(format!("{}livez", self.url)).call()).map(drop)
     }
 
-    /// The node's metrics, in the text format of OpenMetrics.
+    /// Returns the node's metrics in the OpenMetrics text format.
     ///
     /// # Errors
-    /// As [`Self::call`].
+    /// Returns [`ClientError::Unreachable`] if the connection fails, and [`ClientError::NotANode`] if the HTTP status
+    /// is not 200.
     pub fn metrics(&self) -> Result<String, ClientError> {
         self.text(self.authorised(self.agent.get(format!("{}metrics", self.url))).call())
     }
@@ -218,75 +234,83 @@ impl Client {
         if status == 200 { Ok(text) } else { Err(self.not_a_node(status, text)) }
     }
 
-    /// Whether the node does its work.
+    /// Returns the node's health report, which explains why blocks cannot be committed if that is the case.
     ///
     /// # Errors
-    /// As [`Self::call`].
+    /// Fails in the same cases as [`Self::call`].
     pub fn health(&self) -> Result<Health, ClientError> {
         self.ask(&HealthOf {})
     }
 
-    /// Where the node is.
+    /// Returns the node's chain id, latest block and consensus status.
     ///
     /// # Errors
-    /// As [`Self::call`].
+    /// Fails in the same cases as [`Self::call`].
     pub fn status(&self) -> Result<Status, ClientError> {
         self.ask(&StatusOf {})
     }
 
-    /// The genesis document.
+    /// Returns the node's copy of the genesis document, as JSON.
     ///
     /// # Errors
-    /// As [`Self::call`].
+    /// Fails in the same cases as [`Self::call`].
     pub fn genesis(&self) -> Result<Value, ClientError> {
         self.call("genesis", &json!({}))
     }
 
-    /// The block at a height; `None` is the latest.
+    /// Returns the block at a height, or the latest block if `height` is `None`.
     ///
     /// # Errors
-    /// As [`Self::call`]; `not_found` above the node's tip.
+    /// Fails in the same cases as [`Self::call`]. The reason is `not_found` if the node has not committed the block
+    /// yet, and `pruned` if it no longer stores it.
     pub fn block(&self, height: Option<Height>) -> Result<BlockView, ClientError> {
         Ok(self.ask(&Block { height: height.into(), prove: false })?.value)
     }
 
-    /// A committed transaction.
+    /// Returns a committed transaction and its receipt.
     ///
     /// # Errors
-    /// As [`Self::call`]; `not_found` where it is not committed.
+    /// Fails in the same cases as [`Self::call`]. The reason is `not_found` if the node has no committed transaction
+    /// with this id.
     pub fn tx(&self, id: TransactionId) -> Result<TransactionAnswer, ClientError> {
         let BlockAnswer { value, .. } = self.ask(&Tx { id, prove: false })?;
         Ok(value)
     }
 
-    /// An account.
+    /// Returns an account's current balances, nonce, keys, roles and quota.
     ///
     /// # Errors
-    /// As [`Self::call`]; `not_found` where there is none.
+    /// Fails in the same cases as [`Self::call`]. The reason is `not_found` if the account does not exist.
     pub fn account(&self, address: AccountId) -> Result<AccountView, ClientError> {
         Ok(self.ask(&Account::new(address))?.value)
     }
 
-    /// Hands over a transaction without waiting for any check.
+    /// Submits a transaction and returns immediately. You are not told if the node then rejects it.
     ///
     /// # Errors
-    /// As [`Self::call`].
+    /// Fails in the same cases as [`Self::call`].
     pub fn broadcast_tx_async(&self, transaction: &Transaction) -> Result<SubmittedView, ClientError> {
         self.call("broadcast_tx_async", &bytes_of(transaction))
     }
 
-    /// Hands over a transaction; answers once it has been checked and waits for a block.
+    /// Submits a transaction, and returns once it has passed its checks and is in the node's mempool.
     ///
     /// # Errors
-    /// As [`Self::call`]; the node's reason says why a transaction is refused.
+    /// Fails in the same cases as [`Self::call`]. If the node rejects the transaction, [`ClientError::reason`] gives
+    /// the cause.
     pub fn broadcast_tx_sync(&self, transaction: &Transaction) -> Result<SubmittedView, ClientError> {
         self.call("broadcast_tx_sync", &bytes_of(transaction))
     }
 
-    /// Hands over a transaction; answers once it has been committed.
+    /// Submits a transaction, and returns its receipt once it is committed.
+    ///
+    /// Check the receipt's status, because a committed transaction may have failed. Submitting the same signed
+    /// transaction again is safe, because it is committed at most once.
     ///
     /// # Errors
-    /// As [`Self::broadcast_tx_sync`]; `commit_timeout` leaves open whether it will be committed.
+    /// Fails in the same cases as [`Self::broadcast_tx_sync`], and with the reason `commit_timeout` if the transaction
+    /// is not committed in time. Check [`ClientError::may_be_done`] before you sign a replacement, because the
+    /// transaction may still be committed.
     pub fn broadcast_tx_commit(&self, transaction: &Transaction) -> Result<CommittedView, ClientError> {
         self.call("broadcast_tx_commit", &bytes_of(transaction))
     }

@@ -149,7 +149,7 @@ fn an_answer_is_read_up_to_the_longest_and_a_longer_one_is_refused() {
             Ok(answer) => assert_eq!((answer, beyond), (5, 0)),
             Err(error) => {
                 assert!(beyond == 1 && !error.is_transient(), "{error}");
-                assert!(error.to_string().ends_with("an answer of more than 67108864 bytes"), "{error}");
+                assert!(error.to_string().ends_with("the response is larger than 67108864 bytes"), "{error}");
             }
         }
         served.join().unwrap();

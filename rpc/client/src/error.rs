@@ -1,54 +1,59 @@
-//! How a call fails.
+//! The client's error type.
 
 use quorate_rpc_types::{RpcError, Unproven};
 use quorate_types::proof::ProofError;
 use quorate_types::text::shown;
 use std::io::ErrorKind;
 
-/// Why there is no answer.
+/// An error from a request to a node, or from verifying its response.
 #[derive(Debug, thiserror::Error)]
 pub enum ClientError {
-    /// Not an address that can be called.
+    /// The node's URL is not a valid `http` or `https` URL.
     #[error(
         "{0:?} is not an address of the form http://HOST:PORT or https://HOST:PORT, with a port up to 65535"
     )]
     Url(String),
-    /// Nobody answered, or not to the end.
-    #[error("no answer from {url}: {}", explain(source))]
+    /// The connection failed, timed out or closed before the response was complete.
+    #[error("no response from the node at {url}: {}", explain(source))]
     Unreachable {
-        /// Who was asked.
+        /// The URL of the node.
         url: String,
-        /// What happened.
+        /// The underlying network or TLS error.
         source: Box<ureq::Error>,
     },
-    /// Something answered that is no Quorate node, or of another version.
-    #[error("{url} does not answer as a Quorate node (HTTP {status}): {}", shown(.what))]
+    /// The server's response is not a valid API response. The server may be a proxy, another program or an incompatible
+    /// Quorate version.
+    #[error(
+        "the server at {url} did not return a valid Quorate API response (HTTP {status}): {}",
+        shown(.what)
+    )]
     NotANode {
-        /// Who was asked.
+        /// The URL of the server.
         url: String,
-        /// The HTTP status.
+        /// The HTTP status of the response.
         status: u16,
-        /// What is wrong with the answer.
+        /// A description of what is wrong with the response.
         what: String,
     },
-    /// The node refused or failed.
+    /// The node returned an error.
     #[error("{0}")]
     Rpc(#[from] RpcError),
-    /// The answer does not prove itself: do not believe it, and ask another node.
-    #[error("the answer is not proven: {0}")]
+    /// The proof is missing, is invalid or does not match the response. Do not trust the response, and query another
+    /// node.
+    #[error("cannot verify the response: {0}")]
     Proof(#[from] ProofError),
-    /// A certificate or key that is none.
-    #[error("the certificate: {0}")]
+    /// A TLS certificate or private key in [`Access`](crate::Access) cannot be read.
+    #[error("cannot use the TLS certificate or key: {0}")]
     Certificate(String),
-    /// A file that is no saved proof.
-    #[error("not a saved proof: {0}")]
+    /// A proof file is malformed or would be too large.
+    #[error("invalid proof file: {0}")]
     Saved(String),
-    /// What was learnt of the validators cannot be read or kept.
-    #[error("the trust file {}: {what}", path.display())]
+    /// The trust file cannot be read or written, or does not match the chain.
+    #[error("cannot use the trust file {}: {what}", path.display())]
     TrustFile {
-        /// The file.
+        /// The path of the trust file.
         path: std::path::PathBuf,
-        /// What is wrong, and what to do.
+        /// A description of the problem, and of the remedy if there is one.
         what: String,
     },
 }
@@ -57,15 +62,16 @@ pub enum ClientError {
 const CERTIFICATES: [(&str, &str); 4] = [
     (
         "CaUsedAsEndEntity",
-        "the node's certificate is one that signs others, not one of a server. Make it with CA:FALSE (openssl req -x509 … \
-         -addext basicConstraints=critical,CA:FALSE)",
+        "the node uses a CA certificate as its TLS server certificate. Its operator must create one with \
+         CA:FALSE (openssl req -x509 … -addext basicConstraints=critical,CA:FALSE)",
     ),
     (
         "UnknownIssuer",
-        "nobody who is trusted signed the node's certificate. Name who did, or a self-signed one itself, as CA",
+        "the node's TLS certificate is not signed by a trusted CA. Give the client the certificate of that \
+         CA, or the node's own certificate if it is self-signed",
     ),
-    ("not valid for name", "the node's certificate is for other names"),
-    ("expired", "the node's certificate is too old"),
+    ("not valid for name", "the node's TLS certificate is not valid for the host name in the URL"),
+    ("expired", "the node's TLS certificate has expired"),
 ];
 
 fn of_certificate(error: &ureq::Error) -> Option<&'static str> {
@@ -79,7 +85,7 @@ fn explain(error: &ureq::Error) -> String {
 }
 
 impl ClientError {
-    /// Whether the same call may work a little later.
+    /// Checks whether the error is temporary, so that the same request may succeed if you retry it later.
     #[must_use]
     pub fn is_transient(&self) -> bool {
         match self {
@@ -96,7 +102,10 @@ impl ClientError {
         }
     }
 
-    /// Whether what was asked for may have been done, or may still be, though nobody says so.
+    /// Checks whether the request may have taken effect, or may still do so, despite the error.
+    ///
+    /// If this returns `true` for a submitted transaction, send the same signed bytes again. Do not sign it again with
+    /// a new nonce, because both transactions could then be committed.
     #[must_use]
     pub fn may_be_done(&self) -> bool {
         match self {
@@ -119,7 +128,10 @@ impl ClientError {
         }
     }
 
-    /// What the node knows of a transaction that was not committed in time: `pending`, `unseen` or `never`.
+    /// Returns the status of the transaction in a `commit_timeout` error, or `None` for other errors.
+    ///
+    /// The status is `pending` if the transaction is still in the mempool, `unseen` if the node no longer has it, and
+    /// `never` if it can no longer be committed.
     #[must_use]
     pub fn known(&self) -> Option<&str> {
         match self {
@@ -128,7 +140,8 @@ impl ClientError {
         }
     }
 
-    /// The node's reason, as in `wrong_nonce`, if the node gave one.
+    /// Returns the stable name of an error that the node returned, such as `wrong_nonce`. Returns `None` for errors
+    /// that did not come from the node.
     #[must_use]
     pub fn reason(&self) -> Option<&str> {
         match self {

@@ -1,4 +1,4 @@
-//! What is committed, as it comes: `/v1/events`.
+//! Subscriptions to committed transactions and blocks, through the server-sent events at `/v1/events`.
 
 use crate::client::Client;
 use crate::error::ClientError;
@@ -14,8 +14,11 @@ const AGAIN_AFTER: Duration = Duration::from_millis(500);
 /// How long one connection is kept: a node that vanished without a word is noticed then.
 const CONNECTION_MAX: Duration = Duration::from_secs(60);
 
-/// Notices of one node, in order, none left out and none twice. It connects again whenever the node was away, and goes on
-/// after the last cursor.
+/// A subscription to the transactions or blocks that a node commits.
+///
+/// Use it as a blocking iterator. It yields each matching item exactly once, in chain order. If the connection is lost,
+/// it reconnects and resumes after the last item. The items are not verified. The [crate
+/// documentation](crate#subscribe-to-events) has an example.
 pub struct Events {
     client: Client,
     query: String,
@@ -38,25 +41,32 @@ struct Message {
 }
 
 impl Events {
-    /// Of what matches the query, since a cursor; without one, from now on.
+    /// Creates a subscription to the items that match `query`. It connects when you request the first item.
+    ///
+    /// The query has the syntax of [`TxSearch`](crate::types::search::TxSearch), and `type = block` selects blocks
+    /// instead of transactions. The subscription starts after the cursor `since`. With `None`, it starts with the first
+    /// commit after it connects.
     ///
     /// # Errors
-    /// None that is known: the address has been good before.
+    /// Fails only if the URL or the certificates of `client` are invalid, which its constructor has already ruled out.
     pub fn new(client: &Client, query: &str, since: Option<Cursor>) -> Result<Self, ClientError> {
         let client = client.with_connections_of(CONNECTION_MAX)?;
         Ok(Self { client, query: query.to_owned(), cursor: since, stream: None })
     }
 
-    /// What was seen last.
+    /// Returns the position that the subscription has reached. Store it, and pass it to [`Self::new`] to resume later.
     #[must_use]
     pub const fn cursor(&self) -> Option<Cursor> {
         self.cursor
     }
 
-    /// The next notice, however long that takes; `None` once `is_wanted` says no, which is asked at least once a minute.
+    /// Blocks until the next item arrives, or returns `None` once `is_wanted` returns `false`.
+    ///
+    /// The method calls `is_wanted` about once a minute or more often. It retries after temporary connection errors.
     ///
     /// # Errors
-    /// When the node refuses: the query is wrong, or the node does not know where to go on.
+    /// Fails if the node rejects the subscription, for example because the query is invalid or the blocks after the
+    /// cursor are pruned. Also fails if the node sends a malformed item.
     pub fn next_while(&mut self, is_wanted: impl Fn() -> bool) -> Result<Option<Notice>, ClientError> {
         while is_wanted() {
             let Some(stream) = &mut self.stream else {
@@ -101,7 +111,7 @@ impl Events {
     }
 }
 
-/// Never ends by itself.
+/// Blocks until the next item arrives. The iterator never returns `None`.
 impl Iterator for Events {
     type Item = Result<Notice, ClientError>;
 

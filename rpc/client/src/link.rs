@@ -28,8 +28,8 @@ impl Client {
         let unlinked = || {
             let end = end.header.height;
             ProofError::Other(format!(
-                "a block {wanted} that does not lead to the known end of its epoch, block {end}: old keys may have signed it \
-                 afterwards; ask another node"
+                "a block {wanted} that is not an ancestor of block {end}, the verified last block of its \
+                 epoch. It may have been forged with old validator keys, so query another node"
             ))
         };
         while height > wanted {

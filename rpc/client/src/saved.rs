@@ -1,4 +1,4 @@
-//! Proofs to keep.
+//! Fetches proof files, which can be verified offline.
 
 use crate::client::Client;
 use crate::error::ClientError;
@@ -10,10 +10,14 @@ use quorate_types::{AccountId, Epoch};
 use serde_json::{Value, json};
 
 impl Client {
-    /// Asks for something with all that proves it, to be kept in a file. Nothing is verified yet.
+    /// Calls a method with `prove` set, and collects everything that is needed to verify the response offline.
+    ///
+    /// The result is not verified yet. Serialise it as JSON to save it, and check it with [`SavedProof::verify`].
     ///
     /// # Errors
-    /// As [`Client::call`].
+    /// Fails in the same cases as [`Client::call`], except that a `not_found` error with a proof of absence is a valid
+    /// result. Also fails if the proof would be too large, or if the node cannot supply the transaction that wrote a
+    /// requested file.
     pub fn save_proof(&self, method: &str, mut params: Value) -> Result<SavedProof, ClientError> {
         if let Some(params) = params.as_object_mut() {
             params.insert("prove".to_owned(), json!(true));
@@ -37,7 +41,7 @@ impl Client {
             bytes += json!(ends).to_string().len();
             if bytes > SAVED_BYTES_MAX {
                 return Err(ClientError::Saved(format!(
-                    "the ends of epochs take more than {SAVED_BYTES_MAX} bytes"
+                    "the validator set changes that it needs take more than {SAVED_BYTES_MAX} bytes"
                 )));
             }
             saved.add_ends(ends);
@@ -55,7 +59,10 @@ impl Client {
             None => None,
         };
         let missing = || {
-            ProofError::Incomplete(format!("the transaction of block {} that wrote the file", file.written))
+            ProofError::Incomplete(format!(
+                "the node did not return the transaction in block {} that wrote the file",
+                file.written
+            ))
         };
         Ok(*proof.ok_or_else(missing)?)
     }
@@ -65,7 +72,10 @@ impl Client {
         let ends = self.ask(&Light { from })?.ends;
         let in_order = (from.0..=u64::MAX).zip(&ends).all(|(epoch, end)| end.last.header.epoch.0 == epoch);
         if ends.len() > EPOCH_ENDS_MAX || !in_order {
-            return Err(self.not_a_node(200, "other epochs than were asked for".to_owned()));
+            return Err(self.not_a_node(
+                200,
+                "the validator set changes in the response are not those that were requested".to_owned(),
+            ));
         }
         Ok(ends)
     }

@@ -1,4 +1,4 @@
-//! What a light client has learnt, in a file that several programs may share: it only ever grows.
+//! Trust files, which store the validator sets that a light client has verified.
 
 use crate::error::ClientError;
 use quorate_input::{FileKind, json};
@@ -11,7 +11,10 @@ use tempfile::NamedTempFile;
 
 const _: () = assert!(SAVED_BYTES_MAX == FileKind::TRUST.bytes_max());
 
-/// Where the validators of one chain are kept between runs. Who can write there says whom the client believes.
+/// A file that stores the verified validator sets of one chain between runs.
+///
+/// Several programs can share the file, because it is locked during updates and only ever extended. Protect it from
+/// untrusted writers, because its contents determine which validators the client trusts.
 #[derive(Clone, Debug)]
 pub struct TrustFile {
     path: PathBuf,
@@ -19,23 +22,27 @@ pub struct TrustFile {
 }
 
 impl TrustFile {
-    /// For the chain that begins with these validators; the file need not be there yet.
+    /// Creates a handle to the trust file at `path`, for the chain whose genesis light client is `genesis`. The file
+    /// need not exist yet.
     pub fn new(path: impl Into<PathBuf>, genesis: LightClient) -> Self {
         Self { path: path.into(), genesis }
     }
 
-    /// What was kept; without a file, genesis.
+    /// Loads the light client from the file. Returns the genesis light client if the file does not exist.
     ///
     /// # Errors
-    /// When it cannot be read, or is anything but this chain's.
+    /// Returns [`ClientError::TrustFile`] if the file cannot be read, is malformed or belongs to another chain.
     pub fn load(&self) -> Result<LightClient, ClientError> {
         self.open()?.map_or_else(|| Ok(self.genesis.clone()), |file| self.read(&file))
     }
 
-    /// Keeps, durably, what `trusted` knows and the file does not. Nothing is kept of a chain that has not reached the pin.
+    /// Durably saves the validator sets that `trusted` has verified and the file does not have yet.
+    ///
+    /// Nothing is saved until `trusted` has reached the epoch of its trusted checkpoint.
     ///
     /// # Errors
-    /// As [`Self::load`]; when it cannot be written; when the file has learnt something else meanwhile.
+    /// Returns [`ClientError::TrustFile`] if the file cannot be read or written, or if it now contains validator sets
+    /// that conflict with `trusted`.
     pub fn keep(&self, trusted: &LightClient) -> Result<(), ClientError> {
         if trusted.pin_ahead().is_some() {
             return Ok(());
@@ -50,9 +57,10 @@ impl TrustFile {
                     return Ok(());
                 }
                 if !trusted.continues(&there) {
-                    return Err(
-                        self.wrong("it has learnt other validators meanwhile; ask again to see the fork")
-                    );
+                    return Err(self.wrong(
+                        "another program has saved a conflicting validator set in it, so the chain may \
+                         have forked. Repeat the request to get evidence of the fork",
+                    ));
                 }
                 // Whoever held the lock before may have put another file in this one's place.
                 if there != self.load()? {
@@ -78,8 +86,9 @@ impl TrustFile {
         resume(&kept, &self.genesis).map_err(|why| {
             // `resume` is kept small for browsers, so its errors name no field and no line.
             let located = json::parse_extensible::<LightClient>(&kept, FileKind::TRUST).err();
-            let why = located.map_or(why, |error| format!("it is no record of validators ({error})"));
-            self.wrong(&format!("{why}; it stays as it is: name another file"))
+            let why =
+                located.map_or(why, |error| format!("it is not a valid list of validator sets ({error})"));
+            self.wrong(&format!("{why}. The file was not changed. Choose another trust file"))
         })
     }
 
@@ -87,7 +96,9 @@ impl TrustFile {
         let mut bytes = serde_json::to_vec(trusted)?;
         bytes.push(b'\n');
         if bytes.len() > SAVED_BYTES_MAX || !fits(&bytes) {
-            return Err(io::Error::other("it is full; begin a new one at a recent pin"));
+            return Err(io::Error::other(
+                "it has reached its size limit. Start a new trust file from a recent trusted checkpoint",
+            ));
         }
         // A link stays one.
         let place = self.path.canonicalize().or_else(|_| std::path::absolute(&self.path))?;
@@ -105,7 +116,7 @@ impl TrustFile {
     }
 
     fn failed(&self, action: &str, error: &io::Error) -> ClientError {
-        self.wrong(&format!("cannot {action} it: {error}"))
+        self.wrong(&format!("failed to {action} it: {error}"))
     }
 
     fn wrong(&self, what: &str) -> ClientError {

@@ -1,4 +1,4 @@
-//! A client that believes only what is proven.
+//! A light client, which verifies each response against its proof.
 
 use crate::client::Client;
 use crate::error::ClientError;
@@ -11,7 +11,10 @@ use quorate_types::proof::{LightClient, ProofError};
 use quorate_types::{CertifiedHeader, Epoch};
 use std::time::{SystemTime, UNIX_EPOCH};
 
-/// Asks one node and believes only what it proves. It learns the validators of later epochs on the way.
+/// A client that verifies each response against its proof, so that you do not have to trust the node.
+///
+/// It follows validator set changes automatically. If the validator set has ever changed, start from a trusted
+/// checkpoint and use a [`TrustFile`], as in this example. Both protect you against stolen keys of former validators.
 ///
 /// ```no_run
 /// use quorate_rpc_client::types::state::Validators;
@@ -32,36 +35,42 @@ pub struct VerifyingClient {
 }
 
 impl VerifyingClient {
-    /// Trusts what `trusted` knows, at first the genesis document's validators.
+    /// Creates a verifying client that trusts the validator sets in `trusted`, which usually comes from the genesis
+    /// document or a [`TrustFile`].
     #[must_use]
     pub const fn new(client: Client, trusted: LightClient) -> Self {
         Self { client, trusted, file: None, progress: |_| {} }
     }
 
-    /// The same, but stolen keys of epochs that it has seen end prove nothing to it, now or in later runs. It writes what it
-    /// learns to a file, and believes a block of such an epoch only with the headers from there to the epoch's end: a request
-    /// for each hundred.
+    /// Saves verified validator sets to `file`, and rejects blocks that were forged with the keys of a completed epoch.
+    ///
+    /// With a trust file, the client accepts a block of a completed epoch only if a chain of headers links it to that
+    /// epoch's last block. This takes one extra request per 100 headers.
     #[must_use]
     pub fn keeping(self, file: TrustFile) -> Self {
         Self { file: Some(file), ..self }
     }
 
-    /// Tells `progress`, before each of those requests, how many headers are left.
+    /// Sets a progress callback for the header downloads described in [`Self::keeping`]. It receives the number of
+    /// remaining headers before each request.
     #[must_use]
     pub fn reporting(self, progress: fn(u64)) -> Self {
         Self { progress, ..self }
     }
 
-    /// What it knows of the validators by now; keep it, and begin with it the next time.
+    /// Returns the light client with all validator sets verified so far. Save it to start from it in the next run.
     #[must_use]
     pub const fn trusted(&self) -> &LightClient {
         &self.trusted
     }
 
-    /// Reads the state; `None` is proven to be absent.
+    /// Runs a state query and verifies the response. The value is `None` if the item is proven not to exist.
+    ///
+    /// If the request sets `max_age_ms`, the client also checks the block's age against the local clock.
     ///
     /// # Errors
-    /// As [`check_state`], and as [`Client::ask`].
+    /// Returns [`ClientError::Proof`] if the response cannot be verified or is too old, and [`ClientError::TrustFile`]
+    /// if the trust file cannot be updated. Also fails in the same cases as [`Client::call`].
     pub fn state<C: StateCall>(&mut self, call: C) -> Result<Verified<Option<C::Value>>, ClientError> {
         let call = call.proven();
         let answer = match self.client.ask(&call) {
@@ -78,17 +87,19 @@ impl VerifyingClient {
         // How old that is, the own clock says, not the node.
         let age = now().saturating_sub(found.timestamp_ms.0);
         match call.options().max_age_ms.filter(|max| age > *max) {
-            Some(max) => {
-                Err(ProofError::Other(format!("a block of {age} ms ago, and not of the last {max}")).into())
-            }
+            Some(max) => Err(ProofError::Other(format!(
+                "a block that is {age} ms old, but max_age_ms allows only {max} ms"
+            ))
+            .into()),
             None => Ok(found),
         }
     }
 
-    /// Reads a block, a transaction or receipts.
+    /// Requests a block, a header, a transaction or receipts, and verifies the response.
     ///
     /// # Errors
-    /// As [`check_block`], and as [`Client::ask`].
+    /// Returns [`ClientError::Proof`] if the response cannot be verified, and [`ClientError::TrustFile`] if the trust
+    /// file cannot be updated. Also fails in the same cases as [`Client::call`].
     pub fn block<C: BlockCall>(&mut self, call: C) -> Result<Verified<C::Value>, ClientError> {
         let call = call.proven();
         let answer = self.client.ask(&call)?;
@@ -117,11 +128,14 @@ impl VerifyingClient {
         Ok(found)
     }
 
-    /// Follows the changes of the validators as far as the node knows them. Whoever keeps [`Self::trusted`] is safe from keys
-    /// of epochs that have ended by then.
+    /// Downloads and verifies all validator set changes that the node has.
+    ///
+    /// Call this regularly with a trust file, so that stolen keys of the epochs completed so far cannot deceive the
+    /// client.
     ///
     /// # Errors
-    /// As [`Client::ask`]; when a change is not proven.
+    /// Returns [`ClientError::Proof`] if a change cannot be verified, and [`ClientError::TrustFile`] if the trust file
+    /// cannot be updated. Also fails in the same cases as [`Client::call`].
     pub fn learn_all(&mut self) -> Result<(), ClientError> {
         self.learn(Epoch(u64::MAX))
     }
@@ -170,10 +184,12 @@ fn now() -> u64 {
 }
 
 impl Client {
-    /// Calls a method by its parameters' type.
+    /// Calls the API method that belongs to the request's type, and returns its typed response without verifying it.
+    ///
+    /// The request types are in the [`types`](crate::types) module.
     ///
     /// # Errors
-    /// As [`Self::call`].
+    /// Fails in the same cases as [`Self::call`].
     pub fn ask<C: Call>(&self, call: &C) -> Result<C::Answer, ClientError> {
         self.call(C::METHOD, &serde_json::json!(call))
     }
