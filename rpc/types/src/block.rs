@@ -1,5 +1,7 @@
-//! Reads of blocks, transactions and receipts. Each says how its answer follows from a proof; the node makes its answers
-//! by the same functions.
+//! Methods that read blocks, transactions and receipts.
+//!
+//! The methods that support proofs implement [`BlockCall`], which derives the response from a proof. The node builds
+//! its responses with the same functions.
 
 use crate::Call;
 use crate::call::{At, Provable, call, is_false};
@@ -17,38 +19,38 @@ use quorate_types::{
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-/// Most ends of epochs in an answer.
+/// The maximum number of epoch ends in one response of the `light` method.
 pub const EPOCH_ENDS_MAX: usize = 100;
 
-/// A read of something that is final.
+/// A method that reads a committed block, transaction or receipt, and that supports proofs.
 pub trait BlockCall: Call<Answer = BlockAnswer<Self::Value>> {
-    /// What is read.
+    /// The data that the method returns, without the proof.
     type Value: Serialize + DeserializeOwned + PartialEq;
 
-    /// The same, proven.
+    /// Returns this request with `prove` set, so that the response includes a proof.
     #[must_use]
     fn proven(self) -> Self;
 
-    /// Whether it asks for the latest block, whichever that is.
+    /// Checks whether the request is for the latest block, as opposed to a specific one.
     fn wants_latest(&self) -> bool {
         false
     }
 
-    /// What follows from a proof, once that has been verified.
+    /// Derives the method's result from a proof. The caller must verify the proof first.
     ///
     /// # Errors
-    /// When it is no proof of what this call asks for.
+    /// Fails if the proof is for other data than this request asks for.
     fn replay(&self, proof: &Proof) -> Result<Self::Value, ProofError>;
 }
 
-/// What a read of something final answers.
+/// The response to a request for a committed block, transaction or receipt.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "{T}Answer"))]
 pub struct BlockAnswer<T> {
-    /// What was asked for.
+    /// The requested data.
     #[serde(flatten)]
     pub value: T,
-    /// What proves it, if that was asked for.
+    /// The proof of the data. It is present only if the request set `prove`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub proof: Option<Box<Proof>>,
 }
@@ -62,163 +64,165 @@ impl<T: PartialEq> Provable for BlockAnswer<T> {
 }
 
 call! {
-    /// A block with its transactions.
+    /// Returns the block at a height, with its transactions.
     Block = "block" -> BlockAnswer<BlockView> {
-        /// Its height; the latest if it is left out.
+        /// The height of the block. The default is the latest block.
         #[serde(default)]
         height: At,
-        /// Whether the answer is to carry its proof.
+        /// Whether to include a proof in the response.
         #[serde(default, skip_serializing_if = "is_false")]
         prove: bool,
     }
 }
 
 call! {
-    /// A block with its transactions, by its hash.
+    /// Returns the block with a given hash, with its transactions.
     BlockByHash = "block_by_hash" -> BlockAnswer<BlockView> {
-        /// Its hash.
+        /// The hash of the block.
         hash: BlockHash,
-        /// Whether the answer is to carry its proof.
+        /// Whether to include a proof in the response.
         #[serde(default, skip_serializing_if = "is_false")]
         prove: bool,
     }
 }
 
 call! {
-    /// What became of a block's transactions.
+    /// Returns the receipts of all transactions in a block.
     BlockResults = "block_results" -> BlockAnswer<ResultsView> {
-        /// Its height; the latest if it is left out.
+        /// The height of the block. The default is the latest block.
         #[serde(default)]
         height: At,
-        /// Whether the answer is to carry its proof.
+        /// Whether to include a proof in the response.
         #[serde(default, skip_serializing_if = "is_false")]
         prove: bool,
     }
 }
 
 call! {
-    /// A block's header and result.
+    /// Returns a block's header and execution result.
     HeaderAt = "header" -> BlockAnswer<HeaderView> {
-        /// Its height; the latest if it is left out.
+        /// The height of the block. The default is the latest block.
         #[serde(default)]
         height: At,
-        /// Whether the answer is to carry its proof.
+        /// Whether to include a proof in the response.
         #[serde(default, skip_serializing_if = "is_false")]
         prove: bool,
     }
 }
 
 call! {
-    /// A block's header and result with the signatures that prove them.
+    /// Returns a block's header and execution result, with the commit certificate that proves them.
     Commit = "commit" -> CommitView {
-        /// Its height; the latest if it is left out.
+        /// The height of the block. The default is the latest block.
         #[serde(default)]
         height: At,
     }
 }
 
 call! {
-    /// A committed transaction, and what became of it.
+    /// Returns a committed transaction and its receipt.
     Tx = "tx" -> BlockAnswer<TransactionAnswer> {
-        /// Its id.
+        /// The id of the transaction.
         #[serde(alias = "hash")]
         id: TransactionId,
-        /// Whether the answer is to carry its proof.
+        /// Whether to include a proof in the response.
         #[serde(default, skip_serializing_if = "is_false")]
         prove: bool,
     }
 }
 
 call! {
-    /// The transaction with which an account used a nonce. Who cuts off a signature that was not needed changes a
-    /// transaction's id, and nothing that it does: this finds it all the same.
+    /// Returns the committed transaction that an account sent with a given nonce. Unlike `tx`, this method still finds
+    /// a transaction whose id changed because a surplus signature was removed.
     SentTx = "sent_tx" -> BlockAnswer<TransactionAnswer> {
-        /// The account that acts.
+        /// The address of the account that sent the transaction.
         address: AccountId,
-        /// The nonce.
+        /// The nonce of the transaction.
         nonce: Nonce,
     }
 }
 
 call! {
-    /// The ends of epochs from one on: who knows that epoch's validators learns the next ones'.
+    /// Returns the last block of each epoch with the next validator set, so that a light client can verify validator
+    /// set changes.
     Light = "light" -> LightView {
-        /// The first epoch.
+        /// The first epoch to return. The default is 0, the epoch that starts at genesis.
         #[serde(default)]
         from: Epoch,
     }
 }
 
-/// A transaction.
+/// A decoded transaction.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct TransactionView {
-    /// Hash of its bytes.
+    /// The transaction's id, which is the hash of its encoded bytes.
     pub id: TransactionId,
-    /// The account that acts.
+    /// The account that sent the transaction.
     pub account: AccountId,
-    /// Its place among the account's transactions.
+    /// The transaction's sequence number among those of the sending account.
     pub nonce: Nonce,
-    /// Last height at which it may execute; 0 is no limit.
+    /// The last height at which the transaction can be committed, or 0 if it does not expire.
     pub valid_until: Height,
-    /// The account that pays instead.
+    /// The account whose quota pays for the transaction instead of the sender's, if any.
     pub sponsor: Option<AccountId>,
-    /// What it does.
+    /// The transaction's instructions, in execution order.
     pub instructions: Vec<Step>,
-    /// The keys that signed it.
+    /// The public keys that signed the transaction.
     pub signers: Vec<PublicKey>,
 }
 
-/// What a block did.
+/// The result of executing a block.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ResultView {
-    /// The result's hash, which the certificate and the next header bind.
+    /// The hash of the execution result. The commit certificate and the next block's header both commit to it.
     pub hash: ResultHash,
-    /// State after the block.
+    /// The Merkle root of the state after the block.
     pub state_root: StateRoot,
-    /// Merkle root over the receipts.
+    /// The Merkle root of the block's receipts.
     pub receipts_root: MerkleRoot,
-    /// The set that certifies the next block.
+    /// The hash of the validator set that signs the next block.
     pub next_set_hash: ValidatorSetHash,
 }
 
-/// Of `block`.
+/// A block with its transactions, as returned by `block` and `block_by_hash`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct BlockView {
-    /// Header, result and what proves them.
+    /// The block's header, execution result and commit certificate.
     #[serde(flatten)]
     pub block: CommitView,
-    /// Its transactions in the order in which they executed.
+    /// The block's transactions, in execution order.
     pub transactions: Vec<TransactionView>,
 }
 
-/// Of `header`.
+/// A block's header and execution result, as returned by `header`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct HeaderView {
-    /// The block's hash.
+    /// The hash of the block.
     pub hash: BlockHash,
-    /// Its header.
+    /// The header of the block.
     pub header: Header,
-    /// What it did.
+    /// The result of executing the block.
     pub result: ResultView,
 }
 
-/// Of `commit`: all that proves a block's header and result.
+/// A block's header and execution result with the signatures that prove them, as returned by `commit`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct CommitView {
-    /// The block's hash.
+    /// The hash of the block.
     pub hash: BlockHash,
-    /// Its header.
+    /// The header of the block.
     pub header: Header,
-    /// What it did.
+    /// The result of executing the block.
     pub result: ResultView,
-    /// Proof of block and result: of the block itself, or of the last header of `path`.
+    /// The commit certificate of this block or, if `path` is not empty, of the last header in `path`.
     pub commit: CommitCertificate,
-    /// Headers from the block's child to the certified one, where the block has no certificate of its own.
+    /// The headers from the next block up to the block that `commit` signs. The list is empty or omitted if this block
+    /// has its own commit certificate.
     #[serde(default, skip_serializing_if = "is_empty")]
     pub path: List<Header, 0, PATH_HEADERS_MAX>,
 }
@@ -227,86 +231,87 @@ fn is_empty(path: &[Header]) -> bool {
     path.is_empty()
 }
 
-/// Of `block_results`.
+/// The receipts of a block's transactions, as returned by `block_results`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ResultsView {
-    /// The block's height.
+    /// The height of the block.
     pub height: Height,
-    /// The block's hash.
+    /// The hash of the block.
     pub hash: BlockHash,
-    /// Its transactions' receipts, in their order.
+    /// One receipt for each transaction in the block, in execution order.
     pub receipts: Vec<ResultOf>,
 }
 
-/// A receipt and the transaction that it is of.
+/// A receipt together with the id of its transaction.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ResultOf {
-    /// Which transaction.
+    /// The id of the transaction.
     pub id: TransactionId,
-    /// What became of it.
+    /// The receipt of the transaction.
     #[serde(flatten)]
     pub receipt: ReceiptView,
 }
 
-/// How a transaction ended.
+/// The outcome of a committed transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Outcome {
-    /// Every instruction took effect.
+    /// All instructions of the transaction took effect.
     Success,
-    /// None did; the nonce is used.
+    /// An instruction failed, so none took effect. The transaction still used up its nonce.
     Failed,
 }
 
-/// What became of a transaction.
+/// A receipt, which records the outcome and the events of a transaction.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ReceiptView {
-    /// How it ended.
+    /// Whether the transaction succeeded or failed.
     pub status: Outcome,
-    /// Why it failed.
+    /// The reason why the transaction failed, or `null` if it succeeded.
     pub error: Option<ExecutionError>,
-    /// The first instruction that failed, from 0.
+    /// The index of the instruction that failed, counted from 0, or `null` if the transaction succeeded.
     pub instruction: Option<u8>,
-    /// What it did.
+    /// The events that the transaction emitted.
     pub events: Vec<Event>,
 }
 
-/// Of `broadcast_tx_commit`.
+/// The position and receipt of a committed transaction, as returned by `broadcast_tx_commit`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct CommittedView {
-    /// Which transaction.
+    /// The id under which the transaction was committed.
     pub id: TransactionId,
-    /// Where it was committed.
+    /// The height of the block that contains the transaction.
     pub height: Height,
-    /// Its place in the block, from 0.
+    /// The transaction's index in its block, counted from 0.
     pub index: u32,
-    /// What became of it.
+    /// The receipt of the transaction. Check its `status`, because a committed transaction may have failed.
     pub receipt: ReceiptView,
 }
 
-/// Of `tx`.
+/// A committed transaction with its position and receipt, as returned by `tx` and `sent_tx`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct TransactionAnswer {
-    /// Where it is, and what became of it.
+    /// The transaction's position in the chain, and its receipt.
     #[serde(flatten)]
     pub committed: CommittedView,
-    /// The block's time.
+    /// The timestamp of the block that contains the transaction, in Unix milliseconds.
     pub timestamp_ms: TimestampMs,
-    /// What it said.
+    /// The decoded transaction.
     pub transaction: TransactionView,
 }
 
-/// Of `light`.
+/// The validator set changes that a light client needs, as returned by `light`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct LightView {
-    /// The ends of the epochs, in order; at most 100. None: the epoch goes on.
+    /// The last block of each completed epoch together with the next validator set, oldest first and at most 100. The
+    /// list is empty if the requested epoch has not ended.
     pub ends: Vec<EpochEnd>,
 }
 
@@ -350,7 +355,7 @@ impl From<CertifiedHeader> for CommitView {
 }
 
 impl CommitView {
-    /// What can be verified.
+    /// Converts the response into a [`CertifiedHeader`], which a light client can verify.
     #[must_use]
     pub fn into_certified(self) -> CertifiedHeader {
         let ResultView { state_root, receipts_root, next_set_hash, .. } = self.result;
@@ -360,14 +365,14 @@ impl CommitView {
 }
 
 impl BlockView {
-    /// Of a block and its transactions.
+    /// Creates the response for a certified block and its transactions.
     pub fn new<'a>(block: CertifiedHeader, transactions: impl IntoIterator<Item = &'a Transaction>) -> Self {
         Self { block: block.into(), transactions: transactions.into_iter().map(Into::into).collect() }
     }
 }
 
 impl ResultsView {
-    /// Of a block and its receipts.
+    /// Creates the response for a block's header and its receipts.
     pub fn new<'a>(header: &Header, receipts: impl IntoIterator<Item = &'a Receipt>) -> Self {
         let one = |receipt: &Receipt| ResultOf { id: receipt.transaction, receipt: receipt.into() };
         let receipts = receipts.into_iter().map(one).collect();
@@ -386,7 +391,7 @@ impl From<&Receipt> for ReceiptView {
 }
 
 impl CommittedView {
-    /// Of a transaction's receipt and its place.
+    /// Creates the response for a receipt, given the block's height and the transaction's index in that block.
     #[must_use]
     pub fn new(height: Height, index: u32, receipt: &Receipt) -> Self {
         Self { id: receipt.transaction, height, index, receipt: receipt.into() }
@@ -394,7 +399,8 @@ impl CommittedView {
 }
 
 impl TransactionAnswer {
-    /// Of a transaction, its receipt, and its place in a block.
+    /// Creates the response for a transaction and its receipt, given the block's header and the transaction's index in
+    /// that block.
     #[must_use]
     pub fn new(header: &Header, index: u32, transaction: &Transaction, receipt: &Receipt) -> Self {
         Self {
@@ -408,7 +414,7 @@ impl TransactionAnswer {
 fn whole_block(proof: &Proof) -> Result<BlockView, ProofError> {
     match &proof.content {
         Content::Transactions(all) => Ok(BlockView::new(proof.block.clone(), all.iter().map(|one| &one.0))),
-        _ => Err(ProofError::Other("no whole block".to_owned())),
+        _ => Err(ProofError::Other("other data than the requested block's transactions".to_owned())),
     }
 }
 
@@ -439,7 +445,10 @@ impl BlockCall for BlockByHash {
     fn replay(&self, proof: &Proof) -> Result<BlockView, ProofError> {
         let found = proof.block.header.hash();
         if found != self.hash {
-            return Err(ProofError::Other(format!("block {found}, not {}", self.hash)));
+            return Err(ProofError::Other(format!(
+                "block {found}, but the request was for block {}",
+                self.hash
+            )));
         }
         whole_block(proof)
     }
@@ -460,7 +469,7 @@ impl BlockCall for BlockResults {
         self.height.check(proof)?;
         match &proof.content {
             Content::Receipts(all) => Ok(ResultsView::new(&proof.block.header, all.iter().map(|one| &one.0))),
-            _ => Err(ProofError::Other("no receipts".to_owned())),
+            _ => Err(ProofError::Other("other data than the requested block's receipts".to_owned())),
         }
     }
 }
@@ -491,11 +500,14 @@ impl BlockCall for Tx {
 
     fn replay(&self, proof: &Proof) -> Result<TransactionAnswer, ProofError> {
         let Content::Transaction(one) = &proof.content else {
-            return Err(ProofError::Other("no transaction".to_owned()));
+            return Err(ProofError::Other("other data than the requested transaction".to_owned()));
         };
         let found = one.transaction.0.id();
         if found != self.id {
-            return Err(ProofError::Other(format!("transaction {found}, not {}", self.id)));
+            return Err(ProofError::Other(format!(
+                "transaction {found}, but the request was for transaction {}",
+                self.id
+            )));
         }
         let index = one.transaction_path.index;
         Ok(TransactionAnswer::new(&proof.block.header, index, &one.transaction.0, &one.receipt.0))

@@ -1,4 +1,4 @@
-//! What a call is, and the parameters that many share.
+//! The [`Call`] trait, which describes an API method, and the types that several methods share.
 
 use quorate_types::Height;
 use quorate_types::proof::{Proof, ProofError};
@@ -7,11 +7,11 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::Value;
 use std::str::FromStr;
 
-/// Parameters of a method. Their JSON is an object of parameters by name.
+/// A request for one API method. It serialises to a JSON object with the method's named parameters.
 pub trait Call: Serialize + DeserializeOwned {
-    /// The method's name.
+    /// The JSON-RPC name of the method.
     const METHOD: &'static str;
-    /// What it answers.
+    /// The type of the method's response.
     type Answer: Serialize + DeserializeOwned;
 }
 
@@ -32,18 +32,21 @@ macro_rules! call {
 }
 pub(crate) use call;
 
-/// Which block: a height, or the latest. In JSON a number, `"latest"`, or a number in quotes as some clients send it.
+/// A selector for a block, which is either a specific height or the latest block.
+///
+/// In JSON, it is a number or the string `"latest"`. A number in a string is accepted too, and `null` means the latest
+/// block.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum At {
-    /// The committed tip.
+    /// The latest committed block.
     #[default]
     Latest,
-    /// This height.
+    /// The block at the given height.
     Height(Height),
 }
 
 impl At {
-    /// The height, unless it is the latest.
+    /// Returns the selected height, or `None` for [`Self::Latest`].
     #[must_use]
     pub const fn height(self) -> Option<Height> {
         match self {
@@ -58,7 +61,7 @@ impl At {
         let found = proof.block.header.height;
         match self.height() {
             Some(height) if height != found => {
-                Err(ProofError::Other(format!("height {found}, not {height}")))
+                Err(ProofError::Other(format!("height {found}, but the request was for height {height}")))
             }
             _ => Ok(()),
         }
@@ -99,7 +102,9 @@ impl<'de> Deserialize<'de> for At {
             Value::String(text) => text.parse().map_err(serde::de::Error::custom),
             value => match value.as_u64() {
                 Some(height) => Ok(Self::Height(Height(height))),
-                None => Err(serde::de::Error::custom("a height is a number or \"latest\"")),
+                None => {
+                    Err(serde::de::Error::custom("the height must be a non-negative integer or \"latest\""))
+                }
             },
         }
     }
@@ -113,18 +118,18 @@ impl schemars::JsonSchema for At {
 
     fn json_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {
         schemars::json_schema!({
-            "description": "A height, or \"latest\".",
+            "description": "A block height, or \"latest\" for the latest committed block.",
             "anyOf": [{ "type": "integer", "minimum": 0, "maximum": u64::MAX }, { "const": "latest" }]
         })
     }
 }
 
-/// An answer that may carry its proof.
+/// A response that can include a proof.
 pub trait Provable {
-    /// What is proven.
+    /// The data that the proof covers.
     type Value: PartialEq;
 
-    /// The value as the node says it, and the proof if it was asked for.
+    /// Splits the response into the unverified data and the proof, if the response has one.
     fn split(self) -> (Self::Value, Option<Box<Proof>>);
 }
 

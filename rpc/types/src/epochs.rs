@@ -1,4 +1,6 @@
-//! The history of the seats. It is the node's word; `light` proves the same changes.
+//! The `epochs` method, which lists past validator sets and the changes between them.
+//!
+//! Its responses have no proof. Use [`Light`](crate::block::Light) to verify the same changes.
 
 use crate::call::call;
 use crate::node::Trust;
@@ -11,56 +13,58 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 
 call! {
-    /// The epochs, newest first: who had which seat, and the change that began each.
+    /// Lists the epochs, newest first, each with its validators and the validator set change that started it.
     Epochs = "epochs" -> EpochsView {
-        /// Only epochs before this one.
+        /// Lists only epochs below this number. To get the next page, pass `next` from the previous response.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         before: Option<Epoch>,
-        /// How many on a page, at most 100.
+        /// The number of epochs per page, at most 100.
         #[serde(default = "per_page")]
         per_page: u32,
     }
 }
 
-/// Of `epochs`.
+/// A page of epochs, as returned by `epochs`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct EpochsView {
-    /// Those of the page.
+    /// The epochs on this page, newest first.
     pub epochs: Vec<EpochView>,
-    /// Where to go on, as `before`; `null`: nothing more.
+    /// The value to pass as `before` to get the next page, or `null` if this is the last page.
     pub next: Option<Epoch>,
-    /// Whom to trust for this.
+    /// Always `node`, because this response has no proof and you must trust the node.
     pub trust: Trust,
 }
 
-/// One epoch.
+/// An epoch, which is a range of blocks with one validator set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct EpochView {
-    /// Which.
+    /// The number of the epoch.
     pub epoch: Epoch,
-    /// The hash of its validators.
+    /// The hash of the epoch's validator set.
     pub set_hash: ValidatorSetHash,
-    /// Signatures of a certificate.
+    /// The number of signatures that a commit certificate needs in this epoch.
     pub quorum: u32,
-    /// The validators' names by seat: whom the numbers in this epoch's headers, certificates and evidence mean.
+    /// The names of the validators, ordered by index. Use this list to resolve the validator indexes in the epoch's
+    /// headers, certificates and evidence.
     pub names: Vec<String>,
-    /// What began it; `null`: genesis.
+    /// The validator set change that started the epoch, or `null` for the epoch that started at genesis.
     pub change: Option<ChangeView>,
 }
 
-/// The change of one seat. With new keys the same identity leaves and joins.
+/// A validator set change, in which one validator joins, leaves or is replaced. In a key rotation, `left` and `joined`
+/// have the same identity key.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ChangeView {
-    /// Its block, the last of the epoch before.
+    /// The height of the block that made the change, which is the last block of the previous epoch.
     pub height: Height,
-    /// That block's time.
+    /// The timestamp of the block that made the change, in Unix milliseconds.
     pub timestamp_ms: TimestampMs,
-    /// Who had the seat; `null`: it is a new one.
+    /// The validator that left the set, or `null` if the change only added one.
     pub left: Option<Validator>,
-    /// Who has it since; `null`: it is gone.
+    /// The validator that joined the set, or `null` if the change only removed one.
     pub joined: Option<Validator>,
 }
 
@@ -68,12 +72,12 @@ impl fmt::Display for ChangeView {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match (&self.left, &self.joined) {
             (Some(old), Some(new)) if (old.identity, &old.name) == (new.identity, &new.name) => {
-                write!(f, "{} got new keys", shown(&new.name))
+                write!(f, "{} rotated its keys", shown(&new.name))
             }
             (Some(old), Some(new)) => write!(f, "{} replaced {}", shown(&new.name), shown(&old.name)),
             (Some(old), None) => write!(f, "{} left", shown(&old.name)),
             (None, Some(new)) => write!(f, "{} joined", shown(&new.name)),
-            (None, None) => f.write_str("no seat changed"),
+            (None, None) => f.write_str("no validator changed"),
         }
     }
 }

@@ -1,4 +1,4 @@
-//! What a node says when it refuses, and why an answer is not believed.
+//! The errors that a node returns, and the errors of verifying a response.
 
 use crate::json;
 use quorate_types::proof::{Proof, ProofError};
@@ -7,27 +7,27 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::time::Duration;
 
-/// What a node says when it does not do what it was asked for.
+/// An error response from a node. The manual lists all codes and reasons in `docs/reference/errors.md`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 #[error("{} ({}, code {code})", shown(.message), shown(self.reason()))]
 pub struct RpcError {
-    /// Its number; never changes meaning.
+    /// The numeric error code. A code never changes its meaning.
     pub code: i32,
-    /// For people.
+    /// A description for people. Do not match on it, because it may change between releases.
     pub message: String,
-    /// The reason and what belongs to it.
+    /// An object with the field `reason` and any further details of the error.
     #[serde(default)]
     pub data: Value,
 }
 
 impl RpcError {
-    /// Its name for programs, as in `wrong_nonce`; `unknown` if the node gave none.
+    /// Returns the error's stable name, such as `wrong_nonce`, or `unknown` if the node sent none.
     #[must_use]
     pub fn reason(&self) -> &str {
         self.data.get("reason").and_then(Value::as_str).unwrap_or("unknown")
     }
 
-    /// When the same call may work, if nothing else happens meanwhile; `None`: never, or nobody can tell.
+    /// Returns how long to wait before retrying the same request, or `None` if waiting is not known to help.
     #[must_use]
     pub fn retry_after(&self) -> Option<Duration> {
         let number = |name: &str| self.data.get(name).and_then(Value::as_u64);
@@ -41,7 +41,7 @@ impl RpcError {
         })
     }
 
-    /// What proves that there is no such thing, if the node was asked for a proof.
+    /// Returns the unverified proof of absence in a `not_found` error. It is present only if the request set `prove`.
     #[must_use]
     pub fn proof(&self) -> Option<Box<Proof>> {
         let proof = self.data.get("proof").filter(|_| self.reason() == "not_found")?;
@@ -49,16 +49,17 @@ impl RpcError {
     }
 }
 
-/// Why an answer proves nothing.
+/// The reason why a response or a proof file could not be verified.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Unproven {
-    /// The node refused, and proved nothing by it.
-    #[error("the node refused, which proves nothing: {0}")]
+    /// The node returned an error that contains no proof.
+    #[error("the node returned an error without a proof: {0}")]
     Rpc(#[from] RpcError),
-    /// The answer does not prove itself: do not believe it, and ask another node.
-    #[error("the answer is not proven: {0}")]
+    /// The proof is missing, is invalid or does not match the response. Do not trust the response, and query another
+    /// node.
+    #[error("cannot verify the response: {0}")]
     Proof(#[from] ProofError),
-    /// A file that is no saved proof.
-    #[error("not a saved proof: {0}")]
+    /// The file is not a well-formed proof file or fork evidence file. The text gives the cause.
+    #[error("invalid proof file: {0}")]
     Saved(String),
 }

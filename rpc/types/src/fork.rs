@@ -1,4 +1,5 @@
-//! Evidence of a fork in a file. The genesis document is all that is needed beside it, and the pin if its maker began at one.
+//! Fork evidence files. Verifying one needs only the genesis document, and the trusted checkpoint if the file's creator
+//! started from one.
 
 use crate::error::Unproven;
 use crate::json;
@@ -11,7 +12,7 @@ use serde_json::{Value, json};
 /// The only form of the file so far.
 const FORMAT: u32 = 1;
 
-/// What is in the file.
+/// A fork evidence file, which proves that validators signed two conflicting blocks. Serialise it as JSON to save it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SavedFork {
@@ -24,43 +25,50 @@ pub struct SavedFork {
 }
 
 impl SavedFork {
-    /// Of what this light client has refused with [`ProofError::Fork`].
+    /// Creates the evidence file for a fork that the light client `trusted` reported with [`ProofError::Fork`].
     ///
     /// # Errors
-    /// When it proves nothing to that client.
+    /// Fails if `trusted` cannot verify the fork.
     pub fn new(fork: Fork, trusted: &LightClient) -> Result<Self, ProofError> {
         let finding = json!(trusted.clone().verify_fork(&fork)?);
         Ok(Self { quorate_fork: FORMAT, finding, fork })
     }
 
-    /// Where its chain of sets says that it begins. Unless that is genesis, whoever checks it has to know that set or a later.
+    /// Returns the epoch and validator set hash from which the evidence starts. The value is unverified.
+    ///
+    /// Unless this is the genesis validator set, a verifier must already trust this set or a later one.
     #[must_use]
     pub fn begins_at(&self) -> Pin {
         Pin { epoch: self.fork.first_epoch(), set: self.fork.validators.hash() }
     }
 
-    /// What it proves.
+    /// Verifies the evidence, and returns the conflict and the validators that signed both blocks.
     ///
     /// # Errors
-    /// [`Unproven::Proof`] when it does not hold, or names others than have signed; [`Unproven::Saved`] when it is of another form.
+    /// Returns [`Unproven::Proof`] if the evidence is invalid or the finding stated in the file does not follow from
+    /// it. Returns [`Unproven::Saved`] if the file has an unsupported format version.
     pub fn verify(&self, trusted: LightClient) -> Result<Forked, Unproven> {
         if self.quorate_fork != FORMAT {
-            return Err(Unproven::Saved(format!("form {}, this program knows {FORMAT}", self.quorate_fork)));
+            return Err(Unproven::Saved(format!(
+                "it has format version {}, but this program supports only version {FORMAT}",
+                self.quorate_fork
+            )));
         }
         let forked = trusted.verify_fork(&self.fork)?;
         if json!(forked) == self.finding {
             Ok(forked)
         } else {
-            Err(ProofError::Other("another finding than the file says".to_owned()).into())
+            Err(ProofError::Other("a different fork than the file's `finding` field describes".to_owned())
+                .into())
         }
     }
 }
 
-/// What was signed and by whom, in sentences.
+/// Describes a verified fork in English, including the conflict and the validators that signed both blocks.
 #[must_use]
 pub fn fork_in_words(forked: &Forked) -> String {
     let mut text = format!(
-        "Keys of epoch {} have certified {}. Both sides are signed by",
+        "The validator keys of epoch {} have signed conflicting blocks: {}. Both blocks are signed by",
         forked.epoch, forked.conflict
     );
     for (place, seat) in forked.signed_both.iter().enumerate() {
@@ -68,26 +76,27 @@ pub fn fork_in_words(forked: &Forked) -> String {
         text += &shown(&seat.name);
     }
     text + if forked.equivocated {
-        ", in one view and at one height: each of these keys was misused."
+        " in the same view and at the same height, so each of these keys was misused."
     } else {
-        ". More keys were misused than the chain survives; which of these, the two signatures alone do not prove."
+        ". More keys were misused than the chain tolerates, but the two certificates do not prove which of \
+         these keys."
     }
 }
 
-/// A file that somebody brings to be verified.
+/// A file to verify, which is either a proof file or a fork evidence file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Saved {
-    /// An answer with its proof.
+    /// A proof file, which contains a response and its proof.
     Proof(Box<SavedProof>),
-    /// Evidence of a fork.
+    /// A fork evidence file.
     Fork(Box<SavedFork>),
 }
 
 impl Saved {
-    /// Reads a file. Nothing is verified yet.
+    /// Parses the contents of a file of either kind, without verifying them.
     ///
     /// # Errors
-    /// [`Unproven::Saved`] when it is too long, or of neither form.
+    /// Returns [`Unproven::Saved`] if the text is too large or is neither a proof file nor a fork evidence file.
     pub fn from_json(text: &str) -> Result<Self, Unproven> {
         let json = parse(text)?;
         let read = match json.get("quorate_fork") {

@@ -1,18 +1,18 @@
-//! JSON of strangers: bounded before it takes memory, and each name of an object once. Then types from it, with little code
-//! for each: browsers have to load it.
+//! A strict JSON parser for untrusted input.
 //!
-//! serde_json also takes a struct from an array of its fields' values, and so has code for both; here a struct is an
-//! object, and nothing else.
+//! The parser limits the number of values before it allocates memory, and rejects duplicate keys. Unlike `serde_json`,
+//! its deserialiser reads a struct only from an object, and never from an array. That also keeps the WebAssembly
+//! verifier small.
 
 use serde::de::value::{BorrowedStrDeserializer, MapAccessDeserializer, SeqDeserializer};
 use serde::de::{DeserializeSeed, Deserializer, Error as _, IntoDeserializer, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, forward_to_deserialize_any};
 use serde_json::{Error, Map, Number, Value};
 
-/// Most values of an answer or a file. In memory one takes up to fifty times what it has as text.
+/// The maximum number of JSON values in a response or file. A parsed value can take 50 times the memory of its text.
 pub const VALUES_MAX: usize = 2_000_000;
 
-/// Whether a text has at most [`VALUES_MAX`] values; nothing is read of it.
+/// Checks that a JSON text has at most [`VALUES_MAX`] values, without parsing it or allocating memory.
 #[must_use]
 pub fn fits(json: &[u8]) -> bool {
     let (mut quoted, mut escaped, mut values) = (false, false, 1);
@@ -31,13 +31,13 @@ pub fn fits(json: &[u8]) -> bool {
     values <= VALUES_MAX
 }
 
-/// Reads JSON in which no object has a name twice: one reader would believe the first of them, another one the last.
+/// Parses JSON, and rejects duplicate keys because different parsers would choose different values for them.
 ///
 /// # Errors
-/// When it is no such JSON, or too much.
+/// Fails if the text is not valid JSON, has a duplicate key in an object, or has more than [`VALUES_MAX`] values.
 pub fn parse(text: &str) -> Result<Value, Error> {
     if !fits(text.as_bytes()) {
-        return Err(Error::custom(format_args!("more than {VALUES_MAX} values")));
+        return Err(Error::custom(format_args!("the JSON has more than {VALUES_MAX} values")));
     }
     serde_json::from_str::<Once>(text).map(|once| once.0)
 }
@@ -96,7 +96,9 @@ impl<'de> Visitor<'de> for OnceVisitor {
         let mut object = Map::new();
         while let Some(name) = fields.next_key::<String>()? {
             if object.contains_key(&name) {
-                return Err(A::Error::custom(format_args!("{name:?} is there twice")));
+                return Err(A::Error::custom(format_args!(
+                    "the key {name:?} occurs twice in one JSON object"
+                )));
             }
             let Once(value) = fields.next_value()?;
             object.insert(name, value);
@@ -113,7 +115,7 @@ pub(crate) fn read<'de, T: Deserialize<'de>>(json: &'de Value) -> Result<T, Erro
     T::deserialize(Json(json))
 }
 
-/// What reads a type from this JSON.
+/// Returns a deserialiser that reads a typed value from parsed JSON.
 #[must_use]
 pub fn reader(json: &Value) -> impl Deserializer<'_, Error = Error> {
     Json(json)
@@ -204,7 +206,7 @@ impl<'de> Deserializer<'de> for Json<'de> {
     }
 
     fn deserialize_str<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Error> {
-        self.0.as_str().map_or_else(|| expected("a text"), |text| visitor.visit_borrowed_str(text))
+        self.0.as_str().map_or_else(|| expected("a string"), |text| visitor.visit_borrowed_str(text))
     }
 
     fn deserialize_seq<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Error> {
@@ -242,7 +244,7 @@ impl<'de> Deserializer<'de> for Json<'de> {
         match self.0 {
             Value::String(name) => visitor.visit_enum(name.as_str().into_deserializer()),
             Value::Object(object) => visitor.visit_enum(MapAccessDeserializer::new(fields(object))),
-            _ => expected("a text or an object"),
+            _ => expected("a string or an object"),
         }
     }
 
@@ -268,7 +270,7 @@ mod tests {
         let text = r#"{"a": [null, true, 1, -2, 0.5, "\"x\\", {}], "b": {"a": 18446744073709551615}}"#;
         assert_eq!(parse(text).unwrap(), serde_json::from_str::<Value>(text).unwrap());
         let error = parse(r#"{"a": [{"nonce": 1, "nonce": 2}]}"#).unwrap_err().to_string();
-        assert!(error.contains("\"nonce\" is there twice"), "{error}");
+        assert!(error.contains("\"nonce\" occurs twice"), "{error}");
     }
 
     #[test]

@@ -1,24 +1,29 @@
-//! What a light client has learnt, read from where it was kept: a file, or a browser's storage.
+//! Restores a light client from its saved state, such as a trust file or a browser's storage.
 
 use crate::json;
 use quorate_types::proof::LightClient;
 
-/// The light client that was kept as this JSON, if it is of the same chain as `genesis`.
+/// Restores a light client from the JSON in `kept`, and checks that it belongs to the same chain as `genesis`.
 ///
 /// # Errors
-/// Says in words why it is none.
+/// Returns a description of the problem if the JSON is malformed, belongs to another chain, or does not continue from
+/// the genesis validator set.
 pub fn resume(kept: &str, genesis: &LightClient) -> Result<LightClient, String> {
     let kept = read(kept)?;
     if kept.chain() != genesis.chain() {
-        Err(format!("it is of the chain {}, not of {}", kept.chain(), genesis.chain()))
+        Err(format!(
+            "it belongs to chain {}, but the genesis document is for chain {}",
+            kept.chain(),
+            genesis.chain()
+        ))
     } else if kept.continues(genesis) {
         Ok(kept)
     } else {
-        Err("its validators do not follow from the genesis document".to_owned())
+        Err("its validator sets do not start from the validators in the genesis document".to_owned())
     }
 }
 
 fn read(kept: &str) -> Result<LightClient, String> {
     let read = json::parse(kept).and_then(|kept| json::read(&kept));
-    read.map_err(|error| format!("it is no record of validators ({error})"))
+    read.map_err(|error| format!("it is not a valid list of validator sets ({error})"))
 }

@@ -1,26 +1,40 @@
-//! The calls of a node: what each takes, what it answers, and how the answer follows from its proof.
+//! The request and response types of a Quorate node's API, and the functions that verify responses.
 //!
-//! | file | what |
-//! | --- | --- |
-//! | `call.rs` | [`Call`], and the parameters that many share |
-//! | `state/` | reads of the state: each is one function, which the node runs on its state and the client on the proven entries |
-//! | `block.rs` | reads of blocks, transactions and receipts, likewise |
-//! | `folder/` | shared folders: their entries, and evidence of a file |
-//! | `proven.rs` | answers that are believed only as far as their proofs go |
-//! | `saved.rs` | a question, its answer and all that proves it, in a file |
-//! | `fork.rs` | evidence of a fork, in a file |
-//! | `known.rs` | what a light client has learnt, as it is kept |
-//! | `epochs.rs` | the history of the seats |
-//! | `json.rs` | JSON of strangers, bounded; types from it, with little code for each |
-//! | `error.rs` | how a node refuses, and why an answer is not believed |
-//! | `node.rs` | what a node says of itself, which nothing proves |
-//! | `sync.rs` | which blocks it keeps, and how far it has caught up |
-//! | `recovery.rs` | the ages of the validators' keys, and their recoveries |
-//! | `submit.rs` | handing over transactions |
-//! | `search.rs` | searches, and notices of what is committed |
+//! The node and the client in `quorate-rpc-client` both use these types. This crate does no I/O, so it also runs in the
+//! WebAssembly verifier.
 //!
-//! In JSON heights are numbers, amounts decimal strings, hashes and keys lower-case hex. A node and its client are built
-//! from the same types, so they cannot disagree; fields that a newer node adds are skipped.
+//! # Requests and responses
+//!
+//! Each API method has a request struct that implements [`Call`], which gives the method's name and response type. For
+//! example, [`state::Account`] is the request of the method `account`, and its response contains a
+//! [`state::AccountView`].
+//!
+//! - [`state`] reads accounts, assets, data entries, chain parameters and validators.
+//! - [`block`] reads blocks, transactions and receipts.
+//! - [`submit`] submits, checks and simulates transactions.
+//! - [`search`] searches the chain, and defines the notifications of subscriptions.
+//! - [`node`], [`sync`], [`epochs`] and [`recovery`] report the status of a node and of the validators.
+//! - [`folder`] reads shared folders, which are file trees stored in an account's data entries.
+//!
+//! A failed request returns an [`RpcError`].
+//!
+//! # Verification
+//!
+//! The functions in [`proven`] verify a response against its proof. A [`SavedProof`] holds a response with everything
+//! needed to verify it offline, and a [`SavedFork`] holds evidence of a fork. The module [`json`] parses such untrusted
+//! input within fixed limits.
+//!
+//! # JSON encoding
+//!
+//! Heights are numbers, amounts are decimal strings, and hashes and keys are lower-case hexadecimal strings. A field that
+//! is documented as `null` is `None` in Rust. Responses may gain fields in later releases, which older clients ignore.
+//!
+//! Some names differ from the terms in the manual. A *seat* is a validator, a *base* is a state snapshot, the *rules* are
+//! the protocol version, and a *pin* is a trusted checkpoint.
+//!
+//! # Features
+//!
+//! The feature `schema` derives the JSON Schemas from which a node generates its OpenAPI and OpenRPC documents.
 
 pub mod block;
 pub mod call;

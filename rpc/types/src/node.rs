@@ -1,4 +1,6 @@
-//! What a node says of itself and of others. Nothing proves it: such answers say `"trust": "node"`.
+//! Methods that report a node's status, health, peers, consensus state and mempool.
+//!
+//! These responses have no Merkle proofs, so you must trust the node. Only the attestations are signed.
 
 use crate::call::call;
 use crate::state::{first_page, from_one, per_page};
@@ -10,96 +12,100 @@ use quorate_types::{
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 
-/// Whom to trust for an answer that no state root covers.
+/// The party that you must trust for a response that has no proof.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Trust {
-    /// The node that answers.
+    /// The node that sent the response.
     #[default]
     Node,
 }
 
 call! {
-    /// Whether the node does its work, and if no block is committed, why.
+    /// Reports whether the node is healthy and blocks can be committed, and gives the cause if not.
     HealthOf = "health" -> Health {}
 }
 
 call! {
-    /// Where the node is.
+    /// Returns the node's identity, latest block and consensus status.
     StatusOf = "status" -> Status {}
 }
 
 call! {
-    /// The peers that the node is connected to.
+    /// Lists the peers that the node is connected to.
     NetInfo = "net_info" -> NetInfoView {}
 }
 
 call! {
-    /// The genesis document.
+    /// Returns the chain's genesis document.
     Genesis = "genesis" -> Box<RawValue> {}
 }
 
 call! {
-    /// The view that consensus is in, and which validators take part.
+    /// Returns the current consensus view, the voting validators and the blocks that are being voted on.
     ConsensusState = "consensus_state" -> ConsensusView {}
 }
 
 call! {
-    /// Transactions that wait for a block, longest first.
+    /// Lists the transactions in the node's mempool, oldest first.
     UnconfirmedTxs = "unconfirmed_txs" -> UnconfirmedView {
-        /// Which page, from 1.
+        /// The page number, counted from 1.
         #[serde(default = "first_page", deserialize_with = "from_one")]
         #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
         page: u32,
-        /// How many on a page, at most 100.
+        /// The number of transactions per page, at most 100.
         #[serde(default = "per_page")]
         per_page: u32,
     }
 }
 
 call! {
-    /// How many transactions wait for a block.
+    /// Returns the number of transactions in the node's mempool.
     NumUnconfirmedTxs = "num_unconfirmed_txs" -> NumUnconfirmedView {}
 }
 
 call! {
-    /// Has this validator sign where it is now: who asks several knows that no answer is kept back.
+    /// Returns this validator's signed statement of its latest committed block. Query several validators to detect a
+    /// node that serves outdated state.
     Attest = "attest" -> SignedAttestation {
-        /// Random bytes of the asker's.
+        /// 32 random bytes in hexadecimal, chosen by the client. The validator signs them too, so an old response
+        /// cannot be replayed.
         challenge: Digest,
     }
 }
 
 call! {
-    /// As `attest`, once the blocks that are being decided on are committed here: who asks a quorum misses no block.
+    /// Waits until the blocks that this validator is voting on are committed, and then responds like `attest`. The
+    /// responses of a quorum cover every block that was committed before the request.
     AttestSettled = "attest_settled" -> SignedAttestation {
-        /// Random bytes of the asker's.
+        /// 32 random bytes in hexadecimal, chosen by the client. The validator signs them too, so an old response
+        /// cannot be replayed.
         challenge: Digest,
     }
 }
 
-/// Whether the node does its work.
+/// The overall health of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum HealthStatus {
-    /// It does, and so do the others.
+    /// The node is healthy, and all validators are voting.
     Ok,
-    /// Blocks can be committed, but something needs a look.
+    /// Something needs attention, such as an unreachable validator, but the node has not detected a loss of quorum.
     Degraded,
     /// Too few validators are reachable and voting, so this node sees no way to commit a block.
     NoQuorum,
-    /// It lacks committed heights that it knows of.
+    /// The node is behind the chain and is fetching blocks, or is still connecting to the validators.
     CatchingUp,
-    /// It follows without voting: its vote record is not whole.
+    /// The validator's vote log is incomplete, so it follows the chain without voting until its keys are rotated.
     RecordLost,
-    /// It has stopped taking part.
+    /// The node has stopped participating in consensus.
     Halted,
 }
 
 impl HealthStatus {
-    /// As in JSON.
+    /// Returns the name of the status in JSON, such as `no_quorum`.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -113,25 +119,25 @@ impl HealthStatus {
     }
 }
 
-/// Of `health`.
+/// A node's health report, as returned by `health`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Health {
-    /// In a word.
+    /// The overall health of the node.
     pub status: HealthStatus,
-    /// What is wrong and what is needed, in a sentence, if it is not `ok`.
+    /// A description of the problem and its remedy, or `null` if the status is `ok`.
     pub reason: Option<String>,
-    /// The committed height.
+    /// The height of the node's latest committed block.
     pub height: Height,
-    /// The time of its block.
+    /// The timestamp of the node's latest committed block, in Unix milliseconds.
     pub timestamp_ms: TimestampMs,
-    /// Signatures that make a certificate.
+    /// The number of validators that must vote to commit a block.
     pub quorum: u32,
     /// The number of validators that are reachable and vote, including this node if it is one.
     pub present: u32,
     /// The validators that are unreachable or do not vote.
     pub absent: Vec<AbsentView>,
-    /// What else somebody should look at, a sentence each.
+    /// Further warnings and suggested next steps, written for people.
     pub notes: Vec<String>,
 }
 
@@ -139,69 +145,71 @@ pub struct Health {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct AbsentView {
-    /// Its seat.
+    /// The validator's index in the current validator set.
     pub validator: ValidatorIndex,
-    /// What people call it.
+    /// The name of the validator.
     pub name: String,
-    /// When it was heard last; `null`: not since this node started.
+    /// The time of the last contact with the validator in Unix milliseconds, or `null` if there has been none since
+    /// this node started.
     pub last_heard_ms: Option<TimestampMs>,
-    /// The chain that it is of, if that is another one: its genesis document differs.
+    /// The validator's chain id if it runs with a different genesis document, and otherwise `null`.
     pub chain_id: Option<ChainId>,
 }
 
-/// Of `status`.
+/// A node's identity, latest block and consensus status, as returned by `status`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Status {
-    /// The chain: hash of the genesis document.
+    /// The chain id, which is the hash of the genesis document.
     pub chain_id: ChainId,
-    /// What people call this node.
+    /// The name of the node.
     pub name: String,
-    /// The program's version.
+    /// The version of the node's software.
     pub version: String,
-    /// The commit it was built from.
+    /// The source code revision from which the node's software was built.
     pub build: String,
-    /// The committed tip.
+    /// The height of the node's latest committed block.
     pub height: Height,
-    /// Its block; the chain id at height 0.
+    /// The hash of the latest committed block. At height 0, it is the chain id.
     pub block_hash: BlockHash,
-    /// Its result.
+    /// The hash of the latest committed block's execution result.
     pub result_hash: ResultHash,
-    /// State after it.
+    /// The Merkle root of the state after the latest committed block.
     pub state_root: StateRoot,
-    /// Its time.
+    /// The timestamp of the latest committed block, in Unix milliseconds.
     pub timestamp_ms: TimestampMs,
-    /// The epoch of the next height.
+    /// The epoch of the next block.
     pub epoch: Epoch,
-    /// The view the node is in.
+    /// The node's current consensus view.
     pub view: View,
-    /// Who leads it.
+    /// The index of the primary, which is the validator that proposes blocks in the current view.
     pub primary: ValidatorIndex,
-    /// The node's own seat; `null` for an observer.
+    /// The node's own index in the validator set, or `null` if it is an observer.
     pub validator: Option<ValidatorIndex>,
-    /// Whether it takes part in votes.
+    /// Whether the node votes in consensus.
     pub voting: bool,
-    /// Whether it lacks committed heights that it knows of.
+    /// Whether the node knows of committed blocks that it does not have yet.
     pub catching_up: bool,
-    /// Why it has stopped taking part, if it has.
+    /// The reason why the node has stopped participating in consensus, or `null` if it has not.
     #[serde(default)]
     pub halted: Option<String>,
-    /// Why its consensus key must not be used any more, if so: its vote record is not whole.
+    /// The reason why the node's vote log is incomplete, or `null` if it is complete. A validator with an incomplete
+    /// vote log must not use its consensus key again.
     #[serde(default)]
     pub record_lost: Option<String>,
-    /// How many peers it is connected to.
+    /// The number of connected peers.
     pub peers: usize,
-    /// Transactions that wait for a block.
+    /// The number of transactions in the node's mempool.
     pub mempool_transactions: usize,
 }
 
-/// Of `net_info`.
+/// A node's peer connections, as returned by `net_info`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct NetInfoView {
-    /// The peers.
+    /// The connected peers.
     pub peers: Vec<PeerView>,
-    /// Whom to trust for this.
+    /// Always `node`, because this response has no proof and you must trust the node.
     pub trust: Trust,
 }
 
@@ -209,102 +217,103 @@ pub struct NetInfoView {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct PeerView {
-    /// Its network key.
+    /// The peer's public network key.
     pub network: PublicKey,
-    /// Its seat, if it is a validator's.
+    /// The peer's index in the validator set, or `null` if it is not a validator.
     pub validator: Option<ValidatorIndex>,
-    /// What it said last; `null`: nothing yet.
+    /// The peer's latest status report, or `null` if it has not sent one yet.
     pub said: Option<PeerSaid>,
 }
 
-/// What a peer said of itself, and how long that took.
+/// The status that a peer reported about itself, with the measured latency and clock offset.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct PeerSaid {
-    /// When.
+    /// The time at which the report arrived, in Unix milliseconds.
     pub at_ms: TimestampMs,
-    /// Its committed height.
+    /// The height of the peer's latest committed block.
     pub height: Height,
-    /// The program's version.
+    /// The version of the peer's software.
     pub version: String,
-    /// From question to answer, microseconds.
+    /// The round-trip time to the peer, in microseconds.
     pub round_trip_us: u64,
-    /// How far its clock is ahead of this node's, milliseconds; half the round trip is the error at most.
+    /// The offset of the peer's clock from this node's in milliseconds, positive if the peer is ahead. The measurement
+    /// error is at most half the round-trip time.
     pub clock_ahead_ms: i64,
 }
 
-/// Of `consensus_state`.
+/// A node's consensus state, as returned by `consensus_state`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ConsensusView {
-    /// The height that is decided on next.
+    /// The height of the next block to be committed.
     pub height: Height,
-    /// Its epoch.
+    /// The epoch of the next block.
     pub epoch: Epoch,
-    /// The view the node is in.
+    /// The node's current consensus view.
     pub view: View,
-    /// Who leads it.
+    /// The index of the primary, which is the validator that proposes blocks in the current view.
     pub primary: ValidatorIndex,
-    /// Whether this node takes part in votes.
+    /// Whether the node votes in consensus.
     pub voting: bool,
-    /// Signatures that make a certificate.
+    /// The number of validators that must vote to commit a block.
     pub quorum: u32,
-    /// Validators that this node hears, itself among them if it is one.
+    /// The indexes of the validators that are reachable and vote, including this node if it is one.
     pub present: Vec<ValidatorIndex>,
-    /// The heights that are being decided on, lowest first.
+    /// The proposed blocks that are not yet committed, lowest height first.
     pub in_flight: Vec<InFlightView>,
-    /// The views that the node was in since it started, newest first; the last 50.
+    /// The last 50 views that the node has entered since it started, newest first.
     pub views: Vec<EnteredView>,
-    /// Whom to trust for this.
+    /// Always `node`, because this response has no proof and you must trust the node.
     pub trust: Trust,
 }
 
-/// A height that is being decided on, as one node sees it.
+/// A proposed block that is not yet committed, with the votes that the node has received for it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct InFlightView {
-    /// Which.
+    /// The height of the proposed block.
     pub height: Height,
-    /// The block that the node has accepted there.
+    /// The hash of the proposed block that the node accepted at this height.
     pub block: BlockHash,
-    /// Whose Prepares for it the node holds.
+    /// The indexes of the validators whose Prepare votes for the block the node has received.
     pub prepared: Vec<ValidatorIndex>,
-    /// Whose Commits for it the node holds.
+    /// The indexes of the validators whose Commit votes for the block the node has received.
     pub committed: Vec<ValidatorIndex>,
 }
 
-/// A view, and since when a node was in it.
+/// A consensus view and the time at which the node entered it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct EnteredView {
-    /// Since when, by the node's clock.
+    /// The time at which the node entered the view, in Unix milliseconds by the node's clock.
     pub since_ms: TimestampMs,
-    /// Its epoch.
+    /// The epoch to which the view belongs.
     pub epoch: Epoch,
-    /// Which view.
+    /// The number of the view.
     pub view: View,
-    /// Who leads it.
+    /// The index of the primary, which is the validator that proposes blocks in the view.
     pub primary: ValidatorIndex,
 }
 
-/// Of `unconfirmed_txs`.
+/// A page of a node's mempool, as returned by `unconfirmed_txs`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct UnconfirmedView {
-    /// How many wait.
+    /// The total number of transactions in the mempool.
     pub total: usize,
-    /// Those of this page.
+    /// The transactions on this page, oldest first.
     pub transactions: Vec<crate::block::TransactionView>,
-    /// Whom to trust for this.
+    /// Always `node`, because this response has no proof and you must trust the node.
     pub trust: Trust,
 }
 
-/// Of `num_unconfirmed_txs`.
+/// The size of a node's mempool, as returned by `num_unconfirmed_txs`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct NumUnconfirmedView {
-    /// How many wait.
+    /// The number of transactions in the mempool.
     pub total: usize,
-    /// Whom to trust for this.
+    /// Always `node`, because this response has no proof and you must trust the node.
     pub trust: Trust,
 }

@@ -1,7 +1,7 @@
-//! Answers that are believed only as far as their proofs go.
+//! Verifies a node's responses against their proofs.
 //!
-//! What is returned is made from the proof, not from the readable part of the answer; where the two differ, the node lies
-//! and the answer is refused.
+//! The functions in this module derive the result from the proof, and not from the readable part of the response. If
+//! the two differ, they reject the response.
 
 use crate::block::{BlockAnswer, BlockCall};
 use crate::call::Provable;
@@ -10,14 +10,15 @@ use crate::state::{StateAnswer, StateCall};
 use quorate_types::proof::{LightClient, Proof, ProofError};
 use quorate_types::{Height, TimestampMs};
 
-/// Something proven, and when it was so.
+/// A verified value, with the block that proves it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Verified<T> {
-    /// What.
+    /// The value that was derived from the proof.
     pub value: T,
-    /// The height of the block that proves it.
+    /// The height of the block that proves the value.
     pub height: Height,
-    /// That block's time: how recent this is, the caller's own clock says.
+    /// The timestamp of the block that proves the value, in Unix milliseconds. Compare it with your own clock to check
+    /// that the value is recent.
     pub timestamp_ms: TimestampMs,
 }
 
@@ -38,7 +39,7 @@ pub(crate) fn replay_state<C: StateCall>(call: &C, proof: &Proof) -> Result<Opti
     let value = call.replay(proof)?;
     let height = proof.block.header.height;
     if call.options().min_height.is_some_and(|wanted| height < wanted) {
-        return Err(other("an older height than was asked for"));
+        return Err(other("a height below the requested min_height"));
     }
     Ok(value)
 }
@@ -65,18 +66,22 @@ fn prove_block<C: BlockCall>(
 
 /// An answer without a proof.
 pub(crate) fn nothing() -> ProofError {
-    other("nothing: there is none")
+    other("nothing, because the response contains no proof")
 }
 
 /// An answer that is proven, if it says `same` as its proof.
 pub(crate) fn agreed<T>(proven: T, same: bool) -> Result<T, Unproven> {
-    if same { Ok(proven) } else { Err(other("something else than the node says").into()) }
+    if same { Ok(proven) } else { Err(other("different data than the response contains").into()) }
 }
 
-/// What a node's answer to a read of the state proves; `None`: there is no such thing.
+/// Verifies a node's response to a state query. The verified value is `None` if the item is proven not to exist.
+///
+/// Pass error responses too, because a `not_found` error can contain a proof of absence. The light client `trusted`
+/// must already know the validator set of the response's epoch.
 ///
 /// # Errors
-/// [`Unproven::Proof`] when it proves nothing, or something else than the node says; else what the node said.
+/// Returns [`Unproven::Proof`] if the proof is missing, is invalid or does not match the response. Returns
+/// [`Unproven::Rpc`] if the node returned an error without a proof.
 pub fn check_state<C: StateCall>(
     call: &C,
     answer: Result<C::Answer, RpcError>,
@@ -99,10 +104,13 @@ pub fn check_state<C: StateCall>(
     agreed(proven, same)
 }
 
-/// What a node's answer to a read of a block, a transaction or receipts proves.
+/// Verifies a node's response to a request for a block, a transaction or receipts.
+///
+/// The light client `trusted` must already know the validator set of the response's epoch. The absence of a block or
+/// transaction cannot be proven.
 ///
 /// # Errors
-/// As [`check_state`]; that there is no such thing cannot be proven.
+/// Returns [`Unproven::Proof`] if the proof is missing, is invalid or does not match the response.
 pub fn check_block<C: BlockCall>(
     call: &C,
     answer: C::Answer,

@@ -1,5 +1,8 @@
-//! How old the validators' keys are, and how their seats recover. Ages are the chain's; the rest is what each validator says
-//! of itself, so an intruder may say it for one.
+//! The `recovery` method, which reports the validators' key ages and proactive recovery status.
+//!
+//! Proactive recovery is a scheduled clean restart of a validator, followed by ledger verification and key rotation.
+//! Key ages come from the chain. Each validator reports the other values itself, so a compromised validator can falsify
+//! them.
 
 use crate::call::call;
 use crate::node::Trust;
@@ -7,103 +10,107 @@ use quorate_types::{PublicKey, TimestampMs, ValidatorIndex};
 use serde::{Deserialize, Serialize};
 
 call! {
-    /// The window of vulnerability, the ages of all keys, and each seat's last and next recovery.
+    /// Returns each validator's key age and proactive recovery status, and the resulting window of vulnerability.
     RecoveryOf = "recovery" -> RecoveryView {}
 }
 
-/// Of `recovery`.
+/// The proactive recovery status of all validators, as returned by `recovery`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct RecoveryView {
-    /// The node's clock.
+    /// The current time by the node's clock, in Unix milliseconds.
     pub time_ms: TimestampMs,
-    /// Twice the age of the oldest keys: within any such time no more than `faulty` seats may be broken into.
+    /// The window of vulnerability in milliseconds, which is twice the age of the oldest validator keys. The chain is
+    /// safe if at most `faulty` validators are compromised within any period of this length.
     pub window_ms: u64,
-    /// What the window stays below if all seats recover as this one does; `null`: this node has no supervisor.
+    /// The upper bound of `window_ms` if all validators use this node's recovery period, or `null` if this node has no
+    /// supervisor.
     pub bound_ms: Option<u64>,
-    /// f.
+    /// The number of Byzantine validators that the chain tolerates (f).
     pub faulty: u32,
-    /// All seats, in their order.
+    /// The status of each validator, ordered by index.
     pub seats: Vec<SeatRecovery>,
-    /// The identity key that this node's supervisor works for.
+    /// The identity key of the validator that this node's supervisor manages, or `null` without a supervisor.
     pub own: Option<PublicKey>,
-    /// The check of this node's ledger, if it was started for a recovery.
+    /// The progress of this node's ledger verification, or `null` if the node was not started for a proactive recovery.
     pub check: Option<Check>,
-    /// Whom to trust for this.
+    /// Always `node`, because this response has no proof and you must trust the node.
     pub trust: Trust,
 }
 
-/// One seat.
+/// The key age and proactive recovery status of one validator.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct SeatRecovery {
-    /// Its number.
+    /// The validator's index in the current validator set.
     pub validator: ValidatorIndex,
-    /// Its name.
+    /// The name of the validator.
     pub name: String,
-    /// Its identity key.
+    /// The validator's public identity key.
     pub identity: PublicKey,
-    /// Its network key.
+    /// The validator's public network key.
     pub network: PublicKey,
-    /// Where it listens; `null`: as the genesis document says.
+    /// The address at which the validator accepts peer connections, or `null` if the address in the genesis document
+    /// applies.
     pub address: Option<String>,
-    /// Whether the node hears it.
+    /// Whether the validator is reachable and votes.
     pub present: bool,
-    /// When it got its keys.
+    /// The time at which the validator's current keys took effect, in Unix milliseconds.
     pub keys_made_ms: TimestampMs,
-    /// What it said last of its supervisor; `null`: it has none, or has not said.
+    /// The validator's latest report on its proactive recovery, or `null` if it has no supervisor or has not reported.
     pub supervised: Option<Supervised>,
 }
 
-/// What `quorate supervise` does for a seat.
+/// The schedule and status of a validator's supervisor (`quorate supervise`), which performs proactive recovery.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Supervised {
-    /// How often it recovers.
+    /// The interval between proactive recoveries, in milliseconds.
     pub every_ms: u64,
-    /// Its next turn.
+    /// The time at which the next recovery is due, in Unix milliseconds.
     pub due_ms: TimestampMs,
-    /// The stage of the recovery that is under way.
+    /// The current stage of the recovery in progress, or `null` if none is in progress.
     pub stage: Option<String>,
-    /// Why this gives no protection against an intruder.
+    /// The reason why the supervisor's setup gives no protection against an intruder, or `null` if it does protect.
     pub unprotected: Option<String>,
-    /// The last recovery that came to its end.
+    /// The last completed recovery, or `null` if there has been none.
     pub last: Option<Recovered>,
 }
 
-/// One recovery.
+/// A completed proactive recovery, with the duration of each stage.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Recovered {
-    /// When a certificate had the new key's signature.
+    /// The time at which the recovery ended, in Unix milliseconds. A recovery ends when a commit certificate contains a
+    /// signature by the new key.
     pub ended_ms: TimestampMs,
-    /// Until all processes of the node were gone.
+    /// The time taken to stop all of the node's processes, in milliseconds.
     pub shut_down_ms: u64,
-    /// Until a clean one answered.
+    /// The time taken to restart the node from clean copies until it responded, in milliseconds.
     pub restart_ms: u64,
-    /// Until its ledger was verified, or set aside.
+    /// The time taken to verify the ledger or to set a damaged one aside, in milliseconds.
     pub check_ms: u64,
-    /// Until it had the last block.
+    /// The time taken to catch up with the chain, in milliseconds.
     pub fetch_ms: u64,
-    /// From there to the end.
+    /// The time taken to rotate the validator's keys, in milliseconds.
     pub new_keys_ms: u64,
-    /// What was found, and done about it.
+    /// Descriptions of the problems that the recovery found, and of the repairs.
     pub mended: Vec<String>,
 }
 
-/// The check of a ledger against genesis and the certificates.
+/// The progress of verifying a node's ledger against the genesis document and the commit certificates.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Check {
-    /// How far it is.
+    /// The progress of the verification, in percent.
     pub percent: u8,
-    /// Whether all holds; `null`: it is under way.
+    /// Whether the ledger is intact, or `null` while the verification is running.
     pub whole: Option<bool>,
-    /// What the node mends by itself.
+    /// Descriptions of the problems that the node repairs automatically.
     pub mended: Vec<String>,
 }
 
-/// A span of time for people, rounded down.
+/// Formats a duration in milliseconds for display, such as `5 min`. The value is rounded down.
 #[must_use]
 pub fn span(ms: u64) -> String {
     match ms / 1_000 {
@@ -115,26 +122,29 @@ pub fn span(ms: u64) -> String {
 }
 
 impl RecoveryView {
-    /// Whether some seat has missed its turn.
+    /// Checks whether the window of vulnerability exceeds its expected bound, which means that a validator has missed a
+    /// recovery.
     #[must_use]
     pub fn is_overdue(&self) -> bool {
         self.bound_ms.is_some_and(|bound| self.window_ms > bound)
     }
 
-    /// The bound, for people.
+    /// Describes the expected bound of the window of vulnerability for display. Returns `None` if the node has no
+    /// supervisor.
     #[must_use]
     pub fn bound(&self) -> Option<String> {
         let verdict = if self.is_overdue() {
-            ", and the window is past it: the seat with the oldest keys must recover"
+            ", but the window exceeds this bound. The validator with the oldest keys is overdue for \
+             proactive recovery"
         } else {
-            ", if all seats recover as often as this one"
+            ", if all validators run proactive recovery as often as this one"
         };
         self.bound_ms.map(|bound| span(bound) + verdict)
     }
 }
 
 impl Recovered {
-    /// The stages by name, in their order.
+    /// Returns the name and the duration in milliseconds of each stage, in the order in which the stages run.
     #[must_use]
     pub const fn stages(&self) -> [(&'static str, u64); 5] {
         [
@@ -146,7 +156,7 @@ impl Recovered {
         ]
     }
 
-    /// All of them together.
+    /// Returns the total duration of the recovery, in milliseconds.
     #[must_use]
     pub fn total_ms(&self) -> u64 {
         self.stages().iter().fold(0, |sum, (_, ms)| sum.saturating_add(*ms))
@@ -154,21 +164,26 @@ impl Recovered {
 }
 
 impl Supervised {
-    /// What has to stand wherever the recovery is shown, if anything.
+    /// Returns a warning if the supervisor gives no protection against an intruder. Show it wherever you show the
+    /// recovery status.
     #[must_use]
     pub fn warning(&self) -> Option<String> {
-        self.unprotected.as_ref().map(|why| format!("{why}: this gives no protection against an intruder"))
+        self.unprotected
+            .as_ref()
+            .map(|why| format!("{why}, so proactive recovery gives no protection against an intruder"))
     }
 
-    /// For people. What it says of itself is one line each, and hides nothing.
+    /// Formats the status as labelled rows for display, with times relative to `now`.
+    ///
+    /// Text that the validator reported is escaped, so each value is one line without hidden characters.
     #[must_use]
     pub fn rows(&self, now: TimestampMs) -> Vec<(&'static str, String)> {
         let seconds =
             |ms: u64| if ms < 120_000 { format!("{}.{} s", ms / 1_000, ms % 1_000 / 100) } else { span(ms) };
         let next = match (&self.stage, self.due_ms.0.checked_sub(now.0)) {
-            (Some(stage), _) => format!("under way now: {stage}"),
+            (Some(stage), _) => format!("in progress, at the stage: {stage}"),
             (None, Some(left)) => format!("next in {}", span(left)),
-            (None, None) => format!("due since {}", span(now.0 - self.due_ms.0)),
+            (None, None) => format!("overdue by {}", span(now.0 - self.due_ms.0)),
         };
         let mut rows = vec![("recovers", format!("every {}; {next}", span(self.every_ms)))];
         if let Some(last) = &self.last {

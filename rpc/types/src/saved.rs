@@ -1,5 +1,5 @@
-//! A proof in a file: a question, its answer, and the changes of the validators up to it. The genesis document is all
-//! that is needed beside it.
+//! Proof files, which contain a request, its response and all earlier validator set changes. Verifying one needs only
+//! the genesis document.
 
 use crate::Call;
 use crate::block::{Block, BlockByHash, BlockCall, BlockResults, HeaderAt, Tx};
@@ -19,18 +19,21 @@ use serde_json::{Value, json};
 /// The only form of the file so far.
 const FORMAT: u32 = 1;
 
-/// Longest file, bytes.
+/// The maximum size of a proof file or fork evidence file, in bytes (64 MiB).
 pub const SAVED_BYTES_MAX: usize = 64 * 1024 * 1024;
 
-/// What is in the file.
+/// A proof file, which contains a request, the node's response and everything needed to verify it offline.
+///
+/// Serialise it as JSON to save it, and load it with [`Self::from_json`]. Do not trust its contents before
+/// [`Self::verify`] succeeds.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SavedProof {
     /// The form of the file.
     quorate_proof: u32,
-    /// The method that was called.
+    /// The name of the API method that was called.
     pub method: String,
-    /// Its parameters.
+    /// The parameters of the request.
     pub params: Value,
     /// What the node answered.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -49,7 +52,9 @@ pub struct SavedProof {
 type Read = fn(&SavedProof, &Proof) -> Result<Value, Unproven>;
 
 impl SavedProof {
-    /// Of a call and its answer, which was proven. Nothing is verified yet.
+    /// Creates a proof file from a request with `prove` set and its response, without verifying them.
+    ///
+    /// Complete the file with [`Self::add_ends`] and, for the `file` method, with [`Self::add_writer`].
     #[must_use]
     pub fn new(method: &str, params: Value, answer: Result<Value, RpcError>) -> Self {
         let (result, error) = match answer {
@@ -60,19 +65,21 @@ impl SavedProof {
         Self { quorate_proof: FORMAT, method: method.to_owned(), params, result, error, light, signed: None }
     }
 
-    /// The folder and the file, if that is what it answers. Nothing is verified.
+    /// Returns the shared folder and the file that the response describes, without verifying them. Returns `None` if
+    /// the response is not a successful one of the `file` method.
     #[must_use]
     pub fn file(&self) -> Option<(AccountId, FileView)> {
         let call = self.call::<FileAt>().ok().filter(|_| self.method == FileAt::METHOD)?;
         Some((call.folder, call.replay(&self.proof().ok()?).ok()??))
     }
 
-    /// Adds the proof of the transaction that wrote [`Self::file`].
+    /// Adds the proof of the transaction that wrote the file returned by [`Self::file`].
     pub fn add_writer(&mut self, proof: Proof) {
         self.signed = Some(proof);
     }
 
-    /// The epoch whose end it needs next, of those before the answer's; `None`: it has all.
+    /// Returns the next epoch whose last block must be added with [`Self::add_ends`], or `None` if the proof file has
+    /// all that it needs.
     #[must_use]
     pub fn lacks_end_of(&self) -> Option<Epoch> {
         let known = Epoch(self.light.len() as u64);
@@ -83,35 +90,45 @@ impl SavedProof {
         self.proof().map_or(Epoch::ZERO, |proof| proof.block.header.epoch)
     }
 
-    /// Adds ends of epochs from [`Self::lacks_end_of`] on; those that it does not need are dropped.
+    /// Appends consecutive epoch ends, which must start at [`Self::lacks_end_of`]. Ends that the proof does not need
+    /// are dropped.
     pub fn add_ends(&mut self, ends: Vec<EpochEnd>) {
         self.light.extend(ends);
         self.light.truncate(usize::try_from(self.epoch().0).unwrap_or(usize::MAX));
     }
 
-    /// Reads a file. Nothing is verified yet.
+    /// Parses the contents of a proof file, without verifying them.
     ///
     /// # Errors
-    /// [`Unproven::Saved`] when it is too long, or not of this form.
+    /// Returns [`Unproven::Saved`] if the text is too large or is not a proof file.
     pub fn from_json(json: &str) -> Result<Self, Unproven> {
         json::read(&parse(json)?).map_err(unsound)
     }
 
-    /// What it proves to whoever trusts a genesis document; `null`: there is no such thing.
+    /// Verifies the proof file against a light client, which usually comes from the genesis document.
+    ///
+    /// Returns the proven response, whose value is `null` if the requested item is proven not to exist.
     ///
     /// # Errors
-    /// [`Unproven::Proof`] when it does not hold; [`Unproven::Saved`] when it is of another form.
+    /// Returns [`Unproven::Proof`] if the proof is invalid or does not match the response. Returns [`Unproven::Saved`]
+    /// if the file is malformed or has an unsupported format version or method. Returns [`Unproven::Rpc`] if the file
+    /// contains an error response without a proof.
     pub fn verify(&self, mut trusted: LightClient) -> Result<Verified<Value>, Unproven> {
         self.verify_learning(&mut trusted)
     }
 
-    /// The same; `trusted` learns the file's changes of the validators on the way, to be kept if all holds.
+    /// Verifies the proof file like [`Self::verify`], and adds its validator set changes to `trusted`.
+    ///
+    /// Save the updated light client only if verification succeeds.
     ///
     /// # Errors
-    /// As [`Self::verify`].
+    /// Fails in the same cases as [`Self::verify`].
     pub fn verify_learning(&self, trusted: &mut LightClient) -> Result<Verified<Value>, Unproven> {
         if self.quorate_proof != FORMAT {
-            return Err(Unproven::Saved(format!("form {}, this program knows {FORMAT}", self.quorate_proof)));
+            return Err(Unproven::Saved(format!(
+                "it has format version {}, but this program supports only version {FORMAT}",
+                self.quorate_proof
+            )));
         }
         for end in &self.light {
             trusted.learn(end)?;
@@ -134,7 +151,9 @@ impl SavedProof {
             BlockResults::METHOD => (Self::block::<BlockResults>, false),
             HeaderAt::METHOD => (Self::block::<HeaderAt>, false),
             Tx::METHOD => (Self::block::<Tx>, false),
-            other => return Err(Unproven::Saved(format!("answers of {other:?} have no proof"))),
+            other => {
+                return Err(Unproven::Saved(format!("the method {other:?} does not support saved proofs")));
+            }
         };
         let proof = self.proof()?;
         proof.verify(trusted)?;
@@ -142,8 +161,13 @@ impl SavedProof {
         let mut proven = self.agreed(proven, of_state)?;
         if let Some(signed) = &self.signed {
             signed.verify(trusted)?;
-            let (folder, file) =
-                self.file().ok_or_else(|| Unproven::Saved("only a file has a writer".to_owned()))?;
+            let (folder, file) = self.file().ok_or_else(|| {
+                Unproven::Saved(
+                    "it has a `signed` field, which is allowed only in the proof of a file in a shared \
+                     folder"
+                        .to_owned(),
+                )
+            })?;
             let transaction = file.writer(trusted.chain(), folder, signed)?;
             let mut signers = Vec::new();
             transaction.signers().for_each(|key| signers.push(json!(key)));
@@ -161,10 +185,10 @@ impl SavedProof {
         json::read(&self.params).map_err(unsound)
     }
 
-    /// The answer's proof. Nothing is verified.
+    /// Returns the proof in the saved response, without verifying it.
     ///
     /// # Errors
-    /// When there is none.
+    /// Fails if the response has no proof or the proof is malformed.
     pub fn proof(&self) -> Result<Proof, Unproven> {
         match (&self.result, &self.error) {
             (Some(result), None) => {
@@ -172,7 +196,9 @@ impl SavedProof {
                 json::read(proof).map_err(unsound)
             }
             (None, Some(error)) => Ok(*error.proof().ok_or_else(|| error.clone())?),
-            _ => Err(Unproven::Saved("it needs either a result or an error".to_owned())),
+            _ => {
+                Err(Unproven::Saved("it must have exactly one of the fields `result` and `error`".to_owned()))
+            }
         }
     }
 
@@ -206,7 +232,7 @@ impl SavedProof {
 /// The JSON of a file.
 pub(crate) fn parse(text: &str) -> Result<Value, Unproven> {
     if text.len() > SAVED_BYTES_MAX {
-        return Err(Unproven::Saved(format!("longer than {SAVED_BYTES_MAX} bytes")));
+        return Err(Unproven::Saved(format!("it is longer than {SAVED_BYTES_MAX} bytes")));
     }
     json::parse(text).map_err(unsound)
 }

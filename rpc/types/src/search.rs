@@ -1,4 +1,4 @@
-//! Searches, and notices of what is committed.
+//! Methods that search transactions and blocks, and the notifications that subscribers receive.
 
 use crate::block::{HeaderView, TransactionAnswer};
 use crate::call::call;
@@ -11,61 +11,67 @@ use std::fmt;
 use std::str::FromStr;
 
 call! {
-    /// Committed transactions that a query matches, newest first.
+    /// Searches for committed transactions that match a query, newest first.
     TxSearch = "tx_search" -> FoundTransactions {
-        /// Conditions, as in `account = 'quorate1…' AND type = 'transferred' AND height > 100`.
+        /// Conditions joined by `AND`, such as `account = 'quorate1…' AND type = 'transferred' AND height > 100`. An
+        /// empty query matches all transactions.
         #[serde(default)]
         query: String,
-        /// Which page, from 1.
+        /// The page number, counted from 1.
         #[serde(default = "first_page", deserialize_with = "from_one")]
         #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
         page: u32,
-        /// How many on a page, at most 100.
+        /// The number of transactions per page, at most 100.
         #[serde(default = "per_page")]
         per_page: u32,
-        /// Only what is before this place: `next` of the page before. Finds later pages without the earlier ones.
+        /// Searches only before this cursor. Pass `next` from the previous response to continue without scanning
+        /// earlier pages again.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         before: Option<Cursor>,
     }
 }
 
 call! {
-    /// Blocks in which a query matches something, newest first.
+    /// Searches for blocks that contain a transaction matching a query, newest first.
     BlockSearch = "block_search" -> FoundBlocks {
-        /// Conditions, as in `tx_search`.
+        /// Conditions on the transactions, in the query syntax of `tx_search`.
         #[serde(default)]
         query: String,
-        /// Which page, from 1.
+        /// The page number, counted from 1.
         #[serde(default = "first_page", deserialize_with = "from_one")]
         #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
         page: u32,
-        /// How many on a page, at most 100.
+        /// The number of blocks per page, at most 100.
         #[serde(default = "per_page")]
         per_page: u32,
-        /// Only what is before this place.
+        /// Searches only before this cursor. Pass `next` from the previous response to continue.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         before: Option<Cursor>,
     }
 }
 
 call! {
-    /// Headers of consecutive blocks, newest first; at most 100.
+    /// Returns the headers of up to 100 consecutive blocks, newest first.
     Blockchain = "blockchain" -> FoundBlocks {
-        /// The lowest height.
+        /// The lowest height to return.
         #[serde(default, alias = "minHeight")]
         min_height: Height,
-        /// The highest; the tip if it is left out.
+        /// The highest height to return. The default is the latest block.
         #[serde(default, alias = "maxHeight", skip_serializing_if = "Option::is_none")]
         max_height: Option<Height>,
     }
 }
 
-/// A place in the chain: a transaction of a block, or the block's end. Text: `12.3`, or `12`.
+/// A position in the chain, from which a search or subscription continues.
+///
+/// The text `12.3` means the transaction with index 3 in block 12, and `12` means the end of block 12. Cursors are the
+/// same on all nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Cursor {
-    /// The block's height.
+    /// The height of the block.
     pub height: Height,
-    /// The transaction's place in it, from 0; `None` is behind all of them.
+    /// The transaction's index in the block, counted from 0, or `None` for the position after the block's last
+    /// transaction.
     pub index: Option<u32>,
 }
 
@@ -82,7 +88,8 @@ impl FromStr for Cursor {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let bad = || format!("{text:?} is no place: they look like 12 or 12.3");
+        let bad =
+            || format!("{text:?} is not a valid cursor. Use HEIGHT or HEIGHT.INDEX, such as 12 or 12.3");
         let (height, index) = match text.split_once('.') {
             Some((height, index)) => (height, Some(index.parse().map_err(|_| bad())?)),
             None => (text, None),
@@ -104,7 +111,9 @@ impl<'de> Deserialize<'de> for Cursor {
             Value::String(text) => text.parse().map_err(serde::de::Error::custom),
             value => match value.as_u64() {
                 Some(height) => Ok(Self { height: Height(height), index: None }),
-                None => Err(serde::de::Error::custom("a place is a height, or a text like \"12.3\"")),
+                None => Err(serde::de::Error::custom(
+                    "a cursor must be a height, or a string of the form HEIGHT.INDEX such as \"12.3\"",
+                )),
             },
         }
     }
@@ -120,65 +129,68 @@ impl schemars::JsonSchema for Cursor {
         schemars::json_schema!({
             "type": "string",
             "pattern": "^[0-9]{1,19}(\\.[0-9]{1,9})?$",
-            "description": "A place in the chain: HEIGHT.INDEX of a transaction, or HEIGHT, the end of a block; that may be a number."
+            "description": "A position in the chain. HEIGHT.INDEX is a transaction within a block, and \
+                            HEIGHT is the end of a block. In a request, HEIGHT may also be a JSON number."
         })
     }
 }
 
-/// Of `tx_search`.
+/// A page of matching transactions, as returned by `tx_search`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct FoundTransactions {
-    /// Those of the page.
+    /// The transactions on this page, newest first.
     pub transactions: Vec<TransactionAnswer>,
-    /// Where to go on, as `before`; `null`: nothing more. A page that is not full has run out of time before that place.
+    /// The cursor to pass as `before` to continue, or `null` if the search is complete. A page can be short or empty
+    /// and still have a cursor, because each request has a time limit.
     pub next: Option<Cursor>,
-    /// Whom to trust for having found all.
+    /// Always `node`, because nothing proves that the results are correct and complete.
     pub trust: Trust,
 }
 
-/// Of `block_search` and `blockchain`.
+/// A page of block headers, as returned by `block_search` and `blockchain`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct FoundBlocks {
-    /// Those of the page.
+    /// The blocks on this page, newest first.
     pub blocks: Vec<HeaderView>,
-    /// Where to go on, as `before`; `null`: nothing more.
+    /// The cursor at which the results continue, or `null` if there are no more. Pass it as `before` to `block_search`,
+    /// or its height as `max_height` to `blockchain`.
     pub next: Option<Cursor>,
-    /// Whom to trust for having found all.
+    /// Always `node`, because nothing proves that the results are correct and complete.
     pub trust: Trust,
 }
 
-/// What a subscriber hears of.
+/// A notification to a subscriber about a committed transaction or block.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(tag = "type", rename_all = "snake_case")]
 pub enum Notice {
-    /// A transaction was committed.
+    /// A transaction that matches the query was committed.
     Transaction {
-        /// Its place; who comes back says after which one to go on.
+        /// The transaction's position in the chain. Pass it as `since` to resume after this notification.
         cursor: Cursor,
-        /// The transaction, and what became of it.
+        /// The transaction and its receipt.
         #[serde(flatten)]
         transaction: Box<TransactionAnswer>,
     },
-    /// A block was committed; its transactions come before it.
+    /// A block was committed. Subscribe with the query `type = block` to receive these notifications.
     Block {
-        /// Its place.
+        /// The position of the block's end. Pass it as `since` to resume after this notification.
         cursor: Cursor,
-        /// Its height.
+        /// The height of the block.
         height: Height,
-        /// Its hash.
+        /// The hash of the block.
         hash: BlockHash,
-        /// Its time.
+        /// The timestamp of the block, in Unix milliseconds.
         timestamp_ms: TimestampMs,
-        /// How many transactions it has.
+        /// The number of transactions in the block.
         transactions: u32,
     },
 }
 
 impl Notice {
-    /// Its place.
+    /// Returns the notification's position in the chain, from which a subscription can resume.
     #[must_use]
     pub const fn cursor(&self) -> Cursor {
         match self {

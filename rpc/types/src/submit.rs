@@ -1,4 +1,4 @@
-//! Handing over transactions, and trying them out.
+//! Methods that submit, check or simulate transactions, and that submit evidence of double signing.
 
 use crate::block::{CommittedView, ReceiptView};
 use crate::call::call;
@@ -6,97 +6,98 @@ use quorate_types::{AccountId, Epoch, Height, Nonce, TransactionId, ValidatorInd
 use serde::{Deserialize, Serialize};
 
 call! {
-    /// Hands over a transaction without waiting for any check.
+    /// Submits a transaction and returns immediately, without reporting whether it enters the mempool.
     BroadcastTxAsync = "broadcast_tx_async" -> SubmittedView {
-        /// Its bytes, hex.
+        /// The binary encoding of the signed transaction, in hexadecimal.
         tx: String,
     }
 }
 
 call! {
-    /// Hands over a transaction; answers once it has been checked and waits for a block.
+    /// Submits a transaction and returns once it has passed its checks and is in the mempool.
     BroadcastTxSync = "broadcast_tx_sync" -> SubmittedView {
-        /// Its bytes, hex.
+        /// The binary encoding of the signed transaction, in hexadecimal.
         tx: String,
     }
 }
 
 call! {
-    /// Hands over a transaction; answers once it has been committed.
+    /// Submits a transaction and returns its receipt once it is committed.
     BroadcastTxCommit = "broadcast_tx_commit" -> CommittedView {
-        /// Its bytes, hex.
+        /// The binary encoding of the signed transaction, in hexadecimal.
         tx: String,
     }
 }
 
 call! {
-    /// Checks a transaction as if it were handed over, signatures included.
+    /// Checks a transaction against the current state, including its signatures, without submitting it.
     CheckTx = "check_tx" -> CheckedView {
-        /// Its bytes, hex.
+        /// The binary encoding of the signed transaction, in hexadecimal.
         tx: String,
     }
 }
 
 call! {
-    /// What a transaction would do now. Its signatures and its nonce are not looked at, and nothing is changed.
+    /// Simulates a transaction on the current state and returns its receipt, without checking its signatures or nonce.
     SimulateTx = "simulate_tx" -> SimulatedView {
-        /// Its bytes, hex.
+        /// The binary encoding of the transaction, in hexadecimal.
         tx: String,
     }
 }
 
 call! {
-    /// Shows the node that a validator signed two things that contradict each other.
+    /// Submits evidence that a validator signed two conflicting consensus messages.
     BroadcastEvidence = "broadcast_evidence" -> EvidenceView {
-        /// Canonical bytes of the evidence, hex.
+        /// The binary encoding of the evidence, in hexadecimal.
         evidence: String,
     }
 }
 
-/// Of `broadcast_tx_async` and `broadcast_tx_sync`.
+/// The acknowledgement of a submitted transaction, as returned by `broadcast_tx_async` and `broadcast_tx_sync`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct SubmittedView {
-    /// Which transaction.
+    /// The id of the submitted transaction.
     pub id: TransactionId,
 }
 
-/// Of `check_tx`.
+/// The details of a transaction that passed its checks, as returned by `check_tx`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct CheckedView {
-    /// Which transaction.
+    /// The id of the checked transaction.
     pub id: TransactionId,
-    /// The account's next nonce. The transaction waits until those before it are there.
+    /// The sending account's next nonce. A transaction with a higher nonce waits in the mempool until the gap is
+    /// filled.
     pub next_nonce: Nonce,
-    /// Work units that it is charged.
+    /// The number of work units that the transaction would be charged.
     pub work: u64,
-    /// Who pays.
+    /// The account whose quota would pay, which is the sponsor if there is one and otherwise the sender.
     pub payer: AccountId,
 }
 
-/// Of `simulate_tx`.
+/// The outcome of a simulated transaction, as returned by `simulate_tx`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct SimulatedView {
-    /// Which transaction.
+    /// The id of the simulated transaction.
     pub id: TransactionId,
-    /// The height after which it was tried.
+    /// The height of the state on which the simulation ran.
     pub height: Height,
-    /// What would become of it.
+    /// The receipt that the transaction would produce.
     pub receipt: ReceiptView,
-    /// Work units that it would be charged.
+    /// The number of work units that the transaction would be charged.
     pub work: u64,
 }
 
-/// Of `broadcast_evidence`.
+/// A summary of verified evidence of double signing, as returned by `broadcast_evidence`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct EvidenceView {
-    /// Whose signatures they are.
+    /// The index of the validator that signed both messages, in the validator set of `epoch`.
     pub validator: ValidatorIndex,
-    /// In which epoch.
+    /// The epoch in which the messages were signed.
     pub epoch: Epoch,
-    /// What was signed twice.
+    /// The type of the conflicting messages, such as `prepare`.
     pub kind: String,
 }

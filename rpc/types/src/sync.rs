@@ -1,4 +1,6 @@
-//! Which blocks a node keeps, its bases, and how far it has caught up. It is the node's word.
+//! The `sync` method, which reports a node's stored blocks, state snapshots and sync progress.
+//!
+//! Type and field names call a state snapshot a *base*. The responses have no proof.
 
 use crate::call::{Call, call};
 use crate::node::Trust;
@@ -8,63 +10,66 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 call! {
-    /// Which blocks the node keeps, its bases, and how far it has caught up.
+    /// Returns the range of blocks and the state snapshots that the node stores, and its sync progress.
     SyncOf = "sync" -> SyncView {}
 }
 
-/// Of `sync`.
+/// A node's stored blocks, state snapshots and sync progress, as returned by `sync`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct SyncView {
-    /// No block below it is kept; 1 on an archive node.
+    /// The height of the oldest stored block. It is 1 on an archive node.
     pub first_block: Height,
-    /// The committed height.
+    /// The height of the node's latest committed block.
     pub height: Height,
-    /// The highest that the node has heard of.
+    /// The highest committed height known to the node, including its peers' heights.
     pub highest: Height,
-    /// Blocks that it has committed in a second, lately.
+    /// The number of blocks per second that the node has committed over the last five seconds.
     pub blocks_per_s: u64,
-    /// While it catches up by blocks: how long those that it lacks now take at that rate.
+    /// The estimated number of seconds until block sync finishes, or `null` if the node is not catching up or has no
+    /// estimate.
     pub seconds_left: Option<u64>,
-    /// Copies of the whole state, ascending.
+    /// The stored state snapshots, oldest first.
     pub bases: Vec<BaseView>,
-    /// What is being done with one.
+    /// The progress of the state snapshot that is being created, downloaded or verified, or `null` if there is none.
     pub work: Option<WorkView>,
-    /// Why what is due cannot be done.
+    /// The reason why a state snapshot that is due can be neither created nor downloaded, or `null` if nothing is
+    /// blocked.
     pub waits: Option<String>,
-    /// Peers that failed the last transfer since the node's start, by network key, and how.
+    /// The peers that failed during the last snapshot download since the node started, as a map from network key to
+    /// cause.
     pub blamed: BTreeMap<String, String>,
-    /// Whom to trust for this.
+    /// Always `node`, because this response has no proof and you must trust the node.
     pub trust: Trust,
 }
 
-/// A base.
+/// A state snapshot that the node stores.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct BaseView {
-    /// The block after which it is the state.
+    /// The height of the block whose resulting state the snapshot contains.
     pub height: Height,
-    /// Of its entries.
+    /// The total size of the snapshot's entries, in bytes.
     pub bytes: u64,
-    /// Whether it waits to be mended.
+    /// Whether the snapshot is damaged and awaits repair.
     pub damaged: bool,
 }
 
-/// Long work on a base.
+/// The progress of creating, downloading or verifying a state snapshot.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct WorkView {
-    /// `making`, `fetching` or `checking`.
+    /// The operation on the snapshot, which is `making` (creating), `fetching` (downloading) or `checking` (verifying).
     pub task: String,
-    /// The base's.
+    /// The height of the snapshot.
     pub height: Height,
-    /// So far.
+    /// The number of bytes processed so far.
     pub done_bytes: u64,
-    /// In all.
+    /// The total number of bytes to process.
     pub total_bytes: u64,
-    /// On average.
+    /// The average rate so far, in bytes per second.
     pub bytes_per_s: u64,
-    /// At that rate; `null` before the first bytes.
+    /// The estimated number of seconds left, or `null` until the first bytes have been processed.
     pub seconds_left: Option<u64>,
 }
 
@@ -81,7 +86,7 @@ impl fmt::Display for Size {
 }
 
 impl SyncView {
-    /// In words, each row with its name.
+    /// Formats the sync status as labelled rows for display.
     #[must_use]
     pub fn rows(&self) -> Vec<(&'static str, String)> {
         let Self { first_block: first, height, highest, blocks_per_s, .. } = self;
@@ -93,7 +98,7 @@ impl SyncView {
                     true => {
                         format!("{height} of {highest}, {blocks_per_s} blocks/s{}", left(self.seconds_left))
                     }
-                    false => format!("{height}, the highest that it knows of"),
+                    false => format!("{height}, the highest known to this node"),
                 },
             ),
             (
@@ -103,26 +108,26 @@ impl SyncView {
         ];
         for BaseView { height, bytes, damaged } in &self.bases {
             rows.push((
-                "Base",
+                "Snapshot",
                 format!("at height {height}, {}{}", Size(*bytes), if *damaged { ", damaged" } else { "" }),
             ));
         }
-        rows.extend(self.bases.is_empty().then(|| ("Base", "none yet".to_owned())));
+        rows.extend(self.bases.is_empty().then(|| ("Snapshot", "none yet".to_owned())));
         if let Some(work) = &self.work {
             let [done, total, rate] = [work.done_bytes, work.total_bytes, work.bytes_per_s].map(Size);
             let (task, height, left) = (&work.task, work.height, left(work.seconds_left));
             rows.push((
-                "Now",
-                format!("{task} the base at height {height}: {done} of {total}, {rate}/s{left}"),
+                "Progress",
+                format!("{task} the state snapshot at height {height}: {done} of {total}, {rate}/s{left}"),
             ));
         }
-        rows.extend(self.waits.clone().map(|why| ("Waits", why)));
-        rows.extend(self.blamed.iter().map(|(peer, why)| ("Bad source", format!("{peer}: {why}"))));
+        rows.extend(self.waits.clone().map(|why| ("Blocked", why)));
+        rows.extend(self.blamed.iter().map(|(peer, why)| ("Failed peer", format!("{peer}: {why}"))));
         rows
     }
 }
 
-/// A search whose answer says from which height on the node has looked.
+/// A wrapper around a search request, whose response also reports whether the node has pruned old blocks.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Search<C>(pub C);
@@ -144,14 +149,15 @@ impl<C: schemars::JsonSchema> schemars::JsonSchema for Search<C> {
     }
 }
 
-/// What a search has found.
+/// A page of search results, with the lowest height that the node could search.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "{T}"))]
 pub struct Searched<T> {
-    /// The page.
+    /// The page of results.
     #[serde(flatten)]
     pub found: T,
-    /// The node has pruned the blocks below it, and has not looked there. Left out by a node that has all.
+    /// The height of the oldest stored block. Older blocks are pruned and were not searched. A node that has all blocks
+    /// omits this field.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub first_block: Option<Height>,
 }

@@ -77,18 +77,18 @@ impl Answer {
 
 /// Whom the visitor believes; or a sentence.
 fn trust(genesis: &[u8], pin: &str, known: &str, answer: &mut Answer) -> Result<LightClient, String> {
-    let unsound = |why: String| format!("This is no sound genesis document: {why}.");
+    let unsound = |why: String| format!("The genesis document is invalid: {why}.");
     let genesis = text::read(genesis.to_vec()).map_err(|error| unsound(error.to_string()))?;
     let mut trusted = read_genesis(&genesis).map_err(|error| unsound(error.to_string()))?.to_light_client();
     answer.set("chain_id", json!(trusted.chain()));
     if !known.is_empty() {
         trusted = resume(known, &trusted)
-            .map_err(|why| format!("What this browser has kept is damaged: {why}."))?;
+            .map_err(|why| format!("The validator sets saved in this browser cannot be used: {why}."))?;
     }
     if pin.is_empty() {
         return Ok(trusted);
     }
-    let pin: Pin = pin.parse().map_err(|error| format!("The pinned epoch cannot be read: {error}."))?;
+    let pin: Pin = pin.parse().map_err(|error| format!("The trusted checkpoint is malformed: {error}."))?;
     trusted.pinned(pin).map_err(|error| reason::of(&error.into()))
 }
 

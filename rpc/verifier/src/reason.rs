@@ -6,31 +6,32 @@ use quorate_types::proof::ProofError;
 /// A sentence for people, with the exact error at its end.
 pub(crate) fn of(error: &Unproven) -> String {
     let what = match error {
-        Unproven::Saved(what) => return format!("This is no saved proof that can be read: {what}."),
+        Unproven::Saved(what) => return format!("This is not a valid proof file: {what}."),
         Unproven::Rpc(error) => {
-            return format!("The node only refused to answer, which proves nothing: {}.", error.message);
+            return format!(
+                "The file contains only an error from the node, without a proof: {}.",
+                error.message
+            );
         }
         Unproven::Proof(error) => match error {
             ProofError::Certificate(_) => {
-                "The block behind this answer is not signed by the validators of this chain. Either the file was \
-                 changed, or it is of another chain"
+                "The block in this proof is not signed by the validators of this chain. The file was \
+                 changed or belongs to another chain"
             }
             ProofError::UnknownEpoch(_) => {
-                "The chain's validators have changed since its beginning, and the file does not show how"
+                "The validator set has changed since genesis, and the file does not prove those changes"
             }
-            ProofError::SetChange { .. } => {
-                "The file does not fit the changes of the chain's validators: who signed had no say there"
-            }
+            ProofError::SetChange { .. } => "The file does not match the chain's validator set changes",
             ProofError::Entry(_) | ProofError::List(_) => {
-                "The file says something else than the block that the validators signed"
+                "The data in the file does not match the block that the validators signed"
             }
-            ProofError::NotPinned { .. } => "These are not the validators that you pinned",
+            ProofError::NotPinned { .. } => "The validator set does not match your trusted checkpoint",
             ProofError::BeforePin { .. } | ProofError::Outdated { .. } => {
-                "The keys that signed this are too old"
+                "The proof is signed by an outdated validator set"
             }
             ProofError::Fork(_) => "The file contradicts another block that the same validators signed",
-            ProofError::Incomplete(_) => "The file lacks a part of what would prove its answer",
-            ProofError::Other(_) => "The file proves something else than what it answers",
+            ProofError::Incomplete(_) => "The proof in the file is incomplete",
+            ProofError::Other(_) => "The proof does not match the request or response in the file",
         },
     };
     let Unproven::Proof(error) = error else { return what.to_owned() };

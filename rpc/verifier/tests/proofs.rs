@@ -294,11 +294,11 @@ fn what_one_answer_teaches_is_known_to_the_next_and_a_pin_is_held_to() {
     assert_eq!(judge(&new, pin, "")["valid"], true);
     let wrong = &*format!("1:{}", "ab".repeat(32));
     for (saved, pin, known, why) in [
-        (&old, pin, "", "too old"),
+        (&old, pin, "", "signed by an outdated validator set"),
         (&new, wrong, "", "not the pinned"),
         (&new, wrong, known, "not the pinned"),
         (&new, "1", "", "colon"),
-        (&new, "", &known[1..], "damaged"),
+        (&new, "", &known[1..], "saved in this browser cannot be used"),
     ] {
         let said = judge(saved, pin, known);
         assert!(said["reason"].as_str().unwrap().contains(why) && said.get("known").is_none(), "{said}");

@@ -1,23 +1,26 @@
-//! A directory is a binary trie of buckets over the hashes of its names. Bucket 1 is the top, and the halves of bucket b are
-//! 2b and 2b + 1. So a change rewrites a few KiB however large the directory is, and writers of other buckets do not meet.
+//! Directories of a shared folder.
+//!
+//! A directory is a binary trie of buckets, indexed by the hashes of its names. Bucket 1 is the root, and the children
+//! of bucket b are 2b and 2b + 1. A change therefore rewrites only a few KiB however large the directory is, and
+//! changes to different buckets do not conflict.
 
 use super::{InodeNumber, Kind};
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::codec::{List, Text, decode};
 
-/// Longest name, bytes.
+/// The maximum length of a file or directory name, in bytes.
 pub const FILE_NAME_BYTES_MAX: usize = 255;
-/// Longest bucket, bytes. Writers split one at half of that.
+/// The maximum encoded size of a directory bucket, in bytes. Writers split a bucket at half this size.
 pub const BUCKET_BYTES_MAX: usize = 8 * 1024;
-/// Most splits above a bucket.
+/// The maximum depth of a bucket in a directory's trie, where the root bucket has depth 0.
 pub const BUCKET_DEPTH_MAX: u32 = 18;
 
-/// A name in a directory: UTF-8 without control characters and slashes, neither `.` nor `..`.
+/// A file or directory name. It is UTF-8 without control characters or slashes, and is neither `.` nor `..`.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Name(Text<FILE_NAME_BYTES_MAX>);
 
 impl Name {
-    /// `None`: it is no such name.
+    /// Validates a name. Returns `None` if it is empty, too long or otherwise not allowed.
     #[must_use]
     pub fn new(text: &str) -> Option<Self> {
         Text::new(text).ok().map(Self).filter(Self::is_sound)
@@ -27,13 +30,13 @@ impl Name {
         !matches!(self.as_str(), "." | "..") && !self.0.as_bytes().contains(&b'/')
     }
 
-    /// Its text.
+    /// Returns the name as a string.
     #[must_use]
     pub fn as_str(&self) -> &str {
         &self.0
     }
 
-    /// The half of a bucket that it belongs into.
+    /// Returns the number of the child bucket that holds this name when `bucket` of `directory` is split.
     #[must_use]
     pub fn half(&self, directory: InodeNumber, bucket: u32) -> u32 {
         let hash =
@@ -43,28 +46,28 @@ impl Name {
     }
 }
 
-/// A name, and what it names.
+/// A directory entry, which links a name to an inode.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Child {
-    /// The name.
+    /// The name of the entry.
     pub name: Name,
-    /// What it names. No inode has two names.
+    /// The inode that the name refers to. There are no hard links, so an inode has only one name.
     pub inode: InodeNumber,
-    /// As that inode says.
+    /// The type of the inode, copied here so that listing a directory does not have to read the inode.
     pub kind: Kind,
 }
 
-/// The value of [`super::Key::Bucket`].
+/// A node in a directory's trie of names, stored under [`super::Key::Bucket`].
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub enum Bucket {
-    /// Names, ascending.
+    /// A leaf bucket with its directory entries, sorted by name.
     Names(List<Child, 0, BUCKET_BYTES_MAX>),
-    /// They are in its two halves.
+    /// An inner bucket, whose entries are in its two child buckets.
     Split,
 }
 
 impl Bucket {
-    /// Of the bucket with a number; `None`: these bytes are none.
+    /// Decodes and validates the bucket with the given number. Returns `None` if the bytes are not a valid bucket.
     #[must_use]
     pub fn from_bytes(number: u32, bytes: &[u8]) -> Option<Self> {
         let is_sound = |bucket: &Self| match bucket {
@@ -78,25 +81,25 @@ impl Bucket {
     }
 }
 
-/// A bucket that is not split.
+/// A leaf bucket of a directory, with its number.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Leaf {
-    /// Its number.
+    /// The bucket's number in the directory's trie.
     pub number: u32,
-    /// Its names, ascending.
+    /// The bucket's directory entries, sorted by name.
     pub children: Vec<Child>,
 }
 
 impl Leaf {
-    /// Where a name is.
+    /// Returns the index of a name in [`Self::children`].
     ///
     /// # Errors
-    /// It is not there; where it would be.
+    /// If the name is absent, returns the index at which it would be inserted.
     pub fn place(&self, name: &Name) -> Result<usize, usize> {
         self.children.binary_search_by(|child| child.name.as_str().cmp(name.as_str()))
     }
 
-    /// What a name names.
+    /// Returns the directory entry with the given name, if the bucket has one.
     #[must_use]
     pub fn get(&self, name: &Name) -> Option<&Child> {
         self.children.get(self.place(name).ok()?)

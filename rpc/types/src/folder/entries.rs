@@ -1,42 +1,46 @@
-//! Reading a folder: from a node's state, from a proof, or through a relay's cache.
+//! Reads a shared folder from any source of data entries, such as a node's state, a proof or a relay's cache.
 
 use super::{Bucket, Child, Contents, Inode, InodeNumber, Key, Kind, Leaf, MARK, Name, Piece, digest};
 use quorate_types::state::{StateError, StateReader};
 use quorate_types::{AccountId, Height};
 
-/// A value, and the height at which it was written.
+/// The value of a data entry, with the height at which it was written.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Entry {
-    /// Its bytes.
+    /// The bytes of the value.
     pub value: Vec<u8>,
-    /// The block that wrote it last.
+    /// The height of the block that last wrote the entry.
     pub written: Height,
 }
 
-/// An entry is missing that others name, or is not what its key says.
+/// An error for a damaged shared folder. The entry with this key is malformed, or is missing although another entry
+/// refers to it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Damage(pub Key);
 
-/// The entries of one folder. Every method fails as [`Self::get`] does, and with [`Damage`].
+/// A source of one shared folder's data entries, with methods that read files and directories from it.
+///
+/// Implement [`Self::get`], and the other methods follow from it. They return any error of [`Self::get`], and
+/// [`Damage`] if an entry is missing or malformed.
 #[allow(clippy::missing_errors_doc, reason = "said once, above")]
 pub trait Entries {
-    /// Why something cannot be read.
+    /// The error for an entry that cannot be read or is damaged.
     type Error: From<Damage>;
 
-    /// One entry.
+    /// Returns the data entry with the given key, or `None` if it does not exist.
     fn get(&mut self, key: Key) -> Result<Option<Entry>, Self::Error>;
 
-    /// These will be asked for: it may be cheaper to get them together.
+    /// Announces keys that will be read soon, so that the source can fetch them in one batch. The default does nothing.
     fn foresee(&mut self, _keys: &[Key]) -> Result<(), Self::Error> {
         Ok(())
     }
 
-    /// Whether the account is a folder of this layout.
+    /// Checks whether the account is a shared folder with the layout that this crate supports.
     fn is_folder(&mut self) -> Result<bool, Self::Error> {
         Ok(self.get(Key::Mark)?.is_some_and(|mark| mark.value == MARK))
     }
 
-    /// An inode, and the height at which its contents were written.
+    /// Returns an inode and the height at which its contents were written, or `None` if it does not exist.
     fn inode(&mut self, number: InodeNumber) -> Result<Option<(Inode, Height)>, Self::Error> {
         let Some(entry) = self.get(Key::Inode(number))? else { return Ok(None) };
         let inode = Inode::from_bytes(&entry.value).ok_or(Damage(Key::Inode(number)))?;
@@ -44,13 +48,13 @@ pub trait Entries {
         Ok(Some((inode, height)))
     }
 
-    /// A bucket that must be there.
+    /// Returns a bucket of a directory. A missing bucket counts as [`Damage`].
     fn bucket(&mut self, directory: InodeNumber, number: u32) -> Result<Bucket, Self::Error> {
         let key = Key::Bucket(directory, number);
         Ok(self.get(key)?.and_then(|entry| Bucket::from_bytes(number, &entry.value)).ok_or(Damage(key))?)
     }
 
-    /// The bucket that has a name, or would have it.
+    /// Returns the leaf bucket that contains a name, or that would contain it.
     fn leaf(&mut self, directory: InodeNumber, name: &Name) -> Result<Leaf, Self::Error> {
         let mut number = 1;
         loop {
@@ -61,7 +65,7 @@ pub trait Entries {
         }
     }
 
-    /// The inode at the end of a path; links are not followed.
+    /// Resolves a path to an inode number without following symbolic links. Returns `None` if the path does not exist.
     fn walk(&mut self, path: &[Name]) -> Result<Option<InodeNumber>, Self::Error> {
         let (mut at, mut kind) = (InodeNumber::ROOT, Kind::Directory);
         for name in path {
@@ -75,7 +79,7 @@ pub trait Entries {
         Ok(Some(at))
     }
 
-    /// All names of a directory, ascending.
+    /// Returns all entries of a directory, sorted by name.
     fn children(&mut self, directory: InodeNumber) -> Result<Vec<Child>, Self::Error> {
         let (mut all, mut level) = (Vec::new(), vec![1]);
         while !level.is_empty() {
@@ -91,13 +95,13 @@ pub trait Entries {
         Ok(all)
     }
 
-    /// The bytes of a chunk or a list, held against their digest.
+    /// Returns the bytes of a chunk or chunk list, after checking them against the digest in `piece`.
     fn piece(&mut self, key: Key, piece: Piece) -> Result<Vec<u8>, Self::Error> {
         let bytes = self.get(key)?.map(|entry| entry.value);
         Ok(bytes.filter(|bytes| digest(bytes) == piece.digest).ok_or(Damage(key))?)
     }
 
-    /// All chunks of a version, in their order.
+    /// Returns references to all chunks of a file version, in file order.
     fn chunks(&mut self, inode: InodeNumber, contents: &Contents) -> Result<Vec<Piece>, Self::Error> {
         if !contents.has_lists() {
             return Ok(contents.pieces.to_vec());
@@ -111,7 +115,7 @@ pub trait Entries {
     }
 }
 
-/// A folder in a state.
+/// An implementation of [`Entries`] that reads a shared folder from the chain's state.
 #[derive(Debug)]
 pub struct InState<'a, S> {
     state: &'a S,
@@ -120,11 +124,13 @@ pub struct InState<'a, S> {
 }
 
 impl<'a, S: StateReader> InState<'a, S> {
-    /// What `read` finds. What writers have put there is never an error of the state, which a node would take for damage
-    /// of its own.
+    /// Runs the function `read` on the shared folder of the account `folder`.
+    ///
+    /// The inner result reports [`Damage`] in the folder, which any writer can cause. It is kept apart from the outer
+    /// error so that a node does not mistake it for corruption of its own state.
     ///
     /// # Errors
-    /// When the state cannot be read.
+    /// Fails if the state itself cannot be read.
     pub fn read<T>(
         state: &'a S,
         folder: AccountId,

@@ -1,4 +1,4 @@
-//! Evidence: that a path names these bytes, and who signed for them.
+//! The `file` method, which proves the contents of a file in a shared folder and who signed them.
 
 use super::{BUCKET_DEPTH_MAX, Damage, Entries, InState, Inode, InodeNumber, Key, Kind, Name};
 use crate::block::TransactionAnswer;
@@ -10,20 +10,20 @@ use quorate_types::state::{StateError, StateReader};
 use quorate_types::{AccountId, ChainId, Digest, Height, Instruction, Step, Transaction, TransactionId};
 use serde::{Deserialize, Serialize};
 
-/// Most names of a path that is proven.
+/// The maximum number of components in a [`FolderPath`].
 pub const PATH_DEPTH_MAX: usize = 40;
 
 // The longest way fits into one proof: a long value is two entries.
 const _: () = assert!(PATH_DEPTH_MAX * (BUCKET_DEPTH_MAX as usize + 2) + 4 <= ENTRIES_MAX);
 
-/// Names from the root of a folder down. Text: with slashes between them.
+/// A path from the root of a shared folder, written as names separated by slashes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(try_from = "String", into = "String")]
 pub struct FolderPath(#[cfg_attr(feature = "schema", schemars(with = "String"))] Vec<Name>);
 
 impl FolderPath {
-    /// Its names; none of the root.
+    /// Returns the components of the path. The root has none.
     #[must_use]
     pub fn names(&self) -> &[Name] {
         &self.0
@@ -36,12 +36,15 @@ impl TryFrom<String> for FolderPath {
     fn try_from(text: String) -> Result<Self, Self::Error> {
         let mut names = Vec::new();
         for name in text.split('/').filter(|name| !name.is_empty()) {
-            names.push(
-                Name::new(name)
-                    .ok_or("a path has no . or .., no control character, no name above 255 bytes")?,
-            );
+            names.push(Name::new(name).ok_or(
+                "the names in a path must not be . or .., contain control characters, or exceed 255 bytes",
+            )?);
         }
-        if names.len() > PATH_DEPTH_MAX { Err("a path has at most 40 names") } else { Ok(Self(names)) }
+        if names.len() > PATH_DEPTH_MAX {
+            Err("a path must not have more than 40 components")
+        } else {
+            Ok(Self(names))
+        }
     }
 }
 
@@ -61,33 +64,33 @@ impl std::fmt::Display for FolderPath {
 }
 
 state_call! {
-    /// What a path names in a shared folder; its proof has all directories on the way.
+    /// Returns the type, size and digest of a file, directory or symbolic link in a shared folder.
     FileAt = "file" -> FileView {
-        /// The folder's account.
+        /// The address of the shared folder's account.
         folder: AccountId,
-        /// Names with slashes between them.
+        /// The path within the shared folder, with slashes between its components. The default is the root.
         #[serde(default)]
         path: FolderPath,
     }
-    named |this| format!("{} in a folder {}", this.path, this.folder);
+    named |this| format!("path {} in the shared folder {}", this.path, this.folder);
     read file
 }
 
-/// Of `file`.
+/// The metadata of a file, directory or symbolic link in a shared folder, as returned by `file`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct FileView {
-    /// What it is.
+    /// Whether the path refers to a file, a directory or a symbolic link.
     pub kind: Kind,
-    /// Bytes that are stored.
+    /// The size of the stored contents in bytes, including any encryption overhead.
     pub size: u64,
-    /// Their BLAKE3, as `b3sum` prints it.
+    /// The BLAKE3 hash of the stored contents, as `b3sum` prints it.
     pub digest: Digest,
-    /// Whether they are encrypted.
+    /// Whether the stored contents are encrypted.
     pub encrypted: bool,
-    /// The height at which they were written.
+    /// The height of the block that wrote the contents.
     pub written: Height,
-    /// The key of its inode's data entry, hex.
+    /// The key of the data entry that holds the file's inode, in hexadecimal.
     pub key: String,
 }
 
@@ -114,14 +117,15 @@ impl FileView {
         }
     }
 
-    /// Finds, among others, the transaction that wrote it; needs no index.
+    /// Returns a search request whose results include the transaction that wrote the file. The node needs no index to
+    /// run it.
     #[must_use]
     pub fn search(&self) -> TxSearch {
         let query = format!("data = {} AND height = {}", self.key, self.written);
         TxSearch { query, page: 1, per_page: crate::state::PER_PAGE_MAX, before: None }
     }
 
-    /// Which of those that were found it is.
+    /// Returns the id of the transaction that wrote the file, given the results of [`Self::search`].
     #[must_use]
     pub fn written_by(&self, folder: AccountId, found: &[TransactionAnswer]) -> Option<TransactionId> {
         found
@@ -143,11 +147,13 @@ impl FileView {
         })
     }
 
-    /// The transaction that wrote it, by a proof that has been verified. Its signatures are verified here: not even all
-    /// validators together can say that somebody has signed.
+    /// Returns the transaction that wrote the file, from a transaction proof that the caller has already verified.
+    ///
+    /// This function verifies the transaction's own signatures, so even a quorum of validators cannot forge the file's
+    /// signers.
     ///
     /// # Errors
-    /// When the proof is of another one.
+    /// Fails unless the proof is for a successful, correctly signed transaction that wrote these contents.
     pub fn writer<'a>(
         &self,
         chain: ChainId,
@@ -163,7 +169,9 @@ impl FileView {
             {
                 Ok(&one.transaction.0)
             }
-            _ => Err(ProofError::Other("another transaction than the one that wrote the file".to_owned())),
+            _ => {
+                Err(ProofError::Other("a different transaction than the one that wrote the file".to_owned()))
+            }
         }
     }
 }

@@ -1,4 +1,4 @@
-//! What is known of a file, a directory or a link beside its names.
+//! Inodes, which hold the metadata of files, directories and symbolic links, and refer to their contents.
 
 use super::Key;
 use borsh::{BorshDeserialize, BorshSerialize};
@@ -6,101 +6,103 @@ use quorate_types::codec::{Bytes, List, decode};
 use quorate_types::{Digest, Height, TimestampMs};
 use serde::{Deserialize, Serialize};
 
-/// Longest file, bytes.
+/// The maximum size of a file before encryption, in bytes (64 MiB).
 pub const FILE_BYTES_MAX: u64 = 64 * 1024 * 1024;
-/// Bytes of each chunk but the last. Two fit into a transaction.
+/// The size of every chunk of a file except the last, in bytes. Two chunks fit into one transaction.
 pub const CHUNK_BYTES: usize = 14 * 1024;
-/// An inode names so many chunks itself; more are named by lists.
+/// The maximum number of chunks that an inode refers to directly. Larger files use chunk lists.
 pub const PIECES_DIRECT: usize = 32;
-/// Chunks that each list but the last names.
+/// The number of chunks in every chunk list of a file except the last.
 pub const PIECES_IN_LIST: usize = 350;
-/// Bytes of an inode's properties, all together.
+/// The maximum total size of an inode's WebDAV properties, in bytes.
 pub const PROPERTIES_BYTES_MAX: usize = 4 * 1024;
 /// What encryption may add to a file, bytes.
 const SEAL_BYTES: u64 = 1024 * 1024;
 /// The number of the first list, among those of chunks.
 const FIRST_LIST: u32 = 1 << 31;
 
-/// Names an inode for its whole life. Writers draw it at random, so that they share no counter.
+/// The permanent identifier of an inode. Writers choose it at random, so that they need no shared counter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize, BorshDeserialize)]
 pub struct InodeNumber(pub u64);
 
 impl InodeNumber {
-    /// Of the directory that holds all others.
+    /// The inode number of a shared folder's root directory.
     pub const ROOT: Self = Self(1);
 }
 
-/// What an inode is.
+/// The type of an item in a shared folder.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "FileKind"))]
 #[serde(rename_all = "snake_case")]
 pub enum Kind {
-    /// Bytes.
+    /// A regular file.
     File,
-    /// Names.
+    /// A directory.
     Directory,
-    /// A symbolic link; its contents are the target.
+    /// A symbolic link, whose contents are the target path.
     Link,
 }
 
-/// A chunk or a list; its place among its like is its number.
+/// A reference to a chunk of a file or to a chunk list. Its position among the file's chunks or lists determines its
+/// key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Piece {
-    /// Which version of the file wrote it: what a later one does not change stays where it is.
+    /// The generation of the file version that wrote the piece. Later versions reuse pieces that they do not change.
     pub generation: u64,
-    /// Of its bytes.
+    /// The BLAKE3 hash of the piece's bytes.
     pub digest: Digest,
 }
 
 impl Piece {
-    /// Where it is, as the chunk at a place.
+    /// Returns the key of this piece, given that it is the chunk with index `place` of the file `inode`.
     #[must_use]
     pub const fn as_chunk(self, inode: InodeNumber, place: usize) -> Key {
         Key::Chunk(inode, self.generation, place as u32)
     }
 
-    /// Where it is, as the list at a place.
+    /// Returns the key of this piece, given that it is the chunk list with index `place` of the file `inode`.
     #[must_use]
     pub const fn as_list(self, inode: InodeNumber, place: usize) -> Key {
         Key::Chunk(inode, self.generation, FIRST_LIST + place as u32)
     }
 }
 
-/// One version of a file's bytes.
+/// One version of a file's contents, described by its size, its digest and references to its chunks.
 #[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Contents {
-    /// Names the version; drawn at random.
+    /// The identifier of this version, chosen at random.
     pub generation: u64,
-    /// Bytes that are stored.
+    /// The size of the stored contents in bytes, including any encryption overhead.
     pub size: u64,
-    /// Of all of them.
+    /// The BLAKE3 hash of the stored contents.
     pub digest: Digest,
-    /// If they are encrypted: how many they decrypt to.
+    /// The size after decryption in bytes, or `None` if the contents are not encrypted.
     pub plain_size: Option<u64>,
-    /// The chunks; or the lists, where [`Self::has_lists`].
+    /// References to the chunks, or to the chunk lists if [`Self::has_lists`] returns `true`.
     pub pieces: List<Piece, 0, PIECES_DIRECT>,
 }
 
 impl Contents {
-    /// How many chunks there are.
+    /// Returns the number of chunks in the contents.
     #[must_use]
     pub const fn chunks(&self) -> usize {
         (self.size as usize).div_ceil(CHUNK_BYTES)
     }
 
-    /// Whether the pieces are lists.
+    /// Checks whether [`Self::pieces`] refers to chunk lists instead of directly to chunks.
     #[must_use]
     pub const fn has_lists(&self) -> bool {
         self.chunks() > PIECES_DIRECT
     }
 
-    /// Bytes that a reader gets.
+    /// Returns the size that a reader of the file sees, in bytes. For an encrypted file, this is the size after
+    /// decryption.
     #[must_use]
     pub fn length(&self) -> u64 {
         self.plain_size.unwrap_or(self.size)
     }
 
-    /// Whether sizes and pieces go together.
+    /// Checks that the sizes are within their limits and that the number of pieces matches them.
     #[must_use]
     pub fn is_sound(&self) -> bool {
         let pieces = if self.has_lists() { self.chunks().div_ceil(PIECES_IN_LIST) } else { self.chunks() };
@@ -109,7 +111,8 @@ impl Contents {
             && self.pieces.len() == pieces
     }
 
-    /// The chunks that the list at a place names; `None`: these bytes are no such list.
+    /// Decodes the chunk list with index `place`. Returns `None` if the bytes are malformed or list the wrong number of
+    /// chunks.
     #[must_use]
     pub fn listed(&self, place: usize, bytes: &[u8]) -> Option<Vec<Piece>> {
         let count = self.chunks().checked_sub(place * PIECES_IN_LIST)?.min(PIECES_IN_LIST);
@@ -118,40 +121,41 @@ impl Contents {
     }
 }
 
-/// Something that a WebDAV client has noted of a file.
+/// A custom property that a WebDAV client has set on a file or directory.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Property {
-    /// Of its XML element.
+    /// The namespace of the property's XML element.
     pub namespace: Bytes<PROPERTIES_BYTES_MAX>,
-    /// The same.
+    /// The name of the property's XML element.
     pub name: Bytes<PROPERTIES_BYTES_MAX>,
-    /// The whole element.
+    /// The complete XML element.
     pub xml: Bytes<PROPERTIES_BYTES_MAX>,
 }
 
-/// The value of [`Key::Inode`].
+/// The metadata of a file, directory or symbolic link, stored under [`Key::Inode`].
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Inode {
-    /// What it is.
+    /// Whether the inode is a file, a directory or a symbolic link.
     pub kind: Kind,
-    /// Permissions, as `chmod` has them.
+    /// The Unix permission bits, as used by `chmod`.
     pub mode: u16,
-    /// Of a directory: the one that holds it, so that no move makes a circle. Else the root.
+    /// The parent of a directory, recorded so that a move cannot create a cycle. For other inodes, it is the root.
     pub parent: InodeNumber,
-    /// The writer's clock. Shown only where the block, whose time counts, is pruned.
+    /// The time of the write by the writer's clock. It is shown only if the block, whose timestamp takes precedence,
+    /// has been pruned.
     pub clock_ms: TimestampMs,
-    /// A time of modification that somebody has set, as by `touch` or `cp -p`.
+    /// A modification time that was set explicitly, for example by `touch` or `cp -p`.
     pub modified_ms: Option<TimestampMs>,
-    /// The block that wrote the contents; `None`: the one that wrote this entry.
+    /// The height of the block that wrote the contents, or `None` if it is the block that last wrote this inode.
     pub contents_height: Option<Height>,
-    /// Its bytes; none of a directory.
+    /// The contents of a file or symbolic link. They are empty for a directory.
     pub contents: Contents,
-    /// At most [`PROPERTIES_BYTES_MAX`] bytes of them.
+    /// The WebDAV properties, which take at most [`PROPERTIES_BYTES_MAX`] bytes in total.
     pub properties: List<Property, 0, PROPERTIES_BYTES_MAX>,
 }
 
 impl Inode {
-    /// Without contents.
+    /// Creates an inode with empty contents and no properties.
     #[must_use]
     pub fn new(kind: Kind, mode: u16, clock_ms: TimestampMs) -> Self {
         let (contents, properties) = (Contents::default(), List::default());
@@ -159,7 +163,7 @@ impl Inode {
         Self { kind, mode, parent, clock_ms, modified_ms: None, contents_height: None, contents, properties }
     }
 
-    /// `None`: these bytes are no inode.
+    /// Decodes and validates an inode. Returns `None` if the bytes are not a valid inode.
     #[must_use]
     pub fn from_bytes(bytes: &[u8]) -> Option<Self> {
         decode::<Self>(bytes).ok().filter(|inode| inode.contents.is_sound())

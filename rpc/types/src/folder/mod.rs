@@ -1,21 +1,20 @@
-//! A shared folder, as it lies in the data entries of one account. Relays, the explorer and the verifiers read it by this code.
+//! The storage format of shared folders. A shared folder is a file tree stored in the data entries of one account.
+//!
+//! The explorer, the verifiers and the relays, which present a folder as local files, all read it through the [`Entries`]
+//! trait. The API method [`FileAt`] returns the metadata of one file, and supports proofs.
+//!
+//! Each data entry has one of these [`Key`]s:
 //!
 //! ```text
-//!  f                          the mark: this is a folder. Every change writes it again
-//!  i inode                    kind, mode, times, size, digests        ◄─┐
-//!  d inode, bucket            names, each with its inode ───────────────┘
-//!  c inode, generation, n     a chunk of a file, or a list of chunks
-//!  l slot                     chunks that no file has: not yet, or no more
+//!  f                          marker that identifies a shared folder, rewritten by every change
+//!  i inode                    type, mode, times, size and digests of a file, directory or link
+//!  d inode, bucket            names in a directory, each with its inode
+//!  c inode, generation, n     chunk of a file, or list of chunks
+//!  l slot                     chunks that no file refers to, because they are being written or deleted
 //! ```
 //!
-//! | file | what |
-//! | --- | --- |
-//! | `inode.rs` | [`Inode`], and where its chunks are |
-//! | `directory.rs` | [`Name`], and the [`Bucket`]s that hold a directory's names |
-//! | `entries.rs` | [`Entries`]: finding names and chunks, wherever the entries come from |
-//! | `file.rs` | the call `file`, and who signed what it answers |
-//!
-//! The chain does not know of folders: a writer can put any bytes there. So all that is read is checked, and is [`Damage`] at worst.
+//! The chain does not validate this format, so a writer can store arbitrary bytes. This module checks everything that it
+//! reads, and reports invalid entries as [`Damage`].
 
 mod directory;
 mod entries;
@@ -35,28 +34,30 @@ use quorate_types::Digest;
 use quorate_types::codec::{Bytes, encode};
 use quorate_types::instruction::DATA_KEY_BYTES_MAX;
 
-/// The value of [`Key::Mark`]. Another layout gets another one, which stops all writers of this.
+/// The value stored under [`Key::Mark`], which identifies the layout version. A different value stops all writers that
+/// use this layout.
 pub const MARK: &[u8] = b"quorate folder 1";
 
-/// The key of an entry, within the folder's namespace.
+/// The key of a data entry in a shared folder's namespace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize, BorshDeserialize)]
 #[borsh(use_discriminant = true)]
 #[repr(u8)]
 pub enum Key {
-    /// `c`: of an inode, by the generation that wrote it and its number.
+    /// The key of a chunk or chunk list (prefix `c`), made of the inode, the generation that wrote it and its index.
     Chunk(InodeNumber, u64, u32) = 99,
-    /// `d`: of a directory, by its number.
+    /// The key of a directory bucket (prefix `d`), made of the directory's inode and the bucket number.
     Bucket(InodeNumber, u32) = 100,
-    /// `f`: holds [`MARK`].
+    /// The key of the marker that identifies the account as a shared folder (prefix `f`). Its value is [`MARK`].
     Mark = 102,
-    /// `i`
+    /// The key of an inode (prefix `i`).
     Inode(InodeNumber) = 105,
-    /// `l`
+    /// The key of a slot that records chunks which no file refers to (prefix `l`), so that any relay can delete them
+    /// after an interrupted write.
     Loose(u8) = 108,
 }
 
 impl Key {
-    /// As instructions and calls name it.
+    /// Returns the encoded key, as used in instructions and API requests.
     #[must_use]
     pub fn bytes(self) -> Bytes<DATA_KEY_BYTES_MAX> {
         // At most 21 bytes.
@@ -64,7 +65,7 @@ impl Key {
     }
 }
 
-/// Plain BLAKE3, as `require_data` and `b3sum` have it.
+/// Returns the plain BLAKE3 hash of the bytes, which is the hash that the `require_data` instruction and `b3sum` use.
 #[must_use]
 pub fn digest(bytes: &[u8]) -> Digest {
     Digest(*blake3::hash(bytes).as_bytes())

@@ -1,4 +1,4 @@
-//! Accounts, their assets and their organisations.
+//! Methods that read accounts, assets and organisations.
 
 use super::read::{After, state_call};
 use crate::call::is_false;
@@ -14,9 +14,9 @@ use quorate_types::{AccountId, Amount, AssetId, Nonce, OrganisationId};
 use serde::{Deserialize, Serialize};
 
 state_call! {
-    /// An account: what it holds, who acts for it, what it may do and spend.
+    /// Returns an account's balances, nonce, keys, roles and quota.
     Account = "account" -> AccountView {
-        /// Its address, hex or bech32m.
+        /// The address of the account, in hexadecimal or bech32m.
         address: AccountId,
     }
     named |this| format!("account {}", this.address);
@@ -24,9 +24,9 @@ state_call! {
 }
 
 state_call! {
-    /// An asset.
+    /// Returns an asset's issuer, symbol, rules and supply.
     Asset = "asset" -> AssetView {
-        /// Its id; all zero is the native one.
+        /// The id of the asset. The id of the native asset is all zeros.
         id: AssetId,
     }
     named |this| format!("asset {}", this.id);
@@ -34,97 +34,98 @@ state_call! {
 }
 
 state_call! {
-    /// An organisation.
+    /// Returns an organisation's name, status and state usage.
     Organisation = "organisation" -> OrganisationView {
-        /// Its identity key.
+        /// The id of the organisation, which is its identity key.
         id: OrganisationId,
     }
     named |this| format!("organisation {}", this.id);
     read organisation
 }
 
-/// What an account holds of one asset.
+/// An account's balance of one asset.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct BalanceView {
-    /// Which asset; all zero is the one that genesis hands out.
+    /// The id of the asset. The id of the native asset is all zeros.
     pub asset: AssetId,
-    /// How much.
+    /// The balance, in the asset's smallest unit.
     pub amount: Amount,
-    /// Whether its issuer has frozen it.
+    /// Whether the asset's issuer has frozen this balance.
     #[serde(default, skip_serializing_if = "is_false")]
     pub frozen: bool,
 }
 
-/// What an account may spend.
+/// An account's remaining work quota and its state usage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct QuotaView {
-    /// Work units that it could spend at the time of the last block.
+    /// The number of work units that the account could spend at the time of the block that the response refers to.
     pub work_left: u64,
-    /// Bytes of state that are charged to it.
+    /// The number of bytes of state that are charged to the account.
     pub state_bytes: u64,
 }
 
-/// Of `account`.
+/// An account, as returned by `account`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct AccountView {
-    /// Which account.
+    /// The address of the account, in hexadecimal.
     pub address: AccountId,
-    /// The same as bech32m, which shows a slip of the pen.
+    /// The address of the account in bech32m, whose checksum detects typing errors.
     pub bech32m: String,
-    /// The nonce of its next transaction.
+    /// The nonce that the account's next transaction must use.
     pub nonce: Nonce,
-    /// What it holds, ascending by asset; the first 1,000.
+    /// The account's first 1,000 balances, sorted by asset id.
     pub balances: Vec<BalanceView>,
-    /// How many assets beside the native one it has balances of.
+    /// The number of assets that the account holds, not counting the native asset.
     pub holdings: u32,
-    /// The organisation it acts for.
+    /// The organisation to which the account belongs, or `null` if it has none.
     pub organisation: Option<OrganisationId>,
-    /// Whether it may transact.
+    /// The status of the account, which determines whether it may send transactions.
     pub status: AccountStatus,
-    /// What it may do.
+    /// The roles that the account has been granted.
     pub roles: Roles,
-    /// The keys that act for it; none: the one that it is named after.
+    /// The keys that may sign for the account, with their weights. If the list is empty, the account's address is its
+    /// only key.
     pub keys: Vec<AccountKey>,
-    /// The weight that a transaction's signatures must reach.
+    /// The total weight of signatures that a transaction of the account needs.
     pub threshold: u16,
-    /// What it may spend.
+    /// The account's remaining work quota and its state usage.
     pub quota: QuotaView,
 }
 
-/// Of `asset`.
+/// An asset, as returned by `asset`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct AssetView {
-    /// Which asset.
+    /// The id of the asset.
     pub id: AssetId,
-    /// Who made it and may mint it; `null` for the native one.
+    /// The account that created the asset and may mint it, or `null` for the native asset.
     pub issuer: Option<AccountId>,
-    /// What people call it.
+    /// The asset's ticker symbol, such as `EUR`.
     pub symbol: Text<SYMBOL_BYTES_MAX>,
-    /// How many decimals people see.
+    /// The number of decimal places with which amounts of the asset are displayed.
     pub decimals: u8,
-    /// What may happen to it.
+    /// The rules that determine which operations are allowed on the asset.
     pub rules: AssetRules,
-    /// The most that may ever be there at a time.
+    /// The maximum supply in the asset's smallest unit, or `null` if there is no limit.
     pub supply_max: Option<Amount>,
-    /// What there is.
+    /// The current total supply, in the asset's smallest unit.
     pub supply: Amount,
 }
 
-/// Of `organisation`.
+/// An organisation, as returned by `organisation`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct OrganisationView {
-    /// Which.
+    /// The id of the organisation, which is its identity key.
     pub id: OrganisationId,
-    /// What people call it.
+    /// The name of the organisation.
     pub name: Text<NAME_BYTES_MAX>,
-    /// Whether its accounts may transact.
+    /// The status of the organisation, which determines whether its accounts may send transactions.
     pub status: AccountStatus,
-    /// Bytes of state that are charged to its accounts together.
+    /// The total number of bytes of state that are charged to the organisation's accounts.
     pub state_bytes: u64,
 }
 

@@ -1,4 +1,4 @@
-//! Data, documents, and any entry by its key.
+//! Methods that read data entries, anchored documents and raw state entries.
 
 use super::read::{After, state_call};
 use quorate_types::codec::{Bytes, List};
@@ -8,27 +8,27 @@ use quorate_types::state::{StateError, StateKey, StateReader, StateValue};
 use quorate_types::{AccountId, Digest, Height, TimestampMs};
 use serde::{Deserialize, Serialize};
 
-/// Most keys of `data_many`.
+/// The maximum number of keys in one `data_many` request.
 pub const DATA_KEYS_MAX: usize = 32;
 
 state_call! {
-    /// A data entry.
+    /// Returns a data entry, which is a value stored under a key in an account's namespace.
     Data = "data" -> DataView {
-        /// The account whose namespace the key is in.
+        /// The address of the account whose namespace contains the entry.
         namespace: AccountId,
-        /// The key within the namespace, hex.
+        /// The entry's key within the namespace, in hexadecimal.
         key: Bytes<DATA_KEY_BYTES_MAX>,
     }
-    named |this| format!("such data entry in the namespace of {}", this.namespace);
+    named |this| format!("data entry with this key in the namespace of account {}", this.namespace);
     read data
 }
 
 state_call! {
-    /// Up to 32 data entries of one namespace, at one height and with one proof.
+    /// Returns up to 32 data entries of one namespace, read at the same height and covered by one proof.
     DataMany = "data_many" -> DataManyView {
-        /// The account whose namespace the keys are in.
+        /// The address of the account whose namespace contains the entries.
         namespace: AccountId,
-        /// The keys within the namespace, hex.
+        /// The entries' keys within the namespace, in hexadecimal.
         keys: List<Bytes<DATA_KEY_BYTES_MAX>, 1, DATA_KEYS_MAX>,
     }
     named |this| format!("namespace {}", this.namespace);
@@ -36,86 +36,86 @@ state_call! {
 }
 
 state_call! {
-    /// That an account has anchored a document, and when.
+    /// Returns the record of a document hash that an account has anchored on the chain, including its time.
     Document = "document" -> DocumentView {
-        /// Who anchored it.
+        /// The address of the account that anchored the document.
         account: AccountId,
-        /// Its hash.
+        /// The hash of the document.
         digest: Digest,
     }
-    named |this| format!("document {} of {}", this.digest, this.account);
+    named |this| format!("document {} anchored by account {}", this.digest, this.account);
     read document
 }
 
 state_call! {
-    /// Any entry of the state by its key. An entry that is not there has the value `null`.
+    /// Returns any raw state entry by its encoded key, with the value `null` if the entry does not exist.
     QueryState = "query_state" -> EntryView {
-        /// Canonical bytes of the key, hex.
+        /// The binary encoding of the state key, in hexadecimal.
         key: Hexed<StateKey>,
     }
-    named |this| format!("entry {:?}", this.key.0);
+    named |this| format!("state entry {:?}", this.key.0);
     read entry
 }
 
-/// Of `data`.
+/// A data entry, as returned by `data`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct DataView {
-    /// In whose namespace.
+    /// The account whose namespace contains the entry.
     pub namespace: AccountId,
-    /// Its key.
+    /// The entry's key within the namespace.
     pub key: Bytes<DATA_KEY_BYTES_MAX>,
-    /// Its bytes.
+    /// The value of the entry.
     pub value: Bytes<DATA_VALUE_BYTES_MAX>,
-    /// Who may change it.
+    /// The account that owns the entry and may change it.
     pub owner: AccountId,
-    /// The height at which it was last written.
+    /// The height of the block that last wrote the entry.
     pub written: Height,
 }
 
-/// Of `data_many`.
+/// Several data entries, as returned by `data_many`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct DataManyView {
-    /// One for each key, in their order; `null`: there is none.
+    /// One item for each requested key, in the order of the request. An item is `null` if its entry does not exist.
     pub entries: Vec<Option<Written>>,
 }
 
-/// A data entry's value.
+/// The value of a data entry, with the height at which it was written.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Written {
-    /// Its bytes.
+    /// The value of the entry.
     pub value: Bytes<DATA_VALUE_BYTES_MAX>,
-    /// The height at which it was last written.
+    /// The height of the block that last wrote the entry.
     pub written: Height,
 }
 
-/// Of `document`.
+/// The record of an anchored document, as returned by `document`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct DocumentView {
-    /// Who anchored it.
+    /// The account that anchored the document.
     pub account: AccountId,
-    /// Its hash.
+    /// The hash of the document.
     pub digest: Digest,
-    /// Its length, bytes, as they said.
+    /// The size of the document in bytes, as declared by the account.
     pub size: u64,
-    /// What they said of it.
+    /// The metadata that the account attached to the document.
     pub metadata: Bytes<METADATA_BYTES_MAX>,
-    /// The height at which it was anchored.
+    /// The height of the block in which the document was anchored.
     pub anchored: Height,
-    /// The time of that block.
+    /// The timestamp of the block in which the document was anchored, in Unix milliseconds.
     pub anchored_ms: TimestampMs,
 }
 
-/// Of `query_state`.
+/// A raw state entry, as returned by `query_state`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct EntryView {
-    /// Canonical bytes of the key.
+    /// The binary encoding of the state key, in hexadecimal.
     pub key: Hexed<StateKey>,
-    /// Canonical bytes of the value; `null`: there is none.
+    /// The binary encoding of the value in hexadecimal, or `null` if the entry does not exist.
     pub value: Option<Hexed<StateValue>>,
 }
 

@@ -1,4 +1,4 @@
-//! What the validators decide: parameters, rules, and their own seats.
+//! Methods that read the chain parameters, the protocol version and the validator set.
 
 use super::page::{PER_PAGE_MAX, first_page, from_one, on_page, per_page};
 use super::read::{After, state_call};
@@ -11,41 +11,41 @@ use quorate_types::{Epoch, PublicKey, TimestampMs, ValidatorIndex};
 use serde::{Deserialize, Serialize};
 
 state_call! {
-    /// The chain's parameters.
+    /// Returns the chain parameters.
     ConsensusParams = "consensus_params" -> Parameters {}
-    named |_this| "set of parameters".to_owned();
+    named |_this| "record of the chain parameters".to_owned();
     read parameters
 }
 
 state_call! {
-    /// The version of the chain's rules, by which the next block is made, and when the validators decided something last.
+    /// Returns the protocol version of the next block, and the time at which the last governance proposal took effect.
     Rules = "rules" -> RulesView {}
-    named |_this| "set of rules".to_owned();
+    named |_this| "record of the protocol version".to_owned();
     read rules
 }
 
 state_call! {
-    /// A member's seat among the validators: since when it has that, and its keys.
+    /// Looks up a current validator by its identity key, and returns its index, keys, address and joining time.
     SeatOf = "seat" -> SeatView {
-        /// Its identity key.
+        /// The validator's public identity key.
         identity: PublicKey,
     }
-    named |this| format!("seat of {}", this.identity);
+    named |this| format!("validator with the identity key {}", this.identity);
     read seat
 }
 
 state_call! {
-    /// The validators that certify the next height, a page of them.
+    /// Returns a page of the validator set that signs the next block.
     Validators = "validators" -> ValidatorsView {
-        /// Which page, from 1.
+        /// The page number, counted from 1.
         #[serde(default = "first_page", deserialize_with = "from_one")]
         #[cfg_attr(feature = "schema", schemars(range(min = 1)))]
         page: u32,
-        /// How many on a page, at most 100.
+        /// The number of validators per page, at most 100.
         #[serde(default = "per_page")]
         per_page: u32,
     }
-    named |_this| "set of validators".to_owned();
+    named |_this| "validator set".to_owned();
     read validators
 }
 
@@ -55,57 +55,61 @@ impl Default for Validators {
     }
 }
 
-/// Of `rules`.
+/// The chain's protocol version, as returned by `rules`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct RulesView {
-    /// The version, as the next block's header has it.
+    /// The protocol version that the next block uses.
     pub version: u16,
-    /// The time of the block with the validators' last decision; approvals from before count no more. 0: there was none.
+    /// The timestamp of the block in which the last governance proposal took effect, in Unix milliseconds, or 0 if
+    /// there has been none. Approvals from before this time are no longer valid.
     pub decided_ms: TimestampMs,
 }
 
-/// Of `validators`: the set of the next height.
+/// A page of the validator set that signs the next block, as returned by `validators`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ValidatorsView {
-    /// Its epoch.
+    /// The epoch of the validator set.
     pub epoch: Epoch,
-    /// Its hash, which the result before it binds.
+    /// The hash of the validator set, to which the previous block's execution result commits.
     pub set_hash: ValidatorSetHash,
-    /// Signatures of a certificate.
+    /// The number of signatures that a commit certificate needs.
     pub quorum: u32,
-    /// Faulty validators that are survived.
+    /// The number of Byzantine validators that the set tolerates (f).
     pub faulty_max: u32,
-    /// How many seats there are.
+    /// The total number of validators in the set.
     pub total: u32,
-    /// The seats of this page, in order.
+    /// The validators on this page, ordered by index.
     pub validators: Vec<Seat>,
 }
 
-/// A seat and its index.
+/// A validator together with its index in the validator set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Seat {
-    /// Its index.
+    /// The validator's index in the set. It is valid for one epoch only.
     pub index: ValidatorIndex,
-    /// Who has it.
+    /// The validator's name and public keys.
     #[serde(flatten)]
     pub validator: Validator,
 }
 
-/// Of `seat`.
+/// The details of one validator, as returned by `seat`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct SeatView {
-    /// Its index, and who has it.
+    /// The validator's index, name and public keys.
     #[serde(flatten)]
     pub seat: Seat,
-    /// Where its node listens for peers; `null`: where the genesis document says.
+    /// The address at which the validator accepts peer connections, or `null` if the address in the genesis document
+    /// applies.
     pub address: Option<Text<ADDRESS_BYTES_MAX>>,
-    /// When it got the seat: the time of that block. 0 is genesis.
+    /// The timestamp of the block in which the validator joined the set, in Unix milliseconds, or 0 if it is a genesis
+    /// validator.
     pub taken_ms: TimestampMs,
-    /// When it got the keys that it has. 0 is genesis.
+    /// The timestamp of the block in which the validator's current keys took effect, in Unix milliseconds, or 0 if it
+    /// has had them since genesis.
     pub changed_ms: TimestampMs,
 }
 

@@ -1,13 +1,11 @@
-//! Reads of the state. Each is one function over a state: the node runs it on its own, notes which entries it reads and
-//! proves those; the client runs the same function on the proven entries. So nothing in such an answer can be made up.
+//! Methods that read the chain's state, such as accounts, assets, data entries and validators.
 //!
-//! | file | what |
-//! | --- | --- |
-//! | `read.rs` | [`StateCall`], and what all reads share |
-//! | `accounts.rs` | accounts, assets, organisations |
-//! | `entries.rs` | data, documents, any entry |
-//! | `governance.rs` | parameters, rules, validators, seats |
-//! | `page.rs` | pages of lists |
+//! Every method implements [`StateCall`] and supports proofs. The node runs [`StateCall::read`] on its own state and
+//! proves each entry that the function reads. A verifying client runs the same function on the proven entries, so the
+//! node cannot falsify the result.
+//!
+//! Create a request with its `new` function, such as [`Account::new`]. Then set the fields `height`, `prove`,
+//! `min_height` or `max_age_ms` if you need them.
 
 mod accounts;
 mod entries;

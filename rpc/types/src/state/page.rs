@@ -1,8 +1,8 @@
-//! Pages of lists.
+//! Pagination of lists.
 
 use serde::{Deserialize, Deserializer};
 
-/// Most items of a page.
+/// The maximum number of items per page. A larger `per_page` is reduced to this value.
 pub const PER_PAGE_MAX: u32 = 100;
 
 pub(crate) const fn first_page() -> u32 {
@@ -12,7 +12,7 @@ pub(crate) const fn first_page() -> u32 {
 /// A page's number. Who counts from 0 would get the first page twice.
 pub(crate) fn from_one<'de, D: Deserializer<'de>>(deserializer: D) -> Result<u32, D::Error> {
     match u32::deserialize(deserializer)? {
-        0 => Err(serde::de::Error::custom("page 0: pages are counted from 1")),
+        0 => Err(serde::de::Error::custom("page 0 does not exist, because pages are counted from 1")),
         page => Ok(page),
     }
 }

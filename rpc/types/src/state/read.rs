@@ -1,4 +1,4 @@
-//! What all reads of the state share.
+//! The trait, options and response type that all state queries share.
 
 use crate::call::{At, Call, Provable};
 use quorate_types::block::Header;
@@ -8,25 +8,25 @@ use quorate_types::{Height, TimestampMs};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-/// How a read of the state is to be made.
+/// The options that every state query accepts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ReadOptions {
-    /// The state after this block; nodes keep the last ones.
+    /// The block whose resulting state is read. A node keeps only the most recent states.
     pub height: At,
-    /// Whether the answer is to carry its proof.
+    /// Whether to include a proof in the response.
     pub prove: bool,
-    /// Wait until the node has committed this height.
+    /// The height that the node must have committed before it responds.
     pub min_height: Option<Height>,
-    /// Refuse when the last block is older, milliseconds.
+    /// The maximum age of the block in milliseconds. If the block is older, the query fails with `stale`.
     pub max_age_ms: Option<u64>,
 }
 
-/// The block after which a state was so.
+/// The block whose resulting state a query reads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct After {
-    /// Its height.
+    /// The height of the block.
     pub height: Height,
-    /// Its time.
+    /// The timestamp of the block, in Unix milliseconds.
     pub timestamp_ms: TimestampMs,
 }
 
@@ -36,31 +36,33 @@ impl From<&Header> for After {
     }
 }
 
-/// A read of the state.
+/// A method that reads the chain's state and supports proofs.
 pub trait StateCall: Call<Answer = StateAnswer<Self::Value>> {
-    /// What is read.
+    /// The data that the method returns, without the height, timestamp and proof.
     type Value: Serialize + DeserializeOwned + PartialEq;
 
-    /// How it is to be read.
+    /// Returns the options that this request sets.
     fn options(&self) -> ReadOptions;
 
-    /// The same, proven.
+    /// Returns this request with `prove` set, so that the response includes a proof.
     #[must_use]
     fn proven(self) -> Self;
 
-    /// What is asked for, in words that fit after "there is no".
+    /// Describes the requested item for a `not_found` message. The text follows the words "there is no".
     fn name(&self) -> String;
 
-    /// What the state says; `None`: there is no such thing.
+    /// Runs the query on `state`, which is the state after the block `after`. Returns `None` if the item does not
+    /// exist.
     ///
     /// # Errors
-    /// When the state cannot be read, or lacks an entry because it is a proof's.
+    /// Fails if the state cannot be read, or if it comes from a proof that lacks a required entry.
     fn read<S: Holdings>(&self, state: &S, after: After) -> Result<Option<Self::Value>, StateError>;
 
-    /// What follows from a proof, once that has been verified.
+    /// Derives the query's result from a proof, which the caller must verify first. Returns `None` if the item is
+    /// proven not to exist.
     ///
     /// # Errors
-    /// When it is no proof of what this call asks for.
+    /// Fails if the proof is for another height or lacks a required entry.
     fn replay(&self, proof: &Proof) -> Result<Option<Self::Value>, ProofError> {
         self.read(&state_at(self.options().height, proof)?, (&proof.block.header).into()).map_err(incomplete)
     }
@@ -78,20 +80,21 @@ fn incomplete(error: StateError) -> ProofError {
     ProofError::Incomplete(error.to_string())
 }
 
-/// What a read of the state answers.
+/// The response to a state query.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema), schemars(rename = "{T}Answer"))]
 pub struct StateAnswer<T> {
-    /// What was asked for.
+    /// The requested data.
     #[serde(flatten)]
     pub value: T,
-    /// The height after which it was so.
+    /// The height of the block whose resulting state was read.
     pub height: Height,
-    /// That block's time.
+    /// The timestamp of the block whose resulting state was read, in Unix milliseconds.
     pub timestamp_ms: TimestampMs,
-    /// How long ago that was, by the node's clock. Nothing proves it: a client has a clock of its own.
+    /// The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
+    /// `timestamp_ms` with your own clock if you do not trust the node.
     pub age_ms: u64,
-    /// What proves it, if that was asked for.
+    /// The proof of the data. It is present only if the request set `prove`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub proof: Option<Box<Proof>>,
 }
@@ -113,23 +116,25 @@ macro_rules! state_call {
             $(#[$doc])*
             $name = $method -> $crate::state::StateAnswer<$value> {
                 $($(#[$field_doc])* $field: $kind,)*
-                /// The state after this block; nodes keep the last ones.
+                /// The height of the block whose resulting state is read. The default is the latest block. A node keeps
+                /// only the most recent states.
                 #[serde(default)]
                 height: $crate::At,
-                /// Whether the answer is to carry its proof.
+                /// Whether to include a proof in the response.
                 #[serde(default, skip_serializing_if = "crate::call::is_false")]
                 prove: bool,
-                /// Wait until the node has committed this height.
+                /// The height that the node must have committed before it responds. If it does not get there in time,
+                /// the query fails with `behind`.
                 #[serde(default, skip_serializing_if = "Option::is_none")]
                 min_height: Option<quorate_types::Height>,
-                /// Refuse when the last block is older, milliseconds.
+                /// The maximum age of the block in milliseconds. If the block is older, the query fails with `stale`.
                 #[serde(default, skip_serializing_if = "Option::is_none")]
                 max_age_ms: Option<u64>,
             }
         }
 
         impl $name {
-            /// Reads the latest state, without proof.
+            /// Creates a request for the latest state, without a proof.
             #[must_use]
             #[allow(clippy::new_without_default, reason = "with parameters there is no default")]
             pub fn new($($field: $kind),*) -> Self {
