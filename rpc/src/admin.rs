@@ -21,7 +21,7 @@ pub(crate) fn routes() -> Router<Api> {
         .route("/v1/dump_consensus_state", get(dump))
         .route("/v1/peers", get(peers))
         .route("/v1/log", post(log))
-        .fallback(|uri: Uri| async move { ApiError::UnknownMethod(uri.path().to_owned()) })
+        .fallback(|uri: Uri| async move { ApiError::UnknownMethod(format!("API path {}", uri.path())) })
 }
 
 async fn dump(State(api): State<Api>, Extension(allowed): Extension<Allowed>) -> Result<String, ApiError> {
@@ -43,7 +43,7 @@ async fn log(
     filter: String,
 ) -> Result<String, ApiError> {
     allowed.check(Scope::Submit)?;
-    let said = format!("logging {filter}\n");
+    let said = format!("the log filter is now {filter}\n");
     let changed = api.ask(|answer| Question::Log { filter, answer }).await?;
     changed.map(|()| said).map_err(ApiError::BadParameters)
 }

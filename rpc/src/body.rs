@@ -13,6 +13,10 @@ pub(crate) fn read_error(rejection: &BytesRejection, body_bytes_max: usize) -> A
     if rejection.status() == StatusCode::PAYLOAD_TOO_LARGE {
         ApiError::BodyTooLarge(body_bytes_max)
     } else {
-        ApiError::BadParameters("the body ended early".to_owned())
+        ApiError::BadParameters(
+            "the request body is incomplete, because reading it from the connection failed. Send the \
+             request again"
+                .to_owned(),
+        )
     }
 }

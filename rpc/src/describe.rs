@@ -31,8 +31,10 @@ fn info(version: &str, license: Value) -> Value {
         "title": "Quorate node",
         "version": version,
         "license": license,
-        "description": "Heights are numbers, amounts decimal strings, hashes and keys lower-case hex. Answers that \
-                        can be proven are, with prove=true; those that say \"trust\": \"node\" cannot."
+        "description": "The API of a Quorate blockchain node. Heights are numbers, amounts are decimal \
+                        strings, and hashes and keys are lower-case hexadecimal strings. Methods with the \
+                        parameter `prove` can return a proof of their response. Responses marked with \
+                        `\"trust\": \"node\"` have no proof, so you must trust the node."
     })
 }
 
@@ -51,7 +53,10 @@ fn error_schema() -> Value {
             "required": ["code", "message", "data"],
             "properties": {
                 "code": { "type": "integer" },
-                "message": { "type": "string", "description": "For people; may change." },
+                "message": {
+                    "type": "string",
+                    "description": "A description for people. Do not match on it, because it may change."
+                },
                 "data": {
                     "type": "object",
                     "required": ["reason"],
@@ -84,10 +89,10 @@ fn open_rpc(calls: &Calls, version: &str) -> Value {
 
 fn responses(content: &Value) -> Value {
     let failed = json!({
-        "description": "An error; docs/ERRORS.md has the table.",
+        "description": "The request failed. The manual lists all error codes in docs/reference/errors.md.",
         "content": { "application/json": { "schema": { "$ref": "#/components/schemas/ErrorBody" } } }
     });
-    json!({ "200": { "description": "Done.", "content": content }, "default": failed })
+    json!({ "200": { "description": "The request succeeded.", "content": content }, "default": failed })
 }
 
 fn operation(entry: &Entry) -> Value {
@@ -102,7 +107,8 @@ fn operation(entry: &Entry) -> Value {
         let bytes = json!({ "schema": { "type": "string", "format": "binary" } });
         operation["requestBody"] = json!({
             "required": true,
-            "description": "JSON, or the bytes themselves of the one parameter.",
+            "description": "The parameters as a JSON object. If the method has a single parameter, you can \
+                            send its raw bytes instead.",
             "content": { "application/json": { "schema": entry.params }, "application/octet-stream": bytes }
         });
     } else {
@@ -139,28 +145,43 @@ fn by_hand(paths: &mut Map<String, Value>) {
         "/v1/transactions/batch".to_owned(),
         json!({ "post": {
         "operationId": "broadcast_many", "tags": ["submit"],
-        "summary": "Hands over many transactions: a borsh list of their bytes.",
+        "summary": "Submits up to 1,000 transactions as a Borsh list of their binary encodings, and \
+                    reports which were rejected.",
         "requestBody": { "required": true, "content": bytes }, "responses": many
     } }),
     );
-    paths.insert("/v1/outcomes".to_owned(), json!({ "get": {
+    paths.insert(
+        "/v1/outcomes".to_owned(),
+        json!({ "get": {
         "operationId": "outcomes", "tags": ["read"],
-        "summary": "What became of all transactions from a height on: a borsh list of blocks.",
+        "summary": "Returns the id and outcome of each transaction in consecutive blocks, as a Borsh list \
+                    of blocks.",
         "parameters": [
-            query("from", true, height, "The first height."),
-            query("wait_ms", false, json!({ "type": "integer", "minimum": 0, "maximum": 10_000 }), "How long to wait for it."),
+            query("from", true, height, "The height of the first block to return."),
+            query("wait_ms", false, json!({ "type": "integer", "minimum": 0, "maximum": 10_000 }),
+                "The maximum time to wait for the first block to be committed, in milliseconds. The list is \
+                 empty if it does not arrive in time."),
         ],
         "responses": responses(&bytes)
-    } }));
-    paths.insert("/v1/events".to_owned(), json!({ "get": {
+    } }),
+    );
+    paths.insert(
+        "/v1/events".to_owned(),
+        json!({ "get": {
         "operationId": "events", "tags": ["read"],
-        "summary": "Server-sent events of what is committed. Each has its cursor as id; who comes back goes on after it.",
+        "summary": "Streams committed transactions or blocks as server-sent events. Each event's id is a \
+                    cursor from which you can resume.",
         "parameters": [
-            query("query", false, json!({ "type": "string" }), "Conditions, as in tx_search."),
-            query("since", false, json!({ "type": "string", "pattern": "^[0-9]{1,19}(\\.[0-9]{1,9})?$" }), "The last cursor seen; 0 is the beginning; left out: from now on."),
+            query("query", false, json!({ "type": "string" }),
+                "Conditions in the query syntax of `tx_search`. Use `type = block` to receive blocks \
+                 instead of transactions."),
+            query("since", false, json!({ "type": "string", "pattern": "^[0-9]{1,19}(\\.[0-9]{1,9})?$" }),
+                "The cursor of the last event that you processed. Use 0 to start at the first block. By \
+                 default, the stream starts with the next commit."),
         ],
         "responses": responses(&json!({ "text/event-stream": { "schema": { "type": "string" } } }))
-    } }));
+    } }),
+    );
 }
 
 fn open_api(calls: &Calls, version: &str) -> Value {
@@ -172,7 +193,8 @@ fn open_api(calls: &Calls, version: &str) -> Value {
     by_hand(&mut paths);
     let mut schemas = calls.schemas.clone();
     schemas.insert("ErrorBody".to_owned(), error_schema());
-    let token = json!({ "type": "http", "scheme": "bearer", "description": "Where the node wants tokens." });
+    let required = "An API token. It is required only if the node's operator has enabled tokens.";
+    let token = json!({ "type": "http", "scheme": "bearer", "description": required });
     json!({
         "openapi": "3.1.0",
         "info": info(version, json!({ "name": "Apache-2.0", "identifier": "Apache-2.0" })),
@@ -183,10 +205,10 @@ fn open_api(calls: &Calls, version: &str) -> Value {
     })
 }
 
-/// The table of all calls in Markdown, as in `docs/API.md`.
+/// The table of all calls in Markdown, as in `docs/reference/api.md`.
 #[must_use]
 pub fn call_table() -> String {
-    let mut table = String::from("| method | parameters | REST | what |\n| --- | --- | --- | --- |\n");
+    let mut table = String::from("| Method | Parameters | REST | Description |\n| --- | --- | --- | --- |\n");
     for entry in Calls::new().entries.values() {
         let parameter = |(name, _): (&String, &Value)| {
             if entry.is_required(name) { format!("`{name}`") } else { format!("`{name}`?") }

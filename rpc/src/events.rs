@@ -160,7 +160,11 @@ pub(crate) fn unbuffered(stream: impl IntoResponse) -> Response {
 fn events(follower: Follower) -> impl Stream<Item = Result<Event, Infallible>> {
     // The first thing that comes says where the stream is.
     let (at, height) = (follower.cursor(), follower.api.height());
-    let beyond = if at.height > height { format!("; beyond the tip, {height}") } else { String::new() };
+    let beyond = if at.height > height {
+        format!("; the cursor is beyond this node's latest block, {height}")
+    } else {
+        String::new()
+    };
     let first = Event::default().id(at.to_string()).comment(format!("quorate{beyond}"));
     let state = (Some(follower), VecDeque::from([first]));
     stream::unfold(state, async |(mut follower, mut waiting)| {

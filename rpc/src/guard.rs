@@ -127,7 +127,9 @@ impl Guard {
         // With two of them a proxy and this server could each believe another one.
         let hosts = headers.get_all(header::HOST).iter().count();
         if hosts > 1 || (host.is_none() && request.version() == Version::HTTP_11) {
-            return Err(ApiError::BadParameters(format!("a request has one Host, not {hosts}")));
+            return Err(ApiError::BadParameters(format!(
+                "the request must have exactly one Host header, but it has {hosts}"
+            )));
         }
         if let Some(name) = host.filter(|host| !self.names.has_host(host)) {
             return Err(ApiError::HostRefused(shown(without_port(name))));
@@ -227,7 +229,10 @@ async fn hold(mut answer: Response, connection: &Arc<Connection>) -> Result<Resp
 /// A panic ends its own request only, and says nothing to the client.
 pub(crate) fn panicked(panic: Box<dyn Any + Send>) -> Response {
     let text = panic.downcast_ref::<&str>().copied().or(panic.downcast_ref::<String>().map(String::as_str));
-    tracing::error!(panic = text.unwrap_or("of an unknown kind"), "a request panicked");
+    tracing::error!(
+        panic = text.unwrap_or("no panic message"),
+        "an API request handler panicked, which is a bug. The request failed, and the node continues to run"
+    );
     ApiError::Internal.into_response()
 }
 

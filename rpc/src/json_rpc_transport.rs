@@ -137,7 +137,11 @@ impl JsonRpc {
         } else {
             let Some(entry) = self.calls.entries.get(&*request.method) else {
                 let method: String = request.method.chars().take(64).collect();
-                let there = if is_subscription(&method) { " here, but at /websocket" } else { "" };
+                let there = if is_subscription(&method) {
+                    " on this endpoint. Subscriptions need a WebSocket connection to /websocket"
+                } else {
+                    ""
+                };
                 return Err(ApiError::UnknownMethod(format!("method {method:?}{there}")));
             };
             allowed.check(entry.scope)?;

@@ -23,7 +23,7 @@
 //! | `admin.rs` | the operator's listener |
 //! | `server.rs` `listener.rs` `guard.rs` `tokens.rs` `live_tokens.rs` `permission.rs` `tls.rs` | sockets, limits, who may do what |
 //!
-//! Parameters and answers are in the crate `quorate-rpc-types`, which the client shares; `docs/API.md` lists the calls.
+//! Parameters and answers are in the crate `quorate-rpc-types`, which the client shares; `docs/reference/api.md` lists the calls.
 //!
 //! Whoever can reach the port can read everything that is committed and can submit, unless the node knows tokens; the
 //! default address is the loopback one. Nothing here changes state: transactions are handed to the node. Keys are here of

@@ -137,7 +137,7 @@ impl Growing {
             Box::pin(async move {
                 let answer = call(api, params?).await?;
                 to_raw_value(&answer).map_err(|error| {
-                    tracing::error!(%error, method = C::METHOD, "an answer has no JSON form");
+                    tracing::error!(%error, method = C::METHOD, "cannot encode an API response as JSON");
                     ApiError::Internal
                 })
             })

@@ -71,54 +71,94 @@ impl Text {
 fn of_node(text: &mut Text, node: &NodeStatus, tip: &Tip) {
     let stalled_ms = node.stalled_since.map_or(0, |since| now().0.saturating_sub(since.0));
     let present = node.validators.iter().filter(|heard| heard.present).count() as u64;
-    text.gauge("height", "Committed height.", tip.height.0);
-    text.gauge("highest_height", "Highest committed height that the node has heard of.", node.highest.0);
-    text.gauge("epoch", "Epoch of the next height.", node.epoch.0);
-    text.gauge("view", "View that the node is in.", node.view.0);
-    text.gauge("voting", "1 if the node takes part in votes.", node.voting.into());
-    text.gauge("catching_up", "1 if it lacks committed heights that it knows of.", node.catching_up.into());
-    text.gauge("halted", "1 if it has stopped taking part.", node.halted.is_some().into());
-    text.gauge("record_lost", "1 if its vote record is not whole.", node.record_lost.is_some().into());
-    text.gauge("peers", "Connected peers.", node.peers.len() as u64);
+    text.gauge("height", "Height of the node's latest committed block.", tip.height.0);
+    text.gauge(
+        "highest_height",
+        "Highest committed height known to the node, including its peers' heights.",
+        node.highest.0,
+    );
+    text.gauge("epoch", "Epoch of the next block.", node.epoch.0);
+    text.gauge("view", "Current consensus view of the node.", node.view.0);
+    text.gauge("voting", "1 if the node votes in consensus.", node.voting.into());
+    text.gauge(
+        "catching_up",
+        "1 if the node knows of committed blocks that it does not have yet.",
+        node.catching_up.into(),
+    );
+    text.gauge(
+        "halted",
+        "1 if the node has stopped participating in consensus.",
+        node.halted.is_some().into(),
+    );
+    text.gauge(
+        "record_lost",
+        "1 if the node's vote log is incomplete, so that the validator must rotate its keys.",
+        node.record_lost.is_some().into(),
+    );
+    text.gauge("peers", "Number of connected peers.", node.peers.len() as u64);
     text.gauge(
         "mempool_transactions",
-        "Transactions that wait for a block.",
+        "Number of transactions in the mempool.",
         node.mempool_transactions as u64,
     );
     text.gauge(
         "stalled_seconds",
-        "For how long transactions have waited without any commit.",
+        "Time for which transactions have been waiting in the mempool without any block being committed.",
         stalled_ms / 1_000,
     );
-    text.gauge("validators_present", "Validators that are reachable and vote, including this node.", present);
-    text.gauge("validators_needed", "Validators that make a quorum.", tip.validators.quorum().q() as u64);
+    text.gauge(
+        "validators_present",
+        "Number of validators that are reachable and vote, including this node.",
+        present,
+    );
+    text.gauge(
+        "validators_needed",
+        "Number of validators that must vote to commit a block.",
+        tip.validators.quorum().q() as u64,
+    );
 }
 
 fn of_bases(text: &mut Text, sync: &SyncView) {
     let (good, damaged): (Vec<_>, Vec<_>) = sync.bases.iter().partition(|base| !base.damaged);
-    text.gauge("first_block", "Lowest height whose block is kept.", sync.first_block.0);
-    text.gauge("base_height", "Height of the newest good base.", good.last().map_or(0, |base| base.height.0));
-    text.gauge("base_bytes", "Bytes of all bases.", sync.bases.iter().map(|base| base.bytes).sum());
-    text.gauge("bases_damaged", "Bases that wait to be mended.", damaged.len() as u64);
+    text.gauge("first_block", "Height of the oldest stored block.", sync.first_block.0);
+    text.gauge(
+        "base_height",
+        "Height of the newest intact state snapshot.",
+        good.last().map_or(0, |base| base.height.0),
+    );
+    text.gauge(
+        "base_bytes",
+        "Total size of the stored state snapshots.",
+        sync.bases.iter().map(|base| base.bytes).sum(),
+    );
+    text.gauge("bases_damaged", "Number of damaged state snapshots awaiting repair.", damaged.len() as u64);
     text.gauge(
         "base_waiting",
-        "1 if a base that is due can be neither made nor fetched.",
+        "1 if a state snapshot is due but can be neither created nor downloaded.",
         sync.waits.is_some().into(),
     );
     let (done, total) = sync.work.as_ref().map_or((0, 0), |work| (work.done_bytes, work.total_bytes));
-    text.gauge("base_work_done_bytes", "Bytes so far of the base that is being made or fetched.", done);
-    text.gauge("base_work_bytes", "Bytes in all of that work.", total);
+    text.gauge(
+        "base_work_done_bytes",
+        "Bytes processed so far for the state snapshot that is being created, downloaded or verified.",
+        done,
+    );
+    text.gauge(
+        "base_work_bytes",
+        "Total bytes to process for the state snapshot that is being created, downloaded or verified.",
+        total,
+    );
 }
 
 fn of_validators(text: &mut Text, node: &NodeStatus, tip: &Tip, blocks: &[Signers]) {
     text.of_each("validator_present", "1 if the validator is reachable and votes.", tip, |index| {
         node.validators.get(usize::from(index.0)).map(|heard| u8::from(heard.present))
     });
-    let help = "Certificates of the epoch's last 100 blocks that the validator has signed.";
+    let help = "Number of the epoch's last 100 commit certificates that the validator has signed.";
     text.of_each("validator_signed_blocks", help, tip, |index| {
         (!blocks.is_empty()).then(|| blocks.iter().filter(|block| block.has(index)).count())
     });
-    let help = "How far the validator's clock is ahead of the node's.";
+    let help = "Offset of the validator's clock from this node's, positive if the validator is ahead.";
     text.of_each("validator_clock_ahead_seconds", help, tip, |index| {
         let peer = node.peers.iter().find(|peer| peer.validator == Some(index))?;
         peer.said.as_ref().map(|said| said.clock_ahead_ms as f64 / 1_000.0)
@@ -140,7 +180,7 @@ fn of_diagnosis(text: &mut Text, diagnosis: &Diagnosis, tip: &Tip) {
     });
     text.head(
         "certificate_expiry_timestamp_seconds",
-        "Unix time at which the certificate of a setting expires.",
+        "Unix time at which the TLS certificate configured in the labelled setting expires.",
     );
     for (setting, expires) in &diagnosis.certificates {
         let seconds = expires.0 / 1_000;
@@ -149,11 +189,11 @@ fn of_diagnosis(text: &mut Text, diagnosis: &Diagnosis, tip: &Tip) {
             "quorate_certificate_expiry_timestamp_seconds{{setting=\"{setting}\"}} {seconds}"
         );
     }
-    let help = "1 if the trusted checkpoint is of a later epoch than that of every reachable validator.";
+    let help = "1 if the trusted checkpoint names an epoch that no reachable validator has reached.";
     text.gauge("trust_unreached", help, diagnosis.unreached_trust.is_some().into());
     text.gauge(
         "peers_stale",
-        "Configured peers whose key or address is out of date.",
+        "Number of configured peers whose key or address is out of date.",
         diagnosis.stale_peers.len() as u64,
     );
 }
@@ -163,27 +203,38 @@ fn of_recovery(text: &mut Text, view: &RecoveryView, tip: &Tip) {
     let last = |index| seat(index)?.supervised.as_ref()?.last.as_ref();
     text.gauge(
         "window_seconds",
-        "Time within which no more than f seats may be broken into.",
+        "Window of vulnerability: the period within which at most f validators may be compromised.",
         view.window_ms / 1_000,
     );
-    let help = "What the window stays below if all recover as this node does; 0 without a supervisor.";
+    let help = "Upper bound of the window of vulnerability if all validators use this node's proactive \
+                recovery period, or 0 without a supervisor.";
     text.gauge("window_bound_seconds", help, view.bound_ms.unwrap_or(0) / 1_000);
-    text.of_each("validator_key_age_seconds", "Age of the validator's keys.", tip, |index| {
-        Some(view.time_ms.0.saturating_sub(seat(index)?.keys_made_ms.0) / 1_000)
-    });
-    text.of_each("validator_recovered_timestamp_seconds", "When its last recovery ended.", tip, |index| {
-        Some(last(index)?.ended_ms.0 / 1_000)
-    });
-    text.of_each("validator_recovery_seconds", "How long its last recovery took.", tip, |index| {
-        Some(last(index)?.total_ms() as f64 / 1_000.0)
-    });
+    text.of_each(
+        "validator_key_age_seconds",
+        "Age of the validator's consensus and network keys.",
+        tip,
+        |index| Some(view.time_ms.0.saturating_sub(seat(index)?.keys_made_ms.0) / 1_000),
+    );
+    text.of_each(
+        "validator_recovered_timestamp_seconds",
+        "Unix time at which the validator's last proactive recovery ended.",
+        tip,
+        |index| Some(last(index)?.ended_ms.0 / 1_000),
+    );
+    text.of_each(
+        "validator_recovery_seconds",
+        "Duration of the validator's last proactive recovery.",
+        tip,
+        |index| Some(last(index)?.total_ms() as f64 / 1_000.0),
+    );
     text.of_each(
         "validator_recovery_findings",
-        "Things that its last recovery found and mended.",
+        "Number of problems that the validator's last proactive recovery found and repaired.",
         tip,
         |index| Some(last(index)?.mended.len()),
     );
-    let help = "1 if it recovers, but this gives no protection against an intruder.";
+    let help = "1 if the validator's supervisor is set up so that proactive recovery gives no protection \
+                against an intruder.";
     text.of_each("validator_recovery_unprotected", help, tip, |index| {
         Some(u8::from(seat(index)?.supervised.as_ref()?.unprotected.is_some()))
     });

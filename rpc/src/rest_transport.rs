@@ -72,7 +72,8 @@ async fn answer(api: Api, entry: &Entry, allowed: Allowed, asked: Asked) -> Resu
     let (answer, keep) = if entry.posted {
         if !query.is_empty() {
             return Err(ApiError::BadParameters(
-                "parameters go into the body, not into the query".to_owned(),
+                "the parameters of a POST request must be in its body, not in the URL's query string"
+                    .to_owned(),
             ));
         }
         let body = asked.body.map_err(|rejection| read_error(&rejection, asked.body_bytes_max))?;
@@ -120,13 +121,13 @@ pub(crate) fn named(
     query: &str,
 ) -> Result<Map<String, Value>, ApiError> {
     let query: Vec<(String, String)> = serde_urlencoded::from_str(query)
-        .map_err(|error| ApiError::BadParameters(format!("the query: {error}")))?;
+        .map_err(|error| ApiError::BadParameters(format!("cannot parse the URL's query string: {error}")))?;
     let mut named = Map::new();
     for (name, text) in of_path.chain(query) {
         let schema = entry.parameters().find(|(known, _)| **known == name).map(|(_, schema)| schema);
         let value = typed(schema, text);
         if named.insert(name.clone(), value).is_some() {
-            return Err(ApiError::BadParameters(format!("{name} is given twice")));
+            return Err(ApiError::BadParameters(format!("the parameter {name} is given twice")));
         }
     }
     Ok(named)

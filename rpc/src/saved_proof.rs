@@ -17,7 +17,8 @@ pub(crate) async fn build(
     method: &str,
     query: &str,
 ) -> Result<SavedProof, ApiError> {
-    let entry = calls.entries.get(method).ok_or_else(|| ApiError::UnknownMethod(method.to_owned()))?;
+    let entry =
+        calls.entries.get(method).ok_or_else(|| ApiError::UnknownMethod(format!("method {method:?}")))?;
     let mut params = named(entry, std::iter::empty(), query)?;
     params.insert("prove".to_owned(), Value::Bool(true));
     let answer = match entry.run(api.clone(), Params::Named(params.clone())).await {

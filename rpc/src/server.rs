@@ -61,10 +61,10 @@ pub enum ServeError {
         source: io::Error,
     },
     /// The genesis document is not JSON.
-    #[error("the genesis document is not JSON: {0}")]
+    #[error("cannot start the API server, because the genesis document is not valid JSON: {0}")]
     Genesis(#[from] serde_json::Error),
     /// The certificates are unsound.
-    #[error("TLS: {0}")]
+    #[error("cannot load the API server's TLS certificate or key: {0}")]
     Tls(#[from] TlsError),
 }
 
@@ -208,7 +208,7 @@ impl Server {
         self.stopping.send_replace(true);
         drop(self.listener);
         if timeout(self.config.stop_timeout, graceful.shutdown()).await.is_err() {
-            tracing::warn!("requests were still under way when the server stopped");
+            tracing::warn!("the API server stopped before all requests in progress had finished");
         }
     }
 
@@ -221,7 +221,7 @@ impl Server {
                     self.spawn_connection(stream, client, connection, graceful.watcher());
                 }
                 Err(error) => {
-                    tracing::warn!(%error, "a connection could not be accepted");
+                    tracing::warn!(%error, "cannot accept an API client connection, retrying");
                     tokio::time::sleep(ACCEPT_PAUSE).await;
                 }
             }
@@ -255,14 +255,18 @@ impl Server {
                             stream.get_mut().0.as_mut().set_read_timeout_pinned(silence);
                             serve(stream, service, head_timeout, http2, watcher).await;
                         }
-                        Ok(Err(error)) => tracing::debug!(%error, "a client did not agree on TLS"),
-                        Err(_) => tracing::debug!("a client was too slow to agree on TLS"),
+                        Ok(Err(error)) => {
+                            tracing::debug!(%error, "the TLS handshake with an API client failed");
+                        }
+                        Err(_) => tracing::debug!("the TLS handshake with an API client timed out"),
                     },
                 }
             };
             tokio::select! {
                 () = served => {}
-                () = connection.ended() => tracing::debug!(%client, "a connection made room for others"),
+                () = connection.ended() => {
+                    tracing::debug!(%client, "closed an idle or slow API connection to serve other clients");
+                }
             }
         });
     }
@@ -284,7 +288,7 @@ async fn serve(
     let service = TowerToHyperService::new(service);
     let connection = builder.serve_connection_with_upgrades(TokioIo::new(stream), service).into_owned();
     if let Err(error) = watcher.watch(connection).await {
-        tracing::debug!(%error, "a client's connection ended early");
+        tracing::debug!(%error, "an API client connection ended with an error");
     }
 }
 
@@ -306,7 +310,7 @@ fn routes(
         .nest("/explorer", explorer_backend::routes(config, api, &calls, before))
         .merge(metrics::routes())
         .merge(probes::routes())
-        .fallback(|uri: Uri| async move { ApiError::UnknownMethod(uri.path().to_owned()) }))
+        .fallback(|uri: Uri| async move { ApiError::UnknownMethod(format!("API path {}", uri.path())) }))
 }
 
 #[cfg(test)]

@@ -106,11 +106,16 @@ impl Tls {
                 // Both files may not have been replaced yet: then the old ones stay, and are looked at again.
                 match files.load() {
                     Ok(new) => {
-                        tracing::info!("read the TLS certificates again");
+                        tracing::info!(
+                            "reloaded the API server's TLS certificates, because their files changed"
+                        );
                         config.send_replace(new);
                         seen = changed;
                     }
-                    Err(error) => tracing::warn!(%error, "the TLS certificates stay as they were"),
+                    Err(error) => {
+                        tracing::warn!(%error, "cannot reload the changed TLS files, so the API server \
+                                                keeps its previous certificates and will retry")
+                    }
                 }
             }
         });

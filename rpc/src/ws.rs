@@ -156,19 +156,24 @@ impl Session {
                             break reason;
                         }
                     }
-                    Some(Ok(Message::Binary(_))) => break (close_code::UNSUPPORTED, "text only"),
+                    Some(Ok(Message::Binary(_))) => {
+                        break (close_code::UNSUPPORTED, "binary messages are not supported. Send JSON-RPC as text");
+                    }
                     Some(Ok(Message::Ping(_) | Message::Pong(_))) => heard = Instant::now(),
                     // Reading on sends the answer to it.
                     Some(Ok(Message::Close(_))) => {
                         let closed = async { while socket.recv().await.is_some_and(|message| message.is_ok()) {} };
                         return drop(timeout(CLOSE_TIMEOUT, closed).await);
                     }
-                    Some(Err(error)) if is_too_long(&error) => break (close_code::SIZE, "the message is too long"),
+                    Some(Err(error)) if is_too_long(&error) => {
+                        break (close_code::SIZE, "the message is too long for the node's request size limit");
+                    }
                     Some(Err(_)) | None => return,
                 },
                 _ = ping.tick() => {
                     if heard.elapsed() > 3 * self.door.slow {
-                        break (close_code::AGAIN, "no answer to pings: subscribe again since the last cursor");
+                        break (close_code::AGAIN, "the client did not respond to pings. Reconnect and \
+                            subscribe from your last cursor");
                     }
                     if let Err(reason) = self.send(&mut socket, Message::Ping(Default::default())).await {
                         break reason;
@@ -189,8 +194,11 @@ impl Session {
     async fn send(&self, socket: &mut WebSocket, message: Message) -> Result<(), (u16, &'static str)> {
         match timeout(self.door.slow, socket.send(message)).await {
             Ok(Ok(())) => Ok(()),
-            Ok(Err(_)) => Err((close_code::ERROR, "the connection is broken")),
-            Err(_) => Err((close_code::AGAIN, "too slow: subscribe again since the last cursor")),
+            Ok(Err(_)) => Err((close_code::ERROR, "sending to the client failed")),
+            Err(_) => Err((
+                close_code::AGAIN,
+                "the client is too slow to read messages. Reconnect and subscribe from your last cursor",
+            )),
         }
     }
 
@@ -243,7 +251,9 @@ impl Session {
             "unsubscribe" => parse(params).and_then(|Unsubscribe { subscription }| {
                 let task = self.subscriptions.remove(&subscription);
                 let task = task.ok_or_else(|| {
-                    ApiError::BadParameters(format!("subscription: there is no {subscription}"))
+                    ApiError::BadParameters(format!(
+                        "this connection has no subscription with the number {subscription}"
+                    ))
                 })?;
                 task.abort();
                 Ok(json!({ "ended": 1 }))

@@ -72,7 +72,8 @@ impl Api {
 
     pub(crate) async fn sent(self, call: SentTx) -> Result<BlockAnswer<TransactionAnswer>, ApiError> {
         let read = move |reader: &Reader| {
-            let what = || format!("committed transaction of {} with nonce {}", call.address, call.nonce);
+            let what =
+                || format!("committed transaction from account {} with nonce {}", call.address, call.nonce);
             let found = reader.sent(call.address, call.nonce)?;
             show_transaction(reader, &found.ok_or_else(|| not_found(reader, what()))?, false)
         };
@@ -148,7 +149,7 @@ fn find<T>(
     let height = at.height().unwrap_or_else(|| reader.tip().height);
     if height == Height::ZERO {
         // Height 0 is the genesis state, which no block made.
-        return Err(not_found(reader, "block at height 0, the genesis state,".to_owned()));
+        return Err(not_found(reader, "block at height 0 (the genesis state has no block)".to_owned()));
     }
     read(reader, height)?.ok_or_else(|| match reader.first_block() {
         first if height < first => ApiError::Pruned { first, last: reader.tip().height },

@@ -53,7 +53,11 @@ fn read_many(body: &[u8]) -> Result<Many, ApiError> {
     if count > MANY_MAX {
         return Err(ApiError::BatchTooLarge(MANY_MAX));
     }
-    decode(body).map_err(|error| ApiError::BadParameters(format!("the list of transactions: {error}")))
+    decode(body).map_err(|error| {
+        ApiError::BadParameters(format!(
+            "the request body is not a valid Borsh list of transactions: {error}"
+        ))
+    })
 }
 
 impl Api {
@@ -90,7 +94,9 @@ impl Api {
     /// long. Nothing if it has not come.
     pub(crate) async fn outcomes(&self, from: Height, wait: Duration) -> Result<Vec<u8>, ApiError> {
         if from == Height::ZERO {
-            return Err(ApiError::BadParameters("from: the first block is at height 1".to_owned()));
+            return Err(ApiError::BadParameters(
+                "the parameter from must be at least 1, because the first block is at height 1".to_owned(),
+            ));
         }
         let Ok(_waiting) = self.waiting.try_acquire() else {
             return Err(Rejection::Busy.into());

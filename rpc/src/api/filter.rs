@@ -91,9 +91,11 @@ impl Filter {
 
     fn add(&mut self, name: &str, operator: &str, value: &str) -> Result<(), String> {
         if operator != "=" && name != "height" {
-            return Err(format!("{name} takes = only"));
+            return Err(format!(
+                "{name} cannot be compared with {operator}. Only height supports operators other than ="
+            ));
         }
-        let said = |error: &dyn std::fmt::Display| format!("{name}: {error}");
+        let said = |error: &dyn std::fmt::Display| format!("the value of {name} is invalid: {error}");
         // Whatever has an event is a transaction.
         if name == "type" && value != "transaction" {
             once(name, &mut self.kind, value.to_owned())?;
@@ -104,7 +106,7 @@ impl Filter {
             "type" if Event::NAMES.contains(&value) => self.event = Some(value.to_owned()),
             "type" => {
                 return Err(format!(
-                    "no type {value:?}; there are transaction, block, {}",
+                    "unknown type {value:?}. The types are transaction, block, {}",
                     Event::NAMES.join(", ")
                 ));
             }
@@ -124,7 +126,12 @@ impl Filter {
                 };
                 (self.first, self.last) = (self.first.max(first), self.last.min(last));
             }
-            _ => return Err(format!("no condition {name} = {value:?}")),
+            _ => {
+                return Err(format!(
+                    "unknown condition {name} = {value:?}. The fields are type, account, asset, data, \
+                     height and status (success or failed)"
+                ));
+            }
         }
         Ok(())
     }
@@ -133,7 +140,7 @@ impl Filter {
 /// A condition that has one value.
 fn once<T: PartialEq>(name: &str, known: &mut Option<T>, value: T) -> Result<(), String> {
     if known.as_ref().is_some_and(|known| *known != value) {
-        return Err(format!("{name} is given twice, and nothing is both"));
+        return Err(format!("{name} is given twice with different values, so nothing can match"));
     }
     *known = Some(value);
     Ok(())
@@ -143,15 +150,16 @@ impl FromStr for Filter {
     type Err = ApiError;
 
     fn from_str(text: &str) -> Result<Self, ApiError> {
-        let bad = |what: String| ApiError::BadParameters(format!("query: {what}"));
+        let bad = |what: String| ApiError::BadParameters(format!("invalid query: {what}"));
         if text.len() > QUERY_BYTES_MAX {
-            return Err(bad(format!("longer than {QUERY_BYTES_MAX} bytes")));
+            return Err(bad(format!("it is longer than {QUERY_BYTES_MAX} bytes")));
         }
         let mut filter = Self::default();
         for condition in text.split(" AND ").map(str::trim).filter(|condition| !condition.is_empty()) {
             let Some(at) = condition.find(['=', '<', '>']) else {
                 return Err(bad(format!(
-                    "{condition:?} is no condition; they look like type = 'transferred'"
+                    "{condition:?} is not a condition. Write a field, an operator and a value, such as \
+                     type = 'transferred'"
                 )));
             };
             let (name, rest) = condition.split_at(at);
@@ -218,7 +226,7 @@ mod tests {
         let filter = filter("height > 5 AND height <= 9 AND type = 'block'");
         assert_eq!((filter.first, filter.last, filter.blocks), (Height(6), Height(9), true));
         for (text, word) in [
-            ("height", "no condition"),
+            ("height", "is not a condition"),
             ("colour = red", "colour"),
             ("type = 'sold'", "transferred"),
             ("account = 'x'", "account"),

@@ -232,9 +232,11 @@ impl<'a> Facts<'a> {
             spare => format!("Without {names}, {spare} more may fail before the chain stops."),
         };
         let ways = format!(
-            "If its disk, keys or vote log are lost, its operator runs `quorate validator renew`. To replace it for good, a \
-             quorum runs `quorate validator approve CARD --for {name}`, and the newcomer runs `quorate validator join`. To \
-             remove it, a quorum runs `quorate validator approve --remove {name}`, and then `quorate validator remove`."
+            "If a validator's disk, keys or vote log are lost, its operator rotates its keys with `quorate \
+             validator renew`. To replace it permanently, a quorum of the members runs `quorate validator \
+             approve CARD --for {name}`, where CARD is the newcomer's validator descriptor, and the \
+             newcomer runs `quorate validator join`. To remove it, a quorum runs `quorate validator \
+             approve --remove {name}`, and then `quorate validator remove`."
         );
         vec![danger, ways]
     }

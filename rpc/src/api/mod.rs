@@ -171,6 +171,8 @@ pub(crate) fn now() -> TimestampMs {
 
 /// Names the heights at which the node looked.
 pub(crate) fn not_found(reader: &Reader, mut what: String) -> ApiError {
-    what.extend(sync::pruned_below(reader).map(|first| format!(" among the blocks from height {first} on")));
+    what.extend(
+        sync::pruned_below(reader).map(|first| format!(" in the unpruned blocks (from height {first} on)")),
+    );
     ApiError::NotFound { what, height: reader.tip().height, proof: None }
 }

@@ -52,13 +52,17 @@ impl Api {
         let heard = node.validators.iter().filter(|heard| heard.present).count();
         let behind = node.highest.0.saturating_sub(height.0);
         if let Some(halted) = node.halted {
-            Some(format!("halted: {halted}"))
+            Some(format!("the node has halted: {halted}"))
         } else if behind > wanted.max_behind {
-            Some(format!("{behind} heights behind, at {height}"))
+            Some(format!("the node is at height {height}, which is {behind} blocks behind the chain"))
         } else if node.peers.len() < wanted.min_peers {
-            Some(format!("{} peers, wanted are {}", node.peers.len(), wanted.min_peers))
+            Some(format!(
+                "the node has {} peers, but min_peers requires {}",
+                node.peers.len(),
+                wanted.min_peers
+            ))
         } else if wanted.quorum && heard < quorum {
-            Some(format!("{heard} validators are voting, {quorum} make a quorum"))
+            Some(format!("only {heard} validators are voting, but a quorum needs {quorum}"))
         } else {
             None
         }
@@ -153,10 +157,13 @@ impl Api {
     }
 
     pub(crate) async fn evidence(self, call: BroadcastEvidence) -> Result<EvidenceView, ApiError> {
-        let bytes = hex::decode(&call.evidence)
-            .map_err(|error| ApiError::BadParameters(format!("evidence: not hex: {error}")))?;
+        let bytes = hex::decode(&call.evidence).map_err(|error| {
+            ApiError::BadParameters(format!("the parameter evidence is not hexadecimal: {error}"))
+        })?;
         let judged = self.ask(|answer| Question::Evidence { bytes, answer }).await?;
-        judged.map_err(|why| ApiError::BadParameters(format!("evidence: {why}")))
+        judged.map_err(|why| {
+            ApiError::BadParameters(format!("the evidence of double signing was rejected: {why}"))
+        })
     }
 
     /// Asks the node something.

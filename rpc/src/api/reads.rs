@@ -37,7 +37,7 @@ impl Reads {
             answer
         });
         task.await.unwrap_or_else(|error| {
-            tracing::error!(%error, "a read of the ledger panicked");
+            tracing::error!(%error, "a ledger read for an API request panicked, which is a bug");
             Err(ApiError::Internal)
         })
     }

@@ -194,7 +194,9 @@ async fn note(api: &Api, height: Height, at: Option<TimestampMs>) {
     };
     match block {
         Ok(block) => api.recent.note_block(&block, at),
-        Err(error) => tracing::debug!(%error, height = height.0, "a block's signers are not known"),
+        Err(error) => {
+            tracing::debug!(%error, height = height.0, "cannot read a block for the signing statistics");
+        }
     }
 }
 

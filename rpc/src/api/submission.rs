@@ -28,7 +28,8 @@ pub(crate) fn from_bytes(bytes: &[u8]) -> Result<Transaction, Rejection> {
 /// Decodes a transaction from hex digits of either case.
 pub(crate) fn from_hex(digits: &str) -> Result<Transaction, Rejection> {
     check_size(digits.len() / 2)?;
-    let bytes = hex::decode(digits).map_err(|error| Rejection::Undecodable(format!("not hex: {error}")))?;
+    let bytes = hex::decode(digits)
+        .map_err(|error| Rejection::Undecodable(format!("the parameter tx is not hexadecimal: {error}")))?;
     from_bytes(&bytes)
 }
 
@@ -287,6 +288,6 @@ fn in_block(block: &CommittedBlock, wanted: &Transaction) -> Option<CommittedVie
 
 fn log_failure(rejection: &Rejection) {
     if let Rejection::Internal(what) = rejection {
-        tracing::error!(what, "a transaction could not be checked");
+        tracing::error!(what, "cannot check a submitted transaction because of an internal error");
     }
 }

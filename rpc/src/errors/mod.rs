@@ -24,10 +24,10 @@ const RATE_SECONDS: u64 = 1;
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ApiError {
     /// The body is not JSON.
-    #[error("the body is not JSON")]
+    #[error("the request body is not valid JSON")]
     Parse,
     /// Not a JSON-RPC request.
-    #[error("not a JSON-RPC 2.0 request")]
+    #[error("the request is not a JSON-RPC 2.0 request object or a non-empty batch of them")]
     InvalidRequest,
     /// No such method or path.
     #[error("there is no {0}")]
@@ -36,28 +36,37 @@ pub enum ApiError {
     #[error("{0}")]
     BadParameters(String),
     /// The node failed; the details are in its log only.
-    #[error("the node failed; its log says how")]
+    #[error("the node had an internal error. Its log has the details")]
     Internal,
     /// Wrong HTTP method.
-    #[error("this path does not take that HTTP method")]
+    #[error("this URL path does not support the request's HTTP method")]
     MethodNotAllowed,
     /// Not declared to be JSON.
-    #[error("the content type must be application/json")]
+    #[error("a JSON-RPC request must have the header Content-Type: application/json")]
     UnsupportedMediaType,
     /// Too long a body.
-    #[error("the body is longer than {0} bytes")]
+    #[error("the request body is longer than {0} bytes, which is the node's limit")]
     BodyTooLarge(usize),
     /// Too many calls in a batch.
-    #[error("the batch has more than {0} calls")]
+    #[error(
+        "the batch has more than {0} calls or transactions, so none was processed. Split it into smaller \
+         batches"
+    )]
     BatchTooLarge(usize),
     /// Too long an answer.
-    #[error("the answer is longer than {0} bytes")]
+    #[error(
+        "the response would be longer than {0} bytes, which is the node's limit. Request less data at a \
+         time"
+    )]
     ResponseTooLarge(usize),
     /// The request took too long.
-    #[error("the request took too long")]
+    #[error(
+        "the request exceeded the node's time limit. If it submitted a transaction, that may still be \
+         committed"
+    )]
     Timeout,
     /// The node is stopping.
-    #[error("the node is stopping")]
+    #[error("the node is stopping. Retry after it has restarted, or use another node")]
     Stopping,
     /// Not there.
     #[error("there is no {what} at this node, which is at height {height}")]
@@ -70,7 +79,10 @@ pub enum ApiError {
         proof: Option<Box<Proof>>,
     },
     /// A height that is not reached.
-    #[error("height {wanted} was not committed here in time; the node is at {height}")]
+    #[error(
+        "this node did not reach height {wanted} in time, and is at height {height}. Retry later, or use \
+         another node"
+    )]
     Behind {
         /// What was asked for.
         wanted: Height,
@@ -78,7 +90,10 @@ pub enum ApiError {
         height: Height,
     },
     /// The last block is too old.
-    #[error("the last block is {age_ms} ms old, more than {max}")]
+    #[error(
+        "the block is {age_ms} ms old, but max_age_ms allows only {max} ms. The node may be behind, or the \
+         chain may be idle"
+    )]
     Stale {
         /// Its age.
         age_ms: u64,
@@ -86,34 +101,55 @@ pub enum ApiError {
         max: u64,
     },
     /// Nothing is certified yet.
-    #[error("no block has been committed yet, so nothing proves the state")]
+    #[error(
+        "no proof is available, because no block has been committed yet. Submit a transaction first, or \
+         query without a proof"
+    )]
     NotProvable,
     /// It signs nothing.
-    #[error("this node is no validator that votes, so it signs nothing")]
+    #[error(
+        "this node cannot sign an attestation, because it is not a voting validator. Send the request to a \
+         validator"
+    )]
     NotAValidator,
     /// No token, or an unknown one.
-    #[error("this node wants a token that it knows: Authorization: Bearer …")]
+    #[error(
+        "this node requires an API token, and the request has none or an unknown one. Send a valid token \
+         in the header Authorization: Bearer TOKEN"
+    )]
     Unauthenticated,
     /// The token is for other calls.
-    #[error("the token does not allow this call")]
+    #[error(
+        "the API token does not allow this request. Ask the node's operator for a token with the read or \
+         submit permission that it needs"
+    )]
     Forbidden,
     /// A name that is not the node's.
-    #[error("the node does not serve clients as {0:?}; its operator can add that to rpc_hosts")]
+    #[error(
+        "the node does not accept requests for the host name {0:?}. Use its IP address, or ask its \
+         operator to add the name to rpc_hosts"
+    )]
     HostRefused(String),
     /// A web page that is not allowed.
-    #[error("the node does not serve web pages of {0:?}; its operator can add that to rpc_origins")]
+    #[error(
+        "the node does not accept requests from web pages at {0:?}. Its operator can add that origin to \
+         rpc_origins"
+    )]
     OriginRefused(String),
     /// Too many requests.
-    #[error("too many requests from this address")]
+    #[error("too many requests from this IP address. Wait a second and retry")]
     RateLimited,
     /// Too many subscriptions.
-    #[error("a connection may have {0} subscriptions")]
+    #[error(
+        "this WebSocket connection has reached its limit of {0} subscriptions. Unsubscribe from one, or \
+         open another connection"
+    )]
     TooManySubscriptions(usize),
     /// This node does not index it.
     #[error("{0}")]
     NotIndexed(String),
     /// The state or the block of a height is not kept.
-    #[error("this node keeps that for heights {first} to {last} only")]
+    #[error("this node stores the requested data only for heights {first} to {last}")]
     Pruned {
         /// The lowest height that can be read.
         first: Height,
@@ -124,7 +160,7 @@ pub enum ApiError {
     #[error("{0}")]
     Rejected(#[from] Rejection),
     /// The transaction has been committed before.
-    #[error("the transaction has been committed at height {height}")]
+    #[error("the transaction was already committed at height {height}")]
     AlreadyCommitted {
         /// Which.
         id: TransactionId,
@@ -134,7 +170,7 @@ pub enum ApiError {
         index: u32,
     },
     /// The transaction was taken, but not committed in time.
-    #[error("the transaction was not committed in time; {}", .known.advice())]
+    #[error("the transaction was not committed in time. {}", .known.advice())]
     CommitTimeout {
         /// Which.
         id: TransactionId,
@@ -157,9 +193,9 @@ pub enum Fate {
 impl Fate {
     const fn advice(&self) -> &'static str {
         match self {
-            Self::Pending => "it waits: ask for it by its id",
-            Self::Unseen => "the node has lost it: send it again",
-            Self::Never(_) => "it never will be: its nonce has been used by another one",
+            Self::Pending => "It is still in the mempool, so look it up by its id later",
+            Self::Unseen => "This node no longer has it, so send the same signed transaction again",
+            Self::Never(_) => "It never will be, because another transaction has used its nonce",
         }
     }
 
@@ -317,7 +353,7 @@ impl From<LedgerError> for ApiError {
             LedgerError::NotIndexed { .. } => Self::NotIndexed(error.to_string()),
             LedgerError::Pruned { first, last } => Self::Pruned { first, last },
             error => {
-                tracing::error!(%error, "a read of the ledger failed");
+                tracing::error!(%error, "cannot read the ledger for an API request");
                 Self::Internal
             }
         }
@@ -342,7 +378,9 @@ impl ApiError {
         }
         if matches!(self, Self::Unauthenticated) {
             // Browsers do not look into a header that names several ways.
-            for way in ["Basic realm=\"Quorate: any name, the token as password\"", "Bearer"] {
+            for way in
+                ["Basic realm=\"Quorate: enter any user name, and the API token as the password\"", "Bearer"]
+            {
                 response.headers_mut().append(header::WWW_AUTHENTICATE, HeaderValue::from_static(way));
             }
         }

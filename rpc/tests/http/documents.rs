@@ -13,12 +13,12 @@ fn documented(name: &str, head: &str) -> String {
 
 #[test]
 fn the_documented_errors_are_those_of_the_code() {
-    let table = documented("reference/errors.md", "| code");
+    let table = documented("reference/errors.md", "| Code");
     assert_eq!(table, quorate_rpc::error_table(), "cargo run -p quorate-rpc --example tables errors");
 }
 
 #[test]
 fn the_documented_calls_are_those_of_the_code() {
-    let table = documented("reference/api.md", "| method");
+    let table = documented("reference/api.md", "| Method");
     assert_eq!(table, quorate_rpc::call_table(), "cargo run -p quorate-rpc --example tables calls");
 }

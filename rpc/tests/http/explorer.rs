@@ -193,7 +193,7 @@ fn every_page_says_what_there_is_and_what_there_is_not() {
     contains(&page(&node, "/explorer/transactions?query=type%20%3D%20%27minted%27", 200), &["None."]);
     contains(
         &page(&node, "/explorer/transactions?query=colour%20%3D%20%27red%27", 400),
-        &["no condition colour"],
+        &["unknown condition colour"],
     );
     contains(&page(&node, "/explorer/parameters", 200), &["block_bytes_max", "Most bytes of a block"]);
     contains(&page(&node, "/explorer/send", 404), &["no demo accounts"]);

@@ -103,7 +103,7 @@ fn a_block_forged_into_an_ended_epoch_is_neither_the_latest_nor_history() {
     for url in [thief.url(""), longer.url(""), liar(&honest, Arc::new(Mutex::new(Box::new(lie))))] {
         let client = VerifyingClient::new(Client::new(&url).unwrap(), file(&folder).load().unwrap());
         let error = client.keeping(file(&folder)).block(paid(900)).unwrap_err().to_string();
-        assert!(error.contains("does not lead to the known end"), "{error}");
+        assert!(error.contains("the verified last block of its epoch"), "{error}");
     }
 }
 

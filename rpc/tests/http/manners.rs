@@ -116,7 +116,7 @@ fn probes_are_answered_whoever_asks_and_whatever_the_load() {
     assert_eq!(get(&node, "/readyz").status, 200, "it can still be read from");
     let alone = get(&node, "/readyz?quorum=true");
     assert_eq!((alone.status, alone.header("retry-after")), (503, "1"));
-    assert!(alone.text.contains("3 make a quorum"), "{}", alone.text);
+    assert!(alone.text.contains("a quorum needs 3"), "{}", alone.text);
 }
 
 #[test]

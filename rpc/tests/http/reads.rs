@@ -142,7 +142,7 @@ fn health_says_what_the_node_is_doing() {
     let health = get(&node, "/v1/health");
     assert!(health.json()["reason"].as_str().unwrap().contains("the disk is full"));
     let ready = get(&node, "/readyz");
-    assert_eq!((ready.status, ready.text.as_str()), (503, "halted: the disk is full\n"));
+    assert_eq!((ready.status, ready.text.as_str()), (503, "the node has halted: the disk is full\n"));
     assert_eq!((get(&node, "/livez").status, get(&node, "/readyz?min_pears=1").status), (200, 400));
     assert_eq!(result(&node, "health", &Value::Null)["status"], "halted");
 }

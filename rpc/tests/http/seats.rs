@@ -63,7 +63,7 @@ fn pages_name_whoever_had_a_seat_then() {
             "validator-4 joined",
             "&lt;/script&gt; left",
             "validator-5 replaced validator-1",
-            "validator-4 got new keys",
+            "validator-4 rotated its keys",
         ],
     );
     contains(&html, &[&format!("4:{}", node.reader.tip().validators.hash()), "/explorer/blocks/5\""]);
@@ -114,7 +114,7 @@ fn a_long_history_comes_in_pages() {
         let began = Instant::now();
         let html = page(&node, &path, 200);
         println!("{path}: {:?}", began.elapsed());
-        assert_eq!(html.matches("got new keys").count(), 20);
+        assert_eq!(html.matches("rotated its keys").count(), 20);
         contains(&html, &[&format!("/blocks/{newest}\""), &format!("/blocks/{}\"", newest - 19)]);
         path = html.split_once("rel=\"next\" href=\"").unwrap().1.split_once('"').unwrap().0.to_owned();
     }
