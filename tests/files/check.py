@@ -137,7 +137,7 @@ def liar(network, a):
     url = f"http://127.0.0.1:{server.server_port}"
     _, misled = network.mount("misled", None, urls=[url])
     must("a node that lies gives EIO", fails((misled / "order").read_bytes) == "EIO")
-    until("the log names it", lambda: any("lied" in line and url in line for line in network.log("misled").open()))
+    until("the log names it", lambda: any("failed verification" in line and url in line for line in network.log("misled").open()))
     must("with a second node the truth is read", has(network.mount("two", None, urls=[url, network.urls[0]])[1] / "order", b"pay 100"))
 
 

@@ -34,8 +34,12 @@ impl Age {
     }
 
     fn run(&self, command: &mut Command, input: &[u8]) -> Result<Vec<u8>> {
-        let failed =
-            |error| FileError::Encrypted(format!("cannot run age ({error}); Debian: apt-get install age"));
+        let failed = |error| {
+            FileError::Encrypted(format!(
+                "cannot run the encryption program `age`: {error}. Check that it is installed (on Debian, \
+                 run `apt-get install age`)"
+            ))
+        };
         command.arg("--identity").arg(&self.identity);
         let mut child = command
             .stdin(Stdio::piped())
@@ -55,6 +59,8 @@ impl Age {
             return Ok(output.stdout);
         }
         let said = String::from_utf8_lossy(&output.stderr);
-        Err(FileError::Encrypted(said.lines().next().unwrap_or("age has failed").to_owned()))
+        Err(FileError::Encrypted(
+            said.lines().next().unwrap_or("`age` failed without an error message").to_owned(),
+        ))
     }
 }

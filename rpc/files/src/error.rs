@@ -10,16 +10,16 @@ pub(crate) type Result<T, E = FileError> = std::result::Result<T, E>;
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum FileError {
     /// `ENOENT`
-    #[error("there is no such file or directory")]
+    #[error("no such file or directory")]
     NotFound,
     /// `EEXIST`
-    #[error("the name is taken")]
+    #[error("a file or directory with this name already exists")]
     Exists,
     /// `ENOTDIR`
-    #[error("it is no directory")]
+    #[error("the path is not a directory")]
     NotADirectory,
     /// `EISDIR`
-    #[error("it is a directory")]
+    #[error("the path is a directory, not a file")]
     IsADirectory,
     /// `ENOTEMPTY`
     #[error("the directory is not empty")]
@@ -28,50 +28,77 @@ pub enum FileError {
     #[error("a directory cannot be moved into itself")]
     IntoItself,
     /// `EILSEQ`
-    #[error("a name is UTF-8 without control characters")]
+    #[error("invalid file name: a name must be valid UTF-8 without control characters")]
     BadName,
     /// `ENAMETOOLONG`
-    #[error("the name has more than {FILE_NAME_BYTES_MAX} bytes, or lies too deep")]
+    #[error(
+        "the file name is longer than {FILE_NAME_BYTES_MAX} bytes, or the destination of a directory move is \
+         more than 24 levels deep"
+    )]
     TooLong,
     /// `EXDEV`, at which `mv` copies.
-    #[error("one of the names stays on this machine and the other does not: copy the file")]
+    #[error(
+        "cannot rename between a temporary file that the relay keeps only in memory (such as `.*.swp`) and a \
+         file that is stored on the chain. Copy the file instead"
+    )]
     Local,
     /// `EFBIG`
-    #[error("a file has at most {} MiB", FILE_BYTES_MAX >> 20)]
+    #[error("the file exceeds the shared folder's size limit of {} MiB per file", FILE_BYTES_MAX >> 20)]
     TooBig,
     /// `ENOSPC`
-    #[error("there is no room: {0}")]
+    #[error("no space left: {0}")]
     NoRoom(&'static str),
     /// `EDQUOT`
-    #[error("the folder, or its organisation, holds as many bytes as the chain allows: remove files")]
+    #[error(
+        "the shared folder or its organisation has reached its storage quota on the chain. Remove files to \
+         free space"
+    )]
     Quota,
     /// `EACCES`
-    #[error("these keys may not write to the folder")]
+    #[error(
+        "no permission to write to the shared folder. Start the relay with --key for one of the folder's \
+         writers, or for several if the folder requires more than one signature"
+    )]
     NotWriter,
     /// `EACCES`
-    #[error("the file is encrypted: {0}")]
+    #[error("cannot encrypt or decrypt the file: {0}")]
     Encrypted(String),
     /// `EROFS`
-    #[error("the folder, or the writer's account, is frozen: an admin can thaw it")]
+    #[error(
+        "cannot write, because the shared folder's account or the writer's account is frozen. Ask an admin \
+         to unfreeze it"
+    )]
     Frozen,
     /// `ESTALE`: an entry was not as it had been read. It is tried again before anybody is told.
-    #[error("others keep changing the same entries: try again")]
+    #[error("the operation conflicted with concurrent changes to the shared folder. Try again")]
     Stale,
     /// `ESTALE`
-    #[error("somebody else has changed or removed the file since it was opened; theirs stays")]
+    #[error(
+        "another writer created, changed or removed this file after it was opened here, and the other \
+         writer's change is kept. Open the file again and retry"
+    )]
     Conflict,
     /// `EIO`
-    #[error("an entry of the folder is missing or unsound ({0:?}): run quorate files fsck")]
+    #[error(
+        "the shared folder is damaged: its data entry {0:?} is missing or invalid. Run `quorate files fsck` \
+         to list the affected files"
+    )]
     Damaged(Key),
     /// `EIO`: no node gave a proven answer, or took the transaction.
     #[error("{0}")]
     Node(String),
     /// `ETIMEDOUT`: nothing was sent.
-    #[error("earlier writes still wait for a quorum; this one was not made. Ask: quorate why")]
+    #[error(
+        "the write timed out and was not applied, because earlier writes were still pending or other \
+         transactions kept taking its nonce. Run `quorate why` to check that the chain is committing blocks, \
+         then try again"
+    )]
     Waiting,
     /// `ETIMEDOUT`
     #[error(
-        "whether the change is committed is not known; it may still be. Ask: quorate why; quorate query tx {0}"
+        "timed out waiting for the change to be committed, but it may still be committed later. Check the \
+         transaction with `quorate query tx {0}`, and run `quorate why` to see whether the chain is \
+         committing blocks"
     )]
     Unknown(TransactionId),
 }
@@ -106,7 +133,7 @@ impl FileError {
         let is_plain =
             [Errno::NOENT, Errno::EXIST, Errno::NOTDIR, Errno::ISDIR, Errno::NOTEMPTY, Errno::XDEV];
         if !is_plain.contains(&self.errno()) {
-            tracing::warn!("{self}");
+            tracing::warn!("a file operation failed: {self}");
         }
         self
     }

@@ -35,7 +35,9 @@ type Answer<T> = Result<T, nfsstat3>;
 /// When the address is taken, or others could reach it.
 pub async fn bind(relay: Relay, address: SocketAddrV4) -> io::Result<impl Future<Output = io::Result<()>>> {
     if !address.ip().is_loopback() {
-        return Err(io::Error::other("NFS asks for no password, so it listens on 127.0.0.1 only"));
+        return Err(io::Error::other(
+            "NFS has no password protection, so --nfs must be a loopback address such as 127.0.0.1",
+        ));
     }
     let server = Server { relay, written: Arc::default() };
     let listener = NFSTcpListener::bind(&address.to_string(), server.clone()).await?;

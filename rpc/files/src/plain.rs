@@ -92,7 +92,7 @@ impl Store for Plain {
         }
         let synced =
             state.log.as_mut().map_or(Ok(()), |log| log.write_all(&logged).and_then(|()| log.sync_data()));
-        synced.map_err(|error| FileError::Node(error.to_string()))
+        synced.map_err(|error| FileError::Node(format!("cannot write the change to the log file: {error}")))
     }
 
     fn may_write(&self) -> Result<()> {

@@ -11,6 +11,8 @@ static POOL: LazyLock<std::io::Result<Runtime>> =
 pub(crate) fn apart(work: impl FnOnce() + Send + 'static) {
     match &*POOL {
         Ok(pool) => drop(pool.spawn_blocking(work)),
-        Err(error) => tracing::error!(%error, "cannot start a thread"),
+        Err(error) => {
+            tracing::error!(%error, "cannot start the relay's worker threads, so a task was dropped");
+        }
     }
 }

@@ -52,8 +52,8 @@ impl Writers {
         nodes.check_index()?;
         let register =
             Instruction::RegisterAccount { account, organisation: self.organisation, roles: Roles::MEMBER };
-        nodes.transact(founder, &[register], "the folder's account cannot be made")?;
-        nodes.transact(&first_key, &second, "the folder cannot be given to its writers")?;
+        nodes.transact(founder, &[register], "cannot register the shared folder's account")?;
+        nodes.transact(&first_key, &second, "cannot initialise the shared folder and set its writers")?;
         Ok(account)
     }
 }

@@ -25,7 +25,8 @@ impl Nodes {
             return Ok(());
         }
         Err(FileError::Node(format!(
-            "--strict asks a quorum: name at least {needed} validators, each by --rpc"
+            "--strict reads from a quorum of validators, but --rpc lists too few nodes. List at least {needed} \
+             validators in --rpc"
         )))
     }
 
@@ -57,8 +58,8 @@ impl Chain {
         let deadline = Instant::now() + self.nodes.patience;
         while !self.has_reached_quorum() {
             if Instant::now() >= deadline {
-                let what =
-                    "no quorum of the validators says where it is, and reads are strict. Ask: quorate why";
+                let what = "cannot read with --strict, because fewer than a quorum of validators reported \
+                            their latest height in time. Check the nodes in --rpc, and run `quorate why`";
                 return Err(FileError::Node(what.to_owned()));
             }
             std::thread::sleep(PAUSE);

@@ -88,7 +88,10 @@ impl Chain {
         let chain = Arc::new(Self { folder, nodes, keys, strict, cache, standing, sender });
         let (height, mark) = chain.nodes.once(|node| chain.proven(node, &[Key::Mark]))?;
         if !matches!(&mark[..], [Some(mark)] if mark.value == MARK) {
-            return Err(FileError::Node(format!("{folder} is no folder; quorate files init makes one")));
+            return Err(FileError::Node(format!(
+                "the account {folder} is not a shared folder. Check the address in --folder, or create a \
+                 folder with `quorate files init`"
+            )));
         }
         chain.look_at_account()?;
         if !chain.keys.is_empty() {
@@ -97,7 +100,9 @@ impl Chain {
         if strict {
             chain.nodes.check_quorum()?;
         }
-        watch::start(&chain, height).map_err(|error| FileError::Node(error.to_string()))?;
+        watch::start(&chain, height).map_err(|error| {
+            FileError::Node(format!("cannot start the threads that watch the folder for changes: {error}"))
+        })?;
         Ok(chain)
     }
 
@@ -141,7 +146,10 @@ impl Chain {
         let proven =
             fitting(self.proven(node, &keys)?.1.into_iter().map(|one| one.map(|one| one.value)).collect());
         if proven.iter().zip(&said).any(|(proven, said)| proven.is_some() && said.is_none()) {
-            return Err(ProofError::Other("other chunks than it has sent".to_owned()).into());
+            return Err(ProofError::Other(
+                "file chunks that differ from those that the node sent".to_owned(),
+            )
+            .into());
         }
         Ok(proven)
     }

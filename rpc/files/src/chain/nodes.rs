@@ -57,7 +57,7 @@ pub(super) struct Nodes {
 impl Nodes {
     pub(super) fn new(all: Vec<Node>, trusted: LightClient, patience: Duration) -> Result<Self> {
         if all.is_empty() {
-            return Err(FileError::Node("no node is named".to_owned()));
+            return Err(FileError::Node("no node URL was given. List at least one in --rpc".to_owned()));
         }
         Ok(Self { all, current: AtomicUsize::new(0), trusted: Mutex::new(Arc::new(trusted)), patience })
     }
@@ -100,7 +100,10 @@ impl Nodes {
                 Ok(answer) => {
                     if place != first {
                         self.current.store(place, Ordering::Relaxed);
-                        tracing::info!(node = node.url, "asking another node from now on");
+                        tracing::info!(
+                            node = node.url,
+                            "switched to another node, because a request to the previous one failed"
+                        );
                     }
                     return Ok(answer);
                 }
@@ -139,7 +142,12 @@ impl Nodes {
 /// Logs an answer that no honest node gives.
 pub(super) fn named(node: &Node, error: ClientError) -> ClientError {
     if is_lie(&error) {
-        tracing::error!(node = node.url, %error, "this node has lied, or its answer was changed on the way");
+        tracing::error!(
+            node = node.url,
+            %error,
+            "a node's response failed verification. The node is faulty, dishonest or on another chain, or the \
+             response was altered in transit"
+        );
     }
     error
 }
@@ -170,10 +178,10 @@ impl From<Failures> for FileError {
         let said = all.iter().map(|(url, error)| match error {
             ClientError::Unreachable { .. } | ClientError::NotANode { .. } => error.to_string(),
             error if error.reason() == Some("unknown_method") => {
-                format!("{url} is too old for folders: upgrade it")
+                format!("{url} runs a release that does not support shared folders. Upgrade that node")
             }
             error => format!("{url}: {error}"),
         });
-        Self::Node(said.collect::<Vec<_>>().join("; "))
+        Self::Node(format!("the request failed on every node: {}", said.collect::<Vec<_>>().join("; ")))
     }
 }

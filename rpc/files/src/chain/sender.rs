@@ -44,7 +44,7 @@ pub(super) enum Fate {
 }
 
 pub(super) fn unsendable(error: DecodeError) -> FileError {
-    FileError::Node(format!("the change does not fit into a transaction: {error}"))
+    FileError::Node(format!("the change to the folder exceeds the limits of a transaction: {error}"))
 }
 
 impl Chain {
@@ -165,7 +165,7 @@ fn failure(error: ExecutionError) -> FileError {
         ExecutionError::NotDataOwner | ExecutionError::Unauthorised | ExecutionError::NotPermitted => {
             FileError::NotWriter
         }
-        error => FileError::Node(format!("the transaction has failed: {error}")),
+        error => FileError::Node(format!("the transaction that changes the folder failed: {error}")),
     }
 }
 
@@ -241,7 +241,7 @@ impl Nodes {
         if (theirs.account, theirs.nonce) != (own.account, own.nonce)
             || theirs.instructions != *own.instructions
         {
-            return Err(ProofError::Other("another transaction than was sent".to_owned()).into());
+            return Err(ProofError::Other("a different transaction from the one submitted".to_owned()).into());
         }
         Ok(Box::new(found))
     }
@@ -252,7 +252,11 @@ fn tell_later(transaction: &Transaction) -> mpsc::Sender<()> {
     let ((done, waits), id) = (mpsc::channel::<()>(), transaction.id());
     apart(move || {
         if waits.recv_timeout(TELL_AFTER) == Err(mpsc::RecvTimeoutError::Timeout) {
-            tracing::warn!(transaction = %id, "a write waits for its commit; reads go on. Ask: quorate why");
+            tracing::warn!(
+                transaction = %id,
+                "a write is still waiting to be committed. Run `quorate why` to check that the chain is \
+                 committing blocks"
+            );
         }
     });
     done

@@ -112,7 +112,7 @@ pub(super) fn listing(relay: &Relay, directory: InodeNumber) -> Result<Vec<(Name
 
 fn property(given: &DavProp) -> Result<Property> {
     let bytes = |bytes: &[u8]| {
-        Bytes::new(bytes.to_vec()).map_err(|_| FileError::NoRoom("a property has at most 4 KiB"))
+        Bytes::new(bytes.to_vec()).map_err(|_| FileError::NoRoom("a WebDAV property is limited to 4 KiB"))
     };
     Ok(Property {
         namespace: bytes(given.namespace.as_deref().unwrap_or_default().as_bytes())?,

@@ -51,7 +51,10 @@ pub async fn bind(
     stop: impl Future<Output = ()> + Send + 'static,
 ) -> io::Result<(SocketAddr, impl Future<Output = io::Result<()>>)> {
     if password.is_none() && !address.ip().is_loopback() {
-        return Err(io::Error::other("others can reach that address, so it needs --password-file"));
+        return Err(io::Error::other(
+            "other machines could access the folder at this address without a password. Set --password-file, \
+             or listen on a loopback address such as 127.0.0.1",
+        ));
     }
     let handler =
         DavHandler::builder().locksystem(MemLs::new()).read_buf_size(READ_BYTES).hide_symlinks(true);
@@ -77,7 +80,8 @@ impl Server {
                 |host: &str| host == "localhost" || host.trim_matches(['[', ']']).parse::<IpAddr>().is_ok();
             let refused = (
                 StatusCode::FORBIDDEN,
-                "call this relay localhost or 127.0.0.1, or give it --password-file\n",
+                "a relay without a password accepts only `localhost` or an IP address as the host name. \
+                 Connect to localhost or 127.0.0.1, or start the relay with --password-file\n",
             );
             return (!host.is_some_and(|host| is_own(host.host()))).then(|| refused.into_response());
         };
@@ -86,7 +90,9 @@ impl Server {
         let given = given.and_then(|both| both.splitn(2, |byte| *byte == b':').nth(1).map(blake3::hash));
         let asked = [(header::WWW_AUTHENTICATE, "Basic realm=\"Quorate\", charset=\"UTF-8\"")];
         (given != Some(password)).then(|| {
-            (StatusCode::UNAUTHORIZED, asked, "any name, and the relay's password\n").into_response()
+            let message = "the password is missing or wrong. Enter any user name, and the password from the \
+                           relay's --password-file\n";
+            (StatusCode::UNAUTHORIZED, asked, message).into_response()
         })
     }
 }

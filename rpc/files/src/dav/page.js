@@ -6,16 +6,16 @@ document.getElementById("files").addEventListener("change", async ({ target }) =
   const files = [...target.files];
   target.value = "";
   for (const [place, file] of files.entries()) {
-    say(`Storing ${file.name}, ${place + 1} of ${files.length} …`);
+    say(`Uploading ${file.name} (${place + 1} of ${files.length})…`);
     try {
       let answer = await put(file, { "If-None-Match": "*" });
       if (answer.status === 412) {
-        if (!confirm(`Replace ${file.name}?`)) continue;
+        if (!confirm(`${file.name} already exists. Replace it?`)) continue;
         answer = await put(file, {});
       }
-      if (!answer.ok) return say(`${file.name}: ${(await answer.text()) || answer.statusText}`);
+      if (!answer.ok) return say(`Upload of ${file.name} did not complete: ${(await answer.text()) || answer.statusText}`);
     } catch {
-      return say(`${file.name}: the relay has broken off. A file has at most 64 MiB.`);
+      return say(`Lost the connection to the relay while uploading ${file.name}. Check that the relay is running and that the file is no larger than 64 MiB.`);
     }
   }
   location.reload();

@@ -17,7 +17,7 @@ pub(super) async fn answer(filesystem: &Filesystem, uri: &Uri) -> Response {
     let read = filesystem
         .at(&path, |relay, number| Ok((listing(relay, number)?, relay.folder().store().may_write())));
     let Ok((children, may_write)) = read.await else {
-        return (StatusCode::NOT_FOUND, "there is no such directory\n").into_response();
+        return (StatusCode::NOT_FOUND, "no such directory\n").into_response();
     };
     // Every path is the folder's, so script and style are in the page.
     let nonce = BASE64_STANDARD.encode(rand::random::<[u8; 18]>());
@@ -39,17 +39,17 @@ pub(super) async fn answer(filesystem: &Filesystem, uri: &Uri) -> Response {
             }
             body { main {
                 h1 { "Shared folder " (title) }
-                @if title != "/" { p { a href="../" { "↑ Up" } } }
-                @if children.is_empty() { p { "It is empty." } } @else { (table(&children)) }
+                @if title != "/" { p { a href="../" { "↑ Parent directory" } } }
+                @if children.is_empty() { p { "This directory is empty." } } @else { (table(&children)) }
                 @match may_write {
                     Ok(()) => {
-                        p { label for="files" { "Add files " } input #files type="file" multiple; }
+                        p { label for="files" { "Upload files " } input #files type="file" multiple; }
                         p #progress role="status" {}
                         script nonce=(nonce) { (PreEscaped(include_str!("page.js"))) }
                     }
-                    Err(why) => p { "It can only be read: " (why) "." },
+                    Err(why) => p { "Uploads are disabled: " (why) "." },
                 }
-                footer { "This relay has checked all of it against the validators' signatures. Times are UTC." }
+                footer { "The relay verifies all data from the chain against the validators' signatures. All times are in UTC." }
             } }
         }
     };
@@ -61,7 +61,7 @@ fn table(children: &[(Name, Attributes)]) -> Markup {
     let directories_first =
         [false, true].map(|wanted| children.iter().filter(move |(_, one)| is_file(one) == wanted));
     html! { table {
-        thead { tr { th { "Name" } th.number { "Bytes" } th { "Committed" } } }
+        thead { tr { th { "Name" } th.number { "Size (bytes)" } th { "Last written" } } }
         tbody { @for (name, attributes) in directories_first.into_iter().flatten() { tr {
             @let (link, text) = (utf8_percent_encode(name.as_str(), NON_ALPHANUMERIC), shown(name.as_str()));
             td { @if is_file(attributes) { a href=(link) download { (text) } } @else { a href={ (link) "/" } { (text) "/" } } }

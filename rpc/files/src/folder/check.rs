@@ -47,7 +47,7 @@ impl Folder {
                     continue;
                 };
                 if !seen.insert(child.inode) {
-                    report.damage.push(format!("{path}: its inode has another name, too"));
+                    report.damage.push(format!("{path}: another path refers to the same inode"));
                     continue;
                 }
                 all.update(&encode(&(&path, child.kind, digest)));
@@ -94,7 +94,9 @@ fn noted<T>(found: Result<T>, path: &str, report: &mut Report) -> Result<Option<
     match found {
         Ok(found) => return Ok(Some(found)),
         Err(FileError::NotFound | FileError::Conflict) => {}
-        Err(FileError::Damaged(key)) => report.damage.push(format!("{path}: missing or unsound: {key:?}")),
+        Err(FileError::Damaged(key)) => {
+            report.damage.push(format!("{path}: the data entry {key:?} is missing or invalid"));
+        }
         Err(error) => return Err(error),
     }
     Ok(None)

@@ -101,7 +101,10 @@ impl Attempt<'_> {
                 }
             }
         }
-        Err(FileError::NoRoom("256 uploads are unfinished; quorate files fsck --repair ends them"))
+        Err(FileError::NoRoom(
+            "the folder has reached its limit of 256 unfinished uploads and removals. Try again later, or run \
+             `quorate files fsck --repair` to clean them up",
+        ))
     }
 
     pub(super) fn loose(&mut self, slot: Key) -> Result<Option<Loose>> {
@@ -159,7 +162,11 @@ impl Folder {
             deleted => deleted,
         };
         if let Err(error) = deleted {
-            tracing::warn!(%error, "old chunks stay until the next sweep");
+            tracing::warn!(
+                %error,
+                "the change was committed, but deleting the file's old chunks failed. They take up space \
+                 until a relay cleans them up or you run `quorate files fsck --repair`"
+            );
         }
     }
 

@@ -186,7 +186,7 @@ impl Folder {
             let mut inode = before.clone();
             amend(&mut inode);
             if encode(&inode.properties).len() > PROPERTIES_BYTES_MAX {
-                return Err(FileError::NoRoom("a file has at most 4 KiB of properties"));
+                return Err(FileError::NoRoom("a file's WebDAV properties are limited to 4 KiB in total"));
             }
             if inode != before {
                 let is_timed = inode.kind == Kind::Directory && inode.modified_ms != before.modified_ms;

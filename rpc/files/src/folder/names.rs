@@ -20,7 +20,8 @@ pub(crate) const MOVE_DEPTH_MAX: usize = 24;
 /// Buckets of an empty directory that go with it.
 const EMPTY_BUCKETS: usize = 3;
 
-const FULL: FileError = FileError::NoRoom("this part of the directory is full; choose another name");
+const FULL: FileError =
+    FileError::NoRoom("the directory's hash bucket for this name is full. Choose another name");
 
 impl Attempt<'_> {
     fn put_leaf(&mut self, directory: InodeNumber, Leaf { number, children }: Leaf) -> Result<()> {

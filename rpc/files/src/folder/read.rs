@@ -46,7 +46,9 @@ impl Folder {
     }
 
     fn decrypted(&self, version: &Version) -> Result<Arc<Vec<u8>>> {
-        let age = self.age.as_ref().ok_or_else(|| FileError::Encrypted("give the relay --age".to_owned()))?;
+        let no_identity = "the file is encrypted, but the relay has no key for it. Restart the relay with \
+                           --age and the identity file of one of the file's recipients";
+        let age = self.age.as_ref().ok_or_else(|| FileError::Encrypted(no_identity.to_owned()))?;
         let known = lock(&self.decrypted).get(&version.contents.digest).cloned();
         let plain = known.map_or_else(|| age.decrypt(&self.whole(version)?).map(Arc::new), Ok)?;
         if plain.len() as u64 != version.contents.length() {

@@ -16,7 +16,10 @@ pub struct Mounted(Infallible);
 /// # Errors
 /// Always returns [`io::ErrorKind::Unsupported`].
 pub fn mount(_relay: Relay, _place: &Path) -> io::Result<Mounted> {
-    Err(io::Error::new(io::ErrorKind::Unsupported, "FUSE mounts need Linux"))
+    Err(io::Error::new(
+        io::ErrorKind::Unsupported,
+        "mounting a shared folder with FUSE is supported only on Linux",
+    ))
 }
 
 impl Mounted {

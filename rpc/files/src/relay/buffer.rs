@@ -18,7 +18,9 @@ impl Room {
     fn take(&self, bytes: u64) -> Result<()> {
         let more = |held| Some(held + bytes).filter(|held| *held <= GATHERED_BYTES_MAX);
         let taken = self.0.fetch_update(Ordering::Relaxed, Ordering::Relaxed, more);
-        taken.map(drop).map_err(|_| FileError::NoRoom("files of 512 MiB are being written; close some"))
+        let full =
+            "the relay's 512 MiB buffer for uncommitted writes is full. Close some files and try again";
+        taken.map(drop).map_err(|_| FileError::NoRoom(full))
     }
 
     fn give_back(&self, bytes: u64) {
