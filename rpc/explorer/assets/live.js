@@ -43,7 +43,7 @@ function addCopyButtons(root) {
     button.type = "button";
     button.className = "copy";
     button.setAttribute("aria-label", `Copy ${text.slice(0, 8)}`);
-    button.title = "Copy";
+    button.title = "Copy to clipboard";
     button.addEventListener("click", async () => {
       await copy(text);
       button.classList.add("done");
@@ -98,7 +98,7 @@ function follow(live) {
     source.addEventListener("error", () => {
       if (!lost.isConnected) {
         const time = new Date(Date.now() - skew).toISOString().slice(11, 19);
-        lost.textContent = `✗ This node does not answer. What is shown is of ${time} UTC.`;
+        lost.textContent = `✗ Lost the connection to this node at ${time} UTC. The data below may be out of date. Reconnecting…`;
         live.before(lost);
       }
       // A browser comes back by itself only after some errors.
@@ -108,7 +108,7 @@ function follow(live) {
 
   pause.addEventListener("click", () => {
     paused = !paused;
-    pause.textContent = paused ? "Go on" : "Pause";
+    pause.textContent = paused ? "Resume" : "Pause";
     renew();
   });
   addEventListener("pointerdown", () => { pressed = true; });

@@ -30,7 +30,7 @@ const quorateVerifier = (() => {
       try {
         return run([savedText, genesisText, pin ?? "", known ?? ""]);
       } catch (error) {
-        return { valid: false, chain_id: null, reason: `The file is too much for this browser: ${error.message}.` };
+        return { valid: false, chain_id: null, reason: `The verifier failed in this browser: ${error.message}. The file may be too large. Try "quorate proof verify" instead.` };
       }
     },
   };

@@ -11,7 +11,7 @@
   // What the browser does not keep lasts as long as the page.
   const unkept = new Map();
 
-  const VERDICTS = { ok: "✓ Proven", warn: "⚠ Not checked yet", bad: "✗ Not proven" };
+  const VERDICTS = { ok: "✓ Verified", warn: "⚠ Not verified yet", bad: "✗ Verification failed" };
 
   function show(verdict, why, detail, title = VERDICTS[verdict]) {
     const line = document.createElement("p");
@@ -33,33 +33,33 @@
     const name = `quorate-known-${chain}`;
     const found = quorateVerifier.verify(saved ?? "", genesis, { pin: at("epoch").value.trim(), known: recall(name) });
     if (found.known) remember(name, found.known);
-    const kept = unkept.has(name) ? "This browser does not keep that: note it, and pin it the next time." : "This browser keeps that.";
-    const known = recall(name) ? `The validators are known up to ${found.trusted}. ${kept}` : "No change of the validators is known yet.";
+    const kept = unkept.has(name) ? "This browser will not remember it, so write it down and enter it next time." : "This browser has saved it for your next visit.";
+    const known = recall(name) ? `The latest verified checkpoint is ${found.trusted}. ${kept}` : "No validator set change has been verified yet.";
     at("known").textContent = found.trusted ? known : found.reason;
     at("forget").hidden = !recall(name);
     return found;
   }
 
   function showFork({ reason, evidence }) {
-    show("bad", reason, null, evidence ? "✗ Not proven, a fork" : "✗ Evidence of a fork");
+    show("bad", reason, null, evidence ? "✗ Rejected because of a fork" : "✗ Evidence of a fork");
     if (!evidence) return;
     const href = URL.createObjectURL(new Blob([evidence], { type: "application/json" }));
-    add("a", { href, download: "quorate-fork.json", textContent: "Keep the evidence, and give it to the members" });
+    add("a", { href, download: "quorate-fork.json", textContent: "Download the evidence of the fork, and send it to the network's members" });
   }
 
   function check() {
     const found = genesis === null ? null : verify();
     if (saved === null) return;
-    if (found === null) return show("warn", "choose the genesis document that you trust.");
+    if (found === null) return show("warn", "select a genesis document that you trust.");
     if (found.forked) return showFork(found);
     if (!found.valid) return show("bad", found.reason);
     const time = new Date(found.timestamp_ms).toISOString().replace("T", " ").replace("Z", " UTC");
     const { prove, ...asked } = found.params;
     const question = [found.method, ...Object.entries(asked).map(([name, value]) => `${name} ${value}`)].join(", ");
-    const answer = found.value === null ? "there is no such thing" : "this is the answer";
-    show("ok", `asked for ${question}: ${answer}, as of block ${found.height}, ${time}.`, found.value && found.text);
+    const answer = found.value === null ? "the requested item does not exist" : "the result below is valid";
+    show("ok", `${answer}, as of block ${found.height} (${time}). Query: ${question}.`, found.value && found.text);
     if (found.ended === undefined) return;
-    const textContent = `⚠ Epoch ${found.ended}, whose keys signed this, is over. Who has stolen them since could have made this file.`;
+    const textContent = `⚠ This proof was signed in epoch ${found.ended}, which has ended. An attacker who has since stolen that epoch's validator keys could have forged it.`;
     add("p", { className: "badge warn", textContent });
   }
 
@@ -96,7 +96,7 @@
     remember(PINNED, genesis);
     if (chain && typed) remember(`quorate-epoch-${chain}`, typed);
     at("epoch").value = typed || (recall(`quorate-epoch-${chain}`) ?? "");
-    at("pinned").textContent = chain ? `Pinned: chain ${chain}. Is it the one that your organisation was given?` : `${reason} None is pinned.`;
+    at("pinned").textContent = chain ? `Trusted chain id: ${chain}. Check that it matches the chain id that your organisation was given.` : `${reason} No genesis document is selected.`;
     at("known").textContent = "";
     at("forget").hidden = true;
     check();
@@ -131,7 +131,7 @@
     // The file at hand may be the very one that what was known has refused.
     saved = null;
     at("proof").value = "";
-    show("warn", "choose a proof.");
+    show("warn", "select a proof file.");
     check();
   });
 
@@ -142,13 +142,13 @@
 
   const take = document.createElement("button");
   take.type = "button";
-  take.textContent = "Pin this node's";
+  take.textContent = "Trust this node's genesis document";
   take.addEventListener("click", async () => pin(await (await fetch("/v1/genesis", { cache: "no-store" })).text()));
   at("pinned").after(take);
   const named = new URLSearchParams(location.search).get("proof");
   if (named?.startsWith("/explorer/proofs/")) {
     const answer = await fetch(named);
-    if (!answer.ok) return show("bad", "this node has no such proof.");
+    if (!answer.ok) return show("bad", "this node did not return the requested proof.");
     saved = await answer.text();
     check();
   }

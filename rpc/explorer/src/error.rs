@@ -67,7 +67,7 @@ impl From<LedgerError> for ExplorerError {
                 message: format!("this node keeps that for heights {first} to {last} only"),
             },
             error => {
-                tracing::error!(%error, "a read of the ledger failed");
+                tracing::error!(%error, "cannot read the ledger for an explorer page");
                 Self::Internal
             }
         }

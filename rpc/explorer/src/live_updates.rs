@@ -69,8 +69,13 @@ pub(crate) async fn render_while_watched(explorer: Explorer) {
                         modified
                     });
                 }
-                Ok(Err(error)) => tracing::debug!(%error, page = live.name(), "a live page cannot be made"),
-                Err(_) => tracing::warn!(page = live.name(), "a live page takes too long"),
+                Ok(Err(error)) => {
+                    tracing::debug!(%error, page = live.name(), "cannot render a live explorer page")
+                }
+                Err(_) => tracing::warn!(
+                    page = live.name(),
+                    "skipped an update of a live explorer page, because rendering it timed out"
+                ),
             }
         }
     }

@@ -164,9 +164,9 @@ fn a_browser_uploads_to_a_folder_downloads_from_it_and_verifies_the_evidence() {
         }
     }
     browser.click("main a[href^='/explorer/verify']");
-    browser.wait_for_text("#verdict", "Not checked yet");
+    browser.wait_for_text("#verdict", "Not verified yet");
     browser.click("#verify button");
-    browser.wait_for_text("#verdict", "Proven");
+    browser.wait_for_text("#verdict", "✓ Verified");
     let proven = browser.text("#value").unwrap();
     assert_says(
         &proven,
@@ -223,7 +223,7 @@ fn the_overview_says_who_is_missing_and_recovers_by_itself() {
     scene.browser.keep_screenshot("one-stopped");
     let since = Instant::now();
     scene.devnet.signal(2, Signal::STOP);
-    let said = scene.browser.wait_for_text("#health", "Halted");
+    let said = scene.browser.wait_for_text("#health", "✗ No quorum");
     println!("two stopped: said after {:.1} s: {said}", since.elapsed().as_secs_f64());
     assert!(said.contains("validator 2") && said.contains("3 are needed"), "{said}");
     scene.browser.keep_screenshot("two-stopped");
@@ -258,9 +258,9 @@ fn a_visitor_verifies_in_the_browser_and_from_a_file_of_their_own() {
     let paid = scene.transfer(b"rent");
     scene.open(&format!("/explorer/transactions/{}", paid.id()));
     scene.browser.click("main a[href^='/explorer/verify']");
-    scene.browser.wait_for_text("#verdict", "Not checked yet");
+    scene.browser.wait_for_text("#verdict", "Not verified yet");
     scene.browser.click("#verify button");
-    let said = scene.browser.wait_for_text("#verdict", "Proven");
+    let said = scene.browser.wait_for_text("#verdict", "✓ Verified");
     assert!(
         said.contains("as of block 1") && scene.browser.text("#value").unwrap().contains("72656e74"),
         "{said}"
@@ -284,9 +284,11 @@ fn a_visitor_verifies_in_the_browser_and_from_a_file_of_their_own() {
     scene.browser.open(&format!("file://{page}"));
     scene.browser.fill("#genesis", &scene.devnet.dir().join("genesis.json").display().to_string());
     scene.browser.wait_for_text("#pinned", &scene.devnet.manifest().chain_id.to_string());
-    for (file, verdict) in
-        [(&proof, "✓ Proven"), (&forged, "✗ Not proven"), (&absent, "there is no such thing")]
-    {
+    for (file, verdict) in [
+        (&proof, "✓ Verified"),
+        (&forged, "✗ Verification failed"),
+        (&absent, "the requested item does not exist"),
+    ] {
         scene.browser.fill("#proof", file);
         scene.browser.wait_for_text("#verdict", verdict);
     }
@@ -313,24 +315,24 @@ fn the_browser_keeps_what_it_has_learnt_and_holds_to_a_pin() {
     // Each is a new visit.
     let verify = |file: &str, verdict: &str| {
         scene.open("/explorer/verify");
-        browser.wait_for_text("#pinned", "Pinned");
+        browser.wait_for_text("#pinned", "Trusted chain id");
         browser.fill("#proof", file);
         browser.wait_for_text("#verdict", verdict);
     };
     scene.open("/explorer/verify");
     browser.fill("#genesis", genesis);
-    browser.wait_for_text("#pinned", "Pinned");
-    verify(forged, "✓ Proven");
-    verify(new, "✓ Proven");
-    verify(old, "Epoch 0, whose keys signed this, is over");
-    verify(forged, "✗ Not proven, a fork");
+    browser.wait_for_text("#pinned", "Trusted chain id");
+    verify(forged, "✓ Verified");
+    verify(new, "✓ Verified");
+    verify(old, "signed in epoch 0, which has ended");
+    verify(forged, "✗ Rejected because of a fork");
     browser.wait_for_text("#known", pin);
     look("fork");
     let evidence = browser.download("#verdict a", "quorate-fork.json");
     assert!(succeed(&["proof", "verify", &evidence, "--genesis", genesis]).contains("The evidence holds"));
     browser.click("#forget");
     verify(&evidence, "✗ Evidence of a fork");
-    verify(forged, "✓ Proven");
+    verify(forged, "✓ Verified");
 
     for (typed, file, verdict) in [
         (&pin[..20], new, "not 64 hex digits"),
@@ -341,6 +343,6 @@ fn the_browser_keeps_what_it_has_learnt_and_holds_to_a_pin() {
         browser.fill("#epoch", &format!("{typed}\n"));
         verify(file, verdict);
     }
-    verify(new, "✓ Proven");
+    verify(new, "✓ Verified");
     look("pinned");
 }

@@ -19,8 +19,8 @@ impl IntoResponse for PageError {
         let status = self.0.status();
         let title = match status {
             StatusCode::NOT_FOUND => "Not found",
-            status if status.is_client_error() => "That is not understood",
-            _ => "That did not work",
+            status if status.is_client_error() => "Cannot process this request",
+            _ => "The request failed",
         };
         (status, layout::message_page(title, &self.0.to_string())).into_response()
     }

@@ -72,7 +72,7 @@ pub(crate) fn amount(reader: &Reader, amount: Amount, asset: AssetId) -> Markup 
         },
         _ if asset == AssetId::NATIVE => html! { strong { (amount) } " " (NATIVE_SYMBOL) },
         // Nothing is there of it.
-        _ => html! { strong { (amount) } " units of " (asset_link(asset)) },
+        _ => html! { strong { (amount) } " base units of the asset " (asset_link(asset)) },
     }
 }
 
@@ -115,7 +115,7 @@ pub(crate) fn moment(at: TimestampMs) -> Markup {
 /// A validator by its name where the set of its epoch is at hand, by its seat otherwise.
 pub(crate) fn validator(index: ValidatorIndex, set: Option<&ValidatorSet>) -> Markup {
     match set.and_then(|set| set.get(index)) {
-        Some(validator) => html! { span title={ "validator " (index) } { (shown(&validator.name)) } },
+        Some(validator) => html! { span title={ "Validator index " (index) } { (shown(&validator.name)) } },
         None => html! { "validator " (index) },
     }
 }
@@ -141,7 +141,9 @@ pub(crate) fn readable(bytes: &[u8]) -> String {
 /// From which height on a node looks that does not have all blocks.
 pub(crate) fn looked_from(reader: &Reader) -> Option<String> {
     let first = reader.shelf().is_pruned().then(|| reader.first_block())?;
-    Some(format!("This node keeps the blocks from height {first} on; an archive node has the older ones."))
+    Some(format!(
+        "This node stores only the blocks from height {first} onwards. Use an archive node for older blocks."
+    ))
 }
 
 #[cfg(test)]

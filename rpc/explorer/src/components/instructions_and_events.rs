@@ -17,24 +17,24 @@ use quorate_types::{AccountId, Digest, OrganisationId, PublicKey};
 /// What a transaction asks for, in two words.
 pub(crate) const fn kind(instruction: &Instruction) -> &'static str {
     match instruction {
-        Instruction::RegisterOrganisation { .. } => "New organisation",
-        Instruction::SetOrganisationStatus { .. } => "Organisation's status",
-        Instruction::RegisterAccount { .. } => "New account",
-        Instruction::SetAccountKeys { .. } => "Account's keys",
-        Instruction::SetAccountRoles { .. } => "Account's roles",
-        Instruction::SetAccountStatus { .. } => "Account's status",
-        Instruction::SetAccountOrganisation { .. } => "Account's organisation",
-        Instruction::SetParameters { .. } => "Parameters and rules",
-        Instruction::NameAdmin { .. } => "Admin by vote",
-        Instruction::ChangeSeat { .. } => "Validator's seat",
+        Instruction::RegisterOrganisation { .. } => "Register organisation",
+        Instruction::SetOrganisationStatus { .. } => "Set organisation status",
+        Instruction::RegisterAccount { .. } => "Register account",
+        Instruction::SetAccountKeys { .. } => "Set account keys",
+        Instruction::SetAccountRoles { .. } => "Set account roles",
+        Instruction::SetAccountStatus { .. } => "Set account status",
+        Instruction::SetAccountOrganisation { .. } => "Set account organisation",
+        Instruction::SetParameters { .. } => "Set chain parameters",
+        Instruction::NameAdmin { .. } => "Appoint admin",
+        Instruction::ChangeSeat { .. } => "Validator set change",
         Instruction::Transfer { .. } => "Transfer",
-        Instruction::CreateAsset { .. } => "New asset",
+        Instruction::CreateAsset { .. } => "Create asset",
         Instruction::Mint { .. } => "Mint",
         Instruction::Burn { .. } => "Burn",
-        Instruction::FreezeHolder { .. } => "Holder's freeze",
+        Instruction::FreezeHolder { .. } => "Freeze or unfreeze holder",
         Instruction::PutData { .. } => "Write data",
         Instruction::DeleteData { .. } => "Delete data",
-        Instruction::TransferData { .. } => "Give data",
+        Instruction::TransferData { .. } => "Transfer data entry",
         Instruction::AnchorDocument { .. } => "Anchor document",
         Instruction::RequireBalance { .. }
         | Instruction::RequireData { .. }
@@ -46,79 +46,85 @@ pub(crate) const fn kind(instruction: &Instruction) -> &'static str {
 pub(crate) fn instruction(reader: &Reader, actor: AccountId, instruction: &Instruction) -> Markup {
     match instruction {
         Instruction::RegisterOrganisation { organisation: id, name } => html! {
-            "Register the organisation " strong { (shown(name)) } ", " (organisation_link(*id))
+            "Register the organisation " strong { (shown(name)) } " with the id " (organisation_link(*id))
         },
         Instruction::SetOrganisationStatus { organisation: id, status } => html! {
             (verb(*status)) " the organisation " (organisation_link(*id))
         },
         Instruction::RegisterAccount { account, organisation: of, roles } => html! {
-            "Register the account " (account_link(*account)) " as " (role_names(*roles)) (of_organisation(*of))
+            "Register the account " (account_link(*account)) (of_organisation(*of)) " with the roles: " (role_names(*roles))
         },
         Instruction::SetAccountKeys { account, keys, threshold } => html! {
-            "Let " (account_link(*account)) " be acted for by " (acting_keys(keys, *threshold))
+            "Set the signing keys of " (account_link(*account)) " to " (acting_keys(keys, *threshold))
         },
         Instruction::SetAccountRoles { account, roles } => html! {
-            "Make " (account_link(*account)) " " (role_names(*roles))
+            "Set the roles of " (account_link(*account)) " to: " (role_names(*roles))
         },
         Instruction::SetAccountStatus { account, status } => html! {
             (verb(*status)) " the account " (account_link(*account))
         },
         Instruction::SetAccountOrganisation { account, organisation: id } => html! {
-            "Let " (account_link(*account)) " act for the organisation " (organisation_link(*id))
+            "Assign the account " (account_link(*account)) " to the organisation " (organisation_link(*id))
         },
         Instruction::SetParameters { parameters: _, rules, approvals } => html! {
-            "Set " a href="/explorer/parameters" { "the chain's parameters" } " and version " (rules) " of its rules" (approved(approvals.len()))
+            "Set the " a href="/explorer/parameters" { "chain parameters" } " and protocol version " (rules)
+            (approved(approvals.len()))
         },
         Instruction::NameAdmin { account, approvals } => html! {
-            "Make " (account_link(*account)) " an admin of the chain" (approved(approvals.len()))
+            "Appoint " (account_link(*account)) " as a chain admin" (approved(approvals.len()))
         },
         Instruction::ChangeSeat { leaves, card, approvals, presence: _ } => html! {
             (seat_change(*leaves, card.as_deref())) (approved(approvals.len()))
         },
         Instruction::Transfer { to, asset: of, amount, memo } => html! {
             "Transfer " (sum(reader, *amount, *of)) " from " (account_link(actor)) " to " (account_link(*to))
-            @if !memo.is_empty() { ", memo " q.bytes { (readable(memo)) } }
+            @if !memo.is_empty() { " with the memo " q.bytes { (readable(memo)) } }
         },
         Instruction::CreateAsset { symbol, decimals, rules: allowed, supply_max, supply } => html! {
-            "Create the asset " strong { (shown(symbol)) } " of " (account_link(actor)) ", "
-            (count(usize::from(*decimals), "decimal")) ", " (rules(*allowed)) ", " (supply.with_decimals(*decimals)) " to begin with"
-            @if let Some(most) = supply_max { ", at most " (most.with_decimals(*decimals)) }
+            "Create the asset " strong { (shown(symbol)) } " (" (rules(*allowed)) ") with the issuer "
+            (account_link(actor)) ", " (count(usize::from(*decimals), "decimal")) " and an initial supply of "
+            (supply.with_decimals(*decimals))
+            @if let Some(most) = supply_max { ", capped at " (most.with_decimals(*decimals)) }
         },
         Instruction::Mint { asset: of, to, amount } => html! {
-            "Mint " (sum(reader, *amount, *of)) " for " (account_link(*to))
+            "Mint " (sum(reader, *amount, *of)) " to " (account_link(*to))
         },
         Instruction::Burn { asset: of, amount } => html! {
-            "Burn " (sum(reader, *amount, *of)) " of " (account_link(actor))
+            "Burn " (sum(reader, *amount, *of)) " held by " (account_link(actor))
         },
         Instruction::FreezeHolder { asset: of, holder, frozen } => html! {
-            (if *frozen { "Freeze" } else { "Thaw" }) " what " (account_link(*holder)) " holds of " (asset_link(*of))
+            (if *frozen { "Freeze" } else { "Unfreeze" }) " the balance of " (asset_link(*of)) " held by " (account_link(*holder))
         },
         Instruction::PutData { namespace, key, value } => html! {
-            "Write " (count(value.len(), "byte")) " to " (data_link(*namespace, key))
+            "Write " (count(value.len(), "byte")) " to the data entry " (data_link(*namespace, key))
             @if !value.is_empty() { ": " q.bytes { (readable(value)) } }
         },
-        Instruction::DeleteData { namespace, key } => html! { "Delete " (data_link(*namespace, key)) },
+        Instruction::DeleteData { namespace, key } => {
+            html! { "Delete the data entry " (data_link(*namespace, key)) }
+        }
         Instruction::TransferData { namespace, key, to } => html! {
-            "Give " (data_link(*namespace, key)) " to " (account_link(*to))
+            "Transfer ownership of the data entry " (data_link(*namespace, key)) " to " (account_link(*to))
         },
         Instruction::AnchorDocument { digest, size, metadata } => html! {
-            "Anchor the document " (full(&digest.to_string())) ", " (size) " bytes"
-            @if !metadata.is_empty() { ", " q.bytes { (readable(metadata)) } }
+            "Anchor a document of " (size) " bytes with the digest " (full(&digest.to_string()))
+            @if !metadata.is_empty() { " and the metadata " q.bytes { (readable(metadata)) } }
         },
         Instruction::RequireBalance { account, asset: of, at_least } => html! {
-            "Only if " (account_link(*account)) " holds at least " (sum(reader, *at_least, *of))
+            "Require that " (account_link(*account)) " holds at least " (sum(reader, *at_least, *of))
         },
         Instruction::RequireData { namespace, key, digest } => {
-            html! { "Only if " (has_digest(data_link(*namespace, key), digest.as_ref())) }
+            html! { "Require that " (has_digest(data_link(*namespace, key), digest.as_ref())) }
         }
-        Instruction::RequireHeightBelow { height } => html! { "Only below height " (height) },
+        Instruction::RequireHeightBelow { height } => {
+            html! { "Require that the block height is below " (height) }
+        }
     }
 }
 
 fn acting_keys(keys: &[AccountKey], threshold: u16) -> Markup {
     html! {
-        @if keys.is_empty() { "the key that it is named after" } @else {
-            "keys that reach " (threshold) ":"
+        @if keys.is_empty() { "its original key (the public key that is its address)" } @else {
+            "these keys, whose signatures must reach a total weight of " (threshold) ":"
             ul { @for key in keys { li { (full(&key.key.to_string())) ", weight " (key.weight) } } }
         }
     }
@@ -128,29 +134,31 @@ fn seat_change(leaves: Option<PublicKey>, card: Option<&Card>) -> Markup {
     let name = |card: &Card| shown(&card.validator.name).to_string();
     match (leaves, card) {
         (Some(leaves), Some(card)) if leaves == card.validator.identity => html! {
-            "Give the validator " strong { (name(card)) } " new keys"
+            "Rotate the keys of the validator " strong { (name(card)) }
         },
         (Some(leaves), Some(card)) => html! {
-            "Give the seat of the validator with the identity key " (full(&leaves.to_string())) " to " strong { (name(card)) }
+            "Replace the validator that has the identity key " (full(&leaves.to_string())) " with " strong { (name(card)) }
         },
         (Some(leaves), None) => html! {
-            "Take the seat of the validator with the identity key " (full(&leaves.to_string()))
+            "Remove the validator with the identity key " (full(&leaves.to_string()))
         },
-        (None, Some(card)) => html! { "Give a seat among the validators to " strong { (name(card)) } },
-        (None, None) => html! { "Change no seat" },
+        (None, Some(card)) => html! { "Add the validator " strong { (name(card)) } },
+        (None, None) => html! { "Leave the validator set unchanged" },
     }
 }
 
 /// How many validators have decided so.
 fn approved(by: usize) -> String {
-    format!(", as {} approved", count(by, "validator"))
+    format!(" (approved by {})", count(by, "validator"))
 }
 
 /// What is asked of a data entry.
 fn has_digest(entry: Markup, digest: Option<&Digest>) -> Markup {
     match digest {
-        Some(digest) => html! { (entry) " has a value with the digest " (full(&digest.to_string())) },
-        None => html! { "there is no " (entry) },
+        Some(digest) => {
+            html! { "the data entry " (entry) " has a value with the digest " (full(&digest.to_string())) }
+        }
+        None => html! { "the data entry " (entry) " does not exist" },
     }
 }
 
@@ -161,77 +169,85 @@ pub(crate) fn event(reader: &Reader, event: &Event) -> Markup {
             "The organisation " (organisation_link(*id)) " was registered"
         },
         Event::OrganisationStatusSet { organisation: id, status } => html! {
-            "The organisation " (organisation_link(*id)) " is " (state(*status)) " now"
+            "The organisation " (organisation_link(*id)) " is now " (state(*status))
         },
         Event::AccountRegistered { account, organisation: of, roles } => html! {
-            "The account " (account_link(*account)) " was made, " (role_names(*roles)) (of_organisation(*of))
+            "The account " (account_link(*account)) " was registered" (of_organisation(*of))
+            " with the roles: " (role_names(*roles))
         },
-        Event::AccountKeysSet { account } => html! { "Other keys act for " (account_link(*account)) " now" },
+        Event::AccountKeysSet { account } => {
+            html! { "The signing keys of " (account_link(*account)) " were replaced" }
+        }
         Event::AccountRolesSet { account, roles } => html! {
-            "The account " (account_link(*account)) " is " (role_names(*roles)) " now"
+            "The roles of " (account_link(*account)) " were set to: " (role_names(*roles))
         },
         Event::AccountStatusSet { account, status } => html! {
-            "The account " (account_link(*account)) " is " (state(*status)) " now"
+            "The account " (account_link(*account)) " is now " (state(*status))
         },
         Event::Transferred { from, to, asset: of, amount } => html! {
-            (sum(reader, *amount, *of)) " went from " (account_link(*from)) " to " (account_link(*to))
+            (sum(reader, *amount, *of)) " was transferred from " (account_link(*from)) " to " (account_link(*to))
         },
         Event::AssetCreated { asset: id, issuer } => html! {
-            "The asset " (asset_link(*id)) " of " (account_link(*issuer)) " was created"
+            "The asset " (asset_link(*id)) " was created by " (account_link(*issuer))
         },
         Event::Minted { asset: of, to, amount } => html! {
-            (sum(reader, *amount, *of)) " was minted for " (account_link(*to))
+            (sum(reader, *amount, *of)) " was minted to " (account_link(*to))
         },
         Event::Burned { asset: of, from, amount } => html! {
-            (sum(reader, *amount, *of)) " of " (account_link(*from)) " was burned"
+            (sum(reader, *amount, *of)) " held by " (account_link(*from)) " was burned"
         },
         Event::HolderFrozen { asset: of, holder, frozen } => html! {
-            "What " (account_link(*holder)) " holds of " (asset_link(*of)) " is "
-            (if *frozen { "frozen" } else { "free" }) " now"
+            "The balance of " (asset_link(*of)) " held by " (account_link(*holder)) " was "
+            (if *frozen { "frozen" } else { "unfrozen" })
         },
-        Event::DataPut { namespace, key } => html! { (data_link(*namespace, key)) " was written" },
-        Event::DataDeleted { namespace, key } => html! { (data_link(*namespace, key)) " was deleted" },
+        Event::DataPut { namespace, key } => html! {
+            "The data entry " (data_link(*namespace, key)) " was written"
+        },
+        Event::DataDeleted { namespace, key } => html! {
+            "The data entry " (data_link(*namespace, key)) " was deleted"
+        },
         Event::DataTransferred { namespace, key, from, to } => html! {
-            (data_link(*namespace, key)) " went from " (account_link(*from)) " to " (account_link(*to))
+            "Ownership of the data entry " (data_link(*namespace, key)) " was transferred from "
+            (account_link(*from)) " to " (account_link(*to))
         },
         Event::DocumentAnchored { account, digest } => html! {
-            "The document " (full(&digest.to_string())) " was anchored by " (account_link(*account))
+            "The document with the digest " (full(&digest.to_string())) " was anchored by " (account_link(*account))
         },
         Event::AccountOrganisationSet { account, organisation: id } => html! {
-            (account_link(*account)) " acts for the organisation " (organisation_link(*id)) " now"
+            "The account " (account_link(*account)) " was assigned to the organisation " (organisation_link(*id))
         },
         Event::ParametersSet { rules } => html! {
-            a href="/explorer/parameters" { "The chain's parameters" } " were set; it goes by version " (rules) " of its rules"
+            "The " a href="/explorer/parameters" { "chain parameters" } " were set, with protocol version " (rules)
         },
         Event::SeatChanged { left, joined } => html! {
             @match (left, joined) {
                 (Some(left), Some(joined)) if left == joined => {
-                    "The validator with the identity key " (full(&joined.to_string())) " has new keys"
+                    "The validator with the identity key " (full(&joined.to_string())) " rotated its keys"
                 }
                 _ => {
                     @if let Some(left) = left {
-                        "The validator with the identity key " (full(&left.to_string())) " has lost its seat. "
+                        "The validator with the identity key " (full(&left.to_string())) " left the validator set. "
                     }
                     @if let Some(joined) = joined {
-                        "The one with the identity key " (full(&joined.to_string())) " has got a seat."
+                        "The validator with the identity key " (full(&joined.to_string())) " joined the validator set."
                     }
                 }
             }
         },
         Event::AdminNamed { account } => html! {
-            "The validators made " (account_link(*account)) " an admin of the chain"
+            "The validators appointed " (account_link(*account)) " as a chain admin"
         },
     }
 }
 
 fn of_organisation(id: Option<OrganisationId>) -> Markup {
-    html! { @if let Some(id) = id { " of the organisation " (organisation_link(id)) } }
+    html! { @if let Some(id) = id { " in the organisation " (organisation_link(id)) } }
 }
 
 /// Roles by name.
 pub(crate) fn role_names(roles: Roles) -> String {
     let names: Vec<_> = roles.names().collect();
-    if names.is_empty() { "without a role".to_owned() } else { names.join(", ") }
+    if names.is_empty() { "none".to_owned() } else { names.join(", ") }
 }
 
 /// A status by name.
@@ -245,7 +261,7 @@ pub(crate) const fn state(status: AccountStatus) -> &'static str {
 
 const fn verb(status: AccountStatus) -> &'static str {
     match status {
-        AccountStatus::Active => "Thaw",
+        AccountStatus::Active => "Reactivate",
         AccountStatus::Frozen => "Freeze",
         AccountStatus::Closed => "Close",
     }
@@ -253,7 +269,7 @@ const fn verb(status: AccountStatus) -> &'static str {
 
 /// What may happen to an asset.
 pub(crate) fn rules(rules: AssetRules) -> String {
-    let all = [(rules.mint, "may be minted"), (rules.burn, "may be burned"), (rules.freeze, "may be frozen")];
+    let all = [(rules.mint, "mintable"), (rules.burn, "burnable"), (rules.freeze, "freezable")];
     let allowed: Vec<_> = all.into_iter().filter(|(allowed, _)| *allowed).map(|(_, what)| what).collect();
-    if allowed.is_empty() { "fixed".to_owned() } else { allowed.join(", ") }
+    if allowed.is_empty() { "not mintable, burnable or freezable".to_owned() } else { allowed.join(", ") }
 }

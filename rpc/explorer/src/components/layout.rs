@@ -34,13 +34,13 @@ pub(crate) fn page(title: &str, body: &Markup) -> Markup {
                 script src=(static_files::LIVE.path()) defer {}
             }
             body {
-                a.skip href="#main" { "To the content" }
+                a.skip href="#main" { "Skip to content" }
                 header {
                     a.brand href="/explorer" { "Quorate" }
                     form role="search" action="/explorer/search" method="get" {
                         input type="search" name="q" required maxlength="128" autocomplete="off"
                             spellcheck="false" aria-label="Search"
-                            placeholder="Height, hash, address, asset or name";
+                            placeholder="Block height, hash, address, asset or name";
                         button { "Search" }
                     }
                     nav aria-label="Explorer" { ul { @for (name, path) in PLACES { li {
@@ -48,7 +48,7 @@ pub(crate) fn page(title: &str, body: &Markup) -> Markup {
                     } } } }
                 }
                 main #main { (body) }
-                footer { "Served by this node from its own ledger; times are UTC." }
+                footer { "This node serves the explorer from its own copy of the ledger. All times are in UTC." }
             }
         }
     }

@@ -10,14 +10,14 @@ use quorate_rpc_types::block::{Outcome, ReceiptView, TransactionAnswer, Transact
 use std::sync::Arc;
 
 const BLOCKS: [Column; 5] =
-    [number("Height"), text("Block"), number("Transactions"), text("Time"), text("Proposer")];
+    [number("Height"), text("Hash"), number("Transactions"), text("Time"), text("Proposer")];
 const TRANSACTIONS: [Column; 6] =
-    [text("Transaction"), text("What"), text("Account"), text("Outcome"), number("Block"), text("Time")];
+    [text("Transaction"), text("Type"), text("Sender"), text("Status"), number("Block"), text("Time")];
 
 /// Blocks; `sets` names the validators of their epochs.
 pub(crate) fn blocks(blocks: &[Arc<CommittedBlock>], sets: &ValidatorSets) -> Markup {
     if blocks.is_empty() {
-        return html! { p { "No block has been committed yet: blocks are made when there are transactions." } };
+        return html! { p { "No block has been committed yet. Submit a transaction to produce the first one." } };
     }
     let row = |committed: &Arc<CommittedBlock>| {
         let header = &committed.block.header;

@@ -35,17 +35,17 @@ pub(crate) async fn page(
         &html! {
             h1 { "Account" @if let Some(name) = explorer.names.of_account(address) { " " q { (shown(name)) } } }
             @if shared_folder::is_folder(explorer.reader(), address) {
-                p { "It is a shared folder: " a href={ "/explorer/folders/" (address) } { "its files" } "." }
+                p { "This account is a shared folder. " a href={ "/explorer/folders/" (address) } { "Browse its files" } "." }
             }
             (facts(account, answer.height))
             p.neighbours {
                 a href={ "/v1/accounts/" (address) } { "JSON" }
                 (verify::links("account", &format!("address={address}")))
-                a href={ "/explorer/transactions?" (data) } { "Data it has written" }
+                a href={ "/explorer/transactions?" (data) } { "Transactions that wrote data" }
             }
             h2 { "Balances" }
             (held)
-            h2 { "History" }
+            h2 { "Transaction history" }
             (past)
         },
     ))
@@ -54,12 +54,12 @@ pub(crate) async fn page(
 fn facts(account: &AccountView, height: Height) -> Markup {
     let mut rows = vec![
         ("Address", full(&account.address.to_string())),
-        ("As bech32m", full(&account.bech32m)),
+        ("Address (bech32m)", full(&account.bech32m)),
         ("Status", html! { (state(account.status)) }),
         ("Roles", html! { (role_names(account.roles)) }),
-        ("Keys", keys(account)),
-        ("May spend", html! { (account.quota.work_left) " work units" }),
-        ("Pays for", html! { (account.quota.state_bytes) " bytes of state" }),
+        ("Signing keys", keys(account)),
+        ("Remaining quota", html! { (account.quota.work_left) " work units" }),
+        ("State storage used", html! { (account.quota.state_bytes) " bytes" }),
         ("Next nonce", html! { (account.nonce) }),
         ("As of", as_of(height)),
     ];
@@ -71,10 +71,10 @@ fn facts(account: &AccountView, height: Height) -> Markup {
 
 fn keys(account: &AccountView) -> Markup {
     if account.keys.is_empty() {
-        return html! { "the one that it is named after" };
+        return html! { "the original key (the public key that is this account's address)" };
     }
     html! {
-        "a weight of " (account.threshold) " of"
+        "Signatures from these keys must reach a total weight of " (account.threshold) ":"
         @for key in &account.keys { div { (full(&key.key.to_string())) ", weight " (key.weight) } }
     }
 }
@@ -82,7 +82,7 @@ fn keys(account: &AccountView) -> Markup {
 /// What it holds, each asset by its symbol and with its decimals.
 fn balances(reader: &Reader, account: &AccountView) -> Markup {
     if account.balances.is_empty() {
-        return html! { p { "It holds nothing." } };
+        return html! { p { "This account holds no assets." } };
     }
     let row = |balance: &BalanceView| {
         let frozen = if balance.frozen { " (frozen)" } else { "" };
@@ -90,9 +90,12 @@ fn balances(reader: &Reader, account: &AccountView) -> Markup {
     };
     let rows = account.balances.iter().map(row);
     html! {
-        (table("What it holds", [text("Asset"), number("Amount")], rows))
+        (table("Assets held by this account", [text("Asset"), number("Amount")], rows))
         @if account.holdings as usize > account.balances.len() {
-            p { "It holds " (account.holdings) " assets beside the native one; the first are shown." }
+            p {
+                "This account holds " (account.holdings) " assets in addition to the native asset. Only the first "
+                (account.balances.len()) " balances are shown."
+            }
         }
     }
 }

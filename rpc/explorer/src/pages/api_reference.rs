@@ -12,11 +12,12 @@ pub(crate) fn render(calls: &[CallDescription], schemas: &Map<String, Value>) ->
     let content = html! {
         h1 { "API" }
         p {
-            "JSON-RPC 2.0 at " code { "/" } ", the same as REST. For programs: "
-            a href="/v1/openapi.json" { "OpenAPI" } ", and OpenRPC by the method " code { "rpc.discover" } "."
+            "You can call each method through JSON-RPC 2.0 at " code { "/" } " or through its REST path. To generate a "
+            "client, use the " a href="/v1/openapi.json" { "OpenAPI document" } " or the OpenRPC document that the method "
+            code { "rpc.discover" } " returns."
         }
         @for entry in calls { (call(entry)) }
-        h2 { "Parts of the answers" }
+        h2 { "Types used in responses" }
         @for (name, schema) in schemas { (schema_of(name, schema)) }
     };
     layout::page("API", &content).into_string()
@@ -28,12 +29,12 @@ fn call(entry: &CallDescription) -> Markup {
         p { (text(&entry.params, "description")) }
         p { code { (if entry.posted { "POST" } else { "GET" }) " /v1" (entry.path) } }
         @if parameters(entry).next().is_some() {
-            (layout::table("", [column("Parameter"), column("What")], parameters(entry).map(|(name, schema)| [
-                html! { code { (name) } @if !is_required(entry, name) { " (may be left out)" } },
+            (layout::table("", [column("Parameter"), column("Description")], parameters(entry).map(|(name, schema)| [
+                html! { code { (name) } @if !is_required(entry, name) { " (optional)" } },
                 html! { (text(schema, "description")) },
             ])))
         }
-        (schema_of("Answer", &entry.answer))
+        (schema_of("Response schema", &entry.answer))
     }
 }
 

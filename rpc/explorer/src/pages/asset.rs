@@ -27,20 +27,20 @@ pub(crate) async fn page(
     let path = format!("/explorer/assets/{id}");
     let past = history(&explorer, &path, &format!("asset = {id}"), query.before).await?;
     let rows = [
-        ("Id", full(&id.to_string())),
+        ("Asset id", full(&id.to_string())),
         (
             "Issuer",
-            html! { @match asset.issuer { Some(issuer) => (account_link(issuer)), None => "genesis" } },
+            html! { @match asset.issuer { Some(issuer) => (account_link(issuer)), None => "none (created at genesis)" } },
         ),
         (
-            "Supply",
+            "Total supply",
             html! {
                 (asset.supply.with_decimals(asset.decimals)) " " (shown(&asset.symbol))
-                @if let Some(most) = asset.supply_max { ", at most " (most.with_decimals(asset.decimals)) }
+                @if let Some(most) = asset.supply_max { ", capped at " (most.with_decimals(asset.decimals)) }
             },
         ),
         ("Decimals", html! { (asset.decimals) }),
-        ("Rules", html! { (rules(asset.rules)) }),
+        ("Properties", html! { (rules(asset.rules)) }),
         ("As of", as_of(answer.height)),
     ];
     Ok(layout::page(
@@ -52,7 +52,7 @@ pub(crate) async fn page(
                 a href={ "/v1/assets/" (id) } { "JSON" }
                 (verify::links("asset", &format!("id={id}")))
             }
-            h2 { "History" }
+            h2 { "Transaction history" }
             (past)
         },
     ))

@@ -41,9 +41,9 @@ pub(crate) async fn page(
             h1 { "Block " (height) }
             (neighbours(height, explorer.reader().first_block(), tip.height))
             (header(&committed, set))
-            h2 { "Certificate" }
+            h2 { "Commit certificate" }
             (certificate(&committed, set))
-            h2 { "Result" }
+            h2 { "Execution result" }
             (result(&committed))
             h2 { (count(committed.block.transactions.len(), "transaction")) }
             (transactions(&committed))
@@ -65,13 +65,13 @@ fn header(committed: &CommittedBlock, set: &ValidatorSet) -> Markup {
     let bytes: usize = committed.block.transactions.iter().map(|t| t.bytes().len()).sum();
     layout::facts(&[
         ("Hash", full(&committed.block.hash().to_string())),
-        ("Parent", full(&header.parent.to_string())),
-        ("Time", time(header.timestamp_ms)),
+        ("Parent hash", full(&header.parent.to_string())),
+        ("Timestamp", time(header.timestamp_ms)),
         ("Epoch", html! { a href={ "/explorer/" (epochs::place(header.epoch)) } { (header.epoch) } }),
         ("Proposer", validator(header.proposer, Some(set))),
         ("Transactions", html! { (header.transaction_count) " (" (count(bytes, "byte")) ")" }),
         ("Transactions root", full(&header.transactions_root.to_string())),
-        ("Parent result", full(&header.parent_result.to_string())),
+        ("Parent result hash", full(&header.parent_result.to_string())),
         ("Protocol version", html! { (header.version) }),
     ])
 }
@@ -81,11 +81,11 @@ fn certificate(committed: &CommittedBlock, set: &ValidatorSet) -> Markup {
     let signed = |index| certificate.signatures.iter().find(|one| one.validator == index);
     html! {
         p {
-            (count(certificate.signatures.len(), "signature")) " in epoch " (certificate.epoch) ", view "
-            (certificate.view) "; " (set.quorum().q()) " make a quorum."
+            "The certificate has " (count(certificate.signatures.len(), "signature")) " from epoch " (certificate.epoch)
+            ", view " (certificate.view) ". The quorum is " (set.quorum().q()) "."
             @if !committed.path.is_empty() {
-                " It is the certificate of block " (block_link(certificate.height)) ", "
-                (count(committed.path.len(), "header")) " above, which binds this block."
+                " It belongs to the later block " (block_link(certificate.height)) ", and also finalises this block through "
+                "a chain of " (count(committed.path.len(), "header")) "."
             }
         }
         ul.signers {
@@ -105,16 +105,16 @@ fn result(committed: &CommittedBlock) -> Markup {
         ("Result hash", full(&result.hash().to_string())),
         ("State root", full(&result.state_root.to_string())),
         ("Receipts root", full(&result.receipts_root.to_string())),
-        ("Next validator set", full(&result.next_set_hash.to_string())),
+        ("Next validator set hash", full(&result.next_set_hash.to_string())),
     ])
 }
 
 fn transactions(committed: &CommittedBlock) -> Markup {
     let all = &committed.block.transactions;
     if all.is_empty() {
-        return html! { p { "None: a heartbeat, or the first block of an epoch." } };
+        return html! { p { "This block is empty. The chain produces empty blocks as heartbeats and at the start of an epoch." } };
     }
-    let columns = [number("Place"), text("Transaction"), text("What"), text("Account"), text("Outcome")];
+    let columns = [number("Position"), text("Transaction"), text("Type"), text("Sender"), text("Status")];
     let header = &committed.block.header;
     let pairs = (0..).zip(all.iter().zip(&committed.receipts)).take(TRANSACTIONS_MAX);
     let row = |(index, (transaction, receipt))| {
@@ -128,9 +128,9 @@ fn transactions(committed: &CommittedBlock) -> Markup {
         ]
     };
     html! {
-        (table("In the order in which they executed", columns, pairs.map(row)))
+        (table("Transactions in execution order", columns, pairs.map(row)))
         @if all.len() > TRANSACTIONS_MAX {
-            p { "The first " (TRANSACTIONS_MAX) " are shown; the JSON has all." }
+            p { "Only the first " (TRANSACTIONS_MAX) " transactions are shown. Use the JSON link above for the full list." }
         }
     }
 }

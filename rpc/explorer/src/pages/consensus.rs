@@ -25,8 +25,8 @@ pub(crate) async fn parts(explorer: &Explorer) -> Result<Markup, ExplorerError> 
     let seen = explorer.backend.consensus_state().await?;
     let sets = explorer.backend.validator_sets(seen.views.iter().map(|view| view.epoch).collect()).await?;
     Ok(html! {
-        (part("view", "View", &view(&seen, &tip)))
-        (part("flight", "Heights in flight", &in_flight(&seen, &tip.validators)))
+        (part("view", "Current view", &view(&seen, &tip)))
+        (part("flight", "Blocks being voted on", &in_flight(&seen, &tip.validators)))
         (part("changes", "View changes", &changes(&seen.views, &sets, explorer.config.recent_views)))
         p.neighbours { a href="/v1/consensus_state" { "JSON" } }
     })
@@ -38,15 +38,15 @@ fn view(seen: &ConsensusView, tip: &Tip) -> Markup {
         ("Next height", html! { (seen.height) }),
         ("Epoch", html! { (seen.epoch) }),
         ("View", html! { (seen.view) }),
-        ("Primary", validator(seen.primary, Some(&tip.validators))),
-        ("Validators heard", html! { (present) " of " (all) "; " (seen.quorum) " are needed" }),
-        ("This node", html! { @if seen.voting { "votes" } @else { "does not vote now" } }),
+        ("Primary (leader)", validator(seen.primary, Some(&tip.validators))),
+        ("Reachable validators", html! { (present) " of " (all) " (the quorum is " (seen.quorum) ")" }),
+        ("This node", html! { @if seen.voting { "is voting" } @else { "is not voting" } }),
     ])
 }
 
 fn in_flight(seen: &ConsensusView, set: &ValidatorSet) -> Markup {
     if seen.in_flight.is_empty() {
-        return html! { p { "None: nothing is being decided on at this moment." } };
+        return html! { p { "No block is being voted on at the moment." } };
     }
     let row = |one: &InFlightView| {
         [
@@ -56,15 +56,15 @@ fn in_flight(seen: &ConsensusView, set: &ValidatorSet) -> Markup {
             votes(&one.committed, seen.quorum, set),
         ]
     };
-    let columns = [number("Height"), text("Block"), text("Prepared"), text("Committed")];
-    table("Whose votes this node holds", columns, seen.in_flight.iter().map(row))
+    let columns = [number("Height"), text("Block hash"), text("Prepare votes"), text("Commit votes")];
+    table("Votes that this node holds for uncommitted blocks", columns, seen.in_flight.iter().map(row))
 }
 
 /// Who has voted, and whether that is enough.
 fn votes(of: &[ValidatorIndex], quorum: u32, set: &ValidatorSet) -> Markup {
     html! {
         @if of.len() >= quorum as usize { "✓ " }
-        (count(of.len(), "vote")) ", " (quorum) " needed"
+        (count(of.len(), "vote")) " (" (quorum) " needed)"
         @if !of.is_empty() { ": " }
         @for (place, index) in of.iter().enumerate() { @if place > 0 { ", " } (validator(*index, Some(set))) }
     }
@@ -75,12 +75,13 @@ fn changes(views: &[EnteredView], sets: &ValidatorSets, views_kept: usize) -> Ma
         let set = sets.get(&one.epoch);
         [time(one.since_ms), html! { (one.epoch) }, html! { (one.view) }, validator(one.primary, set)]
     };
-    let columns = [text("Since"), number("Epoch"), number("View"), text("Led by")];
+    let columns = [text("Started"), number("Epoch"), number("View"), text("Primary")];
     html! {
         p {
-            "A view is left when its primary is not heard, too slow or unfair. Of those since this node started the last "
-            (views_kept) " are listed."
+            "A view is the period in which one validator, the primary, proposes blocks. The validators change to a new view "
+            "when the primary is unreachable, is too slow or leaves out transactions. The table lists up to " (views_kept)
+            " of the latest views since this node started."
         }
-        (table("Views that this node was in, newest first", columns, views.iter().map(row)))
+        (table("Views that this node has entered, newest first", columns, views.iter().map(row)))
     }
 }

@@ -44,27 +44,27 @@ pub(crate) async fn page(
         Ok(answer) => layout::facts(&[
             (
                 "Value",
-                html! { q.bytes { (readable(&answer.value.value)) } ", " (answer.value.value.len()) " bytes" },
+                html! { q.bytes { (readable(&answer.value.value)) } " (" (answer.value.value.len()) " bytes)" },
             ),
             ("Owner", account_link(answer.value.owner)),
-            ("Written", html! { "in " (as_of(answer.value.written)) }),
+            ("Last written", html! { "in " (as_of(answer.value.written)) }),
             ("As of", as_of(answer.height)),
         ]),
-        Err(ExplorerError::NotFound { .. }) => html! { p { "There is no value now." } },
+        Err(ExplorerError::NotFound { .. }) => html! { p { "This key currently has no value." } },
         Err(error) => return Err(error.into()),
     };
     Ok(layout::page(
-        "Data",
+        "Data entry",
         &html! {
-            h1 { "Data " q.bytes { (shown) } }
-            p { "In the namespace of " (account_link(namespace)) "." }
+            h1 { "Data entry " q.bytes { (shown) } }
+            p { "This key is in the namespace of the account " (account_link(namespace)) "." }
             (now)
             p.neighbours {
                 a href={ "/v1/data/" (namespace) "/" (key) } { "JSON" }
                 (verify::links("data", &format!("namespace={namespace}&key={key}")))
             }
-            h2 { "History" }
-            p.note { "Of all keys that begin so." }
+            h2 { "Transaction history" }
+            p.note { "The list also includes transactions for longer keys that start with this key." }
             (past)
         },
     ))

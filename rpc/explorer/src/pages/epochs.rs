@@ -33,11 +33,11 @@ pub(crate) async fn page(
 ) -> Result<Markup, PageError> {
     let history = history(&explorer, asked.before).await?;
     let content = html! {
-        h1 { "History of the seats" }
-        p.neighbours { a href="/explorer/validators" { "The validators now" } }
+        h1 { "Validator set changes" }
+        p.neighbours { a href="/explorer/validators" { "Current validators" } }
         (history)
     };
-    Ok(layout::page("History of the seats", &content))
+    Ok(layout::page("Validator set changes", &content))
 }
 
 /// The epochs before one, or the last; and the way to older ones.
@@ -46,10 +46,10 @@ pub(crate) async fn history(explorer: &Explorer, before: Option<Epoch>) -> Resul
     let columns = [
         number("Epoch"),
         text("Change"),
-        number("In block"),
+        number("Block"),
         text("Time"),
         number("Quorum"),
-        text("Set hash"),
+        text("Validator set hash"),
     ];
     let row = |one: &EpochView| {
         let [what, block, time] = match &one.change {
@@ -60,7 +60,7 @@ pub(crate) async fn history(explorer: &Explorer, before: Option<Epoch>) -> Resul
         [html! { (one.epoch) }, what, block, time, quorum, short(&one.set_hash.to_string())]
     };
     Ok(html! {
-        (table("Each change of a seat begins an epoch; newest first", columns, found.epochs.iter().map(row)))
+        (table("Epochs, newest first. Each validator set change starts a new epoch.", columns, found.epochs.iter().map(row)))
         p.neighbours {
             @if let Some(next) = found.next { a rel="next" href={ "/explorer/" (place(next.previous())) } { "Older →" } }
             a href={ "/v1/epochs" @if let Some(before) = before { "?before=" (before) } } { "JSON" }

@@ -40,18 +40,18 @@ pub(crate) async fn parts(explorer: &Explorer, page: u32) -> Result<Markup, Expl
     let row = |one: &TransactionView| {
         [short(&one.id.to_string()), tables::what(one), account_link(one.account), html! { (one.nonce) }]
     };
-    let columns = [text("Transaction"), text("What"), text("Account"), number("Nonce")];
+    let columns = [text("Transaction"), text("Type"), text("Sender"), number("Nonce")];
     let more = waiting.total > page as usize * PER_PAGE as usize;
     let body = html! {
-        p { (count(waiting.total, "transaction")) " wait for a block on this node." }
+        p { "This node's mempool holds " (count(waiting.total, "pending transaction")) "." }
         @if !waiting.transactions.is_empty() {
-            (table("Longest first", columns, waiting.transactions.iter().map(row)))
+            (table("Pending transactions, oldest first", columns, waiting.transactions.iter().map(row)))
         }
         p.neighbours {
-            @if page > 1 { a href="/explorer/mempool" { "← First" } }
-            @if more { a rel="next" href={ "/explorer/mempool?page=" (page + 1) } { "Next →" } }
+            @if page > 1 { a href="/explorer/mempool" { "← First page" } }
+            @if more { a rel="next" href={ "/explorer/mempool?page=" (page + 1) } { "Next page →" } }
             a href="/v1/mempool" { "JSON" }
         }
     };
-    Ok(part("waiting", "Waiting", &body))
+    Ok(part("waiting", "Pending transactions", &body))
 }

@@ -35,19 +35,22 @@ pub(crate) fn parts(explorer: &Explorer) -> Markup {
         text("Peer"),
         text("Network key"),
         number("Height"),
-        number("Round trip"),
-        number("Clock ahead"),
+        number("Round-trip time"),
+        number("Clock offset"),
         text("Version"),
     ];
     let body = html! {
         p { "This node is at height " (tip.height) " and connected to " (count(peers.len(), "peer")) "." }
-        @if !peers.is_empty() { (table("What each said last", columns, peers.iter().map(row))) }
+        @if !peers.is_empty() {
+            (table("Latest status reported by each peer", columns, peers.iter().map(row)))
+            p.note { "A positive clock offset means that the peer's clock is ahead of this node's clock." }
+        }
         p.neighbours { a href="/v1/net_info" { "JSON" } }
     };
     let rows: Vec<_> =
         explorer.backend.sync().rows().into_iter().map(|(name, text)| (name, html! { (text) })).collect();
     let kept = html! { (layout::facts(&rows)) p.neighbours { a href="/v1/sync" { "JSON" } } };
-    html! { (part("peers", "Peers", &body)) (part("sync", "What this node has", &kept)) }
+    html! { (part("peers", "Peers", &body)) (part("sync", "Sync status and stored data", &kept)) }
 }
 
 /// Microseconds as milliseconds, to a tenth.

@@ -28,7 +28,8 @@ pub(crate) async fn page(
         // Genesis registers its members' organisations; a seat that is taken later registers none.
         Err(ExplorerError::NotFound { .. }) if !names.is_empty() => {
             let said = format!(
-                "It runs {}. No admin has registered it on the chain yet, so it has no accounts.",
+                "This organisation operates a validator ({}), but has no accounts because no admin has \
+                 registered it on the chain yet.",
                 names.join(", ")
             );
             return Ok(layout::message_page("Organisation", &said));
@@ -37,10 +38,10 @@ pub(crate) async fn page(
     };
     let organisation = &answer.value;
     let rows = [
-        ("Id", full(&id.to_string())),
+        ("Organisation id", full(&id.to_string())),
         ("Status", html! { (state(organisation.status)) }),
         ("Validators", html! { @if names.is_empty() { "none" } @else { (names.join(", ")) } }),
-        ("Its accounts pay for", html! { (organisation.state_bytes) " bytes of state" }),
+        ("State storage used", html! { (organisation.state_bytes) " bytes, across all its accounts" }),
         ("As of", as_of(answer.height)),
     ];
     Ok(layout::page(

@@ -41,8 +41,8 @@ pub(crate) async fn parts(explorer: &Explorer) -> Result<Markup, ExplorerError> 
     let (status, health) = (explorer.backend.status(&tip), explorer.backend.health());
     Ok(html! {
         section #health aria-label="Health" { (sentence(&health, tip.validators.validators().len())) }
-        @if let Some(old) = &explorer.config.previous_chain { section #before aria-label="The old chain" { (previous_chain::mention(old)) } }
-        (part("now", "Now", &figures(explorer, &status)))
+        @if let Some(old) = &explorer.config.previous_chain { section #before aria-label="Previous chain" { (previous_chain::mention(old)) } }
+        (part("now", "Current activity", &figures(explorer, &status)))
         (part("validators", "Validators", &validators(explorer, &health, &tip, &organisations)))
         (part("blocks", "Latest blocks", &tables::blocks(&blocks, &sets)))
         (part("transactions", "Latest transactions", &transactions(&blocks, !explorer.config.demo_accounts.is_empty())))
@@ -66,9 +66,9 @@ fn sentence(health: &Health, seats: usize) -> Markup {
     let (class, word) = match health.status {
         HealthStatus::Ok => ("ok", "✓ Healthy"),
         HealthStatus::Degraded => ("warn", "⚠ Degraded"),
-        HealthStatus::RecordLost => ("warn", "⚠ This node only follows"),
+        HealthStatus::RecordLost => ("warn", "⚠ This node is not voting"),
         HealthStatus::CatchingUp => ("warn", "⚠ This node is catching up"),
-        HealthStatus::NoQuorum => ("bad", "✗ Halted"),
+        HealthStatus::NoQuorum => ("bad", "✗ No quorum"),
         HealthStatus::Halted => ("bad", "✗ This node has halted"),
     };
     html! {
@@ -76,7 +76,7 @@ fn sentence(health: &Health, seats: usize) -> Markup {
             strong { (word) } ": "
             @match &health.reason {
                 Some(reason) => (reason),
-                None => { "all " (count(seats, "validator")) " take part." },
+                None => { "consensus is running with " (seats) " of " (count(seats, "validator")) "." },
             }
         }
         @for note in health.notes.iter().filter(|note| Some(*note) != health.reason.as_ref()) {
@@ -93,16 +93,16 @@ fn figures(explorer: &Explorer, status: &Status) -> Markup {
     let latency = seconds.iter().rev().find_map(|second| second.latency_ms);
     html! {
         div.tiles {
-            (tile("Height", &html! { (status.height) }, &html! {
-                @if status.height == Height::ZERO { "no block yet" } @else { (moment(status.timestamp_ms)) }
+            (tile("Block height", &html! { (status.height) }, &html! {
+                @if status.height == Height::ZERO { "no blocks yet" } @else { (moment(status.timestamp_ms)) }
             }))
-            (tile("Waiting transactions", &html! { (status.mempool_transactions) }, &html! {
+            (tile("Pending transactions", &html! { (status.mempool_transactions) }, &html! {
                 a href="/explorer/mempool" { "in the mempool" }
             }))
-            (tile("Transactions a second", &html! { (last.transactions) }, &chart("transactions a second", &rates)))
+            (tile("Transactions per second", &html! { (last.transactions) }, &chart("transactions per second", &rates)))
             (tile("Commit latency", &html! {
                 @match latency { Some(ms) => { (ms) " ms" }, None => "–" }
-            }, &chart("ms from a block's own time to its commit here", &latencies)))
+            }, &chart("ms from a block's timestamp to its commit on this node", &latencies)))
         }
     }
 }
@@ -114,8 +114,8 @@ fn tile(name: &str, value: &Markup, more: &Markup) -> Markup {
 /// The last minute.
 fn chart(unit: &str, values: &[u64]) -> Markup {
     let most = values.iter().copied().max().unwrap_or(0);
-    let label = format!("The last {} seconds, at most {most} {unit}", values.len());
-    html! { (bars(&label, values, most)) small { "last minute, at most " (most) } }
+    let label = format!("Chart of the last {} seconds, with a peak of {most} {unit}", values.len());
+    html! { (bars(&label, values, most)) small { "peak in the last minute: " (most) } }
 }
 
 /// Links to the validators' organisations, in the order of the seats.
@@ -135,7 +135,7 @@ fn organisations(reader: &Reader, tip: &Tip) -> Result<Vec<Markup>, ExplorerErro
 fn validators(explorer: &Explorer, health: &Health, tip: &Tip, organisations: &[Markup]) -> Markup {
     let recent = explorer.backend.recent_signers().into_iter();
     let blocks: Vec<_> = recent.filter(|block| block.epoch == tip.epoch).take(SIGNED_MAX).collect();
-    let columns = [text("Validator"), text("Organisation"), text("Now"), text("Signatures")];
+    let columns = [text("Validator"), text("Organisation"), text("Status"), text("Blocks signed")];
     let row = |(index, seat): (ValidatorIndex, &Validator)| {
         let absent = health.absent.iter().any(|absent| absent.validator == index);
         // Oldest first, as in all charts.
@@ -145,15 +145,16 @@ fn validators(explorer: &Explorer, health: &Health, tip: &Tip, organisations: &[
         [
             html! { (shown(&seat.name)) },
             organisations.get(usize::from(index.0)).cloned().unwrap_or_default(),
-            html! { @if absent { span.bad { "✗ not heard" } } @else { span.ok { "✓ here" } } },
+            html! { @if absent { span.bad { "✗ not participating" } } @else { span.ok { "✓ participating" } } },
             html! { span.strip { (bars(&label, &signed, 1)) (count) " of " (signed.len()) } },
         ]
     };
     html! {
-        (table("Who takes part, and who signed", columns, tip.validators.seats().map(row)))
+        (table("Current validators and their signatures on recent blocks", columns, tip.validators.seats().map(row)))
         p.note {
-            (tip.validators.quorum().q()) " signatures make a certificate; whose come later may be missing in it. "
-            a href="/explorer/validators" { "More of the validators" }
+            "A block is final once it has " (count(tip.validators.quorum().q(), "signature")) ", so the signature of a "
+            "healthy validator may be missing if it arrived later. "
+            a href="/explorer/validators" { "Validator details" }
         }
     }
 }
@@ -168,10 +169,10 @@ fn transactions(blocks: &[Arc<CommittedBlock>], can_send: bool) -> Markup {
     };
     let latest: Vec<_> = blocks.iter().flat_map(of).take(TRANSACTIONS_MAX).collect();
     html! {
-        @if latest.is_empty() { p { "None in the latest blocks." } } @else { (tables::transactions(&latest)) }
+        @if latest.is_empty() { p { "The latest blocks contain no transactions." } } @else { (tables::transactions(&latest)) }
         p.neighbours {
             a href="/explorer/transactions" { "All transactions" }
-            @if can_send { a href="/explorer/send" { "Send one" } }
+            @if can_send { a href="/explorer/send" { "Send a transfer" } }
         }
     }
 }
@@ -179,12 +180,12 @@ fn transactions(blocks: &[Arc<CommittedBlock>], can_send: bool) -> Markup {
 fn node(status: &Status, tip: &Tip) -> Markup {
     layout::facts(&[
         ("Name", html! { (shown(&status.name)) }),
-        ("Chain", full(&status.chain_id.to_string())),
+        ("Chain id", full(&status.chain_id.to_string())),
         ("State root", full(&status.state_root.to_string())),
         (
             "Epoch and view",
-            html! { "epoch " (status.epoch) ", view " (status.view) ", led by " (validator(status.primary, Some(&tip.validators))) },
+            html! { "epoch " (status.epoch) ", view " (status.view) ", with the primary " (validator(status.primary, Some(&tip.validators))) },
         ),
-        ("Version", html! { (status.version) " (" (status.build) ")" }),
+        ("Software version", html! { (status.version) " (" (status.build) ")" }),
     ])
 }

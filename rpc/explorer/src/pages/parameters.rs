@@ -23,18 +23,23 @@ pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Markup, Pag
         let value = &values[name];
         [html! { code { (name) } }, html! { (value) }, html! { (what.replace('\n', " ")) }]
     };
-    let columns = [text("Parameter"), number("Value"), text("What")];
+    let columns = [text("Parameter"), number("Value"), text("Description")];
     Ok(layout::page(
         "Parameters",
         &html! {
             h1 { "Parameters" }
-            p { "They are the same for all, part of the state, as of " (as_of(answer.height)) ". Times are milliseconds, sizes bytes." }
             p {
-                "The chain goes by version " strong { (rules.version) } " of its rules. A quorum of the validators can change both"
-                @if rules.decided_ms.0 > 0 { "; they decided last at " (rules.decided_ms.utc()) }
-                "."
+                "Chain parameters are stored on the ledger and apply to all nodes. These are the values as of "
+                (as_of(answer.height)) ". Times are in milliseconds, and sizes are in bytes."
             }
-            (table("All parameters of the chain", columns, fields.map(row)))
+            p {
+                "The chain uses protocol version " strong { (rules.version) } ". A governance proposal that a quorum of the "
+                "validators approves can change the parameters and the protocol version."
+                @if rules.decided_ms.0 > 0 {
+                    " The latest proposal that set them or appointed an admin was applied at " (rules.decided_ms.utc()) "."
+                }
+            }
+            (table("Chain parameters", columns, fields.map(row)))
             p.neighbours {
                 a href="/v1/consensus_params" { "JSON" }
                 (verify::links("consensus_params", ""))

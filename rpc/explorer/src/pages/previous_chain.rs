@@ -37,7 +37,7 @@ fn predecessor(explorer: &Explorer) -> Result<&PreviousChain, ExplorerError> {
         .config
         .previous_chain
         .as_ref()
-        .ok_or_else(|| ExplorerError::UnknownPage("chain before this one".to_owned()))
+        .ok_or_else(|| ExplorerError::UnknownPage("previous chain".to_owned()))
 }
 
 /// Reads the history; the inner error is for the visitor.
@@ -49,10 +49,15 @@ async fn read<T: Send + 'static>(
     let found = explorer.read_history(read).await?;
     Ok(found.map_err(|error| {
         let why = match &*error {
-            HistoryError::Io(error) if error.kind() == ErrorKind::NotFound => "it does not have them".to_owned(),
+            HistoryError::Io(error) if error.kind() == ErrorKind::NotFound => {
+                "the file genesis.history is missing".to_owned()
+            }
             other => other.to_string(),
         };
-        format!("This node cannot show the old chain's blocks: {why}. Its operator can copy genesis.history from a member into the node's folder.")
+        format!(
+            "This node cannot show the previous chain's blocks: {why}. The node's operator can copy \
+             genesis.history from another member into the node directory."
+        )
     }))
 }
 
@@ -69,9 +74,10 @@ pub(crate) async fn place(explorer: &Explorer, id: [u8; 32]) -> Option<String> {
 /// A line for the overview.
 pub(crate) fn mention(before: &PreviousChain) -> Markup {
     html! { p {
-        "This chain goes on from block " (before.last.height) " of " a href="/explorer/before" { "the old chain" } ", "
+        "This chain was created by disaster recovery. It continues from block " (before.last.height) " of "
+        a href="/explorer/before" { "the previous chain" } ", "
         q { (shown(&before.name)) } "."
-        @if !before.is_complete { " Later blocks of that chain may be lost." }
+        @if !before.is_complete { " Later blocks of that chain may have been lost." }
     } }
 }
 
@@ -100,22 +106,31 @@ pub(crate) async fn page(
         ("Name", html! { (shown(&before.name)) }),
         ("Chain id", full(&last.chain.to_string())),
         ("Last height", html! { (last.height) }),
-        ("Last block", full(&last.block.to_string())),
-        ("Its result", full(&last.result.to_string())),
+        ("Last block hash", full(&last.block.to_string())),
+        ("Last result hash", full(&last.result.to_string())),
     ]);
     let body = html! {
-        h1 { "The old chain" }
-        p { "It lost its quorum for good. This chain began with its accounts, balances and data." }
+        h1 { "Previous chain" }
+        p {
+            "The previous chain permanently lost its quorum. Disaster recovery carried its accounts, balances and data "
+            "into the current chain."
+        }
         @if before.is_complete {
-            p.badge.ok { "✓ Enough validators sealed it: everything that it committed goes on here." }
+            p.badge.ok {
+                "✓ The recovery is complete. Enough validators signed a final statement to prove that the current chain "
+                "includes everything that the previous chain committed."
+            }
         } @else {
-            p.badge.warn { "⚠ Too few validators sealed it: whatever it committed above block " (last.height) " is lost." }
+            p.badge.warn {
+                "⚠ The recovery may be incomplete. Too few validators signed a final statement to prove that block "
+                (last.height) " was the last one. Anything that the previous chain committed after that block is lost."
+            }
         }
         (facts)
-        h2 { "Its blocks" }
+        h2 { "Blocks of the previous chain" }
         @match &headers {
             Err(why) => p { (why) },
-            Ok(headers) if headers.is_empty() => p { "None." },
+            Ok(headers) if headers.is_empty() => p { "No blocks found." },
             Ok(headers) => {
                 (table("Blocks, newest first", columns, headers.iter().map(row)))
                 @if let Some(oldest) = headers.last().filter(|header| header.height > Height(1)) {
@@ -124,7 +139,7 @@ pub(crate) async fn page(
             },
         }
     };
-    Ok(layout::page("The old chain", &body))
+    Ok(layout::page("Previous chain", &body))
 }
 
 /// The page of something from the history, or why there is none.
@@ -133,16 +148,19 @@ fn answer(title: &str, body: Result<Option<Markup>, String>) -> Response {
         Ok(Some(body)) => {
             let body = html! {
                 h1 { (title) }
-                p { "Of " a href="/explorer/before" { "the old chain" } ". This node has verified it against its genesis document." }
+                p {
+                    "This data is from " a href="/explorer/before" { "the previous chain" } ". This node has verified it "
+                    "against the current chain's genesis document."
+                }
                 (body)
             };
             (StatusCode::OK, layout::page(title, &body))
         }
         Ok(None) => (
             StatusCode::NOT_FOUND,
-            layout::message_page("Not found", "That is not in the history of the old chain."),
+            layout::message_page("Not found", "The previous chain has no such block or transaction."),
         ),
-        Err(why) => (StatusCode::SERVICE_UNAVAILABLE, layout::message_page("That did not work", &why)),
+        Err(why) => (StatusCode::SERVICE_UNAVAILABLE, layout::message_page("The request failed", &why)),
     };
     (status, page).into_response()
 }
@@ -155,25 +173,25 @@ pub(crate) async fn block(
     let height = height
         .parse()
         .map(Height)
-        .map_err(|_| ExplorerError::BadParameters("a height is a number".to_owned()))?;
+        .map_err(|_| ExplorerError::BadParameters("the block height must be a whole number".to_owned()))?;
     let (last, from) =
         (predecessor(&explorer)?.last.height, query.from.unwrap_or(0).try_into().unwrap_or(usize::MAX));
     let body =
         read(&explorer, move |history| Ok(history.block(height)?.map(|past| block_body(&past, last, from))))
             .await?;
-    Ok(answer(&format!("Old block {height}"), body))
+    Ok(answer(&format!("Block {height} of the previous chain"), body))
 }
 
 fn block_body(PastBlock { block, result, receipts }: &PastBlock, last: Height, from: usize) -> Markup {
     let (header, height, next) = (&block.header, block.header.height, from.saturating_add(ROWS));
     let facts = layout::facts(&[
         ("Hash", full(&block.hash().to_string())),
-        ("Parent", full(&header.parent.to_string())),
-        ("Time", time(header.timestamp_ms)),
+        ("Parent hash", full(&header.parent.to_string())),
+        ("Timestamp", time(header.timestamp_ms)),
         ("Epoch", html! { (header.epoch) }),
         ("State root", full(&result.state_root.to_string())),
     ]);
-    let columns = [number("Place"), text("Transaction"), text("What"), text("Account"), text("Outcome")];
+    let columns = [number("Position"), text("Transaction"), text("Type"), text("Sender"), text("Status")];
     let row = |((transaction, receipt), index)| {
         let one = TransactionAnswer::new(header, index, transaction, receipt);
         let id = one.committed.id.to_string();
@@ -193,7 +211,7 @@ fn block_body(PastBlock { block, result, receipts }: &PastBlock, last: Height, f
         }
         (facts)
         h2 { (count(receipts.len(), "transaction")) }
-        @if from < receipts.len() { (table("In the order in which they executed", columns, rows)) }
+        @if from < receipts.len() { (table("Transactions in execution order", columns, rows)) }
         @if next < receipts.len() { p.neighbours { a href={ "?from=" (next) } { "Next transactions" } } }
     }
 }
@@ -216,7 +234,7 @@ pub(crate) async fn old_transaction(
         ))
     };
     Ok(answer(
-        "Old transaction",
+        "Transaction of the previous chain",
         read(&explorer, move |history| Ok(history.find(id.0)?.and_then(body))).await?,
     ))
 }

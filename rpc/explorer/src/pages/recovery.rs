@@ -21,38 +21,44 @@ pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Markup, Pag
 pub(crate) fn parts(explorer: &Explorer) -> Result<Markup, ExplorerError> {
     let view = explorer.backend.recovery()?;
     let seats = html! {
-        p.note { "The ages of keys are the chain's. The rest is what each validator says of itself." }
+        p.note { "Key ages come from the ledger. All other values are reported by each validator and are not verified." }
         @for one in &view.seats { (seat(one, view.time_ms)) }
         p.neighbours { a href="/v1/recovery" { "JSON" } }
     };
-    Ok(html! { (part("window", "Window of vulnerability", &window(&view))) (part("seats", "Seats", &seats)) })
+    Ok(
+        html! { (part("window", "Window of vulnerability", &window(&view))) (part("seats", "Validators", &seats)) },
+    )
 }
 
 fn window(view: &RecoveryView) -> Markup {
     html! {
         p {
-            "The chain is safe while no more than " (count(view.faulty as usize, "seat")) " of " (view.seats.len())
-            " can be broken into within any " strong { (span(view.window_ms)) } ": twice the age of the oldest keys."
+            "The chain stays safe as long as attackers compromise at most " (count(view.faulty as usize, "validator"))
+            " out of " (view.seats.len()) " within any period of " strong { (span(view.window_ms)) } ". This window is "
+            "twice the age of the oldest validator keys."
         }
         @match view.bound() {
-            Some(bound) => p.bad[view.is_overdue()] { "Its bound is " (bound) "." },
-            None => p { "It grows until all seats have new keys. " code { "quorate supervise" } " sees to that by the clock." },
+            Some(bound) => p.bad[view.is_overdue()] { "The window's upper bound is " (bound) "." },
+            None => p {
+                "The window keeps growing until every validator has rotated its keys. Proactive recovery ("
+                code { "quorate supervise" } ") restarts a validator from clean copies and rotates its keys on a schedule."
+            },
         }
     }
 }
 
 fn seat(seat: &SeatRecovery, now: TimestampMs) -> Markup {
-    let mut rows = vec![("age of keys", span(now.0.saturating_sub(seat.keys_made_ms.0)))];
+    let mut rows = vec![("key age", span(now.0.saturating_sub(seat.keys_made_ms.0)))];
     match &seat.supervised {
         Some(supervised) => rows.extend(supervised.rows(now)),
-        None => rows.push(("recovers", "no supervisor is known".to_owned())),
+        None => rows.push(("recovers", "this validator has not reported a recovery schedule".to_owned())),
     }
     let rows: Vec<_> = rows
         .into_iter()
         .map(|(name, text)| (name, html! { span.bad[name == "warning"] { (text) } }))
         .collect();
     html! {
-        h3 { (shown(&seat.name)) @if !seat.present { " " span.bad { "✗ not heard" } } }
+        h3 { (shown(&seat.name)) @if !seat.present { " " span.bad { "✗ unreachable" } } }
         (layout::facts(&rows))
     }
 }

@@ -45,12 +45,13 @@ pub(crate) async fn page(
         None => {
             let shown: String = text.chars().take(SHOWN_MAX).collect();
             let mut message = format!(
-                "Nothing is called “{shown}”: no block, transaction, account, asset, organisation or validator. A height is \
-                 a number; hashes, ids and addresses have 64 hex digits; names are those of genesis, of validators and \
-                 of their organisations."
+                "No block, committed transaction, account, asset, organisation or validator matches “{shown}”. \
+                 You can search for a block height, or for a hash, id or address of 64 hex digits. You can \
+                 also enter the name of a validator, a validator's organisation or a genesis account, or the \
+                 symbol of an asset that a genesis account issued."
             );
             message.extend(looked_from(explorer.reader()).map(|note| format!(" {note}")));
-            Ok((StatusCode::NOT_FOUND, layout::message_page("Nothing found", &message)).into_response())
+            Ok((StatusCode::NOT_FOUND, layout::message_page("No results", &message)).into_response())
         }
     }
 }

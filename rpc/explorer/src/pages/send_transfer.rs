@@ -49,14 +49,14 @@ pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Markup, Pag
         "Send",
         &html! {
             h1 { "Send a transfer" }
-            p.badge.warn { "⚠ This network is to play with: whoever sees this page can spend from its demo accounts." }
+            p.badge.warn { "⚠ For test networks only. Anyone who can open this page can spend from the demo accounts." }
             form.fields action="/explorer/send" method="post" {
                 label for="from" { "From" }
                 select #from name="from" { @for one in accounts { option { (one.name) } } }
-                label for="to" { "To (address or name)" }
+                label for="to" { "To (address or account name)" }
                 input #to name="to" required maxlength="128" autocomplete="off" spellcheck="false"
                     value=[accounts.last().map(|one| &one.name)];
-                label for="amount" { "Amount, UNIT" }
+                label for="amount" { "Amount (UNIT)" }
                 input #amount name="amount" type="number" min="1" value="1" required;
                 label for="memo" { "Memo (optional)" }
                 input #memo name="memo" maxlength="64" autocomplete="off";
@@ -76,8 +76,9 @@ pub(crate) async fn send(
     explorer.backend.check_may_submit(&request)?;
     let Form(order) = order.map_err(|error| ExplorerError::BadParameters(error.body_text()))?;
     let from = accounts(&explorer)?.iter().find(|one| one.name == order.from);
-    let from =
-        from.ok_or_else(|| ExplorerError::BadParameters(format!("from: no demo account {:?}", order.from)))?;
+    let from = from.ok_or_else(|| {
+        ExplorerError::BadParameters(format!("from: this node has no demo account named {:?}", order.from))
+    })?;
     let deadline = Instant::now() + explorer.config.commit_timeout;
     loop {
         let transaction = sign(&explorer, from, &order).await?;

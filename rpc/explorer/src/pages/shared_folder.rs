@@ -55,7 +55,9 @@ fn read<T>(
     read: impl Fn(&mut InState<'_, StateAt>) -> Result<T, Damage>,
 ) -> Result<T, ExplorerError> {
     let found = reader.at_tip(|state| state.judge(InState::read(state, folder, &read)))?;
-    found.map_err(|Damage(key)| missing(reader, format!("sound entry {key:?} in the folder {folder}")))
+    found.map_err(|Damage(key)| {
+        missing(reader, format!("valid data entry {key:?} in the shared folder {folder}"))
+    })
 }
 
 fn missing(reader: &Reader, what: String) -> ExplorerError {
@@ -72,7 +74,7 @@ fn find(
         let Some(number) = number else { return Ok(None) };
         Ok(entries.inode(number)?.map(|(inode, height)| (number, inode, height)))
     })?;
-    found.ok_or_else(|| missing(reader, format!("{path} in a folder {folder}")))
+    found.ok_or_else(|| missing(reader, format!("file or directory {path} in the shared folder {folder}")))
 }
 
 fn query(pairs: &[(&str, &str)]) -> String {
@@ -109,12 +111,12 @@ pub(crate) async fn page(
         way = format!("{way}/{}", name.as_str());
         html! { " / " a href=(link(folder, &way)) { (shown(name.as_str())) } }
     });
-    let title = if file.is_some() { "File" } else { "Folder" };
+    let title = if file.is_some() { "File" } else { "Directory" };
     Ok(layout::page(
         title,
         &html! {
             h1 { (title) " " q { (shown(path.names().last().map_or("/", Name::as_str))) } }
-            p { a href=(link(folder, "/")) { "The folder" } " of " (account_link(folder)) @for one in above { (one) } }
+            p { a href=(link(folder, "/")) { "Shared folder" } " of the account " (account_link(folder)) @for one in above { (one) } }
             (top) (past)
         },
     ))
@@ -150,7 +152,10 @@ fn listing(
         ))
     })?;
     let Some(page) = page else {
-        return Ok(html! { p { "It has too many names to be shown here; mount it." } });
+        return Ok(html! { p {
+            "This directory has too many entries to list here. Mount the folder with "
+            code { "quorate files mount" } " to browse it."
+        } });
     };
     let mut rows = Vec::new();
     for (found, name) in page.iter().take(PER_PAGE) {
@@ -166,8 +171,10 @@ fn listing(
     let last =
         page.get(PER_PAGE).and(page.get(PER_PAGE - 1)).map(|(_, name)| query(&[("after", name.as_str())]));
     Ok(html! {
-        @if rows.is_empty() { p { "It is empty." } } @else { (table("What it holds", [text("Name"), number("Bytes"), text("Written")], rows)) }
-        @if let Some(last) = last { p.neighbours { a rel="next" href={ (link(folder, &path.to_string())) "&" (last) } { "More →" } } }
+        @if rows.is_empty() { p { "This directory is empty." } } @else {
+            (table("Directory contents", [text("Name"), number("Size (bytes)"), text("Last written")], rows))
+        }
+        @if let Some(last) = last { p.neighbours { a rel="next" href={ (link(folder, &path.to_string())) "&" (last) } { "Next page →" } } }
     })
 }
 
@@ -191,11 +198,11 @@ fn file(
             "Size",
             html! { (contents.size) " bytes" @if contents.plain_size.is_some() { ", encrypted with age" } },
         ),
-        ("BLAKE3", full(&contents.digest.to_string())),
-        ("Written", written(reader, height)?),
+        ("BLAKE3 digest", full(&contents.digest.to_string())),
+        ("Last written", written(reader, height)?),
         (
-            "Mode",
-            html! { (format!("{:03o}", inode.mode & 0o777)) @if inode.kind == Kind::Link { ", a symbolic link" } },
+            "File mode",
+            html! { (format!("{:03o}", inode.mode & 0o777)) @if inode.kind == Kind::Link { " (symbolic link)" } },
         ),
     ];
     Ok(html! {
@@ -204,7 +211,10 @@ fn file(
             a href={ "/explorer/folders/" (folder) "/download?" (query(&[("path", &path)])) } { "Download" }
             (verify::links("file", &query(&[("folder", &folder.to_string()), ("path", &path)])))
         }
-        p.note { "The proof is the file's evidence: it shows path, BLAKE3, time and signers to whoever has the genesis document." }
+        p.note {
+            "The Proof link downloads evidence of this file's path, digest, time of writing and signers. Anyone who has the "
+            "genesis document can verify it offline."
+        }
     })
 }
 
@@ -220,7 +230,9 @@ async fn history(
     let call = TxSearch { query: wanted, page: 1, per_page: VERSIONS, before };
     let found = match explorer.backend.search(call, explorer.config.search_time).await {
         Ok(found) => found,
-        Err(error) => return html! { h2 { "History" } p { "It cannot be shown: " (error) } },
+        Err(error) => {
+            return html! { h2 { "Version history" } p { "Cannot load the version history: " (error) } };
+        }
     };
     let row = |one: &TransactionAnswer| {
         let put = one.transaction.instructions.iter().rev().find_map(|step| match &step.instruction {
@@ -230,15 +242,17 @@ async fn history(
             _ => None,
         })?;
         let what = match put.contents_height {
-            None => html! { (put.contents.size) " bytes, " (short(&put.contents.digest.to_string())) },
-            Some(_) => html! { "mode, time or properties" },
+            None => {
+                html! { "Wrote " (put.contents.size) " bytes with the digest " (short(&put.contents.digest.to_string())) }
+            }
+            Some(_) => html! { "Changed the mode, time or properties" },
         };
         let signers = html! { @for key in &one.transaction.signers { div { (short(&key.to_string())) } } };
         Some([moment(one.timestamp_ms), what, signers, transaction_link(one.committed.id)])
     };
-    let columns = [text("Time"), text("What"), text("Signed by"), text("Transaction")];
+    let columns = [text("Time"), text("Change"), text("Signed by"), text("Transaction")];
     html! {
-        h2 { "History" }
+        h2 { "Version history" }
         (table("Versions, newest first", columns, found.transactions.iter().filter_map(row)))
         @if let Some(note) = looked_from(explorer.reader()) { p.note { (note) } }
         @if let Some(next) = found.next {
@@ -259,7 +273,9 @@ pub(crate) async fn download(
     let look = move |reader: &Reader| {
         let (inode, Inode { kind, contents, .. }, _) = find(reader, folder, &path)?;
         if kind == Kind::Directory {
-            return Err(ExplorerError::BadParameters(format!("path: {path} is a directory")));
+            return Err(ExplorerError::BadParameters(format!(
+                "cannot download {path}, because it is a directory"
+            )));
         }
         Ok((inode, read(reader, folder, |entries| entries.chunks(inode, &contents))?, contents))
     };
@@ -269,7 +285,7 @@ pub(crate) async fn download(
         let bytes =
             read(explorer.reader(), folder, |entries| entries.piece(chunk.as_chunk(inode, place), chunk));
         let bytes = bytes.ok().filter(|bytes| bytes.len() == CHUNK_BYTES.min(size - place * CHUNK_BYTES));
-        bytes.ok_or_else(|| std::io::Error::other("the file has changed"))
+        bytes.ok_or_else(|| std::io::Error::other("the file was changed or removed during the download"))
     });
     let end = if contents.plain_size.is_some() { ".age" } else { "" };
     let headers = [

@@ -45,13 +45,14 @@ pub(crate) fn body(
     html! {
         (status(record))
         (origin(record, at, link))
-        h2 { "What it asked for" }
+        h2 { "Instructions" }
+        p.note { "What it asked for: the transaction's instructions run in this order, and either all or none take effect." }
         ol.steps start="0" {
             @for step in record.transaction.body().instructions.iter() {
                 li { (instruction(reader, record.transaction.body().actor(step), &step.instruction)) }
             }
         }
-        h2 { "What it did" }
+        h2 { "Events" }
         (events(reader, record))
     }
 }
@@ -61,7 +62,8 @@ fn status(record: &TransactionRecord) -> Markup {
         ReceiptStatus::Success => html! { p.badge.ok { "✓ Success: every instruction took effect." } },
         ReceiptStatus::Failed { instruction, error } => html! {
             p.badge.bad {
-                "✗ Failed at instruction " (instruction) ": " (error) ". None took effect; the nonce is used."
+                "✗ Failed at instruction " (instruction) ": " (error) ". No instruction took effect, but the "
+                "transaction used up its nonce."
             }
         },
     }
@@ -70,30 +72,30 @@ fn status(record: &TransactionRecord) -> Markup {
 fn origin(record: &TransactionRecord, at: Option<TimestampMs>, link: fn(Height) -> Markup) -> Markup {
     let (transaction, body) = (&record.transaction, record.transaction.body());
     let until = match body.valid_until {
-        Height::ZERO => html! { "no limit" },
-        height => html! { "height " (height) },
+        Height::ZERO => html! { "no expiry" },
+        height => html! { "block height " (height) },
     };
     let mut rows = vec![
-        ("Id", full(&transaction.id().to_string())),
+        ("Transaction id", full(&transaction.id().to_string())),
         ("Block", html! { (link(record.height)) ", position " (record.index) }),
-        ("Account", account_link(body.account)),
+        ("Sender", account_link(body.account)),
         ("Nonce", html! { (body.nonce) }),
         ("Valid until", until),
         ("Signed by", html! { @for key in transaction.signers() { div { (full(&key.to_string())) } } }),
         ("Size", html! { (transaction.bytes().len()) " bytes" }),
     ];
     if let Some(at) = at {
-        rows.insert(2, ("Time", time(at)));
+        rows.insert(2, ("Timestamp", time(at)));
     }
     if let Some(sponsor) = body.sponsor {
-        rows.push(("Paid by", account_link(sponsor)));
+        rows.push(("Quota sponsor", account_link(sponsor)));
     }
     layout::facts(&rows)
 }
 
 fn events(reader: &Reader, record: &TransactionRecord) -> Markup {
     if record.receipt.events.is_empty() {
-        return html! { p { "Nothing but using its nonce." } };
+        return html! { p { "This transaction emitted no events." } };
     }
     html! { ul.steps { @for one in record.receipt.events.iter() { li { (event(reader, one)) } } } }
 }

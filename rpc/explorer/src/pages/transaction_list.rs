@@ -37,11 +37,11 @@ pub(crate) async fn page(
                 label for="query" { "Query" }
                 input #query name="query" value=(query) maxlength="1024" autocomplete="off" spellcheck="false"
                     placeholder="type = 'transferred' AND height > 100" aria-describedby="conditions";
-                button { "Find" }
+                button { "Filter" }
             }
             p.note #conditions {
-                "Conditions, joined by AND: " code { "account" } ", " code { "asset" } ", " code { "data" } ", "
-                code { "type" } ", " code { "status" } ", " code { "height" } "."
+                "You can filter by " code { "account" } ", " code { "asset" } ", " code { "data" } ", " code { "type" } ", "
+                code { "status" } " and " code { "height" } ". Combine conditions with " code { "AND" } "."
             }
             (found)
         },
@@ -63,7 +63,7 @@ pub(crate) async fn history(
         Ok(found) => found,
         Err(error @ ExplorerError::BadParameters(_)) => return Err(error),
         // A node need not have an index for it; what else the page has is shown.
-        Err(error) => return Ok(html! { p { "It cannot be shown: " (error) } }),
+        Err(error) => return Ok(html! { p { "Cannot load the transactions: " (error) } }),
     };
     let whole = found.transactions.len() == PER_PAGE as usize;
     let link = |before: Option<Cursor>| {
@@ -74,7 +74,10 @@ pub(crate) async fn history(
     };
     Ok(html! {
         @if found.transactions.is_empty() {
-            p { @if found.next.is_some() { "None so far." } @else { "None." } }
+            p {
+                @if found.next.is_some() { "No transactions found in the blocks searched so far." }
+                @else { "No transactions found." }
+            }
         } @else {
             (tables::transactions(&found.transactions))
         }
@@ -82,7 +85,7 @@ pub(crate) async fn history(
         p.neighbours {
             @if before.is_some() { a href=(link(None)) { "← Newest" } }
             @if let Some(next) = found.next {
-                a rel="next" href=(link(Some(next))) { @if whole { "Older →" } @else { "Look further back →" } }
+                a rel="next" href=(link(Some(next))) { @if whole { "Older →" } @else { "Search older blocks →" } }
             }
         }
     })

@@ -41,25 +41,26 @@ pub(crate) async fn parts(explorer: &Explorer) -> Result<Markup, ExplorerError> 
     let sets = explorer.backend.validator_sets(named).await?;
     Ok(html! {
         (part("epoch", &format!("Epoch {}", tip.epoch), &epoch(tip)))
-        (part("seats", "Seats", &seats))
-        (part("signed", "Who signed", &participation(tip, &blocks, &sets)))
-        (part("epochs", "History", &history))
-        (part("evidence", "Evidence", &convictions(&evidence, &sets)))
+        (part("seats", "Validator set", &seats))
+        (part("signed", "Block signatures", &participation(tip, &blocks, &sets)))
+        (part("epochs", "Validator set changes", &history))
+        (part("evidence", "Evidence of double signing", &convictions(&evidence, &sets)))
     })
 }
 
 fn epoch(tip: &Tip) -> Markup {
     let (set, quorum) = (&tip.validators, tip.validators.quorum());
     let size = html! {
-        (count(set.validators().len(), "validator")) "; " (quorum.q()) " signatures make a certificate; up to "
-        (quorum.f()) " may fail at a time"
+        (quorum.q()) " of " (count(set.validators().len(), "validator")) " must sign each block. The chain tolerates "
+        (count(quorum.f(), "faulty validator")) "."
     };
     let pin = Pin { epoch: tip.epoch, set: set.hash() };
     html! {
-        (layout::facts(&[("Quorum", size), ("Epoch and set hash", full(&pin.to_string()))]))
+        (layout::facts(&[("Quorum", size), ("Trusted checkpoint", full(&pin.to_string()))]))
         p.note {
-            "Read epoch and hash out to whoever starts a node or checks proofs. With " code { "--trust EPOCH:HASH" }
-            " they refuse a chain that has other validators."
+            "The checkpoint is the current epoch and the hash of its validator set. Send it over a trusted channel to anyone "
+            "who starts a node or verifies proofs. With " code { "--trust EPOCH:HASH" } ", their node or client rejects a "
+            "chain that has a different validator set in this epoch."
         }
     }
 }
@@ -86,12 +87,13 @@ fn participation(tip: &Tip, blocks: &[BlockSigners], sets: &ValidatorSets) -> Ma
         ]
     };
     let columns =
-        [text("Validator"), text("Last 100 blocks"), text("Last 1,000 blocks"), number("Proposed of them")];
+        [text("Validator"), text("Last 100 blocks"), text("Last 1,000 blocks"), number("Blocks proposed")];
     html! {
-        (table("Signatures in the certificates since each got its seat, newest block on the right", columns, tip.validators.validators().iter().map(row)))
+        (table("Recent blocks that each validator signed and proposed since it joined. The newest block is on the right.", columns, tip.validators.validators().iter().map(row)))
         p.note {
-            "A certificate needs " (tip.validators.quorum().q()) " signatures and is made as soon as they are there: a sound "
-            "validator that answers a little later than others is missing in some. One that is missing in all needs a look."
+            "A block's commit certificate is complete as soon as it has " (count(tip.validators.quorum().q(), "signature"))
+            ". A healthy validator that responds slightly later than the others is therefore missing from some certificates. "
+            "Investigate a validator that is missing from all of them."
         }
     }
 }
@@ -112,12 +114,12 @@ fn seats(
     began: Option<TimestampMs>,
 ) -> Result<Markup, ExplorerError> {
     let columns = [
-        number("Seat"),
+        number("Index"),
         text("Name"),
         text("Organisation"),
         text("Consensus key"),
         text("Keys since"),
-        text("Now"),
+        text("Status"),
     ];
     let row = |(index, seat): (ValidatorIndex, &Validator)| {
         let since = match reader.get(&StateKey::Seat(seat.identity))? {
@@ -132,26 +134,33 @@ fn seats(
             short(&seat.consensus.to_string()),
             since.map_or_else(|| html! { "genesis" }, moment),
             html! {
-                @if present { span.ok { "✓ here" } } @else { span.bad { "✗ not heard" } }
+                @if present { span.ok { "✓ reachable" } } @else { span.bad { "✗ unreachable" } }
                 @if index == node.primary { ", primary" }
                 @if node.me == Some(index) { " (this node)" }
             },
         ])
     };
     let rows: Result<Vec<_>, ExplorerError> = node.tip.validators.seats().map(row).collect();
-    Ok(table("The seats of the next block", columns, rows?))
+    Ok(table("Validators that vote on the next block", columns, rows?))
 }
 
 fn convictions(evidence: &[EvidenceView], sets: &ValidatorSets) -> Markup {
     if evidence.is_empty() {
-        return html! { p { "None: this node knows of no validator that has contradicted itself." } };
+        return html! { p { "This node has no evidence that any validator has signed conflicting messages." } };
     }
     let row = |one: &EvidenceView| {
         let set = sets.get(&one.epoch);
-        [validator(one.validator, set), html! { (one.epoch) }, html! { "two of a kind: " (one.kind) }]
+        [
+            validator(one.validator, set),
+            html! { (one.epoch) },
+            html! { "two conflicting " (one.kind) " messages" },
+        ]
     };
     html! {
-        p.badge.bad { "✗ Somebody has signed what contradicts itself. The files are in the node's folder, " code { "data/evidence" } "." }
-        (table("Whom signatures convict", [text("Validator"), number("Epoch"), text("Signed twice")], evidence.iter().map(row)))
+        p.badge.bad {
+            "✗ A validator has signed conflicting consensus messages. The evidence files are in " code { "data/evidence" }
+            " in the node directory."
+        }
+        (table("Validators that have double-signed", [text("Validator"), number("Epoch"), text("Evidence")], evidence.iter().map(row)))
     }
 }

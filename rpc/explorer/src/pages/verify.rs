@@ -51,13 +51,14 @@ pub(crate) async fn page() -> impl IntoResponse {
     let content = html! {
         h1 { "Verify" }
         p {
-            "Your browser checks a proof against the genesis document that you trust, by the code that the nodes use. "
-            strong { "But this page comes from the node that you ask." }
-            " Who does not trust it keeps the verifier as a file, from somebody they do trust, and opens it from their "
-            "own disk: " a href="/explorer/verifier.html" download="quorate-verifier.html" { "one file, to keep" }
-            ". The program has it as well: " code { "quorate proof verify" } "."
+            "This page verifies a Merkle proof in your browser against a genesis document that you trust. It runs the same "
+            "verification code as the nodes. "
+            strong { "The page comes from the node that you are checking, so a dishonest node could falsify the result." }
+            " If you do not trust this node, get the "
+            a href="/explorer/verifier.html" download="quorate-verifier.html" { "single-file verifier" }
+            " from someone you trust and open it from your own disk, or run " code { "quorate proof verify" } "."
         }
-        noscript { p.badge.warn { "⚠ This page needs scripts. " code { "quorate proof verify" } " does the same without." } }
+        noscript { p.badge.warn { "⚠ This page needs JavaScript. Enable it, or run " code { "quorate proof verify" } " instead." } }
         (form())
         script src=(VERIFIER.path()) defer {}
         script src=(VERIFY.path()) defer data-verifier=(MODULE.path()) {}
@@ -72,18 +73,18 @@ pub(crate) async fn page() -> impl IntoResponse {
 fn form() -> Markup {
     html! {
         form.fields #verify {
-            label for="genesis" { "Genesis document, which you trust" }
+            label for="genesis" { "Trusted genesis document" }
             input #genesis type="file" accept=".json,application/json";
-            p.note #pinned role="status" { "None is pinned." }
-            label for="epoch" { "A recent epoch, as a member read it out to you (optional)" }
+            p.note #pinned role="status" { "No genesis document is selected." }
+            label for="epoch" { "Trusted checkpoint, obtained from a member that you trust (optional)" }
             input #epoch type="text" placeholder="EPOCH:HASH" autocomplete="off" spellcheck="false";
             p.note #known role="status" {}
-            button #forget type="button" hidden { "Forget these validators" }
-            label for="proof" { "Proof, or evidence of a fork" }
+            button #forget type="button" hidden { "Forget the verified validator sets" }
+            label for="proof" { "Proof file or fork evidence file" }
             input #proof type="file" accept=".json,.proof,application/json";
         }
         div #verdict role="status" {}
-        pre #value hidden tabindex="0" aria-label="What is proven" {}
+        pre #value hidden tabindex="0" aria-label="Verified result" {}
     }
 }
 
@@ -108,7 +109,10 @@ fn file() -> String {
             }
             body { main {
                 h1 { "Quorate verifier" }
-                p { "Checks a proof of what is in a ledger against the genesis document that you trust. Nothing leaves this computer." }
+                p {
+                    "This page verifies a Merkle proof of Quorate ledger data against a genesis document that you trust. "
+                    "It works offline, and no data leaves this computer."
+                }
                 (form())
                 script { (module) }
                 script { (inline(&VERIFIER)) }
