@@ -31,7 +31,7 @@ pub enum ExplorerError {
         message: String,
     },
     /// The node failed, and has logged the cause.
-    #[error("the node failed; its log says how")]
+    #[error("the node had an internal error. Its log has the details")]
     Internal,
     /// The node cannot serve the request for another reason, such as overload or a pruned block.
     #[error("{message}")]
@@ -64,7 +64,7 @@ impl From<LedgerError> for ExplorerError {
             }
             LedgerError::Pruned { first, last } => Self::Other {
                 status: StatusCode::GONE,
-                message: format!("this node keeps that for heights {first} to {last} only"),
+                message: format!("this node stores the requested data only for heights {first} to {last}"),
             },
             error => {
                 tracing::error!(%error, "cannot read the ledger for an explorer page");
