@@ -53,7 +53,11 @@ fn elements(sequence: AnyRef<'_>) -> Option<Vec<AnyRef<'_>>> {
 /// Logs a warning if the certificate named by `setting` expires within [`WARNING_MS`].
 pub fn warn_if_near(setting: &str, expires: TimestampMs, now: TimestampMs) {
     if expires.0 < now.0.saturating_add(WARNING_MS) {
-        tracing::warn!(setting, expires = %expires.utc(), "a certificate expires soon or has expired. Replace it");
+        tracing::warn!(
+            setting,
+            expires = %expires.utc(),
+            "a TLS certificate has expired or expires within 14 days. Replace it"
+        );
     }
 }
 

@@ -36,7 +36,10 @@ pub enum PlatformError {
         message: String,
     },
     /// An output file exists and was not overwritten.
-    #[error("{} is there already and stays as it is: name another file, or remove it", .0.display())]
+    #[error(
+        "{} already exists and was not overwritten. Choose another output file, or remove this one",
+        .0.display()
+    )]
     OutputExists(PathBuf),
 }
 

@@ -153,7 +153,7 @@ pub fn write_new<T, E: From<PlatformError>>(
 /// Writes a genesis document. It never overwrites a file.
 pub fn write_genesis(genesis: &Genesis, path: &Path) -> Result<(), PlatformError> {
     let json = genesis.to_json().map_err(|error| PlatformError::in_file(path, error))?;
-    let mut file = File::create_new(path).map_err(PlatformError::file("make", path))?;
+    let mut file = File::create_new(path).map_err(PlatformError::file("create", path))?;
     file.write_all(json.as_bytes()).and_then(|()| file.sync_all()).map_err(PlatformError::file("write", path))
 }
 
@@ -171,7 +171,7 @@ mod tests {
         write_out(&place("out"), b"first", |_| true).unwrap();
         for (name, is_older) in [("key.json", false), ("out", false)] {
             let error = write_out(&place(name), b"new", |_| is_older).unwrap_err().to_string();
-            assert!(error.contains(name) && error.contains("there already"), "{error}");
+            assert!(error.contains(name) && error.contains("already exists"), "{error}");
         }
         write_out(&place("out"), b"second", |text| text == "first").unwrap();
         let read = |name: &str| fs::read_to_string(place(name)).unwrap();

@@ -22,7 +22,7 @@ pub const LEFT_OVER_TIMEOUT: Duration = Duration::from_millis(200);
 /// Fails if the signal handlers or their thread cannot be set up.
 pub fn stop_at_signal(stop: Arc<AtomicBool>) -> Result<(), PlatformError> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    let runtime = runtime.map_err(PlatformError::system("cannot listen for signals"))?;
+    let runtime = runtime.map_err(PlatformError::system("cannot install the signal handlers"))?;
     let signals = {
         let _context = runtime.enter();
         stop_signals()?
@@ -46,13 +46,17 @@ pub fn stop_at_signal(stop: Arc<AtomicBool>) -> Result<(), PlatformError> {
 pub fn end_soon() {
     let wait = || {
         std::thread::sleep(STOP_TIMEOUT);
-        tracing::error!(seconds = STOP_TIMEOUT.as_secs(), "something does not end: ending without it");
+        tracing::error!(
+            seconds = STOP_TIMEOUT.as_secs(),
+            "the shutdown did not finish in time, so the process exits without waiting for the remaining \
+             tasks"
+        );
         // For the thread that writes the log.
         std::thread::sleep(LEFT_OVER_TIMEOUT);
         std::process::exit(1);
     };
     if let Err(error) = std::thread::Builder::new().name("deadline".into()).spawn(wait) {
-        tracing::warn!(%error, "cannot start a thread");
+        tracing::warn!(%error, "cannot start the thread that enforces the shutdown deadline");
     }
 }
 
@@ -86,7 +90,7 @@ fn ignores_hangup() -> bool {
 /// # Errors
 /// Fails if a signal handler cannot be installed.
 pub fn stop_signals() -> Result<StopSignals, PlatformError> {
-    let listen = |kind| signal(kind).map_err(PlatformError::system("cannot listen for signals"));
+    let listen = |kind| signal(kind).map_err(PlatformError::system("cannot install the signal handlers"));
     let hangup = if ignores_hangup() { None } else { Some(listen(SignalKind::hangup())?) };
     let (interrupt, terminate) = (listen(SignalKind::interrupt())?, listen(SignalKind::terminate())?);
     Ok(StopSignals { interrupt, terminate, hangup })

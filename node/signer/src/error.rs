@@ -23,8 +23,9 @@ pub enum SignerError {
     Invalid(String),
     /// The consensus key has voted on another chain.
     #[error(
-        "this consensus key has voted on the chain {found}; on {expected} it can't. Put the right genesis.json back; \
-         or, if the members begin a new chain, make new keys and a new card (quorate keys new, in another folder)"
+        "this consensus key has voted on the chain {found}, so it cannot vote on the chain {expected}. \
+         Restore the correct genesis.json. If the members are starting a new chain, create new keys and a \
+         new validator descriptor in another directory with `quorate keys new`"
     )]
     VotedElsewhere {
         /// The chain on which the key has voted.
@@ -33,7 +34,7 @@ pub enum SignerError {
         expected: ChainId,
     },
     /// The remote signer does not respond, or serves another node.
-    #[error("the signer at {address} is not to be had: {why}")]
+    #[error("cannot use the remote signer at {address}: {why}")]
     Unavailable {
         /// The signer's address.
         address: String,

@@ -21,7 +21,11 @@ impl LocalSigner {
     /// Creates a signer for the keys in `home`. No key is selected for voting yet.
     pub fn new(home: &Path, chain: ChainId) -> Self {
         if let Err(error) = HotKeys::finish_erasing(home) {
-            tracing::error!(%error, "cannot erase a retired consensus key. Destroy the file and its source yourself");
+            tracing::error!(
+                %error,
+                "cannot erase a retired consensus key. Securely delete its key file yourself, and the \
+                 original if the file is a link or a mounted secret"
+            );
         }
         Self { home: home.to_owned(), chain, voting: None }
     }
@@ -49,8 +53,12 @@ impl Signer for LocalSigner {
 
     fn take_up(&mut self, key: PublicKey, new: bool) -> Result<Voter, SignerError> {
         self.voting = None;
-        let gone =
-            || SignerError::Invalid(format!("the consensus key {key} is not in {}", self.home.display()));
+        let gone = || {
+            SignerError::Invalid(format!(
+                "the consensus key {key} was not found in the directory {}",
+                self.home.display()
+            ))
+        };
         let keys = self.find(key)?.ok_or_else(gone)?;
         let journal = VoteJournal::of(&keys, self.chain, new)?;
         Ok(self.vote_by(keys.consensus().secret(), journal))
@@ -64,7 +72,9 @@ impl Signer for LocalSigner {
     }
 
     fn sign(&mut self, what: Signable) -> Result<Signature, SignerError> {
-        let (key, _) = self.voting.as_ref().ok_or_else(|| SignerError::Invalid("no key votes".to_owned()))?;
+        let (key, _) = self.voting.as_ref().ok_or_else(|| {
+            SignerError::Invalid("cannot sign because no consensus key is selected for voting".to_owned())
+        })?;
         Ok(what.sign(self.chain, key))
     }
 
@@ -72,7 +82,7 @@ impl Signer for LocalSigner {
         self.voting.take_if(|(voting, _)| voting.public() == key);
         if let Some(keys) = self.find(key)? {
             keys.erase()?;
-            tracing::info!(%key, "erased a consensus key whose time is over");
+            tracing::info!(%key, "erased a consensus key that is no longer in the validator set");
         }
         Ok(())
     }

@@ -65,13 +65,15 @@ fn tls(address: &str, config: ClientConfig) -> io::Result<Box<dyn Stream>> {
 
 fn gone(link: &SignerAddress, error: &io::Error) -> SignerError {
     let why = match error.kind() {
-        ErrorKind::NotFound | ErrorKind::ConnectionRefused => {
-            "nobody listens there; start `quorate signer`".into()
-        }
+        ErrorKind::NotFound | ErrorKind::ConnectionRefused => "nothing is listening at that address. Check \
+             the address, and start `quorate signer` if it is not running"
+            .into(),
         ErrorKind::UnexpectedEof | ErrorKind::BrokenPipe => {
-            "it has closed the connection; see its log".into()
+            "the signer closed the connection. Check the signer's log for the reason".into()
         }
-        ErrorKind::WouldBlock | ErrorKind::TimedOut => format!("no answer within {} s", PATIENCE.as_secs()),
+        ErrorKind::WouldBlock | ErrorKind::TimedOut => {
+            format!("the signer did not respond within {} s", PATIENCE.as_secs())
+        }
         _ => error.to_string(),
     };
     SignerError::Unavailable { address: link.to_string(), why }
@@ -108,7 +110,9 @@ impl RemoteSigner {
 
     fn ask<T: BorshDeserialize>(&mut self, request: &Request) -> Result<T, SignerError> {
         let answer: Answer<T> = self.exchange(request)?;
-        answer.map_err(|why| SignerError::Invalid(format!("the signer at {} says: {why}", self.link)))
+        answer.map_err(|why| {
+            SignerError::Invalid(format!("the remote signer at {} returned an error: {why}", self.link))
+        })
     }
 }
 

@@ -55,6 +55,9 @@ pub(crate) fn frame<T: BorshSerialize>(content: &T) -> Vec<u8> {
 pub(crate) fn room(length: [u8; 4]) -> io::Result<Vec<u8>> {
     match u32::from_le_bytes(length) as usize {
         length if length <= FRAME_BYTES_MAX => Ok(vec![0; length]),
-        _ => Err(invalid("a frame that no node or signer sends")),
+        _ => Err(invalid(
+            "received a message that exceeds the size limit of the signer protocol. Check that the other \
+             end is a Quorate node or signer",
+        )),
     }
 }

@@ -78,8 +78,8 @@ impl SignerServer {
                 listener.map(|listener| Listener::Tls(listener, acceptor))
             }
         };
-        let listener =
-            listener.map_err(|error| SignerError::Invalid(format!("cannot listen on {link}: {error}")))?;
+        let listener = listener
+            .map_err(|error| SignerError::Invalid(format!("the signer cannot listen on {link}: {error}")))?;
         Ok(Self { listener, keys: Arc::new(Folder { home: home.to_owned(), chain, turn: Mutex::new(()) }) })
     }
 
@@ -89,7 +89,7 @@ impl SignerServer {
         loop {
             match self.accept(&mut strangers).await {
                 Err(error) if error.kind() != ErrorKind::ConnectionAborted => {
-                    return Err(SignerError::system("cannot take a connection")(error));
+                    return Err(SignerError::system("the signer cannot accept a connection")(error));
                 }
                 _ => {}
             }
@@ -116,7 +116,13 @@ impl SignerServer {
         let greeting = tokio::spawn(async move {
             match handshake.await {
                 Ok(stream) => drop(tokio::spawn(keys.serve(stream, peer.ip().to_string()))),
-                Err(error) => tracing::warn!(peer = %peer.ip(), %error, "refused a connection"),
+                Err(error) => {
+                    tracing::warn!(
+                        peer = %peer.ip(),
+                        %error,
+                        "rejected a connection to the signer because the TLS handshake failed"
+                    )
+                }
             }
         });
         strangers.push_back(greeting.abort_handle());
@@ -145,8 +151,12 @@ impl Folder {
     async fn serve(self: Arc<Self>, mut stream: impl AsyncRead + AsyncWrite + Unpin, peer: String) {
         match self.session(&mut stream, &peer).await {
             Ok(()) => {}
-            Err(error) if error.kind() == ErrorKind::UnexpectedEof => tracing::info!(peer, "a node has gone"),
-            Err(error) => tracing::warn!(peer, %error, "a node is served no more"),
+            Err(error) if error.kind() == ErrorKind::UnexpectedEof => {
+                tracing::info!(peer, "a node disconnected from the signer")
+            }
+            Err(error) => {
+                tracing::warn!(peer, %error, "the signer closed its connection to a node because of an error")
+            }
         }
     }
 
@@ -156,22 +166,27 @@ impl Folder {
         peer: &str,
     ) -> io::Result<()> {
         let turn = match read(stream).await? {
-            Hello { version, .. } if version != VERSION => {
-                Err(format!("it speaks version {VERSION}, the node {version}: run the same program for both"))
-            }
-            Hello { chain, .. } if chain != self.chain => {
-                Err(format!("it signs for chain {}: give both the same genesis.json", self.chain))
-            }
-            Hello { .. } => {
-                self.turn.try_lock().map_err(|_| "it serves another node; stop one of the two".into())
-            }
+            Hello { version, .. } if version != VERSION => Err(format!(
+                "the signer uses version {VERSION} of the signer protocol, but the node uses version \
+                 {version}. Run the same release of Quorate on both"
+            )),
+            Hello { chain, .. } if chain != self.chain => Err(format!(
+                "the signer is configured for a different chain ({}). Give the node and the signer the same \
+                 genesis.json",
+                self.chain
+            )),
+            Hello { .. } => self.turn.try_lock().map_err(|_| {
+                "the signer already serves another node, and accepts only one at a time. Stop one of the \
+                 two nodes"
+                    .into()
+            }),
         };
         write(stream, &frame(&turn.as_ref().map(|_| ()))).await?;
         if let Err(why) = &turn {
-            tracing::warn!(peer, why, "the signer has refused a node");
+            tracing::warn!(peer, why, "the signer rejected a node's connection");
             return Ok(());
         }
-        tracing::info!(peer, "serving a node");
+        tracing::info!(peer, "a node connected, and the signer now accepts its signing requests");
         let mut keeper = LocalSigner::new(&self.home, self.chain);
         loop {
             // The disk is waited for right here: nobody else is served meanwhile anyway.

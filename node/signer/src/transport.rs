@@ -51,8 +51,8 @@ impl SignerAddress {
             }
             (None, None, None) if !address.contains(':') => Ok(Self::Socket(folder.join(address))),
             _ => Err(SignerError::Invalid(format!(
-                "the signer's address {address:?}: give the path of a socket alone, or tls://HOST:PORT with both \
-                 --signer-identity and --signer-ca"
+                "invalid remote signer address {address:?}. Use either the path of a Unix socket without \
+                 TLS options, or tls://HOST:PORT with both --signer-identity and --signer-ca"
             ))),
         }
     }
@@ -88,7 +88,8 @@ fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, SignerError
 /// Without any extension OpenSSL makes certificates of version 1, which rustls refuses in words that help nobody.
 fn unfit(error: &rustls::Error) -> String {
     format!(
-        "{error}; the key must be the certificate's, and that needs a subjectAltName (docs/OPERATIONS.md, \"A signer\")"
+        "cannot use this TLS identity: {error}. The private key must match the certificate, and the \
+         certificate needs a subjectAltName. See docs/operating/remote-signer.md"
     )
 }
 

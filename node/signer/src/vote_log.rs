@@ -51,7 +51,12 @@ impl VoteJournal {
     pub fn open_on(disk: Arc<dyn Disk>, folder: &Path, owner: Owner) -> Result<Self, LedgerError> {
         let (journal, recovered) = Journal::open(disk, folder, owner, Options::votes())?;
         if let Some(torn) = recovered.torn_tail {
-            tracing::warn!(position = %torn.position, bytes = torn.bytes, "discarded unsynced votes");
+            tracing::warn!(
+                position = %torn.position,
+                bytes = torn.bytes,
+                "discarded an incomplete write at the end of the vote log, which an unclean shutdown left \
+                 behind"
+            );
         }
         let mut state = DurableState::default();
         let mut records = 0;
@@ -59,7 +64,7 @@ impl VoteJournal {
             let entry = entry?;
             let record: Record = decode(&entry.payload).map_err(|error| LedgerError::Damaged {
                 height: Height::ZERO,
-                what: format!("vote journal at {}: {error}", entry.position),
+                what: format!("cannot decode the vote log record at position {}: {error}", entry.position),
             })?;
             state.apply(record);
             records += 1;
@@ -94,7 +99,7 @@ impl VoteJournal {
             Ok(found) if found == ours => return Ok(()),
             Ok(found) => Some(found),
             Err(error) if error.kind() == ErrorKind::NotFound => {
-                new.then(|| "that data/ was of before".to_owned())
+                new.then(|| "that data/ previously belonged to".to_owned())
             }
             Err(error) => return Err(SignerError::file("read", &path)(error)),
         };
