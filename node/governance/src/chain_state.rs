@@ -91,7 +91,8 @@ impl ChainState {
             return Ok(genesis);
         }
         Err(GovernanceError::Invalid(format!(
-            "{} is of chain {}, the node of {}: name a node of the same chain with --rpc",
+            "the directory {} belongs to chain {}, but the queried node is on chain {}. Use --rpc to select \
+             a node of the same chain",
             home.display(),
             genesis.chain_id(),
             self.id
@@ -106,12 +107,12 @@ impl ChainState {
         match (by_key, &by_name[..]) {
             (Some((_, seat)), _) | (None, &[seat]) => Ok(seat),
             (None, []) => Err(GovernanceError::Invalid(format!(
-                "{name:?} has no seat; these have: {}",
+                "{name:?} is not in the validator set. The current validators are: {}",
                 validator_names(seats)
             ))),
-            (None, _) => {
-                Err(GovernanceError::Invalid(format!("several are called {name:?}: give the identity key")))
-            }
+            (None, _) => Err(GovernanceError::Invalid(format!(
+                "several validators are named {name:?}. Specify the identity key instead of the name"
+            ))),
         }
     }
 
@@ -126,12 +127,12 @@ impl ChainState {
         if let Some((_, seat)) = seated.filter(|_| !change.keeps_seat()) {
             let name = &*seat.name;
             return Err(GovernanceError::Invalid(format!(
-                "{name} has a seat already; for new keys: quorate validator renew"
+                "{name} is already a validator. To rotate its keys, run `quorate validator renew`"
             )));
         }
         change
             .apply(&self.set)
-            .map_err(|error| GovernanceError::Invalid(format!("the seats cannot change so: {error}")))
+            .map_err(|error| GovernanceError::Invalid(format!("invalid validator set change: {error}")))
     }
 
     /// Returns the time after which the approvals of a governance proposal must be dated (R53).
@@ -168,7 +169,7 @@ impl ChainState {
         Ok(match instruction.decision().map(|(decision, _)| decision) {
             Some(Decision::Parameters(parameters, rules)) => self.parameter_changes(parameters, rules),
             Some(Decision::Admin(account)) => {
-                vec![("admin", format!("{account} becomes an admin of the chain"))]
+                vec![("admin", format!("{account} becomes an administrator of the chain"))]
             }
             Some(Decision::Seat(change)) => self.seat_changes(change)?,
             None => Vec::new(),
@@ -182,10 +183,10 @@ impl ChainState {
             .map(|(name, value)| ("parameter", format!("{name}: {value} becomes {}", then[name])))
             .collect();
         if rules != self.rules.version {
-            rows.push(("rules", format!("version {} becomes {rules}", self.rules.version)));
+            rows.push(("protocol", format!("version {} becomes {rules}", self.rules.version)));
         }
         if rows.is_empty() {
-            rows.push(("changes", "nothing: all of it is so already".to_owned()));
+            rows.push(("changes", "none, because the chain already has these values".to_owned()));
         }
         rows
     }
@@ -199,7 +200,7 @@ impl ChainState {
             let (new, address) = (&card.validator, &*card.address);
             rows.push(("joins", format!("{} at {address}, identity key {}", &*new.name, new.identity)));
         }
-        rows.extend([("quorum now", describe_quorum(&self.set)), ("quorum then", describe_quorum(&next))]);
+        rows.extend([("quorum now", describe_quorum(&self.set)), ("next quorum", describe_quorum(&next))]);
         Ok(rows)
     }
 }

@@ -25,7 +25,13 @@ pub fn at_tip(reader: &Reader, first_result: ResultHash) -> Result<EpochContext,
     if tip.epoch > Epoch::ZERO {
         let end = reader.end_of(tip.epoch.previous())?;
         let last = end
-            .ok_or_else(|| GovernanceError::LedgerDamaged("the ledger lacks the end of an epoch".into()))?
+            .ok_or_else(|| {
+                GovernanceError::LedgerDamaged(
+                    "the ledger is missing the last block of the previous epoch. Check it with `quorate \
+                     ledger verify`"
+                        .into(),
+                )
+            })?
             .last;
         context.start_height = last.header.height;
         context.start_block = last.header.hash();

@@ -42,9 +42,11 @@ pub enum GovernanceError {
     Invalid(String),
     /// The chain contradicts the trusted checkpoint (R50).
     #[error(
-        "this node was told to trust {trusted}, and the chain that it has got has {found}. Ask other members for theirs \
-         (quorate validator status). If they say the first, stolen old keys have made this chain: replace the ledger, and \
-         name a member's node with --peer"
+        "the chain does not match the trusted checkpoint: --trust is {trusted}, but the chain that this \
+         node fetched has {found}. Ask other members for the checkpoint that `quorate validator status` \
+         shows them. If they confirm your --trust value, this chain was forged with stolen old keys. In \
+         that case, replace the ledger (docs/operating/ledger-tools.md) and connect to a member's node with \
+         --peer"
     )]
     Untrusted {
         /// The trusted checkpoint.

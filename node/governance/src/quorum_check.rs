@@ -64,11 +64,13 @@ impl Reachability {
     pub fn why_not(&self, seat: &Validator) -> String {
         let name = &*seat.name;
         match (self.program(seat), self.reply(seat)) {
-            (None, _) if self.votes(seat) => format!("{name} is not connected to the node that was asked"),
+            (None, _) if self.votes(seat) => format!("{name} is not connected to the queried node"),
             (None, _) => format!("{name} is unreachable or does not vote"),
             (Some(_), _) if !self.votes(seat) => format!("{name} is running but does not vote"),
             (Some(program), Reply::Down) => {
-                format!("{name} runs {program} and stops before the change until it is upgraded")
+                format!(
+                    "{name} runs {program}, a release that cannot process the change and must be upgraded"
+                )
             }
             (Some(_), _) => format!("{name} does not vote until its node runs with the new keys"),
         }
@@ -90,9 +92,9 @@ impl Reachability {
                 let without: Vec<_> =
                     deaf().map(|seat| format!("--without {}", quoted(&*seat.name))).collect();
                 format!(
-                    "the new node is not heard by {}. Each member admits it by `quorate validator approve`, and firewalls \
-                     must let it through; `quorate why` says what came of dialling. If that validator is down, or its \
-                     member does not approve, add {}",
+                    "the new node is not connected to {}. Each member must admit it with `quorate validator \
+                     approve` and open its firewall. Run `quorate why` to see the connection errors. If a \
+                     listed validator is down, or its member declines to approve, add {}",
                     validator_names(deaf()),
                     without.join(" ")
                 )
@@ -101,7 +103,8 @@ impl Reachability {
                 let (quorum, down) = (set.quorum(), down.iter().filter_map(|index| set.get(*index)));
                 let down: Vec<_> = down.map(|seat| self.why_not(seat)).collect();
                 format!(
-                    "{when} {} of {} validators are needed, but {}. Mend that first; `quorate why` says more",
+                    "{when}, {} of {} validators are needed, but {}. Fix that first. Run `quorate why` for \
+                     details",
                     quorum.q(),
                     quorum.n(),
                     down.join(", ")
@@ -132,7 +135,7 @@ mod tests {
         };
         let why = heard.check(&present, &validator_set(2), |seat| heard.reply(seat)).unwrap_err();
         assert!(
-            why.starts_with("after the change 2 of 2") && why.contains("validator-1 is running but"),
+            why.starts_with("after the change, 2 of 2") && why.contains("validator-1 is running but"),
             "{why}"
         );
     }
@@ -151,7 +154,7 @@ mod tests {
         assert_eq!(check(["0.1.0", "0.3.0", "0.3.0", "0.3.0"]), Ok(()));
         let why = check(["0.1.0", "0.3.0", "0.3.0", "0.2.0"]).unwrap_err();
         assert!(
-            why.starts_with("to commit the change 3 of 4") && why.contains("validator-3 runs 0.2.0"),
+            why.starts_with("to commit the change, 3 of 4") && why.contains("validator-3 runs 0.2.0"),
             "{why}"
         );
     }

@@ -134,13 +134,16 @@ impl Launch {
         let file = open(path)?.ok_or(ErrorKind::NotFound)?;
         if !self.sandbox.can_read(&file)? {
             return Err(io::Error::other(
-                "the node's user cannot read it. Check its owner and mode, and whether it is a link",
+                "the node's user cannot read the file. Check its owner and mode, and whether it is a \
+                 symbolic link",
             ));
         }
         let mut content = Vec::new();
         file.take(NAMED_FILE_BYTES_MAX + 1).read_to_end(&mut content)?;
         if content.len() as u64 > NAMED_FILE_BYTES_MAX {
-            return Err(io::Error::other(format!("it is longer than {NAMED_FILE_BYTES_MAX} bytes")));
+            return Err(io::Error::other(format!(
+                "the file is larger than the limit of {NAMED_FILE_BYTES_MAX} bytes"
+            )));
         }
         Ok(content)
     }
@@ -148,7 +151,7 @@ impl Launch {
     /// Runs the staged program with the node's user and root directory, and has it load the staged files.
     fn try_program(&self, staged: &Staged<'_>) -> Result<(), SupervisorError> {
         self.sandbox.share(staged.path(), 0o750)?;
-        let failed = || SupervisorError::file("write into", staged.path());
+        let failed = || SupervisorError::file("create a temporary file in", staged.path());
         let mut log = tempfile::tempfile_in(staged.path()).map_err(failed())?;
         let mut command = self.sandbox.command(staged.path(), &[COMMAND])?;
         command.stderr(log.try_clone().map_err(failed())?);
@@ -161,14 +164,14 @@ impl Launch {
             Some((status, answer)) if status.success() && answer.trim_ascii() == b"true" => return Ok(()),
             // An earlier release rejects the request only after it has started and loaded the configuration.
             Some(_) if logged.contains(NO_CHORE) => return Ok(()),
-            Some((status, _)) if status.success() => "it does not answer as Quorate does".to_owned(),
-            Some((status, _)) => format!("it ended with {status}"),
-            None => format!("it did not end within {} s", TRIAL_PATIENCE.as_secs()),
+            Some((status, _)) if status.success() => "it did not respond like a Quorate binary".to_owned(),
+            Some((status, _)) => format!("it exited with {status}"),
+            None => format!("it did not finish within {} s", TRIAL_PATIENCE.as_secs()),
         };
         let logged = if logged.trim().is_empty() { String::new() } else { format!(" ({})", logged.trim()) };
         Err(SupervisorError::Invalid(format!(
-            "{} failed its trial run: {why}{logged}. Nothing was accepted. Install a program that runs on this host with \
-             this configuration, and try again",
+            "the new program {} failed its trial run: {why}{logged}. Nothing was accepted. Install a \
+             program that runs on this host with this configuration, and try again",
             staged.digests.program.display()
         )))
     }
@@ -226,6 +229,6 @@ mod tests {
         let secret = tempfile::NamedTempFile::new().unwrap();
         let sandbox = Sandbox::new(PathBuf::new(), "54321:54321".parse().ok(), None);
         let error = Launch { sandbox, named: BTreeMap::new() }.read_named(secret.path()).unwrap_err();
-        assert!(error.to_string().contains("cannot read it"), "{error}");
+        assert!(error.to_string().contains("cannot read the file"), "{error}");
     }
 }

@@ -78,7 +78,7 @@ impl Digests {
 /// A plain file, if there is one: a pipe in its place would keep the supervisor for ever.
 pub(crate) fn open(path: &Path) -> io::Result<Option<File>> {
     let plain = |file: fs::Metadata| {
-        if file.is_file() { Ok(()) } else { Err(io::Error::other("it is no plain file")) }
+        if file.is_file() { Ok(()) } else { Err(io::Error::other("it is not a regular file")) }
     };
     match path.metadata() {
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
@@ -129,7 +129,8 @@ impl Directory {
             fs::read_dir(path).into_iter().flatten().flatten().any(|entry| entry.file_name() != "lost+found");
         if is_used && !path.join("clean").is_dir() {
             return Err(SupervisorError::Invalid(format!(
-                "{} is neither empty nor a supervisor's: name a new folder with --dir",
+                "{} is not empty and is not a supervisor's directory. Choose a new or empty directory with \
+                 --dir",
                 path.display()
             )));
         }
@@ -137,7 +138,7 @@ impl Directory {
         Ok(Self {
             path: made
                 .and_then(|()| path.canonicalize())
-                .map_err(SupervisorError::file("make the folder", path))?,
+                .map_err(SupervisorError::file("create the directory", path))?,
         })
     }
 
@@ -191,7 +192,8 @@ impl Directory {
         let path = self.path.display();
         let none = || {
             SupervisorError::Invalid(format!(
-                "no supervisor has run in {path}; its folder is HOME.supervisor unless it was given --dir"
+                "no supervisor has run in {path}. The supervisor's directory is the node's directory with \
+                 .supervisor appended, unless the supervisor was started with --dir"
             ))
         };
         self.read(DIGESTS)?.ok_or_else(none)
@@ -200,7 +202,7 @@ impl Directory {
     /// Begins a change of the clean copies.
     pub(crate) fn stage(&self, digests: Digests) -> Result<Staged<'_>, SupervisorError> {
         let new = tempfile::Builder::new().permissions(Permissions::from_mode(0o700)).tempdir_in(&self.path);
-        let new = new.map_err(SupervisorError::file("write into", &self.path))?;
+        let new = new.map_err(SupervisorError::file("create a temporary directory in", &self.path))?;
         // A file system without hard links gets copies.
         for name in digests.files.keys().filter(|name| self.clean().join(name).exists()) {
             let (from, to) = (self.clean().join(name), new.path().join(name));
@@ -216,10 +218,11 @@ impl Directory {
         for name in CHANGING.into_iter().chain(LASTING).chain(digests.named.keys().map(String::as_str)) {
             let (copy, original) = (self.clean().join(name), digests.original(name));
             let next = if LASTING.contains(&name) {
-                "Put a member's copy in its place".to_owned()
+                "To restore it, get the file from another member and put it at that path".to_owned()
             } else {
                 format!(
-                    "If {} is as you want it: quorate supervise --dir {} --accept {}",
+                    "After you have checked that {} is correct, accept it with: quorate supervise --dir {} \
+                     --accept {}",
                     original.display(),
                     quoted(&self.path),
                     called(name)
@@ -227,18 +230,24 @@ impl Directory {
             };
             if !digests.fit(name, &copy) {
                 return Err(SupervisorError::Invalid(format!(
-                    "{} does not have its digest, so nothing is started from it. Find out who could write it. {next}",
+                    "the supervisor's clean copy {} does not match its recorded hash, so the node is not \
+                     started from it. It may have been tampered with, so find out who could write to it. \
+                     {next}",
                     copy.display()
                 )));
             }
             if !digests.fit(name, &original) {
-                tracing::warn!(file = %original.display(), "changed, so the node runs from the clean copy. {next}");
+                tracing::warn!(
+                    file = %original.display(),
+                    "this file differs from the supervisor's clean copy, so the node keeps using the clean \
+                     copy. {next}"
+                );
                 let name = match called(name) {
                     "program" => "the program".into(),
                     "files" => original.file_name().unwrap_or_default().to_string_lossy(),
                     _ => name.into(),
                 };
-                found.push(format!("{name} was changed; the clean copy is used"));
+                found.push(format!("{name} was changed, so the node uses the supervisor's clean copy"));
             }
         }
         Ok(found)
@@ -359,6 +368,6 @@ mod tests {
         assert_eq!((accept(&["config.toml"]).unwrap().len(), folder.check().unwrap().len()), (1, 1));
 
         replace(&folder.clean().join(PROGRAM), b"evil").unwrap();
-        assert!(folder.check().unwrap_err().to_string().contains("does not have its digest"));
+        assert!(folder.check().unwrap_err().to_string().contains("does not match its recorded hash"));
     }
 }

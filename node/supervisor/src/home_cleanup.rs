@@ -18,7 +18,7 @@ const LEVELS: usize = 6;
 pub(crate) fn tidy(home: &Path) -> Result<Vec<String>, SupervisorError> {
     let mut trapped = false;
     for path in ["keys", "data", "peers", "card.json", "admin.token"].map(|name| home.join(name)) {
-        trapped |= clear_traps(&path, LEVELS).map_err(SupervisorError::file("tidy", &path))?;
+        trapped |= clear_traps(&path, LEVELS).map_err(SupervisorError::file("clean up", &path))?;
     }
     let mut cards = listed(&newcomers_folder(home));
     cards.retain(|path| path.extension().is_some_and(|ending| ending == "json" || ending == "peer"));
@@ -30,15 +30,25 @@ pub(crate) fn tidy(home: &Path) -> Result<Vec<String>, SupervisorError> {
     let had_consumers = consumers.symlink_metadata().is_ok();
     remove(&consumers)?;
     let found = [
-        (had_consumers, "the consumer positions in data/consumers were removed"),
-        (trapped, "files that the node could not use were put right"),
+        (
+            had_consumers,
+            "the block consumer positions in data/consumers were removed, because a supervised node has no \
+             consumers",
+        ),
+        (
+            trapped,
+            "special files were removed from the node's directory, or file permissions that locked the node \
+             out were reset",
+        ),
         (
             !cards.is_empty(),
-            "cards in peers/ were removed; a newcomer that waits must be approved again, and observers belong in the `peers` setting",
+            "the peer files in peers/ were removed. A validator that is waiting to join must be approved \
+             again, and observers must be listed in the `peers` setting",
         ),
         (
             drop_unsound_keys(home)?,
-            "hot keys or their vote record were damaged or missing; they vote no more",
+            "a consensus key, network key or vote log was damaged or missing, so the affected keys are no \
+             longer used",
         ),
     ];
     Ok(found.into_iter().filter(|(is_so, _)| *is_so).map(|(_, what)| what.to_owned()).collect())

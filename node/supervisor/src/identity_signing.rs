@@ -43,7 +43,7 @@ pub fn sign_renewal(
     input
         .take(MESSAGE_BYTES)
         .read_to_end(&mut message)
-        .map_err(SupervisorError::system("cannot read what is to be signed"))?;
+        .map_err(SupervisorError::system("cannot read the message to sign"))?;
     let of = |domain: Domain| message.strip_prefix(domain.tag()).unwrap_or_default();
     if let Ok((chain, card)) = decode::<(ChainId, (Validator, Text<ADDRESS_BYTES_MAX>))>(of(Domain::Card))
         && card.0.identity == own
@@ -52,14 +52,18 @@ pub fn sign_renewal(
     }
     let why = match decode::<(ChainId, Option<PublicKey>, Option<Card>, TimestampMs)>(of(Domain::Seat)) {
         Ok((_, _, _, time)) if time.0 > now.0.saturating_add(APPROVAL_AHEAD_MS) => {
-            format!("it is dated {}, and the clock here says {}", time.utc(), now.utc())
+            format!(
+                "the key rotation is dated {}, which is in the future. The time on this machine is {}",
+                time.utc(),
+                now.utc()
+            )
         }
         Ok((chain, Some(leaves), Some(card), time)) if leaves == own && card.validator.identity == own => {
             return Ok(key.sign(Domain::Seat, chain, &(Some(leaves), Some(card), time)));
         }
-        _ => format!("it does not give new keys to the seat of {own}"),
+        _ => format!("the message is not a key rotation for the validator with the identity key {own}"),
     };
-    Err(SupervisorError::Invalid(format!("this is not signed: {why}")))
+    Err(SupervisorError::Invalid(format!("refusing to sign: {why}")))
 }
 
 #[cfg(test)]

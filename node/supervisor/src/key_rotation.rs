@@ -53,7 +53,9 @@ impl Supervisor {
         loop {
             if !self.wait(Self::may_renew)? {
                 self.memory.since_ms = now();
-                return self.found(vec!["this member has no seat, so it got no new keys".to_owned()]);
+                return self.found(vec![
+                    "this member is not in the validator set, so its keys were not rotated".to_owned(),
+                ]);
             }
             let (before, renewal) = (self.memory.validator.consensus, self.renewal()?);
             if self.seat(&renewal)? {
@@ -73,7 +75,7 @@ impl Supervisor {
         };
         let (seat, memory) = (chain.seat(validator.identity).map_err(words)?, &mut self.memory);
         if seat.seat.validator != *validator {
-            return Err("the seat changes just now".to_owned());
+            return Err("this validator's entry in the validator set changed during the query".to_owned());
         }
         if memory.trust.is_none_or(|known| known.epoch <= chain.pin.epoch) {
             (memory.validator, memory.keys_made_ms) = (validator.clone(), seat.changed_ms);
@@ -91,7 +93,8 @@ impl Supervisor {
     fn may_renew(&mut self) -> Awaited<bool> {
         match self.learn()? {
             true if now() < self.renewable_from() => Err(format!(
-                "a seat keeps its keys for ten minutes, these until {}",
+                "a validator can rotate its keys only once in ten minutes, and the next rotation is allowed \
+                 at {}",
                 self.renewable_from().utc()
             )),
             has_seat => Ok(has_seat),
@@ -134,11 +137,15 @@ impl Supervisor {
                 Ok(signature) if verify_strict(identity, domain, chain, payload, &signature) => {
                     return Ok(signature);
                 }
-                Ok(_) => format!("the signature is not by {identity}"),
+                Ok(_) => format!("the signature does not verify with the identity key {identity}"),
                 Err(why) => why,
             };
-            tracing::error!(why, again_in_s = pause.as_secs(), "the identity key has not signed");
-            self.waits = Some(format!("the identity key has not signed: {why}"));
+            tracing::error!(
+                why,
+                again_in_s = pause.as_secs(),
+                "cannot get the identity key's signature for the key rotation. The supervisor will retry"
+            );
+            self.waits = Some(format!("cannot get the identity key's signature for the key rotation: {why}"));
             self.show()?;
             self.pause(pause)?;
             pause = (4 * pause).min(LONGEST_PAUSE);
@@ -156,7 +163,7 @@ impl Supervisor {
                 }
                 let key = self.wait(|_| {
                     KeyFile::load(&path, KeyKind::Identity)
-                        .map_err(|error| format!("plug the identity key in: {error}"))
+                        .map_err(|error| format!("attach the disk that holds the identity key: {error}"))
                 })?;
                 Ok(sign_renewal(key.secret(), message, now()).map_err(words))
             }
@@ -166,14 +173,17 @@ impl Supervisor {
                 let (mut errand, began) = (Errand::start(command, message)?, Instant::now());
                 self.wait(|_| match errand.answer() {
                     Some((status, _)) if !status.success() => {
-                        Ok(Err(format!("the command ended with {status}")))
+                        Ok(Err(format!("the --sign-with command exited with {status}")))
                     }
-                    Some((_, said)) => Ok(signature_in(&said)
-                        .ok_or_else(|| "the command must print 64 bytes, or as many in hex".to_owned())),
+                    Some((_, said)) => Ok(signature_in(&said).ok_or_else(|| {
+                        "the --sign-with command must print a 64-byte Ed25519 signature, raw or in \
+                         hexadecimal"
+                            .to_owned()
+                    })),
                     None if began.elapsed() > SIGN_PATIENCE => {
-                        Ok(Err("the command has not ended in five minutes".to_owned()))
+                        Ok(Err("the --sign-with command did not finish within five minutes".to_owned()))
                     }
-                    None => Err("the signing command runs".to_owned()),
+                    None => Err("the --sign-with command is still running".to_owned()),
                 })
             }
         }
@@ -201,8 +211,11 @@ impl Supervisor {
                     this.network = Some(renewal.card.validator.network);
                 }
                 let via = via.into_iter().filter_map(Result::err).map(words).collect();
-                let own = own.err().unwrap_or_else(|| "the change is sent, and not committed yet".to_owned());
-                (sent, lacks) = (Some(Instant::now()), [vec![own], via].concat().join("; --via: "));
+                let own = own
+                    .err()
+                    .unwrap_or_else(|| "the key rotation was submitted but is not committed yet".to_owned());
+                (sent, lacks) =
+                    (Some(Instant::now()), [vec![own], via].concat().join(". Through the --via node: "));
             }
             Err(lacks.clone())
         })
@@ -214,8 +227,10 @@ impl Supervisor {
         let (chain, Renewal { card, consensus, approved: (time_ms, signature) }) =
             (ChainState::ask(node)?, renewal);
         let (heard, identity) = (Reachability::ask(&chain)?, card.validator.identity);
-        let (seat, seated) =
-            chain.set.seat_of(identity).ok_or_else(|| usage("the node knows of no such seat"))?;
+        let (seat, seated) = chain
+            .set
+            .seat_of(identity)
+            .ok_or_else(|| usage("the queried node does not have this validator in its validator set"))?;
         if *seated == card.validator {
             return Ok(true);
         }
@@ -276,7 +291,8 @@ impl Supervisor {
                 };
                 this.submit(node, payment).map_err(words)?;
             }
-            Err("no certificate has the new key's signature yet; `quorate why` says more".to_owned())
+            Err("the new consensus key has not signed a commit certificate yet. Run `quorate why` for details"
+            .to_owned())
         })
     }
 }

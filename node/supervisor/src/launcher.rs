@@ -45,10 +45,12 @@ fn relay(mut log: impl Read, mut terminal: impl Write) {
 /// Starts a new session and replaces this process with `command`. It returns only if that fails.
 pub(crate) fn launch(command: &[OsString], user: Option<(u32, u32)>) -> SupervisorError {
     let [program, arguments @ ..] = command else {
-        return SupervisorError::Invalid("there is no program to start".to_owned());
+        return SupervisorError::Invalid("the launcher was not given a program to start".to_owned());
     };
     if let Err(error) = rustix::process::setsid() {
-        return SupervisorError::system("cannot start a session for the node")(error.into());
+        return SupervisorError::system("cannot create a new process session (setsid) for the node")(
+            error.into(),
+        );
     }
     let mut command = Command::new(program);
     if let Some((user, group)) = user {

@@ -47,15 +47,18 @@ pub(crate) fn mend(home: &Path, clean: &Path, doubt: Doubt) -> Result<Vec<String
     let (genesis, mut found) = (document.load_state(&clean.join("genesis.json"))?, Vec::new());
     for keys in HotKeys::found(home)?.iter().filter(|keys| is_refused(keys, &document)) {
         keys.erase()?;
-        found.push("hot keys did not fit the chain; they vote no more");
+        found.push("consensus keys that did not match this chain were erased");
     }
     let is_whole = doubt != Doubt::Journal && passes(verify_journal(&data, &genesis))?;
     if is_whole && doubt == Doubt::Store {
         remove(&data.join("state"))?;
-        found.push("the store was damaged, and is made again");
+        found.push("the state store was damaged, and is rebuilt from the block journal");
     } else if !is_whole || !passes(open(&data, &genesis, clean))? {
         set_aside(&data)?;
-        found.push("the journal was damaged or forged; it is set aside, and the ledger fetched from peers");
+        found.push(
+            "the journal of blocks was damaged or forged, so it was moved aside and the ledger is fetched \
+             from peers again",
+        );
     }
     Ok(found.into_iter().map(str::to_owned).collect())
 }
@@ -79,7 +82,7 @@ fn passes(trial: Result<(), SupervisorError>) -> Result<bool, SupervisorError> {
             | SupervisorError::LedgerDamaged(_)
             | SupervisorError::Governance(GovernanceError::Untrusted { .. })),
         ) => {
-            tracing::error!(%error, "the ledger cannot be used");
+            tracing::error!(%error, "the ledger failed verification and cannot be used");
             Ok(false)
         }
         Err(error) => Err(error),
@@ -94,9 +97,9 @@ fn verify_journal(data: &Path, genesis: &GenesisState) -> Result<(), SupervisorE
     let mut go_on = |_, _, _| ControlFlow::Continue(());
     match verify_with(Arc::new(FsDisk), &journal, no_store, genesis, &VerifyOptions::default(), &mut go_on) {
         Ok(verified) => match verified.findings.first_height() {
-            Some(height) => {
-                Err(SupervisorError::LedgerDamaged(format!("the journal is damaged from height {height} on")))
-            }
+            Some(height) => Err(SupervisorError::LedgerDamaged(format!(
+                "the block journal is damaged, starting at height {height}"
+            ))),
             None => Ok(()),
         },
         Err(ToolError::Ledger(error)) => Err(error.into()),
@@ -120,14 +123,18 @@ fn open(data: &Path, genesis: &GenesisState, clean: &Path) -> Result<(), Supervi
 fn set_aside(data: &Path) -> Result<(), SupervisorError> {
     let aside = data.join(format!("set-aside-{}", now()));
     std::fs::create_dir_all(aside.join("journal"))
-        .map_err(SupervisorError::file("make the folder", &aside))?;
+        .map_err(SupervisorError::file("create the directory", &aside))?;
     for part in ["state", "journal/chain", "chain"]
         .into_iter()
         .filter(|part| data.join(part).symlink_metadata().is_ok())
     {
         std::fs::rename(data.join(part), aside.join(part))
-            .map_err(SupervisorError::file("set aside", &data.join(part)))?;
+            .map_err(SupervisorError::file("move aside", &data.join(part)))?;
     }
-    tracing::warn!(aside = %aside.display(), "the ledger is set aside; remove that once the node has all that it should");
+    tracing::warn!(
+        aside = %aside.display(),
+        "moved the unusable ledger aside. You can delete that directory once the node has fetched all the \
+         blocks that it should keep"
+    );
     Ok(())
 }

@@ -38,26 +38,33 @@ pub(crate) enum Chore {
 /// Runs the maintenance operation that standard input describes, and returns its result.
 pub fn work(home: &Path, clean: &Path) -> Result<Value, SupervisorError> {
     let chore = serde_json::from_reader(std::io::stdin().lock());
-    Ok(match chore.map_err(|error| SupervisorError::Invalid(format!("{NO_CHORE}: {error}")))? {
-        Chore::Trial => {
-            ConfigFile::load(clean)?.validate()?;
-            api_tokens::load(clean)?;
-            load_genesis(clean)?;
-            json!(true)
-        }
-        Chore::Tidy => json!(tidy(home)?),
-        Chore::Mend(doubt) => json!(mend(home, clean, doubt)?),
-        Chore::MakeKeys => {
-            let keys = HotKeys::make(home)?;
-            json!([*keys.consensus().secret().seed(), *keys.network()?.secret().seed()])
-        }
-        Chore::Settle(card, before) => {
-            replace(&member::card_path(home), &member::card_json(&card)?)?;
-            let is_other =
-                |keys: &&HotKeys| ![card.validator.consensus, before].contains(&keys.consensus().public());
-            HotKeys::found(home)?.iter().filter(is_other).try_for_each(HotKeys::erase)?;
-            crate::home_cleanup::remove_lone_network_keys(home)?;
-            Value::Null
-        }
-    })
+    Ok(
+        match chore.map_err(|error| {
+            SupervisorError::Invalid(format!(
+                "{NO_CHORE}: this program does not support the supervisor's maintenance request: {error}"
+            ))
+        })? {
+            Chore::Trial => {
+                ConfigFile::load(clean)?.validate()?;
+                api_tokens::load(clean)?;
+                load_genesis(clean)?;
+                json!(true)
+            }
+            Chore::Tidy => json!(tidy(home)?),
+            Chore::Mend(doubt) => json!(mend(home, clean, doubt)?),
+            Chore::MakeKeys => {
+                let keys = HotKeys::make(home)?;
+                json!([*keys.consensus().secret().seed(), *keys.network()?.secret().seed()])
+            }
+            Chore::Settle(card, before) => {
+                replace(&member::card_path(home), &member::card_json(&card)?)?;
+                let is_other = |keys: &&HotKeys| {
+                    ![card.validator.consensus, before].contains(&keys.consensus().public())
+                };
+                HotKeys::found(home)?.iter().filter(is_other).try_for_each(HotKeys::erase)?;
+                crate::home_cleanup::remove_lone_network_keys(home)?;
+                Value::Null
+            }
+        },
+    )
 }

@@ -74,7 +74,7 @@ fn adopt_orphans() -> std::io::Result<()> {
 /// Fails, because only Linux lets the supervisor adopt its orphaned descendants.
 #[cfg(not(target_os = "linux"))]
 fn adopt_orphans() -> std::io::Result<()> {
-    Err(std::io::Error::new(std::io::ErrorKind::Unsupported, "the supervisor needs Linux"))
+    Err(std::io::Error::new(std::io::ErrorKind::Unsupported, "the supervisor runs only on Linux"))
 }
 
 fn spawn(command: &mut Command) -> Result<Child, SupervisorError> {
@@ -96,7 +96,9 @@ pub(crate) struct Processes {
 
 impl Processes {
     pub(crate) fn new(is_sandboxed: bool) -> Result<Self, SupervisorError> {
-        adopt_orphans().map_err(SupervisorError::system("cannot adopt processes"))?;
+        adopt_orphans().map_err(SupervisorError::system(
+            "cannot make the supervisor the subreaper of the node's child processes",
+        ))?;
         let spared = descendants(getpid(), &[]).iter().map(|process| process.pid).collect();
         Ok(Self { node: None, spared, is_sandboxed })
     }
@@ -126,7 +128,7 @@ impl Processes {
         if let Some(mut node) = self.node.take() {
             drop(node.stdin.take());
             if !ends_within(&mut node, STOP_PATIENCE) {
-                found.push("the node did not stop, and was killed".to_owned());
+                found.push("the node did not stop within 10 seconds, and was killed".to_owned());
             }
         }
         let began = Instant::now();
@@ -139,7 +141,7 @@ impl Processes {
                         self.spared.retain(|spared| *spared != pid)
                     }
                     Ok(Some((_, status))) if status.signaled() && !self.is_sandboxed && found.is_empty() => {
-                        found.push("the node had left processes behind, which were killed".to_owned());
+                        found.push("the node left child processes running, which were killed".to_owned());
                     }
                     Ok(Some(_)) if began.elapsed() < KILL_PATIENCE => {}
                     done => break done.is_ok(),
@@ -152,16 +154,19 @@ impl Processes {
             if began.elapsed() >= KILL_PATIENCE {
                 if left.is_empty() {
                     return Err(SupervisorError::Invalid(
-                        "the node has left a process that /proc does not show: let the supervisor see all"
+                        "the node left a process running that is hidden in /proc, so the supervisor cannot \
+                         kill it. Let the supervisor see all processes, for example by mounting /proc \
+                         without hidepid"
                             .to_owned(),
                     ));
                 }
                 let pids: Vec<_> = left.iter().map(|process| process.pid.as_raw_nonzero()).collect();
                 tracing::error!(
                     ?pids,
-                    "killed processes do not disappear. Check for a debugger or a hung disk"
+                    "processes of the node still exist after SIGKILL. Check for an attached debugger or a \
+                     hung disk"
                 );
-                found.push("processes of the node were killed, but did not disappear".to_owned());
+                found.push("processes of the node still existed after SIGKILL".to_owned());
                 return Ok(found);
             }
             std::thread::sleep(LOOK_EVERY);
@@ -184,7 +189,7 @@ fn ends_within(child: &mut Child, patience: Duration) -> bool {
 impl Drop for Processes {
     fn drop(&mut self) {
         if let Err(error) = self.end() {
-            tracing::error!(%error, "not all processes have ended");
+            tracing::error!(%error, "cannot stop all processes of the node");
         }
     }
 }

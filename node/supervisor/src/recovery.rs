@@ -67,7 +67,7 @@ impl Supervisor {
         work: impl FnOnce(&mut Self) -> Result<(), Break>,
     ) -> Result<(), Break> {
         let began = Instant::now();
-        tracing::info!(stage, "recovering");
+        tracing::info!(stage, "proactive recovery entered a new stage");
         self.stage.get_or_insert((stage, began)).0 = stage;
         self.show()?;
         let done = work(self);
@@ -79,7 +79,7 @@ impl Supervisor {
         for what in found {
             let mended = &mut self.memory.unfinished.get_or_insert_default().mended;
             if !mended.contains(&what) {
-                tracing::warn!(what, "the recovery has found something");
+                tracing::warn!(what, "proactive recovery found a problem");
                 mended.push(what);
                 self.keep()?;
             }
@@ -105,7 +105,7 @@ impl Supervisor {
     fn check(&mut self) -> Result<(), Break> {
         let check = self.wait(|this| match this.view()?.check.unwrap_or_default() {
             check if check.whole.is_some() => Ok(check),
-            check => Err(format!("{} % of the ledger is checked", check.percent)),
+            check => Err(format!("the ledger verification is {} % complete", check.percent)),
         })?;
         self.found(check.mended)?;
         if check.whole == Some(true) { Ok(()) } else { Err(Break::Damaged) }
@@ -132,15 +132,16 @@ impl Supervisor {
             .count();
         if heard <= view.faulty as usize && view.seats.len() > 1 {
             return Err(format!(
-                "the node hears {heard} other validators; if they do not let it in, name one's node with --via"
+                "the node can reach only {heard} other validators. If they do not admit it, use --via to \
+                 submit the key rotation through another member's node"
             ));
         }
         let asked = node.ask(&SyncOf {}).and_then(|sync| Ok((sync, node.status()?)));
         match asked.map_err(|error| error.to_string())? {
             (sync, status) if !status.catching_up && status.height >= sync.highest => Ok(()),
-            (sync, _) => Err(sync
-                .waits
-                .unwrap_or_else(|| format!("the node is at height {} of {}", sync.height, sync.highest))),
+            (sync, _) => Err(sync.waits.unwrap_or_else(|| {
+                format!("the node is catching up, and is at height {} of {}", sync.height, sync.highest)
+            })),
         }
     }
 
@@ -150,11 +151,11 @@ impl Supervisor {
         if !self.is_identity_here() {
             self.memory.identity_was_here = false;
         } else if !self.memory.identity_was_here {
-            tracing::info!("take the identity key away now");
+            tracing::info!("the identity key is no longer needed. Remove it from this host now");
         }
         self.keep()?;
         self.show()?;
-        tracing::info!("the recovery is done");
+        tracing::info!("proactive recovery is complete");
         let supervised = self.supervised();
         Ok(self.orders.output.answer(&table(&supervised.rows(now())), &json!(supervised))?)
     }

@@ -46,7 +46,7 @@ impl FromStr for User {
         let user = numbers.and_then(|(id, group)| {
             Some(Self { id: id.trim().parse().ok()?, group: group.trim().parse().ok()? })
         });
-        user.ok_or_else(|| "there is no such user; give a name, or UID:GID".to_owned())
+        user.ok_or_else(|| "no such user. Specify a user name or UID:GID".to_owned())
     }
 }
 
@@ -86,7 +86,7 @@ impl Sandbox {
 
     /// Describes a node that runs as the owner of its home directory.
     pub(crate) fn of_owner(home: PathBuf) -> Result<Self, SupervisorError> {
-        let owner = home.metadata().map_err(SupervisorError::file("look at", &home))?;
+        let owner = home.metadata().map_err(SupervisorError::file("read the metadata of", &home))?;
         Ok(Self::new(home, Some(User { id: owner.uid(), group: owner.gid() }), None))
     }
 
@@ -133,7 +133,7 @@ impl Sandbox {
                 .and_then(|()| fs::set_permissions(path, Permissions::from_mode(mode))),
             None => fs::set_permissions(path, Permissions::from_mode(mode & 0o700)),
         };
-        shared.map_err(SupervisorError::file("share", path))
+        shared.map_err(SupervisorError::file("set the group and permissions of", path))
     }
 
     fn other_user(&self) -> Option<User> {
@@ -148,16 +148,27 @@ impl Sandbox {
     /// Gives the node read access to the clean copies. Fails if it could write them or the supervisor's program.
     pub fn prepare(&self, folder: &Directory) -> Result<(), SupervisorError> {
         let refuse = |why: String| Err(SupervisorError::Invalid(why));
-        let owner = self.home.metadata().map_err(SupervisorError::file("look at", &self.home))?.uid();
+        let owner =
+            self.home.metadata().map_err(SupervisorError::file("read the metadata of", &self.home))?.uid();
         if self.root.is_some() && Command::new(SANDBOX).arg("--version").output().is_err() {
-            return refuse("--root needs the program bwrap (Debian: apt-get install bubblewrap)".to_owned());
+            return refuse(
+                "--root requires bubblewrap (bwrap), which was not found. On Debian, run: apt-get install \
+                 bubblewrap"
+                    .to_owned(),
+            );
         }
         let user = match (self.other_user(), geteuid().is_root()) {
             (Some(user), true) => user,
-            (Some(_), false) => return refuse("only root can start the node as another user".to_owned()),
+            (Some(_), false) => {
+                return refuse(
+                    "only root can start the node as another user. Run the supervisor as root, or omit --user"
+                    .to_owned(),
+                );
+            }
             (None, true) if owner != 0 => {
                 return refuse(format!(
-                    "{} belongs to user {owner}: name that one with --user",
+                    "the node's directory {} belongs to user {owner}, but the node would run as root. Pass \
+                     that user with --user",
                     self.home.display()
                 ));
             }
@@ -165,10 +176,12 @@ impl Sandbox {
         };
         self.share(folder.path(), 0o710)?;
         self.share(&folder.clean(), 0o750)?;
-        let own = std::env::current_exe().map_err(SupervisorError::system("cannot find this program"))?;
+        let own = std::env::current_exe()
+            .map_err(SupervisorError::system("cannot find the path of the running program"))?;
         match [folder.clean(), own].iter().find_map(|path| user.reaches(path)) {
             Some(part) => refuse(format!(
-                "the node's user can write {}, and so could replace the supervisor or its copies: put both where only root writes",
+                "the node's user can write {}, so a compromised node could replace the supervisor's program \
+                 or its clean copies. Move both to directories that only root can write",
                 part.display()
             )),
             None => Ok(()),
@@ -190,7 +203,7 @@ impl Sandbox {
         };
         inner.args(arguments).arg("--home").arg(home).arg("--clean").arg(clean);
         let mut command = launcher::detached(&inner, self.other_user().map(|user| (user.id, user.group)))
-            .map_err(SupervisorError::system("cannot relay the node's log"))?;
+            .map_err(SupervisorError::system("cannot forward the node's log to the terminal"))?;
         let is_inherited =
             |name: &str| INHERITED.iter().any(|start| name.starts_with(start)) && !WITHHELD.contains(&name);
         command

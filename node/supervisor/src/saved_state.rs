@@ -43,7 +43,8 @@ impl Memory {
         }
         let card = member::load_card(&member::card_path(home)).map_err(|error| {
             SupervisorError::Invalid(format!(
-                "{error}. The first start needs the validator's card there, to know whose seat to recover"
+                "{error}. At its first start, the supervisor needs the validator descriptor (card.json) in \
+                 the node's directory to identify the validator"
             ))
         })?;
         let set = genesis.validator_set();

@@ -26,25 +26,29 @@ impl Supervisor {
             let missing = view.as_ref().ok().and_then(|view| self.hear(view));
             let begins = self.rota().begins(self.due, missing.is_some());
             if self.folder.request().exists() {
-                break "it was asked for";
+                break "the operator requested it";
             }
             if view.as_ref().is_ok_and(has_failed_check) {
-                break "the node has found damage since the last one";
+                break "the node has found damage in its ledger since the last recovery";
             }
             if now() >= begins {
-                break "it is this seat's turn";
+                break "it is this validator's turn in the schedule";
             }
             let doing = match (missing, view) {
                 (Some(name), _) if now() >= self.due => {
-                    format!("it waits for {name:?}, at most until {}", begins.utc())
+                    format!(
+                        "postponed while the validator {name:?} is missing or recovering, until {} at the \
+                         latest",
+                        begins.utc()
+                    )
                 }
                 (_, Err(why)) if began.elapsed() > SETTLED_AFTER => {
-                    format!("it will need the node's answers: {why}")
+                    format!("it needs the node's API, which the supervisor cannot query: {why}")
                 }
-                _ => format!("it is due at {}", self.due.utc()),
+                _ => format!("scheduled for {}", self.due.utc()),
             };
             if doing != told {
-                tracing::info!(what = doing, "the next recovery");
+                tracing::info!(what = doing, "status of the next proactive recovery");
                 told = doing;
             }
             if !self.processes.has_node() {
@@ -54,16 +58,16 @@ impl Supervisor {
             self.show()?;
             match self.pause(LOOK_EVERY) {
                 Err(Break::Ended(status)) => {
-                    tracing::error!(%status, "the node has ended by itself");
+                    tracing::error!(%status, "the node exited unexpectedly");
                     self.processes.end()?;
                     if ended.replace(Instant::now()).is_some_and(|before| before.elapsed() < SETTLED_AFTER) {
-                        break "the node ends again and again";
+                        break "the node exited twice within a minute";
                     }
                 }
                 paused => paused?,
             }
         };
-        tracing::info!(why, "a recovery begins");
+        tracing::info!(why, "starting a proactive recovery");
         self.memory.identity_was_here |= self.is_identity_here();
         self.memory.unfinished = Some(Recovered::default());
         Ok(self.keep()?)

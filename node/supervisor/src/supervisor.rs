@@ -138,11 +138,14 @@ impl Supervisor {
                 Err(Break::Stop) => return Ok(()),
                 Err(Break::Failed(error)) => return Err(error),
                 Err(Break::Ended(status)) => {
-                    format!("{status}, after a clean start too; its log above says why")
+                    format!(
+                        "it keeps exiting ({status}), even after a restart from the clean copies. See the \
+                         node's log above for the cause"
+                    )
                 }
-                Err(Break::Damaged) => {
-                    "its ledger fails the check again and again: look at disk and memory".to_owned()
-                }
+                Err(Break::Damaged) => "its ledger keeps failing verification, even after repairs. Check \
+                     this host's disk and memory"
+                    .to_owned(),
             };
             return Err(SupervisorError::Stopped(why));
         }
@@ -169,7 +172,10 @@ impl Supervisor {
                 return Err(Break::Ended(status));
             }
             if self.stage.is_some_and(|(_, began)| began.elapsed() > self.orders.every) {
-                tracing::warn!("the recovery has taken a whole period, and begins again");
+                tracing::warn!(
+                    "the proactive recovery did not finish within one recovery period (--every), so it \
+                     starts over"
+                );
                 return Err(Break::Overdue);
             }
             if began.elapsed() >= time {
@@ -188,7 +194,7 @@ impl Supervisor {
                     return Ok(found);
                 }
                 Err(what) if self.waits.as_ref() != Some(&what) && told.elapsed() >= TELL_EVERY => {
-                    tracing::info!(what, "the recovery waits");
+                    tracing::info!(what, "proactive recovery is waiting");
                     (self.waits, told) = (Some(what), Instant::now());
                 }
                 Err(_) => {}
@@ -206,10 +212,14 @@ impl Supervisor {
     pub(crate) fn chore<T: DeserializeOwned>(&mut self, chore: &Chore) -> Result<T, Break> {
         let command = self.orders.cell.command(&self.folder.clean(), &[COMMAND])?;
         let mut errand = Errand::start(command, json!(chore).to_string().as_bytes())?;
-        let (status, answer) =
-            self.wait(|_| errand.answer().ok_or_else(|| "the node's folder is looked through".to_owned()))?;
-        let why = "the node's folder cannot be put in order; the lines above say why. If an intruder has left it so, put an empty \
-                   folder in its place and start the supervisor again, with --via";
+        let (status, answer) = self.wait(|_| {
+            errand
+                .answer()
+                .ok_or_else(|| "a maintenance step is still running in the node's directory".to_owned())
+        })?;
+        let why = "a maintenance step failed in the node's directory. See the log lines above for the \
+             cause. If an intruder has made the directory unusable, move it aside, create an empty \
+             directory in its place, and start the supervisor again with --via";
         match status.code() {
             Some(0..=2) => {
                 Ok(serde_json::from_slice(&answer).map_err(|_| SupervisorError::Invalid(why.to_owned()))?)
@@ -225,7 +235,7 @@ impl Supervisor {
         if is_own {
             Ok(view)
         } else {
-            Err("another node answers than the supervised one: see --rpc".to_owned())
+            Err("the API address belongs to a different node than the supervised one. Check --rpc".to_owned())
         }
     }
 
@@ -246,7 +256,7 @@ impl Supervisor {
     pub(crate) fn supervised(&self) -> Supervised {
         let flaws = [
             (self.memory.identity_was_here, "the identity key is on the node's host"),
-            (!self.orders.cell.is_apart(), "the node has the supervisor's rights (no --user)"),
+            (!self.orders.cell.is_apart(), "the node runs with the supervisor's privileges (no --user)"),
         ];
         let flaws: Vec<_> = flaws.into_iter().filter_map(|(is_so, what)| is_so.then_some(what)).collect();
         Supervised {
@@ -277,8 +287,8 @@ impl Supervisor {
             tracing::warn!("{warning}");
         }
         let doing = self.stage.map_or_else(
-            || format!("next recovery {}", self.due.utc()),
-            |(name, _)| format!("recovering: {name}"),
+            || format!("next proactive recovery at {}", self.due.utc()),
+            |(name, _)| format!("proactive recovery in progress: {name}"),
         );
         let _ = sd_notify::notify(&[NotifyState::Status(
             &[doing].into_iter().chain(warning).collect::<Vec<_>>().join("; "),

@@ -79,7 +79,8 @@ impl ChainEnd {
             terms.admit(
                 &next,
                 &validators,
-                "the last block changes a seat, and the lost validators may have gone on. ",
+                "the last block changes the validator set, and the lost validators may have continued in \
+                 the new epoch. There, ",
             )?;
             if next.sealed.len() + worst.0.needed <= worst.0.sealed.len() + next.needed {
                 worst = (next, &validators);
@@ -102,7 +103,9 @@ impl ChainEnd {
         };
         let inheritance = Inheritance::new(&predecessor, entries).map_err(|_| {
             GovernanceError::LedgerDamaged(
-                "the old ledger's state does not fit its root: quorate ledger repair-index".to_owned(),
+                "the state of the old ledger does not match its state root. Rebuild the state with `quorate \
+                 ledger repair-index`"
+                    .to_owned(),
             )
         })?;
         let parameters = state.parameters().map_err(LedgerError::from)?;
@@ -132,14 +135,18 @@ fn execute(old: &mut OldChain, ending: &Ending, progress: &mut dyn Progress) -> 
 fn explain(error: &SealError, tip: &Tip) -> String {
     match error {
         SealError::Ahead { .. } | SealError::Missing { .. } => format!(
-            "{error}. The survivor with the longest ledger runs `quorate ledger export --home HOME --from {} --to rest.archive`; \
-             name that file beside the seals",
+            "{error}. Ask the surviving member with the longest ledger to run `quorate ledger export --home \
+             HOME --from {} --to rest.archive`, and pass that archive together with the final signed \
+             statements",
             tip.height.next()
         ),
         SealError::Fork(_) => format!(
-            "{error}: more validators have lied than the chain survives. The members must choose one side, and leave the other's files out"
+            "{error}. The old chain has forked, because more validators were Byzantine than it tolerates. \
+             The members must choose one branch and omit the files of the other branch"
         ),
-        _ => format!("{error}. Ask its member for it again, or leave it out"),
+        _ => format!(
+            "{error}. Ask the member for another copy of its final signed statement, or omit this file"
+        ),
     }
 }
 
@@ -158,16 +165,18 @@ impl SealPolicy {
         let others = Some(others.collect::<Vec<_>>().join(", ")).filter(|names| !names.is_empty());
         let liars = if self.liars > 0 { format!(" (--liars {})", self.liars) } else { String::new() };
         Err(GovernanceError::Invalid(format!(
-            "too few seals: {because}{} of the {} seats of epoch {} sealed, and {} must{liars}. No seal from: {}.\n\
-             A quorum may have committed payments that these seals know nothing of.\n\
-             If a disk of theirs can still be read, seal it: quorate validator seal\n\
-             If not, name every observer's folder and every archive that is left beside the seals, and add --too-few-seals. \
-             The document will say that the last blocks may be missing",
+            "too few final signed statements (seals): {because}{} of the {} validators of epoch {} provided \
+             one, but {} must do so{liars}. No statement from: {}.\n\
+             A quorum may have committed blocks that these statements do not include.\n\
+             If the disk of a missing validator is still readable, run `quorate validator seal` on it.\n\
+             Otherwise, pass all remaining observer directories and archives together with the statements, \
+             and add --too-few-seals. The new genesis document will then record that the last blocks may be \
+             missing",
             count.sealed.len(),
             set.quorum().n(),
             count.epoch,
             count.needed,
-            others.as_deref().unwrap_or("nobody"),
+            others.as_deref().unwrap_or("none"),
         )))
     }
 }

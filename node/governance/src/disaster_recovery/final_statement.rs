@@ -41,10 +41,14 @@ pub fn seal_keys(old: &OldChain, keys: &Path) -> Result<Vec<String>, GovernanceE
     let (mut sealed, mut left) = (Vec::new(), Vec::new());
     for hot in HotKeys::found(keys)? {
         let path = hot.path(KeyKind::Consensus);
-        let lost =
-            |why: &str| format!("{}: {why}, so a seal of it could hide a payment (R47)", path.display());
+        let lost = |why: &str| {
+            format!(
+                "{}: {why}, so a final signed statement from this key could omit a committed block",
+                path.display()
+            )
+        };
         if hot.is_lost() {
-            left.push(lost("its vote record is lost"));
+            left.push(lost("the key's vote log is lost"));
             continue;
         }
         hot.check_record()?;
@@ -57,7 +61,8 @@ pub fn seal_keys(old: &OldChain, keys: &Path) -> Result<Vec<String>, GovernanceE
             Err(error @ SealError::Lost) => left.push(lost(&error.to_string())),
             Err(error) => {
                 return Err(GovernanceError::Invalid(format!(
-                    "the vote record {}: {error}. Bring in a member's blocks first: quorate ledger import",
+                    "cannot create a final signed statement from the vote log {}: {error}. First import the \
+                     missing blocks from another member with `quorate ledger import`",
                     hot.record().display()
                 )));
             }
@@ -66,7 +71,7 @@ pub fn seal_keys(old: &OldChain, keys: &Path) -> Result<Vec<String>, GovernanceE
     for (seal, hot, _journal) in sealed {
         let (path, record) = (hot.path(KeyKind::Consensus), hot.record());
         take_place(&path, &seal.to_bytes())
-            .map_err(GovernanceError::file("put a seal in the place of", &path))?;
+            .map_err(GovernanceError::file("write the final signed statement over the key file", &path))?;
         // Without it, no copy of the key votes here either.
         fs::remove_dir_all(&record).map_err(GovernanceError::file("remove", &record))?;
     }
@@ -123,7 +128,8 @@ fn seal_of(chain: ChainId, words: Vec<LastWord>, blocks: Vec<SealedBlock>) -> Re
     let seal = List::new(words).and_then(|words| Ok(Seal { chain, words, blocks: List::new(blocks)? }));
     seal.map_err(|error| {
         GovernanceError::Invalid(format!(
-            "too much for one seal ({}): hand out the files keys/*.seal instead",
+            "the final signed statements of this validator's keys are too large to merge into one file \
+             ({}). Send the files keys/*.seal to the other members instead",
             error.0
         ))
     })
@@ -145,7 +151,7 @@ fn consensus_files(keys: &Path, ending: &str) -> Result<Vec<PathBuf>, Governance
 fn in_use(error: SignerError) -> GovernanceError {
     match error {
         SignerError::VoteLog(LedgerError::Locked(path)) => GovernanceError::Invalid(format!(
-            "{} is in use by another process: stop the node and its signer first",
+            "{} is in use by another process, so stop the node and its signer first",
             path.display()
         )),
         other => other.into(),

@@ -91,7 +91,8 @@ pub(super) fn read_seal(path: &Path) -> Result<Seal, GovernanceError> {
         GovernanceError::in_file(
             path,
             format!(
-                "{error}. Copy it again, as a binary file; `quorate validator seal` writes the same one again"
+                "{error}. Copy the file again in binary mode. If the original is lost, `quorate validator \
+                 seal` writes the same statement again"
             ),
         )
     })
@@ -131,17 +132,19 @@ impl OldChain {
             if !folder.join("data/chain").is_file() {
                 return Err(GovernanceError::in_file(
                     folder,
-                    "this is not the folder of a node that has run: it has no data/chain",
+                    "this directory has no ledger (data/chain is missing). Pass the directory of a node \
+                     that has run on the old chain",
                 ));
             }
             let other = ledger(folder, &state)?;
             // From a block that both have, so that a fork shows.
             let from = other.ledger.tip().height.min(old.opened.ledger.tip().height).max(Height(1));
-            let mut file = tempfile::tempfile_in(home).map_err(GovernanceError::file("write into", home))?;
+            let mut file = tempfile::tempfile_in(home)
+                .map_err(GovernanceError::file("create a temporary file in", home))?;
             let exported =
                 export(&other.reader, &state, &file, Range { from: Some(from), to: None }, progress);
             exported.map_err(|error| GovernanceError::in_file(folder, error))?;
-            file.rewind().map_err(GovernanceError::file("read from", home))?;
+            file.rewind().map_err(GovernanceError::file("read a temporary file in", home))?;
             old.take_in(file, folder, progress, output)?;
         }
         for (_, path) in &remains.archives {
@@ -162,11 +165,13 @@ impl OldChain {
         let cut = match import(ledger, BufReader::new(archive), total, progress) {
             Ok(_) => "",
             // Its writer may have burnt too.
-            Err(ToolError::Archive(ArchiveError { fault: ArchiveFault::Cut, .. })) => "; it is cut short",
+            Err(ToolError::Archive(ArchiveError { fault: ArchiveFault::Cut, .. })) => {
+                " (the archive is truncated)"
+            }
             Err(error) => return Err(GovernanceError::in_file(name, error)),
         };
         let (name, tip) = (name.display(), ledger.tip().height.0);
-        output.progress(&format!("{name} brings the ledger from height {before} to {tip}{cut}"));
+        output.progress(&format!("imported {name}: the ledger advanced from height {before} to {tip}{cut}"));
         Ok(())
     }
 
@@ -179,7 +184,7 @@ impl OldChain {
 fn ledger(home: &Path, state: &GenesisState) -> Result<Opened, GovernanceError> {
     Ledger::open(&home.join("data"), state).map_err(|error| match error {
         LedgerError::Locked(_) => {
-            GovernanceError::in_file(home, "its ledger is in use by another process: stop the node first")
+            GovernanceError::in_file(home, "the ledger is in use by another process, so stop the node first")
         }
         other => other.into(),
     })
