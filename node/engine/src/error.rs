@@ -45,7 +45,7 @@ pub enum EngineError {
     #[error("the node stopped: {0}")]
     Stopped(String),
     /// An embedded node stopped in order to reopen its ledger, for example after state transfer. Start it again.
-    #[error("the node must be started again: {0}")]
+    #[error("the node must be restarted by the program that embeds it: {0}")]
     RestartRequired(String),
     /// The node is no longer running. [`Node::stop`](crate::Node::stop) returns the reason.
     #[error("the node is not running")]

@@ -19,7 +19,10 @@ pub struct Options {
 
 impl Default for Options {
     fn default() -> Self {
-        let refuse = |_: &str| Err("the program that embeds this node controls its log".to_owned());
+        let refuse = |_: &str| {
+            Err("cannot change the log filter, because the program that embeds this node controls logging"
+                .to_owned())
+        };
         Self {
             dedicated_process: false,
             build: "unknown",

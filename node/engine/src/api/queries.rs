@@ -59,12 +59,15 @@ impl Questions {
                     let (reader, folder) = (self.reader.clone(), self.evidence.clone());
                     tokio::spawn(async move {
                         let judged = tokio::task::spawn_blocking(move || judge(&reader, &bytes)).await;
-                        let judged = judged.unwrap_or_else(|_| Err("it cannot be judged".to_owned()));
+                        let judged = judged.unwrap_or_else(|_| {
+                            Err("an internal error interrupted the verification of the evidence".to_owned())
+                        });
                         let _ = answer.send(judged.map(|(evidence, view)| {
                             tracing::warn!(
                                 validator = view.validator.0,
                                 kind = view.kind,
-                                "a client brought evidence: a validator contradicts itself"
+                                "a client submitted valid evidence that a validator signed two conflicting \
+                                 messages (equivocation)"
                             );
                             evidence_store::keep(folder, evidence);
                             view
@@ -131,8 +134,14 @@ fn view(seen: InFlight) -> InFlightView {
 fn judge(reader: &Reader, bytes: &[u8]) -> Result<(Evidence, EvidenceView), String> {
     let evidence: Evidence = decode(bytes).map_err(|error| error.to_string())?;
     let epoch = evidence.epoch();
-    let set = reader.validators_of(epoch).map_err(|_| "the ledger cannot be read".to_owned())?;
-    let set = set.ok_or_else(|| format!("this node knows no validators of epoch {epoch}"))?;
+    let set = reader
+        .validators_of(epoch)
+        .map_err(|_| "cannot read the validator set from the ledger to verify the evidence".to_owned())?;
+    let set = set.ok_or_else(|| {
+        format!(
+            "cannot verify the evidence, because this node does not have the validator set of epoch {epoch}"
+        )
+    })?;
     let context = EpochContext {
         chain: reader.chain(),
         epoch,

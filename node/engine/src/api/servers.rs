@@ -50,12 +50,12 @@ pub(crate) async fn start(
     let mut servers = vec![server];
     if let Some(listen) = config.probe_listen {
         let server = clients.spawn(RpcServer::bind_probes(listen, view.clone())).await.map_err(ended)??;
-        tracing::info!(probes = %server.local_addr(), "listening for probes");
+        tracing::info!(probes = %server.local_addr(), "listening for health probes");
         servers.push(server);
     }
     if let Some(admin) = config.admin()? {
         let server = clients.spawn(RpcServer::bind_admin(admin, view)).await.map_err(ended)??;
-        tracing::info!(admin = %server.local_addr(), "listening for the operator");
+        tracing::info!(admin = %server.local_addr(), "listening for admin API requests");
         servers.push(server);
     }
     let run = |server: RpcServer| {

@@ -45,7 +45,7 @@ const VERIFIED_HERE_MAX: usize = 256;
 /// How long a proposal that can't be made whole takes up its peer's place.
 const GIVEN_UP_FOR: Duration = Duration::from_secs(1);
 /// What no honest primary does.
-const FORGED: &str = "a proposal with forged transactions";
+const FORGED: &str = "it sent a block proposal that contains transactions with invalid signatures";
 
 /// What goes to all validators for an own message that is sent for the first time.
 pub(crate) fn first(message: Message, known: &VerifiedTransactions, tempo: &Tempo) -> Frame {
@@ -149,7 +149,10 @@ impl Filler {
             if let Some(message) = whole {
                 let _ = hand_over(&core, PeerNews::Message(message)).await;
             } else {
-                tracing::debug!(%from, "a proposal could not be made whole");
+                tracing::debug!(
+                    %from,
+                    "dropped a compact block proposal because its missing transactions could not be fetched"
+                );
                 tokio::time::sleep(GIVEN_UP_FOR).await;
             }
             drop(place);
@@ -224,7 +227,11 @@ impl Sources {
         answer: &[u8],
     ) -> Result<Verified<Message>, Lacking> {
         let answer = decode::<Found>(answer).inspect_err(|error| {
-            tracing::debug!(peer = %from, %error, "refused an answer");
+            tracing::debug!(
+                peer = %from,
+                %error,
+                "cannot decode a peer's response with the missing transactions of a block proposal"
+            );
         });
         let mut rest = answer.ok().flatten().map(List::into_inner).unwrap_or_default().into_iter();
         let transactions: Option<_> = found.into_iter().map(|one| one.or_else(|| rest.next())).collect();
@@ -235,7 +242,11 @@ impl Sources {
     async fn ask(&self, from: NetworkKey, block: BlockHash, places: Places) -> Option<Bytes> {
         let request = encode(&Request::Transactions(block, places)).into();
         let answer = self.network.request(from, request).await.inspect_err(|error| {
-            tracing::debug!(peer = %from, %error, "a peer did not answer what a proposal lacks");
+            tracing::debug!(
+                peer = %from,
+                %error,
+                "a peer did not respond to a request for the missing transactions of a block proposal"
+            );
         });
         answer.ok()
     }

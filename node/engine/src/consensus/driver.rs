@@ -45,6 +45,13 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio::sync::{mpsc, oneshot, watch};
 
+const VOTE_LOG_INCOMPLETE: &str = "this validator's vote log is incomplete, so it follows the chain without \
+    voting. Rotate its keys with `quorate validator renew`";
+const RESULTS_DIFFER: &str = "validators computed different execution results for the same block. Check \
+    that all of them run an unmodified release on healthy hardware";
+const HALTED: &str = "this node has stopped voting because its own chain or execution result contradicts a \
+    certificate. Keep its directory for analysis, and see docs/operating/troubleshooting.md";
+
 impl CoreStatus {
     pub(crate) fn of(replica: &Replica, seats: Seats, disk_low: DiskLow) -> Self {
         let halted = replica.halted().map(|halt| halt.to_string()).or(disk_low);
@@ -245,7 +252,12 @@ impl Core {
         let effects = self.replica.step(Now { clock, ..self.clock.now() }, input);
         if !was_given_up && self.replica.is_handing_over() {
             let (view, primary) = (self.replica.view().0, self.replica.primary().0);
-            tracing::info!(view, primary, "the primary gives its view up: it stops, or has crashed in it");
+            tracing::info!(
+                view,
+                primary,
+                "the primary is giving up its view because it is shutting down or has restarted after a \
+                 crash, so a view change follows"
+            );
         }
         if let Some(context) = started.filter(|context| context.epoch == self.replica.epoch()) {
             self.seats = Seats::of(&context.set);
@@ -267,7 +279,7 @@ impl Core {
                 Effect::Validate(block) => drop(self.executor.send(Job::Validate(block))),
                 Effect::Execute(block) => drop(self.executor.send(Job::Execute(block))),
                 Effect::Commit { block, certificate, path } => {
-                    tracing::debug!(height = block.height().0, block = %block.hash(), "committed");
+                    tracing::debug!(height = block.height().0, block = %block.hash(), "committed a block");
                     let commit =
                         if self.fetched.is_within(&block) { Job::CommitFetched } else { Job::Commit };
                     drop(self.executor.send(commit(block, certificate, path)));
@@ -307,19 +319,17 @@ impl Core {
                 Effect::Excuse(id) => drop(self.executor.send(Job::Excuse(id))),
                 Effect::ReleaseOldEpoch(_) => self.erase_old_keys().await,
                 Effect::Evidence(evidence) => {
-                    tracing::warn!(validator = evidence.accused().0, kind = ?evidence.kind(),
-                        "a validator contradicts itself");
+                    tracing::warn!(
+                        validator = evidence.accused().0,
+                        kind = ?evidence.kind(),
+                        "equivocation detected: a validator signed a message that contradicts another of \
+                         its own messages"
+                    );
                     evidence_store::keep(self.evidence.clone(), evidence);
                 }
-                Effect::RecordLost(lost) => {
-                    tracing::error!(%lost, "this validator's vote record is not whole: it follows without voting");
-                }
-                Effect::ResultsDiffer(votes) => {
-                    tracing::error!(?votes, "validators computed different results for one block");
-                }
-                Effect::Halted(halt) => {
-                    tracing::error!(%halt, "this node has stopped voting: it needs repair")
-                }
+                Effect::RecordLost(lost) => tracing::error!(%lost, "{VOTE_LOG_INCOMPLETE}"),
+                Effect::ResultsDiffer(votes) => tracing::error!(?votes, "{RESULTS_DIFFER}"),
+                Effect::Halted(halt) => tracing::error!(%halt, "{HALTED}"),
             }
         }
     }
@@ -334,7 +344,11 @@ impl Core {
                 network.send(peer, encode(&Frame::Consensus(message)).into());
             }
             Ok(None) => {}
-            Err(error) => tracing::error!(%error, "cannot read the end of an epoch"),
+            Err(error) => tracing::error!(
+                %error,
+                "cannot read the last block of an epoch from the ledger, so a peer that is still in that \
+                 epoch does not receive its certificate"
+            ),
         });
     }
 
@@ -389,7 +403,7 @@ impl Core {
                         view = status.view.0,
                         primary = status.primary.0,
                         voting = status.voting,
-                        "view"
+                        "the consensus view or this node's voting status changed"
                     );
                 }
                 *shown = status;

@@ -16,9 +16,13 @@ const FILES_MAX: usize = 1_024;
 /// Writes evidence beside the ledger, off the async threads.
 pub(crate) fn keep(folder: PathBuf, evidence: Evidence) {
     tokio::task::spawn_blocking(move || match write(&folder, &evidence) {
-        Ok(Some(path)) => tracing::info!(path = %path.display(), "kept the evidence"),
+        Ok(Some(path)) => {
+            tracing::info!(path = %path.display(), "saved the evidence of equivocation to a file")
+        }
         Ok(None) => {}
-        Err(error) => tracing::error!(folder = %folder.display(), %error, "cannot keep evidence"),
+        Err(error) => {
+            tracing::error!(folder = %folder.display(), %error, "cannot save the evidence of equivocation")
+        }
     });
 }
 
@@ -61,7 +65,7 @@ pub(crate) fn kept(folder: &Path) -> Vec<EvidenceView> {
 /// Writes evidence, durably, unless it is known or there is no room; what is no evidence makes room.
 fn write(folder: &Path, evidence: &Evidence) -> Result<Option<PathBuf>, EngineError> {
     let failed = |action| EngineError::file(action, folder);
-    std::fs::create_dir_all(folder).map_err(failed("make"))?;
+    std::fs::create_dir_all(folder).map_err(failed("create"))?;
     let (validator, kind, epoch) = (evidence.accused(), kind(evidence), evidence.epoch());
     let path = folder.join(format!("epoch-{epoch}-validator-{validator}-{kind}.borsh"));
     if read(&path).map_err(EngineError::file("read", &path))?.is_some() {

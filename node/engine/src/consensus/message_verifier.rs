@@ -44,7 +44,7 @@ impl Dismissal {
     pub(crate) fn blame(self, peer: NetworkKey, network: &Network) {
         match self {
             Self::Useless => {}
-            Self::Odd(error) => tracing::warn!(%peer, %error, "refused a frame"),
+            Self::Odd(error) => tracing::warn!(%peer, %error, "dropped an invalid message from a peer"),
             Self::Lie(why) => network.refuse(peer, why),
         }
     }
@@ -100,7 +100,9 @@ impl Judge {
                 Ok(PeerNews::Message(verified))
             }
             Err(Invalid::Epoch(epoch)) => Ok(PeerNews::OtherEpoch(from, epoch)),
-            Err(_) if own => Err(Dismissal::Lie("a message of its own that does not hold")),
+            Err(_) if own => {
+                Err(Dismissal::Lie("it sent a consensus message of its own that failed verification"))
+            }
             Err(error) => Err(Dismissal::Odd(error.to_string())),
         }
     }
@@ -175,7 +177,10 @@ impl Verifier {
     fn hear(&mut self, from: NetworkKey, frame: &Bytes, inlet: &Inlet) -> Result<PeerNews, Dismissal> {
         if frame.first() == Some(&Frame::TRANSACTIONS) {
             if frame.len() > RELAYED_BYTES_MAX {
-                return Err(Dismissal::Odd(format!("{} bytes of transactions at once", frame.len())));
+                return Err(Dismissal::Odd(format!(
+                    "the transaction batch has {} bytes, which exceeds the size limit",
+                    frame.len()
+                )));
             }
             if !inlet.has_room(from) {
                 return Err(Dismissal::Useless);

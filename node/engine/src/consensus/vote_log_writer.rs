@@ -127,7 +127,7 @@ impl VoteThread {
         while jobs.blocking_recv_many(&mut group, GROUP_MAX) > 0 {
             match self.work(group.drain(..)) {
                 Ok(()) => {}
-                Err(SignerError::VoteLog(error)) => return fatal.failed("the vote journal", &error),
+                Err(SignerError::VoteLog(error)) => return fatal.failed("the vote log", &error),
                 Err(error) => return fatal.lost_signer(&error),
             }
         }
@@ -146,7 +146,10 @@ impl VoteThread {
                         Err(error @ (SignerError::VoteLog(_) | SignerError::Unavailable { .. })) => {
                             return Err(error);
                         }
-                        Err(error) => tracing::error!(%error, "mend this node's keys, and start it again"),
+                        Err(error) => tracing::error!(
+                            %error,
+                            "a signer operation failed. Fix this node's key files, and then restart the node"
+                        ),
                     }
                 }
             }
@@ -215,7 +218,7 @@ mod tests {
         thread(votes, core).run(queue, &fatal);
         assert!(told.try_recv().is_err() && failed.try_recv().is_err());
         assert!(
-            fatal.shortage().borrow().as_ref().is_some_and(|shortage| shortage.why.contains("vote journal"))
+            fatal.shortage().borrow().as_ref().is_some_and(|shortage| shortage.why.contains("the vote log"))
         );
     }
 }

@@ -254,8 +254,11 @@ impl Executor {
                 let _ = answer.send(self.pool.page(skip, take).cloned().collect());
             }
             Job::Excuse(id) => {
-                tracing::warn!(transaction = %id, "no primary has put this transaction into a block; nobody is \
-                    suspected for it any more");
+                tracing::warn!(
+                    transaction = %id,
+                    "several successive primaries have left this transaction out of their blocks, so its \
+                     delay no longer triggers a view change"
+                );
                 self.pool.excuse(id);
                 self.show();
             }
@@ -300,14 +303,23 @@ impl Executor {
         let forged: HashSet<_> = forged.map(|(transaction, _)| transaction.id()).collect();
         let verdict = self.ledger.validate(block.block(), |id| !forged.contains(&id));
         if let Err(error) = &verdict {
-            tracing::warn!(height = block.height().0, block = %block.hash(), %error, "refused a proposed block");
+            tracing::warn!(
+                height = block.height().0,
+                block = %block.hash(),
+                %error,
+                "refused a proposed block because it failed validation"
+            );
         }
         // R6 in a stricter reading, for votes on fresh blocks only: what is certified is committed whatever it weighs.
         let parent = self.ledger.reader_at(block.header().parent);
         let heavy = verdict.is_ok() && parent.is_some_and(|state| is_too_heavy(&state, block.block()));
         if heavy {
-            tracing::warn!(height = block.height().0, block = %block.hash(), "a proposed block would make every \
-                validator write far more than its bytes; it gets no vote of this one");
+            tracing::warn!(
+                height = block.height().0,
+                block = %block.hash(),
+                "not voting for a proposed block, because it would cause far more disk writes than its size \
+                 justifies"
+            );
         }
         let has_parent = self.ledger.executed(block.header().parent).is_some();
         if heavy || has_parent && verdict.as_ref().is_err_and(BlockError::is_peer_fault) {
@@ -334,7 +346,11 @@ impl Executor {
             }
             // Its parent was dropped by a commit or a view meanwhile, or ended the epoch: nobody waits for it.
             Err(error) if !error.is_fatal() => {
-                tracing::debug!(block = %block.hash(), %error, "not executed");
+                tracing::debug!(
+                    block = %block.hash(),
+                    %error,
+                    "skipped the execution of a block that is no longer needed"
+                );
             }
             Err(error) => return Err(error),
         }
@@ -381,7 +397,11 @@ impl Executor {
     /// R45: the certificate of the block that ended the epoch is durable; the core may vote in the next one.
     fn begin_epoch(&self) {
         let context = epoch_at_tip(&self.ledger);
-        tracing::info!(epoch = context.epoch.0, validators = context.set.quorum().n(), "a new epoch");
+        tracing::info!(
+            epoch = context.epoch.0,
+            validators = context.set.quorum().n(),
+            "a new epoch has started with a changed validator set"
+        );
         // The core's task knows which key has a seat.
         self.answer(Input::EpochStarted { context, me: None });
     }

@@ -106,8 +106,9 @@ impl ConfigurationChecks {
         let why = |key: &NetworkKey| {
             let former =
                 self.former.get(key).filter(|(_, ended)| ended.0.saturating_add(STALE_AFTER_MS) < now().0);
-            let former = former
-                .map(|(name, _)| format!("it is a former network key of {name}, and is still admitted"));
+            let former = former.map(|(name, _)| {
+                format!("its key is a former network key of {name}, and this node still admits it")
+            });
             former.or_else(|| {
                 unreached.get(key).filter(|why| why.ends_with(OTHER_KEY)).map(|why| format!("at {why}"))
             })

@@ -55,7 +55,7 @@ fn look(source: &impl FreeSpace, reserve_bytes: u64, low: &watch::Sender<DiskLow
     let free = match source.free_bytes() {
         Ok(free) => free,
         // Not knowing is no reason to stop: a disk that is really full fails the next sync, which is.
-        Err(error) => return tracing::warn!(%error, "cannot tell the free space of the disk"),
+        Err(error) => return tracing::warn!(%error, "cannot determine the free disk space"),
     };
     gauge.set(i64::try_from(free).unwrap_or(i64::MAX));
     low.send_if_modified(|low| {
@@ -65,8 +65,8 @@ fn look(source: &impl FreeSpace, reserve_bytes: u64, low: &watch::Sender<DiskLow
         };
         let now = (free < enough).then(|| {
             format!(
-                "the disk has less than {} MiB free (disk_reserve_bytes), so this node does not vote and takes \
-                 no transactions; make space, it then goes on by itself",
+                "the disk has less than {} MiB free (disk_reserve_bytes), so this node has paused voting \
+                 and rejects transactions. Free some disk space, and the node goes on by itself",
                 reserve_bytes / 1024 / 1024
             )
         });
@@ -74,7 +74,10 @@ fn look(source: &impl FreeSpace, reserve_bytes: u64, low: &watch::Sender<DiskLow
         if modified {
             match &now {
                 Some(why) => tracing::error!(free_bytes = free, "{why}"),
-                None => tracing::info!(free_bytes = free, "there is space again: this node takes part"),
+                None => tracing::info!(
+                    free_bytes = free,
+                    "enough disk space is free again, so this node resumes voting and accepting transactions"
+                ),
             }
             *low = now;
         }

@@ -297,18 +297,35 @@ impl StatusTask {
 /// Logs each finding when it first appears.
 fn log_changes(before: &Diagnosis, after: &Diagnosis) {
     for validator in after.duplicated.difference(&before.duplicated) {
-        tracing::error!(%validator, "two nodes are running with the same key of this validator. Stop one of them");
+        tracing::error!(
+            %validator,
+            "two nodes are running with the same key of this validator. Stop one of them"
+        );
     }
     for (validator, why) in
         after.undialable.iter().filter(|(index, _)| !before.undialable.contains_key(index))
     {
-        tracing::warn!(%validator, why, "a validator is connected, but its address cannot be dialled");
+        tracing::warn!(
+            %validator,
+            why,
+            "a validator is connected, but its registered address cannot be dialled. Its operator should \
+             check the address and the firewall"
+        );
     }
     for (peer, why) in after.stale_peers.iter().filter(|(key, _)| !before.stale_peers.contains_key(key)) {
-        tracing::warn!(%peer, why, "a configured peer is out of date");
+        tracing::warn!(
+            %peer,
+            why,
+            "a configured peer now uses a different network key. Update or remove its entry in `peers` or \
+             --peer"
+        );
     }
     if let Some(epoch) = after.unreached_trust.filter(|_| before.unreached_trust.is_none()) {
-        tracing::warn!(%epoch, "the `trust` setting names an epoch that no reachable validator has reached. See `quorate why`");
+        tracing::warn!(
+            %epoch,
+            "the trusted checkpoint (`trust`) names an epoch that no reachable validator has reached. Run \
+             `quorate why` for details"
+        );
     }
 }
 

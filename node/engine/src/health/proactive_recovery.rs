@@ -57,8 +57,11 @@ impl Recovery {
         if Notice::read(clean)?.supervised.stage.is_none() {
             return Ok(Self { heard, check: None });
         }
-        let rebuilt =
-            opened.report.rebuilt.iter().map(|_| "the store was damaged, and is made again".to_owned());
+        let rebuilt = opened
+            .report
+            .rebuilt
+            .iter()
+            .map(|_| "the state store was damaged, and is rebuilt from the block journal".to_owned());
         shown
             .send_modify(|shown| shown.check = Some(Check { mended: rebuilt.collect(), ..Check::default() }));
         let (reader, (running, mut rest)) = (opened.reader.clone(), Rest::new());
@@ -114,16 +117,26 @@ fn verdict(of: &str, rest: &mut Rest, walk: impl Fn(&mut Rest) -> Result<(), Led
     loop {
         match walk(rest) {
             Ok(()) => {
-                tracing::info!(of, "the ledger is what genesis and the certificates say");
+                tracing::info!(
+                    of,
+                    "verified a part of the ledger against the genesis document and the commit certificates"
+                );
                 return Some(true);
             }
             Err(LedgerError::Interrupted) => return None,
             Err(error) if error.lack().is_some_and(Lack::passes) => {
-                tracing::warn!(%error, "the check of the ledger waits");
+                tracing::warn!(
+                    %error,
+                    "the ledger verification ran out of disk space, memory or file descriptors, and \
+                     restarts in 10 seconds"
+                );
                 rest.sleep(LACKING_PAUSE).continue_value()?;
             }
             Err(error) => {
-                tracing::error!(%error, "the ledger is not what genesis and the certificates say");
+                tracing::error!(
+                    %error,
+                    "the ledger failed verification against the genesis document and the commit certificates"
+                );
                 return Some(false);
             }
         }

@@ -75,11 +75,11 @@ impl Dispatcher {
             match event {
                 // A hint for the core, which does without if it has enough to do.
                 Event::Connected(peer) => {
-                    tracing::info!(%peer, "connected");
+                    tracing::info!(%peer, "a peer connected");
                     let _ = self.core.try_send(PeerNews::Connected(peer));
                 }
                 Event::Disconnected(peer) => {
-                    tracing::info!(%peer, "disconnected");
+                    tracing::info!(%peer, "a peer disconnected");
                     let _ = self.core.try_send(PeerNews::Disconnected(peer));
                 }
                 Event::Direct { from, frame } => {
@@ -99,7 +99,7 @@ impl Dispatcher {
         self.spending.committed(self.tempo.tip());
         let credit = self.spending.charge(from, work, Instant::now());
         if credit == Credit::Lost {
-            self.network.refuse(from, "more messages than an honest validator sends");
+            self.network.refuse(from, "it exceeded the rate limit for consensus messages");
             return true;
         }
         if credit == Credit::Good && Frame::is_short_message(&frame) {

@@ -118,10 +118,19 @@ impl Server {
         named.retain(|_, at| at.elapsed() < NAMED_EVERY);
         named.entry(peer).or_insert_with(|| {
             let tip = self.reader.tip();
-            let name = tip.validators.validators().iter().find(|seat| seat.network.0 == peer.0).map(|seat| &*seat.name);
+            let name = tip
+                .validators
+                .validators()
+                .iter()
+                .find(|seat| seat.network.0 == peer.0)
+                .map(|seat| &*seat.name);
             tracing::warn!(
-                %peer, name, height = height.0, first = first.0,
-                "a peer asks for blocks that are pruned here: it needs an archive node, or version 0.4.0 or later with state_transfer"
+                %peer,
+                name,
+                height = height.0,
+                first = first.0,
+                "a peer requested blocks that this node has pruned. The peer needs an archive node, or \
+                 release 0.4.0 or later with state sync (state_transfer) enabled"
             );
             Instant::now()
         });
@@ -132,7 +141,13 @@ impl Server {
         let request = match decode::<Request>(request) {
             Ok(request) => request,
             // A later release may ask in ways that this one does not know.
-            Err(error) => return tracing::debug!(peer = %from, %error, "refused a request"),
+            Err(error) => {
+                return tracing::debug!(
+                    peer = %from,
+                    %error,
+                    "ignored a peer's request that this release cannot decode"
+                );
+            }
         };
         let turns = match request {
             Request::Hello => return responder.respond(self.hello()),
@@ -222,7 +237,11 @@ fn collect(reader: &Reader, from: Height, to: Height, bytes: usize) -> Bytes {
             Ok(Some(found)) => encode_into(&(&found.block, &found.path, &found.certificate), &mut blocks),
             Ok(None) => break,
             Err(error) => {
-                tracing::error!(height = height.0, %error, "cannot read a committed block");
+                tracing::error!(
+                    height = height.0,
+                    %error,
+                    "cannot read a committed block that a peer requested"
+                );
                 break;
             }
         }

@@ -84,7 +84,7 @@ impl Run {
         let restarts = failure.is_some() && (rebuilds || self.fatal.begins_anew());
         // systemd kills a process that reports that it is stopping and then keeps running.
         self.host.notify(if restarts {
-            NotifyState::Status("opening the ledger again")
+            NotifyState::Status("restarting to reopen the ledger")
         } else {
             NotifyState::Stopping
         });

@@ -18,11 +18,13 @@ const LOG_PAUSE: Duration = Duration::from_millis(300);
 
 /// Replaces this process with a new one of the same program and arguments. It returns only if that fails.
 pub fn restart_process() -> EngineError {
-    tracing::info!("this node begins anew");
+    tracing::info!("restarting the node process");
     std::thread::sleep(LOG_PAUSE);
     let mut arguments = std::env::args_os();
     let name = arguments.next().unwrap_or_else(|| OsString::from("quorate"));
-    EngineError::system("cannot begin anew")(Command::new(program()).arg0(name).args(arguments).exec())
+    EngineError::system("cannot restart the node process")(
+        Command::new(program()).arg0(name).args(arguments).exec(),
+    )
 }
 
 /// This very program: at its path there may be another one by now.

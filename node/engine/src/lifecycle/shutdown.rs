@@ -16,7 +16,7 @@ pub(super) async fn stop(
     config: &NodeConfig,
     host: &Host,
 ) -> Result<(), EngineError> {
-    tracing::info!("stopping");
+    tracing::info!("stopping the node");
     let stop = async {
         servers.stop().await;
         if planned {
@@ -29,7 +29,12 @@ pub(super) async fn stop(
         stop.await;
         return Ok(());
     }
-    let late = |_| EngineError::Stopped(format!("a task did not end within {} s", STOP_TIMEOUT.as_secs()));
+    let late = |_| {
+        EngineError::Stopped(format!(
+            "the shutdown timed out, because a task did not finish within {} s",
+            STOP_TIMEOUT.as_secs()
+        ))
+    };
     tokio::time::timeout(STOP_TIMEOUT, stop).await.map_err(late)
 }
 

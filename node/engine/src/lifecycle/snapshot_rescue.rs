@@ -72,11 +72,12 @@ pub(crate) fn rescue(config: &NodeConfig, host: &Host) -> Result<(), EngineError
         let Err(why) = sources.take(&shelf, choices, (epoch, &validators), &rest, is_wanted)? else {
             return Err(host.restart("a damaged state snapshot was repaired"));
         };
-        let newer = "peers offer only newer ones. To continue from one of those and delete this node's blocks, start with \
-            --state-transfer";
+        let newer = "peers offer only snapshots that are newer than this node's last block. To continue \
+             from one of those and delete this node's blocks, start with --state-transfer";
         let why = why.unwrap_or_else(|| if is_refused { newer } else { "no peer offers one" }.to_owned());
         let why = format!(
-            "the ledger needs a whole base, and {why}. Name more nodes with --peer, or: quorate backup restore"
+            "the pruned ledger cannot be opened without an intact state snapshot, and {why}. Add more peers \
+             with --peer, or restore a backup with `quorate backup restore`"
         );
         host.notify(NotifyState::Status(&why));
         shelf.wait(Some(why));

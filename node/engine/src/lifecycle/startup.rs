@@ -50,9 +50,12 @@ pub(crate) async fn wait_for_genesis(begins: TimestampMs, host: &Host) {
             return;
         }
         if !told {
-            let why =
-                format!("the chain begins at {}; this machine's clock says {}", begins.utc(), now().utc());
-            tracing::warn!(why, "the node waits");
+            let why = format!(
+                "the genesis time is {}, and this machine's clock shows {}",
+                begins.utc(),
+                now().utc()
+            );
+            tracing::warn!(why, "waiting for the genesis time before starting");
             host.notify(NotifyState::Status(&why));
             told = true;
         }
@@ -95,7 +98,7 @@ pub(crate) fn open_when_possible(
         done => return done,
     };
     let Some(shortage) = Shortage::of("opening the ledger", &error) else { return Err(error.into()) };
-    tracing::error!(lacks = shortage.why, "the node waits");
+    tracing::error!(lacks = shortage.why, "waiting for free disk space before opening the ledger");
     host.notify(NotifyState::Status(&shortage.why));
     let disk = FolderDisk(config.home.join("data"));
     Handle::current().block_on(shortage.pass(&disk, config.disk_reserve_bytes));
@@ -127,8 +130,8 @@ pub(crate) fn open(config: &NodeConfig, options: &Options, host: &Host) -> Resul
     if voter.is_none() && !held.consensus.is_empty() {
         tracing::warn!(
             epoch = tip.epoch.0,
-            "this node's consensus key has no seat yet: it follows, and votes from the epoch that gives it one. A newcomer \
-             goes on with: quorate validator join"
+            "this node's consensus key is not in the validator set, so the node follows the chain without \
+             voting until the key is added. To join as a new validator, run `quorate validator join`"
         );
     }
     Ok(Stored {
@@ -150,7 +153,13 @@ pub(crate) async fn network(
     peers: Vec<PeerAddress>,
 ) -> Result<(Network, mpsc::Receiver<Event>), EngineError> {
     let key = held.network_in(validators).or(held.network.last());
-    let key = key.ok_or_else(|| EngineError::Invalid("the signer has no network key".to_owned()))?;
+    let key = key.ok_or_else(|| {
+        EngineError::Invalid(
+            "cannot join the peer-to-peer network, because the signer has no network key. Check its keys/ \
+             directory"
+                .to_owned(),
+        )
+    })?;
     let own = peers.iter().find(|peer| peer.key.0 == key.public().0).and_then(|peer| peer.address.clone());
     let network = quorate_p2p::Config {
         network_secret: *key.seed(),
@@ -183,7 +192,7 @@ fn wait_for_signer(link: &SignerAddress, chain: ChainId, host: &Host) -> Result<
             done => return Ok(done?),
         };
         if why != told {
-            tracing::warn!(why, "the node waits");
+            tracing::warn!(why, "waiting for the remote signer before starting");
             host.notify(NotifyState::Status(&why));
             told = why;
         }

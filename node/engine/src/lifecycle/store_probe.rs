@@ -46,21 +46,28 @@ pub fn look(folder: &Path) -> Result<(), String> {
 /// Why the store must be made again.
 pub(crate) fn probe(folder: &Path) -> Result<(), String> {
     // Without a process there is nobody to look, which says nothing about the store.
-    let nobody = |error: io::Error| tracing::warn!(%error, "cannot look at the store in another process");
+    let nobody = |error: io::Error| {
+        tracing::warn!(
+            %error,
+            "cannot start a child process to test the state store, so the store is opened without that test"
+        )
+    };
     let Ok(program) = std::env::current_exe().map_err(nobody) else { return Ok(()) };
     let mut command = Command::new(program);
     command.arg(COMMAND).arg(folder).stdin(Stdio::null()).stdout(Stdio::null());
     let Ok(child) = command.spawn().map_err(nobody) else { return Ok(()) };
     match Limits::of(folder).wait(child) {
         Ended::By(status) if is_telling(status, memory_is_rationed()) => {
-            Err(format!("a process that opened it ended with {status}"))
+            Err(format!("a child process that tested the state store exited with {status}"))
         }
         Ended::By(status) if status.success() => Ok(()),
         ended => {
             tracing::warn!(
-                ?ended, store = %folder.display(),
-                "another process could not look at the store to its end, so it is opened without. Should this node not get \
-                 beyond that, make the store again: quorate ledger repair-index"
+                ?ended,
+                store = %folder.display(),
+                "the child process that tests the state store did not finish, so the store is opened \
+                 without that test. If the node now hangs or crashes, rebuild the store with `quorate \
+                 ledger repair-index`"
             );
             Ok(())
         }
@@ -127,7 +134,8 @@ impl Limits {
                     process,
                     seconds,
                     at_most,
-                    "the store was not closed; another process tries it first"
+                    "the state store was not closed cleanly, so a child process is testing it before the \
+                     node opens it"
                 );
             }
             match child.try_wait() {
@@ -136,7 +144,10 @@ impl Limits {
                 Ok(None) if memory_of(&child) > self.memory_bytes => break Ended::Memory,
                 Ok(None) => std::thread::sleep(POLL),
                 Err(error) => {
-                    tracing::warn!(%error, "cannot tell what became of a process");
+                    tracing::warn!(
+                        %error,
+                        "cannot get the exit status of the child process that tests the state store"
+                    );
                     break Ended::Unknown;
                 }
             }

@@ -70,7 +70,7 @@ impl NodeThread {
 
 fn runtime(name: &str, threads: usize) -> Result<Runtime, EngineError> {
     let runtime = Builder::new_multi_thread().worker_threads(threads).thread_name(name).enable_all().build();
-    runtime.map_err(EngineError::system("cannot start the threads"))
+    runtime.map_err(EngineError::system("cannot start the async runtime's threads"))
 }
 
 fn run(

@@ -188,8 +188,9 @@ impl Tasks {
             findings: checks.1.subscribe(),
             trusted: config.trust.map(|pin| pin.epoch),
             started: Instant::now(),
-            instance: getrandom::u64()
-                .map_err(|error| EngineError::Invalid(format!("no random numbers: {error}")))?,
+            instance: getrandom::u64().map_err(|error| {
+                EngineError::Invalid(format!("cannot get random numbers from the operating system: {error}"))
+            })?,
         };
         let (status, diagnosis) = status.start(report, fatal);
         let threads = (bases, executor_thread);
@@ -239,7 +240,7 @@ impl Tasks {
         };
         tokio::spawn(fatal.task("network key", async move {
             if let Err(error) = changer.run().await {
-                failed.stop(format!("the network key could not be changed: {error}"));
+                failed.stop(format!("cannot switch to the new network key after a key rotation: {error}"));
             }
         }));
     }

@@ -242,10 +242,10 @@ impl Ingest {
                 match verdict {
                     // After a few of these it is not heard in gossip for a while.
                     Some(verdict) => verdict.reject(),
-                    None => self
-                        .courier
-                        .network()
-                        .refuse(delivery.from, "transactions that no honest node passes on"),
+                    None => self.courier.network().refuse(
+                        delivery.from,
+                        "it forwarded invalid transactions, which a correct node never does",
+                    ),
                 }
             }
         }

@@ -49,12 +49,15 @@ pub(crate) fn take(path: &Path) -> io::Result<Vec<Transaction>> {
     fs::remove_file(path)?;
     let damaged = |what: &str| io::Error::new(ErrorKind::InvalidData, what.to_owned());
     if bytes.len() as u64 > KEPT_BYTES_MAX {
-        return Err(damaged("the file is too long"));
+        return Err(damaged("the saved mempool file exceeds its size limit"));
     }
-    let body = bytes.len().checked_sub(CHECKSUM_BYTES).ok_or_else(|| damaged("the file is too short"))?;
+    let body = bytes
+        .len()
+        .checked_sub(CHECKSUM_BYTES)
+        .ok_or_else(|| damaged("the saved mempool file is truncated"))?;
     let checksum = bytes.split_off(body);
     if checksum != blake3::hash(&bytes).as_bytes() {
-        return Err(damaged("the checksum does not fit"));
+        return Err(damaged("the checksum of the saved mempool file does not match"));
     }
     let all = decode::<List<Transaction, 0, KEPT_MAX>>(&bytes).map_err(|error| damaged(&error.0))?;
     Ok(all.into_inner())
@@ -72,8 +75,12 @@ pub(crate) fn read(config: &NodeConfig) -> Vec<Transaction> {
         }
     };
     read.unwrap_or_else(|error| {
-        tracing::warn!(path = %path.display(), %error, "the transactions that waited at the last stop are lost here; \
-            clients and other validators have them");
+        tracing::warn!(
+            path = %path.display(),
+            %error,
+            "cannot restore the mempool that was saved at the last shutdown, so the node starts with an \
+             empty one. Peers and clients can resend the transactions"
+        );
         Vec::new()
     })
 }
@@ -81,7 +88,10 @@ pub(crate) fn read(config: &NodeConfig) -> Vec<Transaction> {
 /// Brings them to the checks.
 pub(crate) async fn bring(kept: Vec<Transaction>, ingest: mpsc::Sender<Incoming>) {
     if !kept.is_empty() {
-        tracing::info!(transactions = kept.len(), "taking in what waited when the node was stopped");
+        tracing::info!(
+            transactions = kept.len(),
+            "restoring the mempool that was saved at the last shutdown"
+        );
     }
     for some in kept.chunks(BATCH_TRANSACTIONS_MAX) {
         if ingest.send(Incoming::Relayed(some.to_vec())).await.is_err() {
@@ -125,6 +135,6 @@ mod tests {
         assert_eq!(write(&path, std::iter::repeat_n(&one[0], KEPT_MAX + 1)).unwrap(), KEPT_MAX);
         assert_eq!(take(&path).unwrap().len(), KEPT_MAX);
         File::create(&path).unwrap().set_len(KEPT_BYTES_MAX + 1).unwrap();
-        assert!(take(&path).unwrap_err().to_string().contains("too long"));
+        assert!(take(&path).unwrap_err().to_string().contains("exceeds its size limit"));
     }
 }

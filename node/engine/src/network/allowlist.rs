@@ -189,7 +189,10 @@ impl Newcomers {
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => Some(Vec::new()),
             // A passing lack of file descriptors must not disconnect anybody.
             Err(error) => {
-                tracing::warn!(%error, "cannot list peers/, so its previous content stays in force");
+                tracing::warn!(
+                    %error,
+                    "cannot list the peers/ directory, so the peers that it listed before remain admitted"
+                );
                 None
             }
         };
@@ -217,14 +220,20 @@ impl Newcomers {
             tracing::warn!(
                 cards = self.files.len(),
                 most = CARDS_MAX,
-                "more cards in peers/ than are looked at"
+                "the peers/ directory has too many files, so the node ignores those beyond the limit. \
+                 Remove the files that are no longer needed"
             );
         }
         let mut before = std::mem::take(&mut self.admitted);
         for (path, ..) in self.files.iter().take(CARDS_MAX) {
             let loaded = PeerFile::load(path).inspect_err(|problem| {
                 let file = path.display();
-                tracing::warn!(%file, problem, "cannot read a file in peers/, so its previous content stays in force");
+                tracing::warn!(
+                    %file,
+                    problem,
+                    "cannot read a file in the peers/ directory. If an earlier version of the file admitted \
+                     a peer, that peer remains admitted"
+                );
             });
             self.admitted
                 .extend(loaded.ok().or_else(|| before.remove(path)).map(|file| (path.clone(), file)));

@@ -51,7 +51,10 @@ impl Outlet {
         for batch in batches(common) {
             if let Err(error) = self.network.publish(encode(&batch).into()) {
                 // The transactions wait in the pool; the relay brings them to the others (R33).
-                tracing::debug!(%error, "a batch was not gossiped");
+                tracing::debug!(
+                    %error,
+                    "cannot gossip a batch of transactions. They stay in the mempool and are sent again later"
+                );
             }
         }
     }

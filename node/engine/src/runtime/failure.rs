@@ -49,7 +49,7 @@ impl Fatal {
     /// Stops the node.
     pub(crate) fn stop(&self, reason: String) {
         if !self.0.stopping.swap(true, Ordering::SeqCst) {
-            tracing::error!(reason, "the node stops");
+            tracing::error!(reason, "the node is shutting down because of a fatal error");
             let _ = self.0.reasons.try_send(reason);
         }
     }
@@ -57,7 +57,7 @@ impl Fatal {
     /// Stops the node, so that its ledger is opened again.
     pub(crate) fn begin_anew(&self, reason: &str) {
         if !self.0.stopping.swap(true, Ordering::SeqCst) {
-            tracing::info!(reason, "the node opens its ledger again");
+            tracing::info!(reason, "the node is restarting to reopen its ledger");
             self.0.anew.store(true, Ordering::SeqCst);
             let _ = self.0.reasons.try_send(reason.to_owned());
         }
@@ -90,7 +90,10 @@ impl Fatal {
 
     fn stand_still(&self, shortage: Shortage) {
         if !self.0.stopping.swap(true, Ordering::SeqCst) {
-            tracing::error!(lacks = shortage.why, "the node stands still");
+            tracing::error!(
+                lacks = shortage.why,
+                "the node has paused until a resource that it needs is available again"
+            );
             self.0.shortage.send_replace(Some(shortage));
         }
     }
@@ -165,8 +168,8 @@ struct Watched {
 
 impl Drop for Watched {
     fn drop(&mut self) {
-        let how = if std::thread::panicking() { "panicked" } else { "ended unasked" };
-        self.fatal.stop(format!("\"{}\" {how}", self.name));
+        let how = if std::thread::panicking() { "panicked" } else { "exited unexpectedly" };
+        self.fatal.stop(format!("the internal task \"{}\" {how}", self.name));
     }
 }
 
@@ -188,12 +191,12 @@ mod tests {
         let (fatal, mut reasons) = Fatal::new();
         assert!(fatal.thread("executor", || panic!("out of luck")).unwrap().join().is_err());
         tokio::spawn(fatal.task("dispatcher", async {})).await.unwrap();
-        assert_eq!(reasons.try_recv().as_deref(), Ok("\"executor\" panicked"));
+        assert_eq!(reasons.try_recv().as_deref(), Ok("the internal task \"executor\" panicked"));
         assert!(reasons.try_recv().is_err());
 
         let (fatal, mut reasons) = Fatal::new();
         assert!(tokio::spawn(fatal.task("core", async { panic!("no luck") })).await.is_err());
-        assert_eq!(reasons.try_recv().as_deref(), Ok("\"core\" panicked"));
+        assert_eq!(reasons.try_recv().as_deref(), Ok("the internal task \"core\" panicked"));
 
         let (fatal, mut reasons) = Fatal::new();
         let task = tokio::spawn(fatal.task("sync", std::future::pending::<()>()));

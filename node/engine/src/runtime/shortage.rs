@@ -58,7 +58,8 @@ impl Shortage {
     pub(crate) fn of(part: &str, error: &LedgerError) -> Option<Self> {
         let lack = error.lack().filter(|lack| lack.passes())?;
         let why = format!(
-            "{part} failed: {error}. This node does not vote and takes no transactions meanwhile; it goes on by itself"
+            "{part} failed: {error}. This node has paused voting and rejects transactions. Once the cause \
+             is fixed, it restarts and goes on by itself"
         );
         Some(Self { lack: Some(lack), why, bytes: OPENING_BYTES + segment_bytes(error), over: false })
     }
@@ -67,7 +68,7 @@ impl Shortage {
     pub(crate) fn of_signer(error: &SignerError) -> Self {
         Self {
             lack: None,
-            why: format!("{error}. This node begins anew, and waits for it"),
+            why: format!("{error}. This node restarts and waits until the signer is available"),
             bytes: 0,
             over: false,
         }

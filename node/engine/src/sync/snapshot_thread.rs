@@ -122,11 +122,11 @@ fn is_due(at: &mut Instant, pause: Duration) -> bool {
 /// For clients as well, who are not told where the node's files are.
 fn reason(error: &LedgerError) -> String {
     if !matches!(error, LedgerError::Interrupted) {
-        tracing::warn!(%error, "work on a base has failed, and is tried again");
+        tracing::warn!(%error, "a state snapshot operation failed and will be retried");
     }
     match error {
-        LedgerError::Io { source, .. } => format!("a base cannot be written: {source}"),
-        _ => "a base cannot be written; the log says why".to_owned(),
+        LedgerError::Io { source, .. } => format!("a state snapshot cannot be written: {source}"),
+        _ => "a state snapshot cannot be written (see the node's log for the cause)".to_owned(),
     }
 }
 
@@ -161,7 +161,8 @@ impl Thread {
                 );
             }
             if self.catch_up() {
-                return fatal.begin_anew("it goes on from a base of its peers");
+                return fatal
+                    .begin_anew("state sync has downloaded a snapshot, which the node loads at startup");
             }
             self.mend();
             is_busy = self.make() | self.scrub();
@@ -180,7 +181,9 @@ impl Thread {
         let choices = witnesses.choices(shelf, Need::Mend(Some(tip.height)), &offers);
         match self.sources.take(shelf, choices, (tip.epoch, &tip.validators), &self.rest, |_, _| true) {
             Ok(Ok(())) => self.mend_at = Instant::now(),
-            Ok(Err(why)) => tracing::debug!(why, "a base is not mended yet"),
+            Ok(Err(why)) => {
+                tracing::debug!(why, "a damaged state snapshot could not be repaired from peers yet")
+            }
             Err(error) => self.failed = Some(reason(&error)),
         }
     }
@@ -194,8 +197,9 @@ impl Thread {
         if made.is_err() {
             self.make_at = Instant::now() + AGAIN_AFTER;
         } else if self.with.reader.shelf().is_bare() {
-            self.failed =
-                Some("no base is whole, and no peer has sent one; nothing is pruned meanwhile".to_owned());
+            self.failed = Some(
+                "no local state snapshot is intact and no peer has sent one, so pruning is paused".to_owned(),
+            );
         }
         made.unwrap_or(false)
     }
@@ -208,7 +212,10 @@ impl Thread {
             Ok(true) => return true,
             Ok(false) => self.scrub_interval,
             Err(error) => {
-                tracing::warn!(%error, "the scrub of the bases waits");
+                tracing::warn!(
+                    %error,
+                    "the background integrity check of the state snapshots failed and will be retried"
+                );
                 AGAIN_AFTER
             }
         };

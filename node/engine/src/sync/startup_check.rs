@@ -64,7 +64,8 @@ impl StartupCheck {
             }
             if progress_at.elapsed() >= PATIENCE || began.elapsed() >= GIVE_UP_AFTER {
                 return tracing::info!(
-                    "voting starts although not every observer has confirmed this node's height"
+                    "this validator starts voting, although not all configured observers have confirmed \
+                     that it has the latest block"
                 );
             }
             tokio::time::sleep(LOOK_EVERY).await;

@@ -168,7 +168,7 @@ impl Sources {
                     tracing::info!(
                         height,
                         seconds = began.elapsed().as_secs_f32(),
-                        "a base is whole and proven"
+                        "downloaded and verified a state snapshot"
                     );
                     return Ok(Ok(()));
                 }
@@ -177,7 +177,11 @@ impl Sources {
                 Outcome::TooSlow => {
                     let until = Instant::now() + IGNORED_FOR;
                     self.slow.borrow_mut().extend(choice.sources.iter().map(|peer| (*peer, until)));
-                    format!("the snapshot at height {height} arrives at less than {} KiB/s", RATE_MIN / 1024)
+                    format!(
+                        "the download of the state snapshot at height {height} is slower than the minimum \
+                         of {} KiB/s",
+                        RATE_MIN / 1024
+                    )
                 }
             };
             failed = failed.or(Some(why));

@@ -130,7 +130,6 @@ fn counts() -> Histogram {
 
 impl Metrics {
     pub(crate) fn new() -> Self {
-        let mut registry = Registry::with_prefix("quorate");
         let metrics = Self {
             registry: Arc::default(),
             stages: Family::new_with_constructor(seconds as fn() -> Histogram),
@@ -151,41 +150,68 @@ impl Metrics {
             disk_reserve: Gauge::default(),
             consumer_lag: Family::default(),
         };
-        let all = &metrics;
-        registry.register_with_unit("stage", "Time of a stage.", Unit::Seconds, all.stages.clone());
+        Self { registry: Arc::new(metrics.registered()), ..metrics }
+    }
+
+    /// Returns a registry of these metrics, with their names and descriptions.
+    fn registered(&self) -> Registry {
+        let mut registry = Registry::with_prefix("quorate");
+        registry.register_with_unit(
+            "stage",
+            "Duration of each stage of transaction and block processing.",
+            Unit::Seconds,
+            self.stages.clone(),
+        );
         registry.register(
             "incoming_transactions",
-            "Transactions that came in, by what became of them.",
-            all.incoming.clone(),
+            "Transactions received from clients and peers, by outcome (Taken into the mempool, Refused, or \
+             Forged if a signature is invalid).",
+            self.incoming.clone(),
         );
-        registry.register("signatures_verified", "Transaction signatures verified.", all.verified.clone());
-        let known = "Transactions that came again, whose signatures were known to hold.";
-        registry.register("signatures_known", known, all.known.clone());
-        let unseen = "Batches of gossip that were dropped unseen, as enough waited to be checked.";
-        registry.register("gossip_batches_unseen", unseen, all.unseen.clone());
-        let compact = "Proposals that name their transactions, by what became of them.";
-        registry.register("compact_proposals", compact, all.proposals.clone());
-        let missing = "Transactions that such proposals named and this node did not know.";
-        registry.register("compact_proposals_missing_transactions", missing, all.missing.clone());
-        let batch = "Transactions whose signatures were verified together.";
-        registry.register("verify_batch_transactions", batch, all.verify_batch.clone());
-        registry.register("block_transactions", "Transactions of a committed block.", all.block.clone());
-        registry.register("committed_transactions", "Transactions committed.", all.committed.clone());
+        registry.register(
+            "signatures_verified",
+            "Transaction signatures that this node has verified.",
+            self.verified.clone(),
+        );
+        let known = "Transactions whose signature check was skipped because this node had verified them \
+             before.";
+        registry.register("signatures_known", known, self.known.clone());
+        let unseen = "Transaction batches from peers that were dropped unread because the verification \
+             queue was full.";
+        registry.register("gossip_batches_unseen", unseen, self.unseen.clone());
+        let compact = "Compact block proposals received, by outcome (Filled from local transactions, \
+             Fetched in part from a peer, or Dropped).";
+        registry.register("compact_proposals", compact, self.proposals.clone());
+        let missing = "Transactions that a compact block proposal referenced and this node did not have.";
+        registry.register("compact_proposals_missing_transactions", missing, self.missing.clone());
+        let batch = "Number of transactions in each batch of signature verification.";
+        registry.register("verify_batch_transactions", batch, self.verify_batch.clone());
+        registry.register(
+            "block_transactions",
+            "Number of transactions in each committed block.",
+            self.block.clone(),
+        );
+        registry.register(
+            "committed_transactions",
+            "Transactions in the blocks that this node has committed.",
+            self.committed.clone(),
+        );
         let invalid = "Proposed blocks that this node has rejected as invalid.";
-        registry.register("invalid_proposals", invalid, all.invalid_proposals.clone());
-        let bytes = "Transactions that wait for a block.";
-        registry.register_with_unit("mempool", bytes, Unit::Bytes, all.pool_bytes.clone());
-        let gapped = "Transactions that wait for a nonce that is missing.";
-        registry.register("mempool_gapped", gapped, all.pool_gapped.clone());
-        let displaced = "Transactions that gave way to others in a full pool.";
-        registry.register("mempool_displaced", displaced, all.pool_displaced.clone());
-        let free = "Free space of the node's disk; 0 if the node does not look.";
-        registry.register_with_unit("disk_free", free, Unit::Bytes, all.disk_free.clone());
-        let reserve = "Free space below which the node stops taking part.";
-        registry.register_with_unit("disk_reserve", reserve, Unit::Bytes, all.disk_reserve.clone());
+        registry.register("invalid_proposals", invalid, self.invalid_proposals.clone());
+        let bytes = "Total size of the transactions in the mempool.";
+        registry.register_with_unit("mempool", bytes, Unit::Bytes, self.pool_bytes.clone());
+        let gapped = "Number of mempool transactions that cannot be executed until an earlier nonce arrives.";
+        registry.register("mempool_gapped", gapped, self.pool_gapped.clone());
+        let displaced = "Transactions evicted from the full mempool to make room for others.";
+        registry.register("mempool_displaced", displaced, self.pool_displaced.clone());
+        let free = "Free space on the disk of the data directory, or 0 if disk_reserve_bytes is 0.";
+        registry.register_with_unit("disk_free", free, Unit::Bytes, self.disk_free.clone());
+        let reserve = "Free disk space below which the node pauses voting and rejects transactions \
+             (disk_reserve_bytes).";
+        registry.register_with_unit("disk_reserve", reserve, Unit::Bytes, self.disk_reserve.clone());
         let lag = "Committed blocks that a registered consumer of an embedded node has not acknowledged.";
-        registry.register("consumer_lag_blocks", lag, all.consumer_lag.clone());
-        Self { registry: Arc::new(registry), ..metrics }
+        registry.register("consumer_lag_blocks", lag, self.consumer_lag.clone());
+        registry
     }
 
     /// Notes how long a stage took that began at an instant.
@@ -240,6 +266,9 @@ impl Metrics {
     }
 }
 
+/// The name, description, unit and value of a counter.
+type NetworkCounter = (&'static str, &'static str, Option<Unit>, u64);
+
 /// What is counted elsewhere.
 #[derive(Debug, Default)]
 struct Beside {
@@ -249,73 +278,117 @@ struct Beside {
 }
 
 impl Beside {
-    fn encode_counters(&self, encoder: &mut DescriptorEncoder<'_>) -> Result<(), fmt::Error> {
+    /// Returns the counters of direct messages and gossip batches.
+    fn message_counters(&self) -> [NetworkCounter; 10] {
         let stats = &self.stats;
-        let counters = [
-            ("p2p_frames_sent", "Frames written to direct streams.", None, stats.frames_sent),
-            ("p2p_frames_sent", "What these frames take.", Some(Unit::Bytes), stats.frame_bytes_sent),
-            ("p2p_frames_received", "Frames read from direct streams.", None, stats.frames_received),
-            ("p2p_frames_received", "What these frames take.", Some(Unit::Bytes), stats.frame_bytes_received),
+        [
+            (
+                "p2p_frames_sent",
+                "Messages sent directly to peers, excluding gossip and requests.",
+                None,
+                stats.frames_sent,
+            ),
+            (
+                "p2p_frames_sent",
+                "Total size of the messages sent directly to peers.",
+                Some(Unit::Bytes),
+                stats.frame_bytes_sent,
+            ),
+            (
+                "p2p_frames_received",
+                "Messages received directly from peers, excluding gossip and requests.",
+                None,
+                stats.frames_received,
+            ),
+            (
+                "p2p_frames_received",
+                "Total size of the messages received directly from peers.",
+                Some(Unit::Bytes),
+                stats.frame_bytes_received,
+            ),
             (
                 "p2p_frames_dropped",
-                "Frames dropped before they were sent: too long, the peer's queue full, not connected.",
+                "Outgoing direct messages dropped because they were too large, the peer's queue was full or \
+                 the peer was not connected.",
                 None,
                 stats.frames_dropped,
             ),
             (
                 "p2p_gossip_received",
-                "Gossip batches that came in for the first time.",
+                "Transaction batches received by gossip, excluding duplicates.",
                 None,
                 stats.gossip_received,
             ),
             (
                 "p2p_gossip_received",
-                "What these batches take.",
+                "Total size of the transaction batches received by gossip, excluding duplicates.",
                 Some(Unit::Bytes),
                 stats.gossip_bytes_received,
             ),
             (
                 "p2p_gossip_rejected",
-                "Gossip batches rejected, or longer than allowed.",
+                "Transaction batches received by gossip that were rejected as invalid or too large.",
                 None,
                 stats.gossip_rejected,
             ),
-            ("p2p_gossip_published", "Gossip batches published.", None, stats.gossip_published),
             (
                 "p2p_gossip_published",
-                "What these batches take; each peer is sent as much.",
+                "Transaction batches that this node has published by gossip.",
+                None,
+                stats.gossip_published,
+            ),
+            (
+                "p2p_gossip_published",
+                "Total size of the transaction batches published by gossip, counted once although each peer \
+                 receives a copy.",
                 Some(Unit::Bytes),
                 stats.gossip_bytes_published,
             ),
+        ]
+    }
+
+    /// Returns the counters of requests, losses and connections.
+    fn other_counters(&self) -> [NetworkCounter; 7] {
+        let stats = &self.stats;
+        [
             (
                 "p2p_requests_sent",
-                "What the requests and answers take that were sent.",
+                "Total size of the requests and responses sent to peers.",
                 Some(Unit::Bytes),
                 stats.request_bytes_sent,
             ),
             (
                 "p2p_requests_received",
-                "What the requests and answers take that came in.",
+                "Total size of the requests and responses received from peers.",
                 Some(Unit::Bytes),
                 stats.request_bytes_received,
             ),
             (
                 "p2p_gossip_dropped",
-                "Gossip messages not sent to one peer because it takes them too slowly.",
+                "Gossip messages that were not sent to a peer because that peer was reading too slowly.",
                 None,
                 stats.gossip_dropped,
             ),
-            ("p2p_publish_failed", "Gossip batches that could not be published.", None, stats.publish_failed),
+            (
+                "p2p_publish_failed",
+                "Transaction batches that this node failed to publish by gossip.",
+                None,
+                stats.publish_failed,
+            ),
             (
                 "p2p_events_dropped",
-                "Gossip batches and requests dropped because they were not read fast enough.",
+                "Incoming gossip batches and peer requests dropped because this node did not process them \
+                 fast enough.",
                 None,
                 stats.events_dropped,
             ),
-            ("p2p_connections", "Connections made.", None, stats.connections),
-            ("p2p_refusals", "Peers refused for a while, for what no honest node does.", None, self.refusals),
-        ];
-        for (name, help, unit, value) in counters {
+            ("p2p_connections", "Connections established with peers.", None, stats.connections),
+            ("p2p_refusals", "Temporary bans of peers for protocol violations.", None, self.refusals),
+        ]
+    }
+
+    fn encode_counters(&self, encoder: &mut DescriptorEncoder<'_>) -> Result<(), fmt::Error> {
+        for (name, help, unit, value) in self.message_counters().into_iter().chain(self.other_counters()) {
             let metric = encoder.encode_descriptor(name, help, unit.as_ref(), MetricType::Counter)?;
             ConstCounter::new(value).encode(metric)?;
         }
@@ -326,8 +399,10 @@ impl Beside {
 impl Collector for Beside {
     fn encode(&self, mut encoder: DescriptorEncoder<'_>) -> Result<(), fmt::Error> {
         self.encode_counters(&mut encoder)?;
-        let (name, help) =
-            ("p2p_waiting", "What came from one peer and waits here: of the peer that has most.");
+        let (name, help) = (
+            "p2p_waiting",
+            "Largest amount of received data from any single peer that is waiting to be processed.",
+        );
         let metric = encoder.encode_descriptor(name, help, Some(&Unit::Bytes), MetricType::Gauge)?;
         ConstGauge::new(self.most_waiting as i64).encode(metric)
     }

@@ -14,12 +14,15 @@ impl Core {
         }
         match self.votes.take_seat(Arc::clone(&context.set)).await {
             Some((me, record)) => {
-                tracing::info!(seat = me.0, "this node votes with a new key");
+                tracing::info!(seat = me.0, "this node now votes with a new consensus key");
                 Input::KeyChanged { context, me, record: Box::new(record) }
             }
             None => {
                 if self.replica.seat().is_some() {
-                    tracing::warn!("no key of this node has a seat any more: it follows without voting");
+                    tracing::warn!(
+                        "none of this node's consensus keys is in the new validator set, so it follows the \
+                         chain without voting"
+                    );
                 }
                 Input::EpochStarted { context, me: None }
             }

@@ -28,7 +28,7 @@ impl RunningCore {
             if others == 0 || others + 1 < Quorum::of(status.seats.keys().len()).q() {
                 return;
             }
-            tracing::info!(view = status.view.0, "handing the view over");
+            tracing::info!(view = status.view.0, "handing over to the next primary before shutdown");
         }
         let is_needed = async || {
             let (answer, answered) = oneshot::channel();

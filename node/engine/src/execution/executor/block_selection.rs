@@ -96,7 +96,11 @@ impl Executor {
             let Some(block) = self.draft(transactions, request, at) else { return transactions.clear() };
             // The mempool holds only transactions with verified signatures.
             let Err(error) = self.ledger.validate(&block, |_| true) else { return };
-            tracing::warn!(height = request.height.0, %error, "shortening this node's proposal, which was invalid");
+            tracing::warn!(
+                height = request.height.0,
+                %error,
+                "this node's own block proposal failed validation, so it is removing transactions from it"
+            );
             let keep = match &error {
                 BlockError::Transaction { id, .. } if error.is_peer_fault() => {
                     self.pool.remove(*id);

@@ -160,9 +160,9 @@ impl Executor {
         if before.checked_ilog2() != displaced.checked_ilog2() {
             tracing::warn!(
                 displaced,
-                "the pool is full: some transactions, the last of those who have most in it, gave \
-                way to others that can be executed sooner; whoever misses one may send it again, and hears if it waits \
-                or is committed"
+                "the mempool is full, so it evicted transactions of the accounts with the most pending ones \
+                 in favour of transactions that can be executed sooner. Clients can safely resubmit an \
+                 evicted transaction"
             );
         }
         Ok(())
@@ -224,9 +224,13 @@ impl Executor {
     pub(super) fn keep(&self, path: &Path) {
         match mempool_store::write(path, self.pool.oldest().map(|(_, transaction)| transaction)) {
             Ok(0) => {}
-            Ok(transactions) => tracing::info!(transactions, "kept what waits in the pool"),
+            Ok(transactions) => tracing::info!(transactions, "saved the mempool for the next start"),
             Err(error) => {
-                tracing::warn!(path = %path.display(), %error, "cannot keep what waits in the pool")
+                tracing::warn!(
+                    path = %path.display(),
+                    %error,
+                    "cannot save the mempool, so its transactions will not be restored at the next start"
+                )
             }
         }
     }
@@ -235,7 +239,7 @@ impl Executor {
     pub(super) fn expire(&mut self) {
         let given_up = self.pool.expire(pool_time()).len();
         if given_up > 0 {
-            tracing::warn!(given_up, "transactions waited too long in the pool and were given up");
+            tracing::warn!(given_up, "removed expired transactions that had waited too long in the mempool");
         }
     }
 }

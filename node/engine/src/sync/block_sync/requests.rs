@@ -47,7 +47,12 @@ pub(super) async fn range(
     let answer = match answer {
         Ok(answer) => answer,
         Err(error @ Error::NoAnswer { .. }) => {
-            tracing::debug!(peer = %ask.peer, %error, from = ask.from.0, "a peer gave no blocks");
+            tracing::debug!(
+                peer = %ask.peer,
+                %error,
+                from = ask.from.0,
+                "a peer did not respond to a request for blocks"
+            );
             return failed(Fault::Silent);
         }
         Err(_) => return failed(Fault::None),
@@ -65,7 +70,12 @@ pub(super) async fn range(
         }
         Ok(Err(error)) => {
             // It rests after that, for longer each time.
-            tracing::warn!(peer = %ask.peer, %error, "a peer sent blocks that prove nothing");
+            tracing::warn!(
+                peer = %ask.peer,
+                %error,
+                "a peer sent blocks that failed verification, so this node pauses its block requests to \
+                 that peer"
+            );
             failed(Fault::Wrong)
         }
         Err(_) => failed(Fault::None),
@@ -101,7 +111,8 @@ fn verified(
 fn audit(block: &SealedBlock, context: &EpochContext) -> Result<(), String> {
     match block.block().transactions.iter().find(|one| !one.verify_signatures(context.chain)) {
         Some(forged) => Err(format!(
-            "a quorum has certified block {}, whose transaction {} is forged",
+            "block {} has a valid commit certificate, but its transaction {} has an invalid signature. More \
+             validators are Byzantine than the chain tolerates",
             block.height(),
             forged.id()
         )),

@@ -35,7 +35,8 @@ fn restrict_offers<'a>(
         return Ok(());
     }
     Err(format!(
-        "give up those blocks for the consumer {:?}: unregister it, or stop the node and delete data/consumers",
+        "let state sync skip those blocks by removing the consumer {:?}, which still needs them. To do so, \
+         unregister it, or stop the node and delete data/consumers",
         slowest.name
     ))
 }
@@ -44,7 +45,8 @@ fn restrict_offers<'a>(
 fn stranded_because(offers: &Offers, tip: Height, other_way: &str) -> Option<String> {
     let first = offers.values().map(|offer| offer.first).min().filter(|first| *first > tip.next())?;
     Some(format!(
-        "its peers have pruned the blocks below {first}. Name an archive node with --peer, import an archive, or {other_way}"
+        "its peers have pruned the blocks below {first}, which this node needs to catch up. Add an archive \
+         node with --peer, import an archive, or {other_way}"
     ))
 }
 
@@ -78,8 +80,8 @@ impl Thread {
         self.stuck = match self.sources.take(shelf, choices, known, &self.rest, is_wanted) {
             Ok(Ok(())) => return true,
             Ok(Err(None)) if is_refused => {
-                let other_way = "start with --state-transfer, which deletes the blocks that this node has kept and \
-                    continues from a snapshot";
+                let other_way = "start with --state-transfer, which deletes this node's blocks and \
+                     continues from a peer's state snapshot";
                 stranded_because(&offers, tip.height, other_way)
             }
             Ok(Err(why)) => why,
@@ -180,7 +182,7 @@ impl Thread {
                 lacks,
                 blocks_per_s,
                 seconds_left = lacks / blocks_per_s,
-                "fetching blocks"
+                "catching up by fetching blocks from peers"
             );
             self.told = (tip, Instant::now());
         }
