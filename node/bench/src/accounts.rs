@@ -48,7 +48,7 @@ impl Accounts {
         stop: &AtomicBool,
     ) -> Result<Self, BenchError> {
         let mut accounts = Self((0..count).map(|number| derive(&network.funder, number)).collect());
-        output.progress(&format!("asking for {count} accounts"));
+        output.progress(&format!("fetching the balances and nonces of {count} sending accounts"));
         let balances = accounts.ask(network, stop)?;
         let poor: Vec<_> = accounts.0.iter().zip(&balances).filter(|(_, held)| **held < FUNDS_LOW).collect();
         let poor: Vec<AccountId> = poor.into_iter().map(|(account, _)| account.address).collect();
@@ -71,9 +71,9 @@ impl Accounts {
                 parts.map(|(part, node)| scope.spawn(move || ask(part, node, stop))).collect();
             let mut balances = Vec::new();
             for part in asking {
-                balances.extend(
-                    part.join().map_err(|_| BenchError::Invalid("asking for accounts failed".into()))??,
-                );
+                balances.extend(part.join().map_err(|_| {
+                    BenchError::Invalid("a thread panicked while it fetched the sending accounts".into())
+                })??);
             }
             Ok(balances)
         })
@@ -100,7 +100,7 @@ fn ask(part: &mut [Account], node: &Node, stop: &AtomicBool) -> Result<Vec<u128>
 }
 
 fn stopped() -> BenchError {
-    BenchError::Invalid("stopped before the load began".to_owned())
+    BenchError::Invalid("the benchmark was stopped before it sent any load".to_owned())
 }
 
 fn derive(funder: &SecretKey, number: usize) -> Account {
@@ -116,8 +116,8 @@ fn share(held: u128, count: usize) -> Result<u128, BenchError> {
         return Ok(each);
     }
     Err(BenchError::Invalid(format!(
-        "the funding account holds {held} units, {count} accounts need {} from it (as much again stays): use fewer \
-         --accounts, or another funding account",
+        "the funding account holds {held} units, but {count} sending accounts need {}, and the benchmark \
+         spends at most half of the balance. Use fewer --accounts, or another funding account",
         count as u128 * FUNDS_LOW
     )))
 }
@@ -127,9 +127,10 @@ fn fund(network: &Network, poor: &[AccountId], output: Output, stop: &AtomicBool
     let Some(node) = network.nodes.first() else { return Ok(()) };
     let funder = network.funder_address();
     let found = node.client.account(funder).map_err(|error| match error.reason() {
-        Some("not_found") => {
-            BenchError::Invalid(format!("the funding account {funder} is not on this chain"))
-        }
+        Some("not_found") => BenchError::Invalid(format!(
+            "the funding account {funder} does not exist on this chain. Pass the key of an existing account \
+             with --key"
+        )),
         _ => error.into(),
     })?;
     let held = found.balances.iter().find(|balance| balance.asset == AssetId::NATIVE);
@@ -144,13 +145,18 @@ fn fund(network: &Network, poor: &[AccountId], output: Output, stop: &AtomicBool
         };
         let made = TransactionBody::new(network.chain, funder, nonce, part.iter().map(transfer).collect())
             .and_then(|body| Transaction::sign(body, network.chain, &[&network.funder]));
-        let transaction = made.map_err(|error| BenchError::Invalid(format!("funding: {}", error.0)))?;
+        let transaction = made.map_err(|error| {
+            BenchError::Invalid(format!(
+                "cannot build the transaction that funds the sending accounts: {}",
+                error.0
+            ))
+        })?;
         patiently(stop, || node.client.broadcast_tx_sync(&transaction))?;
         waiting.insert(transaction.id());
         nonce = nonce.next();
     }
     let all = poor.len();
-    output.progress(&format!("funding {all} accounts with {amount} units each"));
+    output.progress(&format!("funding {all} sending accounts with {amount} units each"));
     let last = wait_for(&node.client, from, waiting, stop)?;
     wait_until_all_are_at(network, last, stop)
 }
@@ -195,7 +201,8 @@ fn wait_for(
         }
         if Instant::now() >= deadline {
             return Err(BenchError::Invalid(format!(
-                "funding is not committed after {} s without progress: look at the nodes' health",
+                "no transaction that funds the sending accounts was committed for {} s. Check the network \
+                 with `quorate why`",
                 PATIENCE.as_secs()
             )));
         }
@@ -206,9 +213,11 @@ fn wait_for(
 /// An older node lacks the calls that this command needs.
 pub(crate) fn explain(error: ClientError) -> BenchError {
     match error.reason() {
-        Some("unknown_method") => {
-            BenchError::Invalid("the node is of an older version: it has no GET /v1/outcomes".to_owned())
-        }
+        Some("unknown_method") => BenchError::Invalid(
+            "the node's release is too old for this benchmark, because it does not serve GET /v1/outcomes. \
+             Upgrade the node"
+                .to_owned(),
+        ),
         _ => error.into(),
     }
 }
@@ -220,12 +229,12 @@ fn funding_failed(node: &Client, id: TransactionId) -> BenchError {
     };
     let next = match why.as_str() {
         "unknown_receiver" => {
-            ": the chain is not open, so its members register accounts; load a network whose genesis document has \
-             `open` instead"
+            ". On this chain, a transfer cannot create a new account. Run the benchmark on a network whose \
+             genesis document enables the `open` parameter"
         }
         _ => "",
     };
-    BenchError::Invalid(format!("funding failed ({why}){next}"))
+    BenchError::Invalid(format!("a transaction that funds the sending accounts failed ({why}){next}"))
 }
 
 /// Every node must know the accounts before it takes their transactions.
@@ -238,7 +247,8 @@ fn wait_until_all_are_at(network: &Network, height: Height, stop: &AtomicBool) -
             }
             if Instant::now() >= deadline {
                 return Err(BenchError::Invalid(format!(
-                    "{} is not at height {height} after {} s: wait until it has caught up, or leave it out with --rpc",
+                    "the node {} did not reach height {height} within {} s. Wait until it has caught up, or \
+                     list only the other nodes with --rpc",
                     node.name,
                     PATIENCE.as_secs()
                 )));

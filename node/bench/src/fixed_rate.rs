@@ -63,7 +63,7 @@ impl Bench<'_> {
         let schedule = Schedule::new(rate, self.options.duration, self.lanes);
         let Options { mix, payload, .. } = self.options;
         let recipe = Recipe { chain: self.network.chain, mix, payload: *payload };
-        self.output.progress(&format!("signing {} transactions", schedule.count()));
+        self.output.progress(&format!("signing {} transactions before the run", schedule.count()));
         let work = sign(recipe, &self.accounts, schedule, self.stop)?;
         // Of nodes elsewhere nobody here knows what they share.
         let local = self.network.nodes.iter().all(|node| node.process.is_some());
@@ -90,11 +90,11 @@ impl Run<'_> {
     fn go(&self, rate: u32, overtime: Duration) -> Result<Figures, BenchError> {
         let Bench { options, network, hostile, lanes, output, stop, .. } = self.bench;
         let Some(first) = network.nodes.first() else {
-            return Err(BenchError::Invalid("the network has no nodes".to_owned()));
+            return Err(BenchError::Invalid("there are no nodes to send transactions to".to_owned()));
         };
         let from = first.client.status()?.height.next();
         output.progress(&format!(
-            "{rate} tx/s for {} s over {lanes} connections to {} nodes",
+            "sending {rate} tx/s for {} s over {lanes} connections to {} nodes",
             options.duration.as_secs(),
             network.nodes.len()
         ));
@@ -205,7 +205,8 @@ impl Run<'_> {
         let last = timeline.seconds.last().copied().unwrap_or_default();
         let (submitted, committed) = (self.tally.submitted(), self.tally.committed());
         self.bench.output.progress(&format!(
-            "{:4} s  submitted {submitted}  committed {committed}  {:6} tx/s  p50 {:.1} ms  p99 {:.1} ms  open {}",
+            "{:4} s  submitted {submitted}  committed {committed}  {:6} tx/s  p50 {:.1} ms  p99 {:.1} ms  \
+             pending {}",
             elapsed.as_secs(),
             last.committed,
             last.p50_ms,

@@ -73,7 +73,10 @@ impl Hostile {
                 let all: Result<_, _> = (first..first + REQUEST).map(|number| made(number, wrong)).collect();
                 let request = all.and_then(List::<Transaction, 0, MANY_MAX>::new);
                 requests.push(encode(&request.map_err(|error| {
-                    BenchError::Invalid(format!("cannot make hostile transactions: {}", error.0))
+                    BenchError::Invalid(format!(
+                        "cannot build the transactions for the --hostile connections: {}",
+                        error.0
+                    ))
                 })?));
             }
         }

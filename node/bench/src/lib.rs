@@ -69,12 +69,13 @@ pub fn run(options: &Options, output: Output) -> Result<(), BenchError> {
     if let Some(path) = &options.report {
         let page = html_report::page(options, &network, &best, &steps);
         files::write_out(path, page.as_bytes(), html_report::is_one)?;
-        output.progress(&format!("report: {}", path.display()));
+        output.progress(&format!("wrote the HTML report to {}", path.display()));
     }
     output.answer(&best.text(&steps), &best.json(&steps))?;
     if best.account.committed == 0 {
         return Err(BenchError::Invalid(
-            "nothing was committed: ask the nodes why (`quorate why --rpc URL`), and look at their logs"
+            "none of the benchmark's transactions was committed. Run `quorate why --rpc URL` against the \
+             nodes, and check their logs"
                 .to_owned(),
         ));
     }

@@ -40,11 +40,11 @@ pub struct Options {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 #[non_exhaustive]
 pub enum Kind {
-    /// One unit of the native asset to the next account.
+    /// Transfer one unit of the native asset to another sending account.
     Transfer,
-    /// A value under one of the account's own keys.
+    /// Write a data entry in the sending account's own namespace.
     Data,
-    /// Two accounts pay each other, both or neither; both sign.
+    /// Exchange payments between two accounts in one transaction that both sign.
     Atomic,
 }
 

@@ -86,7 +86,9 @@ pub(crate) fn find(bench: &mut Bench<'_>) -> Result<(Figures, Vec<Step>), BenchE
         };
         let step = judge(&figures);
         let verdict = if step.sustained { "sustained" } else { "not sustained" };
-        bench.output.progress(&format!("{rate} tx/s: {:.0} committed/s, {verdict}", step.committed_per_s));
+        bench
+            .output
+            .progress(&format!("offered {rate} tx/s, committed {:.0} tx/s: {verdict}", step.committed_per_s));
         steps.push(step);
         if current.as_ref().is_none_or(|best| rank(&figures) > rank(best)) {
             current = Some(figures);
@@ -103,7 +105,12 @@ pub(crate) fn find(bench: &mut Bench<'_>) -> Result<(Figures, Vec<Step>), BenchE
         next = search.next();
     }
     let best = best.map(|(_, figures)| figures).or(current);
-    Ok((best.ok_or_else(|| BenchError::Invalid("no rate was tried".to_owned()))?, steps))
+    Ok((
+        best.ok_or_else(|| {
+            BenchError::Invalid("the search for the peak rate ended before its first run".to_owned())
+        })?,
+        steps,
+    ))
 }
 
 fn rank(figures: &Figures) -> (bool, f64) {

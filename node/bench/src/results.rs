@@ -69,13 +69,22 @@ impl Figures {
         let mut rows = vec![
             ("offered", format!("{} tx/s for {:.0} s", self.rate, self.duration.as_secs_f64())),
             ("committed", format!("{:.1} tx/s, in {} blocks", self.committed_per_s(), self.blocks)),
-            ("latency", "from when a transaction was due until its commit was seen".to_owned()),
+            (
+                "latency",
+                "measured from a transaction's scheduled send time until its commit was observed".to_owned(),
+            ),
             ("  p50", ms(50.0)),
             ("  p90", ms(90.0)),
             ("  p99", ms(99.0)),
             ("  p99.9", ms(99.9)),
             ("  max", format!("{:.1} ms", all.max_ms())),
-            ("pause", format!("{:.1} ms at most without a commit while one was due", self.pause_ms())),
+            (
+                "pause",
+                format!(
+                    "{:.1} ms was the longest time without a commit while transactions were pending",
+                    self.pause_ms()
+                ),
+            ),
             (
                 "submitted",
                 format!(
@@ -90,45 +99,75 @@ impl Figures {
         rows.extend(
             account.rejected.iter().map(|(reason, count)| ("  rejected", format!("{count} {reason}"))),
         );
-        let mut more = |name, count: u64, what: &str| {
-            if count > 0 {
-                rows.push((name, format!("{count} {what}")));
-            }
-        };
-        more("  failed", account.failed, "of the committed had no effect: their receipts say why");
-        more("  retried", account.retried, "times a transaction was handed over once more");
-        more("  moved", account.moved, "times a connection turned to another node");
-        more("not sent", account.unsent, "were due and not sent; the latencies leave them out");
-        more("lost", account.lost, "were not seen in a block; the latencies leave them out");
+        rows.extend(self.exception_rows());
         let Hostilities { sent, taken, refused, turned_away } = self.hostilities;
         if sent > 0 {
             rows.push((
                 "hostile",
                 format!(
-                    "{sent} = {taken} waiting behind a gap + {refused} refused + {turned_away} turned away"
+                    "{sent} sent = {taken} queued behind a nonce gap + {refused} rejected individually + \
+                     {turned_away} in failed requests"
                 ),
             ));
         }
+        rows.extend(self.resource_rows());
+        if self.interrupted {
+            rows.push(("stopped", format!("interrupted after {:.1} s", self.elapsed.as_secs_f64())));
+        }
+        let mut text = peak_text(steps);
+        text += &table(&rows);
+        text
+    }
+
+    /// Returns a row for each kind of failure or retry that occurred.
+    fn exception_rows(&self) -> Vec<(&'static str, String)> {
+        let Account { failed, retried, moved, unsent, lost, .. } = self.account;
+        let counts = [
+            (
+                "  failed",
+                failed,
+                "of the committed transactions failed during execution (see their receipts)",
+            ),
+            ("  retried", retried, "resubmissions after a temporary rejection or a failed request"),
+            ("  moved", moved, "times a connection failed over to another node"),
+            (
+                "not sent",
+                unsent,
+                "scheduled transactions were never sent, and are excluded from the latencies",
+            ),
+            (
+                "lost",
+                lost,
+                "submitted transactions were not seen in a block, and are excluded from the latencies",
+            ),
+        ];
+        let occurred = counts.into_iter().filter(|(_, count, _)| *count > 0);
+        occurred.map(|(name, count, what)| (name, format!("{count} {what}"))).collect()
+    }
+
+    /// Returns the rows about CPU time and memory.
+    fn resource_rows(&self) -> Vec<(&'static str, String)> {
         let usage = |(name, usage): &(String, Usage)| {
-            format!("{:3.0} % of a core, {:.0} MiB  {name}", usage.cpu_mean(), usage.rss_max())
+            format!("{:3.0} % of a core, {:.0} MiB peak memory  {name}", usage.cpu_mean(), usage.rss_max())
         };
-        rows.extend(self.usages.iter().map(|one| ("process", usage(one))));
+        let mut rows: Vec<_> = self.usages.iter().map(|one| ("process", usage(one))).collect();
         if !self.usages.is_empty() {
-            rows.push(("generator", format!("{:.1} µs of processor time a transaction", self.own_cpu_us())));
+            rows.push((
+                "generator",
+                format!("{:.1} µs of the load generator's CPU time per transaction", self.own_cpu_us()),
+            ));
         }
         if let Some(limit) = self.signatures_per_s {
             let share = self.committed_per_s() / limit;
             rows.push((
                 "signatures",
-                format!("alone would allow {limit:.0} tx/s here; this is {share:.2} of it"),
+                format!(
+                    "signing and verification alone limit this machine to {limit:.0} tx/s, and this run \
+                     reached {share:.2} of that limit"
+                ),
             ));
         }
-        if self.interrupted {
-            rows.push(("stopped", format!("after {:.1} s", self.elapsed.as_secs_f64())));
-        }
-        let mut text = peak_text(steps);
-        text += &table(&rows);
-        text
+        rows
     }
 
     /// For programs.
@@ -201,9 +240,9 @@ fn peak_text(steps: &[Step]) -> String {
     }
     let peak = steps.iter().filter(|step| step.sustained).map(|step| step.rate).max();
     text += &match peak {
-        Some(rate) => format!("\nhighest sustained rate: {rate} tx/s; the run at that rate:\n\n"),
+        Some(rate) => format!("\nhighest sustained rate: {rate} tx/s. Results of the run at that rate:\n\n"),
         None => {
-            "\nno rate was sustained: begin lower with --rate; the run with the most commits:\n\n".to_owned()
+            "\nno rate was sustained, so try a lower --rate. The run with the most commits:\n\n".to_owned()
         }
     };
     text
@@ -251,10 +290,10 @@ pub(crate) mod tests {
             "1 expired",
             "1.0 tx/s, in 2 blocks",
             "5.0 ms",
-            "1000.0 ms at most without a commit",
+            "1000.0 ms was the longest time without a commit",
             "20 % of a core, 9 MiB",
             "100000.0 µs",
-            "4 tx/s here; this is 0.25 of it",
+            "4 tx/s, and this run reached 0.25 of that limit",
         ] {
             assert!(text.contains(part), "{part} in {text}");
         }

@@ -55,13 +55,17 @@ impl Network {
             match node.client.status() {
                 Ok(status) if *chain.get_or_insert(status.chain_id) != status.chain_id => {
                     return Err(BenchError::Invalid(format!(
-                        "{} is of chain {}, the nodes before it of another one: name nodes of one network",
+                        "the node {} is on chain {}, but the nodes listed before it are on a different \
+                         chain. List only nodes of one network",
                         node.name, status.chain_id
                     )));
                 }
                 Ok(_) => nodes.push(node),
                 Err(error) => {
-                    output.progress(&format!("{} is left out: {error}", node.name));
+                    output.progress(&format!(
+                        "skipping the node {}, which did not return its status: {error}",
+                        node.name
+                    ));
                     last = Some(error);
                 }
             }
@@ -69,9 +73,10 @@ impl Network {
         match (chain, last) {
             (Some(chain), _) => Ok(Self { nodes, chain, funder }),
             (None, Some(error)) => Err(BenchError::Invalid(format!(
-                "no node answers; is the network running? `quorate devnet` starts one. The last said: {error}"
+                "no node responds. Check that the network is running, or start one with `quorate devnet`. \
+                 The last error was: {error}"
             ))),
-            (None, None) => Err(BenchError::Invalid("the network has no nodes".to_owned())),
+            (None, None) => Err(BenchError::Invalid("there are no nodes to send transactions to".to_owned())),
         }
     }
 
@@ -94,14 +99,15 @@ fn devnet(given: Option<&Path>) -> Result<(Vec<Node>, PathBuf), BenchError> {
     let path = if path.is_dir() { path.join("devnet.json") } else { path.to_owned() };
     if !path.exists() {
         return Err(BenchError::Invalid(format!(
-            "{} is not there: start a network with `quorate devnet --dir DIR` and name DIR/devnet.json with \
-             --network, or name nodes with --rpc and --key",
+            "{} does not exist. Start a devnet with `quorate devnet --dir DIR` and pass DIR/devnet.json \
+             with --network, or specify the nodes with --rpc and a funding account with --key",
             path.display()
         )));
     }
     let manifest = Manifest::load_file(path.clone())?;
     let Some(account) = manifest.accounts.into_iter().next() else {
-        let message = "names no account; use --rpc and --key instead".to_owned();
+        let message =
+            "the file lists no account that could fund the benchmark. Use --rpc and --key instead".to_owned();
         return Err(BenchError::in_file(&path, message));
     };
     let node = |seat: quorate_devnet::Seat| {

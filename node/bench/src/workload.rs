@@ -81,8 +81,8 @@ pub(crate) fn sign(
     let (count, lanes) = (schedule.count(), schedule.lanes());
     if count > SIGNED_AHEAD_MAX {
         return Err(BenchError::Invalid(format!(
-            "--rate times --duration are {count} transactions, at most {SIGNED_AHEAD_MAX} are signed ahead: lower one \
-             of them"
+            "--rate multiplied by --duration is {count} transactions, but the benchmark can sign at most \
+             {SIGNED_AHEAD_MAX} in advance. Lower one of the two options"
         )));
     }
     let workers = std::thread::available_parallelism().map_or(1, usize::from).min(lanes);
@@ -96,15 +96,16 @@ pub(crate) fn sign(
     signed.sort_unstable_by_key(|(lane, _)| *lane);
     let mut work = Work { lanes: Vec::with_capacity(lanes), numbers: HashMap::with_capacity(count) };
     for (lane, done) in signed {
-        let (transactions, ids) =
-            done.map_err(|error| BenchError::Invalid(format!("cannot make the transactions: {}", error.0)))?;
+        let (transactions, ids) = done.map_err(|error| {
+            BenchError::Invalid(format!("cannot build the benchmark's transactions: {}", error.0))
+        })?;
         let numbered = ids.into_iter().enumerate();
         // Bounded by the most that are signed.
         work.numbers.extend(numbered.map(|(place, id)| (id, schedule.number(lane, place) as u32)));
         work.lanes.push(transactions);
     }
     if stop.load(Ordering::Relaxed) {
-        return Err(BenchError::Invalid("stopped before the load began".to_owned()));
+        return Err(BenchError::Invalid("the benchmark was stopped before it sent any load".to_owned()));
     }
     Ok(work)
 }
@@ -240,6 +241,6 @@ mod tests {
             sign(recipe, &accounts(1), schedule, &stop).unwrap_err().to_string()
         };
         assert!(told(SIGNED_AHEAD_MAX as u64).contains("stopped"), "it had begun");
-        assert!(told(SIGNED_AHEAD_MAX as u64 + 1).contains("lower one"));
+        assert!(told(SIGNED_AHEAD_MAX as u64 + 1).contains("Lower one"));
     }
 }

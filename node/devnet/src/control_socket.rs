@@ -65,7 +65,7 @@ pub(crate) fn listen(dir: &Path) -> Result<UnixListener, DevnetError> {
     }
     let listener = UnixListener::bind(&path).map_err(DevnetError::file("listen on", &path))?;
     let private = std::fs::Permissions::from_mode(0o600);
-    std::fs::set_permissions(&path, private).map_err(DevnetError::file("protect", &path))?;
+    std::fs::set_permissions(&path, private).map_err(DevnetError::file("set the permissions of", &path))?;
     Ok(listener)
 }
 
@@ -106,8 +106,10 @@ pub(crate) fn start(dir: &Path, index: u16, request: &Request) -> Result<u32, De
         if gone || Instant::now() >= deadline {
             let log = dir.join(Plan::name(index)).join("node.log");
             let name = Plan::name(index);
-            let text =
-                format!("{name} was started (process {pid}), but does not answer; see {}", log.display());
+            let text = format!(
+                "{name} was started (process {pid}), but its API does not respond. See {} for the cause",
+                log.display()
+            );
             return Err(DevnetError::State(text));
         }
         std::thread::sleep(ASK_EVERY);
@@ -119,9 +121,11 @@ pub(crate) fn start(dir: &Path, index: u16, request: &Request) -> Result<u32, De
 pub(crate) fn connect(dir: &Path) -> Result<UnixStream, DevnetError> {
     let path = socket_path(dir);
     UnixStream::connect(&path).map_err(|error| match error.kind() {
-        ErrorKind::NotFound | ErrorKind::ConnectionRefused => {
-            DevnetError::State(format!("no devnet is running on {}", dir.display()))
-        }
+        ErrorKind::NotFound | ErrorKind::ConnectionRefused => DevnetError::State(format!(
+            "no devnet is running in the directory {}. Start one with `quorate devnet`, or select another \
+             directory with --dir",
+            dir.display()
+        )),
         _ => DevnetError::file("connect to", &path)(error),
     })
 }
@@ -135,7 +139,7 @@ fn ask(dir: &Path, request: &Request) -> Result<Answer, DevnetError> {
         BufReader::new(stream.take(LINE_BYTES_MAX)).read_line(&mut line)?;
         Ok(serde_json::from_str(&line)?)
     };
-    talk().map_err(DevnetError::file("ask the devnet at", &path))
+    talk().map_err(DevnetError::file("send a request to the devnet's control socket", &path))
 }
 
 #[cfg(test)]

@@ -25,28 +25,29 @@ pub(crate) struct Folder {
 impl Folder {
     /// Locks the folder, made if it is not there. With `fresh`, all that a devnet left in it is deleted.
     pub(crate) fn open(dir: &Path, fresh: bool) -> Result<Self, DevnetError> {
-        std::fs::create_dir_all(dir).map_err(DevnetError::file("make the folder", dir))?;
+        std::fs::create_dir_all(dir).map_err(DevnetError::file("create the directory", dir))?;
         let lock_path = dir.join(LOCK);
-        let is_devnet = lock_path.try_exists().map_err(DevnetError::file("look for", &lock_path))?;
+        let is_devnet = lock_path.try_exists().map_err(DevnetError::file("check for", &lock_path))?;
         if !is_devnet && !entries(dir)?.is_empty() {
             return Err(DevnetError::State(format!(
-                "{} is not empty and was not made by a devnet; choose another folder with --dir",
+                "{} is not empty and is not a devnet directory. Choose another directory with --dir",
                 dir.display()
             )));
         }
         let lock = OpenOptions::new().create(true).truncate(false).write(true).open(&lock_path);
-        let lock = lock.map_err(DevnetError::file("make", &lock_path))?;
+        let lock = lock.map_err(DevnetError::file("create", &lock_path))?;
         match lock.try_lock() {
             Ok(()) => {}
             Err(TryLockError::WouldBlock) => {
                 return Err(DevnetError::State(format!(
-                    "a devnet is running on {}; stop it, or choose another --dir and --base-port",
+                    "cannot start, because a devnet is running in {}. Stop it, or start a second one with a \
+                     different --dir and --base-port",
                     dir.display()
                 )));
             }
             Err(TryLockError::Error(error)) => return Err(DevnetError::file("lock", &lock_path)(error)),
         }
-        let absolute = dir.canonicalize().map_err(DevnetError::file("find", dir))?;
+        let absolute = dir.canonicalize().map_err(DevnetError::file("resolve the path", dir))?;
         let folder = Self { given: dir.to_owned(), absolute, _lock: lock };
         if fresh {
             folder.clear()?;
@@ -74,7 +75,7 @@ impl Folder {
             _ => {}
         }
         for path in entries(&self.absolute)?.into_iter().filter(|path| !path.ends_with(LOCK)) {
-            let kind = path.symlink_metadata().map_err(DevnetError::file("look at", &path))?;
+            let kind = path.symlink_metadata().map_err(DevnetError::file("read the metadata of", &path))?;
             let deleted =
                 if kind.is_dir() { std::fs::remove_dir_all(&path) } else { std::fs::remove_file(&path) };
             deleted.map_err(DevnetError::file("delete", &path))?;
@@ -85,12 +86,13 @@ impl Folder {
     /// What was generated earlier; `None` where nothing was.
     pub(crate) fn generated(&self) -> Result<Option<Plan>, DevnetError> {
         let path = self.absolute.join(MARKER);
-        match path.try_exists().map_err(DevnetError::file("look for", &path))? {
+        match path.try_exists().map_err(DevnetError::file("check for", &path))? {
             true => plan_of(&self.absolute).map(Some),
             false if entries(&self.absolute)?.iter().all(|path| path.ends_with(LOCK)) => Ok(None),
             false => Err(DevnetError::State(format!(
-                "{} is half-written: an earlier start was interrupted before its keys and genesis were \
-                 complete. Start again with --fresh, which deletes what is there",
+                "the devnet in {} is incomplete, because an earlier start was interrupted while it \
+                 generated the keys and the genesis document. Start again with --fresh, which deletes the \
+                 content of that directory",
                 self.given.display()
             ))),
         }
@@ -153,6 +155,6 @@ mod tests {
         let folder = Folder::open(dir.path(), false).unwrap();
         std::fs::create_dir_all(dir.path().join("validator-0/keys")).unwrap();
         let error = folder.generated().unwrap_err().to_string();
-        assert!(error.contains("half-written") && error.contains("--fresh"), "{error}");
+        assert!(error.contains("is incomplete") && error.contains("--fresh"), "{error}");
     }
 }

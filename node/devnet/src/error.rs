@@ -26,8 +26,8 @@ pub enum DevnetError {
     State(String),
     /// A port is in use.
     #[error(
-        "{address} is in use by another program (or another devnet); stop that, or choose other ports with \
-         --base-port, and another --dir if the devnet was made before: it keeps its ports"
+        "{address} is in use by another program or another devnet. Stop that program, or choose other ports \
+         with --base-port. An existing devnet cannot change its ports, so other ports also need a new --dir"
     )]
     PortBusy {
         /// The address that could not be bound.

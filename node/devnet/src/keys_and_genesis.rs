@@ -45,11 +45,11 @@ pub(crate) fn generate(folder: &Folder, plan: Plan) -> Result<(), DevnetError> {
 /// Gives a validator's folder what it lacks of configuration and genesis document.
 pub(crate) fn furnish(dir: &Path, plan: Plan, index: u16) -> Result<(), DevnetError> {
     let home = dir.join(Plan::name(index));
-    std::fs::create_dir_all(&home).map_err(DevnetError::file("make the folder", &home))?;
+    std::fs::create_dir_all(&home).map_err(DevnetError::file("create the directory", &home))?;
     let demo_accounts = ACCOUNTS.map(|name| account_path(Path::new(".."), name));
     let config = format!(
-        "rpc_listen = \"{}\"\np2p_listen = \"{}\"\ncache_bytes = {CACHE_BYTES}\n\
-             # Whoever reaches the explorer can send from these.\ndemo_accounts = {demo_accounts:?}\n",
+        "rpc_listen = \"{}\"\np2p_listen = \"{}\"\ncache_bytes = {CACHE_BYTES}\n# Anyone who can open the \
+         explorer can send transactions from these accounts.\ndemo_accounts = {demo_accounts:?}\n",
         plan.rpc(index),
         plan.p2p(index)
     );

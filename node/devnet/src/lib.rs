@@ -51,13 +51,16 @@ pub fn run(options: &Options, output: Output) -> Result<(), DevnetError> {
     let plan = Plan::new(options, generated)?;
     plan.check_ports()?;
     if generated.is_none() {
-        let text =
-            format!("making keys and genesis of {} validators in {}", plan.validators, options.dir.display());
+        let text = format!(
+            "generating the keys and the genesis document for {} validators in {}",
+            plan.validators,
+            options.dir.display()
+        );
         output.progress(&text);
         keys_and_genesis::generate(&folder, plan)?;
     }
     plan.indices().try_for_each(|index| keys_and_genesis::keep_identity(folder.absolute(), index))?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    let runtime = runtime.map_err(DevnetError::system("cannot start the runtime"))?;
+    let runtime = runtime.map_err(DevnetError::system("cannot start the async runtime"))?;
     runtime.block_on(async { Box::pin(Supervisor::start(&folder, plan, output)?.run()).await })
 }

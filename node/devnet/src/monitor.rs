@@ -46,7 +46,7 @@ impl<'a> Supervisor<'a> {
         for index in plan.indices() {
             let validator = Validator::start(&program, folder.absolute(), index, &[])?;
             output.progress(&format!(
-                "{}: process {}, log {}",
+                "started {} (process {}), logging to {}",
                 Plan::name(index),
                 validator.pid(),
                 folder.given().join(Plan::name(index)).join("node.log").display()
@@ -80,7 +80,8 @@ impl<'a> Supervisor<'a> {
                 (index, status) = first_ended(&mut self.validators) => self.on_ended(index, &status)?,
                 Some(report) = next(&mut reports) => self.on_report(report)?,
                 connection = self.control.accept() => {
-                    let (stream, _) = connection.map_err(DevnetError::system("the control socket failed"))?;
+                    let failed = "cannot accept a connection on the devnet's control socket";
+                    let (stream, _) = connection.map_err(DevnetError::system(failed))?;
                     self.on_connection(stream).await?;
                 }
             }
@@ -91,7 +92,9 @@ impl<'a> Supervisor<'a> {
         match report {
             Report::Waiting { ready, quorum } => {
                 let all = self.plan.validators;
-                self.output.progress(&format!("{ready} of {all} validators are ready, {quorum} are needed"));
+                self.output.progress(&format!(
+                    "waiting for a quorum: {ready} of {all} validators are ready, and {quorum} are needed"
+                ));
                 Ok(())
             }
             Report::Ready => {
@@ -108,7 +111,7 @@ impl<'a> Supervisor<'a> {
     fn on_ended(&self, index: u16, status: &str) -> Result<(), DevnetError> {
         let name = Plan::name(index);
         let restart = ready_message::restart(self.folder, index);
-        let text = format!("{name} ended ({status}); start it again with: {restart}");
+        let text = format!("{name} exited ({status}). To restart it, run: {restart}");
         self.output.answer(
             &text,
             &json!({ "event": "ended", "index": index, "status": status, "restart": restart }),
@@ -120,7 +123,8 @@ impl<'a> Supervisor<'a> {
         let validator = self.validators.get(usize::from(index));
         let (log, tail) = validator.map(|v| (v.log(), v.log_tail())).unwrap_or_default();
         Err(DevnetError::State(format!(
-            "{name} ended ({status}) before the devnet was ready, and too few are left; {} ends with:\n{}",
+            "{name} exited ({status}) during startup, and too few validators remain for a quorum. The last \
+             lines of {} are:\n{}",
             log.display(),
             tail.trim_end()
         )))
@@ -133,7 +137,11 @@ impl<'a> Supervisor<'a> {
                 self.grow(&options).unwrap_or_else(|error| Answer::Refused(error.to_string()))
             }
             Some(Request::Start { index, options }) => self.restart(index, &options).await?,
-            None => Answer::Refused("the request was not understood".to_owned()),
+            None => Answer::Refused(
+                "the running devnet could not parse the request. Check that it runs the same release as \
+                 this command"
+                    .to_owned(),
+            ),
         };
         control_socket::answer(&mut stream, &answer).await;
         Ok(())
@@ -148,7 +156,7 @@ impl<'a> Supervisor<'a> {
         self.plan = plan;
         self.validators.push(validator);
         self.manifest().write(self.folder)?;
-        let text = format!("{} runs (process {pid}), rpc {rpc}", Plan::name(index));
+        let text = format!("started {} (process {pid}) with its API at {rpc}", Plan::name(index));
         self.output.answer(&text, &json!({ "event": "added", "index": index, "pid": pid, "rpc": rpc }))?;
         Ok(Answer::Started { pid, plan })
     }
@@ -156,32 +164,39 @@ impl<'a> Supervisor<'a> {
     async fn restart(&mut self, index: u16, options: &[String]) -> Result<Answer, DevnetError> {
         let Some(validator) = self.validators.get_mut(usize::from(index)) else {
             let last = self.plan.validators - 1;
-            return Ok(Answer::Refused(format!("there is no validator {index}; the last is {last}")));
+            return Ok(Answer::Refused(format!(
+                "there is no validator {index} in this devnet. The highest index is {last}"
+            )));
         };
         // Who has just killed it may ask before its end has been seen.
         if validator.is_running() && tokio::time::timeout(DYING_TIMEOUT, validator.ended()).await.is_err() {
             let pid = validator.pid();
-            return Ok(Answer::Refused(format!("{} is running (process {pid})", Plan::name(index))));
+            return Ok(Answer::Refused(format!(
+                "{} is running (process {pid}), so it cannot be restarted. Stop that process first",
+                Plan::name(index)
+            )));
         }
         if let Err(error) = validator.start_again(&self.program, options) {
             return Ok(Answer::Refused(error.to_string()));
         }
         let pid = validator.pid();
         self.manifest().write(self.folder)?;
-        let text = format!("{} runs again (process {pid})", Plan::name(index));
+        let text = format!("restarted {} (process {pid})", Plan::name(index));
         self.output.answer(&text, &json!({ "event": "restarted", "index": index, "pid": pid }))?;
         Ok(Answer::Started { pid, plan: self.plan })
     }
 
     async fn stop(&mut self) {
-        self.output.progress("stopping");
+        self.output.progress("stopping the validators");
         self.validators.iter().for_each(Validator::terminate);
         let running = self.validators.iter_mut().filter(|validator| validator.is_running());
         let ended = join_all(running.map(Validator::ended));
         if tokio::time::timeout(STOP_TIMEOUT, ended).await.is_err() {
             for validator in self.validators.iter_mut().filter(|validator| validator.is_running()) {
-                self.output
-                    .progress(&format!("{} does not stop and is killed", Plan::name(validator.index())));
+                self.output.progress(&format!(
+                    "{} did not stop within 10 seconds, so it is being killed",
+                    Plan::name(validator.index())
+                ));
                 validator.kill().await;
             }
         }

@@ -27,7 +27,8 @@ pub(crate) fn ready(manifest: &Manifest, folder: &Folder) -> String {
         lines.push(format!("account    {}  ({}, given {BALANCE} at genesis)", account.address, account.name));
     }
     if let Some(command) = transfer(manifest, folder) {
-        lines.extend([String::new(), format!("  {command}"), String::new()]);
+        let hint = "To send a first payment, run this command in another terminal:".to_owned();
+        lines.extend([String::new(), hint, format!("  {command}"), String::new()]);
     }
     let chain = manifest.chain_id;
     lines.push(match manifest.validators.len() {

@@ -44,8 +44,9 @@ impl Plan {
         };
         if let Some(generated) = generated.filter(|generated| *generated != wanted) {
             return Err(DevnetError::State(format!(
-                "the devnet in {} has {} validators and base port {}; leave --validators and --base-port out to \
-                 go on with it, start over with --fresh, or choose another --dir",
+                "the existing devnet in {} has {} validators and base port {}, which differs from the given \
+                 options. Omit --validators and --base-port to resume it, pass --fresh to delete it and \
+                 start over, or choose another --dir",
                 options.dir.display(),
                 generated.validators,
                 generated.base_port
@@ -56,11 +57,15 @@ impl Plan {
 
     fn checked(self) -> Result<Self, DevnetError> {
         if !(1..=VALIDATORS_MAX).contains(&self.validators) {
-            return Err(DevnetError::Invalid(format!("--validators: allowed are 1 to {VALIDATORS_MAX}")));
+            return Err(DevnetError::Invalid(format!("--validators must be between 1 and {VALIDATORS_MAX}")));
         }
         let last = u32::from(self.base_port) + 2 * u32::from(self.validators) - 1;
         if self.base_port == 0 || last > u32::from(u16::MAX) {
-            return Err(DevnetError::Invalid(format!("--base-port: the ports {} to {last}", self.base_port)));
+            return Err(DevnetError::Invalid(format!(
+                "invalid --base-port: the devnet would use the ports {} to {last}, but ports must be \
+                 between 1 and 65535",
+                self.base_port
+            )));
         }
         Ok(self)
     }

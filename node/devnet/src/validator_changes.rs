@@ -45,9 +45,9 @@ impl<'a> Operator<'a> {
             return Ok(done.stdout);
         }
         let (command, said) = (arguments[..2].join(" "), String::from_utf8_lossy(&done.stderr));
-        let why = said.rsplit_once("error: ").map_or("see above", |(_, why)| why.trim_end());
+        let why = said.rsplit_once("error: ").map_or("see its output above", |(_, why)| why.trim_end());
         Err(DevnetError::State(format!(
-            "`quorate {command}` has failed: {why}. Mend that, and ask the devnet again"
+            "`quorate {command}` failed: {why}. Fix the cause, and then repeat the `quorate devnet` command"
         )))
     }
 
@@ -74,8 +74,13 @@ impl<'a> Operator<'a> {
             let status = readiness::client(self.plan, seat.index).and_then(|node| node.status());
             status.is_ok_and(|status| status.validator.is_some() && !status.catching_up)
         };
-        let none =
-            || DevnetError::State("no validator of the devnet answers: start them with --restart".to_owned());
+        let none = || {
+            DevnetError::State(
+                "no validator of the devnet is running and caught up. Start the stopped ones with `quorate \
+                 devnet --restart INDEX`"
+                    .to_owned(),
+            )
+        };
         self.manifest.validators.iter().find(is_member).ok_or_else(none)
     }
 
@@ -98,6 +103,15 @@ impl<'a> Operator<'a> {
     fn report(&self, index: u16, pid: u32, what: &str) -> Result<(), DevnetError> {
         let text = format!("{} {what} (process {pid})", Plan::name(index));
         Ok(self.output.answer(&text, &json!({ "index": index, "pid": pid, "rpc": self.plan.url(index) }))?)
+    }
+
+    /// Reports a restart. The command does not wait for a vote, which may never come if the peers are down.
+    fn report_restart(&self, index: u16, pid: u32) -> Result<(), DevnetError> {
+        self.report(index, pid, "is running again, and its API responds")?;
+        Ok(self.output.text(&format!(
+            "It may still be connecting to its peers or catching up. To check, run: quorate why --rpc {}",
+            self.plan.url(index)
+        ))?)
     }
 }
 
@@ -130,7 +144,7 @@ pub fn join(dir: &Path, output: Output) -> Result<(), DevnetError> {
     furnish(dir, plan, index)?;
     keep_identity(dir, index)?;
     let (folder, rpc) = (approvals(index), &operator.member()?.rpc);
-    std::fs::create_dir_all(&folder).map_err(DevnetError::file("make the folder", &folder))?;
+    std::fs::create_dir_all(&folder).map_err(DevnetError::file("create the directory", &folder))?;
     let mut arguments = Vec::new();
     for member in plan.indices().filter(has_seat) {
         if !operator.is_up(member) {
@@ -163,7 +177,7 @@ pub fn join(dir: &Path, output: Output) -> Result<(), DevnetError> {
     )?;
     std::fs::remove_dir_all(&folder).map_err(DevnetError::file("delete", &folder))?;
     output.text("")?;
-    operator.report(index, pid, &format!("has joined, and answers at {rpc}"))
+    operator.report(index, pid, &format!("has joined the validator set, and serves its API at {rpc}"))
 }
 
 /// Whether a validator has lost its keys, or their record.
@@ -182,14 +196,10 @@ pub fn restart(dir: &Path, index: u16, output: Output) -> Result<(), DevnetError
     let operator = Operator::new(dir, output)?;
     let home = operator.home(index);
     if index >= operator.plan.validators || !is_wiped(Path::new(&home)) || operator.is_up(index) {
-        return operator.report(
-            index,
-            control_socket::start(dir, index, &Request::Restart(index))?,
-            "runs again",
-        );
+        return operator.report_restart(index, control_socket::start(dir, index, &Request::Restart(index))?);
     }
     output.text(&format!(
-        "{} has lost its keys or what it has signed, so its seat gets new keys",
+        "{} has lost its keys or its vote log, so it gets new keys before it restarts",
         Plan::name(index)
     ))?;
     furnish(dir, operator.plan, index)?;
@@ -207,5 +217,5 @@ pub fn restart(dir: &Path, index: u16, output: Output) -> Result<(), DevnetError
         "--rpc",
         rpc,
     ])?;
-    operator.report(index, operator.first_start(index)?, "runs again")
+    operator.report_restart(index, operator.first_start(index)?)
 }

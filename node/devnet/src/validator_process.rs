@@ -50,7 +50,7 @@ impl Validator {
     /// Starts the process; the one before must have ended.
     pub(crate) fn start_again(&mut self, program: &Path, options: &[String]) -> Result<(), DevnetError> {
         // One that was wiped ends at once, and says why.
-        std::fs::create_dir_all(&self.home).map_err(DevnetError::file("make the folder", &self.home))?;
+        std::fs::create_dir_all(&self.home).map_err(DevnetError::file("create the directory", &self.home))?;
         let path = self.log();
         let log = OpenOptions::new().create(true).append(true).open(&path);
         let log = log.map_err(DevnetError::file("write", &path))?;
@@ -135,7 +135,7 @@ impl Validator {
 
 /// This very program.
 pub(crate) fn program() -> Result<PathBuf, DevnetError> {
-    std::env::current_exe().map_err(DevnetError::system("cannot find this program"))
+    std::env::current_exe().map_err(DevnetError::system("cannot find the path of the running program"))
 }
 
 /// A call of it without what the environment says of single nodes.

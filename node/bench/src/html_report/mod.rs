@@ -18,7 +18,7 @@ const PERCENTILES: [f64; 13] =
 pub(crate) fn page(options: &Options, network: &Network, best: &Figures, steps: &[Step]) -> String {
     let mix: Vec<_> = options.mix.iter().map(|kind| kind.name()).collect();
     let about = format!(
-        "chain {}, {} nodes, {} accounts, {}, payload {} bytes",
+        "Chain {}, {} nodes, {} sending accounts, transaction types: {}, payload: {} bytes",
         network.chain,
         network.nodes.len(),
         options.accounts,
@@ -70,7 +70,7 @@ fn latencies(figures: &Figures) -> Plot {
     let seconds = &figures.timeline.seconds;
     let p50 = by_second(seconds.iter().map(|second| second.p50_ms));
     let p99 = by_second(seconds.iter().map(|second| second.p99_ms));
-    Plot::new("Latency of the commits of each second", "second", "ms").with("p50", p50).with("p99", p99)
+    Plot::new("Commit latency over time", "second", "ms").with("p50", p50).with("p99", p99)
 }
 
 /// The axis has as much room for each further nine.
@@ -84,7 +84,7 @@ fn percentiles(figures: &Figures) -> Plot {
 }
 
 fn processors(figures: &Figures) -> Plot {
-    let plot = Plot::new("Processor time", "second", "% of a core");
+    let plot = Plot::new("CPU usage", "second", "% of a core");
     figures
         .usages
         .iter()
@@ -103,7 +103,7 @@ fn rates(steps: &[Step]) -> Plot {
     let mut points: Vec<_> = steps.iter().map(|step| (f64::from(step.rate), step.committed_per_s)).collect();
     points.sort_by(|a, b| a.0.total_cmp(&b.0));
     let offered = points.iter().map(|(rate, _)| (*rate, *rate)).collect();
-    Plot::new("Committed by offered rate", "tx/s offered", "tx/s")
+    Plot::new("Committed throughput by offered rate", "tx/s offered", "tx/s")
         .with("offered", offered)
         .with("committed", points)
 }
@@ -118,9 +118,7 @@ mod tests {
     fn a_page_needs_nothing_else_and_shows_everything() {
         let figures = figures();
         let page = render("chain <x>", &figures, &[judge(&figures)]);
-        for part in
-            ["Throughput", "Latency by percentile", "Processor time", "Resident memory", "Committed by"]
-        {
+        for part in ["Throughput", "Latency by percentile", "CPU usage", "Resident memory", "Committed by"] {
             assert!(page.contains(part), "{part}");
         }
         assert_eq!(page.matches("<svg").count(), 6);
