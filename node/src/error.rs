@@ -36,10 +36,13 @@ pub(crate) enum CliError {
     #[error(transparent)]
     Folder(#[from] quorate_files::FileError),
     /// A node that was asked for proven answers gave none.
-    #[error("the node refused, which proves nothing: {0}. Ask another node")]
+    #[error("the node returned an error instead of a proof, so nothing is verified: {0}. Try another node")]
     Refused(RpcError),
     /// An answer is certified, and contradicts another block that is.
-    #[error("the answer is not proven: there is a fork. {message}")]
+    #[error(
+        "the response cannot be trusted, because there is a fork: validators have signed conflicting \
+         blocks. {message}"
+    )]
     Fork {
         /// Who signed what, and what to do.
         message: String,
@@ -48,7 +51,8 @@ pub(crate) enum CliError {
     },
     /// A transaction was sent, and nobody could say what became of it.
     #[error(
-        "whether the transaction {id} is committed is not known: {source}. Before you send it anew, ask: quorate query tx {id}"
+        "cannot tell whether transaction {id} was committed: {source}. Before you send it again, check \
+         with: quorate query tx {id}"
     )]
     Unknown {
         /// Which.

@@ -68,7 +68,10 @@ fn keys_are_made_once_and_shown() {
     assert!(refused(&again).contains("never overwritten"));
     assert_eq!(json(&["keys", "show", "--home", text(home.path()), "--json"]), made);
     let empty = tempfile::tempdir().unwrap();
-    assert!(refused(&["keys", "show", "--home", text(empty.path())]).contains("neither keys nor a card"));
+    assert!(
+        refused(&["keys", "show", "--home", text(empty.path())])
+            .contains("no keys and no validator descriptor")
+    );
 }
 
 #[test]
@@ -112,18 +115,18 @@ fn a_member_checks_a_document_against_the_cards_that_it_has() {
     done(&["genesis", "merge", text(&bank), text(&port), "--out", text(&document)]);
     done(&["genesis", "check", text(&document), text(&port), text(&bank)]);
     let error = refused(&["genesis", "check", text(&document), text(&bank)]);
-    assert!(error.contains("you don't have: port"), "{error}");
+    assert!(error.contains("you did not supply: port"), "{error}");
     let error = refused(&["genesis", "check", text(&document), text(&bank), text(&port), text(&thief)]);
-    assert!(error.contains("it lacks: thief"), "{error}");
+    assert!(error.contains("you supplied: thief"), "{error}");
     let error = refused(&["genesis", "check", text(&document), text(&bank), text(&thief)]);
-    assert!(error.contains("you don't have: port") && error.contains("it lacks: thief"), "{error}");
+    assert!(error.contains("you did not supply: port") && error.contains("you supplied: thief"), "{error}");
 
     // Who was replaced does not follow silently.
     let home = dir.path().join("replaced");
     member(&home, "port");
     std::fs::copy(&document, home.join("genesis.json")).unwrap();
     let start = ["node", "--rpc-listen", "127.0.0.1:0", "--p2p-listen", "127.0.0.1:0", "--home", text(&home)];
-    assert!(refused(&start).contains("has no seat"));
+    assert!(refused(&start).contains("is not in the genesis document"));
     assert!(!home.join("data/chain").exists(), "it can still begin with the right one");
 }
 
@@ -182,7 +185,7 @@ fn a_set_that_survives_no_fault_is_warned_of() {
         arguments.extend(cards[..n].iter().map(|card| text(card)));
         let output = quorate(&arguments);
         assert!(output.status.success());
-        let warned = String::from_utf8(output.stderr).unwrap().contains("none may be faulty");
+        let warned = String::from_utf8(output.stderr).unwrap().contains("cannot tolerate a faulty");
         assert_eq!(warned, (2..4).contains(&n), "{n} validators");
     }
 }
@@ -324,7 +327,7 @@ fn tools_say_what_is_missing() {
     let error = refused(&["ledger", "export", "--home", home, "--to", "-", "--resume"]);
     assert!(error.contains("name a file"), "{error}");
     let error = refused(&["ledger", "verify", "--home", home, "--from", "9", "--to", "3"]);
-    assert!(error.contains("--from is above --to"), "{error}");
+    assert!(error.contains("--from must not be greater than --to"), "{error}");
     let wrong = quorate(&["ledger", "verify", "--home", home, "--from", "0"]);
     assert_eq!(wrong.status.code(), Some(2));
     let empty = json(&["ledger", "verify", "--home", home, "--json"]);

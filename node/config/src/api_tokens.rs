@@ -51,7 +51,10 @@ pub fn load(home: &Path) -> Result<Tokens, ConfigError> {
     if file.token.is_empty() {
         let path = path(home);
         let path = path.display();
-        tracing::warn!("{path} has no token, so no client is served; to serve everybody, remove the file");
+        tracing::warn!(
+            "{path} contains no tokens, so the API rejects every client. To serve clients without tokens, \
+             remove the file and restart the node"
+        );
     }
     Ok(Tokens::only(&file.token))
 }
@@ -66,7 +69,11 @@ fn file(home: &Path) -> Result<Option<TokenFile>, ConfigError> {
 
 fn secret() -> Result<String, ConfigError> {
     let mut bytes = [0; 32];
-    getrandom::fill(&mut bytes).map_err(|error| ConfigError::Invalid(format!("no randomness: {error}")))?;
+    getrandom::fill(&mut bytes).map_err(|error| {
+        ConfigError::Invalid(format!(
+            "cannot get random bytes from the operating system for a token: {error}"
+        ))
+    })?;
     Ok(hex::encode(bytes))
 }
 
@@ -77,10 +84,15 @@ fn secret() -> Result<String, ConfigError> {
 pub fn add(home: &Path, name: &str, read: bool, submit: bool) -> Result<String, ConfigError> {
     let mut file = file(home)?.unwrap_or_default();
     if file.token.iter().any(|token| token.name == name) {
-        return Err(ConfigError::Invalid(format!("there is a token called {name:?}; remove it first")));
+        return Err(ConfigError::Invalid(format!(
+            "a token named {name:?} already exists. Choose another name, or revoke it with `quorate token \
+             remove`"
+        )));
     }
     if file.token.len() >= TOKENS_MAX {
-        return Err(ConfigError::Invalid(format!("a node may have {TOKENS_MAX} tokens")));
+        return Err(ConfigError::Invalid(format!(
+            "cannot add a token, because the node already has the maximum of {TOKENS_MAX}. Revoke one first"
+        )));
     }
     let secret = secret()?;
     file.token.push(Token::new(name, &secret, read, submit));
@@ -97,7 +109,9 @@ pub fn remove(home: &Path, name: &str) -> Result<(), ConfigError> {
     let before = file.token.len();
     file.token.retain(|token| token.name != name);
     if file.token.len() == before {
-        return Err(ConfigError::Invalid(format!("there is no token called {name:?}")));
+        return Err(ConfigError::Invalid(format!(
+            "there is no token named {name:?}. `quorate token list` shows the names"
+        )));
     }
     write(home, &file)
 }

@@ -22,9 +22,10 @@ pub enum ConfigError {
     Invalid(String),
     /// The genesis document lists another validator under this node's name.
     #[error(
-        "this node's consensus key has no seat in the genesis document, and another member is called {name:?} there: it was \
-         made of another card. Compare them (quorate genesis check genesis.json CARD...). If this node is to take that \
-         member's place, start it with --trust EPOCH:HASH, which `quorate validator status` prints"
+        "this node's consensus key is not in the genesis document, which lists a different validator named \
+         {name:?}. The document was probably built from the wrong validator descriptor, so check it with \
+         `quorate genesis check genesis.json *.card.json`. If this node replaces that validator on a \
+         running chain, start it with the --trust EPOCH:HASH that `quorate validator status` prints"
     )]
     NoSeat {
         /// The name that both validator descriptors have.
@@ -32,8 +33,9 @@ pub enum ConfigError {
     },
     /// The network key differs from the one in the validator's descriptor.
     #[error(
-        "the consensus key has seat {seat:?} of the genesis document, but the network key is another than on \
-         its card; a node needs the keys that were made together"
+        "this node has the consensus key of validator {seat:?}, but not the network key that the genesis \
+         document lists for it. Restore the keys/network.json that was created together with the consensus \
+         key"
     )]
     NetworkKey {
         /// The validator's name.

@@ -11,14 +11,14 @@ pub fn load_genesis(home: &Path) -> Result<(Genesis, String), ConfigError> {
     let path = home.join("genesis.json");
     let json = read_optional(&path, FileKind::GENESIS)?.ok_or_else(|| {
         let path = path.display();
-        ConfigError::Invalid(format!("there is no {path}: put the document there that all members have"))
+        ConfigError::Invalid(format!("there is no {path}. Copy the chain's genesis document to that path"))
     })?;
     let genesis =
         Genesis::from_json(&json).map_err(|e| GenesisError::InFile { path, source: Box::new(e) })?;
     Ok((genesis, json))
 }
 
-/// Returns the directory with the validator descriptors of newcomers that a node admits (R50).
+/// Returns the directory with the validator descriptors of newcomers that a node admits.
 pub fn newcomers_folder(home: &Path) -> PathBuf {
     home.join("peers")
 }

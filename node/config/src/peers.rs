@@ -35,9 +35,13 @@ impl FromStr for PeerConfig {
             Some((key, address)) => (key, Some(address.to_owned())),
             None => (text, None),
         };
-        let network = key.parse().map_err(|error| format!("peer {text:?}: {error}"))?;
+        let network = key.parse().map_err(|error| {
+            format!("peer {text:?} has an invalid network key: {error}. Write KEY or KEY@HOST:PORT")
+        })?;
         match &address {
-            Some(address) if !is_host_port(address) => Err(format!("peer {text:?}: not KEY@HOST:PORT")),
+            Some(address) if !is_host_port(address) => {
+                Err(format!("peer {text:?} has an invalid address. Write KEY@HOST:PORT"))
+            }
             _ => Ok(Self { network, address }),
         }
     }
@@ -47,7 +51,7 @@ pub(crate) fn configured(settings: &ConfigFile) -> Result<Vec<PeerConfig>, Confi
     let texts = settings.peers.as_deref().unwrap_or_default();
     if texts.len() > CONFIGURED_PEERS_MAX {
         return Err(ConfigError::Invalid(format!(
-            "{} peers, at most {CONFIGURED_PEERS_MAX} can be",
+            "the `peers` setting lists {} peers, but the maximum is {CONFIGURED_PEERS_MAX}",
             texts.len()
         )));
     }

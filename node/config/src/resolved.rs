@@ -37,7 +37,7 @@ pub struct NodeConfig {
     pub genesis_json: Arc<str>,
     /// The address of the remote signer, if the keys are not in the home directory.
     pub signer: Option<SignerAddress>,
-    /// The trusted checkpoint that the chain must match (R50).
+    /// The trusted checkpoint that the chain must match.
     pub trust: Option<Pin>,
     /// The configuration of the client API.
     pub rpc: ServerConfig,
@@ -97,8 +97,8 @@ impl NodeConfig {
     /// supervisor's clean copies, and is `None` for a node without a supervisor.
     ///
     /// # Errors
-    /// When a file is missing or unsound, the keys are not of one card, or a consensus key lacks its vote
-    /// record (R47).
+    /// Fails if a file is missing or invalid, if the keys do not match the validator descriptor, or if a consensus
+    /// key lacks its vote log.
     pub fn load(home: &Path, clean: Option<&Path>, settings: &ConfigFile) -> Result<Self, ConfigError> {
         crate::file_sizes::check(home, settings)?;
         let (genesis, json) = load_genesis(clean.unwrap_or(home))?;

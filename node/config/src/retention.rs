@@ -39,7 +39,10 @@ impl ConfigFile {
         let mut options = LedgerOptions::default();
         if let Some(states) = self.retain_states {
             if !(2..=RETAIN_STATES_MAX).contains(&states) {
-                let range = format!("retain_states = {states}: from 2 to {RETAIN_STATES_MAX} can be");
+                let range = format!(
+                    "retain_states = {states} is out of range. Set it to a value from 2 to \
+                     {RETAIN_STATES_MAX}"
+                );
                 return Err(ConfigError::Invalid(range));
             }
             options.retain_states = states;
@@ -61,7 +64,8 @@ impl ConfigFile {
         let time = |text: &str| {
             let wrong = |error| {
                 ConfigError::Invalid(format!(
-                    "retain_time = {text:?}: {error}; write it as in \"90d\" or \"12h\""
+                    "retain_time = {text:?} is not a valid duration: {error}. Write it as in \"90d\" or \
+                     \"12h\""
                 ))
             };
             if let Some(warning) = ambiguity_warning("retain_time", text) {
@@ -77,13 +81,17 @@ impl ConfigFile {
         // Other programs take 0 for "all", and what is deleted by such a misunderstanding does not come back.
         if upkeep.retain_blocks == Some(0) || upkeep.retain_time == Some(Duration::ZERO) {
             return usage(
-                "retain_blocks and retain_time cannot be 0: leave both out to keep all blocks, or say retain_blocks = 1 to keep the fewest",
+                "retain_blocks and retain_time cannot be 0. To keep all blocks, remove both settings. To \
+                 keep as few as possible, set retain_blocks = 1",
             );
         }
         let verify_all = self.verify_all.unwrap_or(false);
         let state_transfer = self.state_transfer.unwrap_or(!upkeep.is_archive() && !verify_all);
         if verify_all && state_transfer {
-            return usage("verify_all needs every block, and state_transfer leaves blocks out: choose one");
+            return usage(
+                "verify_all and state_transfer cannot both be true, because state sync skips the blocks \
+                 that verify_all must verify. Turn one of them off",
+            );
         }
         let transfer_bytes_per_second = self.transfer_bytes_per_second.unwrap_or(TRANSFER_BYTES_PER_SECOND);
         if transfer_bytes_per_second < TRANSFER_BYTES_PER_SECOND_MIN {
@@ -115,7 +123,7 @@ mod tests {
             ("retain_blocks = 0", "cannot be 0"),
             ("retain_time = '0s'", "cannot be 0"),
             ("retain_time = '90'", "90d"),
-            ("verify_all = true\nstate_transfer = true", "choose one"),
+            ("verify_all = true\nstate_transfer = true", "cannot both be true"),
             ("transfer_bytes_per_second = 0", "at least"),
         ] {
             assert!(keeping(text).unwrap_err().contains(says), "{text}");

@@ -27,7 +27,11 @@ impl ConfigFile {
                 client_ca: self.tls_client_ca.as_deref().map(find),
             }),
             (None, None) if self.tls_client_ca.is_none() => None,
-            _ => return Err(ConfigError::Invalid("TLS needs both tls_certificate and tls_key".to_owned())),
+            _ => {
+                return Err(ConfigError::Invalid(
+                    "the TLS settings are incomplete. Set both tls_certificate and tls_key".to_owned(),
+                ));
+            }
         };
         let demo_accounts = self.demo_accounts.iter().flatten().map(|path| demo_account(path, home, clean));
         let rate = if listen.ip().is_loopback() { 0 } else { REQUESTS_PER_SECOND };
@@ -54,7 +58,8 @@ fn check_host(host: &str) -> Result<(), ConfigError> {
     let example = Url::parse(host).ok().and_then(|url| url.host_str().map(str::to_owned));
     let example = example.unwrap_or_else(|| "node.example".to_owned());
     Err(ConfigError::Invalid(format!(
-        "rpc_hosts: {host:?} is no name that a request can have; write it as in {example:?}"
+        "rpc_hosts: {host:?} is not a valid host name. Write it without a scheme, path or wildcard, as in \
+         {example:?}"
     )))
 }
 
@@ -69,7 +74,8 @@ fn check_origin(origin: &str) -> Result<(), ConfigError> {
     }
     let example = named.unwrap_or_else(|| "https://wallet.example".to_owned());
     Err(ConfigError::Invalid(format!(
-        "rpc_origins: no browser names a page {origin:?}; write it as in {example:?}"
+        "rpc_origins: {origin:?} would never match the Origin header that a browser sends. Write it as in \
+         {example:?}"
     )))
 }
 

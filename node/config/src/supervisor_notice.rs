@@ -27,7 +27,7 @@ pub struct Notice {
     pub waits: Option<String>,
     /// The window of vulnerability in milliseconds, if all validators keep this schedule.
     pub bound_ms: u64,
-    /// The trusted checkpoint as of the last recovery (R50).
+    /// The trusted checkpoint as of the last recovery.
     pub trust: Option<Pin>,
     /// Peers to admit during a recovery, as `KEY@HOST:PORT`, because an old or empty ledger lacks their current keys.
     pub peers: Vec<String>,

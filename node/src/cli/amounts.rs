@@ -37,7 +37,8 @@ impl Unit {
         Amount::from_decimal(number, self.decimals).ok_or_else(|| {
             let Self { symbol, decimals } = self;
             CliError::Usage(format!(
-                "{number} {symbol}: {symbol} has {decimals} decimals, and no amount is above 2^128 units"
+                "{number} {symbol} has too many decimals or is too large. {symbol} has {decimals} \
+                 decimals, and an amount must be below 2^128 of its smallest units"
             ))
         })
     }
@@ -181,7 +182,8 @@ impl Units {
             account.map_or_else(Default::default, |account| (account.balances, account.holdings));
         if balances.len() < all as usize {
             return Err(CliError::Usage(format!(
-                "the account holds {all} assets, too many to find {symbol:?} among them; name the asset: --asset ID"
+                "the account holds {all} assets, too many to look up {symbol:?} by its symbol. Name the \
+                 asset with --asset ID"
             )));
         }
         let mut found = Vec::new();
@@ -193,12 +195,13 @@ impl Units {
         match found[..] {
             [asset] => Ok(asset),
             [] => Err(CliError::Usage(format!(
-                "the account holds nothing that is called {symbol:?}; name the asset: --asset ID"
+                "the account holds no asset with the symbol {symbol:?}. Check the symbol, or name the \
+                 asset with --asset ID"
             ))),
             _ => {
                 let ids: Vec<_> = found.iter().map(AssetId::to_string).collect();
                 Err(CliError::Usage(format!(
-                    "the account holds several assets called {symbol:?}; say which: --asset {}",
+                    "the account holds several assets with the symbol {symbol:?}. Choose one with --asset {}",
                     ids.join(" or ")
                 )))
             }
@@ -222,7 +225,8 @@ impl FromStr for AmountArg {
         let text = text.trim();
         let end = text.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(text.len());
         let (number, symbol) = (&text[..end], text[end..].trim());
-        let like = "an amount looks like \"5.25 EUR\", with a point before the decimals, or is a whole number of smallest units";
+        let like = "expected an amount such as \"5.25 EUR\", with a decimal point and no thousands \
+                    separators, or a whole number of the asset's smallest units";
         let is_number = number.split('.').count() <= 2 && number.split('.').all(|part| !part.is_empty());
         if !is_number || symbol.starts_with([',', '\'', '_', '+', '-', '.']) {
             return Err(like.to_owned());
@@ -230,7 +234,8 @@ impl FromStr for AmountArg {
         match (symbol, number.parse()) {
             ("" | "units", Ok(units)) => Ok(Self::Units(Amount(units))),
             ("units", Err(_)) => {
-                Err("a unit can't be divided: write a whole number, as in \"525 units\"".to_owned())
+                Err("an asset's smallest unit cannot be divided. Write a whole number, as in \"525 units\""
+                    .to_owned())
             }
             ("", Err(_)) => Ok(Self::Counted { number: number.to_owned(), symbol: None }),
             (symbol, _) => Ok(Self::Counted { number: number.to_owned(), symbol: Some(symbol.to_owned()) }),
@@ -257,8 +262,12 @@ impl AmountArg {
             (None, None) => AssetId::NATIVE,
         };
         let unit = units.unit(asset)?;
-        let unit =
-            unit.ok_or_else(|| CliError::Usage(format!("{number}: nothing is known of the asset {asset}")))?;
+        let unit = unit.ok_or_else(|| {
+            CliError::Usage(format!(
+                "cannot convert the amount {number}, because the node knows no asset {asset}. Check the \
+                 asset id"
+            ))
+        })?;
         unit.check(symbol)?;
         Ok((asset, unit.read(number)?))
     }
@@ -279,9 +288,10 @@ impl Unit {
     /// Whether it is called what somebody calls it.
     fn check(&self, symbol: Option<&str>) -> Result<(), CliError> {
         match symbol.filter(|symbol| *symbol != self.symbol) {
-            Some(other) => {
-                Err(CliError::Usage(format!("that asset is called {:?}, not {other:?}", self.symbol)))
-            }
+            Some(other) => Err(CliError::Usage(format!(
+                "the asset's symbol is {:?}, but the amount is given in {other:?}",
+                self.symbol
+            ))),
             None => Ok(()),
         }
     }

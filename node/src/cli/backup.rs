@@ -25,33 +25,38 @@ const LEDGER: [&str; 3] = ["chain", "journal/chain", "state"];
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum BackupCommand {
-    /// Write the newest base with its proofs, and the blocks above it, as one gzip stream. The node may be running.
+    /// Write a backup of the ledger, even while the node runs.
     ///
-    /// No key is in it, and no block below the base: `quorate ledger export` writes those.
+    /// The backup is one gzip stream with the newest state snapshot, its proofs and the blocks after it. It
+    /// contains no keys and no older blocks. To save older blocks, use `quorate ledger export`.
     Create {
-        /// The node's folder.
+        /// The node directory.
         #[arg(long, env = "QUORATE_HOME", value_name = "DIR")]
         home: PathBuf,
-        /// The backup to write, or `-` for standard output. An existing file is never overwritten.
+        /// The backup file to write, or `-` for standard output. An existing file is never overwritten.
         #[arg(long, value_name = "FILE|-")]
         to: PathBuf,
     },
-    /// Check a backup by restoring it into a temporary folder.
+    /// Check a backup by restoring it into a temporary directory.
     Verify {
         #[command(flatten)]
         source: Source,
         /// The chain's genesis document.
         #[arg(long, value_name = "FILE")]
         genesis: PathBuf,
-        /// Where there is room for a ledger [default: the system's temporary folder].
+        /// A directory with enough free space for the restored ledger [default: the system's temporary
+        /// directory].
         #[arg(long, value_name = "DIR")]
         scratch: Option<PathBuf>,
     },
-    /// Make a node's ledger from a backup. A validator gets new keys afterwards.
+    /// Restore a node's ledger from a backup.
+    ///
+    /// The command verifies the state snapshot and executes the blocks after it. A validator that has also
+    /// lost its consensus key or its vote log must rotate its keys afterwards.
     Restore {
         #[command(flatten)]
         source: Source,
-        /// The node's folder, with genesis.json and without a ledger.
+        /// The node directory. It must contain genesis.json and no ledger.
         #[arg(long, env = "QUORATE_HOME", value_name = "DIR")]
         home: PathBuf,
     },
@@ -59,10 +64,11 @@ pub(crate) enum BackupCommand {
 
 #[derive(Debug, Args)]
 pub(crate) struct Source {
-    /// The backup to read, or `-` for standard input.
+    /// The backup file to read, or `-` for standard input.
     #[arg(long, value_name = "FILE|-")]
     from: PathBuf,
-    /// Refuse a backup unless these validators have signed a block of it: for one that others could have changed.
+    /// A trusted checkpoint: the backup's last epoch and the hash of its validator set. The backup is
+    /// rejected if it does not match. Use this if someone else could have modified the file.
     #[arg(long, value_name = "EPOCH:HASH")]
     trust: Option<Pin>,
 }
@@ -80,7 +86,10 @@ pub(crate) fn run(command: &BackupCommand, output: Output) -> Result<(), CliErro
             (
                 &source.from,
                 backup,
-                ("verdict", "whole: it was restored, and has the certified state".to_owned()),
+                (
+                    "verdict",
+                    "valid: the backup was restored, and its state matches the commit certificate".to_owned(),
+                ),
             )
         }
         BackupCommand::Restore { source, home } => {
@@ -97,7 +106,7 @@ pub(crate) fn run(command: &BackupCommand, output: Output) -> Result<(), CliErro
     let text = table(&[
         ("backup", path.display().to_string()),
         (
-            "base",
+            "snapshot",
             base.map_or_else(
                 || "none yet".to_owned(),
                 |base| format!("at height {}, {}", base.height, bytes(base.bytes)),
@@ -131,13 +140,17 @@ fn create(home: &Path, to: &Path, output: Output) -> Result<Backup, CliError> {
         made.map_err(|error| match error {
             BackupError::Io(error) => CliError::file("write", to)(error),
             BackupError::Tool(error) => explain(*error),
-            other => CliError::LedgerDamaged(format!("{other}; run `quorate ledger verify`")),
+            other => CliError::LedgerDamaged(format!(
+                "{other}. Run `quorate ledger verify` to check the ledger for damage"
+            )),
         })
     };
     if is_piped(to) {
         if io::stdout().is_terminal() {
             return Err(CliError::Usage(
-                "a backup is not for a terminal: name a file, or pipe it".to_owned(),
+                "cannot write a binary backup to a terminal. Give --to a file name, or redirect standard \
+                 output"
+                    .to_owned(),
             ));
         }
         return write(&mut io::stdout().lock());
@@ -148,16 +161,18 @@ fn create(home: &Path, to: &Path, output: Output) -> Result<Backup, CliError> {
 fn restore(source: &Source, home: &Path, output: Output) -> Result<Backup, CliError> {
     let (genesis, data) = (genesis_state(&home.join("genesis.json"))?, home.join("data"));
     if LEDGER[1..].iter().any(|part| data.join(part).exists()) {
-        let why = "a ledger is there. Stop the node and move journal/chain and state aside; leave the rest where it is";
+        let why = "this directory already contains a ledger. To replace it, stop the node and move \
+                   journal/chain and state elsewhere. Leave all other files in place, especially the vote \
+                   log in journal/votes";
         return Err(CliError::in_file(&data, why.to_owned()));
     }
-    fs::create_dir_all(data.join("journal")).map_err(CliError::file("make", &data))?;
+    fs::create_dir_all(data.join("journal")).map_err(CliError::file("create", &data))?;
     let (backup, scratch) = source.restore(&genesis, &data, output)?;
     for part in LEDGER {
         let to = data.join(part);
         let moved =
             fs::rename(scratch.path().join(part), &to).and_then(|()| File::open(folder_of(&to))?.sync_all());
-        moved.map_err(CliError::file("make", &to))?;
+        moved.map_err(CliError::file("create", &to))?;
     }
     Ok(backup)
 }
@@ -174,7 +189,7 @@ impl Source {
             [GZIP, ..] => Ok(Box::new(BufReader::new(MultiGzDecoder::new(raw)))),
             start if start.starts_with(ARCHIVE_MAGIC) => Err(CliError::in_file(
                 &self.from,
-                "this is an archive of blocks: quorate ledger import takes it".to_owned(),
+                "this is a block archive, not a backup. Load it with `quorate ledger import`".to_owned(),
             )),
             _ => Ok(Box::new(raw)),
         }
@@ -189,7 +204,7 @@ impl Source {
     ) -> Result<(Backup, TempDir), CliError> {
         let (source, mut meter) = (self.open()?, Meter::new(output)?);
         let scratch =
-            TempDir::with_prefix_in("restoring-", within).map_err(CliError::file("write into", within))?;
+            TempDir::with_prefix_in("restoring-", within).map_err(CliError::file("write to", within))?;
         let restored = restore_backup(scratch.path(), genesis, source, self.trust, &mut meter);
         meter.clear();
         let why = match restored {
@@ -200,13 +215,13 @@ impl Source {
                 return Err(explain(*error));
             }
             Err(BackupError::Io(error)) if error.kind() == ErrorKind::UnexpectedEof => {
-                "it is cut short".to_owned()
+                "the backup is truncated".to_owned()
             }
             Err(error) => error.to_string(),
         };
         Err(CliError::in_file(
             &self.from,
-            format!("{why}. Nothing was restored; any member's backup of this chain will do"),
+            format!("{why}. Nothing was restored. You can use a backup of this chain from any member"),
         ))
     }
 }

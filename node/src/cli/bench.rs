@@ -8,52 +8,54 @@ use quorate_types::instruction::{DATA_VALUE_BYTES_MAX, MEMO_BYTES_MAX};
 use std::path::PathBuf;
 use std::time::Duration;
 
-/// Load a network with transactions at a fixed rate, and say how fast it commits them.
+/// Measure a network's throughput and commit latency.
 ///
-/// Transactions are sent at a fixed rate, even if earlier ones still wait. Each is timed from the moment at which it
-/// was due until its commit is seen, so a network that falls behind cannot hide it. All are signed before the run
-/// begins. The keys of the accounts that send are made from the funding account's key, and that account gives them
-/// what they need. Ctrl-C ends the run early and prints the figures so far.
+/// The command sends transactions at a fixed rate, even if earlier ones are still pending. Latency is
+/// measured from each transaction's scheduled send time until its commit is seen, so it includes any backlog.
+/// All transactions are signed before the run. The sender accounts are derived from the funding account's
+/// key, and are funded by that account. Ctrl-C ends the run early and prints the results so far.
 #[derive(Debug, Args)]
 pub(crate) struct BenchArgs {
-    /// A devnet's devnet.json, or its folder [default: .quorate/devnet].
+    /// The devnet to test: its devnet.json or its directory [default: .quorate/devnet].
     #[arg(long, value_name = "FILE", conflicts_with_all = ["rpc", "key"])]
     network: Option<PathBuf>,
-    /// A node of any network, as in http://127.0.0.1:26600; may be given several times.
+    /// The API address of a node to send transactions to, instead of a devnet. Repeat the option for several
+    /// nodes.
     #[arg(long, value_name = "URL", requires = "key")]
     rpc: Vec<String>,
-    /// The key file of an account that funds the senders; needed with --rpc.
+    /// The key file of the account that funds the sender accounts. Required with --rpc.
     #[arg(long, value_name = "FILE", requires = "rpc")]
     key: Option<PathBuf>,
-    /// Transactions to send each second; with --find-peak, the first rate to try.
+    /// The number of transactions to send per second. With --find-peak, this is the first rate to try.
     #[arg(long, value_name = "TX/S", default_value_t = 500, value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
     rate: u32,
-    /// Seconds to send for; with --find-peak, at each rate.
+    /// The length of the run in seconds. With --find-peak, each rate is tried for this long.
     #[arg(long, value_name = "SECONDS", default_value_t = 10, value_parser = clap::value_parser!(u32).range(1..=86_400))]
     duration: u32,
-    /// Accounts that send.
+    /// The number of sender accounts.
     #[arg(long, value_name = "N", default_value_t = 1_000, value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
     accounts: u32,
-    /// Bytes of a transfer's memo (at most 256) or of a data entry's value (at most 16384).
+    /// The size in bytes of each transfer's memo (at most 256) or each data entry's value (at most 16384).
     #[arg(long, value_name = "BYTES", default_value_t = 0)]
     payload: usize,
-    /// The kind of transactions; several, separated by commas, take turns.
+    /// The kinds of transactions to send, separated by commas. Several kinds are sent in turn.
     #[arg(long, value_enum, value_delimiter = ',', default_value = "transfer")]
     mix: Vec<Kind>,
-    /// Connections, spread over the nodes; each account keeps to one [default: 2 a node].
+    /// The number of client connections, spread over the nodes. Each account always uses the same connection
+    /// [default: 2 per node].
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_024))]
     clients: Option<u32>,
-    /// Hostile connections: they send wrong signatures, nonces behind a gap, and transactions that were sent before, as
-    /// fast as the nodes answer. Their transactions are counted apart.
+    /// The number of additional connections that send invalid transactions as fast as the nodes respond:
+    /// wrong signatures, nonce gaps and duplicates. These transactions are reported separately.
     #[arg(long, value_name = "N", default_value_t = 0, value_parser = clap::value_parser!(u32).range(0..=i64::from(HOSTILE_MAX)))]
     hostile: u32,
-    /// After so many seconds without any commit, count all that still wait as lost.
+    /// Count all pending transactions as lost after this many seconds without a commit.
     #[arg(long, value_name = "SECONDS", default_value_t = 10, value_parser = clap::value_parser!(u32).range(1..=3_600))]
     settle: u32,
     /// Raise the rate until the network no longer keeps up, and report the highest rate that it sustained.
     #[arg(long)]
     find_peak: bool,
-    /// Write a report with plots to this file: one HTML page that needs nothing else.
+    /// Write a self-contained HTML report with charts to this file.
     #[arg(long, value_name = "FILE")]
     report: Option<PathBuf>,
 }
@@ -64,7 +66,7 @@ pub(crate) fn run(args: BenchArgs, output: Output) -> Result<(), CliError> {
         if args.payload > most {
             let (asked, kind) = (args.payload, kind.name());
             return Err(CliError::Usage(format!(
-                "--payload {asked}: a transaction of kind {kind} takes at most {most} bytes"
+                "--payload {asked} is too large. A {kind} transaction can carry at most {most} bytes"
             )));
         }
     }

@@ -6,29 +6,33 @@ use quorate_devnet::Options;
 use quorate_platform::output::Output;
 use std::path::PathBuf;
 
-/// Run several validators on this machine, for trying things out.
+/// Run a local test network of several validators.
 ///
-/// Everything is under one folder and listens on 127.0.0.1 only. Validator I answers clients on port base+2*I
-/// and peers on base+2*I+1; its log is DIR/validator-I/node.log. DIR/devnet.json says all of this to scripts.
-/// Ctrl-C stops all validators. When started again on the same folder, the chain goes on where it was.
+/// All files are kept in one directory, and the nodes listen only on 127.0.0.1. Validator I serves the API on
+/// the base port plus 2*I, accepts peers on the next port, and logs to DIR/validator-I/node.log. Scripts can
+/// read the addresses and accounts from DIR/devnet.json.
+///
+/// Ctrl-C stops all validators. Run the command again with the same directory to continue the chain.
 #[derive(Debug, Args)]
 pub(crate) struct DevnetArgs {
-    /// How many validators [default: 4, or as many as the folder has].
+    /// The number of validators [default: 4, or the number in the existing devnet].
     #[arg(long, value_name = "N")]
     validators: Option<u16>,
-    /// Where keys, chain and logs are kept.
+    /// The directory for the devnet's keys, ledgers and logs.
     #[arg(long, value_name = "DIR", default_value = ".quorate/devnet")]
     dir: PathBuf,
-    /// The first of the ports, two a validator [default: 26600, or the folder's].
+    /// The first port to use. Each validator takes two consecutive ports [default: 26600, or the existing
+    /// devnet's].
     #[arg(long, value_name = "PORT")]
     base_port: Option<u16>,
-    /// Delete what an earlier devnet left in the folder, its chain and keys included.
+    /// Delete the existing devnet in the directory, including its chain and keys, and start a new one.
     #[arg(long)]
     fresh: bool,
-    /// Ask the devnet that runs on the folder to start a validator that died; one that was wiped gets new keys.
+    /// Restart a stopped validator of the running devnet. If the validator's data was deleted, it gets new
+    /// keys.
     #[arg(long, value_name = "INDEX", conflicts_with_all = ["validators", "base_port", "fresh"])]
     restart: Option<u16>,
-    /// Add a validator to the devnet that runs on the folder, by the commands that members use; each is printed.
+    /// Add a validator to the running devnet. This runs and prints the same commands that real members use.
     #[arg(long, conflicts_with_all = ["validators", "base_port", "fresh", "restart"])]
     join: bool,
 }

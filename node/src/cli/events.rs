@@ -15,19 +15,24 @@ use serde_json::json;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum EventsCommand {
-    /// Print a line for each committed transaction or block, until Ctrl-C. None is missed while the node restarts.
+    /// Print committed transactions or blocks as they happen.
+    ///
+    /// The command prints one line for each match until you press Ctrl-C. If the node restarts, the command
+    /// reconnects and misses nothing.
     Follow(FollowArgs),
 }
 
 #[derive(Debug, Args)]
 pub(crate) struct FollowArgs {
-    /// Conditions, as in "account = quorate1… AND type = transferred" or "type = block" [default: all transactions].
+    /// A filter, such as "account = quorate1… AND type = transferred" or "type = block" [default: all
+    /// transactions].
     #[arg(default_value = "", hide_default_value = true)]
     query: String,
-    /// Begin after this place in the chain; 0 is its beginning [default: from now on].
+    /// Start after this block height and optional transaction index. Use 0 to start at genesis [default: the
+    /// latest block].
     #[arg(long, value_name = "HEIGHT[.INDEX]")]
     since: Option<Cursor>,
-    /// Stop after so many lines.
+    /// Exit after this many lines.
     #[arg(long, value_name = "COUNT")]
     limit: Option<usize>,
     #[command(flatten)]
@@ -43,7 +48,7 @@ pub(crate) fn run(command: &EventsCommand, output: Output) -> Result<(), CliErro
         && since.height > status.height
     {
         output.progress(&format!(
-            "the chain is at height {}: waiting for what comes after {since}",
+            "the chain is only at height {}. Waiting for events after {since}",
             status.height
         ));
     }

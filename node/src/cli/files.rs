@@ -25,27 +25,31 @@ const TELL_EVERY: Duration = Duration::from_secs(2);
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum FilesCommand {
-    /// Make a shared folder, and say how to mount it.
+    /// Create a shared folder and print the command that mounts it.
     Init(InitArgs),
-    /// Mount a folder on this machine, until Ctrl-C.
+    /// Mount a shared folder with FUSE, until Ctrl-C (Linux only).
     Mount(relay::MountArgs),
-    /// Serve a folder by WebDAV and to browsers, and by NFS if wanted, until Ctrl-C.
+    /// Serve a shared folder over WebDAV, HTTP and NFS, until Ctrl-C.
     Serve(relay::ServeArgs),
-    /// Keep what proves a file without any node: its digest, who signed for it, and when.
+    /// Save a proof of a file's content, signers and time of writing.
+    ///
+    /// Anyone with the genesis document can check the saved proof offline with `quorate proof verify`.
     Evidence(EvidenceArgs),
-    /// Read every directory and every byte of a folder.
+    /// Check a shared folder by reading all its directories and files.
     Fsck(FsckArgs),
 }
 
 #[derive(Debug, Args)]
 pub(crate) struct InitArgs {
-    /// The key file of who makes it, and is its first writer. Where the chain is not open, an admin's.
+    /// The key file of the account that creates the folder and becomes its first writer. If the chain
+    /// parameter `open` is false, this must be an admin account.
     #[arg(long, value_name = "FILE")]
     key: PathBuf,
-    /// Another writer: the address that `quorate keys account` has printed for its key. Repeat it, up to 15 times.
+    /// An additional writer, as the address that `quorate keys account` printed for its key. Repeat the
+    /// option for up to 15 writers.
     #[arg(long = "writer", value_name = "ADDRESS")]
     writers: Vec<AccountId>,
-    /// How many of the writers must sign each change.
+    /// The number of writers that must sign each change.
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..))]
     threshold: u16,
     #[command(flatten)]
@@ -54,13 +58,13 @@ pub(crate) struct InitArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct EvidenceArgs {
-    /// The file, from the root of the folder, as in contracts/2027.pdf.
+    /// The file's path within the shared folder, such as contracts/2027.pdf.
     #[arg(value_parser = |text: &str| FolderPath::try_from(text.to_owned()))]
     path: FolderPath,
-    /// The file to write.
+    /// The proof file to write. An existing file is never overwritten.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
-    /// The folder's address.
+    /// The shared folder's address, as printed by `quorate files init`.
     #[arg(long, env = "QUORATE_FOLDER", value_name = "ADDRESS")]
     folder: AccountId,
     #[command(flatten)]
@@ -69,7 +73,8 @@ pub(crate) struct EvidenceArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct FsckArgs {
-    /// Also give back the space of unfinished uploads; one that still goes on begins again. Needs --key.
+    /// Also free the storage that unfinished uploads use. An upload that is still running starts again.
+    /// Requires --key.
     #[arg(long, requires = "keys")]
     repair: bool,
     #[command(flatten)]
@@ -96,16 +101,18 @@ fn init(
     let count = writers.keys.len();
     if count > ACCOUNT_KEYS_MAX || usize::from(*threshold) > count {
         let what = format!(
-            "{count} writers, of whom {threshold} must sign: there are at most {ACCOUNT_KEYS_MAX}, and no fewer than --threshold"
+            "cannot create a folder with {count} writers and --threshold {threshold}. A folder can have at \
+             most {ACCOUNT_KEYS_MAX} writers, and the threshold cannot exceed their number"
         );
         return Err(CliError::Usage(what));
     }
     let trusted = network.trusted()?;
     let founder = network.first(|node| match node.status()?.chain_id {
         chain if chain == trusted.chain() => Ok(node.account(key.public().into())?),
-        chain => {
-            Err(CliError::Usage(format!("the node is of chain {chain}, --genesis of {}", trusted.chain())))
-        }
+        chain => Err(CliError::Usage(format!(
+            "the node runs chain {chain}, but --genesis describes chain {}. Check --rpc and --genesis",
+            trusted.chain()
+        ))),
     })?;
     writers.organisation = founder.organisation.filter(|_| founder.roles.has(Roles::ADMIN));
     let folder = writers.found(&key, network.nodes()?, trusted, network.patience)?;
@@ -126,9 +133,11 @@ fn init(
         ("writers", format!("{count}, of whom {threshold} must sign each change")),
     ];
     let text = format!(
-        "{}\nEvery node can read what is written there, and those that keep all blocks never erase it: for secrets add --age.\n\
-         Each member mounts it with its own key; `files serve` in place of `files mount shared` is for Windows, macOS and browsers:\
-         \n\n  {} files mount shared {}",
+        "{}\nEvery node can read the folder's files, and archive nodes keep them permanently. To encrypt \
+         them, add --age.\n\
+         Each member mounts the folder with its own key. On Windows and macOS, or for browsers, use `files \
+         serve` instead of `files mount shared`:\n\n  \
+         {} files mount shared {}",
         table(&rows),
         program(),
         command_line(&words)
@@ -151,12 +160,13 @@ fn evidence(
     })?;
     if verified.value.is_null() {
         return Err(CliError::Usage(format!(
-            "the folder has no {path}: name it from the folder's root. For evidence of that: quorate proof save file folder=… path=…"
+            "the shared folder has no {path}. Give the path from the folder's root. To prove that the file \
+             does not exist, run: quorate proof save file folder=… path=…"
         )));
     }
     write_out(out, format!("{:#}\n", json!(saved)).as_bytes(), |_| false)?;
     let next = format!(
-        "kept in {0}; check it with: quorate proof verify {0} --genesis genesis.json --file YOUR_COPY",
+        "Saved to {0}. Verify it with: quorate proof verify {0} --genesis genesis.json --file YOUR_COPY",
         out.display()
     );
     let text = super::proof::file_in_words(&verified.value).unwrap_or_default() + &next;
@@ -167,14 +177,14 @@ fn fsck(args: &FsckArgs, output: Output) -> Result<(), CliError> {
     let folder = args.folder.open(false, None)?;
     if args.repair {
         output.progress(&format!(
-            "{} unfinished uploads and removals were ended",
+            "cleaned up {} unfinished uploads and removals",
             folder.sweep(Duration::ZERO)?
         ));
     }
     let mut told = Instant::now();
     let report = folder.check(|so_far| {
         if told.elapsed() >= TELL_EVERY {
-            output.progress(&format!("{} files, {}", so_far.files, bytes(so_far.bytes)));
+            output.progress(&format!("checked {} files, {}", so_far.files, bytes(so_far.bytes)));
             told = Instant::now();
         }
     })?;
@@ -187,7 +197,7 @@ fn fsck(args: &FsckArgs, output: Output) -> Result<(), CliError> {
     if *unfinished > 0 {
         rows.push((
             "unfinished",
-            format!("{unfinished} uploads or removals; they only take space, which --repair gives back"),
+            format!("{unfinished} uploads or removals. They are harmless, and --repair frees their storage"),
         ));
     }
     rows.push(("damage", if damage.is_empty() { "none".to_owned() } else { damage.join("\n") }));
@@ -195,6 +205,8 @@ fn fsck(args: &FsckArgs, output: Output) -> Result<(), CliError> {
     if damage.is_empty() {
         return Ok(());
     }
-    let what = "a writer has changed the folder's entries by other means than a relay; the explorer shows who. Remove the files that are named";
+    let what = "the shared folder is damaged, because a writer changed its data entries without using \
+                `quorate files`. The explorer shows which writer. Remove the files that are listed as \
+                damaged";
     Err(CliError::LedgerDamaged(what.to_owned()))
 }

@@ -26,57 +26,65 @@ use succeed::{Found, SucceedArgs};
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum GenesisCommand {
-    /// Join members' cards into the genesis document.
+    /// Create the genesis document from the members' validator descriptors.
     ///
-    /// The validators are numbered in the order of the cards. The same cards, accounts, parameters, name and time
-    /// give the same chain id.
+    /// Each member creates its descriptor (card.json) with `quorate keys new`. Validators are numbered in the
+    /// order of the files. The same descriptors, accounts, parameters, name and time always give the same
+    /// chain id.
     Merge(MergeArgs),
-    /// Make the document of a new chain that goes on with the state of one that has lost its quorum for good.
+    /// Create a successor chain after a quorum is permanently lost.
     ///
-    /// It takes the survivors' seals (`quorate validator seal`), cards with new keys, and a ledger of the old chain.
+    /// This is the main step of disaster recovery. The new chain starts with the old chain's final state. The
+    /// command needs the surviving validators' final signed statements (from `quorate validator seal`),
+    /// validator descriptors with new keys, and a ledger of the old chain.
     Succeed(SucceedArgs),
     /// Check a genesis document and print its chain id.
     Check {
-        /// The document.
+        /// The genesis document to check.
         file: PathBuf,
-        /// The cards that you have from the members: the document must be made of these and no others. For a successor also
-        /// the seals, archives and folders, as for `succeed`.
+        /// The validator descriptors that you received from the members. The document must contain exactly
+        /// these. For a successor chain, also list the final signed statements, archives and node
+        /// directories, as for `quorate genesis succeed`.
         #[arg(value_name = "CARD")]
         cards: Vec<PathBuf>,
-        /// For a successor: your stopped node's folder on the old chain. The document must follow from it and the seals.
+        /// For a successor chain: your stopped node's directory on the old chain. The command checks that the
+        /// document follows from this ledger and the final signed statements.
         #[arg(long, value_name = "DIR")]
         old: Option<PathBuf>,
     },
-    /// List the chain's parameters with their defaults and limits.
+    /// List the chain parameters with their defaults and limits.
     ///
-    /// `quorate genesis merge --parameters FILE` sets those that the file names, for instance {"open": false}.
+    /// To change a default for a new chain, pass a JSON file such as {"open": false} to `quorate genesis
+    /// merge --parameters`. Quotas are counted in work units. A work unit measures the cost of processing a
+    /// transaction, much like gas in Ethereum, except that nobody buys it.
     Parameters,
-    /// List who may do what on a chain that goes by the latest rules.
+    /// List who may perform each operation in the latest protocol version.
     Rights,
 }
 
 #[derive(Debug, Args)]
 pub(crate) struct MergeArgs {
-    /// The members' card files.
+    /// The members' validator descriptors (card.json files).
     #[arg(required = true, value_name = "CARD")]
     cards: Vec<PathBuf>,
-    /// An account, how many UNIT (the native asset) it holds, and its roles (admin, issuer, member, auditor; without any:
-    /// member); may be repeated.
+    /// An initial account, with its balance in the native asset (UNIT) and its roles. The roles are admin,
+    /// issuer, member and auditor, and the default is member. Repeat the option for several accounts.
     #[arg(long = "account", value_name = "ADDRESS=AMOUNT[,ROLE...]")]
     accounts: Vec<AccountArg>,
-    /// What people call the chain.
+    /// The display name of the chain.
     #[arg(long, default_value = "quorate")]
     name: String,
-    /// The chain's time at height 0 [default: now].
+    /// The genesis time, in milliseconds since 1970 UTC [default: now].
     #[arg(long, value_name = "MS")]
     timestamp_ms: Option<u64>,
-    /// JSON file with parameters that differ from their defaults.
+    /// A JSON file with the chain parameters that differ from their defaults.
     #[arg(long, value_name = "FILE")]
     parameters: Option<PathBuf>,
-    /// The version of the rules by which the chain begins [default: the latest]. Programs before 0.2.0 know version 1 only.
+    /// The protocol version with which the chain starts. Releases before 0.2.0 support only version 1
+    /// [default: the latest].
     #[arg(long, value_name = "VERSION", default_value_t = RULES_LATEST, hide_default_value = true)]
     rules: u16,
-    /// The document to write; must not be there yet.
+    /// The genesis document to write. An existing file is never overwritten.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
 }
@@ -89,11 +97,11 @@ impl FromStr for AccountArg {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let (address, rest) = text.split_once('=').ok_or("not ADDRESS=AMOUNT[,ROLE...]")?;
+        let (address, rest) = text.split_once('=').ok_or("expected ADDRESS=AMOUNT[,ROLE...]")?;
         let mut rest = rest.split(',');
-        let address = address.parse().map_err(|error| format!("address: {error}"))?;
+        let address = address.parse().map_err(|error| format!("invalid address: {error}"))?;
         let amount: AmountArg =
-            rest.next().unwrap_or_default().parse().map_err(|error| format!("amount: {error}"))?;
+            rest.next().unwrap_or_default().parse().map_err(|error| format!("invalid amount: {error}"))?;
         let amount = amount.of_new(&Unit::native()).map_err(|error| error.to_string())?;
         let account = GenesisAccount::member(address, amount);
         let roles = rest.try_fold(Roles::NONE, |roles, name| match Roles::named(name) {
@@ -102,7 +110,7 @@ impl FromStr for AccountArg {
                 Err("write the amount without separators, because a comma starts the list of roles"
                     .to_owned())
             }
-            None => Err(format!("{name:?} is no role; there are admin, issuer, member, auditor")),
+            None => Err(format!("unknown role {name:?}. The roles are admin, issuer, member and auditor")),
         })?;
         let roles = if roles == Roles::NONE { account.roles } else { roles };
         Ok(Self(GenesisAccount { roles, ..account }))
@@ -149,7 +157,7 @@ fn parameters(output: Output) -> Result<(), CliError> {
     Ok(output.answer(&table(&rows), &json!({ "parameters": list }))?)
 }
 
-/// The table that decides, as docs/LEDGER.md has it.
+/// Prints the permissions table that execution uses, as in docs/reference/instructions.md.
 fn rights(output: Output) -> Result<(), CliError> {
     let who = |right: &Right| right.who.iter().map(|who| who.words()).collect::<Vec<_>>();
     let rows: Vec<_> = RIGHTS.iter().map(|right| (right.what, who(right).join("\n"))).collect();
@@ -169,13 +177,14 @@ fn made_of(genesis: &Genesis, cards: &[Card]) -> Result<(), CliError> {
         let seats = seats.collect::<Vec<_>>().join("; ");
         if seats.is_empty() { seats } else { format!(". {what}: {seats}") }
     };
-    let foreign = only_in(genesis.members(), cards, "It has cards that you don't have");
-    let lacking = only_in(cards, genesis.members(), "You have cards that it lacks");
+    let foreign = only_in(genesis.members(), cards, "It contains validators that you did not supply");
+    let lacking = only_in(cards, genesis.members(), "It lacks validators that you supplied");
     if foreign.is_empty() && lacking.is_empty() {
         return Ok(());
     }
     Err(CliError::Usage(format!(
-        "the document is not made of these cards{foreign}{lacking}. Ask those members which are right"
+        "the genesis document does not match these validator descriptors{foreign}{lacking}. Ask those \
+         members which descriptors are correct"
     )))
 }
 
@@ -229,17 +238,20 @@ fn report(genesis: &Genesis, found: Option<&Found>, path: &Path, output: Output)
         rows.push(("", format!("{} at {}, identity key {}", &*seat.name, &*card.address, seat.identity)));
     }
     let unit = Unit::native();
-    rows.push(("accounts", format!("{accounts}, together {}", unit.count(Amount(supply)))));
+    rows.push(("accounts", format!("{accounts}, holding {} in total", unit.count(Amount(supply)))));
     for account in genesis.accounts() {
         rows.push((
             "",
             format!("{} holds {}: {}", account.address, unit.count(account.balance), account.roles),
         ));
     }
-    let open =
-        if genesis.parameters().open { "anybody may have an account" } else { "only admins make accounts" };
+    let open = if genesis.parameters().open {
+        "yes, anyone can get an account"
+    } else {
+        "no, only admins can create accounts"
+    };
     rows.push(("open", open.to_owned()));
-    rows.push(("rules", format!("version {}", genesis.rules())));
+    rows.push(("protocol", format!("version {}", genesis.rules())));
     for (name, value) in changed(genesis.parameters())? {
         rows.push(("parameter", format!("{name} is {value}")));
     }
@@ -272,16 +284,20 @@ fn warn(genesis: &Genesis, output: Output) {
         && !genesis.accounts().iter().any(|account| account.roles.has(Roles::ADMIN))
     {
         output.progress(
-            "warning: no account is an admin, and nobody can become one later: --account ADDRESS=AMOUNT,admin",
+            "warning: no account is an admin, so appointing one later will need a governance proposal. To \
+             name one now, create the document with --account ADDRESS=AMOUNT,admin",
         );
     }
     if genesis.timestamp_ms() > now() {
         let begins = genesis.timestamp_ms().utc();
-        output.progress(&format!("warning: the chain begins only at {begins}: until then all nodes wait"));
+        output.progress(&format!(
+            "warning: the genesis time {begins} is in the future. The nodes commit no blocks until then"
+        ));
     }
     if (2..4).contains(&quorum.n()) {
         output.progress(&format!(
-            "warning: of {} validators none may be faulty; four are needed to survive one that is",
+            "warning: a network of {} validators cannot tolerate a faulty validator. That needs at least \
+             four",
             quorum.n()
         ));
     }

@@ -14,44 +14,52 @@ use std::path::{Path, PathBuf};
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum KeysCommand {
-    /// Make a member's three keys, its vote record and the signed card with which it gets a seat.
+    /// Create the keys and the descriptor of a new validator.
     ///
-    /// Keys are never overwritten. Hand out HOME/card.json only; move HOME/keys/identity.json to an offline
-    /// place: the node does not need it.
+    /// The command creates the identity, consensus and network keys, an empty vote log (double-sign
+    /// protection), and the signed validator descriptor HOME/card.json. It never overwrites a key.
+    ///
+    /// Share only the descriptor with other members. Move HOME/keys/identity.json to offline storage, because
+    /// the node does not need it.
     New {
-        /// The node's folder.
+        /// The node directory.
         #[arg(long, value_name = "DIR")]
         home: PathBuf,
-        /// What people call the validator.
+        /// The display name of the validator.
         #[arg(long, required_unless_present = "observer")]
         name: Option<String>,
-        /// Where other validators reach it.
+        /// The peer-to-peer address at which other validators can reach this one.
         #[arg(long, value_name = "HOST:PORT", required_unless_present = "observer")]
         address: Option<String>,
-        /// The organisation that runs it [default: the one that its identity key stands for].
+        /// The id of the organisation that runs the validator [default: the validator's identity key].
         #[arg(long, value_name = "KEY")]
         organisation: Option<OrganisationId>,
-        /// Make only the network key of a node that follows without voting.
+        /// Create only a network key, for an observer (a node that follows the chain without voting).
         #[arg(long, conflicts_with_all = ["name", "address", "organisation"])]
         observer: bool,
     },
     /// Show a node's public keys.
     Show {
-        /// The node's folder.
+        /// The node directory.
         #[arg(long, value_name = "DIR")]
         home: PathBuf,
     },
-    /// Make the key of an account; its address is its public key.
+    /// Create an account key and print its address.
+    ///
+    /// The address is the public key. The account exists on the chain once the genesis document or a
+    /// transaction creates it.
     Account {
-        /// The file to make.
+        /// The key file to create. An existing file is never overwritten.
         #[arg(long, value_name = "FILE")]
         out: PathBuf,
     },
-    /// Sign standard input for `quorate supervise --sign-with`, on the machine that has the identity key.
+    /// Sign a key rotation for `quorate supervise --sign-with`.
     ///
-    /// It signs only what gives this key's own seat new keys, and nothing that is dated ahead.
+    /// Run this on the machine that holds the identity key. It reads the request from standard input and
+    /// prints the signature. It signs only key rotations of this key's own validator, and rejects requests
+    /// that are dated in the future.
     Sign {
-        /// The identity key.
+        /// The identity key file.
         #[arg(long, value_name = "FILE")]
         identity: PathBuf,
     },
@@ -70,8 +78,11 @@ pub(crate) fn run(command: &KeysCommand, output: Output) -> Result<(), CliError>
             member::create(home, name, address, *organisation)?;
             show(home, output)?;
             output.progress(
-                "\nSend the card to the other members, and read the identity key out to them. They put it into a new chain\n\
-                 (quorate genesis merge) or into one that runs (quorate validator approve).",
+                "\nSend the validator descriptor (card.json) to the other members, and confirm the public \
+                 identity key with them\n\
+                 over a second channel, such as a call. They add it to a new chain with `quorate genesis \
+                 merge`, or to a\n\
+                 running chain with `quorate validator approve`.",
             );
             Ok(())
         }
@@ -106,7 +117,7 @@ fn show(home: &Path, output: Output) -> Result<(), CliError> {
             rows.push((name, value));
         }
         object.insert("card".to_owned(), json!(card));
-        rows.push(("card", card.display().to_string()));
+        rows.push(("descriptor", card.display().to_string()));
     }
     let hot = HotKeys::all(home)?;
     let (identity, network) = (KeyKind::Identity.path(home), HotKeys::network_keys(home)?);
@@ -127,7 +138,11 @@ fn show(home: &Path, output: Output) -> Result<(), CliError> {
         object.insert("not_erased".to_owned(), json!(not_erased));
     }
     if rows.is_empty() {
-        return Err(CliError::Usage(format!("there are neither keys nor a card in {}", home.display())));
+        return Err(CliError::Usage(format!(
+            "{} contains no keys and no validator descriptor. Check --home, or create them with `quorate \
+             keys new`",
+            home.display()
+        )));
     }
     Ok(output.answer(&table(&rows), &Value::Object(object))?)
 }

@@ -43,14 +43,14 @@ use serde_json::json;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-/// A permissioned blockchain node: PBFT over certified blocks.
+/// Run and use a permissioned blockchain with PBFT consensus.
 #[derive(Debug, Parser)]
 #[command(name = "quorate", version = VERSION, propagate_version = true, arg_required_else_help = true)]
 #[command(
     after_help = "Try it: `quorate devnet` starts four validators on this machine and says what to do next."
 )]
 struct Cli {
-    /// Print one JSON object instead of text.
+    /// Print the result as one JSON object instead of text.
     #[arg(long, global = true)]
     json: bool,
     #[command(subcommand)]
@@ -64,46 +64,49 @@ enum Command {
     Signer(signer::SignerArgs),
     Devnet(devnet::DevnetArgs),
     Bench(bench::BenchArgs),
-    /// Make and show keys.
+    /// Create and show validator and account keys.
     #[command(subcommand)]
     Keys(keys::KeysCommand),
-    /// Make and check genesis documents.
+    /// Create and check genesis documents.
     #[command(subcommand)]
     Genesis(genesis::GenesisCommand),
-    /// Check, repair, export or import the ledger of a stopped node.
+    /// Verify, repair, export or import the ledger of a stopped node.
     #[command(subcommand)]
     Ledger(ledger::LedgerCommand),
-    /// Back up a ledger while its node runs; check and restore a backup.
+    /// Create, verify and restore backups of the ledger.
     #[command(subcommand)]
     Backup(backup::BackupCommand),
-    /// Sign a transaction and hand it to a node.
+    /// Sign and submit transactions.
     #[command(subcommand)]
     Tx(tx::TxCommand),
-    /// Ask a node.
+    /// Query a node for blocks, accounts and its status.
     #[command(subcommand)]
     Query(query::QueryCommand),
-    /// Say whether blocks are committed, and if not, what is missing.
+    /// Report whether the chain can commit blocks, and if not, why.
+    ///
+    /// The command exits with code 0 whenever the node responds, even if the chain has stopped. In scripts,
+    /// read the `status` field of the --json output.
     Why(why::WhyArgs),
     SupportBundle(support::SupportArgs),
-    /// Follow what is committed.
+    /// Subscribe to committed transactions and blocks.
     #[command(subcommand)]
     Events(events::EventsCommand),
-    /// Save proofs, and check them without any node.
+    /// Save Merkle proofs and verify them offline.
     #[command(subcommand)]
     Proof(proof::ProofCommand),
-    /// Share a folder: every member mounts it, and each file proves who wrote it.
+    /// Share folders whose files are stored on the ledger.
     #[command(subcommand)]
     Files(files::FilesCommand),
-    /// Decide with the other members: seats, keys, parameters, rules, admins.
+    /// Manage validators, key rotation and governance proposals.
     #[command(subcommand)]
     Validator(validator::ValidatorCommand),
-    /// Decide who may use a node.
+    /// Manage the API tokens of a node.
     #[command(subcommand)]
     Token(token::TokenCommand),
-    /// Open the store in a folder, within limits: a node does that in a process of its own after a crash.
+    /// Test whether a state store can be opened. A node runs this in a child process after a crash.
     #[command(name = PROBE_COMMAND, hide = true)]
     ProbeStore {
-        /// The folder `data/state` of a node that is not running.
+        /// The directory `data/state` of a stopped node.
         folder: PathBuf,
     },
     #[command(name = MAINTENANCE_COMMAND, hide = true)]

@@ -17,113 +17,134 @@ use std::path::PathBuf;
 use tokio::runtime::Builder;
 use tokio::sync::oneshot;
 
-/// Run a node: a validator, or an observer while it has no consensus key with a seat.
+/// Run a validator or observer node.
 ///
-/// Flags override environment variables, and these override `HOME/config.toml`.
+/// The node votes if its consensus key is in the validator set. Otherwise it follows the chain as an
+/// observer.
+///
+/// Options take precedence over environment variables, which take precedence over HOME/config.toml. Relative
+/// paths in settings are resolved from the node directory.
 #[derive(Debug, Args)]
 pub(crate) struct NodeArgs {
-    /// The node's folder: config.toml, genesis.json, keys/, data/.
+    /// The node directory (HOME), which contains config.toml, genesis.json, keys/ and data/.
     #[arg(long, env = "QUORATE_HOME", value_name = "DIR", overrides_with = "home")]
     pub(super) home: PathBuf,
-    /// Where `quorate supervise` has clean copies of configuration, genesis and tokens.
+    /// The directory with the supervisor's clean copies of the configuration, genesis document and tokens.
     #[arg(long, hide = true, value_name = "DIR")]
     clean: Option<PathBuf>,
-    /// What people call the node [default: the name on its card].
+    /// The display name of the node [default: the validator's name].
     #[arg(long, env = "QUORATE_NAME")]
     name: Option<String>,
-    /// Where clients are served [default: 127.0.0.1:26600].
+    /// The address on which to serve the API, the explorer and /metrics [default: 127.0.0.1:26600].
     #[arg(long, env = "QUORATE_RPC_LISTEN", value_name = "ADDRESS:PORT")]
     rpc_listen: Option<SocketAddr>,
-    /// Where peers are served. `[::]:PORT` accepts IPv6 and IPv4 [default: 0.0.0.0:26601].
+    /// The address on which to accept peer connections. `[::]:PORT` accepts IPv6 and IPv4 [default:
+    /// 0.0.0.0:26601].
     #[arg(long, env = "QUORATE_P2P_LISTEN", value_name = "ADDRESS:PORT")]
     p2p_listen: Option<SocketAddr>,
-    /// Where the operator is served: log, peers, the state of consensus [default: nowhere]. The token is in admin.token.
+    /// The address of the admin API, which shows peers and consensus state and changes the log filter. Its
+    /// token is in HOME/admin.token [default: disabled].
     #[arg(long, env = "QUORATE_ADMIN_LISTEN", value_name = "ADDRESS:PORT")]
     admin_listen: Option<SocketAddr>,
-    /// Where /livez and /readyz are answered as well, without TLS [default: only where clients are served].
+    /// An additional address that serves the health probes /livez and /readyz without TLS [default:
+    /// disabled].
     #[arg(long, env = "QUORATE_PROBE_LISTEN", value_name = "ADDRESS:PORT")]
     probe_listen: Option<SocketAddr>,
-    /// Names by which clients may call the node, beside localhost and its addresses.
+    /// Host names that clients may use for the node, in addition to localhost and its IP addresses.
     #[arg(long = "rpc-host", env = "QUORATE_RPC_HOSTS", value_name = "NAME", value_delimiter = ',')]
     rpc_hosts: Option<Vec<String>>,
-    /// Origins of web pages that may use the node, as in `https://wallet.example`, beside its own.
+    /// Origins of other web pages that may call the API (CORS), such as `https://wallet.example`.
     #[arg(long = "rpc-origin", env = "QUORATE_RPC_ORIGINS", value_name = "ORIGIN", value_delimiter = ',')]
     rpc_origins: Option<Vec<String>>,
-    /// Requests a second from one address, 0 for no limit [default: 1000; on a loopback address 0].
+    /// The maximum number of API requests per second from one IP address. 0 disables the limit [default:
+    /// 1000, or 0 on a loopback address].
     #[arg(long, env = "QUORATE_RPC_REQUESTS_PER_SECOND", value_name = "COUNT")]
     rpc_requests_per_second: Option<u32>,
-    /// PEM file with the certificate chain for TLS; read again when it changes.
+    /// A PEM file with the API's TLS certificate chain. The node reloads it when it changes.
     #[arg(long, env = "QUORATE_TLS_CERTIFICATE", value_name = "FILE", requires = "tls_key")]
     tls_certificate: Option<PathBuf>,
-    /// PEM file with the certificate's key.
+    /// A PEM file with the private key of the API's TLS certificate.
     #[arg(long, env = "QUORATE_TLS_KEY", value_name = "FILE", requires = "tls_certificate")]
     tls_key: Option<PathBuf>,
-    /// PEM file with an authority's certificate: only clients that it has certified are served.
+    /// A PEM file with a certificate authority. API clients must then present a certificate that it has
+    /// signed (mutual TLS).
     #[arg(long, env = "QUORATE_TLS_CLIENT_CA", value_name = "FILE", requires = "tls_certificate")]
     tls_client_ca: Option<PathBuf>,
-    /// Key file of an account from which everybody who reaches the explorer may send: only for networks to try things out.
+    /// The key file of an account from which anyone who can reach the explorer may send transactions. Use
+    /// this only on test networks.
     #[arg(long = "demo-account", env = "QUORATE_DEMO_ACCOUNTS", value_name = "FILE", value_delimiter = ',')]
     demo_accounts: Option<Vec<PathBuf>>,
-    /// Peers beside the validators, by network key. This replaces `peers` in config.toml, which the node reloads while it runs.
+    /// Peers to admit in addition to the validators, each by its network key and optional address. This
+    /// overrides `peers` in config.toml, and the node then does not reload that setting.
     #[arg(long = "peer", env = "QUORATE_PEERS", value_name = "KEY[@HOST:PORT]", value_delimiter = ',')]
     peers: Option<Vec<String>>,
-    /// Refuse a chain that has other validators in this epoch; a member reads it out from `quorate validator status`.
+    /// A trusted checkpoint: a recent epoch and the hash of its validator set. The node rejects a chain that
+    /// does not match. Get it from a member who runs `quorate validator status`.
     #[arg(long, env = "QUORATE_TRUST", value_name = "EPOCH:HASH")]
     trust: Option<Pin>,
-    /// Where `quorate signer` has this node's keys: the path of its socket, from HOME on, or `tls://HOST:PORT`.
+    /// The address of the remote signer (`quorate signer`) that holds this node's keys: a Unix socket path or
+    /// `tls://HOST:PORT`.
     #[arg(long, env = "QUORATE_SIGNER", value_name = "ADDRESS")]
     signer: Option<String>,
-    /// For TLS to the signer, from HOME on: PEM file with the node's certificate and, after it, its key.
+    /// A PEM file with the certificate that the node presents to its remote signer, followed by its private
+    /// key.
     #[arg(long, env = "QUORATE_SIGNER_IDENTITY", value_name = "FILE")]
     signer_identity: Option<PathBuf>,
-    /// For TLS to the signer, from HOME on: PEM file with the authority that has certified it.
+    /// A PEM file with the certificate authority that signed the remote signer's certificate.
     #[arg(long, env = "QUORATE_SIGNER_CA", value_name = "FILE")]
     signer_ca: Option<PathBuf>,
-    /// Committed heights whose state can be read [default: 32].
+    /// The number of recent heights whose state can be queried, from 2 to 4096 [default: 32].
     #[arg(long, env = "QUORATE_RETAIN_STATES", value_name = "HEIGHTS")]
     retain_states: Option<u32>,
-    /// Prune old blocks, but keep at least so many [default: all are kept].
+    /// Prune old blocks, but keep at least this many [default: no pruning].
     #[arg(long, env = "QUORATE_RETAIN_BLOCKS", value_name = "BLOCKS")]
     retain_blocks: Option<u64>,
-    /// Prune old blocks, but keep at least those of so much time, as in `90d` or `6months`; `m` means minutes [default: all are kept].
+    /// Prune old blocks, but keep them for at least this long, such as `90d` or `6months`. The unit `m` means
+    /// minutes [default: no pruning].
     #[arg(long, env = "QUORATE_RETAIN_TIME", value_name = "TIME")]
     retain_time: Option<String>,
-    /// Far behind, take the state from peers and not the blocks before it [default: only if blocks are pruned].
+    /// Use state sync when the node is far behind: download a state snapshot from peers instead of the blocks
+    /// before it [default: true if the node prunes].
     #[arg(long, env = "QUORATE_STATE_TRANSFER", value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
     state_transfer: Option<bool>,
-    /// For auditors: verify the signatures of transactions in fetched blocks, too [default: false].
+    /// Also verify transaction signatures in blocks that are fetched while catching up, instead of relying on
+    /// their commit certificates. This disables state sync [default: false].
     #[arg(long, env = "QUORATE_VERIFY_ALL", value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
     verify_all: Option<bool>,
-    /// What one peer is sent of bases in a second, at most [default: 33554432].
+    /// The maximum snapshot upload rate per peer, in bytes per second [default: 33554432].
     #[arg(long, env = "QUORATE_TRANSFER_BYTES_PER_SECOND", value_name = "BYTES")]
     transfer_bytes_per_second: Option<u32>,
-    /// Fewest bytes of changes between two bases; all nodes need the same [default: 67108864].
+    /// The minimum bytes of state changes between two state snapshots. All nodes need the same value
+    /// [default: 67108864].
     #[arg(long, env = "QUORATE_BASE_DISTANCE_BYTES", value_name = "BYTES")]
     base_distance_bytes: Option<u64>,
-    /// Memory for the ledger's caches [default: 536870912].
+    /// The memory for the ledger's caches, in bytes [default: 536870912].
     #[arg(long, env = "QUORATE_CACHE_BYTES", value_name = "BYTES")]
     cache_bytes: Option<u64>,
-    /// What is indexed: full, tx or none [default: full].
+    /// The transaction indexes to maintain: `full` (by id and by account), `tx` (by id) or `none` [default:
+    /// full].
     #[arg(long, env = "QUORATE_INDEX", value_name = "LEVEL")]
     index: Option<String>,
-    /// Seconds between two checks of everything that is stored, 0 for never [default: 86400].
+    /// The seconds between two background integrity checks of all stored data. 0 disables them [default:
+    /// 86400].
     #[arg(long, env = "QUORATE_SCRUB_INTERVAL_S", value_name = "SECONDS")]
     scrub_interval_s: Option<u64>,
-    /// Free bytes of the disk below which the node stops taking part, 0 for never [default: 536870912].
+    /// The free disk space in bytes below which the node pauses. 0 disables the check [default: 536870912].
     #[arg(long, env = "QUORATE_DISK_RESERVE_BYTES", value_name = "BYTES")]
     disk_reserve_bytes: Option<u64>,
-    /// Keep waiting transactions over a restart [default: true].
+    /// Save the mempool at a clean stop, and reload it at the next start [default: true].
     #[arg(long, env = "QUORATE_KEEP_POOL", value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
     keep_pool: Option<bool>,
-    /// What is logged, as in `info,quorate=debug` [default: info]. At SIGUSR1 the node reads `log` of config.toml anew.
+    /// The log filter, such as `info,quorate=debug`. On SIGUSR1, the node reloads it from config.toml
+    /// [default: info].
     #[arg(long, env = "QUORATE_LOG", value_name = "FILTER")]
     log: Option<String>,
-    /// Log JSON, one object a line.
+    /// Log one JSON object per line instead of text [default: false].
     #[arg(
         long, env = "QUORATE_LOG_JSON", value_name = "BOOL", num_args = 0..=1, default_missing_value = "true"
     )]
     log_json: Option<bool>,
-    /// Stop when standard input ends: a child ends with its parent.
+    /// Stop when standard input is closed, so that the node exits together with its parent process.
     #[arg(long, overrides_with = "stop_on_stdin_eof")]
     stop_on_stdin_eof: bool,
 }
@@ -160,7 +181,8 @@ fn clients_share(files: usize, peers: usize) -> usize {
     if left < CLIENTS_MIN {
         tracing::warn!(
             files,
-            "this process may open few files (ulimit -n): clients may have to wait for a place"
+            "the limit on open files is low, so the API accepts only a few connections at a time. Raise it \
+             with ulimit -n"
         );
     }
     left.max(CLIENTS_MIN)
@@ -217,7 +239,7 @@ pub(crate) fn run(args: NodeArgs) -> Result<(), CliError> {
     config.rpc.connections_max = config.rpc.connections_max.min(share);
     let options = Options::default().dedicated_process().build(COMMIT).on_set_log(log.setter());
     let runtime = Builder::new_current_thread().enable_all().build();
-    let runtime = runtime.map_err(CliError::system("cannot start the threads"))?;
+    let runtime = runtime.map_err(CliError::system("cannot start the async runtime"))?;
     let ended = runtime.block_on(async {
         let stop = stop_signals()?;
         tokio::spawn(log.follow(log::signals()?, configured_in));

@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 
 #[derive(Debug, Args)]
 pub(crate) struct NodeAddress {
-    /// The node to ask.
+    /// The API address of the node.
     #[arg(long, env = "QUORATE_RPC", value_name = "URL", default_value = "http://127.0.0.1:26600")]
     rpc: String,
     #[command(flatten)]
@@ -19,13 +19,14 @@ pub(crate) struct NodeAddress {
 
 #[derive(Debug, Args)]
 pub(crate) struct Credentials {
-    /// The token that the node wants, if it wants one.
+    /// The API token, if the node requires one.
     #[arg(long, env = "QUORATE_TOKEN", value_name = "TOKEN", hide_env_values = true)]
     token: Option<String>,
-    /// PEM file with the authority that signed the node's certificate [default: the authorities that browsers trust].
+    /// A PEM file with the certificate authority that signed the node's TLS certificate [default: the public
+    /// web authorities].
     #[arg(long, env = "QUORATE_TLS_CA", value_name = "FILE")]
     tls_ca: Option<PathBuf>,
-    /// PEM file with your certificate and, after it, its key, for a node that wants one.
+    /// A PEM file with your client certificate followed by its private key, if the node requires mutual TLS.
     #[arg(long, env = "QUORATE_TLS_IDENTITY", value_name = "FILE")]
     tls_identity: Option<PathBuf>,
 }

@@ -26,7 +26,12 @@ where
         return Ok(None);
     }
     let exporter = SpanExporter::builder().with_http().build();
-    let exporter = exporter.map_err(|error| CliError::Usage(format!("OpenTelemetry: {error}")))?;
+    let exporter = exporter.map_err(|error| {
+        CliError::Usage(format!(
+            "cannot set up the OpenTelemetry exporter: {error}. Check the OTEL_EXPORTER_OTLP_* environment \
+             variables"
+        ))
+    })?;
     let name = name.map_or_else(|| "quorate".to_owned(), |name| format!("quorate {name}"));
     let resource = Resource::builder().with_service_name(name).build();
     let provider = SdkTracerProvider::builder().with_batch_exporter(exporter).with_resource(resource).build();
@@ -37,6 +42,6 @@ where
 /// Sends what was collected last.
 pub(super) fn flush() {
     if let Some(Err(error)) = PROVIDER.get().map(SdkTracerProvider::shutdown) {
-        tracing::warn!(%error, "the last spans were not exported");
+        tracing::warn!(%error, "cannot export the remaining OpenTelemetry spans at shutdown");
     }
 }

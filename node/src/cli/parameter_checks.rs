@@ -37,8 +37,9 @@ pub(super) fn slow_blocks(parameters: &Parameters) -> Option<String> {
     let (work, advised) = (parameters.block_work_max, parameters.block_work_advised());
     (work > advised).then(|| {
         format!(
-            "a full block (block_work_max = {work}) may not execute within the time-out of {} ms (timeout_base_ms), so slow \
-             validators may cause view changes. Keep block_work_max at or below 250 times timeout_base_ms, which is {advised}",
+            "a full block (block_work_max = {work}) may not execute within the timeout of {} ms \
+             (timeout_base_ms), so slow validators may cause view changes. Keep block_work_max at or below \
+             250 times timeout_base_ms, which is {advised}",
             parameters.timeout_base_ms,
         )
     })

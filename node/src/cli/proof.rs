@@ -23,21 +23,24 @@ use std::path::{Path, PathBuf};
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum ProofCommand {
-    /// Ask a node for something, and keep the answer with all that proves it.
+    /// Query a node and save the response together with its proof.
     Save(SaveArgs),
-    /// Check a kept proof, or evidence of a fork, by the genesis document alone.
+    /// Verify a saved proof, or evidence of a fork, offline.
+    ///
+    /// The command needs only the file and the genesis document, and contacts no node.
     Verify(VerifyArgs),
 }
 
 #[derive(Debug, Args)]
 pub(crate) struct SaveArgs {
-    /// What to ask for: account, asset, organisation, data, document, file, query_state, validators, seat, rules,
-    /// consensus_params, block, header, block_results or tx.
+    /// The API method to call: account, asset, organisation, data, document, file, query_state, validators,
+    /// seat, rules, consensus_params, block, header, block_results or tx.
     method: String,
-    /// Its parameters, as in address=quorate1… or height=12.
+    /// The method's parameters, such as address=quorate1… or height=12.
     #[arg(value_name = "NAME=VALUE")]
     params: Vec<String>,
-    /// The file to write.
+    /// The proof file to write. An existing file is overwritten only if it is an earlier proof of the same
+    /// query.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
     #[command(flatten)]
@@ -46,17 +49,19 @@ pub(crate) struct SaveArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct VerifyArgs {
-    /// The kept proof, or the evidence.
+    /// The saved proof, or the evidence of a fork.
     file: PathBuf,
-    /// The genesis document that you trust.
+    /// The chain's genesis document, from a source that you trust.
     #[arg(long, value_name = "FILE")]
     genesis: PathBuf,
     #[command(flatten)]
     anchors: Anchors,
-    /// Another kept proof, as of the same height from another node: if they contradict each other, write evidence of the fork.
+    /// A second saved proof to compare with, such as one of the same height from another node. If the two
+    /// conflict, the command writes evidence of the fork.
     #[arg(long, value_name = "FILE")]
     against: Option<PathBuf>,
-    /// With evidence of a file: your copy, which must be the very file.
+    /// Your copy of a file from a shared folder. The command checks that it matches the proof from `quorate
+    /// files evidence`.
     #[arg(long = "file", value_name = "FILE")]
     copy: Option<PathBuf>,
 }
@@ -72,11 +77,11 @@ fn save(args: &SaveArgs, output: Output) -> Result<(), CliError> {
     let mut params = serde_json::Map::new();
     for param in &args.params {
         let Some((name, value)) = param.split_once('=') else {
-            return Err(CliError::Usage(format!("{param:?} is not NAME=VALUE")));
+            return Err(CliError::Usage(format!("the parameter {param:?} is not in the form NAME=VALUE")));
         };
         let number = value.parse::<u64>().ok().filter(|_| NUMBERS.contains(&name)).map(Value::from);
         if params.insert(name.to_owned(), number.unwrap_or_else(|| json!(value))).is_some() {
-            return Err(CliError::Usage(format!("{name} is given twice")));
+            return Err(CliError::Usage(format!("the parameter {name} is given twice")));
         }
     }
     let params = Value::Object(params);
@@ -88,7 +93,7 @@ fn save(args: &SaveArgs, output: Output) -> Result<(), CliError> {
     let text = serde_json::to_string_pretty(&saved).map_err(|error| CliError::Stopped(error.to_string()))?;
     files::write_out(&args.out, text.as_bytes(), is_older)?;
     let path = args.out.display();
-    let next = format!("kept in {path}; check it with: quorate proof verify {path} --genesis genesis.json");
+    let next = format!("Saved to {path}. Verify it with: quorate proof verify {path} --genesis genesis.json");
     Ok(output.answer(&next, &json!({ "file": args.out }))?)
 }
 
@@ -144,21 +149,22 @@ fn verify(args: &VerifyArgs, output: Output) -> Result<(), CliError> {
     let (height, at) = (verified.height, verified.timestamp_ms);
     let what = format!("{} {}", saved.method, saved.params);
     let value = match &verified.value {
-        Value::Null => "there is no such thing".to_owned(),
+        Value::Null => "the requested item does not exist".to_owned(),
         // No node is asked how many decimals an asset has.
         value => file_in_words(value).unwrap_or_else(|| format!("{:#}", Units::unknown().in_words(value))),
     };
     let mut text = format!("proven for height {height}, {} ago: {what}\n{value}", age(at));
     let mut json = json!({ "height": height, "timestamp_ms": at, "value": verified.value });
     if let Some(copy) = &args.copy {
-        text = format!("{}\n{} is that file", text.trim_end(), copy.display());
+        text = format!("{}\n{} matches the proof", text.trim_end(), copy.display());
     }
     let epoch = block.header.epoch;
     if epoch < trusted.epoch() {
         json["ended"] = json!(epoch);
         text += &format!(
-            "\nEpoch {epoch}, whose keys signed this, is over: who has stolen them since could have made this file. To rule \
-             that out, ask a node: quorate query … --genesis FILE --trust FILE"
+            "\nEpoch {epoch}, whose validators signed this proof, has ended. An attacker who has stolen \
+             their keys since then could have forged it. To rule that out, query a node: quorate query … \
+             --genesis FILE --trust FILE"
         );
     }
     Ok(output.answer(&text, &json)?)
@@ -170,7 +176,7 @@ pub(super) fn file_in_words(value: &Value) -> Option<String> {
     let time = TimestampMs(value["written_ms"].as_u64()?).utc();
     let form = if file.encrypted { ", encrypted" } else { "" };
     let rows = [
-        ("what", format!("a {} of {} bytes{form}", value["kind"].as_str()?, file.size)),
+        ("content", format!("a {} of {} bytes{form}", value["kind"].as_str()?, file.size)),
         ("BLAKE3", file.digest.to_string()),
         ("written", format!("{time}, in block {}", file.written)),
         ("signed by", signers.iter().filter_map(Value::as_str).collect::<Vec<_>>().join("\n")),
@@ -182,7 +188,11 @@ pub(super) fn file_in_words(value: &Value) -> Option<String> {
 /// Of evidence that has been verified.
 fn check_copy(copy: &Path, saved: &SavedProof) -> Result<(), CliError> {
     let Some((_, file)) = saved.file().filter(|(_, file)| file.kind != Kind::Directory) else {
-        return Err(CliError::Usage("--file: this proof is not of a file that is there".to_owned()));
+        return Err(CliError::Usage(
+            "--file needs a proof of an existing file in a shared folder, as written by `quorate files \
+             evidence`"
+                .to_owned(),
+        ));
     };
     let mut hasher = blake3::Hasher::new();
     std::fs::File::open(copy)
@@ -191,12 +201,16 @@ fn check_copy(copy: &Path, saved: &SavedProof) -> Result<(), CliError> {
     if *hasher.finalize().as_bytes() == file.digest.0 {
         return Ok(());
     }
-    let hint =
-        if file.encrypted { ". That is encrypted: compare what the explorer gives for download" } else { "" };
+    let hint = if file.encrypted {
+        ". The stored file is encrypted, so compare the encrypted download from the explorer instead"
+    } else {
+        ""
+    };
     Err(CliError::in_file(
         copy,
         format!(
-            "it is not the file of the evidence, which has {} bytes and the BLAKE3 {}{hint}",
+            "this file does not match the proof, which describes a file of {} bytes with the BLAKE3 hash \
+             {}{hint}",
             file.size, file.digest
         ),
     ))
@@ -212,13 +226,15 @@ fn verify_fork(
         Unproven::Proof(ProofError::UnknownEpoch(_)) if fork.begins_at().epoch > trusted.epoch() => {
             let pin = fork.begins_at();
             CliError::Usage(format!(
-                "this evidence begins at epoch {}, not at genesis: ask a member for that epoch's set hash (the explorer's \
-                 page Validators has it), and give it as --trust {0}:HASH", pin.epoch
+                "this evidence starts at epoch {}, not at genesis, so it needs a trusted checkpoint. Ask a \
+                 member for the hash of that epoch's validator set, which is on the explorer's Validators \
+                 page, and pass --trust {0}:HASH",
+                pin.epoch
             ))
         }
         error => args.refusal(&args.file, error, trusted),
     })?;
-    let mut lines = vec![format!("The evidence holds. {}", fork_in_words(&forked))];
+    let mut lines = vec![format!("The evidence is valid. {}", fork_in_words(&forked))];
     lines.extend(
         forked
             .signed_both
@@ -227,8 +243,9 @@ fn verify_fork(
     );
     if forked.epoch > trusted.epoch() && trusted.pin_ahead().is_none_or(|pin| pin.epoch != forked.epoch) {
         lines.push(format!(
-            "These names follow from the file's own changes of seats, which a thief of older keys could make up. Before you \
-             blame anybody, check it with --trust {}:HASH from a member.",
+            "These names come from validator set changes in the file itself, which an attacker with older \
+             keys could forge. Before you accuse anyone, get a trusted checkpoint from a member and verify \
+             again with --trust {}:HASH.",
             forked.epoch
         ));
     }

@@ -32,122 +32,126 @@ use serde_json::{Value, json};
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum QueryCommand {
-    /// Check that the node answers; needs no token.
+    /// Check that the node responds, without needing an API token.
     Live {
         #[command(flatten)]
         node: NodeAddress,
     },
-    /// The node's height, epoch and view, and whether it votes.
+    /// Show the node's height, epoch and view, and whether it votes.
     Status {
         #[command(flatten)]
         node: NodeAddress,
     },
-    /// Which blocks the node keeps, its bases, and how far it has caught up.
+    /// Show the stored blocks, state snapshots and catch-up progress.
     Sync {
         #[command(flatten)]
         node: NodeAddress,
     },
-    /// A block with the signatures that prove it.
+    /// Show a block and the validators that signed it.
     Block {
-        /// Its height [default: the latest].
+        /// The block's height [default: the latest].
         height: Option<u64>,
         #[command(flatten)]
         node: NodeAddress,
         #[command(flatten)]
         trust: Trust,
     },
-    /// A committed transaction.
+    /// Show a committed transaction and its receipt.
     Tx {
-        /// Its id.
+        /// The transaction's id.
         id: TransactionId,
         #[command(flatten)]
         node: NodeAddress,
         #[command(flatten)]
         trust: Trust,
     },
-    /// An account.
+    /// Show an account's balances, keys, roles and remaining quota.
+    ///
+    /// The quota is counted in work units. A work unit measures the cost of processing a transaction, much
+    /// like gas in Ethereum, except that nobody buys it.
     Account {
-        /// Its address.
+        /// The account's address.
         address: AccountId,
         #[command(flatten)]
         node: NodeAddress,
         #[command(flatten)]
         trust: Trust,
     },
-    /// An asset.
+    /// Show an asset's symbol, issuer and supply.
     Asset {
-        /// Its id.
+        /// The asset's id.
         id: AssetId,
         #[command(flatten)]
         node: NodeAddress,
         #[command(flatten)]
         trust: Trust,
     },
-    /// A data entry.
+    /// Show a data entry, which is a key and value that an account stores.
     Data {
-        /// The account whose namespace it is in.
+        /// The address of the account whose namespace contains the entry.
         namespace: AccountId,
-        /// Its key, as text.
+        /// The entry's key, as text.
         key: String,
         #[command(flatten)]
         node: NodeAddress,
         #[command(flatten)]
         trust: Trust,
     },
-    /// The validators of the next height.
+    /// Show the current validator set.
     Validators {
         #[command(flatten)]
         node: NodeAddress,
         #[command(flatten)]
         trust: Trust,
     },
-    /// The history of the seats, newest first: who joined, left or got new keys.
+    /// List validator set changes and key rotations, newest first.
     Epochs {
-        /// Only epochs before this one.
+        /// List only the epochs before this one.
         #[arg(long, value_name = "EPOCH")]
         before: Option<u64>,
-        /// How many, at most 100.
+        /// The maximum number of results, up to 100.
         #[arg(long, default_value_t = 30, value_name = "COUNT")]
         limit: u32,
         #[command(flatten)]
         node: NodeAddress,
     },
-    /// The chain's parameters.
+    /// Show the current chain parameters.
     Params {
         #[command(flatten)]
         node: NodeAddress,
         #[command(flatten)]
         trust: Trust,
     },
-    /// The node's peers.
+    /// List the node's connected peers.
     Peers {
         #[command(flatten)]
         node: NodeAddress,
     },
-    /// Transactions that wait for a block.
+    /// List pending transactions in the node's mempool.
     Mempool {
         #[command(flatten)]
         node: NodeAddress,
     },
-    /// Committed transactions that match conditions, newest first.
+    /// Search committed transactions, newest first.
     Search {
-        /// Conditions, as in "account = quorate1… AND type = transferred AND height > 100" [default: all transactions].
+        /// A filter, such as "account = quorate1… AND type = transferred AND height > 100" [default: all
+        /// transactions].
         #[arg(default_value = "", hide_default_value = true)]
         query: String,
-        /// Only transactions before this place in the chain.
+        /// List only transactions before this block height and optional transaction index.
         #[arg(long, value_name = "HEIGHT[.INDEX]")]
         before: Option<Cursor>,
-        /// How many, at most 100.
+        /// The maximum number of results, up to 100.
         #[arg(long, default_value_t = 30, value_name = "COUNT")]
         limit: u32,
         #[command(flatten)]
         node: NodeAddress,
     },
-    /// Call any method of the API, and print the answer as JSON. docs/API.md lists the methods.
+    /// Call any API method and print the response as JSON.
     Call {
-        /// Its name.
+        /// The method's name. The manual's API reference lists all methods.
         method: String,
-        /// Its parameters: a JSON object.
+        /// The method's parameters, as a JSON object.
         #[arg(default_value = "{}", value_parser = parameters)]
         params: Value,
         #[command(flatten)]
@@ -164,7 +168,7 @@ pub(crate) fn run(command: &QueryCommand, output: Output) -> Result<(), CliError
     match command {
         QueryCommand::Live { node } => {
             node.client()?.live()?;
-            Ok(output.answer("it answers", &json!({ "live": true }))?)
+            Ok(output.answer("the node is responding", &json!({ "live": true }))?)
         }
         QueryCommand::Status { node } => ask(node, &StatusOf {}, text_output::status, output),
         QueryCommand::Sync { node } => ask(node, &SyncOf {}, text_output::sync, output),
@@ -190,7 +194,7 @@ pub(crate) fn run(command: &QueryCommand, output: Output) -> Result<(), CliError
         }
         QueryCommand::Data { namespace, key, node, trust } => {
             let key = Bytes::<DATA_KEY_BYTES_MAX>::new(key.clone().into_bytes());
-            let key = key.map_err(|error| CliError::Usage(format!("the key: {error}")))?;
+            let key = key.map_err(|error| CliError::Usage(format!("invalid data entry key: {error}")))?;
             state(node, trust, Data::new(*namespace, key), text_output::data, output)
         }
         QueryCommand::Validators { node, trust } => validators(node, trust, output),
@@ -258,8 +262,11 @@ fn read<C: StateCall + Clone>(
     }
     let json: Value = node.client()?.call(C::METHOD, &json!(call))?;
     let answer = C::Answer::deserialize(&json);
-    let answer = answer
-        .map_err(|error| CliError::Usage(format!("the node's answer has an unexpected form: {error}")))?;
+    let answer = answer.map_err(|error| {
+        CliError::Usage(format!(
+            "cannot parse the node's response: {error}. The node may run an incompatible release"
+        ))
+    })?;
     let StateAnswer { value, height, timestamp_ms, .. } = answer;
     Ok(Read { value: Some(value), height, timestamp_ms, is_proven: false, json })
 }
@@ -314,7 +321,7 @@ fn validators(node: &NodeAddress, trust: &Trust, output: Output) -> Result<(), C
         }
         page += 1;
     }
-    show(&all, "set of validators", |set| Ok(text_output::validators(set)), output)
+    show(&all, "validator set", |set| Ok(text_output::validators(set)), output)
 }
 
 /// Prints what is proven of a block; `text` gives its time as well.
@@ -331,7 +338,7 @@ fn block<C: BlockCall>(
         }
         let (value, _) = node.client()?.ask(&call)?.split();
         let (at, text) = text(&value, &Units::of(node, trust)?, None);
-        return Ok(output.text(&format!("{text}made {} ago", age(at)))?);
+        return Ok(output.text(&format!("{text}created {} ago", age(at)))?);
     };
     if !output.is_json() {
         client = client.reporting(headers_left);
@@ -343,7 +350,7 @@ fn block<C: BlockCall>(
     }
     let (_, text) = text(&found.value, &Units::of(node, trust)?, Some(client.trusted()));
     Ok(output.text(&format!(
-        "{text}proven for height {}, made {} ago",
+        "{text}proven for height {}, created {} ago",
         found.height,
         age(found.timestamp_ms)
     ))?)
@@ -352,8 +359,9 @@ fn block<C: BlockCall>(
 /// A line for every 10,000 headers; a page has 100.
 fn headers_left(left: u64) {
     if left >= 10_000 && left % 10_000 < 100 {
-        Output::new(false)
-            .progress(&format!("tying the block to the known end of its epoch: {left} headers to go"));
+        Output::new(false).progress(&format!(
+            "verifying the headers from this block to the end of its epoch: {left} remaining"
+        ));
     }
 }
 

@@ -13,22 +13,27 @@ use std::convert::Infallible;
 use std::path::PathBuf;
 use std::time::Duration;
 
-/// Keep a validator's consensus key and vote record apart from its node, and sign for one node at a time.
+/// Run a remote signer that holds a validator's keys.
 ///
-/// The node finds it by `quorate node --signer ADDRESS`, and needs no keys of its own. `quorate validator join` and `renew`
-/// work on the signer's folder. As for a node, files are named from HOME on.
+/// The signer keeps the consensus key, the network key and the vote log (double-sign protection) away from
+/// the node, and signs for one node at a time. Start the node with `quorate node --signer ADDRESS`.
+///
+/// Run `quorate validator join` and `renew` with the signer's directory as --home. Relative paths are
+/// resolved from that directory.
 #[derive(Debug, Args)]
 pub(crate) struct SignerArgs {
-    /// The folder that `quorate keys new` made, with genesis.json.
+    /// The signer's directory, which contains the keys from `quorate keys new` and genesis.json.
     #[arg(long, value_name = "DIR")]
     home: PathBuf,
-    /// The path of a Unix socket, for its owner and group; or `tls://ADDRESS:PORT`.
+    /// The address to listen on: `tls://ADDRESS:PORT`, or the path of a Unix socket that its owner and group
+    /// can use.
     #[arg(long, value_name = "ADDRESS")]
     listen: String,
-    /// For TLS: PEM file with the signer's certificate and, after it, its key.
+    /// For TLS: a PEM file with the signer's certificate followed by its private key.
     #[arg(long, value_name = "FILE")]
     signer_identity: Option<PathBuf>,
-    /// For TLS: PEM file with the authority that has certified the node, and nobody else.
+    /// For TLS: a PEM file with the certificate authority that signed the node's certificate. It must sign no
+    /// other certificates, because the signer accepts all of them.
     #[arg(long, value_name = "FILE")]
     signer_ca: Option<PathBuf>,
 }
@@ -41,9 +46,9 @@ pub(crate) fn run(args: &SignerArgs) -> Result<(), CliError> {
     let chain = load_genesis(&args.home)?.0.chain_id();
     let keys = LocalSigner::new(&args.home, chain).keys()?.consensus;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    runtime.map_err(CliError::system("cannot start the runtime"))?.block_on(async {
+    runtime.map_err(CliError::system("cannot start the async runtime"))?.block_on(async {
         let (stop, server) = (stop_signals()?, SignerServer::bind(&link, &args.home, chain).await?);
-        tracing::info!(%link, %chain, keys = keys.len(), "waiting for a node: quorate node --signer ADDRESS");
+        tracing::info!(%link, %chain, keys = keys.len(), "waiting for `quorate node --signer` to connect");
         tokio::select! {
             () = stop.received() => Ok(()),
             failed = server.run() => Ok(failed?),

@@ -30,10 +30,14 @@ const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
 /// How often `--now` looks how far the recovery is.
 const LOOK_EVERY: Duration = Duration::from_millis(50);
 
-/// Run a validator's node, and recover it by the clock: a clean start, a verified ledger, new keys.
+/// Run a validator with scheduled proactive recovery.
 ///
-/// At its first start it takes copies of program, configuration, genesis, tokens and TLS files; the node runs only from these. Seats take turns,
-/// so all members should give the same --every. RECOVERY.md says what this protects from.
+/// At regular intervals, the supervisor restarts the node from clean copies, has its ledger verified and
+/// rotates its keys. This removes an attacker who has compromised the node without being noticed.
+///
+/// At its first start, the supervisor copies the program, configuration, genesis document, API tokens and TLS
+/// files. The node runs only from these clean copies. Validators recover in turn, so all members should use
+/// the same --every.
 #[derive(Debug, Args)]
 #[command(
     arg_required_else_help = true,
@@ -43,52 +47,59 @@ const LOOK_EVERY: Duration = Duration::from_millis(50);
                       quorate supervise --dir <DIR> <--now|--show|--accept <WHAT>>"
 )]
 pub(crate) struct SuperviseArgs {
-    /// How often the seat recovers, as in `28d`; at least `10min`.
+    /// The interval between two recoveries of this validator, such as `28d`. The minimum is `10min`.
     #[arg(long, value_name = "TIME", value_parser = period, requires = "node")]
     every: Option<Period>,
-    /// The identity key, on a disk that is plugged in when the recovery asks. If the file is always there, this gives no
-    /// protection against an intruder.
+    /// The identity key file, on a removable disk that you attach when a recovery waits for it. A file that
+    /// is always present gives no protection against an attacker.
     #[arg(long, value_name = "FILE")]
     identity: Option<PathBuf>,
-    /// A command that signs its input with the identity key, as in `ssh vault quorate keys sign --identity FILE`.
+    /// A command that signs its standard input with the identity key, such as `ssh vault quorate keys sign
+    /// --identity FILE`.
     #[arg(long, value_name = "COMMAND")]
     sign_with: Option<String>,
-    /// The key file of the account that sends the new keys; any will do.
+    /// The key file of any account, which submits the key rotation transactions.
     #[arg(long, value_name = "FILE")]
     key: Option<PathBuf>,
-    /// Run the node as this user, or UID:GID. Without it, this gives no protection against an intruder.
+    /// Run the node as this user, given by name or as UID:GID. Without this option, recovery gives no
+    /// protection against an attacker.
     #[arg(long, value_name = "NAME")]
     user: Option<User>,
-    /// Give the node a fresh, read-only root folder with what is in this one; needs bwrap.
+    /// Run the node in a sandbox with a read-only root file system that has the contents of this directory.
+    /// Requires bwrap.
     #[arg(long, value_name = "DIR")]
     root: Option<PathBuf>,
-    /// The supervisor's own folder [default: HOME.supervisor, beside the node's].
+    /// The supervisor's own directory [default: HOME.supervisor, next to the node directory].
     #[arg(long, value_name = "DIR", required_unless_present = "node")]
     dir: Option<PathBuf>,
-    /// Another member's node, to send the new keys to if the own one is kept out of the network. It is not trusted.
+    /// The API address of another member's node, through which the key rotation is submitted if your own node
+    /// cannot connect to the network. The supervisor does not trust this node.
     #[arg(long, value_name = "URL")]
     via: Vec<String>,
-    /// The token that those want. The options for TLS hold for them as for the own node.
+    /// The API token for the nodes given with --via. The TLS options apply to them as well as to your own
+    /// node.
     #[arg(long, env = "QUORATE_VIA_TOKEN", value_name = "TOKEN", hide_env_values = true)]
     via_token: Option<String>,
-    /// Where the supervised node answers [default: where it listens].
+    /// The API address of the supervised node [default: its rpc_listen address].
     #[arg(long, value_name = "URL")]
     rpc: Option<String>,
     #[command(flatten)]
     credentials: Credentials,
-    /// Have the supervisor that runs in --dir recover now, whoever is missing; ends when that is done.
+    /// Make the supervisor in --dir start a recovery now, even if other validators are unavailable, and wait
+    /// until it ends.
     #[arg(long)]
     now: bool,
-    /// Show the last and the next recovery, without asking the node.
+    /// Show the last and the next recovery, without contacting the node.
     #[arg(long)]
     show: bool,
-    /// Accept the current program, config.toml, tokens.toml or the files that settings name as clean.
+    /// Replace the clean copies of the program, config.toml, tokens.toml or the files that settings name with
+    /// their current versions.
     ///
-    /// A new program must pass a trial run. Tokens, the `peers` setting and TLS files take effect while the node runs.
-    /// Everything else takes effect when the supervisor is restarted.
+    /// A new program must pass a trial run. Tokens, the `peers` setting and TLS files take effect while the
+    /// node runs. Everything else takes effect when the supervisor is restarted.
     #[arg(long, value_name = "WHAT", value_parser = ["program", "config", "tokens", "files"], value_delimiter = ',')]
     accept: Vec<String>,
-    /// The command that runs the node.
+    /// The command that runs the node, such as `quorate node --home DIR`.
     #[arg(last = true, value_name = "NODE", requires_all = ["every", "signs", "key"])]
     node: Vec<OsString>,
 }
@@ -129,11 +140,12 @@ struct Period {
 }
 
 fn period(text: &str) -> Result<Period, String> {
-    let every =
-        humantime::parse_duration(text).map_err(|error| format!("{error}; write it as in 28d or 12h"))?;
+    let every = humantime::parse_duration(text)
+        .map_err(|error| format!("{error}. Write a duration such as 28d or 12h"))?;
     let fits = (Duration::from_millis(KEYS_KEPT_MS)..=Duration::from_hours(10 * 366 * 24)).contains(&every);
     fits.then(|| Period { every, warning: ambiguity_warning("--every", text) }).ok_or_else(|| {
-        "from 10m, for which a seat keeps its keys, to 10y can be; --now recovers at once".to_owned()
+        "the interval must be between 10 minutes and 10 years. To start a recovery immediately, use --now"
+            .to_owned()
     })
 }
 
@@ -169,7 +181,7 @@ pub(crate) fn run(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
     let (Notice { supervised, waits, .. }, runs) = (Notice::read(&folder.clean())?, folder.lock()?.is_none());
     let (mut rows, mut json) = (supervised.rows(now()), json!(supervised));
     rows.extend(waits.clone().map(|what| ("waits", what)));
-    rows.extend((!runs).then(|| ("warning", "the supervisor does not run".to_owned())));
+    rows.extend((!runs).then(|| ("warning", "the supervisor is not running".to_owned())));
     (json["running"], json["waits"]) = (json!(runs), json!(waits));
     Ok(output.answer(&table(&rows), &json)?)
 }
@@ -193,7 +205,8 @@ fn recover_now(folder: &Directory, output: Output) -> Result<(), CliError> {
     }
     let dir = quoted(folder.path());
     Err(CliError::Usage(format!(
-        "the supervisor of {dir} does not run; its log says why. It recovers as soon as it is started"
+        "the supervisor of {dir} is not running. Check its log. The requested recovery begins when the \
+         supervisor is started"
     )))
 }
 
@@ -204,7 +217,10 @@ fn supervise(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
     let (Some(Period { every, warning }), Some(identity), Some(key), [program, arguments @ ..]) =
         (args.every, identity, &args.key, &args.node[..])
     else {
-        return refuse("--every, --key, the identity key and the node's command are needed");
+        return refuse(
+            "--every, --key, either --identity or --sign-with, and the node's command after -- are all \
+             required",
+        );
     };
     let (node, account) = (node_arguments(arguments)?, KeyFile::load(key, KeyKind::Account)?);
     let found = |path: &Path| path.canonicalize().map_err(CliError::file("find", path));
@@ -213,7 +229,7 @@ fn supervise(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
     let folder =
         Directory::make(&args.dir.clone().unwrap_or_else(|| home.with_added_extension("supervisor")))?;
     let Some(_lock) = folder.lock()? else {
-        return refuse(&format!("a supervisor runs in {} already", quoted(folder.path())));
+        return refuse(&format!("another supervisor is already running in {}", quoted(folder.path())));
     };
     cell.prepare(&folder)?;
     let node_options = flags(node);
@@ -221,7 +237,8 @@ fn supervise(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
     let settings = ConfigFile::load(&folder.clean())?.overridden_by(node_options);
     if settings.signer.is_some() {
         return refuse(
-            "this node has its keys with a signer, where a supervisor cannot make new ones: there, use `quorate validator renew`",
+            "cannot supervise a node that uses a remote signer, because the supervisor cannot rotate the \
+             signer's keys. Run `quorate validator renew` on the signer's machine instead",
         );
     }
     let _log = Log::start(&settings)?;
@@ -229,7 +246,7 @@ fn supervise(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
         tracing::warn!("{warning}");
     }
     for (file, blake3) in taken {
-        tracing::info!(file, blake3, dir = %folder.path().display(), "taken as clean");
+        tracing::info!(file, blake3, dir = %folder.path().display(), "stored a clean copy");
     }
     let client = |url: &str, access| Client::with_access(url, access)?.within(ANSWER_TIMEOUT);
     let own = args.credentials.access()?;
@@ -244,13 +261,13 @@ fn supervise(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
 fn node_arguments(arguments: &[OsString]) -> Result<NodeArgs, CliError> {
     if arguments.first().is_none_or(|first| first != "node") {
         return Err(CliError::Usage(
-            "after -- comes the node's own command: quorate node --home DIR".to_owned(),
+            "the command after -- must run a node, as in: quorate node --home DIR".to_owned(),
         ));
     }
     let read =
         without_empty(NodeArgs::augment_args(clap::Command::new("node"))).try_get_matches_from(arguments);
     read.and_then(|matches| NodeArgs::from_arg_matches(&matches))
-        .map_err(|error| CliError::Usage(format!("in the node's command: {}", gist(&error))))
+        .map_err(|error| CliError::Usage(format!("the node's command after -- is invalid: {}", gist(&error))))
 }
 
 /// As a shell finds it. A link stays one: an upgrade may point it elsewhere.

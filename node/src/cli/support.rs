@@ -29,19 +29,22 @@ const SHOWN: [&str; 5] = ["name", "index", "log", "retain_time", "trust"];
 /// Calls whose answers go in.
 const CALLS: [&str; 5] = ["status", "sync", "recovery", "net_info", "consensus_state"];
 
-/// Pack what helps to find a fault: versions, settings, the end of the log, metrics, and what `why` says.
+/// Collect diagnostic information in one file for a bug report.
 ///
-/// No key, token or ledger is read. The log and `why` name peers and their addresses: look into it before you hand it on. What
-/// cannot be had is left out, so it works for a node that is down, too.
+/// The bundle contains version information, redacted settings, the end of the log, the metrics and the output
+/// of `quorate why`. The command reads no keys, API tokens or ledger data. It leaves out anything that is
+/// unavailable, so it also works when the node is down.
+///
+/// The bundle names peers and their addresses, so review it before you share it.
 #[derive(Debug, Args)]
 pub(crate) struct SupportArgs {
-    /// The node's folder.
+    /// The node directory.
     #[arg(long, env = "QUORATE_HOME", value_name = "DIR")]
     home: PathBuf,
-    /// The file to write. An existing one is never overwritten.
+    /// The bundle to write. An existing file is never overwritten.
     #[arg(long, value_name = "FILE", default_value = "quorate-support.tar.gz")]
     out: PathBuf,
-    /// The node's log [default: HOME/node.log, else systemd's journal of the unit quorate].
+    /// The node's log file [default: HOME/node.log, or else the systemd journal of the unit quorate].
     #[arg(long, value_name = "FILE")]
     log_file: Option<PathBuf>,
     #[command(flatten)]
@@ -58,7 +61,7 @@ pub(crate) fn run(args: &SupportArgs, output: Output) -> Result<(), CliError> {
     let mut parts: Vec<Part> = vec![
         ("versions.txt".into(), Ok(versions(&args.home))),
         ("config.toml".into(), settings.and_then(|text| redacted(&text))),
-        ("log.txt".into(), log(args).map_err(|error| format!("{error}; name the log with --log-file"))),
+        ("log.txt".into(), log(args).map_err(|error| format!("{error}. Name the log file with --log-file"))),
     ];
     parts.extend(of_node(&args.node.client()?));
     let mut files: Vec<_> =
@@ -68,9 +71,12 @@ pub(crate) fn run(args: &SupportArgs, output: Output) -> Result<(), CliError> {
     files.extend((!missing.is_empty()).then(|| ("missing.txt", missing.join("\n") + "\n")));
     write_new(&args.out, |file| pack(&files, file).map_err(CliError::file("write", &args.out)))?;
     let names: Vec<_> = files.iter().map(|(name, _)| *name).collect();
-    let mut rows = vec![("bundle", args.out.display().to_string()), ("holds", names.join(", "))];
-    rows.extend(missing.iter().map(|why| ("lacks", why.clone())));
-    rows.push(("next", "look into it before you hand it on: it names peers and their addresses".to_owned()));
+    let mut rows = vec![("bundle", args.out.display().to_string()), ("files", names.join(", "))];
+    rows.extend(missing.iter().map(|why| ("absent", why.clone())));
+    rows.push((
+        "next",
+        "review the bundle before you share it, because it names peers and their addresses".to_owned(),
+    ));
     Ok(output.answer(
         &table(&rows),
         &json!({ "bundle": args.out.to_string_lossy(), "files": names, "missing": missing }),
@@ -86,14 +92,14 @@ fn versions(home: &Path) -> String {
         ("program", format!("quorate {VERSION}, {}", std::env::consts::ARCH)),
         ("kernel", line(Path::new("/proc/sys/kernel/osrelease"))),
         ("load", line(Path::new("/proc/loadavg"))),
-        ("folder", line(&home.join("data/chain"))),
+        ("ledger", line(&home.join("data/chain"))),
         ("disk", free.map_or_else(|error| error.to_string(), |bytes| format!("{bytes} bytes free"))),
     ])
 }
 
 /// Without comments; a parser's message would quote the file.
 fn redacted(settings: &str) -> Result<String, String> {
-    let mut settings: toml::Table = settings.parse().map_err(|_| "it is not TOML".to_owned())?;
+    let mut settings: toml::Table = settings.parse().map_err(|_| "the file is not valid TOML".to_owned())?;
     for (key, value) in &mut settings {
         if !(value.is_integer() || value.is_bool() || value.is_str() && SHOWN.contains(&key.as_str())) {
             *value = "redacted".into();
@@ -116,7 +122,7 @@ fn log(args: &SupportArgs) -> io::Result<String> {
         end = said.stdout;
     }
     if end.is_empty() {
-        Err(io::Error::other("none was found"))
+        Err(io::Error::other("the log is empty or was not found"))
     } else {
         Ok(String::from_utf8_lossy(&end).into_owned())
     }

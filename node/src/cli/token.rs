@@ -9,31 +9,33 @@ use std::path::PathBuf;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum TokenCommand {
-    /// Create a token and print it once. From then on, the node rejects clients without a token.
+    /// Create an API token and print its secret once.
     ///
-    /// A running node applies the change within a second. Under a supervisor, run `quorate supervise --accept tokens` too.
+    /// From then on, the node rejects clients without a token. A running node applies the change within a
+    /// second. Under a supervisor, also run `quorate supervise --accept tokens`.
     Add {
-        /// Who it is for.
+        /// A name for the token, such as the name of the application that uses it.
         name: String,
-        /// It may read.
+        /// Allow the token to read from the API.
         #[arg(long)]
         read: bool,
-        /// It may hand over transactions.
+        /// Allow the token to submit transactions.
         #[arg(long)]
         submit: bool,
         #[command(flatten)]
         home: Home,
     },
-    /// Revoke a token, and end its open event streams and WebSocket connections.
+    /// Revoke an API token.
     ///
-    /// A running node applies the change within a second. Under a supervisor, run `quorate supervise --accept tokens` too.
+    /// A running node applies the change within a second, and closes the token's event streams and WebSocket
+    /// connections. Under a supervisor, also run `quorate supervise --accept tokens`.
     Remove {
-        /// Who it was for.
+        /// The name of the token.
         name: String,
         #[command(flatten)]
         home: Home,
     },
-    /// List the tokens, without their secrets.
+    /// List the API tokens and their permissions, without their secrets.
     List {
         #[command(flatten)]
         home: Home,
@@ -42,7 +44,7 @@ pub(crate) enum TokenCommand {
 
 #[derive(Debug, Args)]
 pub(crate) struct Home {
-    /// The node's folder.
+    /// The node directory.
     #[arg(long, env = "QUORATE_HOME", value_name = "DIR")]
     home: PathBuf,
 }
@@ -51,7 +53,9 @@ pub(crate) fn run(command: &TokenCommand, output: Output) -> Result<(), CliError
     match command {
         TokenCommand::Add { name, read, submit, home } => {
             if !read && !submit {
-                return Err(CliError::Usage("say what it may: --read, --submit, or both".to_owned()));
+                return Err(CliError::Usage(
+                    "the token needs a permission. Pass --read, --submit or both".to_owned(),
+                ));
             }
             let secret = api_tokens::add(&home.home, name, *read, *submit)?;
             Ok(output.answer(&secret, &json!({ "name": name, "token": secret }))?)

@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 /// Whether the node is to be believed.
 #[derive(Debug, Default, Args)]
 pub(crate) struct Trust {
-    /// Believe only what is proven to follow from this genesis document.
+    /// Verify the node's responses as a light client, with proofs that lead back to this genesis document.
     #[arg(long, value_name = "FILE")]
     genesis: Option<PathBuf>,
     #[command(flatten)]
@@ -58,9 +58,14 @@ impl Trust {
 /// What is known beside the genesis document.
 #[derive(Debug, Default, Args)]
 pub(crate) struct Anchors {
-    /// Guard against stolen keys of past epochs; give either or both. EPOCH:HASH, as a member reads it out (quorate validator
-    /// status): refuse other validators for that epoch, and all that was signed before it. FILE: remember there how the
-    /// validators change, and start from there the next time; `query` makes it if it is not there.
+    /// A trusted checkpoint or a trust file, to protect against stolen validator keys of past epochs. You can
+    /// give one of each.
+    ///
+    /// EPOCH:HASH is a checkpoint from a member who runs `quorate validator status`. Any other validator set
+    /// for that epoch is rejected, and so is everything signed in earlier epochs.
+    ///
+    /// FILE stores the verified validator set changes, and later commands continue from them. `quorate query`
+    /// creates the file if it does not exist.
     #[arg(long, value_name = "EPOCH:HASH|FILE", requires = "genesis")]
     trust: Vec<PathBuf>,
 }
@@ -74,7 +79,9 @@ impl Anchors {
         let mut trusted = file.as_ref().map_or(Ok(first), TrustFile::load)?;
         if let Some(pin) = pin {
             let source = path.filter(|_| pin.epoch.0 > 0).unwrap_or(genesis).display();
-            trusted = trusted.pinned(pin).map_err(|error| CliError::Usage(format!("by {source} {error}")))?;
+            trusted = trusted.pinned(pin).map_err(|error| {
+                CliError::Usage(format!("the checkpoint given with --trust conflicts with {source}: {error}"))
+            })?;
         }
         Ok((trusted, file))
     }
@@ -94,13 +101,15 @@ impl Anchors {
                 // A slip in a pin must not make a file of that name, and guard against nothing.
                 Err(error) if resembles_pin(&text) && !given.exists() => {
                     return Err(CliError::Usage(format!(
-                        "--trust {text}: {error}. If it is a file, put ./ before it"
+                        "--trust {text}: {error}. If you meant a file, put ./ before its name"
                     )));
                 }
                 Err(_) => file.replace(given.as_path()).is_some(),
             };
             if twice {
-                return Err(CliError::Usage("--trust takes one EPOCH:HASH and one FILE at most".to_owned()));
+                return Err(CliError::Usage(
+                    "--trust accepts at most one EPOCH:HASH and one FILE".to_owned(),
+                ));
             }
         }
         Ok((pin, file))
@@ -131,10 +140,11 @@ impl Anchors {
         let written = write_out(&path, text.as_bytes(), is_older);
         let next = match &written {
             Ok(()) => format!(
-                "Give the evidence to the members, who check it with: quorate proof verify {} --genesis genesis.json{pin}",
+                "Send the evidence to the members. They can verify it with: quorate proof verify {} \
+                 --genesis genesis.json{pin}",
                 path.display()
             ),
-            Err(error) => format!("The evidence is not kept: {error}"),
+            Err(error) => format!("The evidence could not be saved: {error}"),
         };
         Ok(CliError::Fork { message: format!("{finding}\n{next}"), evidence: written.ok().map(|()| path) })
     }

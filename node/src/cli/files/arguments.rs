@@ -17,7 +17,8 @@ use std::time::Duration;
 #[derive(Debug, Args)]
 #[command(mut_arg("genesis", |genesis| genesis.required(true).env("QUORATE_GENESIS")))]
 pub(crate) struct Network {
-    /// A node to ask. Name several: the next is asked when one fails or lies.
+    /// The API address of a node. If you name several, the next one is used when a node fails or returns an
+    /// invalid proof.
     #[arg(
         long,
         env = "QUORATE_RPC",
@@ -30,16 +31,17 @@ pub(crate) struct Network {
     pub(super) credentials: Credentials,
     #[command(flatten)]
     pub(super) trust: Trust,
-    /// How long an operation waits for a node or a quorum. A write that has waited so long may still be committed.
+    /// The time that an operation waits for a node or for a quorum before it fails. A write that has timed
+    /// out may still be committed later.
     #[arg(long, value_name = "TIME", default_value = "60s", value_parser = parse_patience)]
     pub(super) patience: Duration,
 }
 
 pub(crate) fn parse_patience(text: &str) -> Result<Duration, String> {
-    let time =
-        humantime::parse_duration(text).map_err(|error| format!("{error}; write it as in 60s or 10m"))?;
+    let time = humantime::parse_duration(text)
+        .map_err(|error| format!("{error}. Write a duration such as 60s or 10m"))?;
     let is_sound = (1..=86_400).contains(&time.as_secs());
-    if is_sound { Ok(time) } else { Err("at least a second, at most a day".to_owned()) }
+    if is_sound { Ok(time) } else { Err("the duration must be between one second and one day".to_owned()) }
 }
 
 impl Network {
@@ -52,23 +54,34 @@ impl Network {
     pub(super) fn first<T>(&self, ask: impl Fn(Client) -> Result<T, CliError>) -> Result<T, CliError> {
         let access = self.credentials.access()?;
         let mut answers = self.rpc.iter().map(|url| ask(Client::with_access(url, access.clone())?));
-        let first = answers.next().unwrap_or_else(|| Err(CliError::Usage("--rpc: name a node".to_owned())));
+        let first = answers
+            .next()
+            .unwrap_or_else(|| Err(CliError::Usage("no node was given. Pass --rpc URL".to_owned())));
         first.or_else(|error| answers.find_map(Result::ok).ok_or(error))
     }
 
     pub(super) fn trusted(&self) -> Result<LightClient, CliError> {
         let client = self.first(|node| self.trust.verifying(node))?;
-        Ok(client.ok_or_else(|| CliError::Usage("--genesis is needed".to_owned()))?.trusted().clone())
+        Ok(client
+            .ok_or_else(|| {
+                CliError::Usage(
+                    "--genesis is required, because all responses of the nodes are verified against it"
+                        .to_owned(),
+                )
+            })?
+            .trusted()
+            .clone())
     }
 }
 
 /// Which folder, and by which keys.
 #[derive(Debug, Args)]
 pub(crate) struct FolderArgs {
-    /// The folder's address, as `quorate files init` has printed it.
+    /// The shared folder's address, as printed by `quorate files init`.
     #[arg(long, env = "QUORATE_FOLDER", value_name = "ADDRESS")]
     pub(super) folder: AccountId,
-    /// A writer's key file; repeat it where several must sign [default: only read].
+    /// The key file of a writer. Repeat the option if several writers must sign. Without it, the folder is
+    /// read-only.
     #[arg(long = "key", value_name = "FILE")]
     pub(super) keys: Vec<PathBuf>,
     #[command(flatten)]

@@ -26,16 +26,18 @@ const LOOK_EVERY: Duration = Duration::from_millis(200);
 struct RelayArgs {
     #[command(flatten)]
     folder: FolderArgs,
-    /// Opening sees whatever was committed before, anywhere. Name a quorum of the validators, better all, by --rpc.
+    /// Make every opened file reflect all writes that were committed before, from any machine. With --rpc,
+    /// name at least a quorum of the validators, and preferably all.
     #[arg(long)]
     strict: bool,
-    /// Encrypt what is written, and decrypt what is read, with this identity of the program `age`. Names stay readable.
+    /// An identity file of the program `age`, with which file contents are encrypted and decrypted. File
+    /// names are not encrypted.
     #[arg(long, value_name = "FILE")]
     age: Option<PathBuf>,
-    /// Somebody else who can decrypt it; repeat it.
+    /// An additional `age` recipient who can decrypt the files that you write. Repeat the option for several.
     #[arg(long, value_name = "age1…", requires = "age")]
     age_to: Vec<String>,
-    /// What is logged, as in warn or debug.
+    /// The log filter, such as `warn` or `debug`.
     #[arg(
         long,
         env = "QUORATE_LOG",
@@ -47,7 +49,7 @@ struct RelayArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct MountArgs {
-    /// An empty directory; it is made if it is not there.
+    /// The mount point. It must be an empty directory, and is created if it does not exist.
     place: PathBuf,
     #[command(flatten)]
     relay: RelayArgs,
@@ -55,13 +57,16 @@ pub(crate) struct MountArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct ServeArgs {
-    /// Where WebDAV and the pages listen. Whoever is served writes with your key.
+    /// The address on which to serve WebDAV and the web pages. Every client that is served can write with
+    /// your key.
     #[arg(long, value_name = "ADDRESS:PORT", default_value = "127.0.0.1:26900")]
     listen: SocketAddr,
-    /// Ask for the password in this file, with any name. Needed where others can reach the address.
+    /// Require the password in the first line of this file, with any user name. This is mandatory if other
+    /// machines can reach the address.
     #[arg(long, value_name = "FILE")]
     password_file: Option<PathBuf>,
-    /// Serve NFS version 3 as well, to every user of this machine, as in 127.0.0.1:26949.
+    /// Also serve NFS version 3 on this address, such as 127.0.0.1:26949. Every user of this machine can
+    /// access it.
     #[arg(long, value_name = "ADDRESS:PORT")]
     nfs: Option<SocketAddrV4>,
     #[command(flatten)]
@@ -93,8 +98,10 @@ impl RelayArgs {
             loop {
                 match sweeper.folder().sweep(SWEEP_AFTER) {
                     Ok(0) | Err(FileError::NotWriter | FileError::Frozen) => {}
-                    Ok(count) => tracing::info!(count, "gave back the space of unfinished uploads"),
-                    Err(error) => tracing::warn!(%error, "unfinished uploads stay until the next sweep"),
+                    Ok(count) => tracing::info!(count, "freed the storage of unfinished uploads"),
+                    Err(error) => {
+                        tracing::warn!(%error, "cannot clean up unfinished uploads. Retrying later")
+                    }
                 }
                 std::thread::sleep(SWEEP_AFTER);
             }
@@ -103,7 +110,7 @@ impl RelayArgs {
             .name("sweep".into())
             .spawn(sweep)
             .map_err(CliError::system("cannot start a thread"))?;
-        let runtime = Runtime::new().map_err(CliError::system("cannot start threads"))?;
+        let runtime = Runtime::new().map_err(CliError::system("cannot start the async runtime"))?;
         let done = work(&runtime, relay, rights);
         runtime.shutdown_timeout(LEFT_OVER_TIMEOUT);
         done
@@ -114,14 +121,16 @@ impl RelayArgs {
 fn prepare(place: &Path) -> Result<(), CliError> {
     match place.read_dir().map(|mut names| names.next().is_none()) {
         Ok(true) => Ok(()),
-        Ok(false) => {
-            Err(CliError::Usage(format!("{} is not empty: name another directory", place.display())))
-        }
+        Ok(false) => Err(CliError::Usage(format!(
+            "cannot mount on {}, because it is not empty. Choose an empty directory",
+            place.display()
+        ))),
         Err(error) if error.kind() == std::io::ErrorKind::NotConnected => Err(CliError::Usage(format!(
-            "a relay that has died is still mounted there: fusermount3 -u {}",
+            "the directory is still mounted by a process that has exited. Unmount it first with: \
+             fusermount3 -u {}",
             quoted(place)
         ))),
-        Err(_) => std::fs::create_dir_all(place).map_err(CliError::file("make the directory", place)),
+        Err(_) => std::fs::create_dir_all(place).map_err(CliError::file("create the directory", place)),
     }
 }
 
@@ -138,8 +147,8 @@ pub(super) fn mount(MountArgs { place, relay: args }: &MountArgs, output: Output
         let signals = runtime.block_on(async { stop_signals() })?;
         let mounted = fuse::mount(relay, place).map_err(|error| {
             CliError::Usage(format!(
-                "cannot mount {}: {error}. It needs /dev/fuse and fusermount3 (Debian: apt-get install fuse3); \
-                 quorate files serve needs neither",
+                "cannot mount {}: {error}. Mounting needs /dev/fuse and fusermount3 (on Debian: apt-get \
+                 install fuse3). `quorate files serve` needs neither",
                 place.display()
             ))
         })?;
@@ -154,14 +163,16 @@ pub(super) fn mount(MountArgs { place, relay: args }: &MountArgs, output: Output
             tokio::select! { () = signals.received() => (), () = unmounted => () }
         });
         end_soon();
-        mounted.unmount().map_err(CliError::system("it was still in use; what was not closed is not written"))
+        mounted.unmount().map_err(CliError::system(
+            "cannot unmount the folder cleanly, so changes to files that were still open are lost",
+        ))
     })
 }
 
 pub(super) fn serve(args: &ServeArgs, output: Output) -> Result<(), CliError> {
     let password = args.password_file.as_deref().map(read_password).transpose()?;
     let refused =
-        |address: SocketAddr| move |error| CliError::Usage(format!("cannot listen at {address}: {error}"));
+        |address: SocketAddr| move |error| CliError::Usage(format!("cannot listen on {address}: {error}"));
     args.relay.run(|runtime, relay, rights| {
         runtime.block_on(async {
             let signals = stop_signals()?;
@@ -173,12 +184,12 @@ pub(super) fn serve(args: &ServeArgs, output: Output) -> Result<(), CliError> {
             let mut rows = vec![("WebDAV, browser", format!("http://{address}/"))];
             if let Some(at) = args.nfs {
                 let nfs = nfs::bind(relay, at).await.map_err(refused(at.into()))?;
-                tokio::spawn(async move { nfs.await.inspect_err(|error| tracing::error!(%error, "NFS is not served any more")) });
+                tokio::spawn(async move { nfs.await.inspect_err(|error| tracing::error!(%error, "the NFS server has stopped")) });
                 rows.push(("NFS", nfs_mount_command(at)));
             }
             let text = format!("{}ready: the folder is served, {rights}; Ctrl-C stops that", table(&rows));
             output.answer(&text, &json!({ "folder": args.relay.folder.folder, "url": format!("http://{address}/"), "nfs": args.nfs }))?;
-            webdav.await.map_err(CliError::system("cannot serve"))
+            webdav.await.map_err(CliError::system("the WebDAV server failed"))
         })
     })
 }
@@ -199,5 +210,5 @@ fn read_password(path: &Path) -> Result<String, CliError> {
     let password = text.lines().next().filter(|line| !line.is_empty());
     password
         .map(str::to_owned)
-        .ok_or_else(|| CliError::in_file(path, "its first line is the password, and is empty"))
+        .ok_or_else(|| CliError::in_file(path, "the first line must contain the password, but it is empty"))
 }

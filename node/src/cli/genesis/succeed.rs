@@ -21,36 +21,41 @@ use std::fs::File;
 use std::io::{BufWriter, ErrorKind};
 use std::path::{Path, PathBuf};
 
-const COMPLETE: &str =
-    "every block that the old chain certified is in it, and that chain can certify no more";
-const START: &str = "once all have read out the same chain id, each puts genesis.json, genesis.state and\n\
-                     genesis.history into its new folder and starts: quorate node --home NEW";
+const COMPLETE: &str = "the successor includes every block that the old chain committed, and the old chain \
+                        can commit no more";
+const START: &str = "compare the chain id with all other members. Then copy genesis.json, genesis.state \
+                     and\ngenesis.history into the new node directory, and run: quorate node --home NEW";
 
 #[derive(Debug, Args)]
 pub(crate) struct SucceedArgs {
-    /// The survivors' seals and the new members' cards; also archives and folders of stopped nodes, for their blocks.
+    /// The surviving validators' final signed statements (*.seal) and the new validators' descriptors. You
+    /// can also list block archives and directories of stopped nodes as additional sources of blocks.
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
-    /// Your stopped node's folder on the old chain, or a folder with only its genesis.json. Its ledger takes in the certified
-    /// blocks that it lacks.
+    /// Your stopped node's directory on the old chain, or a directory with only the old genesis.json. The
+    /// command adds any missing committed blocks to the ledger in it.
     #[arg(long, value_name = "DIR")]
     old: PathBuf,
-    /// How many of the seals may lie, or come from a backup: each asks for one seal more.
+    /// The number of final signed statements that may be dishonest or made from a backup. Each one raises the
+    /// number of required statements by one.
     #[arg(long, value_name = "N", default_value_t = 0)]
     liars: u16,
-    /// Go on with fewer seals than make sure that nothing is lost. The document says so for ever.
+    /// Continue with too few final signed statements, although committed blocks may be lost. The genesis
+    /// document records this permanently.
     #[arg(long)]
     too_few_seals: bool,
-    /// JSON file with the parameters that the new chain changes. All others keep the values of the old chain.
+    /// A JSON file with the chain parameters to change. All others keep their values from the old chain.
     #[arg(long, value_name = "FILE")]
     parameters: Option<PathBuf>,
-    /// What people call the chain [default: as the old one].
+    /// The display name of the new chain [default: the old chain's name].
     #[arg(long)]
     name: Option<String>,
-    /// The chain's time at height 0, after the old chain's last block [default: now].
+    /// The genesis time in milliseconds since 1970 UTC, which must be after the old chain's last block
+    /// [default: now].
     #[arg(long, value_name = "MS")]
     timestamp_ms: Option<u64>,
-    /// The document to write; must not be there yet. Beside genesis.json come genesis.state and genesis.history.
+    /// The genesis document to write, such as genesis.json. The command also writes genesis.state and
+    /// genesis.history next to it. Existing files are never overwritten.
     #[arg(long, value_name = "FILE")]
     pub(super) out: PathBuf,
 }
@@ -100,12 +105,12 @@ impl Found {
         let whole = if self.has_history {
             "verified"
         } else {
-            "is not there: the explorer will not show the old blocks"
+            "is missing, so the explorer will not show the old chain's blocks"
         };
         let (checked, next) = if self.is_derived {
-            ("against the seals and the old ledger", START)
+            ("against the final signed statements and the old ledger", START)
         } else {
-            ("NOT against the seals: what it says of the old chain is its maker's word", "")
+            ("NOT against the final signed statements, so its claims about the old chain are unverified", "")
         };
         let check = format!(
             "each member checks: quorate genesis check {} *.seal *.card.json --old HOME\n{next}",
@@ -118,7 +123,7 @@ impl Found {
         rows.extend([
             ("succeeds", format!("{}, chain {}", &*old.name, old.chain)),
             ("last block", format!("{}, {}", old.height, old.block)),
-            ("sealed by", format!("{names}; {} needed, with --liars {}", old.seals_needed, old.liars)),
+            ("statements", format!("from {names} ({} needed with --liars {})", old.seals_needed, old.liars)),
             verdict,
             (
                 "state",
@@ -134,8 +139,10 @@ impl Found {
 
 fn missing(last: Height) -> String {
     format!(
-        "too few seals. Blocks above {last} may have been committed and told to clients; they are not in it.\n\
-         Ask clients for receipts above height {last}. If lost keys turn up, destroy them: they can go on with the old chain"
+        "too few final signed statements. Blocks above {last} may have been committed, and are not \
+         included.\n\
+         Ask clients for receipts above height {last}. If lost keys are found, destroy them, because they \
+         could continue the old chain"
     )
 }
 
@@ -143,13 +150,18 @@ fn missing(last: Height) -> String {
 pub(super) fn make(args: &SucceedArgs, output: Output) -> Result<(Genesis, Found), CliError> {
     let (state_path, history_path) = (args.out.with_extension("state"), args.out.with_extension("history"));
     if [&state_path, &history_path].contains(&&args.out) {
-        return Err(CliError::Usage("--out names the document, as in genesis.json".to_owned()));
+        return Err(CliError::Usage(
+            "--out cannot end in .state or .history. Give the name of the genesis document, such as \
+             genesis.json"
+                .to_owned(),
+        ));
     }
     [&args.out, &state_path, &history_path].into_iter().try_for_each(|path| check_out(path, |_| false))?;
     let remains = Inputs::sort(&args.files)?;
     if remains.cards.is_empty() {
         return Err(CliError::Usage(
-            "there is no card among the files: each member of the new chain makes one by `quorate keys new`"
+            "none of the files is a validator descriptor. Each member of the new chain creates one with \
+             `quorate keys new`"
                 .to_owned(),
         ));
     }
@@ -179,7 +191,11 @@ pub(super) fn make(args: &SucceedArgs, output: Output) -> Result<(Genesis, Found
         write_history(&old.opened.reader, &above, history_file.as_file(), &mut meter)
             .and_then(|()| History::open(history_file.reopen()?, last)?.verify(&mut meter))
             .map_err(|error| {
-                of_history(&history_path, error, "Look for damage in the old ledger: quorate ledger verify")
+                of_history(
+                    &history_path,
+                    error,
+                    "Check the old ledger for damage with `quorate ledger verify`",
+                )
             })?;
     }
     meter.clear();
@@ -202,12 +218,18 @@ fn warnings(outcome: &ChainEnd, cards: &[Card]) -> Vec<String> {
             .iter()
             .any(|card| card.validator.name == old.name && card.validator.organisation != old.organisation)
     });
-    let moved = moved.map(|old| format!(
-        "warning: the card of {} names a new organisation; its accounts stay with the old one. To keep that: quorate keys new --organisation {}",
-        &*old.name, old.organisation
-    ));
+    let moved = moved.map(|old| {
+        format!(
+            "warning: the descriptor of {} names a new organisation, but the member's accounts stay in the \
+             old one. To keep the old one, create the descriptor with: quorate keys new --organisation {}",
+            &*old.name, old.organisation
+        )
+    });
     let given_up = outcome.given_up.map(|height| {
-        format!("warning: blocks up to {height} were prepared, but a body is in no seal; they are left out")
+        format!(
+            "warning: blocks up to height {height} were prepared, but are left out of the successor, \
+             because no final signed statement contains the transactions of one of them"
+        )
     });
     moved.chain(given_up).collect()
 }
@@ -218,7 +240,8 @@ fn check_time(time: TimestampMs, last: TimestampMs) -> Result<(), CliError> {
         return Ok(());
     }
     Err(CliError::Usage(format!(
-        "the new chain's time, {time} ms, must be after the old one's last block, {last} ms: make it with a later --timestamp-ms"
+        "the new genesis time ({time} ms) must be after the old chain's last block ({last} ms). Create the \
+         document with a later --timestamp-ms"
     )))
 }
 
@@ -241,9 +264,17 @@ pub(super) fn check(
     let usage = |text: &str| Err(CliError::Usage(text.to_owned()));
     let said = match (genesis.predecessor(), old, remains.are_only_cards()) {
         (None, None, true) => return Ok(None),
-        (None, ..) => return usage("this document succeeds no chain: it is checked against cards only"),
+        (None, ..) => {
+            return usage(
+                "this genesis document is not for a successor chain, so it can be checked only against \
+                 validator descriptors. Leave out --old and all other files",
+            );
+        }
         (Some(_), None, false) => {
-            return usage("seals are checked on a ledger of the old chain: name your old folder by --old");
+            return usage(
+                "checking final signed statements needs a ledger of the old chain. Pass your old node \
+                 directory with --old",
+            );
         }
         (Some(said), ..) => said,
     };
@@ -252,7 +283,7 @@ pub(super) fn check(
         let mut old = OldChain::open(home, remains, &mut meter, output)?;
         if old.genesis.chain_id() != said.chain {
             return usage(&format!(
-                "--old must name a folder of chain {}, which the document succeeds",
+                "--old must name a node directory of chain {}, which this genesis document succeeds",
                 said.chain
             ));
         }
@@ -266,7 +297,8 @@ pub(super) fn check(
         Err(error) if error.kind() == ErrorKind::NotFound => false,
         file => {
             let verify = || History::open(file?, last_block(said))?.verify(&mut meter);
-            verify().map_err(|error| of_history(&history, error, "Copy it again from a member"))?;
+            verify()
+                .map_err(|error| of_history(&history, error, "Copy the file again from another member"))?;
             true
         }
     };
@@ -280,11 +312,13 @@ fn same(said: &Predecessor, own: &Predecessor) -> Result<(), CliError> {
     }
     let (said, own) = (json!(said), json!(own));
     let fields = said.as_object().into_iter().flatten().filter(|(name, value)| own[name] != **value);
-    let lines: Vec<_> =
-        fields.map(|(name, value)| format!("  {name}: it says {value}, yours give {}", own[name])).collect();
+    let lines: Vec<_> = fields
+        .map(|(name, value)| format!("  {name}: the document has {value}, but your files give {}", own[name]))
+        .collect();
     Err(CliError::Usage(format!(
-        "the document does not follow from these seals and blocks:\n{}\n\
-         Do not start from it. Get the seals and archives that its maker had; if you have more, have it made anew from all",
+        "the genesis document does not follow from these final signed statements and blocks:\n\
+         {}\nDo not start a node from it. Get the statements and archives that its author used. If you \
+         have additional ones, ask for a new document that is created from all of them",
         lines.join("\n")
     )))
 }

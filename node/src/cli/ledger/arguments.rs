@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 
 #[derive(Debug, Args)]
 pub(crate) struct HomeArgs {
-    /// The node's folder: genesis.json, data/. The node must not be running.
+    /// The node directory, which contains genesis.json and data/. The node must be stopped.
     #[arg(long, env = "QUORATE_HOME", value_name = "DIR")]
     pub(super) home: PathBuf,
 }
@@ -33,6 +33,6 @@ pub(crate) fn genesis_state(document: &Path) -> Result<GenesisState, CliError> {
 pub(crate) fn height(text: &str) -> Result<Height, String> {
     match text.parse() {
         Ok(height) if height > 0 => Ok(Height(height)),
-        _ => Err("not a height: heights are numbers from 1".into()),
+        _ => Err("expected a block height, which is a whole number of at least 1".into()),
     }
 }

@@ -20,16 +20,18 @@ use std::path::{Path, PathBuf};
 pub(crate) struct ExportArgs {
     #[command(flatten)]
     home: HomeArgs,
-    /// The archive to write, or `-` for standard output. An existing file is never overwritten.
+    /// The archive file to write, or `-` for standard output. An existing file is never overwritten.
     #[arg(long, value_name = "FILE|-")]
     to: PathBuf,
-    /// The first height [default: the first that is kept, or that of the archive].
+    /// The first height to export [default: the oldest block in the ledger, or the start of the resumed
+    /// archive].
     #[arg(long, value_name = "HEIGHT", value_parser = height)]
     from: Option<Height>,
-    /// The last height [default: the ledger's last].
+    /// The last height to export [default: the latest block].
     #[arg(long, value_name = "HEIGHT", value_parser = height)]
     to_height: Option<Height>,
-    /// Continue an existing archive after its last whole block.
+    /// Append to the archive after its last complete block, or create it if it does not exist. With this
+    /// option, an interrupted export keeps the blocks that it has written.
     #[arg(long)]
     resume: bool,
 }
@@ -38,7 +40,9 @@ pub(super) fn run(args: &ExportArgs, output: Output) -> Result<(), CliError> {
     let genesis = args.home.genesis()?;
     let to_stdout = args.to.as_os_str() == "-";
     if to_stdout && args.resume {
-        return Err(CliError::Usage("standard output can't be resumed; name a file".into()));
+        return Err(CliError::Usage(
+            "--resume does not work with standard output. Use --to to name a file".into(),
+        ));
     }
     let range = Range { from: args.from, to: args.to_height };
     let opened = Ledger::open(&args.home.data(), &genesis).map_err(locked)?;
@@ -56,7 +60,7 @@ pub(super) fn run(args: &ExportArgs, output: Output) -> Result<(), CliError> {
         let _ = std::fs::remove_file(&args.to);
     }
     if to_stdout && exported.as_ref().is_err_and(is_of_closed_pipe) {
-        output.progress("the reader has ended: the archive goes up to where it has read");
+        output.progress("the receiving program closed the pipe, so the export stopped early");
         return Ok(());
     }
     let exported = exported.map_err(explain)?;
@@ -64,7 +68,7 @@ pub(super) fn run(args: &ExportArgs, output: Output) -> Result<(), CliError> {
     let rows = [
         ("archive", args.to.display().to_string()),
         ("heights", format!("{first} to {last}")),
-        ("blocks", format!("{} written, {} there before", exported.written, exported.kept)),
+        ("blocks", format!("{} written, {} already present", exported.written, exported.kept)),
         ("length", bytes(exported.bytes)),
     ];
     if to_stdout {

@@ -19,7 +19,7 @@ use std::path::PathBuf;
 pub(crate) struct ImportArgs {
     #[command(flatten)]
     home: HomeArgs,
-    /// The archive to read, or `-` for standard input.
+    /// The archive file to read, or `-` for standard input.
     #[arg(long, value_name = "FILE|-")]
     from: PathBuf,
 }
@@ -45,11 +45,13 @@ pub(super) fn run(args: &ImportArgs, output: Output) -> Result<(), CliError> {
     meter.clear();
     let imported = imported.map_err(explain).inspect_err(|_| {
         let height = opened.ledger.tip().height;
-        output.progress(&format!("the ledger is at height {height}; the same import goes on there"));
+        output.progress(&format!(
+            "the ledger is now at height {height}. Running the import again continues from there"
+        ));
     })?;
     let rows = [
         ("height", imported.tip.to_string()),
-        ("blocks", format!("{} committed, {} there before", imported.committed, imported.skipped)),
+        ("blocks", format!("{} committed, {} already present", imported.committed, imported.skipped)),
         ("transactions", imported.transactions.to_string()),
     ];
     let json = json!({

@@ -25,25 +25,28 @@ use quorate_platform::output::Output;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum LedgerCommand {
-    /// Check every block, certificate, root and index, and say what is damaged.
+    /// Check the ledger for corruption.
     ///
-    /// The exit code is 1 if anything is. Nothing is changed.
+    /// The command verifies every block, commit certificate, Merkle root and index entry, and changes
+    /// nothing. If it finds damage, it prints the remedy and exits with code 1.
     Verify(verify::VerifyArgs),
-    /// Rebuild state and indexes from the journal.
+    /// Rebuild the state store and the indexes from the stored blocks.
     ///
-    /// The journal is checked first; if it is damaged, nothing is changed. The old store is kept beside the new
-    /// one. If you stop this with Ctrl-C, the next start of the node does the rest.
+    /// The command first checks the journal (the log of blocks), and changes nothing if that is damaged. The
+    /// old state store is kept next to the new one. If you interrupt the command, the node finishes the
+    /// rebuild at its next start.
     RepairIndex(HomeArgs),
-    /// Write blocks with their certificates into an archive.
+    /// Export blocks with their commit certificates to an archive file.
     ///
-    /// Every block is proven before it is written.
+    /// Each block is verified before it is written. Without --resume, the file appears only when the export
+    /// is complete.
     Export(export::ExportArgs),
-    /// Bring an archive's blocks into this ledger.
+    /// Import the blocks of an archive file into the ledger.
     ///
-    /// Before a block is committed, its certificate is checked and the block is executed: the result must be the
-    /// certified one. After a stop, run the same command again: it goes on where it was.
+    /// A block is committed only if its commit certificate is valid and executing it gives the certified
+    /// result. To continue an interrupted import, run the same command again.
     Import(import::ImportArgs),
-    /// Count what the ledger holds, and how much space it takes.
+    /// Show the ledger's block, transaction and disk usage statistics.
     Stats(HomeArgs),
 }
 

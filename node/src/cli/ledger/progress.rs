@@ -83,8 +83,8 @@ enum Unit {
 const fn words(stage: Stage) -> (&'static str, Unit) {
     match stage {
         Stage::Journal => ("reading the journal", Unit::Bytes),
-        Stage::Store => ("reading the store, entries", Unit::Entries),
-        Stage::Rebuild => ("making state and indexes again", Unit::Blocks),
+        Stage::Store => ("reading the state store's entries", Unit::Entries),
+        Stage::Rebuild => ("rebuilding the state store and the indexes", Unit::Blocks),
         Stage::Export => ("exporting blocks", Unit::Blocks),
         Stage::Archive => ("reading the archive", Unit::Bytes),
         Stage::Import => ("importing", Unit::Bytes),
@@ -137,8 +137,8 @@ mod tests {
     fn lines_have_units() {
         assert_eq!(line(Stage::Journal, 1 << 20, 3 << 20), "reading the journal: 1.00 MiB of 3.00 MiB");
         assert_eq!(line(Stage::Export, 5, 10), "exporting blocks: 5 blocks of 10 blocks");
-        assert_eq!(line(Stage::Store, 4096, 0), "reading the store, entries: 4096");
-        assert_eq!(line(Stage::Rebuild, 0, 0), "making state and indexes again");
+        assert_eq!(line(Stage::Store, 4096, 0), "reading the state store's entries: 4096");
+        assert_eq!(line(Stage::Rebuild, 0, 0), "rebuilding the state store and the indexes");
     }
 
     #[test]

@@ -18,7 +18,7 @@ pub(super) fn run(args: &HomeArgs, output: Output) -> Result<(), CliError> {
     let mut rows =
         vec![("height", repaired.tip.to_string()), ("blocks applied", repaired.report.replayed.to_string())];
     if let Some(aside) = &repaired.aside {
-        rows.push(("old store", format!("{} (may be removed)", aside.display())));
+        rows.push(("old store", format!("{} (you can delete it)", aside.display())));
     }
     let json = json!({ "height": repaired.tip, "blocks_applied": repaired.report.replayed, "old_store": repaired.aside });
     Ok(output.answer(&table(&rows), &json)?)

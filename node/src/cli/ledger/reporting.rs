@@ -25,12 +25,16 @@ pub(crate) fn locked(error: LedgerError) -> CliError {
 /// What opening a ledger did beside opening it.
 pub(crate) fn tell_opening(report: &OpenReport, output: Output) {
     if let Some(why) = &report.rebuilt {
-        output.progress(&format!("the store was made again from the journal: {why}"));
+        output.progress(&format!("rebuilt the state store from the journal: {why}"));
     } else if report.replayed > 0 {
-        output.progress(&format!("brought {} blocks from the journal into the store", report.replayed));
+        output
+            .progress(&format!("replayed {} blocks from the journal into the state store", report.replayed));
     }
     if let Some(tail) = &report.torn_tail {
-        output.progress(&format!("discarded {} unsynced bytes at {}", tail.bytes, tail.position));
+        output.progress(&format!(
+            "discarded {} bytes of an incomplete write at the end of the journal ({})",
+            tail.bytes, tail.position
+        ));
     }
 }
 

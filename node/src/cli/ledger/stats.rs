@@ -26,7 +26,8 @@ pub(super) fn run(args: &HomeArgs, output: Output) -> Result<(), CliError> {
     output.answer(&text(&counted, shelf.first(), &bases), &json)?;
     if counted.damaged > 0 {
         return Err(CliError::LedgerDamaged(format!(
-            "{} places could not be read and are not counted; `quorate ledger verify` says which",
+            "{} damaged records could not be read and are not counted. Run `quorate ledger verify` to list \
+             them",
             counted.damaged
         )));
     }
@@ -44,12 +45,12 @@ fn text(stats: &Stats, first: Height, bases: &[BaseId]) -> String {
         ("transactions", format!("{}, of which {} failed", stats.transactions, stats.failed)),
         ("first block", time(stats.first_ms)),
         ("last block", time(stats.last_ms)),
-        ("last checkpoint", checkpoint),
+        ("store synced to", checkpoint),
         ("journal", format!("{} in {} segments", bytes(stats.journal_bytes), stats.segments)),
         ("  bodies", bytes(stats.body_bytes)),
         ("  commits", bytes(stats.commit_bytes)),
         ("store", bytes(stats.store_bytes)),
-        ("a transaction", format!("{} in all files", each(stats.bytes_per_transaction()))),
+        ("per transaction", format!("{} in all files", each(stats.bytes_per_transaction()))),
         ("", format!("{} in the journal's records", each(stats.journal_bytes_per_transaction()))),
     ];
     let kinds = stats.state.iter().map(|(kind, sum)| (format!("state: {kind}"), sum));
@@ -59,7 +60,7 @@ fn text(stats: &Stats, first: Height, bases: &[BaseId]) -> String {
         .map(|(name, sum)| (name, format!("{} entries, {}", sum.entries, bytes(sum.bytes))))
         .collect();
     let kinds = kinds.iter().map(|(name, sum)| (name.as_str(), sum.clone()));
-    let bases = bases.iter().map(|id| ("base", format!("at height {}, {}", id.height, bytes(id.bytes))));
+    let bases = bases.iter().map(|id| ("snapshot", format!("at height {}, {}", id.height, bytes(id.bytes))));
     table(&rows.into_iter().chain(bases).chain(kinds).collect::<Vec<_>>())
 }
 

@@ -15,20 +15,21 @@ use serde_json::{Value, json};
 pub(crate) struct VerifyArgs {
     #[command(flatten)]
     home: HomeArgs,
-    /// The first height to check; the blocks below are only read.
+    /// The first height to verify. Earlier blocks are read, but not verified.
     #[arg(long, value_name = "HEIGHT", value_parser = height)]
     from: Option<Height>,
-    /// The last height to check; below the ledger's last one, state and indexes are left out.
+    /// The last height to verify. If it is below the latest block, the state and the indexes are not checked.
     #[arg(long, value_name = "HEIGHT", value_parser = height)]
     to: Option<Height>,
-    /// Execute every block once more, in HOME/data/verify-scratch, which needs as much room as the ledger.
+    /// Also execute every block again and compare the results. This temporarily needs as much free space as
+    /// the ledger, in HOME/data/verify-scratch.
     #[arg(long)]
     execute: bool,
 }
 
 pub(super) fn run(args: &VerifyArgs, output: Output) -> Result<(), CliError> {
     if args.from.zip(args.to).is_some_and(|(from, to)| from > to) {
-        return Err(CliError::Usage("--from is above --to".into()));
+        return Err(CliError::Usage("--from must not be greater than --to".into()));
     }
     let (genesis, data) = (args.home.genesis()?, args.home.data());
     let execute_in = args.execute.then(|| data.clone());
@@ -40,14 +41,20 @@ pub(super) fn run(args: &VerifyArgs, output: Output) -> Result<(), CliError> {
     let whole = verified.findings.count() == 0;
     output.answer(&text(&verified), &to_json(&verified))?;
     let count = verified.findings.count();
-    if whole { Ok(()) } else { Err(CliError::LedgerDamaged(format!("{count} things are damaged"))) }
+    if whole {
+        Ok(())
+    } else {
+        Err(CliError::LedgerDamaged(format!(
+            "the ledger is damaged in {count} places. The report lists them, with the remedy"
+        )))
+    }
 }
 
 fn text(verified: &Verified) -> String {
     let findings = &verified.findings;
     let mut rows = vec![
         ("height", format!("{}, at {} ms", verified.tip, verified.tip_time_ms)),
-        ("proven", format!("{} blocks with {} transactions", verified.proven, verified.transactions)),
+        ("verified", format!("{} blocks with {} transactions", verified.proven, verified.transactions)),
         ("set changes", verified.epochs.to_string()),
         ("state", state(&verified.state)),
     ];
@@ -55,10 +62,16 @@ fn text(verified: &Verified) -> String {
         rows.push(("executed", format!("up to height {height}, with the certified results")));
     }
     if verified.uncommitted > 0 {
-        rows.push(("uncommitted", format!("{} bodies above the tip, which stay", verified.uncommitted)));
+        rows.push((
+            "uncommitted",
+            format!("{} proposed blocks after the last committed one, which is normal", verified.uncommitted),
+        ));
     }
     if let Some(tail) = &verified.torn_tail {
-        let text = format!("{} bytes at {}; the next start discards them", tail.bytes, tail.position);
+        let text = format!(
+            "{} bytes of an incomplete write at {}, which the next start discards",
+            tail.bytes, tail.position
+        );
         rows.push(("unsynced tail", text));
     }
     for Damage { part, what, .. } in findings.listed() {
@@ -70,7 +83,7 @@ fn text(verified: &Verified) -> String {
         rows.push(("", format!("and {unlisted} more")));
     }
     if let Some(first) = findings.first_height() {
-        rows.push(("good", format!("blocks up to {}", first.previous())));
+        rows.push(("intact", format!("blocks up to {}", first.previous())));
     }
     rows.push(("what to do", remedy(findings).to_owned()));
     table(&rows)
@@ -79,7 +92,10 @@ fn text(verified: &Verified) -> String {
 fn state(state: &StateVerdict) -> String {
     match state {
         StateVerdict::Whole { entries, applied } => {
-            format!("{entries} entries with the certified root; durable up to height {applied}")
+            format!(
+                "{entries} entries that match the certified state root, synced to disk up to height \
+                 {applied}"
+            )
         }
         StateVerdict::Damaged => "damaged".to_owned(),
         StateVerdict::NotChecked(why) => format!("not checked: {why}"),
@@ -88,13 +104,15 @@ fn state(state: &StateVerdict) -> String {
 
 const fn remedy(findings: &Findings) -> &'static str {
     match findings.remedy() {
-        Remedy::Nothing => "nothing: all that was looked at is whole",
+        Remedy::Nothing => "nothing, because no damage was found",
         Remedy::RepairIndex => {
-            "the journal is whole: run `quorate ledger repair-index`, or start the node, which does the same"
+            "only the state store is damaged. Rebuild it with `quorate ledger repair-index`, or start the \
+             node, which rebuilds it too"
         }
         Remedy::Import => {
-            "get an archive of a peer (`quorate ledger export`), move data/journal/chain and data/state aside, \
-             leave data/journal/votes where it is, and run `quorate ledger import`"
+            "replace the ledger. Get an archive from another node (`quorate ledger export`), move \
+             data/journal/chain and data/state elsewhere, and run `quorate ledger import`. Leave the vote \
+             log in data/journal/votes in place"
         }
     }
 }

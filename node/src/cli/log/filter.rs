@@ -48,7 +48,8 @@ fn unknown(word: &str) -> String {
     let near = near.map_or_else(String::new, |level| format!(" Did you mean {level:?}?"));
     let levels = LEVELS.join(", ");
     format!(
-        "there is no level {word:?}; there are {levels}.{near} For a part of the program write PART=LEVEL"
+        "unknown log level {word:?}. The levels are {levels}.{near} To set the level of one module, write \
+         MODULE=LEVEL"
     )
 }
 
@@ -68,7 +69,8 @@ fn directive(text: &str) -> Result<String, String> {
 
 /// Reads a filter, as in `info,quorate=debug`.
 pub(super) fn parse(text: &str) -> Result<EnvFilter, CliError> {
-    let refused = |error: &dyn std::fmt::Display| CliError::Usage(format!("log = {text:?}: {error}"));
+    let refused =
+        |error: &dyn std::fmt::Display| CliError::Usage(format!("invalid setting log = {text:?}: {error}"));
     // With spans and fields it is the library's own language, in which commas may mean something else.
     let filter = if text.contains('[') {
         text.to_owned()
@@ -104,7 +106,7 @@ mod tests {
         for (text, near) in [("inof", "info"), ("info,quorate=debgu", "debug"), ("wran", "warn")] {
             assert!(read(text).unwrap_err().contains(&format!("Did you mean {near:?}")), "{text}");
         }
-        assert!(read("everything").unwrap_err().contains("no level"));
+        assert!(read("everything").unwrap_err().contains("unknown log level"));
         assert!(parse("quorate[block{height=5}]=debug").is_ok());
     }
 }

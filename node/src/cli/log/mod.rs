@@ -55,7 +55,7 @@ impl Log {
         #[cfg(feature = "otel")]
         let log = log.with(super::otel::layer(settings.name.as_deref())?);
         let started = log.try_init();
-        started.map_err(|error| CliError::Usage(format!("cannot start the log: {error}")))?;
+        started.map_err(|error| CliError::Usage(format!("cannot set up logging: {error}")))?;
         std::panic::set_hook(Box::new(panicked));
         Ok((Self { filter, first, budget, lost }, written))
     }
@@ -66,7 +66,7 @@ impl Log {
         move |text| {
             let new = parse(text).map_err(|error| error.to_string())?;
             filter.reload(new).map_err(|error| error.to_string())?;
-            tracing::info!(log = text, "what is logged has changed");
+            tracing::info!(log = text, "changed the log filter");
             Ok(())
         }
     }
@@ -82,11 +82,11 @@ impl Log {
                 },
                 _ = tell.tick() => {
                     for LeftOut { lines, text } in self.budget.left_out() {
-                        tracing::warn!(lines, like = text, "left out lines of the log, as there were too many alike");
+                        tracing::warn!(lines, like = text, "suppressed repeated log lines");
                     }
                     let now = self.lost.dropped_lines();
                     if now > lost {
-                        tracing::warn!(lines = now - lost, "lost lines of the log, as nobody read them");
+                        tracing::warn!(lines = now - lost, "dropped log lines, because stderr was blocked");
                     }
                     lost = now;
                 }
@@ -102,10 +102,12 @@ impl Log {
         let changed = text.map_err(CliError::from).and_then(|text| Ok((parse(&text)?, text)));
         match changed {
             Ok((filter, text)) => match self.filter.reload(filter) {
-                Ok(()) => tracing::info!(log = text, "what is logged has changed"),
-                Err(error) => tracing::error!(%error, "cannot change what is logged"),
+                Ok(()) => tracing::info!(log = text, "changed the log filter"),
+                Err(error) => tracing::error!(%error, "cannot apply the new log filter"),
             },
-            Err(error) => tracing::error!(%error, "what is logged stays as it is"),
+            Err(error) => {
+                tracing::error!(%error, "cannot reload the log filter, so it stays unchanged")
+            }
         }
     }
 }
@@ -117,15 +119,15 @@ fn background_writer(sink: impl Write + Send + 'static) -> (NonBlocking, WorkerG
 
 /// Panics are told where everything else is: to standard error directly they could wait for ever.
 fn panicked(panic: &PanicHookInfo<'_>) {
-    let text = panic.payload_as_str().unwrap_or("of an unknown kind");
+    let text = panic.payload_as_str().unwrap_or("no message");
     let at = panic.location().map(ToString::to_string).unwrap_or_default();
-    let thread = std::thread::current().name().unwrap_or("without a name").to_owned();
+    let thread = std::thread::current().name().unwrap_or("unnamed").to_owned();
     let trace = Backtrace::capture();
     match trace.status() {
         BacktraceStatus::Captured => {
-            tracing::error!(panic = text, at, thread, %trace, "a mistake in the program")
+            tracing::error!(panic = text, at, thread, %trace, "a thread panicked because of a bug")
         }
-        _ => tracing::error!(panic = text, at, thread, "a mistake in the program"),
+        _ => tracing::error!(panic = text, at, thread, "a thread panicked because of a bug"),
     }
 }
 
@@ -134,7 +136,7 @@ fn panicked(panic: &PanicHookInfo<'_>) {
 /// # Errors
 /// When the system refuses.
 pub(super) fn signals() -> Result<Signal, CliError> {
-    signal(SignalKind::user_defined1()).map_err(CliError::system("cannot listen for signals"))
+    signal(SignalKind::user_defined1()).map_err(CliError::system("cannot install the handler for SIGUSR1"))
 }
 
 #[cfg(test)]

@@ -20,7 +20,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(super) fn status(status: &Status) -> String {
     let votes = match (status.validator, status.voting) {
         (Some(index), true) => format!("yes, as validator {index}"),
-        (Some(index), false) => format!("no, but it is validator {index}"),
+        (Some(index), false) => format!("no, although it is validator {index}"),
         (None, _) => "no, it is an observer".to_owned(),
     };
     let mut rows = vec![
@@ -39,7 +39,7 @@ pub(super) fn status(status: &Status) -> String {
         rows.push(("halted", reason.clone()));
     }
     if let Some(reason) = &status.record_lost {
-        rows.push(("vote record lost", reason.clone()));
+        rows.push(("vote log lost", reason.clone()));
     }
     table(&rows)
 }
@@ -54,8 +54,10 @@ pub(super) fn block(view: &BlockView, names: Option<&[String]>) -> String {
     let block = &view.block;
     let signers: Vec<_> = block.commit.signatures.iter().map(|s| s.validator.to_string()).collect();
     let proof = match block.path.len() {
-        0 => "its own certificate".to_owned(),
-        headers => format!("the certificate of height {}, {headers} headers on", block.commit.height),
+        0 => "its own commit certificate".to_owned(),
+        headers => {
+            format!("the commit certificate of height {}, linked by {headers} headers", block.commit.height)
+        }
     };
     let mut rows = vec![
         ("height", block.header.height.to_string()),
@@ -114,8 +116,8 @@ pub(super) fn account(account: &AccountView, units: &Units) -> String {
         ("nonce", account.nonce.to_string()),
         ("status", word(&account.status)),
         ("roles", account.roles.names().collect::<Vec<_>>().join(", ")),
-        ("may spend", format!("{} work units", account.quota.work_left)),
-        ("pays for", format!("{} bytes of state", account.quota.state_bytes)),
+        ("work left", format!("{} work units", account.quota.work_left)),
+        ("storage", format!("{} bytes of state", account.quota.state_bytes)),
     ];
     if let Some(organisation) = account.organisation {
         rows.push(("organisation", organisation.to_string()));
@@ -128,7 +130,7 @@ pub(super) fn account(account: &AccountView, units: &Units) -> String {
         rows.push(("balance", format!("{}{frozen}", units.exactly(balance.asset, balance.amount))));
     }
     if account.holdings as usize > account.balances.len() {
-        rows.push(("", format!("the first of {} assets", account.holdings)));
+        rows.push(("", format!("only some of the account's {} assets are listed", account.holdings)));
     }
     table(&rows)
 }
@@ -136,8 +138,9 @@ pub(super) fn account(account: &AccountView, units: &Units) -> String {
 pub(super) fn asset(asset: &AssetView, _: &Units) -> String {
     let unit = Unit { symbol: asset.symbol.to_string(), decimals: asset.decimals };
     let issuer = asset.issuer.map_or_else(|| "the genesis document".to_owned(), |issuer| issuer.to_string());
-    let most =
-        asset.supply_max.map_or_else(|| "no bound".to_owned(), |max| format!("at most {}", unit.count(max)));
+    let most = asset
+        .supply_max
+        .map_or_else(|| "no maximum".to_owned(), |max| format!("at most {}", unit.count(max)));
     table(&[
         ("asset", asset.id.to_string()),
         ("symbol", asset.symbol.to_string()),
@@ -168,8 +171,8 @@ pub(super) fn data(data: &DataView, _: &Units) -> String {
 pub(super) fn validators(set: &ValidatorsView) -> String {
     let mut rows = vec![
         ("epoch", set.epoch.to_string()),
-        ("pin", Pin { epoch: set.epoch, set: set.set_hash }.to_string()),
-        ("quorum", format!("{} of {}, {} faulty are survived", set.quorum, set.total, set.faulty_max)),
+        ("checkpoint", Pin { epoch: set.epoch, set: set.set_hash }.to_string()),
+        ("quorum", format!("{} of {}; {} may be faulty", set.quorum, set.total, set.faulty_max)),
     ];
     for seat in &set.validators {
         let (validator, index) = (&seat.validator, seat.index);
@@ -187,7 +190,7 @@ pub(super) fn epochs(found: &EpochsView) -> String {
         format!("epoch {}  quorum {} of {}  {began}", one.epoch, one.quorum, one.names.len())
     };
     let more =
-        found.next.map_or_else(|| "nothing more".to_owned(), |next| format!("more with --before {next}"));
+        found.next.map_or_else(|| "no more results".to_owned(), |next| format!("more with --before {next}"));
     found.epochs.iter().map(line).chain([more]).collect::<Vec<_>>().join("\n")
 }
 
@@ -202,7 +205,7 @@ pub(super) fn peers(info: &NetInfoView) -> String {
     for peer in &info.peers {
         let who = peer.validator.map_or_else(|| "observer".to_owned(), |index| format!("validator {index}"));
         let said = peer.said.as_ref().map_or_else(
-            || "has said nothing yet".to_owned(),
+            || "no status received yet".to_owned(),
             |said| {
                 let trip = said.round_trip_us as f64 / 1_000.0;
                 let clock = said.clock_ahead_ms;
@@ -220,7 +223,7 @@ pub(super) fn peers(info: &NetInfoView) -> String {
 
 /// `next` gives an account's next nonce: what is above it waits for those between.
 pub(super) fn mempool(view: &UnconfirmedView, next: impl Fn(AccountId) -> Option<Nonce>) -> String {
-    let mut lines = vec![format!("{} transactions wait", view.total)];
+    let mut lines = vec![format!("{} pending transactions", view.total)];
     let waiting: BTreeSet<_> = view.transactions.iter().map(|one| (one.account, one.nonce)).collect();
     let accounts: BTreeSet<_> = waiting.iter().map(|(account, _)| *account).collect();
     // The first nonce that nothing waits with.
@@ -234,7 +237,7 @@ pub(super) fn mempool(view: &UnconfirmedView, next: impl Fn(AccountId) -> Option
     let missing: BTreeMap<_, _> = accounts.iter().filter_map(missing).collect();
     for one in &view.transactions {
         let gap = missing.get(&one.account).filter(|missing| one.nonce > **missing);
-        let whose = if view.total > view.transactions.len() { "" } else { ", which nobody has sent" };
+        let whose = if view.total > view.transactions.len() { "" } else { ", which is not in the mempool" };
         let gap = gap.map_or_else(String::new, |nonce| format!("; waits for nonce {nonce}{whose}"));
         lines.push(format!("{}  nonce {} of {}{gap}", one.id, one.nonce, one.account));
     }
@@ -249,9 +252,12 @@ pub(super) fn found(Searched { found, first_block }: &Searched<FoundTransactions
     lines.push(match (found.next, first_block) {
         (Some(next), _) => format!("more with --before {next}"),
         (None, Some(first)) => {
-            format!("nothing more from height {first} on; an archive node has the older blocks")
+            format!(
+                "no more results from height {first} on. Older blocks are pruned here, so search them on \
+                 an archive node"
+            )
         }
-        (None, None) => "nothing more".to_owned(),
+        (None, None) => "no more results".to_owned(),
     });
     lines.join("\n")
 }

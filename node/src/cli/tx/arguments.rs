@@ -13,7 +13,7 @@ use std::path::PathBuf;
 pub(crate) struct SendingArgs {
     #[command(flatten)]
     pub(super) node: NodeAddress,
-    /// Wait until it is committed, and print its place in the chain and its outcome.
+    /// Wait until the transaction is committed, and print its height and receipt.
     #[arg(long)]
     pub(super) wait: bool,
 }
@@ -21,26 +21,28 @@ pub(crate) struct SendingArgs {
 /// How a transaction is signed.
 #[derive(Debug, Args)]
 pub(crate) struct SigningArgs {
-    /// The key file of the account that acts. Repeat it for every other key that must sign: of the same account, of
-    /// other accounts that steps act for, of the sponsor.
+    /// The key file of the sending account. Repeat the option for each other key that must sign: further keys
+    /// of a multisig account, other parties, or the sponsor.
     #[arg(long = "key", value_name = "FILE", required = true)]
     pub(super) keys: Vec<PathBuf>,
-    /// The account that acts [default: the one named after the first key].
+    /// The address of the sending account [default: the address of the first --key].
     #[arg(long, value_name = "ADDRESS")]
     pub(super) account: Option<AccountId>,
-    /// The account whose quota pays instead.
+    /// An account whose quota pays for the transaction instead of the sender's. The sponsor must sign too.
     #[arg(long, value_name = "ADDRESS")]
     pub(super) sponsor: Option<AccountId>,
-    /// The last height at which it may execute; 0 is no limit.
+    /// The last block height at which the transaction can be included. 0 means no limit.
     #[arg(long, value_name = "H", default_value_t = 0)]
     pub(super) valid_until: u64,
-    /// The account's nonce [default: asked of the node].
+    /// The transaction's nonce (the account's sequence number) [default: the next nonce, from the node].
     #[arg(long, value_name = "N")]
     pub(super) nonce: Option<u64>,
-    /// Sign for this chain only [default: the node's].
+    /// The expected chain id. The command fails if the node runs another chain [default: the node's chain].
     #[arg(long, value_name = "ID")]
     pub(super) chain_id: Option<ChainId>,
-    /// Write the transaction to this file instead of sending it, for others to sign.
+    /// Write the signed transaction to this file instead of submitting it, so that others can add signatures.
+    /// The command still needs a node, for the chain id, the nonce and asset symbols. To sign offline, use
+    /// `quorate tx sign`.
     #[arg(long, value_name = "FILE", conflicts_with = "wait")]
     pub(super) out: Option<PathBuf>,
     #[command(flatten)]
@@ -51,5 +53,5 @@ pub(crate) struct SigningArgs {
 
 /// For `map_err`: names what was too long or too many.
 pub(crate) fn bad(what: &'static str) -> impl FnOnce(DecodeError) -> CliError {
-    move |error| CliError::Usage(format!("{what}: {}", error.0))
+    move |error| CliError::Usage(format!("invalid value for {what}: {}", error.0))
 }

@@ -16,37 +16,41 @@ use std::str::FromStr;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum InstructionCommand {
-    /// Move an amount of an asset to another account.
+    /// Transfer an amount of an asset to another account.
     Transfer {
-        /// Who receives it.
+        /// The address of the receiving account.
         #[arg(long, value_name = "ADDRESS")]
         to: AccountId,
-        /// How much, as in "5.25 EUR". A whole number alone counts the smallest units: with two decimals, 525 are 5.25.
+        /// The amount, such as "5.25 EUR". A whole number without a symbol counts the asset's smallest units,
+        /// so with two decimals 525 means 5.25.
         #[arg(long, value_name = "AMOUNT")]
         amount: AmountArg,
-        /// Of which asset [default: the one that the account holds by the amount's symbol; without that, UNIT].
+        /// The asset's id [default: the sender's asset with the amount's symbol, or the native asset UNIT if
+        /// there is no symbol].
         #[arg(long, value_name = "ID")]
         asset: Option<AssetId>,
-        /// Text for the receiver, at most 256 bytes.
+        /// A public note for the receiver, of at most 256 bytes.
         #[arg(long, value_name = "TEXT")]
         memo: Option<String>,
         #[command(flatten)]
         signing: SigningArgs,
     },
-    /// Make an organisation.
+    /// Register an organisation (chain admins only).
+    ///
+    /// An organisation groups accounts under common admins and a shared quota.
     RegisterOrganisation {
-        /// The identity key that stands for it.
+        /// The organisation's id, which is normally the public identity key of its validator.
         #[arg(long, value_name = "ID")]
         organisation: OrganisationId,
-        /// What people call it.
+        /// The display name of the organisation.
         #[arg(long, value_name = "TEXT")]
         name: String,
         #[command(flatten)]
         signing: SigningArgs,
     },
-    /// Freeze, thaw or close an organisation.
+    /// Freeze, close or reactivate an organisation (chain admins only).
     SetOrganisationStatus {
-        /// Which organisation.
+        /// The organisation's id.
         #[arg(long, value_name = "ID")]
         organisation: OrganisationId,
         /// The new status.
@@ -55,60 +59,70 @@ pub(crate) enum InstructionCommand {
         #[command(flatten)]
         signing: SigningArgs,
     },
-    /// Make an account.
+    /// Register a new account with its roles.
     RegisterAccount {
-        /// Its first public key.
+        /// The new account's address, as printed by `quorate keys account`.
         #[arg(long, value_name = "ADDRESS")]
         address: AccountId,
-        /// The organisation it acts for.
+        /// The id of the organisation to which the account belongs.
         #[arg(long, value_name = "ID")]
         organisation: Option<OrganisationId>,
-        /// What it may do: admin, issuer, member, auditor.
+        /// The account's roles, separated by commas: admin, issuer, member or auditor.
         #[arg(long = "role", value_name = "ROLE", value_delimiter = ',', default_value = "member", value_parser = role)]
         roles: Vec<Roles>,
         #[command(flatten)]
         signing: SigningArgs,
     },
-    /// Set the keys that act for an account, and how much of their weight is needed.
+    /// Replace an account's keys, for multisig or key rotation.
+    ///
+    /// A transaction of the account is authorised when the weights of its signing keys add up to at least the
+    /// threshold.
     SetKeys {
-        /// Which account [default: the acting one].
+        /// The address of the account to change [default: the sending account].
         #[arg(long, value_name = "ADDRESS")]
         address: Option<AccountId>,
-        /// A key that may act for it, and its weight [default: 1]; may be repeated. Without any, only the key that the account is
-        /// named after may act.
+        /// A public key that can sign for the account, with an optional weight (1 if omitted). Repeat the
+        /// option for up to 16 keys. Without it, only the key in the account's address can sign.
         #[arg(long, value_name = "KEY[=WEIGHT]")]
         with: Vec<KeyArg>,
-        /// The weight that signatures must reach.
+        /// The total weight of signatures that a transaction needs.
         #[arg(long, value_name = "N", default_value_t = 1)]
         threshold: u16,
         #[command(flatten)]
         signing: SigningArgs,
     },
-    /// Set what an account may do.
+    /// Replace an account's roles.
     SetRoles {
-        /// Which account.
+        /// The address of the account to change.
         #[arg(long, value_name = "ADDRESS")]
         address: AccountId,
-        /// All of its roles; none: it may not transact any more.
+        /// The account's complete new list of roles: admin, issuer, member or auditor. Without any role, the
+        /// account cannot send transactions.
         #[arg(long = "role", value_name = "ROLE", value_delimiter = ',', value_parser = role)]
         roles: Vec<Roles>,
         #[command(flatten)]
         signing: SigningArgs,
     },
-    /// Let an account without organisation act for one. An account that has transacted must sign, too.
+    /// Permanently assign an account to an organisation.
+    ///
+    /// The account must not belong to an organisation yet. If it has ever sent a transaction, it must sign
+    /// this one too.
     SetOrganisation {
-        /// Which account.
+        /// The address of the account to change.
         #[arg(long, value_name = "ADDRESS")]
         address: AccountId,
-        /// The organisation.
+        /// The organisation's id.
         #[arg(long, value_name = "KEY")]
         organisation: OrganisationId,
         #[command(flatten)]
         signing: SigningArgs,
     },
-    /// Freeze, thaw or close an account.
+    /// Freeze, unfreeze or close an account.
+    ///
+    /// A frozen account can receive assets, but cannot send transactions. Closing is permanent, and requires
+    /// that the account holds no assets.
     SetStatus {
-        /// Which account [default: the acting one].
+        /// The address of the account to change [default: the sending account].
         #[arg(long, value_name = "ADDRESS")]
         address: Option<AccountId>,
         /// The new status.
@@ -117,72 +131,77 @@ pub(crate) enum InstructionCommand {
         #[command(flatten)]
         signing: SigningArgs,
     },
-    /// Make an asset that the acting account issues.
+    /// Create an asset and print its id.
+    ///
+    /// The sending account needs the issuer role, and becomes the asset's issuer.
     CreateAsset {
-        /// What people call it, at most 16 bytes.
+        /// The asset's symbol, such as EUR, of at most 16 bytes.
         #[arg(long, value_name = "TEXT")]
         symbol: String,
-        /// How many decimals people see.
+        /// The number of decimal places with which amounts are displayed.
         #[arg(long, value_name = "N", default_value_t = 0)]
         decimals: u8,
-        /// What the issuer holds from the start, as in "1000.00"; a whole number alone counts the smallest units.
+        /// The initial supply, which the issuer receives, such as "1000.00". A whole number without a symbol
+        /// counts the asset's smallest units.
         #[arg(long, value_name = "AMOUNT", default_value = "0")]
         supply: AmountArg,
-        /// The most that may exist at a time, written in the same way.
+        /// The maximum supply, in the same format as --supply [default: no maximum].
         #[arg(long, value_name = "AMOUNT")]
         supply_max: Option<AmountArg>,
-        /// The issuer may make more.
+        /// Allow the issuer to mint more of the asset later.
         #[arg(long)]
         mintable: bool,
-        /// Holders may destroy what they hold.
+        /// Allow holders to burn their own balances.
         #[arg(long)]
         burnable: bool,
-        /// The issuer may freeze holders.
+        /// Allow the issuer to freeze individual holders.
         #[arg(long)]
         freezable: bool,
         #[command(flatten)]
         signing: SigningArgs,
     },
-    /// Make more of an asset.
+    /// Mint more of an asset, as its issuer.
     Mint {
-        /// Which asset.
+        /// The asset's id.
         #[arg(long, value_name = "ID")]
         asset: AssetId,
-        /// Who receives it.
+        /// The address of the receiving account.
         #[arg(long, value_name = "ADDRESS")]
         to: AccountId,
-        /// How much, as in "5.25 EUR". A whole number alone counts the smallest units: with two decimals, 525 are 5.25.
+        /// The amount, such as "5.25 EUR". A whole number without a symbol counts the asset's smallest units,
+        /// so with two decimals 525 means 5.25.
         #[arg(long, value_name = "AMOUNT")]
         amount: AmountArg,
         #[command(flatten)]
         signing: SigningArgs,
     },
-    /// Destroy what the acting account holds of an asset.
+    /// Burn an amount of an asset that the sending account holds.
     Burn {
-        /// Which asset.
+        /// The asset's id.
         #[arg(long, value_name = "ID")]
         asset: AssetId,
-        /// How much, as in "5.25 EUR". A whole number alone counts the smallest units: with two decimals, 525 are 5.25.
+        /// The amount, such as "5.25 EUR". A whole number without a symbol counts the asset's smallest units,
+        /// so with two decimals 525 means 5.25.
         #[arg(long, value_name = "AMOUNT")]
         amount: AmountArg,
         #[command(flatten)]
         signing: SigningArgs,
     },
-    /// Stop an account from sending and receiving an asset, or let it again.
+    /// Block or unblock an account's transfers of one asset.
     FreezeHolder {
-        /// Which asset.
+        /// The asset's id.
         #[arg(long, value_name = "ID")]
         asset: AssetId,
-        /// The account that is stopped.
+        /// The address of the account that holds the asset.
         #[arg(long, value_name = "ADDRESS")]
         holder: AccountId,
-        /// Let the account send and receive it again.
+        /// Unfreeze the holder, so that it can send and receive the asset again.
         #[arg(long)]
         thaw: bool,
         #[command(flatten)]
         signing: SigningArgs,
     },
-    /// Write a data entry.
+    /// Write a data entry (a key and value stored on the ledger).
     Put {
         /// The entry's key, at most 128 bytes.
         #[arg(long, value_name = "TEXT")]
@@ -190,45 +209,48 @@ pub(crate) enum InstructionCommand {
         /// The entry's value as text, at most 16 KiB.
         #[arg(long, value_name = "TEXT", required_unless_present = "file")]
         value: Option<String>,
-        /// The entry's value from a file.
+        /// A file that contains the entry's value.
         #[arg(long, value_name = "FILE", conflicts_with = "value")]
         file: Option<PathBuf>,
-        /// The account in whose namespace the entry is [default: the acting one].
+        /// The address of the account whose namespace contains the entry [default: the sending account].
         #[arg(long, value_name = "ADDRESS")]
         namespace: Option<AccountId>,
         #[command(flatten)]
         signing: SigningArgs,
     },
-    /// Remove a data entry.
+    /// Delete a data entry.
     Delete {
         /// The entry's key.
         #[arg(long, value_name = "TEXT")]
         data_key: String,
-        /// The account in whose namespace the entry is [default: the acting one].
+        /// The address of the account whose namespace contains the entry [default: the sending account].
         #[arg(long, value_name = "ADDRESS")]
         namespace: Option<AccountId>,
         #[command(flatten)]
         signing: SigningArgs,
     },
-    /// Give a data entry to another account.
+    /// Transfer the ownership of a data entry to another account.
     Give {
         /// The entry's key.
         #[arg(long, value_name = "TEXT")]
         data_key: String,
-        /// Who owns it from now on.
+        /// The address of the new owner.
         #[arg(long, value_name = "ADDRESS")]
         to: AccountId,
-        /// The account in whose namespace the entry is [default: the acting one].
+        /// The address of the account whose namespace contains the entry [default: the sending account].
         #[arg(long, value_name = "ADDRESS")]
         namespace: Option<AccountId>,
         #[command(flatten)]
         signing: SigningArgs,
     },
-    /// Record that the acting account knew a document: its digest and length go on the chain, not its content.
+    /// Timestamp a document by recording its hash on the ledger.
+    ///
+    /// The record proves that the sending account knew the document at that time. It contains the document's
+    /// hash, size and metadata, but not its content.
     Anchor {
-        /// The document; its digest is BLAKE3 of its bytes.
+        /// The document, which is hashed with BLAKE3.
         file: PathBuf,
-        /// Text beside it, at most 1 KiB [default: the file's name].
+        /// Public text to store with the hash, of at most 1 KiB [default: the file's name].
         #[arg(long, value_name = "TEXT")]
         metadata: Option<String>,
         #[command(flatten)]
@@ -262,14 +284,14 @@ impl FromStr for KeyArg {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let (key, weight) = text.split_once('=').unwrap_or((text, "1"));
-        let key = key.parse().map_err(|error| format!("key: {error}"))?;
-        let weight = weight.parse().map_err(|error| format!("weight: {error}"))?;
+        let key = key.parse().map_err(|error| format!("invalid public key: {error}"))?;
+        let weight = weight.parse().map_err(|error| format!("invalid weight: {error}"))?;
         Ok(Self(AccountKey { key, weight }))
     }
 }
 
 fn role(name: &str) -> Result<Roles, String> {
-    Roles::named(name).ok_or_else(|| "there are admin, issuer, member, auditor".to_owned())
+    Roles::named(name).ok_or_else(|| "the roles are admin, issuer, member and auditor".to_owned())
 }
 
 fn all(roles: &[Roles]) -> Roles {
@@ -376,7 +398,7 @@ impl InstructionCommand {
                         None => value.unwrap_or_default().into_bytes(),
                     };
                     let (key, value) =
-                        (data_key_bytes(data_key)?, Bytes::new(value).map_err(bad("the value"))?);
+                        (data_key_bytes(data_key)?, Bytes::new(value).map_err(bad("the data entry"))?);
                     Ok(Instruction::PutData { namespace: namespace.unwrap_or(account), key, value })
                 };
                 (signing, Box::new(make))

@@ -121,13 +121,15 @@ fn read_with_words(path: &Path) -> Result<(Draft, Value), CliError> {
     let bytes = hex::decode(&form.body).map_err(|error| unsound(format!("body: {error}")))?;
     let body: TransactionBody = decode(&bytes).map_err(|error| unsound(format!("body: {error}")))?;
     if body.chain != ChainTag::from(form.chain_id) {
-        return Err(unsound("chain_id: the transaction is for another chain".to_owned()));
+        return Err(unsound(
+            "chain_id: the transaction in `body` is for another chain than this field names".to_owned(),
+        ));
     }
     let mut draft = Draft::new(form.chain_id, body);
     for (key, signature) in form.signatures {
         let key = key.parse().map_err(|error| unsound(format!("signatures: {error}")))?;
         if draft.signatures.insert(key, signature).is_some() {
-            return Err(unsound(format!("signatures: the key {key} is there twice. Keep only one")));
+            return Err(unsound(format!("signatures: the key {key} is listed twice. Keep only one")));
         }
     }
     Ok((draft, form.says))
@@ -156,7 +158,8 @@ pub(super) fn sign(path: &Path, keys: &[KeyFile], output: Output) -> Result<(), 
     let ((mut draft, says), units) = (read_with_words(path)?, Units::unknown());
     if says != draft.says() {
         output.progress(&format!(
-            "warning: `says` in {} does not say what the transaction does; the lines below do",
+            "warning: the description in the `says` field of {} does not match the actual transaction, \
+             which is shown below",
             path.display()
         ));
     }
@@ -175,12 +178,13 @@ fn show(path: &Path, draft: &Draft, units: &Units, output: Output) -> Result<(),
     let names = |keys: &[PublicKey]| keys.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n");
     let mut rows = vec![
         ("chain", draft.chain.to_string()),
-        ("says", format!("{:#}", units.in_words(&says))),
+        ("content", format!("{:#}", units.in_words(&says))),
         ("signed by", if sound.is_empty() { "nobody".to_owned() } else { names(&sound) }),
     ];
     let next = if unsound.is_empty() {
         format!(
-            "\nTo sign it too:  quorate tx sign {file} --key FILE\nTo send it:      quorate tx submit {file} --rpc URL --wait\n"
+            "\nTo add a signature:  quorate tx sign {file} --key FILE\n\
+             To submit it:        quorate tx submit {file} --rpc URL --wait\n"
         )
     } else {
         rows.push(("NOT signed", names(&unsound)));

@@ -29,30 +29,34 @@ use std::path::PathBuf;
 pub(crate) enum TxCommand {
     #[command(flatten)]
     Instruction(InstructionCommand),
-    /// Several steps as one unit, from a JSON file: all of them take effect, or none.
+    /// Submit several instructions from a JSON file as one transaction.
     ///
-    /// The file holds a list of instructions as the API shows them, each with an `actor` if it does not act for
-    /// the transaction's account: [{"type": "transfer", "actor": …, "to": …, "asset": …, "amount": "5", "memo_text": "Invoice 5"}].
+    /// Either all instructions take effect or none does. The file holds a list of instructions in the API's
+    /// format. Add `actor` to an instruction that acts for another account than the sender: `[{"type":
+    /// "transfer", "actor": …, "to": …, "asset": …, "amount": "5", "memo_text": "Invoice 5"}]`.
     ///
-    /// The fields `memo`, `key`, `value` and `metadata` are hex. To give text, use `memo_text`, `key_text`, `value_text` or
-    /// `metadata_text` instead. Amounts are whole numbers of the smallest unit, in quotes.
+    /// The fields `memo`, `key`, `value` and `metadata` are hex. To give text, use `memo_text`, `key_text`,
+    /// `value_text` or `metadata_text` instead. Amounts are whole numbers of the smallest unit, in quotes.
     Steps {
-        /// The file.
+        /// The JSON file with the list of instructions.
         file: PathBuf,
         #[command(flatten)]
         signing: SigningArgs,
     },
-    /// Show a transaction in a file, and add a signature to it.
+    /// Review a transaction file and add signatures to it, offline.
+    ///
+    /// The command contacts no node, so it shows the amounts of issued assets in their smallest units.
     Sign {
-        /// The file, as `--out` wrote it.
+        /// The transaction file, as written by the --out option of another `quorate tx` command.
         file: PathBuf,
-        /// The key files to sign with; without any the transaction is only shown.
+        /// A key file to sign with. Repeat the option for several keys. Without it, the transaction is only
+        /// displayed.
         #[arg(long = "key", value_name = "FILE")]
         keys: Vec<PathBuf>,
     },
-    /// Send a transaction from a file.
+    /// Submit a signed transaction from a file.
     Submit {
-        /// The file.
+        /// The transaction file with all required signatures.
         file: PathBuf,
         #[command(flatten)]
         sending: SendingArgs,
@@ -87,14 +91,16 @@ fn make(
     let keys = load_keys(&args.keys)?;
     let first = keys.first().map(|key| AccountId::from(key.public()));
     let Some(account) = args.account.or(first) else {
-        return Err(CliError::Usage("--key: at least one key signs".to_owned()));
+        return Err(CliError::Usage("no signing key was given. Pass --key FILE".to_owned()));
     };
     args.out.as_deref().map_or(Ok(()), |path| check_out(path, |_| false))?;
     let (node, units) = (args.sending.node.client()?, Units::of(&args.sending.node, &args.trust)?);
     let chain = node.status()?.chain_id;
     let mut expected = [args.chain_id, units.proven_chain()].into_iter().flatten();
     if let Some(expected) = expected.find(|expected| *expected != chain) {
-        return Err(CliError::Usage(format!("the node is of chain {chain}, not of {expected}")));
+        return Err(CliError::Usage(format!(
+            "the node runs chain {chain}, but --chain-id or --genesis names chain {expected}. Check --rpc"
+        )));
     }
     let steps = steps(account, &units)?;
     for moved in steps.iter().filter_map(|step| moves(step, account, &units)) {
@@ -161,13 +167,13 @@ fn moves(step: &Step, account: AccountId, units: &Units) -> Option<String> {
     let actor = step.actor.unwrap_or(account);
     Some(match &step.instruction {
         Instruction::Transfer { to, asset, amount, .. } => {
-            format!("moving {} from {actor} to {to}", units.exactly(*asset, *amount))
+            format!("transferring {} from {actor} to {to}", units.exactly(*asset, *amount))
         }
         Instruction::Mint { asset, to, amount } => {
-            format!("making {} for {to}", units.exactly(*asset, *amount))
+            format!("minting {} for {to}", units.exactly(*asset, *amount))
         }
         Instruction::Burn { asset, amount } => {
-            format!("destroying {} of {actor}", units.exactly(*asset, *amount))
+            format!("burning {} held by {actor}", units.exactly(*asset, *amount))
         }
         Instruction::CreateAsset { symbol, decimals, supply, .. } => {
             let unit = Unit { symbol: symbol.to_string(), decimals: *decimals };

@@ -111,7 +111,9 @@ fn deliver(
     let nowhere = || is_nowhere(node, id);
     if wait {
         let _told = tell_later(
-            format!("waiting for the commit of {id}; Ctrl-C ends the waiting, not the transaction"),
+            format!(
+                "waiting for the commit of {id}. Ctrl-C stops waiting, but does not cancel the transaction"
+            ),
             output,
         )?;
         until_known(id, nowhere, || node.broadcast_tx_commit(transaction).map(Some))

@@ -14,10 +14,11 @@ use std::path::PathBuf;
 
 #[derive(Debug, Args)]
 pub(crate) struct ApplyArgs {
-    /// The validators' approvals.
+    /// The members' approval files (*.yes), all for the same proposal.
     #[arg(required = true, value_name = "FILE")]
     approvals: Vec<PathBuf>,
-    /// The key file of the account that sends the transaction, and pays for it; any will do.
+    /// The key file of any account, which submits the proposal and whose quota pays for it. Without it, the
+    /// approvals are only displayed.
     #[arg(long, value_name = "FILE")]
     key: Option<PathBuf>,
     #[command(flatten)]
@@ -36,7 +37,7 @@ pub(super) fn run(args: &ApplyArgs, output: Output) -> Result<(), CliError> {
             return tx::send_alone(&chain.node, &KeyFile::load(key, KeyKind::Account)?, &instruction, output);
         }
         (Ok(instruction), _) => {
-            format!("Nobody is missing. To make it so:  {}", sent_by(&chain, &instruction))
+            format!("A quorum has approved. To submit the proposal, run:  {}", sent_by(&chain, &instruction))
         }
     };
     // Who only looks has seen what there is to see.

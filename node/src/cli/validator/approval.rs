@@ -27,12 +27,16 @@ pub(super) struct Approved {
 pub(super) fn read(path: &Path, chain: &ChainState) -> Result<Approved, CliError> {
     let read: Approved = read_json(path, FileKind::APPROVAL)?;
     if read.instruction.decision().is_none() {
-        return Err(CliError::in_file(path, "instruction: not one that validators approve"));
+        return Err(CliError::in_file(
+            path,
+            "instruction: this is not a governance proposal, so the file is not an approval",
+        ));
     }
     if read.chain_id != chain.id {
         let (who, other, chain) = (read.validator, read.chain_id, chain.id);
         return Err(CliError::Usage(format!(
-            "the approval of {who} is for chain {other}, the node is of {chain}"
+            "the approval of {who} is for chain {other}, but the node runs chain {chain}. Check the file \
+             and --rpc"
         )));
     }
     Ok(read)
@@ -51,11 +55,11 @@ pub(super) fn read_those(
 ) -> Result<Vec<(PathBuf, Approved)>, CliError> {
     let mut files = read_all(paths, chain)?;
     for (path, _) in files.extract_if(.., |(_, file)| !seat_change(&file.instruction).is_ok_and(&is_wanted)) {
-        output.progress(&format!("{} approves something else and is passed over", path.display()));
+        output.progress(&format!("skipping {}, because it approves a different proposal", path.display()));
     }
     if files.is_empty() {
-        let why =
-            "none of these files approves this change; `quorate validator apply FILE` shows what one does";
+        let why = "none of these files approves this change. `quorate validator apply FILE` shows the \
+                   proposal that a file approves";
         return Err(CliError::Usage(why.to_owned()));
     }
     Ok(files)
@@ -76,12 +80,17 @@ pub(super) fn own_seat(
         home.map(|home| KeyKind::Identity.path(home)).filter(|path| path.try_exists().unwrap_or(true));
     let path = file.or(in_home.as_deref()).ok_or_else(|| {
         CliError::Usage(
-            "the folder has no keys/identity.json: say where that key is with --identity FILE".to_owned(),
+            "the node directory has no keys/identity.json. Pass the identity key with --identity FILE"
+                .to_owned(),
         )
     })?;
     let identity = KeyFile::load(path, KeyKind::Identity)?;
     let (_, seat) = chain.set.seat_of(identity.public()).ok_or_else(|| {
-        CliError::Usage(format!("{} is the identity key of no validator of this chain", path.display()))
+        CliError::Usage(format!(
+            "the identity key in {} does not belong to any current validator of this chain. Check \
+             --identity and --rpc",
+            path.display()
+        ))
     })?;
     Ok((identity, seat.clone()))
 }
@@ -94,7 +103,8 @@ pub(super) fn check_home(home: &Path, own: &Validator, chain: &ChainState) -> Re
     match seated.chain(&card).find(|member| member.identity != own.identity) {
         None => Ok(()),
         Some(other) => Err(CliError::Usage(format!(
-            "{} is the folder of {}, but the identity key is that of {}: give --home and --identity of one member",
+            "{} is the directory of {}, but the identity key belongs to {}. Pass the --home and --identity \
+             of the same member",
             home.display(),
             &*other.name,
             &*own.name
@@ -103,7 +113,7 @@ pub(super) fn check_home(home: &Path, own: &Validator, chain: &ChainState) -> Re
 }
 
 fn list(approvals: Vec<Approval>) -> Result<Approvals, CliError> {
-    List::new(approvals).map_err(|error| CliError::Usage(format!("approvals: {}", error.0)))
+    List::new(approvals).map_err(|error| CliError::Usage(format!("invalid list of approvals: {}", error.0)))
 }
 
 /// In the place of approvals to come.
@@ -129,7 +139,7 @@ pub(super) fn with(instruction: &Instruction, approvals: Vec<Approval>) -> Resul
 pub(super) fn seat_change(instruction: &Instruction) -> Result<SeatChange<'_>, CliError> {
     match instruction.decision() {
         Some((Decision::Seat(change), _)) => Ok(change),
-        _ => Err(CliError::Usage("what was approved is no change of seats".to_owned())),
+        _ => Err(CliError::Usage("the approved proposal is not a validator set change".to_owned())),
     }
 }
 
@@ -163,7 +173,11 @@ impl Approved {
         instruction: &Instruction,
         identity: &KeyFile,
     ) -> Result<Self, CliError> {
-        let lost = || CliError::Usage("this member has lost its seat".to_owned());
+        let lost = || {
+            CliError::Usage(
+                "this member is no longer in the validator set, so it cannot sign the proposal".to_owned(),
+            )
+        };
         let (index, seat) = chain.set.seat_of(identity.public()).ok_or_else(lost)?;
         let approval =
             instruction.decision().map(|(what, _)| what.approve(chain.id, index, now(), identity.secret()));
@@ -179,7 +193,8 @@ impl Approved {
             let mut tries = seats.map(|seat| Approval { seat, ..approval.clone() });
             tries.find(|one| decision.is_approved_by(one, chain.id, &chain.set)).ok_or_else(|| {
                 CliError::Usage(format!(
-                    "the approval of {} was changed after it was signed, or its member has no seat any more: leave it out",
+                    "the approval of {} was changed after it was signed, or that member is no longer a \
+                     validator. Leave out its file",
                     self.validator
                 ))
             })

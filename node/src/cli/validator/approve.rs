@@ -21,31 +21,33 @@ use std::path::{Path, PathBuf};
 
 #[derive(Debug, Args)]
 pub(crate) struct ApproveArgs {
-    /// A newcomer's card; or another validator's approval, to approve the same.
+    /// The descriptor (card.json) of a validator to add, or another member's approval file to approve the
+    /// same proposal.
     #[arg(value_name = "FILE", conflicts_with_all = ["parameters", "rules", "admin"])]
     file: Option<PathBuf>,
-    /// With a card: the validator whose place the newcomer takes.
+    /// The existing validator that the new validator replaces.
     #[arg(long = "for", value_name = "NAME", requires = "file")]
     replaces: Option<String>,
-    /// The validator that is to lose its seat.
+    /// Approve the removal of this validator.
     #[arg(long, value_name = "NAME", conflicts_with_all = ["file", "replaces", "parameters", "rules", "admin"])]
     remove: Option<String>,
-    /// JSON file with the parameters that are to change, for instance {"open": false}. `quorate genesis parameters` lists all.
+    /// Approve the chain parameter changes in this JSON file, such as {"open": false}. `quorate genesis
+    /// parameters` lists all parameters.
     #[arg(long, value_name = "FILE")]
     parameters: Option<PathBuf>,
-    /// The version of the rules that the chain is to go by.
+    /// Approve an upgrade of the chain to this protocol version.
     #[arg(long, value_name = "VERSION")]
     rules: Option<u16>,
-    /// The account that is to be an admin of the chain.
+    /// Approve making this account an admin of the chain.
     #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["parameters", "rules"])]
     admin: Option<AccountId>,
-    /// The validator's folder.
+    /// Your validator's node directory.
     #[arg(long, value_name = "DIR", required_unless_present = "identity")]
     home: Option<PathBuf>,
-    /// The identity key, if it is kept elsewhere [default: HOME/keys/identity.json].
+    /// Your identity key file [default: HOME/keys/identity.json].
     #[arg(long, value_name = "FILE")]
     identity: Option<PathBuf>,
-    /// The file to write [default: NAME.yes, after the validator].
+    /// The approval file to write [default: NAME.yes, where NAME is your validator's name].
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
     #[command(flatten)]
@@ -76,7 +78,8 @@ fn wanted(args: &ApproveArgs, chain: &ChainState) -> Result<Instruction, CliErro
             if leaves.is_some() && seat_change(&same)?.leaves != leaves {
                 let path = quoted(path);
                 return Err(CliError::Usage(format!(
-                    "{path} is not what --for says; see: quorate validator apply {path}"
+                    "the proposal in {path} does not replace the validator given with --for. To review it, \
+                     run: quorate validator apply {path}"
                 )));
             }
             same
@@ -90,7 +93,8 @@ fn wanted(args: &ApproveArgs, chain: &ChainState) -> Result<Instruction, CliErro
             Instruction::ChangeSeat { leaves, card: None, approvals, presence: None }
         }
         (None, None) if args.parameters.is_none() && args.rules.is_none() => {
-            let what = "say what to approve: a card or another validator's FILE, --remove, --parameters, --rules or --admin";
+            let what = "no proposal was given. Pass a validator descriptor, another member's approval \
+                        file, --remove, --parameters, --rules or --admin";
             return Err(CliError::Usage(what.to_owned()));
         }
         (None, None) => {
@@ -112,13 +116,14 @@ fn wanted(args: &ApproveArgs, chain: &ChainState) -> Result<Instruction, CliErro
 /// R50: the node of this folder lets the newcomer's in. Says how.
 fn admit(card: &Card, home: Option<&Path>) -> Result<String, CliError> {
     let Some(home) = home.filter(|home| home.join("data/chain").exists()) else {
-        return Ok("not yet: copy the newcomer's card into the folder peers/ of your node's HOME".to_owned());
+        return Ok("not yet. To let the new node connect, copy its descriptor into your node's HOME/peers/"
+            .to_owned());
     };
     let folder = newcomers_folder(home);
-    std::fs::create_dir_all(&folder).map_err(CliError::file("make the folder", &folder))?;
+    std::fs::create_dir_all(&folder).map_err(CliError::file("create the directory", &folder))?;
     let path = folder.join(file_name(&card.validator.name, "card.json"));
     replace(&path, &member::card_json(card)?)?;
-    Ok(format!("by your node, as long as there is {}", path.display()))
+    Ok(format!("your node accepts the new node's connections while {} exists", path.display()))
 }
 
 /// A name leads into no other folder.
@@ -137,7 +142,8 @@ pub(super) fn run(args: &ApproveArgs, output: Output) -> Result<(), CliError> {
     check_out(&out, approval::is_one)?;
     let (needed, mut next) = (chain.set.quorum().q(), Vec::new());
     next.push(format!(
-        "The others approve the same:\n  quorate validator approve {} --home DIR [--identity FILE]",
+        "Send this file to the other members. They approve the same proposal with:\n  \
+         quorate validator approve {} --home DIR [--identity FILE]",
         quoted(&out)
     ));
     if let Ok(Some(card)) = seat_change(&wanted).map(|change| change.card) {
@@ -145,11 +151,12 @@ pub(super) fn run(args: &ApproveArgs, output: Output) -> Result<(), CliError> {
         rows.push(("admitted", admit(card, args.home.as_deref())?));
         let (name, options) = (&*card.validator.name, command_line(&chain.first_start()?));
         next.push(format!(
-            "Send {name} this file and genesis.json. It starts its node:\n  quorate node --home DIR {options}"
+            "Send this file and genesis.json to {name}, which starts its node with:\n  \
+             quorate node --home DIR {options}"
         ));
-        next.push(format!("With {needed} files it takes its seat:"));
+        next.push(format!("With {needed} approval files, it joins the validator set with:"));
     } else {
-        next.push(format!("With {needed} files anybody makes it so:"));
+        next.push(format!("With {needed} approval files, any account can submit the proposal with:"));
     }
     write_out(&out, Approved::sign(&chain, &wanted, &identity)?.to_text()?.as_bytes(), approval::is_one)?;
     rows.extend([("approved by", own.name.to_string()), ("file", out.display().to_string())]);

@@ -33,7 +33,7 @@ const TELL_EVERY: Duration = Duration::from_secs(2);
 /// Who sends a change, and to which node.
 #[derive(Debug, Args)]
 pub(super) struct Sender {
-    /// The key file of the account that sends the transaction; any will do.
+    /// The key file of any account on the chain, which submits the transaction.
     #[arg(long, value_name = "FILE")]
     key: PathBuf,
     #[command(flatten)]
@@ -47,17 +47,18 @@ impl Sender {
         // A wrong address fails at once. Only a node that has responded is waited for.
         node.status()?;
         let began = Instant::now();
-        wait(output, || {
-            match node.status()? {
+        wait(output, || match node.status()? {
             status if !status.catching_up && (status.peers > 0 || status.voting) => Ok(None),
-            status if status.peers > 0 => Ok(Some(format!("the node to catch up; it is at height {}", status.height))),
-            _ if began.elapsed() < LOOK_FOR => Ok(Some("the node's first peer".to_owned())),
+            status if status.peers > 0 => {
+                Ok(Some(format!("the node to catch up, currently at height {}", status.height)))
+            }
+            _ if began.elapsed() < LOOK_FOR => Ok(Some("the node to connect to a peer".to_owned())),
             _ => Err(CliError::Usage(
-                "no validator lets this node in. Members admit a newcomer by `quorate validator approve`, which also prints \
-                 how to start it; `quorate why` says what came of dialling them"
+                "the node has no peers, because no validator accepts its connections. Members admit a new \
+                 validator with `quorate validator approve`, which also prints the node's start options. \
+                 Run `quorate why` to see the connection errors"
                     .to_owned(),
             )),
-        }
         })?;
         Ok((key, patiently(output, || Ok(ChainState::ask(&node)?))?))
     }
@@ -142,7 +143,7 @@ pub(super) fn make(
             Ok(()) => {
                 let others = next.validators().iter().filter(|seat| seat.identity != change.member());
                 for seat in others.filter(|seat| heard.reply(seat) == Reply::Down) {
-                    output.progress(&format!("going on although {}", heard.why_not(seat)));
+                    output.progress(&format!("continuing although {}", heard.why_not(seat)));
                 }
             }
             Err(why) if looking.elapsed() >= LOOK_FOR => return Err(CliError::Usage(why)),
@@ -157,7 +158,8 @@ pub(super) fn make(
             if !(is_overtaken || tx::may_pass(&error)) || began.elapsed() >= SEND_FOR {
                 return Err(error);
             }
-            output.progress("it is not committed yet: looking and signing again");
+            output
+                .progress("the change is not committed yet. Checking the validators and submitting it again");
             sleep(5 * ASK_EVERY);
         }
         looking = Instant::now();
@@ -165,7 +167,8 @@ pub(super) fn make(
     wait(output, || {
         let is_open = chain.pin.epoch.0 == 0
             || node.ask(&Commit { height: At::Latest })?.commit.epoch >= chain.pin.epoch;
-        let what = "the first block after the change, which is committed; switch nothing off, `quorate why` says who is missing";
+        let what = "the first block after the change. The change itself is committed. Do not stop any \
+                    node, and run `quorate why` to see which validators are missing";
         Ok((!is_open).then(|| what.to_owned()))
     })?;
     patiently(output, || Ok(ChainState::ask(node)?))

@@ -31,7 +31,7 @@ impl Decided {
         files: &[(PathBuf, Approved)],
         now: TimestampMs,
     ) -> Result<Self, CliError> {
-        let none = || CliError::Usage("no approvals".to_owned());
+        let none = || CliError::Usage("no approval files were given".to_owned());
         let (first, instruction) =
             files.first().map(|(path, file)| (path, &file.instruction)).ok_or_else(none)?;
         let (decision, _) = instruction.decision().ok_or_else(none)?;
@@ -41,7 +41,8 @@ impl Decided {
             if file.instruction.decision().is_none_or(|(other, _)| other != decision) {
                 let (one, other) = (first.display(), path.display());
                 return Err(CliError::Usage(format!(
-                    "{one} and {other} are approvals of different things; name those of one thing at a time"
+                    "{one} and {other} approve different proposals. Pass the approvals of one proposal at \
+                     a time"
                 )));
             }
             for approval in file.approvals(chain)? {
@@ -75,7 +76,7 @@ impl Decided {
         let mut rows = chain.changes(&self.instruction)?;
         rows.push(("approved by", self.approved.join(", ")));
         if !self.stale.is_empty() {
-            rows.push(("too old", format!("{}: ask for new ones", self.stale.join(", "))));
+            rows.push(("too old", format!("{} must approve again", self.stale.join(", "))));
         }
         if self.missing() > 0 {
             rows.push(("missing", format!("{} more of {}", self.missing(), self.others.join(", "))));
@@ -95,7 +96,8 @@ impl Decided {
         match self.missing() {
             0 => with(&self.instruction, self.approvals.clone()),
             missing => Err(CliError::Usage(format!(
-                "{missing} more must approve: quorate validator approve {} --home DIR",
+                "{missing} more must approve before the proposal can be submitted. Each of these members \
+                 runs: quorate validator approve {} --home DIR",
                 quoted(&self.file)
             ))),
         }

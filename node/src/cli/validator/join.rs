@@ -18,16 +18,18 @@ use std::path::PathBuf;
 
 #[derive(Debug, Args)]
 pub(crate) struct JoinArgs {
-    /// The members' approvals.
+    /// The approval files (*.yes) of a quorum of the members.
     #[arg(required = true, value_name = "FILE")]
     approvals: Vec<PathBuf>,
-    /// The newcomer's folder, with its keys. Its node runs, and is the one that --rpc names.
+    /// The new validator's node directory, with its keys. Its node must be running, and --rpc must point to
+    /// it.
     #[arg(long, value_name = "DIR")]
     home: PathBuf,
-    /// The validator whose place it takes [default: as the approvals say].
+    /// The existing validator that the new one replaces [default: the one named in the approvals].
     #[arg(long = "for", value_name = "NAME")]
     replaces: Option<String>,
-    /// Go on although this validator does not hear the new node; it is not counted on.
+    /// Continue although this validator is not connected to the new node. It then does not count towards the
+    /// quorum that the new set needs.
     #[arg(long, value_name = "NAME")]
     without: Vec<String>,
     #[command(flatten)]
@@ -75,7 +77,8 @@ pub(super) fn run(args: &JoinArgs, output: Output) -> Result<(), CliError> {
     let keys = keys.ok_or_else(|| {
         let home = args.home.display();
         CliError::Usage(format!(
-            "{home} lacks the consensus key of its card: begin anew with `quorate keys new`"
+            "{home} does not contain the consensus key that its card.json names. Check --home. If the key \
+             is lost, create new keys in a new directory with `quorate keys new` and get new approvals"
         ))
     })?;
     let (key, chain) = args.sender.begin(output)?;
@@ -83,7 +86,8 @@ pub(super) fn run(args: &JoinArgs, output: Output) -> Result<(), CliError> {
     let is_another = chain.status.validator.is_some_and(|seat| chain.set.index_of(consensus) != Some(seat));
     if is_another || Reachability::ask(&chain)?.peers.contains(&card.validator.network) {
         return Err(CliError::Usage(format!(
-            "the node that was asked is {}; only that of {name} knows who hears it: start it, and name it with --rpc",
+            "--rpc points to the node {}, but this command needs the node of {name} to check its \
+             connections. Start that node and pass its address with --rpc",
             chain.status.name
         )));
     }
@@ -102,14 +106,22 @@ pub(super) fn run(args: &JoinArgs, output: Output) -> Result<(), CliError> {
     let after = change::make(&mut join, &key, &chain.node, output)?;
     change::wait(output, || {
         Ok((!chain.node.status()?.voting)
-            .then(|| "the node to vote; if it does not, its log says why".to_owned()))
+            .then(|| "the node to start voting. If this takes long, check its log".to_owned()))
     })?;
     let left = chain.set.validators().iter().find(|seat| after.set.seat_of(seat.identity).is_none());
-    let leaver =
-        left.map(|seat| format!("The old node of {} may be switched off. ", &*seat.name)).unwrap_or_default();
+    let leaver = left
+        .map(|seat| format!("The old node of {} can now be shut down. ", &*seat.name))
+        .unwrap_or_default();
     let next = format!(
-        "{leaver}Move keys/identity.json to a safe place offline; `quorate validator status` shows all seats."
+        "{leaver}Move keys/identity.json to offline storage. `quorate validator status` shows the new \
+         validator set."
     );
     let json = json!({ "validator": name, "seat": after.set.index_of(consensus) });
-    change::report(&after, &format!("{name} has its seat and votes."), &next, json, output)
+    change::report(
+        &after,
+        &format!("{name} has joined the validator set and is voting."),
+        &next,
+        json,
+        output,
+    )
 }

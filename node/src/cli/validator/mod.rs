@@ -28,25 +28,48 @@ use quorate_platform::output::Output;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum ValidatorCommand {
-    /// Show the seats, the ages of their keys, and the epoch and hash to read out to a node's first start.
+    /// Show the validator set, key ages and a trusted checkpoint.
+    ///
+    /// The `checkpoint` line has the current epoch and the hash of its validator set, which other nodes and
+    /// clients pass as --trust. The `first start` line is the command for a node that has no ledger yet.
     Status(NodeAddress),
-    /// Approve a newcomer, a removal, other parameters or rules, or an admin, with a validator's identity key.
+    /// Sign a governance proposal with your identity key.
     ///
-    /// The approval goes into a file for whoever sends those of a quorum. It counts for 30 days; one of parameters, rules or
-    /// an admin only until the validators decide another of these. A newcomer's node is admitted by the one in --home.
+    /// A proposal adds, removes or replaces a validator, changes chain parameters or the protocol version, or
+    /// appoints an admin. The command writes your approval to a file. One member collects the files of a
+    /// quorum and submits them with `join`, `remove` or `apply`.
+    ///
+    /// An approval is valid for 30 days and cannot be revoked. An approval of parameters, a protocol version
+    /// or an admin expires early when any proposal of these three kinds is applied. When you approve a new
+    /// validator, the node in --home starts to accept its connections.
     Approve(approve::ApproveArgs),
-    /// Take the seat that a quorum has approved; ends when the new node votes.
-    Join(join::JoinArgs),
-    /// Take a seat away as a quorum has approved; ends when its node may be switched off.
-    Remove(remove::RemoveArgs),
-    /// Give the own seat new keys: while its node runs, or after its disk was lost. No other member has to approve.
-    Renew(renew::RenewArgs),
-    /// Show what validators have approved and who is missing; with --key, set the parameters, rules or admin.
-    Apply(apply::ApplyArgs),
-    /// When the quorum is lost for good: write out what this validator knows, and erase its consensus key.
+    /// Join the validator set with a quorum's approvals.
     ///
-    /// This cannot be undone. `quorate genesis succeed` makes a new chain from the survivors' seals. Run again, it writes the
-    /// same seal.
+    /// The new validator runs this command against its own node, and needs an account on the chain for --key.
+    /// The command exits when the node votes. You can safely run it again.
+    Join(join::JoinArgs),
+    /// Remove a validator with a quorum's approvals.
+    ///
+    /// The command exits when the remaining validators have committed a block, so that the removed node can
+    /// be shut down.
+    Remove(remove::RemoveArgs),
+    /// Rotate your validator's consensus and network keys.
+    ///
+    /// This works while the node runs, and also after its disk was lost. It needs your identity key, but no
+    /// approval from other members. A validator can rotate its keys at most once in ten minutes.
+    Renew(renew::RenewArgs),
+    /// Review the approvals of a governance proposal, or submit it.
+    ///
+    /// Without --key, the command shows the proposal, who has approved it and who has not. With --key, it
+    /// submits a change of parameters, protocol version or admin. For validator set changes, use `join` or
+    /// `remove`.
+    Apply(apply::ApplyArgs),
+    /// Write a final signed statement and erase the consensus key.
+    ///
+    /// This cannot be undone. Use it only for disaster recovery, when the chain has permanently lost its
+    /// quorum. The statement (the seal) records this validator's latest blocks, and `quorate genesis succeed`
+    /// creates a new chain from the survivors' statements. Running the command again writes the same
+    /// statement.
     Seal(seal::SealArgs),
 }
 

@@ -32,12 +32,12 @@ impl OldKeys {
     /// Returns the sentences that end a key rotation.
     pub(super) fn describe(&self) -> String {
         let state = match self {
-            Self::Erased => "Its node votes with them and has erased the old ones.".to_owned(),
-            Self::InUse => "Its node has not erased the old keys yet.".to_owned(),
+            Self::Erased => "The node votes with the new keys and has erased the old ones.".to_owned(),
+            Self::InUse => "The node has not erased the old keys yet.".to_owned(),
             Self::Stuck(why) => format!(
                 "Warning: the old keys are NOT erased: {why}. Destroy that file and its source, such as a mounted secret."
             ),
         };
-        format!("{state} Put the identity key back to its safe place.")
+        format!("{state} Return the identity key to offline storage.")
     }
 }

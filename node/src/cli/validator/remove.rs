@@ -17,9 +17,9 @@ use std::path::PathBuf;
 
 #[derive(Debug, Args)]
 pub(crate) struct RemoveArgs {
-    /// Who loses its seat.
+    /// The name of the validator to remove.
     name: String,
-    /// The members' approvals.
+    /// The approval files (*.yes) of a quorum of the members.
     #[arg(required = true, value_name = "FILE")]
     approvals: Vec<PathBuf>,
     #[command(flatten)]
@@ -67,12 +67,12 @@ pub(super) fn run(args: &RemoveArgs, output: Output) -> Result<(), CliError> {
     decided.complete()?;
     let after = change::make(&mut Removal { identity, files }, &key, &chain.node, output)?;
     let next = format!(
-        "{name} may be switched off. A node that runs erases its consensus key by itself; if `quorate keys show` still shows \
-         one there, destroy its folder keys/."
+        "{name} can now be shut down. A running node erases its consensus key automatically. If `quorate \
+         keys show` still lists one for that node, destroy its keys/ directory."
     );
     change::report(
         &after,
-        &format!("{name} has no seat any more."),
+        &format!("{name} has left the validator set."),
         &next,
         json!({ "validator": name }),
         output,

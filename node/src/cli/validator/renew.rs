@@ -27,13 +27,14 @@ use std::time::Duration;
 
 #[derive(Debug, Args)]
 pub(crate) struct RenewArgs {
-    /// The folder with the validator's keys; after a loss, an empty one with genesis.json.
+    /// The directory with the validator's keys. After a disk loss, use a new directory that contains
+    /// genesis.json.
     #[arg(long, value_name = "DIR")]
     home: PathBuf,
-    /// The identity key, if it is kept elsewhere [default: HOME/keys/identity.json].
+    /// Your identity key file [default: HOME/keys/identity.json].
     #[arg(long, value_name = "FILE")]
     identity: Option<PathBuf>,
-    /// Where other validators reach it from now on [default: where they do now].
+    /// A new peer-to-peer address for the validator [default: its current address].
     #[arg(long, value_name = "HOST:PORT")]
     address: Option<String>,
     #[command(flatten)]
@@ -93,8 +94,9 @@ fn check_age(chain: &ChainState, seat: &Validator) -> Result<(), CliError> {
         return Ok(());
     }
     Err(CliError::Usage(format!(
-        "{} got its keys {} ago, and keeps them for ten minutes at least. If they are in this folder, all is done: start the \
-         node as `quorate validator status` says, unless it runs. If it needs others, renew again from {} on",
+        "{} got its current keys {} ago, and must keep them for at least ten minutes. If they are in this \
+         directory, the rotation has already succeeded. Start the node, if necessary, with the `first \
+         start` options from `quorate validator status`. Otherwise, try again after {}",
         &*seat.name,
         age(changed),
         from.utc()
@@ -104,12 +106,13 @@ fn check_age(chain: &ChainState, seat: &Validator) -> Result<(), CliError> {
 /// Keys are for their owner alone: those that root makes, the node could not read.
 fn check_owner(home: &Path) -> Result<(), CliError> {
     let owner = home.join("keys").metadata().or_else(|_| home.metadata());
-    let (owner, user) = (owner.map_err(CliError::file("look at", home))?.uid(), rustix::process::geteuid());
+    let (owner, user) = (owner.map_err(CliError::file("inspect", home))?.uid(), rustix::process::geteuid());
     if !user.is_root() || owner == user.as_raw() {
         return Ok(());
     }
     Err(CliError::Usage(format!(
-        "{} belongs to user {owner}, who could not read keys that root makes: run this as the node's user",
+        "{} belongs to user {owner}, who could not read keys that root creates. Run this command as the \
+         node's user",
         home.display()
     )))
 }
@@ -122,8 +125,9 @@ fn check_keys_belong_here(home: &Path, chain: ChainId) -> Result<(), CliError> {
     let is_keyless = HotKeys::network_keys(home)?.is_empty();
     if is_keyless && (is_configured || quorate_ledger::tools::is_in_use(&home.join("data"), chain)) {
         return Err(CliError::Usage(format!(
-            "{} is the directory of a node that uses a remote signer. Run this command on the signer's machine, with the \
-             signer's directory as --home. To stop using the signer, stop the node and remove its `signer` setting first",
+            "{} is the directory of a node that uses a remote signer. Run this command on the signer's \
+             machine, with the signer's directory as --home. To stop using the signer, stop the node and \
+             remove its `signer` setting first",
             home.display()
         )));
     }
@@ -178,7 +182,11 @@ pub(super) fn run(args: &RenewArgs, output: Output) -> Result<(), CliError> {
             old_keys = OldKeys::look(home, old.consensus)?;
             let is_done = !matches!(old_keys, OldKeys::InUse)
                 && Reachability::ask(&ChainState::ask(&chain.node)?)?.votes(&old);
-            Ok((!is_done).then(|| "its node to take them up and erase the old ones; see its log".to_owned()))
+            Ok((!is_done).then(|| {
+                "the node to switch to the new keys and erase the old ones. If this takes long, check its \
+                 log"
+                .to_owned()
+            }))
         })?;
         json["old_keys_erased"] = json!(matches!(old_keys, OldKeys::Erased));
         old_keys.describe()
@@ -186,7 +194,7 @@ pub(super) fn run(args: &RenewArgs, output: Output) -> Result<(), CliError> {
         let options = change::patiently(output, || Ok(after.first_start()?))?;
         json["start_with"] = json!(options);
         format!(
-            "Start its node; it votes once it has caught up:\n  quorate node --home {} {}",
+            "Start the node with this command. It votes once it has caught up:\n  quorate node --home {} {}",
             quoted(home),
             command_line(&options)
         )

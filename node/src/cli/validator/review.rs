@@ -68,7 +68,9 @@ fn review_parameters(
 fn review_validator_change(change: SeatChange<'_>, chain: &ChainState) -> Result<Vec<String>, CliError> {
     if change.is_renewal(&chain.set) {
         return reject(
-            "a key rotation needs no approval. Its member runs `quorate validator renew`".to_owned(),
+            "this proposal only rotates a validator's keys, which needs no approval. That member runs \
+             `quorate validator renew` instead"
+                .to_owned(),
         );
     }
     let next = chain.after(change)?;
@@ -76,7 +78,8 @@ fn review_validator_change(change: SeatChange<'_>, chain: &ChainState) -> Result
         card.verify().map_err(GenesisError::from)?;
         member::check_newcomer(card, &next).map_err(|error| match error {
             GenesisError::DuplicateName(name) => CliError::Usage(format!(
-                "a validator is called {name:?} already. If the newcomer is to take its place, add --for {}",
+                "a validator named {name:?} already exists. If the new validator is meant to replace it, \
+                 add --for {}",
                 quoted(&name)
             )),
             error => error.into(),

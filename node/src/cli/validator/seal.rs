@@ -12,13 +12,13 @@ use std::path::{Path, PathBuf};
 
 #[derive(Debug, Args)]
 pub(crate) struct SealArgs {
-    /// The validator's folder. The node must not be running.
+    /// The validator's node directory. The node must be stopped.
     #[arg(long, value_name = "DIR")]
     home: PathBuf,
-    /// The folder of its signer, if that has the consensus key and the vote record [default: HOME].
+    /// The remote signer's directory, if that holds the consensus key and the vote log [default: HOME].
     #[arg(long, value_name = "DIR")]
     keys: Option<PathBuf>,
-    /// The seal to write, for all members. It holds no secret.
+    /// The file for the final signed statement. It contains no secrets, and all members need it.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
 }
@@ -35,23 +35,28 @@ pub(super) fn run(args: &SealArgs, output: Output) -> Result<(), CliError> {
     let Some(seal) = kept_seal(keys, chain)? else {
         let none = || {
             format!(
-                "there is no consensus key in {}; if a signer has it, name its folder by --keys",
+                "there is no consensus key in {}. If a remote signer holds it, pass the signer's directory \
+                 with --keys",
                 keys.display()
             )
         };
         let why = if left.is_empty() { none() } else { left.join("; ") };
         return Err(CliError::Usage(format!(
-            "{why}. Nothing is sealed. This node's blocks still help: name its folder in `quorate genesis succeed`"
+            "{why}. No final signed statement was written. You can still pass this node's directory to \
+             `quorate genesis succeed` as a source of blocks"
         )));
     };
     if !holds(out, &seal) {
         write_out(out, &seal.to_bytes(), |_| false).map_err(|error| {
             CliError::Usage(format!(
-                "{error}. The key is erased and its seal is kept: run this again with another --out"
+                "{error}. The consensus key is already erased, but its statement is stored in the key's \
+                 place. Run the command again with another --out"
             ))
         })?;
     }
-    left.iter().for_each(|why| output.progress(&format!("warning: not sealed: {why}")));
+    left.iter().for_each(|why| {
+        output.progress(&format!("warning: one consensus key could not sign a statement: {why}"))
+    });
     report(&old, &seal, &left, out, output)
 }
 
@@ -74,10 +79,10 @@ fn report(old: &OldChain, seal: &Seal, left: &[String], out: &Path, output: Outp
     let organisation = seat.map(|seat| format!(" --organisation {}", seat.organisation)).unwrap_or_default();
     let rows = [
         (
-            "sealed",
+            "signer",
             format!(
                 "{} in epoch {} of chain {}",
-                seat.map_or("a key without a seat", |_| name),
+                seat.map_or("a key that is not in the validator set", |_| name),
                 tip.epoch,
                 seal.chain
             ),
@@ -87,14 +92,16 @@ fn report(old: &OldChain, seal: &Seal, left: &[String], out: &Path, output: Outp
             format!("{} committed, {} prepared", tip.height, prepared.unwrap_or_default().max(tip.height)),
         ),
         ("erased", keys.iter().map(|key| format!("consensus key {key}")).collect::<Vec<_>>().join("\n")),
-        ("seal", out.display().to_string()),
+        ("file", out.display().to_string()),
         (
             "next",
             format!(
-                "destroy every copy of that key, keep this folder, and make keys for the new chain:\n  \
-             quorate keys new --home NEW --name {} --address HOST:PORT{organisation}\n\
-             hand seal and new card to all members; with {needed} seals or more, one of them runs:\n  \
-             quorate genesis succeed *.seal *.card.json --old HOME --out genesis.json",
+                "destroy every copy of that key, keep this directory, and create keys for the new \
+                 chain:\n  \
+                 quorate keys new --home NEW --name {} --address HOST:PORT{organisation}\n\
+                 send this file and the new descriptor to all members. With at least {needed} statements, \
+                 one member runs:\n  \
+                 quorate genesis succeed *.seal *.card.json --old HOME --out genesis.json",
                 quoted(name)
             ),
         ),

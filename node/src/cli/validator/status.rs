@@ -36,7 +36,11 @@ fn next_step(set: &ValidatorSet, heard: &Reachability) -> String {
 fn recoveries(view: &RecoveryView) -> String {
     let said = |seat: &SeatRecovery| {
         let rows = table(&seat.supervised.as_ref()?.rows(view.time_ms));
-        Some(format!("{} says:\n  {}\n\n", shown(&seat.name), rows.trim_end().replace('\n', "\n  ")))
+        Some(format!(
+            "{} reports this proactive recovery status:\n  {}\n\n",
+            shown(&seat.name),
+            rows.trim_end().replace('\n', "\n  ")
+        ))
     };
     view.seats.iter().filter_map(said).collect()
 }
@@ -46,7 +50,7 @@ pub(super) fn run(node: &NodeAddress, output: Output) -> Result<(), CliError> {
     let (genesis, heard) = (chain.genesis()?, Reachability::ask(&chain)?);
     // Older nodes do not know this call.
     let recovery = chain.node.ask(&RecoveryOf {}).ok();
-    let mut lines = vec![["seat", "name", "address", "age of keys", "program", "voting"].map(str::to_owned)];
+    let mut lines = vec![["index", "name", "address", "age of keys", "program", "voting"].map(str::to_owned)];
     let (mut seats, mut oldest) = (Vec::new(), now());
     for (index, validator) in chain.set.seats() {
         let seat = chain.seat(validator.identity)?;
@@ -78,20 +82,23 @@ pub(super) fn run(node: &NodeAddress, output: Output) -> Result<(), CliError> {
         (
             "window",
             format!(
-                "{window}, twice the age of the oldest keys: within any such time, at most {} of the seats may be broken into",
+                "{window} (window of vulnerability, twice the age of the oldest keys). The chain is safe \
+                 if no more than {} of the validators are compromised within any period of this length",
                 size.f()
             ),
         ),
-        ("to read out", chain.pin.to_string()),
+        ("checkpoint", chain.pin.to_string()),
         ("first start", format!("quorate node --home DIR {}", command_line(&start))),
     ];
     if let Some(bound) = recovery.as_ref().and_then(RecoveryView::bound) {
-        rows.insert(2, ("its bound", bound));
+        rows.insert(2, ("max window", bound));
     }
     if chain.status.catching_up {
         rows.push((
-            "behind",
-            "this node is catching up: ask another before you read anything out".to_owned(),
+            "warning",
+            "this node is still catching up, so its checkpoint may be out of date. Get the checkpoint from \
+             another node"
+                .to_owned(),
         ));
     }
     let json = json!({
