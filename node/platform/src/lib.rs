@@ -6,6 +6,7 @@ pub mod certificate_expiry;
 pub mod clock;
 mod error;
 pub mod files;
+pub mod interruption;
 pub mod output;
 pub mod signals;
 

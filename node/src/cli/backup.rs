@@ -6,10 +6,13 @@ use clap::{Args, Subcommand};
 use flate2::Compression;
 use flate2::bufread::MultiGzDecoder;
 use flate2::write::GzEncoder;
+use quorate_config::ConfigFile;
+use quorate_genesis::{HotKeys, member};
 use quorate_ledger::GenesisState;
 use quorate_ledger::tools::{ARCHIVE_MAGIC, Backup, BackupError, ToolError, create_backup, restore_backup};
 use quorate_platform::ErrorContext;
-use quorate_platform::files::{folder_of, write_new};
+use quorate_platform::files::folder_of;
+use quorate_platform::interruption::{Temporary, create_file, uninterrupted};
 use quorate_platform::output::{Output, quoted, table};
 use quorate_types::proof::Pin;
 use serde_json::json;
@@ -29,6 +32,7 @@ pub(crate) enum BackupCommand {
     ///
     /// The backup is one gzip stream with the newest state snapshot, its proofs and the blocks after it. It
     /// contains no keys and no older blocks. To save older blocks, use `quorate ledger export`.
+    #[command(visible_alias = "save")]
     Create {
         /// The node directory.
         #[arg(long, env = "QUORATE_HOME", value_name = "DIR")]
@@ -93,12 +97,7 @@ pub(crate) fn run(command: &BackupCommand, output: Output) -> Result<(), CliErro
             )
         }
         BackupCommand::Restore { source, home } => {
-            let next = format!(
-                "a validator needs new keys, as no backup knows what the old ones have signed since:\n\
-                 quorate validator renew --home {} --key ACCOUNT_KEY --rpc ANOTHER_NODE\nthen start the node",
-                quoted(home)
-            );
-            (&source.from, restore(source, home, output)?, ("next", next))
+            (&source.from, restore(source, home, output)?, ("next", after_restore(home)))
         }
     };
     let Backup { base, tip, timestamp_ms, epoch } = backup;
@@ -124,6 +123,30 @@ pub(crate) fn run(command: &BackupCommand, output: Output) -> Result<(), CliErro
         "timestamp_ms": timestamp_ms, "epoch": epoch,
     });
     Ok(output.answer(&text, &json)?)
+}
+
+/// Returns the next step after a restore, which depends on the keys in the node directory.
+fn after_restore(home: &Path) -> String {
+    let consensus_keys = HotKeys::found(home).unwrap_or_default();
+    let has_signer = ConfigFile::load(home).is_ok_and(|settings| settings.signer.is_some());
+    let is_observer = consensus_keys.is_empty()
+        && !member::card_path(home).exists()
+        && HotKeys::network_keys(home).is_ok_and(|keys| !keys.is_empty());
+    if has_signer || is_observer {
+        "start the node".to_owned()
+    } else if consensus_keys.iter().any(|keys| !keys.is_lost()) {
+        "start the node. Its consensus key and vote log are in place, so it needs new keys only if\n\
+         you restored these two from a copy as well"
+            .to_owned()
+    } else {
+        format!(
+            "this directory has no consensus key with a vote log. If the node is a validator, rotate its \
+             keys:\n  \
+             quorate validator renew --home {} --identity FILE --key ACCOUNT_KEY --rpc ANOTHER_NODE\n\
+             then start the node",
+            quoted(home)
+        )
+    }
 }
 
 fn is_piped(path: &Path) -> bool {
@@ -155,7 +178,7 @@ fn create(home: &Path, to: &Path, output: Output) -> Result<Backup, CliError> {
         }
         return write(&mut io::stdout().lock());
     }
-    write_new(to, |file| write(file))
+    create_file(to, 0o600, |file| write(file))
 }
 
 fn restore(source: &Source, home: &Path, output: Output) -> Result<Backup, CliError> {
@@ -168,13 +191,22 @@ fn restore(source: &Source, home: &Path, output: Output) -> Result<Backup, CliEr
     }
     fs::create_dir_all(data.join("journal")).map_err(CliError::file("create", &data))?;
     let (backup, scratch) = source.restore(&genesis, &data, output)?;
-    for part in LEDGER {
-        let to = data.join(part);
-        let moved =
-            fs::rename(scratch.path().join(part), &to).and_then(|()| File::open(folder_of(&to))?.sync_all());
-        moved.map_err(CliError::file("create", &to))?;
-    }
-    Ok(backup)
+    uninterrupted(|| {
+        for part in LEDGER {
+            let to = data.join(part);
+            let moved = fs::rename(scratch.directory.path().join(part), &to);
+            moved
+                .and_then(|()| File::open(folder_of(&to))?.sync_all())
+                .map_err(CliError::file("create", &to))?;
+        }
+        Ok(backup)
+    })
+}
+
+/// A temporary data directory, which is removed when it is dropped or when a signal ends the process.
+struct Scratch {
+    directory: TempDir,
+    _registered: Temporary,
 }
 
 impl Source {
@@ -201,11 +233,11 @@ impl Source {
         genesis: &GenesisState,
         within: &Path,
         output: Output,
-    ) -> Result<(Backup, TempDir), CliError> {
+    ) -> Result<(Backup, Scratch), CliError> {
         let (source, mut meter) = (self.open()?, Meter::new(output)?);
-        let scratch =
-            TempDir::with_prefix_in("restoring-", within).map_err(CliError::file("write to", within))?;
-        let restored = restore_backup(scratch.path(), genesis, source, self.trust, &mut meter);
+        let (registered, directory) = Temporary::directory(within, "restoring-")?;
+        let scratch = Scratch { directory, _registered: registered };
+        let restored = restore_backup(scratch.directory.path(), genesis, source, self.trust, &mut meter);
         meter.clear();
         let why = match restored {
             Ok(backup) => return Ok((backup, scratch)),

@@ -9,9 +9,10 @@ use clap::{Args, Subcommand};
 use quorate_genesis::{Genesis, GenesisAccount, GenesisError, member};
 use quorate_governance::disaster_recovery::Inputs;
 use quorate_input::FileKind;
+use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
 use quorate_platform::files::read_json;
-use quorate_platform::files::write_genesis;
+use quorate_platform::interruption::create_file;
 use quorate_platform::output::Output;
 use quorate_platform::output::table;
 use quorate_types::execution::{RIGHTS, RULES_LATEST, Right};
@@ -20,6 +21,7 @@ use quorate_types::state::Roles;
 use quorate_types::validator::Card;
 use quorate_types::{Amount, TimestampMs};
 use serde_json::{Value, json};
+use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
 use succeed::{Found, SucceedArgs};
@@ -31,14 +33,17 @@ pub(crate) enum GenesisCommand {
     /// Each member creates its descriptor (card.json) with `quorate keys new`. Validators are numbered in the
     /// order of the files. The same descriptors, accounts, parameters, name and time always give the same
     /// chain id.
+    #[command(visible_alias = "create")]
     Merge(MergeArgs),
     /// Create a successor chain after a quorum is permanently lost.
     ///
     /// This is the main step of disaster recovery. The new chain starts with the old chain's final state. The
     /// command needs the surviving validators' final signed statements (from `quorate validator seal`),
     /// validator descriptors with new keys, and a ledger of the old chain.
+    #[command(visible_alias = "recover")]
     Succeed(SucceedArgs),
     /// Check a genesis document and print its chain id.
+    #[command(visible_alias = "validate")]
     Check {
         /// The genesis document to check.
         file: PathBuf,
@@ -57,8 +62,10 @@ pub(crate) enum GenesisCommand {
     /// To change a default for a new chain, pass a JSON file such as {"open": false} to `quorate genesis
     /// merge --parameters`. Quotas are counted in work units. A work unit measures the cost of processing a
     /// transaction, much like gas in Ethereum, except that nobody buys it.
+    #[command(visible_alias = "params")]
     Parameters,
     /// List who may perform each operation in the latest protocol version.
+    #[command(visible_alias = "permissions")]
     Rights,
 }
 
@@ -83,6 +90,7 @@ pub(crate) struct MergeArgs {
     /// The protocol version with which the chain starts. Releases before 0.2.0 support only version 1
     /// [default: the latest].
     #[arg(long, value_name = "VERSION", default_value_t = RULES_LATEST, hide_default_value = true)]
+    #[arg(visible_alias = "protocol-version")]
     rules: u16,
     /// The genesis document to write. An existing file is never overwritten.
     #[arg(long, value_name = "FILE")]
@@ -204,7 +212,10 @@ fn merge(args: MergeArgs, output: Output) -> Result<(), CliError> {
         genesis.parameters(),
         "Correct it in the file given by --parameters",
     )?;
-    write_genesis(&genesis, &args.out)?;
+    let document = genesis.to_json()?;
+    create_file(&args.out, 0o666, |file| {
+        file.write_all(document.as_bytes()).map_err(CliError::file("write", &args.out))
+    })?;
     report(&genesis, None, &args.out, output)
 }
 

@@ -2,9 +2,11 @@
 
 use crate::error::CliError;
 use clap::Subcommand;
-use quorate_genesis::{HotKeys, KeyFile, KeyKind, member};
+use quorate_genesis::{GenesisError, HotKeys, KeyFile, KeyFileError, KeyKind, member, vote_record};
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
+use quorate_platform::files::folder_of;
+use quorate_platform::interruption::all_or_nothing;
 use quorate_platform::output::Output;
 use quorate_platform::output::table;
 use quorate_supervisor::sign_renewal;
@@ -21,6 +23,7 @@ pub(crate) enum KeysCommand {
     ///
     /// Share only the descriptor with other members. Move HOME/keys/identity.json to offline storage, because
     /// the node does not need it.
+    #[command(visible_aliases = ["generate", "init"])]
     New {
         /// The node directory.
         #[arg(long, value_name = "DIR")]
@@ -68,14 +71,14 @@ pub(crate) enum KeysCommand {
 pub(crate) fn run(command: &KeysCommand, output: Output) -> Result<(), CliError> {
     match command {
         KeysCommand::New { home, observer: true, .. } => {
-            let network = member::create_observer(home)?;
+            let network = create(&[KeyKind::Network.path(home)], || member::create_observer(home))?;
             Ok(output
                 .answer(&table(&[("network key", network.to_string())]), &json!({ "network": network }))?)
         }
         KeysCommand::New { home, name, address, organisation, .. } => {
             let (name, address) =
                 (name.as_deref().unwrap_or_default(), address.as_deref().unwrap_or_default());
-            member::create(home, name, address, *organisation)?;
+            create(&validator_paths(home), || member::create(home, name, address, *organisation))?;
             show(home, output)?;
             output.progress(
                 "\nSend the validator descriptor (card.json) to the other members, and confirm the public \
@@ -94,12 +97,33 @@ pub(crate) fn run(command: &KeysCommand, output: Output) -> Result<(), CliError>
         }
         KeysCommand::Account { out } => {
             let key = KeyFile::generate(KeyKind::Account);
-            key.write_new(out)?;
+            create(std::slice::from_ref(out), || key.write_new(out))?;
             let address = AccountId::from(key.public());
             let text = table(&[("address", address.to_string()), ("key file", out.display().to_string())]);
             Ok(output.answer(&text, &json!({ "address": address, "key_file": out }))?)
         }
     }
+}
+
+/// Returns the paths that the creation of a validator's keys can leave behind.
+fn validator_paths(home: &Path) -> Vec<PathBuf> {
+    let mut paths = vec![member::card_path(home), folder_of(&vote_record::path(home)).to_owned()];
+    for kind in [KeyKind::Identity, KeyKind::Consensus, KeyKind::Network] {
+        paths.extend([kind.path(home), kind.path(home).with_extension("new")]);
+    }
+    paths
+}
+
+/// Creates keys completely or not at all, because a partial set would block the next attempt.
+fn create<T>(paths: &[PathBuf], work: impl FnOnce() -> Result<T, GenesisError>) -> Result<T, CliError> {
+    // Any other error means that nothing was written, or that the keys belong to a concurrent run.
+    let is_failed_write = |error: &CliError| match error {
+        CliError::Genesis(GenesisError::Key(error)) => {
+            matches!(error, KeyFileError::VoteJournal(_) | KeyFileError::VoteRecordOther { .. })
+        }
+        error => matches!(error, CliError::Genesis(GenesisError::File { .. })),
+    };
+    all_or_nothing(paths, || work().map_err(CliError::from), is_failed_write)
 }
 
 fn show(home: &Path, output: Output) -> Result<(), CliError> {

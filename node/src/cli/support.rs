@@ -11,7 +11,8 @@ use quorate_input::FileKind;
 use quorate_journal::{Disk, FsDisk};
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
-use quorate_platform::files::{read_as, read_text, write_new};
+use quorate_platform::files::{read_as, read_text};
+use quorate_platform::interruption::create_file;
 use quorate_platform::output::{Output, table};
 use quorate_rpc_client::{Client, ClientError};
 use serde_json::{Value, json};
@@ -69,7 +70,7 @@ pub(crate) fn run(args: &SupportArgs, output: Output) -> Result<(), CliError> {
     let missing = parts.iter().filter_map(|(name, text)| Some(format!("{name}: {}", text.as_ref().err()?)));
     let missing: Vec<_> = missing.collect();
     files.extend((!missing.is_empty()).then(|| ("missing.txt", missing.join("\n") + "\n")));
-    write_new(&args.out, |file| pack(&files, file).map_err(CliError::file("write", &args.out)))?;
+    create_file(&args.out, 0o600, |file| pack(&files, file).map_err(CliError::file("write", &args.out)))?;
     let names: Vec<_> = files.iter().map(|(name, _)| *name).collect();
     let mut rows = vec![("bundle", args.out.display().to_string()), ("files", names.join(", "))];
     rows.extend(missing.iter().map(|why| ("absent", why.clone())));

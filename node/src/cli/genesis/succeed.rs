@@ -10,7 +10,8 @@ use quorate_governance::disaster_recovery::{ChainEnd, Inputs, OldChain, SealPoli
 use quorate_ledger::tools::{History, HistoryError, write_history};
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
-use quorate_platform::files::{check_out, folder_of, unnamed_in, write_out};
+use quorate_platform::files::{check_out, folder_of, write_out};
+use quorate_platform::interruption::{Temporary, all_or_nothing};
 use quorate_platform::output::Output;
 use quorate_types::state::StateValue;
 use quorate_types::validator::Card;
@@ -20,6 +21,7 @@ use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{BufWriter, ErrorKind};
 use std::path::{Path, PathBuf};
+use tempfile::NamedTempFile;
 
 const COMPLETE: &str = "the successor includes every block that the old chain committed, and the old chain \
                         can commit no more";
@@ -67,6 +69,8 @@ pub(super) struct Found {
     /// Whether seals and old ledger lead to it.
     pub(super) is_derived: bool,
     pub(super) has_history: bool,
+    /// Whether this command has created the document, so that the members have yet to check it.
+    is_new: bool,
     /// The parameters that differ from the old chain's, each with its old and its new value.
     pub(super) changed_parameters: BTreeMap<String, [Value; 2]>,
 }
@@ -82,7 +86,14 @@ impl Found {
         let changed = new.as_object().into_iter().flatten().filter(|(name, value)| old[name] != **value);
         let changed_parameters =
             changed.map(|(name, value)| (name.clone(), [old[name].clone(), value.clone()])).collect();
-        let mut found = Self { accounts: 0, supply: Amount(0), is_derived, has_history, changed_parameters };
+        let mut found = Self {
+            accounts: 0,
+            supply: Amount(0),
+            is_derived,
+            has_history,
+            is_new: false,
+            changed_parameters,
+        };
         for value in genesis.inherit(inheritance)?.entries.values() {
             if let StateValue::Account(account) = value {
                 found.accounts += 1;
@@ -107,15 +118,19 @@ impl Found {
         } else {
             "is missing, so the explorer will not show the old chain's blocks"
         };
-        let (checked, next) = if self.is_derived {
-            ("against the final signed statements and the old ledger", START)
+        let checked = if self.is_derived {
+            "against the final signed statements and the old ledger"
         } else {
-            ("NOT against the final signed statements, so its claims about the old chain are unverified", "")
+            "NOT against the final signed statements, so its claims about the old chain are unverified"
         };
-        let check = format!(
-            "each member checks: quorate genesis check {} *.seal *.card.json --old HOME\n{next}",
-            path.display()
-        );
+        let check = format!("quorate genesis check {} *.seal *.card.json --old HOME", path.display());
+        let next = match (self.is_new, self.is_derived) {
+            (true, _) => format!("send the files to all members. Each of them runs:\n  {check}\n{START}"),
+            (false, true) => START.to_owned(),
+            (false, false) => {
+                format!("to verify those claims, add the statements and your old ledger:\n  {check}")
+            }
+        };
         let changed = self.changed_parameters.iter();
         let mut rows: Vec<_> = changed
             .map(|(name, [old, new])| ("CHANGED", format!("{name} was {old}, and is now {new}")))
@@ -131,7 +146,7 @@ impl Found {
             ),
             ("history", format!("{} {whole}", history.display())),
             ("checked", checked.to_owned()),
-            ("next", check.trim_end().to_owned()),
+            ("next", next),
         ]);
         rows
     }
@@ -168,9 +183,8 @@ pub(super) fn make(args: &SucceedArgs, output: Output) -> Result<(Genesis, Found
     // A mistake in the file should show before the old ledger is read, which can take minutes.
     args.parameters.iter().try_for_each(|path| changed_parameters(&Default::default(), path).map(drop))?;
     let mut meter = Meter::new(output)?;
-    let folder = folder_of(&args.out);
-    let new = || unnamed_in(folder, 0o644).map_err(CliError::file("write into", folder));
-    let (state_file, history_file) = (new()?, new()?);
+    let (_state, state_file) = Temporary::file(folder_of(&args.out), 0o644)?;
+    let (_history, history_file) = Temporary::file(folder_of(&args.out), 0o644)?;
     let mut old = OldChain::open(&args.old, &remains, &mut meter, output)?;
     let outcome =
         ChainEnd::of(&mut old, &remains, SealPolicy::new(args.liars, args.too_few_seals), &mut meter)?;
@@ -186,7 +200,7 @@ pub(super) fn make(args: &SucceedArgs, output: Output) -> Result<(Genesis, Found
     inheritance.write(BufWriter::new(&state_file)).map_err(CliError::file("write", &state_path))?;
     // A member with an archive node makes the same document, and the history with it.
     let has_history = !old.opened.reader.shelf().is_pruned();
-    let found = Found::of(&genesis, inheritance, true, has_history)?;
+    let found = Found { is_new: true, ..Found::of(&genesis, inheritance, true, has_history)? };
     if has_history {
         write_history(&old.opened.reader, &above, history_file.as_file(), &mut meter)
             .and_then(|()| History::open(history_file.reopen()?, last)?.verify(&mut meter))
@@ -199,17 +213,24 @@ pub(super) fn make(args: &SucceedArgs, output: Output) -> Result<(Genesis, Found
             })?;
     }
     meter.clear();
-    for (file, path) in
-        [(state_file, &state_path)].into_iter().chain(has_history.then_some((history_file, &history_path)))
-    {
-        file.as_file()
-            .sync_all()
-            .and_then(|()| Ok(file.persist(path)?))
-            .map_err(CliError::file("write", path))?;
-    }
-    write_out(&args.out, genesis.to_json()?.as_bytes(), |_| false)?;
+    let mut files = vec![(state_file, state_path)];
+    files.extend(has_history.then_some((history_file, history_path)));
+    publish(files, &genesis, &args.out)?;
     warnings.iter().for_each(|warning| output.progress(warning));
     Ok((genesis, found))
+}
+
+/// Gives the finished files their names and writes the document. After a failure, none of them remains.
+fn publish(files: Vec<(NamedTempFile, PathBuf)>, genesis: &Genesis, out: &Path) -> Result<(), CliError> {
+    let paths: Vec<PathBuf> = files.iter().map(|(_, path)| path.clone()).collect();
+    let write = || -> Result<(), CliError> {
+        for (file, path) in files {
+            file.as_file().sync_all().map_err(CliError::file("write", &path))?;
+            file.persist(&path).map_err(|failed| CliError::file("write", &path)(failed.error))?;
+        }
+        Ok(write_out(out, genesis.to_json()?.as_bytes(), |_| false)?)
+    };
+    all_or_nothing(&paths, write, |_| true)
 }
 
 fn warnings(outcome: &ChainEnd, cards: &[Card]) -> Vec<String> {

@@ -8,6 +8,7 @@ use clap::Args;
 use quorate_ledger::Ledger;
 use quorate_ledger::tools::{ArchiveError, ArchiveFault, Range, ToolError, export, resume_export};
 use quorate_platform::ErrorContext;
+use quorate_platform::interruption::create_file;
 use quorate_platform::output::Output;
 use quorate_platform::output::table;
 use quorate_types::Height;
@@ -47,23 +48,29 @@ pub(super) fn run(args: &ExportArgs, output: Output) -> Result<(), CliError> {
     let range = Range { from: args.from, to: args.to_height };
     let opened = Ledger::open(&args.home.data(), &genesis).map_err(locked)?;
     tell_opening(&opened.report, output);
+    if !to_stdout && !args.resume && args.to.symlink_metadata().is_ok() {
+        return Err(CliError::Usage(format!(
+            "{} already exists. Add --resume to append to it, or choose another file",
+            args.to.display()
+        )));
+    }
     let mut meter = Meter::new(output)?;
     let exported = if to_stdout {
-        export(&opened.reader, &genesis, std::io::stdout().lock(), range, &mut meter)
+        export(&opened.reader, &genesis, std::io::stdout().lock(), range, &mut meter).map_err(explain)
+    } else if args.resume {
+        let mut file = open_to_resume(&args.to)?;
+        resume_export(&opened.reader, &genesis, &mut file, range, &mut meter).map_err(explain)
     } else {
-        let mut file = open(&args.to, args.resume)?;
-        resume_export(&opened.reader, &genesis, &mut file, range, &mut meter)
+        create_file(&args.to, 0o666, |file| {
+            resume_export(&opened.reader, &genesis, file, range, &mut meter).map_err(explain)
+        })
     };
     meter.clear();
-    if exported.is_err() && !args.resume && std::fs::metadata(&args.to).is_ok_and(|file| file.len() == 0) {
-        // Nothing was written into the file that was just made. That it stays would do no harm.
-        let _ = std::fs::remove_file(&args.to);
-    }
-    if to_stdout && exported.as_ref().is_err_and(is_of_closed_pipe) {
+    if to_stdout && matches!(&exported, Err(CliError::LedgerTool(error)) if is_of_closed_pipe(error)) {
         output.progress("the receiving program closed the pipe, so the export stopped early");
         return Ok(());
     }
-    let exported = exported.map_err(explain)?;
+    let exported = exported?;
     let (first, last) = (exported.first, exported.last);
     let rows = [
         ("archive", args.to.display().to_string()),
@@ -88,20 +95,8 @@ fn is_of_closed_pipe(error: &ToolError) -> bool {
     error.kind() == ErrorKind::BrokenPipe
 }
 
-/// The archive's file, made unless it is to be resumed.
-fn open(path: &Path, resume: bool) -> Result<File, CliError> {
-    let mut options = OpenOptions::new();
-    options.read(true).write(true);
-    if resume {
-        options.create(true).truncate(false)
-    } else {
-        options.create_new(true)
-    };
-    options.open(path).map_err(|error| match error.kind() {
-        ErrorKind::AlreadyExists => CliError::Usage(format!(
-            "{} is there already; --resume goes on with it, or name another file",
-            path.display()
-        )),
-        _ => CliError::file("make", path)(error),
-    })
+/// Opens an archive for appending in place, and creates it if necessary.
+fn open_to_resume(path: &Path) -> Result<File, CliError> {
+    let file = OpenOptions::new().read(true).write(true).create(true).truncate(false).open(path);
+    file.map_err(CliError::file("open", path))
 }

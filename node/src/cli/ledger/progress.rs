@@ -3,8 +3,8 @@
 use crate::error::CliError;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use quorate_ledger::tools::{Progress, Stage};
+use quorate_platform::interruption::stop_flag;
 use quorate_platform::output::Output;
-use quorate_platform::signals::stop_at_signal;
 use std::io::IsTerminal;
 use std::ops::ControlFlow;
 use std::sync::Arc;
@@ -32,6 +32,7 @@ enum Kind {
 impl Meter {
     /// From now on the first Ctrl-C, or SIGTERM, stops the tool at its next step. The second one ends the program at
     /// once, for a tool that waits for its input: what is on the disk is as after a crash, which it survives.
+    /// Temporary files are removed in both cases.
     ///
     /// # Errors
     /// When the system refuses.
@@ -43,9 +44,7 @@ impl Meter {
         } else {
             Kind::Lines { last: Instant::now() }
         };
-        let stop = Arc::new(AtomicBool::new(false));
-        stop_at_signal(Arc::clone(&stop))?;
-        Ok(Self { kind, stage: None, stop })
+        Ok(Self { kind, stage: None, stop: stop_flag()? })
     }
 
     /// Removes the bar, so that the answer stands alone.

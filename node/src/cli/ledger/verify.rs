@@ -6,6 +6,7 @@ use super::reporting::explain;
 use crate::error::CliError;
 use clap::Args;
 use quorate_ledger::tools::{Damage, Findings, Part, Remedy, StateVerdict, Verified, VerifyOptions, verify};
+use quorate_platform::interruption::Temporary;
 use quorate_platform::output::Output;
 use quorate_platform::output::table;
 use quorate_types::Height;
@@ -35,6 +36,7 @@ pub(super) fn run(args: &VerifyArgs, output: Output) -> Result<(), CliError> {
     let execute_in = args.execute.then(|| data.clone());
     let options = VerifyOptions { from: args.from, to: args.to, execute_in };
     let mut meter = Meter::new(output)?;
+    let _scratch = args.execute.then(|| Temporary::register(data.join("verify-scratch"))).transpose()?;
     let verified = verify(&data, &genesis, &options, &mut meter);
     meter.clear();
     let verified = verified.map_err(explain)?;

@@ -14,6 +14,7 @@ use quorate_governance::{ChainState, describe_quorum, validator_address};
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
 use quorate_platform::files::replace;
+use quorate_platform::interruption::uninterrupted;
 use quorate_platform::output::{Output, command_line, quoted, table};
 use quorate_signer::VoteJournal;
 use quorate_types::codec::Text;
@@ -74,8 +75,8 @@ impl Change for Renewal<'_> {
         let (keys, card) = match &self.new {
             Some(new) => new,
             None => {
-                let (keys, called) =
-                    (HotKeys::make(self.home)?, (self.old.name.clone(), self.old.organisation));
+                let keys = uninterrupted(|| HotKeys::make(self.home).map_err(CliError::from))?;
+                let called = (self.old.name.clone(), self.old.organisation);
                 let card = member::sign_card(&self.identity, &keys, called, self.address.clone())?;
                 &*self.new.insert((keys, card))
             }
@@ -171,10 +172,12 @@ pub(super) fn run(args: &RenewArgs, output: Output) -> Result<(), CliError> {
     }
     let mut renewal = Renewal { home, identity, old: old.clone(), address, is_in_place, new: None };
     let after = change::make(&mut renewal, &key, &chain.node, output)?;
-    if let Some((_, card)) = &renewal.new {
-        replace(&member::card_path(home), &member::card_json(card)?)?;
-    }
-    useless.into_iter().try_for_each(HotKeys::erase)?;
+    uninterrupted(|| -> Result<(), CliError> {
+        if let Some((_, card)) = &renewal.new {
+            replace(&member::card_path(home), &member::card_json(card)?)?;
+        }
+        Ok(useless.into_iter().try_for_each(HotKeys::erase)?)
+    })?;
     let mut json = json!({ "validator": name, "start_with": null });
     let next = if is_in_place {
         let mut old_keys = OldKeys::InUse;
