@@ -55,6 +55,21 @@ fn the_version_names_the_commit() {
 }
 
 #[test]
+fn completions_and_man_pages_cover_the_visible_commands() {
+    for shell in ["bash", "zsh", "fish"] {
+        let script = done(&["completions", shell]);
+        assert!(script.contains("rotate-keys") && !script.contains("probe-store"), "{shell}");
+    }
+    assert!(!done(&["completions", "zsh"]).contains(":HOST:PORT:"), "zsh would run PORT as a command");
+    let directory = tempfile::tempdir().unwrap();
+    done(&["man", "--out", text(directory.path())]);
+    let page = std::fs::read_to_string(directory.path().join("quorate-validator-renew.1")).unwrap();
+    assert!(page.contains(".SH EXAMPLES\n.nf\n") && page.contains(".SH ALIASES"), "{page}");
+    assert!(directory.path().join("quorate.1").exists());
+    assert!(!directory.path().join("quorate-probe-store.1").exists());
+}
+
+#[test]
 fn keys_are_made_once_and_shown() {
     let home = tempfile::tempdir().unwrap();
     let made = member(home.path(), "bank");

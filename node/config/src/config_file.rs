@@ -16,72 +16,158 @@ pub(crate) const RPC_LISTEN: SocketAddr =
 /// What is logged if nothing says otherwise.
 pub(crate) const LOG: &str = "info";
 
-/// The settings of `config.toml`. Every setting is optional.
+/// The settings of `config.toml`. Every setting is optional, and relative paths start at the node directory.
+///
+/// `docs/reference/configuration.md` is generated from the comments of the fields.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct ConfigFile {
-    /// The node's display name. A validator's default is the name in its validator descriptor.
+    /// The display name of the node. An observer without this setting is named `observer`.
+    ///
+    /// Default: the validator's name.
     pub name: Option<String>,
-    /// The address of the client API.
+    /// The address on which the node serves the API, the explorer and `/metrics`.
+    ///
+    /// Default: `127.0.0.1:26600`.
     pub rpc_listen: Option<SocketAddr>,
-    /// The address on which peers connect.
+    /// The address on which the node accepts peer connections. `[::]:26601` accepts IPv6 and IPv4.
+    ///
+    /// Default: `0.0.0.0:26601`.
     pub p2p_listen: Option<SocketAddr>,
-    /// The address of the admin API, which is off by default.
+    /// The address of the admin API. Its token is in the file `admin.token`.
+    ///
+    /// Default: disabled.
     pub admin_listen: Option<SocketAddr>,
-    /// An additional address that serves only the health probes, without TLS.
+    /// An additional address that serves `/livez` and `/readyz` without TLS. Both are also served on
+    /// `rpc_listen`.
+    ///
+    /// Default: disabled.
     pub probe_listen: Option<SocketAddr>,
     /// Host names that clients may use for the node, in addition to `localhost` and its IP addresses.
+    ///
+    /// Default: none.
     pub rpc_hosts: Option<Vec<String>>,
-    /// Origins of other web pages that may call the API.
+    /// Origins of web pages that may call the node, in addition to its own and those of `localhost`. `*`
+    /// allows all origins.
+    ///
+    /// Default: none.
     pub rpc_origins: Option<Vec<String>>,
-    /// The maximum number of requests per second from one IP address. Set it to 0 for no limit.
+    /// The maximum number of requests per second from one IP address. Set it to 0 to disable the limit.
+    ///
+    /// Default: 1000, or 0 on a loopback address.
     pub rpc_requests_per_second: Option<u32>,
-    /// The PEM file with the API's TLS certificate chain.
+    /// The PEM file with the API's TLS certificate chain. The node reloads it within seconds of a change. It
+    /// requires `tls_key`.
+    ///
+    /// Default: none.
     pub tls_certificate: Option<PathBuf>,
-    /// The PEM file with the private key of the TLS certificate.
+    /// The PEM file with the private key of `tls_certificate`. The node reloads it within seconds of a
+    /// change.
+    ///
+    /// Default: none.
     pub tls_key: Option<PathBuf>,
-    /// The PEM file with a certificate authority. If it is set, only clients that this authority certified are served.
+    /// The PEM file of a certificate authority. If it is set, clients must present a certificate signed by
+    /// this authority.
+    ///
+    /// Default: none.
     pub tls_client_ca: Option<PathBuf>,
-    /// Key files of accounts from which every visitor of the explorer may send. Use them only on test networks.
+    /// Key files of accounts from which anyone who can reach the explorer may send transactions. Use this
+    /// only on test networks. A devnet has two such accounts.
+    ///
+    /// Default: none.
     pub demo_accounts: Option<Vec<PathBuf>>,
-    /// Peers to admit in addition to the validators, as `KEY@HOST:PORT` or `KEY`.
+    /// Peers to admit in addition to the validators, each as `KEY` or `KEY@HOST:PORT`, where `KEY` is the
+    /// peer's network key. The node reloads this setting from `config.toml` while it runs.
+    ///
+    /// Default: none.
     pub peers: Option<Vec<String>>,
-    /// A trusted checkpoint: an epoch and the hash of its validator set, as `EPOCH:HASH`.
+    /// A trusted checkpoint as `EPOCH:HASH`. The node reports that it is catching up until it reaches that
+    /// epoch, and stops if the epoch has a different validator set. See
+    /// `docs/concepts/trusted-checkpoints.md`.
+    ///
+    /// Default: none.
     pub trust: Option<Pin>,
-    /// The address of a remote signer.
+    /// The address of the remote signer, which is a Unix socket path or `tls://HOST:PORT`. See
+    /// `docs/operating/remote-signer.md`.
+    ///
+    /// Default: none.
     pub signer: Option<String>,
-    /// The PEM file with the certificate and key that the node presents to its remote signer.
+    /// The PEM file with the certificate and private key that the node presents to its remote signer over
+    /// TLS.
+    ///
+    /// Default: none.
     pub signer_identity: Option<PathBuf>,
-    /// The PEM file with the authority that certified the remote signer.
+    /// The PEM file with the certificate authority that signed the remote signer's TLS certificate.
+    ///
+    /// Default: none.
     pub signer_ca: Option<PathBuf>,
-    /// The number of recent heights whose state can be queried.
+    /// The number of recent heights whose state can be queried, from 2 to 4096. The node keeps fewer if they
+    /// take more than 64 MiB. After a start, only the latest height is available.
+    ///
+    /// Default: 32.
     pub retain_states: Option<u32>,
-    /// The minimum number of recent blocks to keep. Setting it enables pruning.
+    /// The minimum number of recent blocks to keep. Setting it enables pruning. See
+    /// `docs/operating/pruning.md`.
+    ///
+    /// Default: no pruning.
     pub retain_blocks: Option<u64>,
-    /// The minimum age of blocks to keep, such as `90d`. Setting it enables pruning.
+    /// The minimum period for which blocks are kept, such as `"90d"` or `"12h"`. Setting it enables pruning.
+    /// The unit `m` means minutes.
+    ///
+    /// Default: no pruning.
     pub retain_time: Option<String>,
-    /// Whether a node that is far behind downloads a state snapshot instead of the blocks before it.
+    /// Whether a node that is far behind uses state sync, which downloads a state snapshot instead of the
+    /// blocks before it. See `docs/operating/state-sync.md`.
+    ///
+    /// Default: `true` if the node prunes.
     pub state_transfer: Option<bool>,
-    /// Whether the signatures of transactions in fetched blocks are verified, although a quorum has verified them.
+    /// Whether the node also verifies transaction signatures in blocks that it fetches while catching up.
+    /// This disables state sync.
+    ///
+    /// Default: `false`.
     pub verify_all: Option<bool>,
-    /// The maximum snapshot upload rate per peer, in bytes per second.
+    /// The maximum snapshot upload rate per peer, in bytes per second. It must be at least 524288.
+    ///
+    /// Default: 33554432.
     pub transfer_bytes_per_second: Option<u32>,
-    /// The minimum number of bytes of changes between two state snapshots. All nodes need the same value.
+    /// The minimum bytes of state changes between two state snapshots. All nodes need the same value, so
+    /// change it only for experiments.
+    ///
+    /// Default: 67108864.
     pub base_distance_bytes: Option<u64>,
-    /// The memory for the ledger's caches, in bytes.
+    /// The memory for the ledger's caches, in bytes. Half is for the state store's pages, an eighth for
+    /// decoded values and the rest for Merkle tree leaves. A devnet sets it to 134217728.
+    ///
+    /// Default: 536870912.
     pub cache_bytes: Option<u64>,
-    /// The indexes to maintain: `full`, `tx` or `none`.
+    /// The transaction indexes to maintain: `full` (by id and by account), `tx` (by id) or `none`. After a
+    /// change, the next start builds missing indexes from the journal, logging its progress, or drops
+    /// unneeded ones.
+    ///
+    /// Default: `full`.
     pub index: Option<String>,
-    /// The interval between two checks of all stored data, in seconds. Set it to 0 to disable them.
+    /// The seconds between two background integrity checks of all stored data. Set it to 0 to disable them.
+    ///
+    /// Default: 86400.
     pub scrub_interval_s: Option<u64>,
-    /// The free disk space below which the node pauses, in bytes. Set it to 0 to disable the check.
+    /// The free disk space in bytes below which the node pauses. Set it to 0 to disable the check.
+    ///
+    /// Default: 536870912.
     pub disk_reserve_bytes: Option<u64>,
-    /// Whether the mempool is saved when the node stops and restored when it starts.
+    /// Whether the node saves its mempool at a clean stop and reloads it at the next start. A killed node
+    /// saves nothing.
+    ///
+    /// Default: `true`.
     pub keep_pool: Option<bool>,
-    /// The log filter, such as `info,quorate=debug`.
+    /// The log filter: `error`, `warn`, `info`, `debug`, `trace` or `off`, optionally per module, as in
+    /// `info,quorate=debug`. The node reloads it from `config.toml` on SIGUSR1.
+    ///
+    /// Default: `info`.
     pub log: Option<String>,
-    /// Whether the log has one JSON object per line instead of text.
+    /// Whether the node logs one JSON object per line instead of text.
+    ///
+    /// Default: `false`.
     pub log_json: Option<bool>,
 }
 

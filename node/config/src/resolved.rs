@@ -97,8 +97,8 @@ impl NodeConfig {
     /// supervisor's clean copies, and is `None` for a node without a supervisor.
     ///
     /// # Errors
-    /// Fails if a file is missing or invalid, if the keys do not match the validator descriptor, or if a consensus
-    /// key lacks its vote log.
+    /// Fails if a file is missing or invalid, if the keys do not match the validator descriptor, or if a
+    /// consensus key lacks its vote log.
     pub fn load(home: &Path, clean: Option<&Path>, settings: &ConfigFile) -> Result<Self, ConfigError> {
         crate::file_sizes::check(home, settings)?;
         let (genesis, json) = load_genesis(clean.unwrap_or(home))?;

@@ -19,6 +19,7 @@ pub(crate) enum EventsCommand {
     ///
     /// The command prints one line for each match until you press Ctrl-C. If the node restarts, the command
     /// reconnects and misses nothing.
+    #[command(visible_aliases = ["watch", "subscribe"])]
     Follow(FollowArgs),
 }
 

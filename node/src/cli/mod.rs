@@ -10,6 +10,7 @@ mod devnet;
 mod events;
 mod files;
 mod genesis;
+mod help;
 mod keys;
 mod ledger;
 mod log;
@@ -25,6 +26,8 @@ mod receipts;
 mod signer;
 mod supervise;
 mod support;
+#[cfg(test)]
+mod tests;
 mod token;
 mod trust;
 mod tx;
@@ -46,9 +49,6 @@ use std::process::ExitCode;
 /// Run and use a permissioned blockchain with PBFT consensus.
 #[derive(Debug, Parser)]
 #[command(name = "quorate", version = VERSION, propagate_version = true, arg_required_else_help = true)]
-#[command(
-    after_help = "Try it: `quorate devnet` starts four validators on this machine and says what to do next."
-)]
 struct Cli {
     /// Print the result as one JSON object instead of text.
     #[arg(long, global = true)]
@@ -59,8 +59,10 @@ struct Cli {
 
 #[derive(Debug, Subcommand)]
 enum Command {
+    #[command(visible_alias = "start")]
     Node(node::NodeArgs),
     Supervise(supervise::SuperviseArgs),
+    #[command(visible_alias = "remote-signer")]
     Signer(signer::SignerArgs),
     Devnet(devnet::DevnetArgs),
     Bench(bench::BenchArgs),
@@ -71,10 +73,10 @@ enum Command {
     #[command(subcommand)]
     Genesis(genesis::GenesisCommand),
     /// Verify, repair, export or import the ledger of a stopped node.
-    #[command(subcommand)]
+    #[command(subcommand, visible_alias = "blocks")]
     Ledger(ledger::LedgerCommand),
     /// Create, verify and restore backups of the ledger.
-    #[command(subcommand)]
+    #[command(subcommand, visible_alias = "snapshot")]
     Backup(backup::BackupCommand),
     /// Sign and submit transactions.
     #[command(subcommand)]
@@ -86,7 +88,9 @@ enum Command {
     ///
     /// The command exits with code 0 whenever the node responds, even if the chain has stopped. In scripts,
     /// read the `status` field of the --json output.
+    #[command(visible_aliases = ["diagnose", "health"])]
     Why(why::WhyArgs),
+    #[command(visible_alias = "debug-dump")]
     SupportBundle(support::SupportArgs),
     /// Subscribe to committed transactions and blocks.
     #[command(subcommand)]
@@ -98,11 +102,16 @@ enum Command {
     #[command(subcommand)]
     Files(files::FilesCommand),
     /// Manage validators, key rotation and governance proposals.
-    #[command(subcommand)]
+    #[command(subcommand, visible_alias = "member")]
     Validator(validator::ValidatorCommand),
     /// Manage the API tokens of a node.
     #[command(subcommand)]
     Token(token::TokenCommand),
+    /// Print a shell completion script.
+    #[command(visible_alias = "completion")]
+    Completions(help::completions::CompletionsArgs),
+    /// Write a man page for every command.
+    Man(help::man::ManArgs),
     /// Test whether a state store can be opened. A node runs this in a child process after a crash.
     #[command(name = PROBE_COMMAND, hide = true)]
     ProbeStore {
@@ -115,9 +124,14 @@ enum Command {
     Launch(supervise::LaunchArgs),
 }
 
+/// Returns the argument parser with its complete help.
+fn command_tree() -> clap::Command {
+    help::examples::with_examples(Cli::command())
+}
+
 /// What the arguments say; else the exit code, once it is said what is wrong with them.
 fn parse() -> Result<Cli, ExitCode> {
-    let mut command = without_empty(Cli::command());
+    let mut command = without_empty(command_tree());
     let read = command.try_get_matches_from_mut(std::env::args_os());
     let read =
         read.and_then(|matches| Cli::from_arg_matches(&matches).map_err(|error| error.format(&mut command)));
@@ -171,6 +185,8 @@ pub(crate) fn run() -> ExitCode {
         Command::Files(command) => files::run(&command, output),
         Command::Token(command) => token::run(&command, output),
         Command::Validator(command) => validator::run(&command, output),
+        Command::Completions(args) => help::completions::run(&args, &command_tree(), output),
+        Command::Man(args) => help::man::run(&args, command_tree(), output),
         Command::ProbeStore { folder } => probe_store(&folder).map_err(CliError::Stopped),
     };
     match done {
@@ -179,15 +195,5 @@ pub(crate) fn run() -> ExitCode {
             error.print(output);
             ExitCode::FAILURE
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_arguments_are_consistent() {
-        Cli::command().debug_assert();
     }
 }

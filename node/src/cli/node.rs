@@ -106,6 +106,7 @@ pub(crate) struct NodeArgs {
     /// Use state sync when the node is far behind: download a state snapshot from peers instead of the blocks
     /// before it [default: true if the node prunes].
     #[arg(long, env = "QUORATE_STATE_TRANSFER", value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
+    #[arg(visible_alias = "state-sync")]
     state_transfer: Option<bool>,
     /// Also verify transaction signatures in blocks that are fetched while catching up, instead of relying on
     /// their commit certificates. This disables state sync [default: false].
@@ -134,6 +135,7 @@ pub(crate) struct NodeArgs {
     disk_reserve_bytes: Option<u64>,
     /// Save the mempool at a clean stop, and reload it at the next start [default: true].
     #[arg(long, env = "QUORATE_KEEP_POOL", value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
+    #[arg(visible_alias = "keep-mempool")]
     keep_pool: Option<bool>,
     /// The log filter, such as `info,quorate=debug`. On SIGUSR1, the node reloads it from config.toml
     /// [default: info].

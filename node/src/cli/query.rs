@@ -43,6 +43,7 @@ pub(crate) enum QueryCommand {
         node: NodeAddress,
     },
     /// Show the stored blocks, state snapshots and catch-up progress.
+    #[command(visible_alias = "snapshots")]
     Sync {
         #[command(flatten)]
         node: NodeAddress,
@@ -87,6 +88,7 @@ pub(crate) enum QueryCommand {
         trust: Trust,
     },
     /// Show a data entry, which is a key and value that an account stores.
+    #[command(visible_alias = "get")]
     Data {
         /// The address of the account whose namespace contains the entry.
         namespace: AccountId,
@@ -116,6 +118,7 @@ pub(crate) enum QueryCommand {
         node: NodeAddress,
     },
     /// Show the current chain parameters.
+    #[command(visible_alias = "consensus-params")]
     Params {
         #[command(flatten)]
         node: NodeAddress,
@@ -123,16 +126,19 @@ pub(crate) enum QueryCommand {
         trust: Trust,
     },
     /// List the node's connected peers.
+    #[command(visible_alias = "net-info")]
     Peers {
         #[command(flatten)]
         node: NodeAddress,
     },
     /// List pending transactions in the node's mempool.
+    #[command(visible_alias = "txpool")]
     Mempool {
         #[command(flatten)]
         node: NodeAddress,
     },
     /// Search committed transactions, newest first.
+    #[command(visible_alias = "tx-search")]
     Search {
         /// A filter, such as "account = quorate1… AND type = transferred AND height > 100" [default: all
         /// transactions].

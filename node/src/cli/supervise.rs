@@ -259,7 +259,7 @@ fn supervise(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
 }
 
 fn node_arguments(arguments: &[OsString]) -> Result<NodeArgs, CliError> {
-    if arguments.first().is_none_or(|first| first != "node") {
+    if arguments.first().is_none_or(|first| first != "node" && first != "start") {
         return Err(CliError::Usage(
             "the command after -- must run a node, as in: quorate node --home DIR".to_owned(),
         ));

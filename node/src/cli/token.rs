@@ -13,6 +13,7 @@ pub(crate) enum TokenCommand {
     ///
     /// From then on, the node rejects clients without a token. A running node applies the change within a
     /// second. Under a supervisor, also run `quorate supervise --accept tokens`.
+    #[command(visible_alias = "create")]
     Add {
         /// A name for the token, such as the name of the application that uses it.
         name: String,
@@ -29,6 +30,7 @@ pub(crate) enum TokenCommand {
     ///
     /// A running node applies the change within a second, and closes the token's event streams and WebSocket
     /// connections. Under a supervisor, also run `quorate supervise --accept tokens`.
+    #[command(visible_alias = "revoke")]
     Remove {
         /// The name of the token.
         name: String,

@@ -35,6 +35,7 @@ pub(crate) enum LedgerCommand {
     /// The command first checks the journal (the log of blocks), and changes nothing if that is damaged. The
     /// old state store is kept next to the new one. If you interrupt the command, the node finishes the
     /// rebuild at its next start.
+    #[command(visible_alias = "reindex")]
     RepairIndex(HomeArgs),
     /// Export blocks with their commit certificates to an archive file.
     ///

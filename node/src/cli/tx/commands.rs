@@ -17,6 +17,7 @@ use std::str::FromStr;
 #[derive(Debug, Subcommand)]
 pub(crate) enum InstructionCommand {
     /// Transfer an amount of an asset to another account.
+    #[command(visible_alias = "send")]
     Transfer {
         /// The address of the receiving account.
         #[arg(long, value_name = "ADDRESS")]
@@ -203,10 +204,10 @@ pub(crate) enum InstructionCommand {
     },
     /// Write a data entry (a key and value stored on the ledger).
     Put {
-        /// The entry's key, at most 128 bytes.
+        /// The data entry's key, at most 128 bytes.
         #[arg(long, value_name = "TEXT")]
         data_key: String,
-        /// The entry's value as text, at most 16 KiB.
+        /// The data entry's value as text, at most 16 KiB.
         #[arg(long, value_name = "TEXT", required_unless_present = "file")]
         value: Option<String>,
         /// A file that contains the entry's value.
@@ -220,7 +221,7 @@ pub(crate) enum InstructionCommand {
     },
     /// Delete a data entry.
     Delete {
-        /// The entry's key.
+        /// The data entry's key.
         #[arg(long, value_name = "TEXT")]
         data_key: String,
         /// The address of the account whose namespace contains the entry [default: the sending account].
@@ -231,7 +232,7 @@ pub(crate) enum InstructionCommand {
     },
     /// Transfer the ownership of a data entry to another account.
     Give {
-        /// The entry's key.
+        /// The data entry's key.
         #[arg(long, value_name = "TEXT")]
         data_key: String,
         /// The address of the new owner.
@@ -260,8 +261,11 @@ pub(crate) enum InstructionCommand {
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
 pub(crate) enum Status {
+    /// Can send and receive.
     Active,
+    /// Cannot send transactions, but can receive assets.
     Frozen,
+    /// Cannot send transactions. A closed account cannot receive assets either, and cannot be reopened.
     Closed,
 }
 

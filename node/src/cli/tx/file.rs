@@ -176,11 +176,16 @@ fn show(path: &Path, draft: &Draft, units: &Units, output: Output) -> Result<(),
     let (says, file) = (draft.says(), path.display());
     let (sound, unsound) = draft.signers();
     let names = |keys: &[PublicKey]| keys.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n");
-    let mut rows = vec![
-        ("chain", draft.chain.to_string()),
-        ("content", format!("{:#}", units.in_words(&says))),
-        ("signed by", if sound.is_empty() { "nobody".to_owned() } else { names(&sound) }),
-    ];
+    let content = format!("{:#}", units.in_words(&says));
+    let has_raw_amounts = content.contains(" units\"");
+    let mut rows = vec![("chain", draft.chain.to_string()), ("content", content)];
+    if has_raw_amounts {
+        let note = "amounts in \"units\" count the asset's smallest unit, so with two decimals, 525 units \
+                    are 5.25.\n\
+                    `quorate query asset ID` shows the asset's symbol and decimals";
+        rows.push(("note", note.to_owned()));
+    }
+    rows.push(("signed by", if sound.is_empty() { "nobody".to_owned() } else { names(&sound) }));
     let next = if unsound.is_empty() {
         format!(
             "\nTo add a signature:  quorate tx sign {file} --key FILE\n\

@@ -19,6 +19,7 @@ use quorate_platform::files::check_out;
 use quorate_platform::output::Output;
 use quorate_rpc_client::Client;
 use quorate_types::codec::List;
+use quorate_types::state::asset_id;
 use quorate_types::transaction::ChainTag;
 use quorate_types::{AccountId, Height, Instruction, Nonce, Step, Transaction, TransactionBody};
 use send::Signed;
@@ -55,6 +56,7 @@ pub(crate) enum TxCommand {
         keys: Vec<PathBuf>,
     },
     /// Submit a signed transaction from a file.
+    #[command(visible_alias = "broadcast")]
     Submit {
         /// The transaction file with all required signatures.
         file: PathBuf,
@@ -177,11 +179,8 @@ fn moves(step: &Step, account: AccountId, units: &Units) -> Option<String> {
         }
         Instruction::CreateAsset { symbol, decimals, supply, .. } => {
             let unit = Unit { symbol: symbol.to_string(), decimals: *decimals };
-            format!(
-                "making the asset {}, of which {actor} has {} to begin with",
-                unit.symbol,
-                unit.count(*supply)
-            )
+            let (id, supply) = (asset_id(actor, symbol), unit.count(*supply));
+            format!("creating the asset {} with the id {id}, and giving {supply} to {actor}", unit.symbol)
         }
         _ => return None,
     })

@@ -10,6 +10,7 @@ use quorate_platform::output::Output;
 use quorate_platform::output::table;
 use quorate_rpc_client::types::block::{CommittedView, Outcome};
 use quorate_rpc_client::{Client, ClientError};
+use quorate_types::receipt::Event;
 use quorate_types::{Transaction, TransactionId};
 use serde_json::json;
 use std::sync::mpsc::{self, RecvTimeoutError};
@@ -194,7 +195,13 @@ fn report(committed: &CommittedView, output: Output) -> Result<(), CliError> {
     let failed = (receipt.status == Outcome::Failed)
         .then(|| receipt.error.map_or_else(|| "no reason given".to_owned(), failure));
     let status = failed.as_ref().map_or_else(|| "success".to_owned(), |reason| format!("failed: {reason}"));
-    let rows = [("height", height.to_string()), ("index", index.to_string()), ("receipt", status)];
+    let mut rows = vec![("height", height.to_string()), ("index", index.to_string())];
+    for event in &receipt.events {
+        if let Event::AssetCreated { asset, .. } = event {
+            rows.push(("asset", asset.to_string()));
+        }
+    }
+    rows.push(("receipt", status));
     output.answer(&table(&rows), &json!(committed))?;
     match failed {
         Some(reason) => Err(CliError::ReceiptFailed { height: height.0, reason }),

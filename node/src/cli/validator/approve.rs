@@ -36,7 +36,7 @@ pub(crate) struct ApproveArgs {
     #[arg(long, value_name = "FILE")]
     parameters: Option<PathBuf>,
     /// Approve an upgrade of the chain to this protocol version.
-    #[arg(long, value_name = "VERSION")]
+    #[arg(long, visible_alias = "protocol-version", value_name = "VERSION")]
     rules: Option<u16>,
     /// Approve making this account an admin of the chain.
     #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["parameters", "rules"])]

@@ -32,6 +32,7 @@ pub(crate) enum ValidatorCommand {
     ///
     /// The `checkpoint` line has the current epoch and the hash of its validator set, which other nodes and
     /// clients pass as --trust. The `first start` line is the command for a node that has no ledger yet.
+    #[command(visible_alias = "list")]
     Status(NodeAddress),
     /// Sign a governance proposal with your identity key.
     ///
@@ -42,11 +43,13 @@ pub(crate) enum ValidatorCommand {
     /// An approval is valid for 30 days and cannot be revoked. An approval of parameters, a protocol version
     /// or an admin expires early when any proposal of these three kinds is applied. When you approve a new
     /// validator, the node in --home starts to accept its connections.
+    #[command(visible_aliases = ["propose", "vote"])]
     Approve(approve::ApproveArgs),
     /// Join the validator set with a quorum's approvals.
     ///
     /// The new validator runs this command against its own node, and needs an account on the chain for --key.
     /// The command exits when the node votes. You can safely run it again.
+    #[command(visible_alias = "add")]
     Join(join::JoinArgs),
     /// Remove a validator with a quorum's approvals.
     ///
@@ -57,6 +60,7 @@ pub(crate) enum ValidatorCommand {
     ///
     /// This works while the node runs, and also after its disk was lost. It needs your identity key, but no
     /// approval from other members. A validator can rotate its keys at most once in ten minutes.
+    #[command(visible_alias = "rotate-keys")]
     Renew(renew::RenewArgs),
     /// Review the approvals of a governance proposal, or submit it.
     ///
@@ -70,6 +74,7 @@ pub(crate) enum ValidatorCommand {
     /// quorum. The statement (the seal) records this validator's latest blocks, and `quorate genesis succeed`
     /// creates a new chain from the survivors' statements. Running the command again writes the same
     /// statement.
+    #[command(visible_alias = "final-statement")]
     Seal(seal::SealArgs),
 }
 

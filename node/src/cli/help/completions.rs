@@ -1,0 +1,47 @@
+//! `quorate completions`.
+
+use crate::error::CliError;
+use crate::version::VERSION;
+use clap::{Args, Command};
+use clap_complete::Shell;
+use quorate_platform::ErrorContext;
+use quorate_platform::output::Output;
+use serde_json::json;
+use std::io::{ErrorKind, Write};
+
+#[derive(Debug, Args)]
+pub(crate) struct CompletionsArgs {
+    /// The shell for which to print the script.
+    #[arg(value_enum)]
+    shell: Shell,
+}
+
+pub(crate) fn run(args: &CompletionsArgs, root: &Command, output: Output) -> Result<(), CliError> {
+    // The generator would also offer hidden commands, and clap cannot remove a subcommand.
+    let visible = root.get_subcommands().filter(|command| !command.is_hide_set());
+    let mut offered = Command::new("quorate")
+        .version(VERSION)
+        .propagate_version(true)
+        .args(root.get_arguments().cloned())
+        .subcommands(visible.cloned().map(without_colons));
+    let mut script = Vec::new();
+    clap_complete::generate(args.shell, &mut offered, "quorate", &mut script);
+    if output.is_json() {
+        return Ok(output.answer("", &json!({ "script": String::from_utf8_lossy(&script) }))?);
+    }
+    // `Output` escapes control characters, which would change the script.
+    match std::io::stdout().write_all(&script) {
+        Err(error) if error.kind() == ErrorKind::BrokenPipe => Ok(()),
+        written => written.map_err(CliError::system("cannot write to standard output")),
+    }
+}
+
+/// Replaces value names such as `HOST:PORT`. The generator does not escape them, and zsh would run `PORT` as a
+/// command.
+fn without_colons(command: Command) -> Command {
+    let command = command.mut_args(|arg| {
+        let has_colon = arg.get_value_names().unwrap_or_default().iter().any(|name| name.contains(':'));
+        if has_colon { arg.value_name("VALUE") } else { arg }
+    });
+    command.mut_subcommands(without_colons)
+}
