@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Debian's package with a program that is built already.
+# Builds the Debian package from a program that is already built. The program must be able to run on this machine,
+# because it generates its own shell completions and man pages.
 #
-#   docker/package.sh PROGRAM FILE     FILE: the package to write. Exits with 77 if cargo-deb can't be had.
+#   docker/package.sh PROGRAM FILE     FILE: the package to write. Exits with 77 if cargo-deb cannot be installed.
 set -euo pipefail
 program=$(realpath "$1") file=$(realpath -m "$2")
 cd "$(dirname "$0")/.."
@@ -16,4 +17,11 @@ folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 install -D "$program" "$folder/dist/quorate"
 docker/notices.py "$folder/dist/notices"
+mkdir "$folder/dist/completions"
+for shell in bash zsh fish; do
+    "$folder/dist/quorate" completions "$shell" >"$folder/dist/completions/$shell"
+done
+"$folder/dist/quorate" man --out "$folder/dist/man" >/dev/null
+# cargo-deb does not compress files that come from the build directory.
+gzip -9n "$folder"/dist/man/*.1
 CARGO_TARGET_DIR=$folder cargo deb -q --no-build --profile dist --strip --fast -p quorate --output "$file" >/dev/null

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Debian's package in a Debian of its own, with systemd: installed, given keys by the commands that it prints, started,
 # killed, stopped, upgraded, removed, purged. The package and the container image must both contain the licence notices.
+# The package must also contain the shell completions, the man pages and the manual.
 #
 #   tests/package/check.sh [BINARY]     BINARY: what is packaged [default: the release build]
 #
@@ -20,6 +21,7 @@ docker info >/dev/null 2>&1 || skip "no Docker engine"
 
 docker/package.sh "$binary" "$folder/quorate.deb" || exit
 dpkg-deb -x "$folder/quorate.deb" "$folder/unpacked" && tests/package/notices.sh "$folder/unpacked/usr/share/doc/quorate" || exit 1
+tests/package/help.sh "$folder/unpacked" || exit 1
 echo "the package has $(($(stat -c %s "$folder/quorate.deb") / 1000000)) MB"
 
 command -v debootstrap >/dev/null 2>&1 || apt-get install -y -qq debootstrap >/dev/null 2>&1

@@ -47,7 +47,7 @@ is inactive
 systemctl start quorate
 echo 'log = "debug"' >>/etc/quorate/config.toml
 systemctl reload quorate
-journalctl -u quorate --grep 'what is logged has changed' >/dev/null || fail "a reload does not read what to log"
+journalctl -u quorate --grep 'changed the log filter' >/dev/null || fail "a reload does not read what to log"
 before=$(show MainPID)
 dpkg -i quorate.deb >/dev/null 2>&1 || fail "no upgrade"
 is active
@@ -79,7 +79,7 @@ echo "under a supervisor it recovers"
 apt-get purge -y quorate >purged 2>&1 || fail "it can't be purged"
 ls "$home"/keys/consensus*.json "$home"/data/journal/votes*/RECORD >/dev/null || fail "a purge costs the seat"
 [ -e /etc/quorate ] && fail "a purge leaves the configuration"
-eval "$(tr -d '\r' <purged | sed -n 's/^To give it up: //p')" >/dev/null 2>&1 || fail "the command to give it up"
+eval "$(tr -d '\r' <purged | sed -n 's/^To delete it permanently: //p')" >/dev/null 2>&1 || fail "the command to give it up"
 echo "removed and installed again, it goes on when told to; purged, its keys stay"
 
 apt-get install -y ./quorate.deb >/dev/null 2>&1 && apt-get purge -y quorate >/dev/null 2>&1
