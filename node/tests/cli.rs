@@ -80,7 +80,7 @@ fn keys_are_made_once_and_shown() {
         assert!(shown.contains(made[key].as_str().unwrap()), "{shown}");
     }
     let again = ["keys", "new", "--home", text(home.path()), "--name", "b", "--address", "b.example:1"];
-    assert!(refused(&again).contains("never overwritten"));
+    assert!(refused(&again).contains("is not overwritten"));
     assert_eq!(json(&["keys", "show", "--home", text(home.path()), "--json"]), made);
     let empty = tempfile::tempdir().unwrap();
     assert!(
@@ -168,7 +168,7 @@ fn a_node_refuses_a_consensus_key_without_its_vote_record() {
     let home = validator_home();
     std::fs::remove_file(home.path().join("data/journal/votes/RECORD")).unwrap();
     let error = refused(&["node", "--home", text(home.path()), "--stop-on-stdin-eof"]);
-    assert!(error.contains("vote record") && error.contains("never vote again"), "{error}");
+    assert!(error.contains("vote log") && error.contains("must not vote"), "{error}");
 }
 
 #[test]
@@ -182,7 +182,7 @@ fn a_node_refuses_a_vote_record_without_its_journal() {
         }
     }
     let error = refused(&["node", "--home", text(home.path()), "--stop-on-stdin-eof"]);
-    assert!(error.contains("vote record") && error.contains("never vote again"), "{error}");
+    assert!(error.contains("vote log") && error.contains("must not vote"), "{error}");
     assert!(!votes.join("0000000001.journal").exists(), "a lost record is not begun anew");
 }
 
@@ -258,7 +258,7 @@ fn a_half_written_devnet_is_refused_with_the_remedy() {
     std::fs::write(dir.path().join("devnet.lock"), "").unwrap();
     std::fs::create_dir_all(dir.path().join("validator-0/keys")).unwrap();
     let error = refused(&["devnet", "--dir", text(dir.path())]);
-    assert!(error.contains("half-written") && error.contains("--fresh"), "{error}");
+    assert!(error.contains("is incomplete") && error.contains("--fresh"), "{error}");
 }
 
 #[test]
@@ -267,7 +267,7 @@ fn a_folder_of_something_else_is_never_deleted() {
     let precious = dir.path().join("thesis.tex");
     std::fs::write(&precious, "precious").unwrap();
     let error = refused(&["devnet", "--dir", text(dir.path()), "--fresh"]);
-    assert!(error.contains("was not made by a devnet"), "{error}");
+    assert!(error.contains("is not a devnet directory"), "{error}");
     assert_eq!(std::fs::read_to_string(&precious).unwrap(), "precious");
 }
 
@@ -291,7 +291,7 @@ fn a_busy_port_is_named_before_anything_is_made() {
 fn asking_nobody_says_so() {
     let gone = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
     let error = refused(&["query", "status", "--rpc", &format!("http://{gone}")]);
-    assert!(error.contains("no answer"), "{error}");
+    assert!(error.contains("no response from the node"), "{error}");
     let dir = tempfile::tempdir().unwrap();
     let error = refused(&["devnet", "--dir", text(dir.path()), "--restart", "0"]);
     assert!(error.contains("no devnet is running"), "{error}");
@@ -335,9 +335,9 @@ fn tools_say_what_is_missing() {
     let letter = format!("{home}/letter");
     std::fs::write(&letter, "not an archive at all").unwrap();
     let error = refused(&["ledger", "import", "--home", home, "--from", &letter]);
-    assert!(error.contains("this is no archive of Quorate"), "{error}");
+    assert!(error.contains("not a Quorate block archive"), "{error}");
     let error = refused(&["ledger", "export", "--home", home, "--to", &letter, "--resume"]);
-    assert!(error.contains("this is no archive of Quorate"), "{error}");
+    assert!(error.contains("not a Quorate block archive"), "{error}");
     assert_eq!(std::fs::read_to_string(&letter).unwrap(), "not an archive at all");
     let error = refused(&["ledger", "export", "--home", home, "--to", "-", "--resume"]);
     assert!(error.contains("name a file"), "{error}");

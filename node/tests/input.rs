@@ -61,7 +61,7 @@ fn each_kind_of_file_has_its_own_size_limit() {
         let file = File::create(workspace.0.path().join(name)).unwrap();
         file.set_permissions(fs::Permissions::from_mode(0o600)).unwrap();
         file.set_len(limit + 1).unwrap();
-        workspace.assert_rejected(command, &format!("{name}: longer than the {limit} bytes"));
+        workspace.assert_rejected(command, &format!("{name}: the file is longer than the {limit} bytes"));
     }
 }
 
@@ -111,7 +111,7 @@ fn a_certificate_that_cannot_be_used_is_reported() {
     workspace.write("ca.pem", &(block("CERTIFICATE") + &block("TRUSTED CERTIFICATE")));
     workspace.assert_rejected(command, "ca.pem: line 4: the TRUSTED CERTIFICATE block is not supported");
     workspace.write("ca.pem", &block("CERTIFICATE"));
-    workspace.assert_rejected(command, "entry 1 of the CA file is no valid certificate");
+    workspace.assert_rejected(command, "entry 1 of the CA file is not a valid certificate");
 }
 
 #[test]

@@ -279,11 +279,11 @@ mod tests {
         let before = serde_urlencoded::to_string([("before", stop.to_string())]).unwrap();
 
         let first = get(&router, path).await;
-        assert!(first.contains("None so far."), "{first}");
-        assert!(first.contains(&format!("{before}\">Look further back")), "{first}");
+        assert!(first.contains("in the blocks searched so far."), "{first}");
+        assert!(first.contains(&format!("{before}\">Search older blocks")), "{first}");
 
         let second = get(&router, &format!("{path}&{before}")).await;
-        assert!(second.contains("<p>None.</p>"), "later pages get the full search time: {second}");
+        assert!(second.contains("<p>No transactions found.</p>"), "later pages get the full search time: {second}");
     }
 
     #[test]

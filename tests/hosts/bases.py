@@ -72,7 +72,7 @@ def wiped():
             until("it votes", lambda: has_signed(lost, height))
     report("from the wipe to the tip", times)
     report("committed meanwhile", rates, "tx/s")
-    print(*(line for line in lost.log.read_text().splitlines() if " base" in line or "opened the" in line), sep="\n")
+    print(*(line for line in lost.log.read_text().splitlines() if " snapshot" in line or "opened the" in line), sep="\n")
 
 
 def liars():
@@ -93,7 +93,7 @@ def liars():
         began = time.monotonic()
         until("it has the state", lambda: (status(lost.url) or {}).get("height", 0) >= base)
         times[lie].append(time.monotonic() - began)
-        named = [line for line in lost.log.read_text().splitlines() if "is of no use" in line]
+        named = [line for line in lost.log.read_text().splitlines() if "no longer using this peer" in line]
         assert all(key in line for line in named) and bool(named) == bool(lie), (lie, named)
     for lie, figures in times.items():
         report(f"lie: {lie}", figures)

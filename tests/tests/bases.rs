@@ -67,7 +67,7 @@ fn planted_mistakes_are_found() {
     for (mistake, shows) in [
         (Mistake::PruneBeforeReadBack, "a base counts that was never whole"),
         (Mistake::PruneKeptBodies, "Pruned"),
-        (Mistake::RangeWithoutProof, "does not have the certified root"),
+        (Mistake::RangeWithoutProof, "does not match the certified state root"),
         (Mistake::VoteBeforeRootFits, "it would vote on another state"),
         (Mistake::RootBeforeSet, "the tip is of another chain"),
     ] {
@@ -259,7 +259,7 @@ fn only_what_is_missing_or_damaged_comes_from_peers() {
     assert_eq!(ranges.get(), new.shelf().status().bases[0].0.ranges - 5);
     new.stop(PowerLoss::Drop);
     new.rot(&new.files(".base")[0], 2_000);
-    assert!(new.start().unwrap_err().to_string().contains("no base is whole"));
+    assert!(new.start().unwrap_err().to_string().contains("no state snapshot is intact"));
     let served =
         (0..16).filter(|row| !new.source()(Ask::Range(Height(heights(&new)[0]), *row)).unwrap().is_empty());
     assert_eq!(served.count(), 15, "all but the damaged one");
@@ -296,7 +296,7 @@ fn r57_stolen_keys_of_an_old_epoch_invent_no_state() {
         };
         let taken = transfer(&shelf, Need::Stuck(Height(0)), Some(pin), &mut [Box::new(source)]).unwrap();
         assert_eq!(taken.is_some(), is_taken);
-        assert!(is_taken || shelf.status().blamed["0"].contains("not of the chain"));
+        assert!(is_taken || shelf.status().blamed["0"].contains("not an ancestor"));
     }
 }
 

@@ -49,7 +49,7 @@ fn the_overview_shows_the_chain() {
     assert_eq!(latest.matches("/explorer/transactions/").count(), 10);
     let chain = CHAIN.to_string();
     contains(&html, &[&chain, "&lt;script&gt;alert(1)&lt;/script&gt;", "validator-3", "/explorer/blocks/75"]);
-    contains(&html, &["2025-06-01 12:01:15", "all 4 validators take part"]);
+    contains(&html, &["2025-06-01 12:01:15", "consensus is running with 4 of 4 validators"]);
     assert!(
         html.contains("/explorer/blocks/67\"") && !html.contains("/explorer/blocks/66\""),
         "the latest 10"
@@ -73,7 +73,7 @@ fn a_block_shows_who_signed() {
     contains(&html, &[block["hash"].as_str().unwrap(), block["result"]["state_root"].as_str().unwrap()]);
     contains(&html, &["validator-1 signed", "validator-3 signed", "validator-2 is not among the signers"]);
     contains(&html, &["&lt;script&gt;alert(1)&lt;/script&gt; signed", "3 signatures", "/explorer/blocks/1"]);
-    contains(&html, &["failed: the balance is too small", &payment(1, 5000).id().to_string()]);
+    contains(&html, &["failed: the balance is insufficient", &payment(1, 5000).id().to_string()]);
     let main = |html: &str| html.split_once("<main").unwrap().1.to_owned();
     assert_eq!(main(&html), main(&page(&node, "/explorer/blocks/latest", 200)));
     contains(&page(&node, "/explorer/blocks/3", 404), &["block at height 3"]);
@@ -87,7 +87,7 @@ fn a_page_shows_so_many_transactions_and_says_where_the_others_are() {
         let html = page(&node, "/explorer/blocks/1", 200);
         assert_eq!(html.matches("/explorer/transactions/").count(), 500);
         contains(&html, &[&payment(499, 1).id().to_string(), &format!("{count} transactions")]);
-        assert_eq!(html.contains("The first 500 are shown; the JSON has all"), told, "{count}");
+        assert_eq!(html.contains("Only the first 500 transactions are shown"), told, "{count}");
         let block = result(&node, "block", &json!([1]));
         assert_eq!(block["transactions"].as_array().unwrap().len() as u64, count);
     }
@@ -117,7 +117,7 @@ fn a_transaction_says_what_it_did() {
     let html = page(&node, &format!("/explorer/transactions/{}", put.id()), 200);
     contains(&html, &["Write 3 bytes to", "&lt;script&gt;", "0x0001ff", "was written"]);
     let html = page(&node, &format!("/explorer/transactions/{}", payment(2, 5000).id()), 200);
-    contains(&html, &["Failed at instruction 0", "the balance is too small", "Nothing but using its nonce"]);
+    contains(&html, &["Failed at instruction 0", "the balance is insufficient", "emitted no events"]);
     page(&node, &format!("/explorer/transactions/{}", "ee".repeat(32)), 404);
 }
 
@@ -190,7 +190,7 @@ fn every_page_says_what_there_is_and_what_there_is_not() {
         older.contains("/explorer/blocks/5\"") && !older.contains("/explorer/blocks/6\""),
         "25 on a page"
     );
-    contains(&page(&node, "/explorer/transactions?query=type%20%3D%20%27minted%27", 200), &["None."]);
+    contains(&page(&node, "/explorer/transactions?query=type%20%3D%20%27minted%27", 200), &["No transactions found."]);
     contains(
         &page(&node, "/explorer/transactions?query=colour%20%3D%20%27red%27", 400),
         &["unknown condition colour"],
@@ -200,7 +200,7 @@ fn every_page_says_what_there_is_and_what_there_is_not() {
     for path in ["assets", "organisations"] {
         page(&node, &format!("/explorer/{path}/{}", "ee".repeat(32)), 404);
     }
-    contains(&page(&node, &format!("/explorer/data/{}/ab", alice()), 200), &["There is no value now"]);
+    contains(&page(&node, &format!("/explorer/data/{}/ab", alice()), 200), &["This key currently has no value"]);
     page(&node, &format!("/explorer/data/{}/xy", alice()), 400);
     page(&node, "/explorer/live/nothing", 404);
 }

@@ -41,7 +41,7 @@ fn pages_name_whoever_had_a_seat_then() {
     contains(&page(&node, "/explorer/blocks/1", 200), &["validator-1 signed", "validator-2 is not among"]);
     assert!(!page(&node, "/explorer", 200).contains("Proposer\">validator "), "a proposer by its number");
     let newcomer = format!("/explorer/organisations/{}", identity_key(5).public());
-    contains(&page(&node, &newcomer, 200), &["It runs validator-5"]);
+    contains(&page(&node, &newcomer, 200), &["operates a validator (validator-5)"]);
     // The signers are read beside the calls.
     let began = Instant::now();
     let html = loop {
@@ -50,7 +50,7 @@ fn pages_name_whoever_had_a_seat_then() {
             break html;
         }
     };
-    let signed = html.split_once("Who signed").unwrap().1;
+    let signed = html.split_once("Block signatures").unwrap().1;
     for (member, counted) in [(5, "2 of 2"), (2, "0 of 6"), (3, "6 of 6"), (4, "4 of 4")] {
         contains(
             signed.split("<tr>").find(|row| row.contains(&format!("validator-{member}"))).unwrap(),

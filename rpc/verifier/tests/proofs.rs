@@ -295,8 +295,8 @@ fn what_one_answer_teaches_is_known_to_the_next_and_a_pin_is_held_to() {
     let wrong = &*format!("1:{}", "ab".repeat(32));
     for (saved, pin, known, why) in [
         (&old, pin, "", "signed by an outdated validator set"),
-        (&new, wrong, "", "not the pinned"),
-        (&new, wrong, known, "not the pinned"),
+        (&new, wrong, "", "but the trusted checkpoint has"),
+        (&new, wrong, known, "but the trusted checkpoint has"),
         (&new, "1", "", "colon"),
         (&new, "", &known[1..], "saved in this browser cannot be used"),
     ] {

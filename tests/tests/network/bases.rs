@@ -108,7 +108,7 @@ fn r56_a_node_that_prunes_says_from_where_on_it_looks() {
         &[
             "format 7",
             "retain_blocks = 1",
-            "made a base",
+            "created a state snapshot",
             "validators are here",
             &format!("quorate_first_block {first}"),
         ],
@@ -118,7 +118,7 @@ fn r56_a_node_that_prunes_says_from_where_on_it_looks() {
     let archive = path(devnet.beside("archive"));
     assert_says(
         &fail(&["ledger", "export", "--home", &home, "--to", &archive, "--from", "1"]),
-        &["is kept for heights"],
+        &["keeps the requested data only for heights"],
     );
     assert_says(
         &succeed(&["ledger", "export", "--home", &home, "--to", &archive]),
@@ -139,7 +139,7 @@ fn r57_a_wiped_validator_takes_the_state_and_an_archive_only_if_it_is_told() {
     fs::remove_dir_all(devnet.home(3).join("data")).unwrap();
     devnet.ask(&["--restart", "3"]);
     devnet.wait_until_it_votes(3, 1);
-    assert_says(&devnet.log(3), &["fetching a base", "loading a base"]);
+    assert_says(&devnet.log(3), &["fetching a state snapshot", "loading a state snapshot"]);
     // Without its vote nothing is committed now. The end of epoch 0 is pruned meanwhile.
     devnet.wait_until_caught_up(2);
     devnet.kill(2);
@@ -156,7 +156,7 @@ fn r57_a_wiped_validator_takes_the_state_and_an_archive_only_if_it_is_told() {
     wait_until("it says why it stands", || {
         devnet.node(2).health().is_ok_and(|health| health.notes.concat().contains("--state-transfer"))
     });
-    assert_says(&devnet.log(0), &["asks for blocks that are pruned", "validator-2"]);
+    assert_says(&devnet.log(0), &["requested blocks that this node has pruned", "validator-2"]);
     archive.stop();
     fs::write(
         &settings,
@@ -178,7 +178,7 @@ fn damaged_stores_and_bases_are_mended() {
     let damaged = [&devnet.base_files(2)[..1], &devnet.base_files(3)].concat();
     let whole: Vec<_> = damaged.iter().map(|file| fs::read(file).ok()).collect();
     damaged.iter().for_each(|file| flip(file, 100));
-    assert_says(&fail(&["ledger", "repair-index", "--home", &path(devnet.home(3))]), &["no base is whole"]);
+    assert_says(&fail(&["ledger", "repair-index", "--home", &path(devnet.home(3))]), &["no state snapshot is intact"]);
     devnet.start_again();
     wait_until("the bases are whole", || {
         damaged.iter().map(|file| fs::read(file).ok()).eq(whole.iter().cloned())
@@ -198,7 +198,7 @@ fn damage_that_the_scrub_finds_is_mended_by_the_same_process() {
     drop(store);
     let _nodes = [0, 1, 3].map(|index| Node::start(&devnet.home(index)));
     wait_until("the block is there", || devnet.node(3).block(Some(first)).is_ok());
-    assert_says(&devnet.log(3), &["is missing", "begins anew", "loading a base"]);
+    assert_says(&devnet.log(3), &["is missing", "restarting the node process", "loading a state snapshot"]);
     devnet.pay();
 }
 
@@ -231,7 +231,7 @@ fn a_store_in_which_sled_computes_for_ever_is_made_again_by_the_same_process() {
     leave_a_merge_unfinished(&devnet.home(3).join("data/state/sled"));
     let _nodes = [0, 1, 3].map(|index| Node::start(&devnet.home(index)));
     wait_until("it is up", || devnet.node(3).status().is_ok());
-    assert_says(&devnet.log(3), &["without an end", "begins anew", "making it again"]);
+    assert_says(&devnet.log(3), &["without finishing", "restarting the node process", "is being rebuilt"]);
     devnet.pay();
 }
 
@@ -254,21 +254,21 @@ fn r47_a_backup_of_a_running_node_has_no_key_and_brings_a_validator_back() {
         flip(Path::new(&other), at);
         assert_says(
             &fail(&verify),
-            &[if at == 43 { "which no backup's has" } else { "Nothing was restored" }],
+            &[if at == 43 { "which exceeds the limit" } else { "Nothing was restored" }],
         );
         fs::write(&other, &plain[..at]).unwrap();
         assert_says(&fail(&verify), &["Nothing was restored"]);
     }
     fs::write(&other, &plain).unwrap();
     assert_says(&succeed(&verify), &["whole"]);
-    for (epoch, says) in [(0, "other validators"), (1, "cannot vouch")] {
+    for (epoch, says) in [(0, "differs from the trusted checkpoint"), (1, "cannot confirm it")] {
         assert_says(
             &fail(&[&verify[..], &["--trust", &format!("{epoch}:{}", "0".repeat(64))]].concat()),
             &[says],
         );
     }
     let restore = ["backup", "restore", "--from", &backup, "--home", &home];
-    assert_says(&fail(&restore), &["a ledger is there"]);
+    assert_says(&fail(&restore), &["already contains a ledger"]);
     devnet.kill(3);
     fs::remove_dir_all(devnet.home(3).join("data")).unwrap();
     assert_says(&succeed(&restore), &["quorate validator renew"]);

@@ -43,7 +43,7 @@ fn a_load_is_accounted_for_and_proposals_name_its_transactions() {
     devnet.chain().check_all_blocks();
     devnet.stop();
     assert!(
-        fail(&[&load[..], &["--duration", "1"]].concat()).contains("no node answers"),
+        fail(&[&load[..], &["--duration", "1"]].concat()).contains("no node responds"),
         "a network that has stopped"
     );
 }

@@ -83,7 +83,7 @@ fn a_validator_whose_disk_was_full_goes_on_by_itself() {
         }
         net.chain.check_all_blocks();
         let log = fs::read_to_string(net.home.join("node.log")).unwrap();
-        assert!(!log.contains("making it again"), "the store was as good as before");
+        assert!(!log.contains("is being rebuilt"), "the store was as good as before");
         // The process that was started first is still there, and ends as it is told.
         nodes.iter_mut().for_each(Node::stop);
     }
@@ -101,7 +101,7 @@ fn a_node_on_a_full_disk_waits_for_space_and_ends_when_it_is_told() {
     net.disk.fill().unwrap();
     let waits = |times| {
         let log = fs::read_to_string(net.home.join("node.log")).unwrap();
-        log.matches("the node waits").count() == times
+        log.matches("waiting for free disk space").count() == times
     };
     nodes[SMALL].start_again();
     wait_until("it waits", || waits(1));
@@ -141,7 +141,7 @@ fn try_start(devnet: &Devnet, home: &Path, before: &[&str]) -> Option<String> {
     let _ = child.kill();
     child.wait().unwrap();
     let said = fs::read_to_string(log).unwrap();
-    assert!(!said.contains("making it again"), "{before:?}: {said}");
+    assert!(!said.contains("is being rebuilt"), "{before:?}: {said}");
     ended.map(|status| {
         assert!(!status.success());
         said
@@ -191,7 +191,7 @@ fn a_store_of_another_user_is_not_taken_for_damaged() {
         chown(&path, Some(0), Some(0)).unwrap();
         fs::set_permissions(&path, fs::Permissions::from_mode(0o700)).unwrap();
         let said = try_start(&devnet, &home, &as_nobody).unwrap();
-        assert!(said.contains("Permission denied") && said.contains("let the node's user"), "{name}: {said}");
+        assert!(said.contains("Permission denied") && said.contains("check that the node's user"), "{name}: {said}");
         chown(&path, Some(NOBODY), Some(NOBODY)).unwrap();
         fs::set_permissions(&path, before).unwrap();
     }

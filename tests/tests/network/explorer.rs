@@ -329,15 +329,15 @@ fn the_browser_keeps_what_it_has_learnt_and_holds_to_a_pin() {
     browser.wait_for_text("#known", pin);
     look("fork");
     let evidence = browser.download("#verdict a", "quorate-fork.json");
-    assert!(succeed(&["proof", "verify", &evidence, "--genesis", genesis]).contains("The evidence holds"));
+    assert!(succeed(&["proof", "verify", &evidence, "--genesis", genesis]).contains("The evidence is valid"));
     browser.click("#forget");
     verify(&evidence, "✗ Evidence of a fork");
     verify(forged, "✓ Verified");
 
     for (typed, file, verdict) in [
         (&pin[..20], new, "not 64 hex digits"),
-        (&format!("1:{}", "ab".repeat(32)), new, "not the validators that you pinned"),
-        (pin, forged, "before the pinned epoch 1"),
+        (&format!("1:{}", "ab".repeat(32)), new, "does not match your trusted checkpoint"),
+        (pin, forged, "before the trusted checkpoint in epoch 1"),
     ] {
         browser.run("document.getElementById('epoch').value = ''");
         browser.fill("#epoch", &format!("{typed}\n"));

@@ -308,10 +308,10 @@ fn evidence_names_who_wrote_the_bytes_and_needs_no_node() {
     let verify = ["proof", "verify", &kept, "--genesis", &genesis, "--file", &copy];
     std::fs::write(&copy, &bytes).unwrap();
     let said = succeed(&verify);
-    assert_says(&said, &[&signer, &blake3::hash(&bytes).to_hex(), "is that file"]);
+    assert_says(&said, &[&signer, &blake3::hash(&bytes).to_hex(), "matches the proof"]);
     assert!(!said.contains(&first_key), "who has only changed its mode has not written it: {said}");
     std::fs::write(&copy, &bytes[1..]).unwrap();
-    assert_says(&fail(&verify), &["not the file of the evidence"]);
+    assert_says(&fail(&verify), &["does not match the proof"]);
     let read = |path: &str| serde_json::from_str::<Value>(&std::fs::read_to_string(path).unwrap()).unwrap();
     for (place, forged) in [
         ("/signed", read(&second)["signed"].clone()),

@@ -86,7 +86,7 @@ fn the_commands_follow_a_change_keep_it_and_show_a_fork() {
     let wrong = &format!("1:{}", "ab".repeat(32));
     let query = |trust| ["query", "validators", "--rpc", url, "--genesis", genesis, "--trust", trust];
     assert_says(&succeed(&query(pin)), &[pin]);
-    assert_says(&fail(&query(wrong)), &["not the pinned"]);
+    assert_says(&fail(&query(wrong)), &["but the trusted checkpoint has"]);
     assert_says(&succeed(&query(known)), &[pin]);
     assert_says(&succeed(&["query", "epochs", "--rpc", url]), &["validator-1 left in block"]);
     let latest = succeed(&["query", "block", "--rpc", url]);
@@ -103,8 +103,8 @@ fn the_commands_follow_a_change_keep_it_and_show_a_fork() {
         &succeed(&[&verify(forged, offline)[..], &["--trust", first]].concat()),
         &["proven for height 1000"],
     );
-    assert_says(&fail(&verify(forged, pin)), &["before the pinned epoch 1"]);
-    assert_says(&fail(&verify(new, wrong)), &["not the pinned"]);
+    assert_says(&fail(&verify(forged, pin)), &["before the trusted checkpoint in epoch 1"]);
+    assert_says(&fail(&verify(new, wrong)), &["but the trusted checkpoint has"]);
     succeed(&verify(new, pin));
     succeed(&verify(new, offline));
     assert_says(&fail(&verify(forged, offline)), &["there is a fork"]);
@@ -113,7 +113,7 @@ fn the_commands_follow_a_change_keep_it_and_show_a_fork() {
     let compared = command().current_dir(devnet.beside("")).args(against).output().unwrap();
     assert_eq!(compared.status.code(), Some(1));
     assert_says(&String::from_utf8_lossy(&compared.stderr), &["there is a fork"]);
-    assert_says(&succeed(&verify(old, known)), &["Epoch 0, whose keys signed this, is over"]);
+    assert_says(&succeed(&verify(old, known)), &["Epoch 0, whose validators signed this proof, has ended"]);
     let refused: Value =
         serde_json::from_str(&fail(&[&verify(forged, known)[..], &["--json"]].concat())).unwrap();
     let evidence = refused["error"]["evidence"].as_str().unwrap();

@@ -90,7 +90,7 @@ fn amounts_are_typed_and_shown_with_their_unit() {
     // What assets are counted in is proven before it is believed.
     let output = pay("5.25 EUR", &["--wait", "--genesis", genesis.to_str().unwrap()]);
     assert!(
-        output.status.success() && text(&output).contains("moving 5.25 EUR (525 units"),
+        output.status.success() && text(&output).contains("transferring 5.25 EUR (525 units"),
         "{}",
         text(&output)
     );
@@ -100,7 +100,7 @@ fn amounts_are_typed_and_shown_with_their_unit() {
         "{}",
         holds(&to)
     );
-    for (amount, words) in [("5.255 EUR", "2 decimals"), ("5 USD", "nothing that is called")] {
+    for (amount, words) in [("5.255 EUR", "2 decimals"), ("5 USD", "no asset with the symbol")] {
         let output = pay(amount, &[]);
         assert!(!output.status.success() && text(&output).contains(words), "{}", text(&output));
     }
@@ -109,7 +109,7 @@ fn amounts_are_typed_and_shown_with_their_unit() {
         serde_json::from_str(&succeed(&["query", "account", &to, "--rpc", rpc, "--json"])).unwrap();
     let euro = account["balances"][1]["asset"].as_str().unwrap();
     let output = pay("5", &["--wait", "--asset", euro]);
-    assert!(text(&output).contains("moving 0.05 EUR (5 units"), "{}", text(&output));
+    assert!(text(&output).contains("transferring 0.05 EUR (5 units"), "{}", text(&output));
     let missing = fail(&["query", "account", &euro.replace(['a', 'b'], "0"), "--rpc", rpc]);
     assert!(missing.contains("not_found"), "{missing}");
 }

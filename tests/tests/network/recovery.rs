@@ -12,7 +12,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command};
 
-const WARNING: &str = "this gives no protection against an intruder";
+const WARNING: &str = "proactive recovery gives no protection against an intruder";
 
 /// Of validator 3.
 struct Supervisor {
@@ -121,7 +121,7 @@ fn r54_a_node_that_will_not_stop_is_recovered_and_all_are_told() {
     let (last, dir) = (supervisor.node(), supervisor.dir.clone());
     drop(supervisor);
     assert!(!is_alive(last));
-    assert_says(&fail(&["supervise", "--dir", &dir, "--now"]), &["does not run"]);
+    assert_says(&fail(&["supervise", "--dir", &dir, "--now"]), &["is not running"]);
 }
 
 /// A program that leaves a child behind at its first start as a node. The child traces the node, stops it when it exits,
@@ -197,8 +197,8 @@ fn r54_a_folder_that_was_emptied_comes_back_once_the_identity_key_is_plugged_in(
     let supervisor = Supervisor::start(&devnet, program(), &options);
     wait_until("it asks for the key", || supervisor.ask("--show").contains("must be plugged in"));
     fs::rename(vault, &disk).unwrap();
-    supervisor.wait_until_it_says("the recovery is done");
-    assert_says(&supervisor.said(), &["ends again and again", "take the identity key away"]);
+    supervisor.wait_until_it_says("proactive recovery is complete");
+    assert_says(&supervisor.said(), &["exited twice within a minute", "the identity key is no longer needed"]);
     assert!(!supervisor.ask("--show").contains("key is on the node's host"));
     devnet.kill(1);
     devnet.pay();
@@ -213,8 +213,8 @@ fn a_port_that_is_taken_costs_no_ledger() {
     let (old, mut supervisor) =
         (secret(&devnet.home(3)), Supervisor::start(&devnet, program(), &["--identity", &vault]));
     assert_eq!(wait_for("it gives up", || supervisor.child.try_wait().unwrap()).code(), Some(1));
-    assert_says(&supervisor.said(), &["after a clean start too"]);
-    assert!(!supervisor.said().contains("has found something") && secret(&devnet.home(3)) == old);
+    assert_says(&supervisor.said(), &["even after a restart from the clean copies"]);
+    assert!(!supervisor.said().contains("recovery found a problem") && secret(&devnet.home(3)) == old);
 }
 
 /// The command prefix that runs a program as the node's user.
@@ -271,7 +271,7 @@ fn r58_a_primary_that_is_stopped_hands_its_view_over() {
     devnet.signal(primary, Signal::TERM);
     wait_until("it has stopped", || !is_alive(devnet.manifest().validators[primary].pid));
     let log = fs::read_to_string(devnet.home(primary).join("node.log")).unwrap();
-    assert_says(log.split_once("handing the view over").unwrap().1, &[&format!("view={} ", view + 1)]);
+    assert_says(log.split_once("handing over to the next primary").unwrap().1, &[&format!("view={} ", view + 1)]);
 }
 
 /// One validator: there is nobody to hand the view over to, as when all are stopped together.
@@ -279,7 +279,7 @@ fn r58_a_primary_that_is_stopped_hands_its_view_over() {
 fn r10_r58_a_primary_goes_on_after_a_stop_and_gives_its_view_up_after_a_crash() {
     let mut devnet = Devnet::start(1);
     let log = devnet.home(0).join("node.log");
-    let has_given_up = || fs::read_to_string(&log).unwrap().contains("the primary gives its view up");
+    let has_given_up = || fs::read_to_string(&log).unwrap().contains("the primary is giving up its view");
     devnet.pay();
     devnet.stop();
     devnet.start_again();

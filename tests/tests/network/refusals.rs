@@ -51,10 +51,10 @@ fn a_second_process_on_a_folder_and_a_folder_of_another_chain_are_refused() {
 
     let (record, away) = (home.join("data/journal/votes/RECORD"), devnet.beside("RECORD"));
     fs::rename(&record, &away).unwrap();
-    assert_says(&refused(&home), &["vote record", "is missing", "never vote again"]);
+    assert_says(&refused(&home), &["vote log", "is missing", "must not vote"]);
     // A record of another key is none.
     fs::copy(devnet.home(1).join("data/journal/votes/RECORD"), &record).unwrap();
-    assert_says(&refused(&home), &["was not made with this consensus key"]);
+    assert_says(&refused(&home), &["does not belong to this consensus key"]);
     fs::rename(&away, &record).unwrap();
 
     // Nor is a journal of another purpose or of another node's votes.
@@ -66,10 +66,10 @@ fn a_second_process_on_a_folder_and_a_folder_of_another_chain_are_refused() {
         fs::rename(&away, other).unwrap();
     };
     swap(&blocks, &votes);
-    assert_says(&refused(&home), &[blocks.to_str().unwrap(), "is of the journal of the vote record"]);
+    assert_says(&refused(&home), &[blocks.to_str().unwrap(), "belongs to the vote log"]);
     swap(&blocks, &votes);
     swap(&votes, &segment(1, "votes"));
-    assert_says(&refused(&home), &[votes.to_str().unwrap(), "here belongs that of the vote record"]);
+    assert_says(&refused(&home), &[votes.to_str().unwrap(), "this directory is for the vote log"]);
     swap(&votes, &segment(1, "votes"));
 
     // Nothing was harmed.

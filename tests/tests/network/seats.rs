@@ -86,7 +86,7 @@ fn r46_a_fifth_joins_two_leave_and_their_keys_are_erased() {
     let mut devnet = Devnet::start(4);
     let said = devnet.ask(&["--join"]);
     assert_says(&said, &["$ quorate keys new", "$ quorate validator approve", "$ quorate validator join"]);
-    assert_says(&said, &["3 of 4", "4 of 5", "validator-4 has its seat and votes"]);
+    assert_says(&said, &["3 of 4", "4 of 5", "validator-4 has joined the validator set and is voting"]);
     (0..5).for_each(|index| devnet.wait_until_it_votes(index, 1));
     let old = secret(&devnet.home(1));
     let [first, second] = ["validator-1", "validator-2"]
@@ -95,9 +95,9 @@ fn r46_a_fifth_joins_two_leave_and_their_keys_are_erased() {
     let remove = |name, files: &[&str]| devnet.change(0, &[&["remove", name], files].concat());
     assert_says(
         &fail(&remove("validator-1", &all[1..])),
-        &["1 more of validator-0, validator-1", "passed over"],
+        &["1 more of validator-0, validator-1", "approves a different proposal"],
     );
-    assert_says(&succeed(&remove("validator-1", &all)), &["may be switched off", "3 of 4"]);
+    assert_says(&succeed(&remove("validator-1", &all)), &["can now be shut down", "3 of 4"]);
     wait_until("the leaver's key is erased", || !is_in(&devnet.home(1).join("keys"), &old));
     devnet.kill(1);
     // These were signed before the seats closed up. Without validator 2 the newcomer's vote is needed.
@@ -120,10 +120,10 @@ fn r46_keys_are_renewed_while_another_validator_is_silent() {
     wait_until("it is missed", || devnet.node(0).health().unwrap().present == 3);
     let identity = path(home.join("keys/identity.json"));
     let said = fail(&devnet.change(0, &["renew", "--home", &path(&elsewhere), "--identity", &identity]));
-    assert_says(&said, &["after the change 3 of 4", "validator-2 is not heard"]);
+    assert_says(&said, &["after the change, 3 of 4", "validator-2 is unreachable"]);
     assert!(!elsewhere.join("keys").exists(), "no keys are left lying about");
     let mixed_up = devnet.change(0, &["renew", "--home", &path(devnet.home(0)), "--identity", &identity]);
-    assert_says(&fail(&mixed_up), &["is the folder of validator-0"]);
+    assert_says(&fail(&mixed_up), &["is the directory of validator-0"]);
     let renew = devnet.change(3, &["renew", "--home", &path(&home)]);
     assert_says(&succeed(&renew), &["has erased the old ones"]);
     wait_until("the old key is erased", || !is_in(&home.join("keys"), &old));
@@ -182,8 +182,8 @@ fn r46b_a_newcomer_must_be_heard_and_refuses_another_chain_than_it_was_told() {
 
     devnet.furnish(&home, 4, "");
     let wrong = ["node", "--home", &path(&home), "--trust", &format!("1:{}", "ab".repeat(32))];
-    assert_says(&fail(&wrong), &["the node stopped", "was told to trust 1:abab"]);
-    assert_says(&fail(&wrong), &["was told to trust 1:abab"]);
+    assert_says(&fail(&wrong), &["the node stopped", "--trust is 1:abab"]);
+    assert_says(&fail(&wrong), &["--trust is 1:abab"]);
     let status: Value = serde_json::from_str(&succeed(&devnet.validator(0, &["status", "--json"]))).unwrap();
     devnet.furnish(&home, 4, &format!("trust = {}", status["trust"]));
     // It begins with a network key that nobody admits, as does one that was away for its renewal, and tries the other.
@@ -192,11 +192,11 @@ fn r46b_a_newcomer_must_be_heard_and_refuses_another_chain_than_it_was_told() {
     wait_until("three hear it", || devnet.node(4).health().is_ok_and(|health| health.present == 3));
 
     let join = ["join", &first, &second, &third, "--home", &path(&home)];
-    assert_says(&fail(&devnet.change(0, &join)), &["only that of bank-e knows who hears it"]);
-    assert_says(&fail(&devnet.change(4, &join)), &["not heard by validator-3", "--without validator-3"]);
+    assert_says(&fail(&devnet.change(0, &join)), &["needs the node of bank-e"]);
+    assert_says(&fail(&devnet.change(4, &join)), &["not connected to validator-3", "--without validator-3"]);
     let join = devnet.change(4, &[&join[..], &["--without", "validator-3"]].concat());
-    assert_says(&succeed(&join), &["validator-1 may be switched off"]);
-    assert_says(&succeed(&join), &["bank-e has its seat"]);
+    assert_says(&succeed(&join), &["validator-1 can now be shut down"]);
+    assert_says(&succeed(&join), &["bank-e has joined the validator set"]);
     devnet.kill(1);
     devnet.kill(2);
     devnet.pay();

@@ -62,7 +62,7 @@ fn r47_two_nodes_with_one_signer_sign_nothing_twice() {
     drop(first);
     devnet.pay();
     drop(signer);
-    wait_for_log(&other, "the node stands still");
+    wait_for_log(&other, "the node has paused");
     let _signer = Signer::start(&keys, &socket);
     devnet.pay();
 

@@ -179,7 +179,7 @@ fn r49_two_of_four_burn_and_the_successor_has_every_payment() {
 
 fn it_is_a_chain_like_any_other(ashes: &Ashes, nodes: &mut [Node]) {
     assert!(ashes.page("").unwrap().contains("href=\"/explorer/before\""));
-    assert!(ashes.page(&format!("/search?q={}", ashes.told[0].id)).unwrap().contains("Old transaction"));
+    assert!(ashes.page(&format!("/search?q={}", ashes.told[0].id)).unwrap().contains("Transaction of the previous chain"));
     let (account, rpc) = (ashes.accounts[0], ashes.port(0));
     fs::copy(ashes.devnet.beside("genesis.json"), ashes.devnet.beside("alone.json")).unwrap();
     succeed(
@@ -195,7 +195,7 @@ fn it_is_a_chain_like_any_other(ashes: &Ashes, nodes: &mut [Node]) {
 
 fn false_files_are_refused(ashes: &Ashes) {
     let path = |file| ashes.devnet.beside(file);
-    assert!(fail(&ashes.line("genesis check @genesis.json @a.seal --old @a")).contains("sealed_by: it says"));
+    assert!(fail(&ashes.line("genesis check @genesis.json @a.seal --old @a")).contains("sealed_by: the document has"));
     assert!(
         fail(&ashes.line("genesis check @genesis.json @a.seal --old @new-3")).contains("--old must name")
     );
@@ -203,7 +203,7 @@ fn false_files_are_refused(ashes: &Ashes) {
     forged["predecessor"]["result"]["state_root"] = json!("ab".repeat(32));
     fs::write(path("forged.json"), forged.to_string()).unwrap();
     assert!(
-        fail(&ashes.line("genesis check @forged.json @a.seal @b.seal --old @a")).contains("result: it says")
+        fail(&ashes.line("genesis check @forged.json @a.seal @b.seal --old @a")).contains("result: the document has")
     );
     for file in ["new-3/genesis.state", "new-0/genesis.history"] {
         let mut bytes = fs::read(path(file)).unwrap();
@@ -230,7 +230,7 @@ fn r49_three_of_four_burn_and_the_document_says_what_may_be_missing() {
         let ledger = ashes.seal("a");
         let make = "genesis succeed @a.seal @a.seal CARDS --old @a --out @genesis.json";
         let refusal = fail(&ashes.line(make));
-        assert!(refusal.contains("1 of the 4 seats") && refusal.contains("--too-few-seals"), "{refusal}");
+        assert!(refusal.contains("1 of the 4 validators") && refusal.contains("--too-few-seals"), "{refusal}");
         assert_eq!(answer(&ashes.line(&format!("{make} --too-few-seals")))["complete"], false);
         let (_nodes, last) = ashes.go_on();
         assert!(
@@ -258,7 +258,7 @@ fn r49_what_the_survivor_never_saw_is_lost_unless_another_ledger_is_left() {
     (0..3).for_each(|index| fs::remove_dir_all(ashes.devnet.home(index).join("data/journal/votes")).unwrap());
     assert!(
         fail(&ashes.line("validator seal --home @net/validator-0 --out @lost.seal"))
-            .contains("could hide a payment")
+            .contains("could omit a committed block")
     );
     assert!(ashes.devnet.home(0).join("keys/consensus.json").exists());
     ashes.seal("net/validator-3");
@@ -289,11 +289,11 @@ fn r49_a_folder_has_the_key_or_its_seal_wherever_sealing_is_interrupted() {
     let (key, seal) = (path("signer/keys/consensus.json"), |out| {
         ashes.line(&format!("validator seal --home @a --keys @signer --out {out}"))
     });
-    assert!(fail(&seal("@a/config.toml")).contains("there already") && key.exists());
+    assert!(fail(&seal("@a/config.toml")).contains("already exists") && key.exists());
 
     fs::write(key.with_extension("sealing"), "of a try before the last votes").unwrap();
     fs::hard_link(&key, path("bytes")).unwrap();
-    assert!(fail(&seal("@nowhere/a.seal")).contains("its seal is kept"));
+    assert!(fail(&seal("@nowhere/a.seal")).contains("its statement is stored"));
     assert!(!key.exists() && !path("signer/data/journal/votes").exists());
     assert_eq!(fs::read_to_string(path("bytes")).unwrap().trim(), "", "overwritten");
     assert_eq!(succeed(&seal("@a.seal")), succeed(&seal("@a.seal")));
@@ -305,7 +305,7 @@ fn r49_a_folder_has_the_key_or_its_seal_wherever_sealing_is_interrupted() {
     assert_eq!(fs::read(path("again.seal")).unwrap(), fs::read(path("a.seal")).unwrap());
     assert!(
         fail(&ashes.line("genesis succeed @a.seal @a/card.json --old @a --out @genesis.json"))
-            .contains("had a seat")
+            .contains("already used on the predecessor chain")
     );
     assert!(!path("genesis.state").exists());
 }

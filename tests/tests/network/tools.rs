@@ -61,7 +61,7 @@ fn a_stopped_node_is_verified_exported_imported_and_repaired() {
     let stats = json(&["ledger", "stats", "--home", home, "--json"]);
     assert_eq!((&stats["height"], &stats["transactions"]), (&verified["height"], &verified["transactions"]));
     assert!(
-        succeed(&["ledger", "verify", "--home", home]).contains("nothing: all that was looked at is whole")
+        succeed(&["ledger", "verify", "--home", home]).contains("nothing, because no damage was found")
     );
 
     let exported = json(&[&export[..], &["--json"]].concat());
@@ -98,7 +98,7 @@ fn a_stopped_node_is_verified_exported_imported_and_repaired() {
     assert_eq!(damaged["damaged_from_height"], 1, "{damaged}");
     assert!(damaged["damage"][0]["what"].as_str().unwrap().contains(text(&journal)), "{damaged}");
     assert!(
-        fail(&["ledger", "repair-index", "--home", text(&other)]).contains("the store was left as it is")
+        fail(&["ledger", "repair-index", "--home", text(&other)]).contains("Nothing was changed")
     );
     bytes[1000] ^= 1;
     fs::write(&journal, &bytes).unwrap();
@@ -147,7 +147,7 @@ fn an_import_that_is_interrupted_goes_on() {
     let code = import.wait().unwrap().code();
     lines.read_to_string(&mut said).unwrap();
     // On a busy machine it may still be at its first half, and stop there by itself.
-    let ended = code == Some(130) || said.contains("nothing is half-written");
+    let ended = code == Some(130) || said.contains("No data was damaged");
     assert!(ended, "{code:?} within {DEADLINE:?}: {said}");
     drop(input);
     let part = json(&["ledger", "verify", "--home", text(&other), "--json"]);

@@ -23,14 +23,14 @@ fn a_transaction_s_way_is_logged_once_that_is_asked_for() {
     let receiver = wallets[1].address();
     let first = chain.transfer(0, &mut wallets[0], receiver, 1).id.to_string();
     assert!(lines(&first).is_empty(), "nobody asked");
-    change(format!("log = \"info,quorate::way=trace\"\n{old}"), "what is logged has changed", 1);
+    change(format!("log = \"info,quorate::way=trace\"\n{old}"), "changed the log filter", 1);
     let second = chain.transfer(0, &mut wallets[0], receiver, 1).id.to_string();
     for stage in ["verified", "waiting", "executed", "committed"] {
         let stage = format!("stage=\"{stage}\"");
         wait_until(&stage, || lines(&second).iter().any(|line| line.contains(&stage)));
     }
-    change(format!("log = \"info,[[[\"\n{old}"), "what is logged stays as it is", 1);
-    change(old.clone(), "what is logged has changed", 2);
+    change(format!("log = \"info,[[[\"\n{old}"), "cannot reload the log filter", 1);
+    change(old.clone(), "changed the log filter", 2);
     let third = chain.transfer(0, &mut wallets[0], receiver, 1).id.to_string();
     assert!(lines(&third).is_empty(), "nobody asks any more");
 }
