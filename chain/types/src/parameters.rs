@@ -3,10 +3,6 @@
 //! The genesis document sets the initial values, and a governance proposal can change them. They are part of
 //! the state, so they are the same on all nodes.
 
-mod reversibility;
-
-pub use reversibility::{AHEAD_MS_MAX, REFILL_SECONDS_MAX, STATUS_MS_MIN, TIMEOUT_CAP_MS_MIN};
-
 use borsh::{BorshDeserialize, BorshSerialize};
 use serde::{Deserialize, Serialize};
 

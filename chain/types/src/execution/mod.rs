@@ -22,6 +22,7 @@ mod decisions;
 mod draft;
 pub mod fixture;
 mod instructions;
+mod parameter_bounds;
 mod permission;
 mod policy;
 mod quota;
@@ -32,6 +33,7 @@ mod validity;
 mod writes;
 
 pub use admission::{Admission, InvalidTransaction, check_form};
+pub use parameter_bounds::{AHEAD_MS_MAX, REFILL_SECONDS_MAX, STATUS_MS_MIN, TIMEOUT_CAP_MS_MIN};
 pub use permission::{Act, RIGHTS, Right, Who};
 pub use policy::{check_policy, earliest_block_time};
 pub use quota::{TRANSACTION_WORK, TRANSACTION_WORK_MAX, WITNESS_WORK, instruction_work, work, work_left};

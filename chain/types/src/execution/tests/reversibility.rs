@@ -2,7 +2,8 @@
 
 use super::*;
 use crate::decision::Decision;
-use crate::parameters::{LIMITS, REFILL_SECONDS_MAX};
+use crate::execution::REFILL_SECONDS_MAX;
+use crate::parameters::LIMITS;
 use crate::validator::fixture::identity_key;
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed};

@@ -3,8 +3,8 @@
 //! These are not consensus rules, because committed blocks must replay unchanged. The commands, the mempool and the primary
 //! enforce them, and a block that violates them is still valid.
 
-use super::{ParameterError, Parameters};
-use crate::execution::{RULES_LATEST, check_parameters};
+use super::rules::{RULES_LATEST, check_parameters};
+use crate::parameters::{ParameterError, Parameters};
 use crate::validator::PRESENCE_MS;
 
 /// The lowest safe `timeout_max_ms`. A view change and one block must fit into it on a slow wide-area network.
