@@ -37,8 +37,9 @@ impl Task {
             self.end_session(key);
         }
         self.dialer.set_peers(Instant::now(), &others);
-        self.unreached
-            .send_modify(|unreached| unreached.retain(|key, _| others.iter().any(|peer| peer.key == *key)));
+        self.unreached.send_modify(|unreached| {
+            unreached.retain(|key, _| others.iter().any(|peer| peer.key == *key && peer.address.is_some()))
+        });
     }
 
     /// Disconnects a peer and lets it in again after a while. One that is refused already did it before that.

@@ -283,7 +283,10 @@ mod tests {
         assert!(first.contains(&format!("{before}\">Search older blocks")), "{first}");
 
         let second = get(&router, &format!("{path}&{before}")).await;
-        assert!(second.contains("<p>No transactions found.</p>"), "later pages get the full search time: {second}");
+        assert!(
+            second.contains("<p>No transactions found.</p>"),
+            "later pages get the full search time: {second}"
+        );
     }
 
     #[test]

@@ -53,7 +53,7 @@ const FORGET_EVERY: Duration = Duration::from_secs(60);
 #[derive(Debug, thiserror::Error)]
 pub enum ServeError {
     /// The address is taken or not this machine's.
-    #[error("cannot listen on {address}: {source}")]
+    #[error("cannot listen on {address}: {source}. Check the settings `rpc_listen` and `admin_listen`")]
     Bind {
         /// The address.
         address: SocketAddr,

@@ -203,7 +203,10 @@ mod tests {
         fs::write(home.path().join("config.toml"), "tls_key = 'key.pem'").unwrap();
         folder.accept(&["config", "tokens"]).unwrap();
         assert_eq!((copy("ca.pem").unwrap(), copy("key.pem").unwrap()), ("ours".into(), "key".into()));
-        assert_eq!(folder.check().unwrap(), ["ca.pem was changed; the clean copy is used"]);
+        assert_eq!(
+            folder.check().unwrap(),
+            ["ca.pem was changed, so the node uses the supervisor's clean copy"]
+        );
 
         fs::remove_file(home.path().join("config.toml")).unwrap();
         folder.accept(&["config", "files"]).unwrap();

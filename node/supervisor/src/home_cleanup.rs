@@ -67,8 +67,11 @@ pub(crate) fn remove(path: &Path) -> Result<(), SupervisorError> {
 
 /// Overwrites and removes a key file. A link or directory in its place is only removed, because it may lead anywhere.
 fn erase(path: &Path) -> Result<(), SupervisorError> {
-    if path.symlink_metadata().is_ok_and(|file| file.is_file()) {
-        return Ok(SecretFile::erase(path)?);
+    if path.symlink_metadata().is_ok_and(|file| file.is_file())
+        && let Err(error) = SecretFile::erase(path)
+    {
+        // An intruder could otherwise end every recovery with a file that belongs to another user.
+        tracing::warn!(%error, "cannot overwrite a key file, so it is only removed");
     }
     remove(path)
 }

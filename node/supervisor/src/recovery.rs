@@ -151,7 +151,9 @@ impl Supervisor {
         if !self.is_identity_here() {
             self.memory.identity_was_here = false;
         } else if !self.memory.identity_was_here {
-            tracing::info!("the identity key is no longer needed. Remove it from this host now");
+            tracing::info!(
+                "the key rotation is complete. Detach the identity key and return it to offline storage"
+            );
         }
         self.keep()?;
         self.show()?;

@@ -128,7 +128,7 @@ impl<'a> Facts<'a> {
         Some(if node.catching_up && is_behind {
             // A node that lacks blocks may know only past validators, whose keys are no longer in use.
             (HealthStatus::CatchingUp, FETCHING.to_owned())
-        } else if self.present + rotated.len() >= self.quorum {
+        } else if self.present + rotated.len() >= self.quorum && rotated.len() > tip.validators.quorum().f() {
             let reason = format!(
                 "This node has probably missed key rotations, because nodes with other network keys respond at the \
                  addresses of {}. The chain may be running normally. Run `quorate validator status` against another \
@@ -207,8 +207,13 @@ impl<'a> Facts<'a> {
         let stalled = now.0.saturating_sub(node.stalled_since?.0);
         (stalled >= STALLED_MS).then(|| {
             let (waiting, primary) = (node.mempool_transactions, named(tip, node.primary));
+            let waiting = if waiting == 1 {
+                "1 transaction has".to_owned()
+            } else {
+                format!("{waiting} transactions have")
+            };
             format!(
-                "{waiting} transactions have waited for {} without a block. View {} is led by {primary}.",
+                "{waiting} waited for {} without a block. View {} is led by {primary}.",
                 span(stalled),
                 node.view
             )
@@ -220,6 +225,13 @@ impl<'a> Facts<'a> {
         // This node explains its own condition, and another genesis document needs no change of the validator set.
         let others =
             self.absent.iter().filter(|one| Some(one.validator) != self.node.me && one.chain_id.is_none());
+        // The other causes pass, or have a remedy that leaves the validator set alone.
+        let may_be_lost = others.clone().any(|one| {
+            matches!(
+                self.diagnosis.not_voting.get(&one.validator),
+                None | Some(NotVoting::VoteLogLost | NotVoting::NoKey)
+            )
+        });
         let names: Vec<_> = others.map(|one| shown(&one.name)).collect();
         let name = match &names[..] {
             [] => return Vec::new(),
@@ -238,7 +250,7 @@ impl<'a> Facts<'a> {
              newcomer runs `quorate validator join`. To remove it, a quorum runs `quorate validator \
              approve --remove {name}`, and then `quorate validator remove`."
         );
-        vec![danger, ways]
+        if may_be_lost { vec![danger, ways] } else { vec![danger] }
     }
 
     /// Returns the next steps without a quorum. They never name an irreversible command, because this node cannot know whether

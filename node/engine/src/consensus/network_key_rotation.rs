@@ -1,9 +1,10 @@
 //! Selects the network key by which peers know this node.
 //!
 //! The node has two network keys during a key rotation, and a peer accepts the new one only after it has committed the
-//! rotation itself (R50). This leads to three rules:
+//! rotation itself (R50). This leads to four rules:
 //!
 //! - The old key stays in use until a quorum has ended the old epoch, because this node may hold the only certificate.
+//! - Connected observers get a moment to fetch the rotation, because this node may be their only peer.
 //! - A node that no peer accepts tries its other keys, because it or the peers may have missed the rotation.
 //! - The node tries the key that its supervisor names once, because an attacker with the old key can take over each
 //!   connection before a block arrives.
@@ -31,6 +32,8 @@ const ALONE_FOR: Duration = Duration::from_secs(6);
 const FIRST_PAUSE: Duration = Duration::from_millis(5);
 /// The longest.
 const LAST_PAUSE: Duration = Duration::from_secs(1);
+/// How long a due key waits for observers that have not committed the rotation.
+const OBSERVER_PATIENCE: Duration = Duration::from_secs(2);
 /// Validators that are asked at once.
 const ASKED_AT_ONCE: usize = 16;
 
@@ -106,7 +109,23 @@ impl KeyChanger {
         // A key that was merely tried may be that of an epoch which this node has yet to reach.
         let highest =
             if self.is_over(in_use, epoch.epoch) { Height(u64::MAX) } else { self.reader.tip().height };
-        self.is_quorum_at(&epoch, epoch.start_height..=highest).await.then(|| named.clone())
+        if !self.is_quorum_at(&epoch, epoch.start_height..=highest).await {
+            return None;
+        }
+        let _ = tokio::time::timeout(OBSERVER_PATIENCE, self.wait_for_observers(&epoch)).await;
+        Some(named.clone())
+    }
+
+    /// Waits until every connected observer has reached the epoch, or does not respond.
+    async fn wait_for_observers(&self, epoch: &EpochContext) {
+        let seats = Seats::of(&epoch.set);
+        for peer in self.network.connected().into_iter().filter(|peer| seats.seat_of(*peer).is_none()) {
+            while let (_, Some(said)) = peer_status::ask(self.network.clone(), peer).await
+                && said.height < epoch.start_height
+            {
+                tokio::time::sleep(10 * FIRST_PAUSE).await;
+            }
+        }
     }
 
     fn is_over(&self, key: NetworkKey, now: Epoch) -> bool {

@@ -161,7 +161,7 @@ impl StatusTask {
         let snapshot = self.snapshot();
         let is_stalled =
             stalled_since.is_some_and(|since| now().0.saturating_sub(since.0) >= STALLED_AFTER_MS);
-        let verdicts = participation::judge(&self.evidence(&snapshot, is_stalled), snapshot.own);
+        let verdicts = participation::judge(&self.evidence(&snapshot, is_stalled), snapshot.own, is_stalled);
         let status = NodeStatus { stalled_since, ..self.status(&snapshot, &verdicts) };
         let report = self.own_report(&snapshot, &verdicts);
         let diagnosis = self.diagnosis(&snapshot, &verdicts, &status, &report);

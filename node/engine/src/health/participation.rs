@@ -14,6 +14,9 @@ use quorate_types::quorum::Quorum;
 /// Validators reject each other's blocks when their clocks differ by more than this, in milliseconds (R6).
 const CLOCKS_APART_MS: u64 = 2 * 3_600_000;
 
+/// A clock that differs by more than this can explain missed proposals, in milliseconds.
+const CLOCK_SKEW_MS: u64 = 1_000;
+
 /// The evidence about one validator.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Evidence {
@@ -36,8 +39,27 @@ pub(super) enum Participation {
     Unreachable,
 }
 
-/// Judges each validator. `own` is this node's index, if it is one of them.
-pub(super) fn judge(all: &[Evidence], own: Option<ValidatorIndex>) -> Vec<Participation> {
+/// Judges each validator. `own` is this node's index, if it is one of them. `is_stalled` says that transactions have waited
+/// for seconds without a commit.
+pub(super) fn judge(all: &[Evidence], own: Option<ValidatorIndex>, is_stalled: bool) -> Vec<Participation> {
+    let mut verdicts = judge_each(all, own);
+    // A Byzantine primary can withhold its proposals from an honest validator, and then report itself as halted. Missed
+    // proposals alone therefore do not prove the loss of the quorum, unless the chain has really stalled.
+    let is_willing = |one: &Evidence, verdict: &Participation| {
+        *verdict == Participation::NotVoting(NotVoting::MissesVotes)
+            && one.role == Some(Role::Voting)
+            && one.clock_ahead_ms.is_some_and(|ahead| ahead.unsigned_abs() <= CLOCK_SKEW_MS)
+    };
+    let voting =
+        verdicts.iter().filter(|one| matches!(one, Participation::Voting | Participation::VotingIndirectly));
+    if !is_stalled && voting.count() < Quorum::of(all.len().max(1)).q() {
+        let willing = all.iter().zip(&mut verdicts).filter(|(one, verdict)| is_willing(one, verdict));
+        willing.for_each(|(_, verdict)| *verdict = Participation::Voting);
+    }
+    verdicts
+}
+
+fn judge_each(all: &[Evidence], own: Option<ValidatorIndex>) -> Vec<Participation> {
     let enough = Quorum::of(all.len().max(1)).one_honest();
     let reports: Vec<_> = all.iter().filter_map(|one| one.report.as_ref()).collect();
     let is_clock_wrong = |one: &Evidence| {
@@ -63,7 +85,7 @@ pub(super) fn judge(all: &[Evidence], own: Option<ValidatorIndex>) -> Vec<Partic
             Some(Role::Halted) => Some(NotVoting::Halted),
             Some(Role::CatchingUp) => Some(NotVoting::CatchingUp),
             _ if is_clock_wrong(one) => Some(NotVoting::WrongClock),
-            _ if own.is_none() => (denied >= enough).then_some(NotVoting::MissesVotes),
+            _ if own.is_none_or(|own| own == index) => (denied >= enough).then_some(NotVoting::MissesVotes),
             _ => one.tracked.filter(|_| tracks),
         };
         why.map_or(Participation::Voting, Participation::NotVoting)
@@ -99,8 +121,27 @@ mod tests {
             (Evidence { tracked: Some(NotVoting::MissesVotes), ..reachable() }, NotVoting::MissesVotes),
         ] {
             let all = [reachable(), reachable(), Evidence::default(), last];
-            assert_eq!(judge(&all, OWN), [Voting, Voting, Unreachable, Participation::NotVoting(why)]);
+            assert_eq!(judge_each(&all, OWN), [Voting, Voting, Unreachable, Participation::NotVoting(why)]);
         }
+    }
+
+    #[test]
+    fn a_primary_that_withholds_proposals_cannot_feign_a_lost_quorum() {
+        let starved = Evidence { tracked: Some(NotVoting::MissesVotes), ..reachable() };
+        let primary = Evidence { role: Some(Role::Halted), ..reachable() };
+        let mut all = [reachable(), reachable(), starved, primary];
+        let missing = Participation::NotVoting(NotVoting::MissesVotes);
+        assert_eq!((judge(&all, OWN, false)[2], judge(&all, OWN, true)[2]), (Voting, missing));
+        all[2].clock_ahead_ms = Some(-600_000);
+        assert_eq!(judge(&all, OWN, false)[2], missing, "its clock explains the missed proposals");
+    }
+
+    #[test]
+    fn a_validator_learns_from_enough_peers_that_its_votes_are_missing() {
+        let denies = || reporting(&[1, 2, 3], &[0]);
+        assert_eq!(judge(&[reachable(), denies(), reachable(), reachable()], OWN, false)[0], Voting);
+        let own = judge(&[reachable(), denies(), denies(), reachable()], OWN, false)[0];
+        assert_eq!(own, Participation::NotVoting(NotVoting::MissesVotes));
     }
 
     #[test]
@@ -112,7 +153,7 @@ mod tests {
         };
         let all = [reachable(), other.clone(), other.clone(), other];
         assert_eq!(
-            judge(&all, OWN),
+            judge_each(&all, OWN),
             [Participation::NotVoting(NotVoting::WrongClock), Voting, Voting, Voting]
         );
     }
@@ -121,11 +162,11 @@ mod tests {
     fn an_observer_relies_on_its_validators_but_not_on_one_against_others() {
         let none = Evidence::default;
         let behind_one = [reporting(&[0, 1, 2], &[3]), none(), none(), none()];
-        assert_eq!(judge(&behind_one, None), [Voting, VotingIndirectly, VotingIndirectly, Unreachable]);
-        assert_eq!(judge(&behind_one, OWN), [Voting, Unreachable, Unreachable, Unreachable]);
+        assert_eq!(judge_each(&behind_one, None), [Voting, VotingIndirectly, VotingIndirectly, Unreachable]);
+        assert_eq!(judge_each(&behind_one, OWN), [Voting, Unreachable, Unreachable, Unreachable]);
         let one_lies = [reporting(&[0, 3], &[1]), reporting(&[0, 1], &[2]), reachable(), none()];
-        assert_eq!(judge(&one_lies, None), [Voting, Voting, Voting, Unreachable]);
+        assert_eq!(judge_each(&one_lies, None), [Voting, Voting, Voting, Unreachable]);
         let two_agree = [reporting(&[0, 1], &[2]), reporting(&[0, 1], &[2]), reachable(), none()];
-        assert_eq!(judge(&two_agree, None)[2], Participation::NotVoting(NotVoting::MissesVotes));
+        assert_eq!(judge_each(&two_agree, None)[2], Participation::NotVoting(NotVoting::MissesVotes));
     }
 }

@@ -128,10 +128,10 @@ pub(crate) fn open(config: &NodeConfig, options: &Options, host: &Host) -> Resul
     let mut signer = signer(config, host)?;
     let (held, voter) = (signer.keys()?, signer.take_seat(&tip.validators, new)?);
     if voter.is_none() && !held.consensus.is_empty() {
-        tracing::warn!(
+        tracing::info!(
             epoch = tip.epoch.0,
-            "this node's consensus key is not in the validator set, so the node follows the chain without \
-             voting until the key is added. To join as a new validator, run `quorate validator join`"
+            "this node's consensus key is not in the validator set of its latest block. It starts voting when it \
+             reaches the block that adds the key, which `quorate validator join` or `renew` creates"
         );
     }
     Ok(Stored {

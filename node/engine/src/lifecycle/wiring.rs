@@ -140,9 +140,10 @@ impl Tasks {
         let (submit, message_queue) = start_intake(server, ingest, kept, &fetcher, &outlet, events, fatal)?;
         let catching_up = fetcher.catching_up.subscribe();
         let sync_jobs = fetcher.start(fatal);
-        let configured = config.configured.iter().map(|peer| NetworkKey(peer.network.0));
+        let configured = crate::network::allowlist::named_by_operator(config).into_iter();
         let is_observer = |key: &NetworkKey| seats.seat_of(*key).is_none() && *key != network.present_key();
         let check = StartupCheck {
+            own: network.present_key(),
             observers: configured.filter(|key| replica.seat().is_some() && is_observer(key)).collect(),
             reader: reader.clone(),
             neighbours: neighbours.clone(),

@@ -14,7 +14,7 @@ use quorate_platform::files::read_text;
 use quorate_types::state::{StateKey, StateReader};
 use quorate_types::validator::Validator;
 use quorate_types::{Epoch, PublicKey, TimestampMs};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
@@ -140,6 +140,15 @@ impl Admission {
     }
 }
 
+/// Returns the peers that the settings or a `.peer` file admit.
+pub(crate) fn named_by_operator(config: &NodeConfig) -> BTreeSet<NetworkKey> {
+    let mut directory = Newcomers { folder: newcomers_folder(&config.home), ..Newcomers::default() };
+    directory.refresh();
+    let from_files =
+        directory.admitted.values().filter(|file| file.consensus.is_none()).map(|file| &file.peer);
+    config.configured.iter().chain(from_files).map(|peer| NetworkKey(peer.network.0)).collect()
+}
+
 const fn is_recent(ended: TimestampMs, now: TimestampMs) -> bool {
     now.0 < ended.0.saturating_add(FORMER_MS)
 }
@@ -177,7 +186,8 @@ struct Newcomers {
 }
 
 impl Newcomers {
-    fn look(&mut self, reader: &Reader) -> impl Iterator<Item = PeerConfig> {
+    /// Reads the files again if any has changed.
+    fn refresh(&mut self) {
         let file = |entry: std::io::Result<std::fs::DirEntry>| {
             let path = entry.ok()?.path();
             path.extension().filter(|ending| *ending == "json" || *ending == "peer")?;
@@ -203,6 +213,10 @@ impl Newcomers {
                 self.read();
             }
         }
+    }
+
+    fn look(&mut self, reader: &Reader) -> impl Iterator<Item = PeerConfig> {
+        self.refresh();
         // A card that has had its seat has served its purpose: it would let its keys in for ever.
         self.admitted.retain(|path, file| {
             let seated =

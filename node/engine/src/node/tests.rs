@@ -206,5 +206,8 @@ async fn the_node_uses_the_given_executor_and_reports_its_failure_to_the_owner()
     node.submit(transfer(&node, 1)).await.unwrap();
     timeout(PATIENCE, node.stopped()).await.unwrap();
     assert!(matches!(node.height(), Err(EngineError::NotRunning)));
-    assert_eq!(node.stop().await.unwrap_err().to_string(), "the node stopped: \"executor\" panicked");
+    assert_eq!(
+        node.stop().await.unwrap_err().to_string(),
+        "the node stopped: the internal task \"executor\" panicked"
+    );
 }

@@ -6,6 +6,7 @@
 use crate::messages::Seats;
 use crate::network::peer_reports::Reports;
 use crate::network::peer_status::{self, Neighbours};
+use crate::network::wire_format::Report;
 use crate::runtime::clock;
 use quorate_ledger::Reader;
 use quorate_p2p::NetworkKey;
@@ -22,7 +23,8 @@ const ESTABLISHED_AFTER_S: u64 = 10;
 const LOOK_EVERY: Duration = Duration::from_millis(20);
 
 pub(crate) struct StartupCheck {
-    /// The configured peers that are not validators.
+    pub(crate) own: NetworkKey,
+    /// The peers that the operator has admitted, apart from the validators.
     pub(crate) observers: Vec<NetworkKey>,
     pub(crate) reader: Reader,
     pub(crate) neighbours: watch::Receiver<Neighbours>,
@@ -47,19 +49,29 @@ impl StartupCheck {
 
     async fn run(&self) {
         let (began, began_ms) = (Instant::now(), clock::now());
-        let (mut height, mut progress_at) = (self.reader.tip().height, began);
+        let first_height = self.reader.tip().height;
+        let (mut height, mut progress_at) = (first_height, began);
         loop {
             let tip = self.reader.tip();
             let heights: Vec<_> = peer_status::recent(&self.neighbours.borrow())
                 .filter_map(|(peer, said)| self.observers.contains(&peer).then_some(said.height))
                 .collect();
             let is_any_ahead = heights.iter().any(|theirs| *theirs > tip.height);
-            if is_any_ahead && tip.height > height {
+            // Blocks that the other validators commit now must not extend the wait for an observer that lies.
+            if is_any_ahead && tip.height > height && tip.timestamp_ms <= began_ms {
                 (height, progress_at) = (tip.height, Instant::now());
             }
-            let is_level = heights.len() == self.observers.len() && !is_any_ahead;
             // A block that was certified since this node's start shows that the others are voting anyway.
-            if is_level || tip.timestamp_ms > began_ms || self.is_network_established(began.elapsed()) {
+            let has_new_block = tip.height > first_height && tip.timestamp_ms > began_ms;
+            let is_established = || {
+                is_network_established(
+                    &Seats::of(&tip.validators),
+                    self.own,
+                    &self.reports.borrow(),
+                    began.elapsed(),
+                )
+            };
+            if !is_any_ahead && (heights.len() == self.observers.len() || has_new_block || is_established()) {
                 return;
             }
             if progress_at.elapsed() >= PATIENCE || began.elapsed() >= GIVE_UP_AFTER {
@@ -71,12 +83,40 @@ impl StartupCheck {
             tokio::time::sleep(LOOK_EVERY).await;
         }
     }
+}
 
-    /// Checks whether an honest validator was running before this one. It would have any block that the observers have.
-    fn is_network_established(&self, uptime: Duration) -> bool {
-        let (seats, reports) = (Seats::of(&self.reader.tip().validators), self.reports.borrow());
-        let uptimes = seats.keys().iter().filter_map(|key| Some(reports.get(key)?.latest.as_ref()?.uptime_s));
-        let established = uptimes.filter(|theirs| *theirs >= uptime.as_secs() + ESTABLISHED_AFTER_S);
-        established.count() >= Quorum::of(seats.keys().len()).one_honest()
+/// Checks whether an honest validator has been running for longer than this one, with a quorum that does not need it. Waiting
+/// protects nothing then.
+fn is_network_established(seats: &Seats, own: NetworkKey, reports: &Reports, uptime: Duration) -> bool {
+    let (size, own) = (Quorum::of(seats.keys().len()), seats.seat_of(own));
+    let is_established = |report: &&Report| {
+        report.uptime_s >= uptime.as_secs() + ESTABLISHED_AFTER_S
+            && report.voting.iter().filter(|voter| Some(**voter) != own).count() >= size.q()
+    };
+    let latest = seats.keys().iter().filter_map(|key| reports.get(key)?.latest.as_ref());
+    latest.filter(is_established).count() >= size.one_honest()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_types::ValidatorIndex;
+    use quorate_types::codec::List;
+
+    #[test]
+    fn validators_that_waited_without_a_quorum_do_not_end_the_check() {
+        let key = |number| NetworkKey([number; 32]);
+        let is_established = |reporters: &[u8], uptime_s, voting: &[u16]| {
+            let voting = List::new(voting.iter().copied().map(ValidatorIndex).collect()).unwrap();
+            let (report, mut reports) = (Report { uptime_s, voting, ..Report::default() }, Reports::new());
+            for reporter in reporters {
+                reports.entry(key(*reporter)).or_default().update(Some(report.clone()), Instant::now());
+            }
+            is_network_established(&(0..4).map(key).collect(), key(0), &reports, Duration::ZERO)
+        };
+        assert!(is_established(&[1, 2], 60, &[1, 2, 3]));
+        assert!(!is_established(&[1, 2], 60, &[0, 1, 2]), "their quorum needs this node");
+        assert!(!is_established(&[1, 2], 1, &[1, 2, 3]), "they started together with this node");
+        assert!(!is_established(&[1], 60, &[1, 2, 3]), "one validator may lie");
     }
 }

@@ -62,14 +62,15 @@ impl Witnesses {
         self.count(choice.sources.iter()) >= self.enough
     }
 
-    /// Checks whether the block after `tip` cannot be obtained. A peer that claims to have it is believed unless the node
-    /// `is_stuck`, which means that no block has arrived for a long time.
+    /// Checks whether the block after `tip` cannot be obtained. An archive node may not have connected yet, so a node that has
+    /// blocks to lose also needs `is_stuck`, which means that no block has arrived for a long time.
     pub(crate) fn is_stranded(&self, offers: &Offers, tip: Height, is_stuck: bool) -> bool {
         let pruned: Vec<_> =
             offers.iter().filter(|(_, offer)| offer.first > tip.next()).map(|(peer, _)| peer).collect();
         let needed =
             if self.is_validator { self.enough } else { self.count(offers.keys()).clamp(1, self.enough) };
-        self.count(pruned.iter().copied()) >= needed && (is_stuck || pruned.len() == offers.len())
+        self.count(pruned.iter().copied()) >= needed
+            && (is_stuck || tip == Height::ZERO && pruned.len() == offers.len())
     }
 }
 
@@ -323,9 +324,11 @@ mod tests {
             !stranded(true, &[(9, 400)], true) && !stranded(false, &[(9, 400)], true),
             "a lying observer"
         );
-        assert!(!stranded(true, &[(1, 400), (9, 400)], true) && stranded(true, &[(1, 400), (2, 400)], false));
+        assert!(!stranded(true, &[(1, 400), (9, 400)], true) && stranded(true, &[(1, 400), (2, 400)], true));
+        assert!(!stranded(true, &[(1, 400), (2, 400)], false), "an archive node may still connect");
+        assert!(witnesses(true).is_stranded(&offers(&[(1, 400), (2, 400)]), Height::ZERO, false));
         let with_archive = [(1, 400), (2, 400), (9, 101)];
         assert!(!stranded(true, &with_archive, false) && stranded(true, &with_archive, true));
-        assert!(stranded(false, &[(1, 400)], false), "an observer behind a single validator");
+        assert!(stranded(false, &[(1, 400)], true), "an observer behind a single validator");
     }
 }

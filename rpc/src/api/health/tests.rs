@@ -167,6 +167,23 @@ fn a_validator_that_is_connected_but_does_not_vote_is_named_with_the_cause() {
 }
 
 #[test]
+fn one_foreign_key_does_not_hide_a_lost_quorum() {
+    let diagnosis = Diagnosis { other_keys: [ValidatorIndex(3)].into(), ..Diagnosis::default() };
+    assert_eq!(diagnosed(&hearing([true, true, false, false]), &diagnosis).0, HealthStatus::NoQuorum);
+}
+
+#[test]
+fn removal_is_not_suggested_for_a_cause_that_may_pass() {
+    for (why, suggests) in
+        [(NotVoting::CatchingUp, false), (NotVoting::WrongClock, false), (NotVoting::VoteLogLost, true)]
+    {
+        let diagnosis = Diagnosis { not_voting: [(ValidatorIndex(3), why)].into(), ..Diagnosis::default() };
+        let text = diagnosed(&hearing([true, true, true, false]), &diagnosis).1;
+        assert_eq!(text.contains("validator remove"), suggests, "{text}");
+    }
+}
+
+#[test]
 fn a_node_that_cannot_see_the_chain_gives_its_own_cause_and_no_lost_quorum() {
     let alone = hearing([true, false, false, false]);
     let rotated = Diagnosis { other_keys: [1, 2, 3].map(ValidatorIndex).into(), ..Diagnosis::default() };

@@ -10,6 +10,7 @@
 //! ```
 
 mod actions;
+mod all_restored;
 mod checks;
 mod consortium;
 mod governance;
@@ -42,6 +43,7 @@ fn any_mix_of_operations_keeps_the_chain_running_and_its_history_whole() {
 }
 
 #[test]
+#[ignore = "manual: it computes for two minutes, and every hundredth seed of the campaign does the same"]
 fn the_chain_resumes_after_thousands_of_failed_views() {
     campaign(OUTAGE_SEED..OUTAGE_SEED + 1, Script::of, play);
 }

@@ -21,6 +21,9 @@ use std::path::Path;
 use std::sync::LazyLock;
 use std::time::{Duration, Instant};
 
+/// No primary is suspected for leaving out a governance proposal that expires within this many milliseconds.
+const EXPIRY_MARGIN_MS: u64 = 10_000;
+
 /// From when the pool reckons.
 static BEGAN: LazyLock<Instant> = LazyLock::new(Instant::now);
 
@@ -48,15 +51,27 @@ impl Executor {
         let (mut allowance, clock) = (self.pace.allowance(), now().max(at));
         let chance = |transaction: &Transaction| {
             let earliest = earliest_block_time(transaction);
-            let mut admission = Admission::new(&reader, parameters, at).by(rules).on(reader.chain());
+            let is_valid_at = |time| {
+                Admission::new(&reader, parameters, time)
+                    .by(rules)
+                    .on(reader.chain())
+                    .check(transaction)
+                    .is_ok()
+            };
+            // The signatures of a governance proposal expire, and the primary judges them by its own clock.
+            let steps = &transaction.body().instructions;
+            let is_proposal = steps.iter().any(|step| step.instruction.decision().is_some());
             let is_ready = earliest <= clock
                 && !unreadable.contains(&transaction.id())
                 && check_policy(transaction, parameters).is_ok()
-                && admission.check(transaction).is_ok();
+                && is_valid_at(at)
+                && (!is_proposal || is_valid_at(clock));
+            let expires_soon =
+                || is_proposal && !is_valid_at(TimestampMs(clock.0.saturating_add(EXPIRY_MARGIN_MS)));
             match is_ready {
                 false => Chance::None,
-                // The primary's clock may not have reached the time of the approvals yet.
-                true if earliest > at => Chance::Excused,
+                // The primary's clock may be before the time of the approvals, or past their expiry.
+                true if earliest > at || expires_soon() => Chance::Excused,
                 true => allowance.chance(&reader, transaction),
             }
         };
@@ -147,7 +162,7 @@ impl Executor {
         let subject =
             Subject::of(&transaction, transaction.body().nonce == next, &self.ledger.tip().validators);
         if let Some(subject) = subject.filter(|_| !self.pool.contains(id)) {
-            self.make_room_for(subject)?;
+            self.make_room_for(subject, earliest_block_time(&transaction))?;
         }
         let displaced = self.pool.take_in(transaction, next, pool_time())?;
         if let Some(subject) = subject {
@@ -183,12 +198,15 @@ impl Executor {
     }
 
     /// Frees a place for a governance proposal if its subject has none. Copies that cannot be included give way, so that
-    /// nobody can block a proposal by submitting it from accounts that they then freeze.
-    fn make_room_for(&mut self, subject: Subject) -> Result<(), Rejection> {
+    /// nobody can block a proposal by submitting it from accounts that they then freeze, or with an approval that is dated ahead.
+    fn make_room_for(&mut self, subject: Subject, earliest: TimestampMs) -> Result<(), Rejection> {
         if self.decisions.copies(subject, &self.pool).count() < COPIES_MAX {
             return Ok(());
         }
-        let is_stuck = |copy: &&Transaction| self.admission(&self.ledger.reader()).check(copy).is_err();
+        let is_stuck = |copy: &&Transaction| {
+            earliest_block_time(copy) > earliest.max(now())
+                || self.admission(&self.ledger.reader()).check(copy).is_err()
+        };
         let stuck = self.decisions.copies(subject, &self.pool).find(is_stuck).map(Transaction::id);
         self.pool.remove(stuck.ok_or(Rejection::PoolFull)?);
         Ok(())

@@ -9,7 +9,7 @@ use crate::sync::state_transfer::{Choice, Offers, Witnesses};
 use quorate_ledger::transfer::{FAR_HEIGHTS, Need, Offer};
 use quorate_ledger::{Consumer, Tip};
 use quorate_types::codec::List;
-use quorate_types::{Header, Height};
+use quorate_types::{Header, Height, TimestampMs};
 use std::time::{Duration, Instant};
 
 /// A node that receives no block for this long, although peers are ahead, accepts a proven snapshot from any peer.
@@ -122,7 +122,7 @@ impl Thread {
             tip: Point { height: tip.height, time: tip.timestamp_ms },
             chain: Point {
                 height: choice.id.height.max(self.reached(&tip).unwrap_or_default()),
-                time: header.map_or_else(now, |header| header.timestamp_ms),
+                time: header.map_or_else(now, |header| header.timestamp_ms.max(self.confirmed_time(&tip))),
             },
             is_stranded: witnesses.is_stranded(offers, tip.height, is_stuck),
             is_joining: self.is_joining,
@@ -140,6 +140,16 @@ impl Thread {
         let (seats, neighbours) = (Seats::of(&tip.validators), self.with.neighbours.borrow());
         let validators = peer_status::recent(&neighbours).filter(|(peer, _)| seats.seat_of(*peer).is_some());
         peer_status::reached(validators.map(|(_, said)| said.height), seats.keys().len())
+    }
+
+    /// Returns a time that both this node's clock and an honest validator's have reached, or zero if too few are connected.
+    fn confirmed_time(&self, tip: &Tip) -> TimestampMs {
+        let (seats, neighbours) = (Seats::of(&tip.validators), self.with.neighbours.borrow());
+        let validators = peer_status::recent(&neighbours).filter(|(peer, _)| seats.seat_of(*peer).is_some());
+        let mut ahead: Vec<_> = validators.map(|(_, said)| said.clock_ahead_ms.min(0)).collect();
+        ahead.sort_unstable_by(|one, other| other.cmp(one));
+        let honest = ahead.get(tip.validators.quorum().f());
+        TimestampMs(honest.map_or(0, |ahead| now().0.saturating_add_signed(*ahead)))
     }
 
     /// Checks whether so many peers are ahead that f of them cannot make the node complain.

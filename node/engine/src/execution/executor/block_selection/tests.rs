@@ -185,6 +185,27 @@ fn approvals_that_are_dated_ahead_wait_for_their_time_and_apply_once() {
 }
 
 #[test]
+fn no_primary_is_suspected_for_a_rotation_that_is_about_to_expire() {
+    let (mut primary, signed) = (Primary::new(), now());
+    primary.insert(&sent(1, 0, rotation(0, signed))).unwrap();
+    assert!(primary.executor.waiting().oldest.is_some());
+    SimulatedClock::current().advance(PRESENCE_MS as i64 - 9_000);
+    assert!(primary.executor.waiting().oldest.is_none());
+    SimulatedClock::current().advance(9_001);
+    assert!(!primary.executor.waiting().any);
+}
+
+#[test]
+fn copies_with_approvals_that_are_dated_ahead_give_way() {
+    let (mut primary, later) = (Primary::new(), TimestampMs(now().0 + 50_000));
+    for account in (1..).take(COPIES_MAX) {
+        primary.insert(&sent(account, 0, name_admin(id(9), later))).unwrap();
+    }
+    assert_eq!(primary.insert(&sent(19, 0, name_admin(id(9), later))), Err(Rejection::PoolFull));
+    assert_eq!(primary.insert(&sent(20, 0, name_admin(id(9), now()))), Ok(()));
+}
+
+#[test]
 fn parameters_that_could_not_be_changed_back_are_rejected() {
     let parameters = Box::new(Parameters { account_work_per_second: 0, ..Parameters::default() });
     let approvals = approvals(Decision::Parameters(&parameters, 2), now());
