@@ -118,9 +118,10 @@ pub struct ConfigFile {
     /// Default: no pruning.
     pub retain_time: Option<String>,
     /// Whether a node that is far behind uses state sync, which downloads a state snapshot instead of the
-    /// blocks before it. See `docs/operating/state-sync.md`.
+    /// blocks before it. An explicit `true` also lets the node delete retained blocks if no peer has its next
+    /// block. See `docs/operating/state-sync.md`.
     ///
-    /// Default: `true` if the node prunes.
+    /// Default: `true` if the node prunes, within its retention settings.
     pub state_transfer: Option<bool>,
     /// Whether the node also verifies transaction signatures in blocks that it fetches while catching up.
     /// This disables state sync.

@@ -134,7 +134,10 @@ fn after_restore(home: &Path) -> String {
         && HotKeys::network_keys(home).is_ok_and(|keys| !keys.is_empty());
     if has_signer || is_observer {
         "start the node".to_owned()
-    } else if consensus_keys.iter().any(|keys| !keys.is_lost()) {
+    } else if consensus_keys
+        .iter()
+        .any(|keys| !keys.is_lost() && quorate_signer::VoteJournal::was_taken_up(keys))
+    {
         "start the node. Its consensus key and vote log are in place, so it needs new keys only if\n\
          you restored these two from a copy as well"
             .to_owned()

@@ -104,7 +104,8 @@ pub(crate) struct NodeArgs {
     #[arg(long, env = "QUORATE_RETAIN_TIME", value_name = "TIME")]
     retain_time: Option<String>,
     /// Use state sync when the node is far behind: download a state snapshot from peers instead of the blocks
-    /// before it [default: true if the node prunes].
+    /// before it. An explicit `true` also lets the node delete retained blocks if no peer has its next block
+    /// [default: true if the node prunes, within its retention settings].
     #[arg(long, env = "QUORATE_STATE_TRANSFER", value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
     #[arg(visible_alias = "state-sync")]
     state_transfer: Option<bool>,

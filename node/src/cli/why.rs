@@ -23,7 +23,7 @@ pub(super) fn words(health: &Health) -> String {
     let total = *present as usize + absent.len();
     let mut lines = vec![match (status, reason) {
         (HealthStatus::Ok, _) | (_, None) => {
-            "Nothing is missing: transactions are committed as they come.".to_owned()
+            "Nothing is missing: the chain is healthy, and commits transactions as they arrive.".to_owned()
         }
         (_, Some(reason)) => reason.clone(),
     }];

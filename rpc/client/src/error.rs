@@ -81,7 +81,12 @@ fn of_certificate(error: &ureq::Error) -> Option<&'static str> {
 }
 
 fn explain(error: &ureq::Error) -> String {
-    of_certificate(error).filter(|what| !what.is_empty()).map_or_else(|| error.to_string(), str::to_owned)
+    match of_certificate(error).filter(|what| !what.is_empty()) {
+        Some(what) => what.to_owned(),
+        None => {
+            format!("{error}. Check that the node is running, and that the URL has its API port and scheme")
+        }
+    }
 }
 
 impl ClientError {

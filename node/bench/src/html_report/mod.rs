@@ -118,7 +118,9 @@ mod tests {
     fn a_page_needs_nothing_else_and_shows_everything() {
         let figures = figures();
         let page = render("chain <x>", &figures, &[judge(&figures)]);
-        for part in ["Throughput", "Latency by percentile", "CPU usage", "Resident memory", "Committed by"] {
+        for part in
+            ["Throughput", "Latency by percentile", "CPU usage", "Resident memory", "Committed throughput"]
+        {
             assert!(page.contains(part), "{part}");
         }
         assert_eq!(page.matches("<svg").count(), 6);

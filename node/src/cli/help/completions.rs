@@ -2,7 +2,7 @@
 
 use crate::error::CliError;
 use crate::version::VERSION;
-use clap::{Args, Command};
+use clap::{Args, Command, ValueHint};
 use clap_complete::Shell;
 use quorate_platform::ErrorContext;
 use quorate_platform::output::Output;
@@ -23,7 +23,7 @@ pub(crate) fn run(args: &CompletionsArgs, root: &Command, output: Output) -> Res
         .version(VERSION)
         .propagate_version(true)
         .args(root.get_arguments().cloned())
-        .subcommands(visible.cloned().map(without_colons));
+        .subcommands(visible.cloned().map(for_shells));
     let mut script = Vec::new();
     clap_complete::generate(args.shell, &mut offered, "quorate", &mut script);
     if output.is_json() {
@@ -36,12 +36,20 @@ pub(crate) fn run(args: &CompletionsArgs, root: &Command, output: Output) -> Res
     }
 }
 
-/// Replaces value names such as `HOST:PORT`. The generator does not escape them, and zsh would run `PORT` as a
-/// command.
-fn without_colons(command: Command) -> Command {
+/// Tells shells which values are directories or no paths at all, and replaces value names such as `HOST:PORT`. The
+/// generator does not escape those, and zsh would run `PORT` as a command.
+fn for_shells(command: Command) -> Command {
     let command = command.mut_args(|arg| {
+        let is_directory = arg.get_value_names().unwrap_or_default().iter().any(|name| name == "DIR");
+        let arg = match arg.get_value_hint() {
+            ValueHint::AnyPath if is_directory => arg.value_hint(ValueHint::DirPath),
+            ValueHint::Unknown if arg.get_action().takes_values() && arg.get_possible_values().is_empty() => {
+                arg.value_hint(ValueHint::Other)
+            }
+            _ => arg,
+        };
         let has_colon = arg.get_value_names().unwrap_or_default().iter().any(|name| name.contains(':'));
         if has_colon { arg.value_name("VALUE") } else { arg }
     });
-    command.mut_subcommands(without_colons)
+    command.mut_subcommands(for_shells)
 }

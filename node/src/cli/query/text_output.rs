@@ -20,7 +20,9 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(super) fn status(status: &Status) -> String {
     let votes = match (status.validator, status.voting) {
         (Some(index), true) => format!("yes, as validator {index}"),
-        (Some(index), false) => format!("no, although it is validator {index}"),
+        (Some(index), false) => format!(
+            "not at the moment, although it is validator {index}. It may be changing views: run `quorate why`"
+        ),
         (None, _) => "no, it is an observer".to_owned(),
     };
     let mut rows = vec![

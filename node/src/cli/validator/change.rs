@@ -46,8 +46,9 @@ impl Sender {
         let (key, node) = (KeyFile::load(&self.key, KeyKind::Account)?, self.node.client()?);
         // A wrong address fails at once. Only a node that has responded is waited for.
         node.status()?;
-        let began = Instant::now();
-        wait(output, || match node.status()? {
+        let mut began = Instant::now();
+        // After a restart, the node needs time to connect again.
+        wait(output, || match node.status().inspect_err(|_| began = Instant::now())? {
             status if !status.catching_up && (status.peers > 0 || status.voting) => Ok(None),
             status if status.peers > 0 => {
                 Ok(Some(format!("the node to catch up, currently at height {}", status.height)))

@@ -29,7 +29,7 @@ use std::time::Duration;
 #[derive(Debug, Args)]
 pub(crate) struct RenewArgs {
     /// The directory with the validator's keys. After a disk loss, use a new directory that contains
-    /// genesis.json.
+    /// genesis.json. The command creates the new keys there, and signs the change with your identity key.
     #[arg(long, value_name = "DIR")]
     home: PathBuf,
     /// Your identity key file [default: HOME/keys/identity.json].
@@ -120,15 +120,20 @@ fn check_owner(home: &Path) -> Result<(), CliError> {
 
 /// Rejects the directory of a node whose keys are with a remote signer. New keys there would take the seat from the signer, and
 /// leave them on the machine from which the signer is meant to keep them.
-fn check_keys_belong_here(home: &Path, chain: ChainId) -> Result<(), CliError> {
+fn check_keys_belong_here(home: &Path, chain: ChainId, seat: &Validator) -> Result<(), CliError> {
     let is_configured = ConfigFile::load(home).is_ok_and(|settings| settings.signer.is_some());
-    // The signer may be named on the command line instead. Only with a signer does a node run without a network key.
-    let is_keyless = HotKeys::network_keys(home)?.is_empty();
-    if is_keyless && (is_configured || quorate_ledger::tools::is_in_use(&home.join("data"), chain)) {
+    // The signer may be named on the command line instead. Only with a signer does a node run without a network key, or
+    // without opening the intact vote log of its current key.
+    let keys = HotKeys::found(home)?;
+    let has_copy = keys.iter().any(|keys| keys.consensus().public() == seat.consensus && !keys.is_lost());
+    let is_running_without = (has_copy || HotKeys::network_keys(home)?.is_empty())
+        && quorate_ledger::tools::is_in_use(&home.join("data"), chain);
+    if (is_configured || is_running_without) && !keys.iter().any(VoteJournal::is_open) {
         return Err(CliError::Usage(format!(
             "{} is the directory of a node that uses a remote signer. Run this command on the signer's \
              machine, with the signer's directory as --home. To stop using the signer, stop the node and \
-             remove its `signer` setting first",
+             remove its `signer` setting first. If there is no signer, wait until the node has caught up and no \
+             `quorate ledger` command is running",
             home.display()
         )));
     }
@@ -151,8 +156,8 @@ pub(super) fn run(args: &RenewArgs, output: Output) -> Result<(), CliError> {
     let (key, chain) = args.sender.begin(output)?;
     let genesis = chain.genesis_in(home)?;
     check_owner(home)?;
-    check_keys_belong_here(home, chain.id)?;
     let (identity, old) = own_seat(&chain, args.identity.as_deref(), Some(home))?;
+    check_keys_belong_here(home, chain.id, &old)?;
     check_home(home, &old, &chain)?;
     let (name, was_at) = (old.name.to_string(), validator_address(&chain.seat(old.identity)?, &genesis));
     let address = member::dialled(&name, args.address.as_ref().unwrap_or(&was_at))?;
