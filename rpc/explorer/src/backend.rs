@@ -92,7 +92,7 @@ pub trait Backend: Send + Sync + 'static {
     /// Returns whether the chain is committing blocks, and the reason if it is not.
     fn health(&self) -> Health;
 
-    /// Returns the current validator set and which of its members are reachable.
+    /// Returns the current validator set and which of its members vote.
     fn validator_status(&self) -> ValidatorStatus;
 
     /// Returns the connected peers.
@@ -140,22 +140,22 @@ pub trait Backend: Send + Sync + 'static {
 #[non_exhaustive]
 pub struct ValidatorStatus {
     pub(crate) tip: Arc<Tip>,
-    pub(crate) reachable: Vec<bool>,
+    pub(crate) voting: Vec<bool>,
     pub(crate) primary: ValidatorIndex,
     pub(crate) me: Option<ValidatorIndex>,
 }
 
 impl ValidatorStatus {
-    /// Creates a status whose indexes refer to the validator set of `tip`. `reachable` has one entry per validator. `me` is
+    /// Creates a status whose indexes refer to the validator set of `tip`. `voting` has one entry per validator. `me` is
     /// this node's index, or `None` for an observer.
     #[must_use]
     pub const fn new(
         tip: Arc<Tip>,
-        reachable: Vec<bool>,
+        voting: Vec<bool>,
         primary: ValidatorIndex,
         me: Option<ValidatorIndex>,
     ) -> Self {
-        Self { tip, reachable, primary, me }
+        Self { tip, voting, primary, me }
     }
 }
 

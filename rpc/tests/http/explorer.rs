@@ -190,17 +190,26 @@ fn every_page_says_what_there_is_and_what_there_is_not() {
         older.contains("/explorer/blocks/5\"") && !older.contains("/explorer/blocks/6\""),
         "25 on a page"
     );
-    contains(&page(&node, "/explorer/transactions?query=type%20%3D%20%27minted%27", 200), &["No transactions found."]);
+    contains(
+        &page(&node, "/explorer/transactions?query=type%20%3D%20%27minted%27", 200),
+        &["No transactions found."],
+    );
     contains(
         &page(&node, "/explorer/transactions?query=colour%20%3D%20%27red%27", 400),
         &["unknown condition colour"],
     );
-    contains(&page(&node, "/explorer/parameters", 200), &["block_bytes_max", "Most bytes of a block"]);
+    contains(
+        &page(&node, "/explorer/parameters", 200),
+        &["block_bytes_max", "Maximum total size of a block"],
+    );
     contains(&page(&node, "/explorer/send", 404), &["no demo accounts"]);
     for path in ["assets", "organisations"] {
         page(&node, &format!("/explorer/{path}/{}", "ee".repeat(32)), 404);
     }
-    contains(&page(&node, &format!("/explorer/data/{}/ab", alice()), 200), &["This key currently has no value"]);
+    contains(
+        &page(&node, &format!("/explorer/data/{}/ab", alice()), 200),
+        &["This key currently has no value"],
+    );
     page(&node, &format!("/explorer/data/{}/xy", alice()), 400);
     page(&node, "/explorer/live/nothing", 404);
 }

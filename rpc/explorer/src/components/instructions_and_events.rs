@@ -43,6 +43,7 @@ pub(crate) const fn kind(instruction: &Instruction) -> &'static str {
 }
 
 /// What an instruction asks for in the name of `actor`; the reader knows what assets are called.
+#[expect(clippy::too_many_lines, reason = "one short arm for each variant")]
 pub(crate) fn instruction(reader: &Reader, actor: AccountId, instruction: &Instruction) -> Markup {
     match instruction {
         Instruction::RegisterOrganisation { organisation: id, name } => html! {
@@ -163,6 +164,7 @@ fn has_digest(entry: Markup, digest: Option<&Digest>) -> Markup {
 }
 
 /// What an event says.
+#[expect(clippy::too_many_lines, reason = "one short arm for each variant")]
 pub(crate) fn event(reader: &Reader, event: &Event) -> Markup {
     match event {
         Event::OrganisationRegistered { organisation: id } => html! {

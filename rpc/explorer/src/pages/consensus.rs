@@ -39,7 +39,7 @@ fn view(seen: &ConsensusView, tip: &Tip) -> Markup {
         ("Epoch", html! { (seen.epoch) }),
         ("View", html! { (seen.view) }),
         ("Primary (leader)", validator(seen.primary, Some(&tip.validators))),
-        ("Reachable validators", html! { (present) " of " (all) " (the quorum is " (seen.quorum) ")" }),
+        ("Voting validators", html! { (present) " of " (all) " (the quorum is " (seen.quorum) ")" }),
         ("This node", html! { @if seen.voting { "is voting" } @else { "is not voting" } }),
     ])
 }

@@ -58,7 +58,7 @@ fn seat(seat: &SeatRecovery, now: TimestampMs) -> Markup {
         .map(|(name, text)| (name, html! { span.bad[name == "warning"] { (text) } }))
         .collect();
     html! {
-        h3 { (shown(&seat.name)) @if !seat.present { " " span.bad { "✗ unreachable" } } }
+        h3 { (shown(&seat.name)) @if !seat.present { " " span.bad { "✗ not voting" } } }
         (layout::facts(&rows))
     }
 }

@@ -126,7 +126,7 @@ fn seats(
             Some(StateValue::Seat(entry)) if entry.changed_ms != TimestampMs::ZERO => Some(entry.changed_ms),
             _ => began,
         };
-        let present = node.reachable.get(usize::from(index.0)).is_some_and(|reachable| *reachable);
+        let present = node.voting.get(usize::from(index.0)).is_some_and(|voting| *voting);
         Ok([
             html! { (index) },
             html! { (shown(&seat.name)) },
@@ -134,7 +134,7 @@ fn seats(
             short(&seat.consensus.to_string()),
             since.map_or_else(|| html! { "genesis" }, moment),
             html! {
-                @if present { span.ok { "✓ reachable" } } @else { span.bad { "✗ unreachable" } }
+                @if present { span.ok { "✓ voting" } } @else { span.bad { "✗ not voting" } }
                 @if index == node.primary { ", primary" }
                 @if node.me == Some(index) { " (this node)" }
             },
