@@ -42,7 +42,7 @@ fn a_share_of_all() {
     assert!(shown.get("byzantine: twins") >= Some(&runs), "{shown:?}");
 }
 
-/// `docs/TESTING.md` has where each is found first.
+/// `docs/internals/simulator.md` has where each is found first.
 #[test]
 fn known_mistakes_are_found() {
     let names = [

@@ -63,7 +63,7 @@ const fn chain(name: &'static str, rule: &'static str, mistake: ChainMistake) ->
 }
 
 impl Mutation {
-    /// All of them: first what `PROTOCOL.md` names, forks and then stalls, then the other gates, then membership.
+    /// All of them: first what `protocol.md` names, forks and then stalls, then the other gates, then membership.
     pub const ALL: [Self; 66] = {
         use {ChainMistake as C, Mistake as M, Story::Years};
         [

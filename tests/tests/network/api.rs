@@ -295,7 +295,7 @@ fn two_of_four_stop_and_health_names_them() {
         health.status == HealthStatus::NoQuorum && health.absent.len() == 2
     });
     println!("health named both after {:?}", began.elapsed());
-    for part in ["validator 2 (validator-2)", "validator 3 (validator-3)", "3 are needed", "start 1 of them"]
+    for part in ["validator 2 (validator-2)", "validator 3 (validator-3)", "3 are needed", "Start 1 of them"]
     {
         assert!(reason.contains(part), "{part}: {reason}");
     }

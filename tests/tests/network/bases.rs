@@ -2,7 +2,7 @@
 
 use crate::devnet::Devnet;
 use crate::nodes::Node;
-use crate::program::{assert_says, fail, succeed, wait_until};
+use crate::program::{DEADLINE, assert_says, fail, succeed, wait_for_within, wait_until};
 use crate::seats::{path, secret};
 use quorate_ledger::{SledStore, Store, Table};
 use quorate_rpc_client::types::sync::{SyncOf, SyncView};
@@ -178,7 +178,10 @@ fn damaged_stores_and_bases_are_mended() {
     let damaged = [&devnet.base_files(2)[..1], &devnet.base_files(3)].concat();
     let whole: Vec<_> = damaged.iter().map(|file| fs::read(file).ok()).collect();
     damaged.iter().for_each(|file| flip(file, 100));
-    assert_says(&fail(&["ledger", "repair-index", "--home", &path(devnet.home(3))]), &["no state snapshot is intact"]);
+    assert_says(
+        &fail(&["ledger", "repair-index", "--home", &path(devnet.home(3))]),
+        &["no state snapshot is intact"],
+    );
     devnet.start_again();
     wait_until("the bases are whole", || {
         damaged.iter().map(|file| fs::read(file).ok()).eq(whole.iter().cloned())
@@ -230,7 +233,8 @@ fn a_store_in_which_sled_computes_for_ever_is_made_again_by_the_same_process() {
     devnet.stop();
     leave_a_merge_unfinished(&devnet.home(3).join("data/state/sled"));
     let _nodes = [0, 1, 3].map(|index| Node::start(&devnet.home(index)));
-    wait_until("it is up", || devnet.node(3).status().is_ok());
+    // The node notices the loop after ten seconds of its own CPU time, which take far longer on a busy machine.
+    wait_for_within(5 * DEADLINE, "it is up", || devnet.node(3).status().ok());
     assert_says(&devnet.log(3), &["without finishing", "restarting the node process", "is being rebuilt"]);
     devnet.pay();
 }
@@ -260,7 +264,7 @@ fn r47_a_backup_of_a_running_node_has_no_key_and_brings_a_validator_back() {
         assert_says(&fail(&verify), &["Nothing was restored"]);
     }
     fs::write(&other, &plain).unwrap();
-    assert_says(&succeed(&verify), &["whole"]);
+    assert_says(&succeed(&verify), &["valid: the backup"]);
     for (epoch, says) in [(0, "differs from the trusted checkpoint"), (1, "cannot confirm it")] {
         assert_says(
             &fail(&[&verify[..], &["--trust", &format!("{epoch}:{}", "0".repeat(64))]].concat()),

@@ -191,7 +191,10 @@ fn a_store_of_another_user_is_not_taken_for_damaged() {
         chown(&path, Some(0), Some(0)).unwrap();
         fs::set_permissions(&path, fs::Permissions::from_mode(0o700)).unwrap();
         let said = try_start(&devnet, &home, &as_nobody).unwrap();
-        assert!(said.contains("Permission denied") && said.contains("check that the node's user"), "{name}: {said}");
+        assert!(
+            said.contains("Permission denied") && said.contains("check that the node's user"),
+            "{name}: {said}"
+        );
         chown(&path, Some(NOBODY), Some(NOBODY)).unwrap();
         fs::set_permissions(&path, before).unwrap();
     }

@@ -124,7 +124,7 @@ fn r49_a_change_that_only_the_dead_saw_needs_seals_of_the_next_set() {
     run(&format!("keys new --home new --name heir --address 127.0.0.1:{p2p}"), true, "heir");
     let make = "genesis succeed new/card.json --old old --out new/genesis.json 0.seal 1.seal";
     run(make, false, "1 of the 4 validators of epoch 1 provided one");
-    run(&format!("{make} 4.seal"), true, &format!("{accounts}, together"));
+    run(&format!("{make} 4.seal"), true, &format!("{accounts}, holding"));
     // Whoever has the certificates comes to the same document, and needs no seals of the epoch that they end.
     run("genesis check new/genesis.json 0.seal 4.seal ahead --old old", true, "validator-0, validator-4");
 

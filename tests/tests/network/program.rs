@@ -17,13 +17,18 @@ const LOOK_EVERY: Duration = Duration::from_millis(20);
 const SOURCES: [&str; 6] = ["chain", "consensus", "p2p", "rpc", "genesis", "node"];
 
 /// Waits until `look` gives something.
-pub(crate) fn wait_for<T>(what: &str, mut look: impl FnMut() -> Option<T>) -> T {
-    let deadline = Instant::now() + DEADLINE;
+pub(crate) fn wait_for<T>(what: &str, look: impl FnMut() -> Option<T>) -> T {
+    wait_for_within(DEADLINE, what, look)
+}
+
+/// Waits up to `limit` until `look` gives something.
+pub(crate) fn wait_for_within<T>(limit: Duration, what: &str, mut look: impl FnMut() -> Option<T>) -> T {
+    let deadline = Instant::now() + limit;
     loop {
         if let Some(found) = look() {
             return found;
         }
-        assert!(Instant::now() < deadline, "waited {DEADLINE:?} for this: {what}");
+        assert!(Instant::now() < deadline, "waited {limit:?} for this: {what}");
         std::thread::sleep(LOOK_EVERY);
     }
 }

@@ -198,7 +198,7 @@ fn r54_a_folder_that_was_emptied_comes_back_once_the_identity_key_is_plugged_in(
     wait_until("it asks for the key", || supervisor.ask("--show").contains("must be plugged in"));
     fs::rename(vault, &disk).unwrap();
     supervisor.wait_until_it_says("proactive recovery is complete");
-    assert_says(&supervisor.said(), &["exited twice within a minute", "the identity key is no longer needed"]);
+    assert_says(&supervisor.said(), &["exited twice within a minute", "Detach the identity key"]);
     assert!(!supervisor.ask("--show").contains("key is on the node's host"));
     devnet.kill(1);
     devnet.pay();
@@ -271,7 +271,10 @@ fn r58_a_primary_that_is_stopped_hands_its_view_over() {
     devnet.signal(primary, Signal::TERM);
     wait_until("it has stopped", || !is_alive(devnet.manifest().validators[primary].pid));
     let log = fs::read_to_string(devnet.home(primary).join("node.log")).unwrap();
-    assert_says(log.split_once("handing over to the next primary").unwrap().1, &[&format!("view={} ", view + 1)]);
+    assert_says(
+        log.split_once("handing over to the next primary").unwrap().1,
+        &[&format!("view={} ", view + 1)],
+    );
 }
 
 /// One validator: there is nobody to hand the view over to, as when all are stopped together.

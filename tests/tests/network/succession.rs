@@ -179,7 +179,12 @@ fn r49_two_of_four_burn_and_the_successor_has_every_payment() {
 
 fn it_is_a_chain_like_any_other(ashes: &Ashes, nodes: &mut [Node]) {
     assert!(ashes.page("").unwrap().contains("href=\"/explorer/before\""));
-    assert!(ashes.page(&format!("/search?q={}", ashes.told[0].id)).unwrap().contains("Transaction of the previous chain"));
+    assert!(
+        ashes
+            .page(&format!("/search?q={}", ashes.told[0].id))
+            .unwrap()
+            .contains("Transaction of the previous chain")
+    );
     let (account, rpc) = (ashes.accounts[0], ashes.port(0));
     fs::copy(ashes.devnet.beside("genesis.json"), ashes.devnet.beside("alone.json")).unwrap();
     succeed(
@@ -195,7 +200,10 @@ fn it_is_a_chain_like_any_other(ashes: &Ashes, nodes: &mut [Node]) {
 
 fn false_files_are_refused(ashes: &Ashes) {
     let path = |file| ashes.devnet.beside(file);
-    assert!(fail(&ashes.line("genesis check @genesis.json @a.seal --old @a")).contains("sealed_by: the document has"));
+    assert!(
+        fail(&ashes.line("genesis check @genesis.json @a.seal --old @a"))
+            .contains("sealed_by: the document has")
+    );
     assert!(
         fail(&ashes.line("genesis check @genesis.json @a.seal --old @new-3")).contains("--old must name")
     );
@@ -203,7 +211,8 @@ fn false_files_are_refused(ashes: &Ashes) {
     forged["predecessor"]["result"]["state_root"] = json!("ab".repeat(32));
     fs::write(path("forged.json"), forged.to_string()).unwrap();
     assert!(
-        fail(&ashes.line("genesis check @forged.json @a.seal @b.seal --old @a")).contains("result: the document has")
+        fail(&ashes.line("genesis check @forged.json @a.seal @b.seal --old @a"))
+            .contains("result: the document has")
     );
     for file in ["new-3/genesis.state", "new-0/genesis.history"] {
         let mut bytes = fs::read(path(file)).unwrap();
@@ -230,7 +239,10 @@ fn r49_three_of_four_burn_and_the_document_says_what_may_be_missing() {
         let ledger = ashes.seal("a");
         let make = "genesis succeed @a.seal @a.seal CARDS --old @a --out @genesis.json";
         let refusal = fail(&ashes.line(make));
-        assert!(refusal.contains("1 of the 4 validators") && refusal.contains("--too-few-seals"), "{refusal}");
+        assert!(
+            refusal.contains("1 of the 4 validators") && refusal.contains("--too-few-seals"),
+            "{refusal}"
+        );
         assert_eq!(answer(&ashes.line(&format!("{make} --too-few-seals")))["complete"], false);
         let (_nodes, last) = ashes.go_on();
         assert!(

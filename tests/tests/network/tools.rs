@@ -60,9 +60,7 @@ fn a_stopped_node_is_verified_exported_imported_and_repaired() {
     );
     let stats = json(&["ledger", "stats", "--home", home, "--json"]);
     assert_eq!((&stats["height"], &stats["transactions"]), (&verified["height"], &verified["transactions"]));
-    assert!(
-        succeed(&["ledger", "verify", "--home", home]).contains("nothing, because no damage was found")
-    );
+    assert!(succeed(&["ledger", "verify", "--home", home]).contains("nothing, because no damage was found"));
 
     let exported = json(&[&export[..], &["--json"]].concat());
     assert_eq!(exported["last_height"], verified["height"]);
@@ -97,9 +95,7 @@ fn a_stopped_node_is_verified_exported_imported_and_repaired() {
     let damaged: Value = serde_json::from_slice(&damaged.stdout).unwrap();
     assert_eq!(damaged["damaged_from_height"], 1, "{damaged}");
     assert!(damaged["damage"][0]["what"].as_str().unwrap().contains(text(&journal)), "{damaged}");
-    assert!(
-        fail(&["ledger", "repair-index", "--home", text(&other)]).contains("Nothing was changed")
-    );
+    assert!(fail(&["ledger", "repair-index", "--home", text(&other)]).contains("Nothing was changed"));
     bytes[1000] ^= 1;
     fs::write(&journal, &bytes).unwrap();
     let repaired = json(&["ledger", "repair-index", "--home", text(&other), "--json"]);

@@ -1,4 +1,4 @@
-//! The theorem of `docs/PROTOCOL.md`, over everything that was signed: if a C can exist, every anchor and every P
+//! The theorem of `docs/internals/protocol-proofs.md`, over everything that was signed: if a C can exist, every anchor and every P
 //! of a higher view, or a later epoch, extends its block.
 
 use super::{Checker, Term, Violation, violation};
