@@ -4,9 +4,9 @@
 //! spaces and the order of fields make no difference, and nothing else can differ under one id.
 
 use crate::error::GenesisError;
-use crate::exact;
 use crate::names;
 use crate::predecessor::Predecessor;
+use crate::unknown_fields;
 use borsh::BorshSerialize;
 use quorate_input::FileKind;
 use quorate_types::codec::{List, Text};
@@ -261,7 +261,7 @@ impl Genesis {
 
     fn exactly(document: Document, said: &serde_json::Value) -> Result<Self, GenesisError> {
         document.rules()?;
-        exact::check(said, &serde_json::to_value(&document)?)?;
+        unknown_fields::check(said, &serde_json::to_value(&document)?)?;
         Self::check(document)
     }
 

@@ -10,7 +10,7 @@
 //! | `state.rs` | the state that it stands for |
 //! | `predecessor.rs` `inheritance.rs` | of a successor: what it says of the chain before it; that chain's last state |
 //! | `names.rs` | names that people can tell apart |
-//! | `exact.rs` | finds what a JSON text says beyond, or short of, what was understood of it |
+//! | `unknown_fields.rs` | finds what a JSON text says beyond, or short of, what was understood of it |
 //!
 //! Without the feature `files` there is only the document: that also compiles for browsers.
 //!
@@ -28,7 +28,6 @@ mod document;
 #[cfg(feature = "files")]
 mod erasure;
 mod error;
-mod exact;
 #[cfg(feature = "files")]
 mod files;
 #[cfg(feature = "files")]
@@ -49,6 +48,7 @@ mod predecessor;
 mod record_id;
 #[cfg(feature = "files")]
 mod state;
+mod unknown_fields;
 #[cfg(feature = "files")]
 pub mod vote_record;
 
@@ -56,7 +56,6 @@ pub use document::{ACCOUNTS_MAX, DOCUMENT_BYTES_MAX, Genesis, GenesisAccount, VE
 #[cfg(feature = "files")]
 pub use erasure::SecretFile;
 pub use error::GenesisError;
-pub use exact::unknown_field;
 #[cfg(feature = "files")]
 pub use hot_keys::{HotKeys, OwnKeys};
 #[cfg(feature = "files")]
@@ -68,3 +67,4 @@ pub use key_file::KeyFile;
 #[cfg(feature = "files")]
 pub use key_kind::KeyKind;
 pub use predecessor::Predecessor;
+pub use unknown_fields::unknown_field;

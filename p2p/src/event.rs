@@ -1,8 +1,8 @@
 //! What comes from the network, and how it is answered.
 
-use crate::budget::{ANSWERS_BYTES_MAX, Budget};
 use crate::command::Command;
 use crate::key::NetworkKey;
+use crate::peer_memory_limits::{ANSWERS_BYTES_MAX, Budget};
 use bytes::Bytes;
 use libp2p::PeerId;
 use libp2p::gossipsub::{MessageAcceptance, MessageId};

@@ -13,13 +13,13 @@
 //! | `event.rs` | [`Event`] and what it is answered with |
 //! | `swarm.rs` | the task that owns the swarm |
 //! | `command.rs` | what it is asked to do |
-//! | `admission.rs` | who is let in |
-//! | `budget.rs` | what one peer may have waiting here, in bytes |
-//! | `refusal.rs` | who is refused for a while |
+//! | `allowlist.rs` | who is let in |
+//! | `peer_memory_limits.rs` | what one peer may have waiting here, in bytes |
+//! | `bans.rs` | who is refused for a while |
 //! | `backlog.rs` | events that wait for room, so that this task does not |
 //! | `behaviour.rs` | which libp2p protocols, with which limits |
-//! | `direct.rs` | ordered streams of frames between two peers; the one file that knows libp2p-stream |
-//! | `queue.rs` | frames that wait for a peer |
+//! | `direct_messages.rs` | ordered streams of frames between two peers; the one file that knows libp2p-stream |
+//! | `send_queue.rs` | frames that wait for a peer |
 //! | `closing.rs` | a dead connection does not take a quarter of an hour to close |
 //! | `codec.rs` | requests and responses on the wire |
 //! | `session.rs` | which connections a peer has, which of two is kept |
@@ -27,7 +27,7 @@
 //! | `setup.rs` | the swarm of a key, over a transport with limits |
 //! | `dial.rs` | who dials whom, and when |
 //! | `probe.rs` | checking that an address leads to a peer, without joining it |
-//! | `standing.rs` | who is not heard in gossip for a while |
+//! | `gossip_scoring.rs` | who is not heard in gossip for a while |
 //! | `key.rs` | network keys and peer ids |
 //! | `stats.rs` | counters |
 //!
@@ -39,41 +39,41 @@
 //! ignored: memory never grows. So does a peer with too much waiting anywhere in the node, for itself alone. The
 //! swarm task waits for nobody.
 
-mod admission;
+mod allowlist;
 mod backlog;
+mod bans;
 mod behaviour;
-mod budget;
 mod closing;
 mod codec;
 mod command;
 mod dial;
-mod direct;
+mod direct_messages;
 mod error;
 mod event;
+mod gossip_scoring;
 mod key;
 mod network;
+mod peer_memory_limits;
 mod peers;
 mod probe;
-mod queue;
-mod refusal;
+mod send_queue;
 mod session;
 mod setup;
-mod standing;
 mod stats;
 mod swarm;
 #[cfg(test)]
 mod tests;
 
 pub use behaviour::{GOSSIP_BATCH_BYTES_MAX, REQUEST_TIMEOUT};
-pub use budget::{KEPT_OVERHEAD_BYTES, PEER_BYTES_MAX};
 pub use codec::{REQUEST_BYTES_MAX, RESPONSE_BYTES_MAX};
 pub use dial::OTHER_KEY;
 pub use error::Error;
 pub use event::{Event, GossipVerdict, Responder};
 pub use key::{NetworkKey, PeerAddress};
 pub use network::{Config, Network, start, start_on, start_on_each};
+pub use peer_memory_limits::{KEPT_OVERHEAD_BYTES, PEER_BYTES_MAX};
 pub use probe::probe;
-pub use queue::{DIRECT_QUEUE_BYTES_MAX, FRAME_BYTES_MAX};
+pub use send_queue::{DIRECT_QUEUE_BYTES_MAX, FRAME_BYTES_MAX};
 pub use stats::Stats;
 
 /// What a transport for [`start_on`] is made of.

@@ -1,18 +1,18 @@
 //! The handle, and starting.
 
 use crate::backlog::Backlog;
+use crate::bans::Refusals;
 use crate::behaviour::{GOSSIP_BATCH_BYTES_MAX, Names, REQUEST_TIMEOUT};
 use crate::codec::REQUEST_BYTES_MAX;
 use crate::command::Command;
 use crate::dial::Dialer;
 use crate::error::Error;
 use crate::event::Event;
+use crate::gossip_scoring::Standing;
 use crate::key::{NetworkKey, PeerAddress};
 use crate::peers::Peers;
-use crate::refusal::Refusals;
 use crate::session::Sessions;
 use crate::setup::{MakeSwarm, keypair, listen, swarm, tcp};
-use crate::standing::Standing;
 use crate::stats::{Counters, Stats, add, count};
 use crate::swarm::{COMMANDS_WAITING_MAX, ELSEWHERE_FOR, Elsewhere, Task};
 use bytes::Bytes;

@@ -1,8 +1,8 @@
 //! The allow-list and the queues to those connected, shared by all tasks.
 
-use crate::budget::Budget;
 use crate::key::NetworkKey;
-use crate::queue::Queue;
+use crate::peer_memory_limits::Budget;
+use crate::send_queue::Queue;
 use bytes::Bytes;
 use libp2p::PeerId;
 use std::collections::{BTreeMap, HashMap};

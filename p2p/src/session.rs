@@ -2,7 +2,7 @@
 //! noticed, or when two dials crossed.
 
 use crate::key::NetworkKey;
-use crate::queue::Queue;
+use crate::send_queue::Queue;
 use libp2p::swarm::ConnectionId;
 use std::collections::BTreeMap;
 

@@ -1,19 +1,19 @@
 //! The task that owns the swarm. It never waits for whoever reads the events.
 
 use crate::backlog::Backlog;
+use crate::bans::Refusals;
 use crate::behaviour::{Behaviour, BehaviourEvent, Names};
-use crate::budget::{KEPT_OVERHEAD_BYTES, WITH_GOSSIP_BYTES_MAX, WITH_REQUEST_BYTES_MAX};
 use crate::command::Command;
 use crate::dial::{Dialer, LOOK_EVERY, reason};
-use crate::direct::{Acceptor, Sender};
+use crate::direct_messages::{Acceptor, Sender};
 use crate::error::Error;
 use crate::event::{Event, GossipVerdict, Responder};
+use crate::gossip_scoring::Standing;
 use crate::key::{NetworkKey, PeerAddress};
+use crate::peer_memory_limits::{KEPT_OVERHEAD_BYTES, WITH_GOSSIP_BYTES_MAX, WITH_REQUEST_BYTES_MAX};
 use crate::peers::{Member, Peers};
-use crate::refusal::Refusals;
 use crate::session::{Arrival, Connection, Sessions};
 use crate::setup::{MakeSwarm, keypair, listen};
-use crate::standing::Standing;
 use crate::stats::{Counters, add, count};
 use bytes::Bytes;
 use futures::StreamExt;

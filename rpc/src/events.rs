@@ -3,10 +3,10 @@
 //! A subscriber pulls: it reads the chain from its cursor on, from memory near the tip and from disk behind it. So a slow
 //! one costs nobody anything, and one that comes back, even after the node restarted, goes on after its cursor.
 
-use crate::api::blocks::find_block;
-use crate::api::filter::Filter;
-use crate::api::{Api, stopped};
 use crate::errors::ApiError;
+use crate::handlers::blocks::find_block;
+use crate::handlers::query_language::Filter;
+use crate::handlers::{Api, stopped};
 use crate::permission::{Allowed, Scope};
 use axum::Extension;
 use axum::extract::rejection::QueryRejection;

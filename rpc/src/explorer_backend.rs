@@ -2,15 +2,15 @@
 //!
 //! The explorer uses the same functions and the same limits as JSON-RPC and REST, through its [`Backend`] trait.
 
-use crate::api::blocks::find_block;
-use crate::api::reads::Reads;
-use crate::api::recent::{Second, Signers, VIEWS_MAX};
-use crate::api::{Api, PAGE_TIME_MAX, SEARCH_TIME_MAX, not_found, now};
 use crate::config::ServerConfig;
 use crate::errors::ApiError;
-use crate::methods_and_routes::{Calls, Entry};
+use crate::handlers::blocks::find_block;
+use crate::handlers::reads::Reads;
+use crate::handlers::recent_activity::{Second, Signers, VIEWS_MAX};
+use crate::handlers::{Api, PAGE_TIME_MAX, SEARCH_TIME_MAX, not_found, now};
 use crate::permission::{Allowed, Scope};
 use crate::previous_chain::Before;
+use crate::route_table::{Calls, Entry};
 use crate::saved_proof;
 use crate::view::Question;
 use axum::Router;

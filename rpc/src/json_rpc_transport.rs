@@ -1,13 +1,13 @@
 //! JSON-RPC 2.0: requests and batches, from whichever transport.
 
-use crate::api::Api;
 use crate::body::{is_json, read_error};
 use crate::config::ServerConfig;
 use crate::connections::{Connection, Held};
-use crate::describe::Documents;
 use crate::errors::ApiError;
-use crate::methods_and_routes::{Calls, Params};
+use crate::handlers::Api;
+use crate::openapi::Documents;
 use crate::permission::{Allowed, Scope};
+use crate::route_table::{Calls, Params};
 use axum::Extension;
 use axum::body::Bytes;
 use axum::extract::State;

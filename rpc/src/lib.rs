@@ -13,15 +13,15 @@
 //! | `config.rs` | limits and their defaults |
 //! | `view.rs` | what the node shows, takes and answers |
 //! | `errors/` | every error with its code, reason and HTTP status; the table of them |
-//! | `methods_and_routes.rs` | the table of calls: JSON-RPC, REST and `describe.rs` follow from it |
-//! | `api/` | one function a call |
-//! | `json_rpc_transport.rs` `ws.rs` `rest_transport.rs` `events.rs` | JSON-RPC, WebSocket, REST and server-sent events |
+//! | `route_table.rs` | the table of calls: JSON-RPC, REST and `openapi.rs` follow from it |
+//! | `handlers/` | one function a call |
+//! | `json_rpc_transport.rs` `websocket.rs` `rest_transport.rs` `events.rs` | JSON-RPC, WebSocket, REST and server-sent events |
 //! | `explorer_backend.rs` | supplies data to the explorer, whose pages are in the crate `quorate-explorer` |
 //! | `saved_proof.rs` | builds the proof files that the explorer offers for download |
 //! | `previous_chain.rs` | opens the history of the chain that this one replaced in a disaster recovery |
 //! | `metrics.rs` `probes.rs` | `/metrics`, `/livez`, `/readyz` |
-//! | `admin.rs` | the operator's listener |
-//! | `server.rs` `listener.rs` `guard.rs` `tokens.rs` `live_tokens.rs` `permission.rs` `tls.rs` | sockets, limits, who may do what |
+//! | `admin_server.rs` | the operator's listener |
+//! | `server.rs` `listener.rs` `middleware.rs` `tokens.rs` `live_tokens.rs` `permission.rs` `tls.rs` | sockets, limits, who may do what |
 //!
 //! Parameters and answers are in the crate `quorate-rpc-types`, which the client shares; `docs/reference/api.md` lists the calls.
 //!
@@ -29,26 +29,26 @@
 //! default address is the loopback one. Nothing here changes state: transactions are handed to the node. Keys are here of
 //! demo accounts only, where a network to play with has some.
 
-mod admin;
-mod api;
+mod admin_server;
 mod body;
 mod config;
 mod connections;
-mod describe;
 mod diagnosis;
 mod errors;
 mod events;
 mod explorer_backend;
-mod guard;
+mod handlers;
 mod json_rpc_transport;
 mod listener;
 mod live_tokens;
-mod methods_and_routes;
 mod metrics;
+mod middleware;
+mod openapi;
 mod permission;
 mod previous_chain;
 mod probes;
 mod rest_transport;
+mod route_table;
 mod saved_proof;
 mod server;
 #[cfg(test)]
@@ -56,20 +56,20 @@ mod test_chain;
 mod tls;
 mod tokens;
 mod view;
-mod ws;
+mod websocket;
 
-pub use api::bulk::{
-    BlockOutcomes, MANY_MAX, OUTCOME_BLOCKS_MAX, OUTCOME_TRANSACTIONS_MAX, OUTCOME_WAIT_MAX,
-};
-pub use api::{QUERY_BYTES_MAX, SEARCH_TIME_MAX};
 pub use config::{DemoAccount, ServerConfig};
-pub use describe::call_table;
 pub use diagnosis::{Diagnosis, NotVoting};
 #[deprecated = "it is called `Fate`"]
 #[doc(hidden)]
 pub use errors::Fate as Known;
 pub use errors::{ApiError, ErrorKind, Fate, error_table};
+pub use handlers::bulk::{
+    BlockOutcomes, MANY_MAX, OUTCOME_BLOCKS_MAX, OUTCOME_TRANSACTIONS_MAX, OUTCOME_WAIT_MAX,
+};
+pub use handlers::{QUERY_BYTES_MAX, SEARCH_TIME_MAX};
 pub use live_tokens::LiveTokens;
+pub use openapi::call_table;
 pub use previous_chain::Before;
 pub use quorate_rpc_types::node::{InFlightView, PeerSaid};
 pub use quorate_rpc_types::submit::EvidenceView;
@@ -81,4 +81,4 @@ pub use tokens::{Token, Tokens};
 #[doc(hidden)]
 pub use view::Presence as Heard;
 pub use view::{MoreMetrics, NodeStatus, NodeView, PeerInfo, Presence, Question, Recoveries, Submission};
-pub use ws::SUBSCRIPTIONS_PER_CONNECTION_MAX;
+pub use websocket::SUBSCRIPTIONS_PER_CONNECTION_MAX;

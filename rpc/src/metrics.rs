@@ -1,8 +1,8 @@
 //! `GET /metrics`: what the node does, in the text format of OpenMetrics.
 
-use crate::api::recent::Signers;
-use crate::api::{Api, now};
 use crate::diagnosis::Diagnosis;
+use crate::handlers::recent_activity::Signers;
+use crate::handlers::{Api, now};
 use crate::view::NodeStatus;
 use axum::Router;
 use axum::extract::State;
@@ -243,7 +243,7 @@ fn of_recovery(text: &mut Text, view: &RecoveryView, tip: &Tip) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::recent;
+    use crate::handlers::recent_activity;
     use crate::test_chain::TestChain;
     use std::time::Duration;
 
@@ -254,7 +254,7 @@ mod tests {
         for block in 0..=SIGNED_MAX {
             chain.commit_signed_by(0, if block < 2 { &[0, 1, 2] } else { &[0, 1, 3] });
         }
-        tokio::spawn(recent::follow(chain.api.clone()));
+        tokio::spawn(recent_activity::follow(chain.api.clone()));
         // The paused clock advances only after the task has read all blocks and is idle.
         tokio::time::sleep(Duration::from_secs(1)).await;
         assert_eq!(chain.api.recent.all_blocks().len(), SIGNED_MAX + 1);

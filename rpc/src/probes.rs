@@ -1,7 +1,7 @@
 //! What an orchestrator asks: `/livez`, does the process answer; `/readyz`, should clients be sent here. Both answer whoever
 //! asks, whatever the load, and if wanted on a listener of their own: an orchestrator has no certificate.
 
-use crate::api::Api;
+use crate::handlers::Api;
 use axum::Router;
 use axum::extract::rejection::QueryRejection;
 use axum::extract::{Query, State};
@@ -20,7 +20,7 @@ pub(crate) fn routes() -> Router<Api> {
 
 async fn ready(
     State(api): State<Api>,
-    query: Result<Query<crate::api::Ready>, QueryRejection>,
+    query: Result<Query<crate::handlers::Ready>, QueryRejection>,
 ) -> Result<Response, crate::ApiError> {
     let Query(wanted) = query.map_err(|error| crate::ApiError::BadParameters(error.body_text()))?;
     Ok(match api.not_ready(wanted) {

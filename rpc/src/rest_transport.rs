@@ -1,12 +1,12 @@
 //! The calls as REST resources under `/v1`, made from the table, and what only makes sense over HTTP.
 
-use crate::api::Api;
 use crate::body::{is_json, read_error};
-use crate::describe::Documents;
 use crate::errors::ApiError;
 use crate::events;
-use crate::methods_and_routes::{Calls, Entry, Lasting, Params};
+use crate::handlers::Api;
+use crate::openapi::Documents;
 use crate::permission::{Allowed, Scope};
+use crate::route_table::{Calls, Entry, Lasting, Params};
 use axum::body::Bytes;
 use axum::extract::rejection::{BytesRejection, QueryRejection, RawPathParamsRejection};
 use axum::extract::{Query, RawPathParams, RawQuery, State};

@@ -2,10 +2,10 @@
 //!
 //! A proof file holds the answer to one call and everything that a verifier needs except the genesis document.
 
-use crate::api::Api;
 use crate::errors::ApiError;
-use crate::methods_and_routes::{Calls, Params};
+use crate::handlers::Api;
 use crate::rest_transport::named;
+use crate::route_table::{Calls, Params};
 use quorate_rpc_types::block::{HeaderAt, Light, Tx};
 use quorate_rpc_types::{At, RpcError, SavedProof};
 use serde_json::{Value, json};

@@ -1,22 +1,22 @@
 //! Sockets and routes.
 
-use crate::api::Api;
-use crate::api::recent;
 use crate::config::ServerConfig;
 use crate::connections::{Connection, Connections};
-use crate::describe::Documents;
 use crate::diagnosis::Diagnosis;
 use crate::errors::ApiError;
-use crate::guard::{self, Client, Guard};
+use crate::handlers::Api;
+use crate::handlers::recent_activity;
 use crate::json_rpc_transport::JsonRpc;
 use crate::listener::listen;
 use crate::live_tokens::LiveTokens;
-use crate::methods_and_routes::Calls;
+use crate::middleware::{self, Client, Guard};
+use crate::openapi::Documents;
 use crate::previous_chain::Before;
+use crate::route_table::Calls;
 use crate::tls::{self, Tls, TlsError};
 use crate::view::{NodeView, Recoveries};
-use crate::ws::{self, Door};
-use crate::{admin, explorer_backend, json_rpc_transport, metrics, probes, rest_transport};
+use crate::websocket::{self, Door};
+use crate::{admin_server, explorer_backend, json_rpc_transport, metrics, probes, rest_transport};
 use axum::Router;
 use axum::extract::DefaultBodyLimit;
 use axum::http::Uri;
@@ -150,19 +150,19 @@ impl Server {
         let diagnosis = Arc::clone(&api.diagnosis);
         let routes = match kind {
             Kind::Clients(before, _) => {
-                tokio::spawn(recent::follow(api.clone()));
+                tokio::spawn(recent_activity::follow(api.clone()));
                 routes(&config, &api, before)?
             }
-            Kind::Operator => admin::routes(),
+            Kind::Operator => admin_server::routes(),
             Kind::Probes => probes::routes(),
         };
         let router = routes
             .method_not_allowed_fallback(|| async { ApiError::MethodNotAllowed })
             .with_state(api)
             .layer(DefaultBodyLimit::max(config.body_bytes_max))
-            .layer(axum::middleware::from_fn_with_state(Arc::clone(&guard), guard::pass))
-            .layer(guard::cors(&config))
-            .layer(CatchPanicLayer::custom(guard::panicked));
+            .layer(axum::middleware::from_fn_with_state(Arc::clone(&guard), middleware::pass))
+            .layer(middleware::cors(&config))
+            .layer(CatchPanicLayer::custom(middleware::panicked));
         let tls = config.tls.clone().map(Tls::start).transpose()?;
         let bind = |source| ServeError::Bind { address: config.listen, source };
         let listener = listen(config.listen).map_err(bind)?;
@@ -304,7 +304,7 @@ fn routes(
         .merge(axum::routing::post(json_rpc_transport::handle).with_state(json_rpc.clone()));
     Ok(Router::new()
         .route("/", root)
-        .route("/websocket", get(ws::upgrade).with_state(Door::new(config, json_rpc)))
+        .route("/websocket", get(websocket::upgrade).with_state(Door::new(config, json_rpc)))
         .nest("/v1", rest_transport::routes(&calls, documents, config.body_bytes_max))
         .route("/explorer/", get(|| async { Redirect::to("/explorer") }))
         .nest("/explorer", explorer_backend::routes(config, api, &calls, before))

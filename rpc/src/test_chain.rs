@@ -1,7 +1,7 @@
 //! A real ledger behind an [`Api`], without sockets, for unit tests. It works with Tokio's paused clock.
 
-use crate::api::Api;
 use crate::config::ServerConfig;
+use crate::handlers::Api;
 use crate::view::{MoreMetrics, NodeStatus, NodeView, Recoveries};
 use quorate_ledger::fixture::{commit, next_block};
 use quorate_ledger::{GenesisState, Ledger};

@@ -3,9 +3,9 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
-use super::lack::Lack;
 use super::layout::{Position, VERSION};
 use super::owner::Owner;
+use super::resource_shortage::Lack;
 
 /// Why a journal call failed. None of these is a peer's fault.
 #[derive(Debug, thiserror::Error)]

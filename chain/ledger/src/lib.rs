@@ -15,16 +15,16 @@
 //! | `locks.rs` | the order in which a thread may take the ledger's locks |
 //! | `options.rs` | [`LedgerOptions`], what an operator chooses |
 //! | `error.rs` | [`LedgerError`], [`StoreError`] |
-//! | `folder.rs` | whose the data folder is |
+//! | `data_directory.rs` | whose the data folder is |
 //! | `consumers/` | the durable positions of the block stream's consumers |
 //! | `store/` | the store's interface; sled and memory behind it |
-//! | `runs/` | indexes whose entries are set once |
+//! | `index_runs/` | indexes whose entries are set once |
 //! | | |
-//! | `record.rs` | what the journal's records hold |
-//! | `apply.rs` | what a commit writes into the store: state, indexes |
+//! | `journal_records.rs` | what the journal's records hold |
+//! | `state_and_index_updates.rs` | what a commit writes into the store: state, indexes |
 //! | `tip.rs` | [`Tip`], and how the next one follows from a commit |
 //! | `tail.rs` | commits that the store lacks |
-//! | `base/` | [`Shelf`]: the whole state after a height, as files that prove themselves |
+//! | `snapshot/` | [`Shelf`]: the whole state after a height, as files that prove themselves |
 //! | `replay.rs` | the store brought to the journal's last commit, or made anew |
 //! | | |
 //! | `shared/` | what readers and writer share: the last states, the tail, caches; reading an entry at a height |
@@ -34,8 +34,8 @@
 //! | `reader/` | [`Reader`] and [`StateAt`], for any thread |
 //! | `writer/` | [`Ledger`], the one writer: opening, bodies, execution, commits |
 //! | | |
-//! | `upkeep/` | [`Upkeep`]: making bases, and pruning |
-//! | `transfer/` | a base from peers |
+//! | `snapshots_and_pruning/` | [`Upkeep`]: making bases, and pruning |
+//! | `state_sync/` | a base from peers |
 //! | `fixture.rs` | the next block without consensus, for tests and benches |
 //! | `tools/` | what an operator does with a stopped node's ledger: verify, repair, archives, statistics |
 //!
@@ -44,33 +44,32 @@
 //! absolute values, in order gives the state of the tip whatever else the store held. The root over it is then
 //! compared with the certified one.
 
-mod apply;
-mod base;
 mod consumers;
+mod data_directory;
 mod error;
 mod executor;
 pub mod fixture;
-mod folder;
+mod index_runs;
+mod journal_records;
 mod locks;
 mod options;
 mod reader;
-mod record;
 mod replay;
-mod runs;
 mod scrub;
 mod shared;
+mod snapshot;
+mod snapshots_and_pruning;
+mod state_and_index_updates;
+mod state_sync;
 mod store;
 mod tail;
 #[cfg(test)]
 mod tests;
 mod tip;
 pub mod tools;
-pub mod transfer;
-mod upkeep;
 mod write_behind;
 mod writer;
 
-pub use base::{BaseId, BaseStatus, Pace, Shelf, Task, Work};
 pub use consumers::{CONSUMER_NAME_BYTES_MAX, CONSUMERS_MAX, Consumer, StreamError};
 pub use error::{LedgerError, StoreError};
 pub use executor::{BlockExecutor, NativeExecutor, ParentState, WithExecutor};
@@ -85,9 +84,29 @@ pub use reader::{
 };
 pub use scrub::ScrubStatus;
 pub use shared::VersionReader;
+pub use snapshot::{BaseId, BaseStatus, Pace, Shelf, Task, Work};
+pub use snapshots_and_pruning::{CONSUMER_LAG_BLOCKS_MAX, CONSUMER_LAG_BYTES_MAX, Upkeep, UpkeepOptions};
 pub use store::{Applied, Index, Manifest, MemoryStore, Run, SledStore, Store, Table, TreeFile};
 pub use tip::Tip;
-pub use upkeep::{CONSUMER_LAG_BLOCKS_MAX, CONSUMER_LAG_BYTES_MAX, Upkeep, UpkeepOptions};
 /// What [`ExecutedBlock`] was called.
 pub use writer::ExecutedBlock as Executed;
 pub use writer::{BODIES_MAX, ExecutedBlock, Ledger, OVERLAYS_MAX, OpenReport, Opened};
+
+pub mod transfer {
+    //! A base from peers: for a node that is far behind, and for one whose own is damaged. Knows no network, and time is passed in.
+    //!
+    //! ```text
+    //!  offers ─► choice ─► one source proves: ends of epochs, note, way to the trusted epoch, table ─► ranges from all ─► shelf
+    //! ```
+    //!
+    //! | file | what |
+    //! | --- | --- |
+    //! | `messages.rs` | what is asked, and how a source answers |
+    //! | `snapshot_selection.rs` | which of the bases that are offered |
+    //! | `journal_end.rs` | the last block of a ledger that does not open |
+    //! | `snapshot_verification.rs` | R57: from the genesis document to the table |
+    //! | `chunk_writer.rs` | ranges into the file |
+    //! | `chunk_scheduler.rs` | [`Transfer`]: who is asked for what |
+
+    pub use crate::state_sync::*;
+}

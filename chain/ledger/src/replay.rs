@@ -2,12 +2,12 @@
 
 mod begin;
 
-use crate::apply::{BlockPlace, Commit, EpochStart, decoded, pair, run_entries};
-use crate::base::Shelf;
 use crate::error::{LedgerError, StoreError};
+use crate::index_runs::Writer;
+use crate::journal_records::{self, LongCommit, read_body, read_commit};
 use crate::options::IndexLevel;
-use crate::record::{self, LongCommit, read_body, read_commit};
-use crate::runs::Writer;
+use crate::snapshot::Shelf;
+use crate::state_and_index_updates::{BlockPlace, Commit, EpochStart, decoded, pair, run_entries};
 use crate::store::{Applied, Entries, Store, Table, TreeFile};
 use crate::tail::{Batch, Cursor};
 use crate::tip::Tip;
@@ -114,14 +114,14 @@ pub(super) fn catch_up(
         let entry = entry?;
         let undecoded = |error: quorate_types::codec::DecodeError| damaged(replay.tip.height, &error.0);
         match entry.kind {
-            record::BODY => {
+            journal_records::BODY => {
                 let block: Block = decode(&entry.payload).map_err(undecoded)?;
                 replay.bodies.insert(block.hash(), (block.header.height, entry.position));
             }
             // The commit behind them names them; without one they mean nothing.
-            record::CHANGES => {}
-            kind if record::is_commit(kind) => {
-                let found = record::decode_commit(kind, &entry.payload).map_err(undecoded)?;
+            journal_records::CHANGES => {}
+            kind if journal_records::is_commit(kind) => {
+                let found = journal_records::decode_commit(kind, &entry.payload).map_err(undecoded)?;
                 replay.touch(kept.as_ref(), &found)?;
                 if found.commit.height > applied.height {
                     replay.commit(&found, entry.position)?;

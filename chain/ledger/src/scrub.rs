@@ -1,13 +1,13 @@
 //! A walk over everything that is stored, to find damage before it is needed: leaf after leaf of the state
 //! against its digest, then block after block against its hashes, its certificate and the indexes.
 
-use crate::apply::BlockPlace;
 use crate::error::LedgerError;
+use crate::journal_records::{CommitRecord, read_body, read_commit};
 use crate::locks::{Mutex, Rank};
 use crate::options::IndexLevel;
-use crate::record::{CommitRecord, read_body, read_commit};
 use crate::shared::Shared;
 use crate::shared::leaves::Leaves;
+use crate::state_and_index_updates::BlockPlace;
 use quorate_journal::Lack;
 use quorate_types::block::{Block, transactions_root};
 use quorate_types::ids::Height;

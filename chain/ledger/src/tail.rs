@@ -10,10 +10,12 @@
 
 mod entered;
 
-use crate::apply::{Commit, IndexKey, RunKey, RunValue, holding, index_entries, run_entries, state_entry};
 use crate::error::StoreError;
+use crate::index_runs::Writer;
 use crate::options::IndexLevel;
-use crate::runs::Writer;
+use crate::state_and_index_updates::{
+    Commit, IndexKey, RunKey, RunValue, holding, index_entries, run_entries, state_entry,
+};
 use crate::store::{Applied, Index, Store, Table};
 use entered::{Entered, Row, Taken};
 use quorate_types::state::tree::{KeyHash, Tree};

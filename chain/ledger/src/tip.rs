@@ -1,8 +1,8 @@
 //! The committed tip, and the next one.
 
-use crate::apply::next_epoch;
 use crate::error::LedgerError;
-use crate::record::CommitRef;
+use crate::journal_records::CommitRef;
+use crate::state_and_index_updates::next_epoch;
 use quorate_types::block::{BlockResult, Header};
 use quorate_types::certificate::CommitCertificate;
 use quorate_types::genesis::GenesisState;

@@ -1,8 +1,8 @@
 //! Writing the tail into the store, in slices beside everything else.
 
 use crate::error::{LedgerError, StoreError};
+use crate::index_runs::Writer;
 use crate::locks::{Mutex, Rank};
-use crate::runs::Writer;
 use crate::shared::Shared;
 use crate::store::{Table, TreeFile, guarded};
 use crate::tail::{Batch, Cursor};

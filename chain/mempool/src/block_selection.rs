@@ -1,7 +1,7 @@
 //! What comes next of the pool, and what a block gets.
 
 use super::Mempool;
-use super::queue::Queue;
+use super::account_queue::Queue;
 use quorate_types::ids::{AccountId, Height, Nonce};
 use quorate_types::transaction::Transaction;
 

@@ -1,8 +1,8 @@
 //! Who gives way to whom in a full pool.
 
-use super::queue::Queue;
-use super::shares::{Amount, Rank, Share};
-use super::turns::Place;
+use super::account_queue::Queue;
+use super::account_shares::{Amount, Rank, Share};
+use super::round_robin::Place;
 use super::{Mempool, SHORT_BYTES_MAX};
 use quorate_types::ids::AccountId;
 use quorate_types::transaction::Transaction;

@@ -21,33 +21,33 @@
 //!
 //! | file | what |
 //! | --- | --- |
-//! | `queue.rs` | the transactions of one account |
-//! | `turns.rs` | the accounts that have one with their next nonce, in turn |
-//! | `shares.rs` | how much each has beside that |
+//! | `account_queue.rs` | the transactions of one account |
+//! | `round_robin.rs` | the accounts that have one with their next nonce, in turn |
+//! | `account_shares.rs` | how much each has beside that |
 //! | `eviction.rs` | who gives way to whom |
 //! | `block_selection.rs` | what comes next, and what a block gets |
-//! | `arrivals.rs` | all of them in the order in which they came |
+//! | `arrival_order.rs` | all of them in the order in which they came |
 
-mod arrivals;
+mod account_queue;
+mod account_shares;
+mod arrival_order;
 mod block_selection;
 mod eviction;
-mod queue;
-mod shares;
+mod round_robin;
 #[cfg(test)]
 mod tests;
-mod turns;
 
 pub use block_selection::{Chance, Upcoming};
 
-use arrivals::Arrivals;
+use account_queue::{Queue, Waiting};
+use account_shares::Shares;
+use arrival_order::Arrivals;
 use hashbrown::{HashMap, HashSet};
-use queue::{Queue, Waiting};
 use quorate_types::ids::{AccountId, Height, Nonce, TimestampMs, TransactionId};
 use quorate_types::rejection::Rejection;
 use quorate_types::transaction::{TRANSACTION_BYTES_MAX, Transaction};
-use shares::Shares;
+use round_robin::Turns;
 use std::collections::{BTreeSet, VecDeque};
-use turns::Turns;
 
 /// What the pool may hold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -59,9 +59,10 @@ pub mod block;
 pub mod certificate;
 pub mod codec;
 pub mod crypto;
-pub mod decision;
 pub mod execution;
+mod formatting;
 pub mod genesis;
+mod governance;
 pub mod ids;
 pub mod instruction;
 pub mod limits;
@@ -79,7 +80,6 @@ pub mod state;
 pub mod text;
 pub mod transaction;
 pub mod validator;
-mod words;
 
 pub use block::{Block, BlockResult, Header};
 pub use certificate::{CertifiedHeader, CommitCertificate, PreparedCertificate};
@@ -91,3 +91,19 @@ pub use instruction::{Instruction, Step};
 pub use rejection::Rejection;
 pub use transaction::{Transaction, TransactionBody};
 pub use validator::ValidatorSet;
+
+pub mod decision {
+    //! Governance proposals and their approvals.
+    //!
+    //! A governance proposal ([`Decision`]) changes the validator set, the chain parameters or the protocol
+    //! version, or appoints a chain admin. It needs approvals from the identity keys of a quorum of the
+    //! validators. A key rotation needs only the approval of that validator's own identity key. Accounts have no
+    //! vote.
+    //!
+    //! An [`Approval`] signs the whole proposal and a time, and is valid for 30 days from that time. An approval
+    //! of parameters or an admin also expires when any proposal of those kinds is applied. An approval to remove
+    //! a validator or rotate its keys must be newer than the validator's admission or last key change,
+    //! respectively.
+
+    pub use crate::governance::*;
+}

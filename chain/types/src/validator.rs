@@ -7,9 +7,9 @@
 //! A [`ValidatorSet`] contains all three public keys of each validator, so it determines both who can vote
 //! and which peers are validators.
 
-mod seat_change;
+mod set_change;
 
-pub use seat_change::{KEYS_KEPT_MS, PRESENCE_MS, Presence, SeatChange, SeatError};
+pub use set_change::{KEYS_KEPT_MS, PRESENCE_MS, Presence, SeatChange, SeatError};
 
 use crate::codec::{DecodeError, List, Text};
 use crate::crypto::{Domain, KeyError, SecretKey, check_registrable, hash, verify_strict};

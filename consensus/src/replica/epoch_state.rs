@@ -1,14 +1,14 @@
 //! What lives as long as an epoch: the next one replaces it as a whole (R45).
 
-use super::asks::Asks;
 use super::blocks::{Blocks, Broken};
-use super::fairness::PassedOver;
-use super::late::LateVotes;
-use super::overlap::Overlap;
-use super::rate::Rates;
-use super::recall::{Recalling, Recorded, Seen};
-use super::sync::Sent;
+use super::censorship_detection::PassedOver;
+use super::double_sign_guard::{Recalling, Recorded, Seen};
+use super::late_votes::LateVotes;
+use super::pipelining::Overlap;
+use super::retransmission::Sent;
+use super::slow_primary::Rates;
 use super::timers::{Timeout, Timers};
+use super::view_change_requests::Asks;
 use super::votes::Votes;
 use super::{CommittedTip, Settings};
 use crate::evidence::EvidenceKind;

@@ -14,63 +14,65 @@
 //! | `mod.rs` | State of the process, and the dispatch of inputs | |
 //! | `epoch_state.rs` | State of one epoch | |
 //! | `view_state.rs` | State of one view | |
-//! | `normal.rs` | Accepting proposals, and Prepare and Commit votes | R3–R9, R11, R15–R17 |
+//! | `prepare_and_commit.rs` | Accepting proposals, and Prepare and Commit votes | R3–R9, R11, R15–R17 |
 //! | `primary.rs` | Leases, batches, proposals and empty blocks | R6, R10 |
-//! | `decide.rs` | Executing and committing certified blocks | R8, R22, R36, R42, R43 |
+//! | `proposal_checks.rs` | Checks of a proposal before voting for it | R6, R8 |
+//! | `finalization.rs` | Executing and committing certified blocks | R8, R22, R36, R42, R43 |
 //! | `view_change.rs` | Ask and ViewChange messages | R13, R18, R26–R28 |
 //! | `new_view.rs` | NewView messages, entering a view, and its anchor | R12, R16, R17, R19–R25, R29 |
-//! | `suspect.rs` | Detecting a primary that delays transactions or is silent | R39, R41 |
-//! | `fairness.rs` | Detecting censorship | R38, R40 |
-//! | `rate.rs` | Detecting a slow primary | R41 |
+//! | `primary_suspicion.rs` | Detecting a primary that delays transactions or is silent | R39, R41 |
+//! | `censorship_detection.rs` | Detecting censorship | R38, R40 |
+//! | `slow_primary.rs` | Detecting a slow primary | R41 |
 //! | `hand_over.rs` | Giving up a view voluntarily | R58 |
-//! | `overlap.rs` | Deciding whether to pipeline blocks | |
-//! | `late.rs` | Deferred verification of surplus votes | R59 |
-//! | `sync.rs` | Status messages, retransmission and catching up | R28–R34, R48 |
-//! | `wires.rs` | Reacting to new and lost connections | R33 |
-//! | `recall.rs` | Checking the vote log against peers after a start | R42, R47 |
+//! | `pipelining.rs` | Deciding whether to pipeline blocks | |
+//! | `late_votes.rs` | Deferred verification of surplus votes | R59 |
+//! | `retransmission.rs` | Status messages, retransmission and catching up | R28–R34, R48 |
+//! | `connection_events.rs` | Reacting to new and lost connections | R33 |
+//! | `double_sign_guard.rs` | Checking the vote log against peers after a start | R42, R47 |
 //! | `epochs.rs` | Validator set changes | R45, R46 |
 //! | `restart.rs` | Starting from the vote log | R14 |
 //! | `outbox.rs` | Withholding messages until their records are durable | R9–R13 |
-//! | `votes.rs`, `asks.rs`, `blocks.rs`, `timers.rs` | Tables of votes, view requests, blocks and timers | |
-//! | `effect.rs`, `observe.rs` | Inputs, effects and accessors | |
+//! | `votes.rs`, `view_change_requests.rs`, `blocks.rs`, `timers.rs` | Tables of votes, view requests, blocks and timers | |
+//! | `effect.rs`, `accessors.rs` | Inputs, effects and accessors | |
 //! | `mistakes.rs` | Injected bugs, for test builds only | |
 
 #[macro_use]
 mod mistakes;
 
-mod asks;
+mod accessors;
 mod blocks;
-mod decide;
+mod censorship_detection;
+mod connection_events;
+mod double_sign_guard;
 mod effect;
 mod epoch_state;
 mod epochs;
-mod fairness;
+mod finalization;
 mod hand_over;
-mod late;
+mod late_votes;
 mod new_view;
-mod normal;
-mod observe;
 mod outbox;
-mod overlap;
+mod pipelining;
+mod prepare_and_commit;
 mod primary;
-mod rate;
-mod recall;
+mod primary_suspicion;
+mod proposal_checks;
 mod restart;
-mod suspect;
-mod sync;
+mod retransmission;
+mod slow_primary;
 mod timers;
 mod view_change;
+mod view_change_requests;
 mod view_state;
 mod votes;
-mod wires;
 
 #[cfg(test)]
 mod tests;
 
+pub use accessors::InFlight;
 pub use effect::{Effect, Halt, Input, Lost, OldEpoch, Peer, Pending};
 #[cfg(feature = "mistakes")]
 pub use mistakes::Mistake;
-pub use observe::InFlight;
 
 use crate::evidence::Evidence;
 use crate::message::{EpochContext, Message, Verified};

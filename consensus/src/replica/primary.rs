@@ -2,8 +2,8 @@
 
 use super::blocks::Asked;
 use super::effect::Effect;
-use super::sync::IDLE_STATUS_FACTOR;
-use super::{Pending, Replica, normal::Parent};
+use super::retransmission::IDLE_STATUS_FACTOR;
+use super::{Pending, Replica, prepare_and_commit::Parent};
 use crate::message::{SealedBlock, Unsigned};
 use crate::record::{PersistId, Record};
 use crate::time::Time;

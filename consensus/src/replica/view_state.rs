@@ -1,10 +1,10 @@
 //! What lives as long as a view: entering another replaces it as a whole (R13, R44).
 
 use super::Phase;
-use super::fairness::Watching;
+use super::censorship_detection::Watching;
 use super::outbox::{Cast, Withheld};
 use super::primary::Proposing;
-use super::rate::Rate;
+use super::slow_primary::Rate;
 use super::timers::ViewTimer;
 use super::view_change::OwnAsk;
 use crate::message::{Anchor, NewView, Proposal, Suspect};

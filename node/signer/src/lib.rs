@@ -10,7 +10,7 @@
 
 mod error;
 mod listener;
-mod local;
+mod local_signer;
 mod remote_client;
 mod remote_protocol;
 mod remote_server;
@@ -18,13 +18,13 @@ mod signer;
 #[cfg(test)]
 mod tests;
 mod transport;
-mod vote_log;
+mod vote_log_store;
 
 pub use error::SignerError;
-pub use local::LocalSigner;
+pub use local_signer::LocalSigner;
 pub use remote_client::RemoteSigner;
 pub use remote_protocol::PING_EVERY;
 pub use remote_server::SignerServer;
 pub use signer::{HeldKeys, Signer, Voter};
 pub use transport::{Certificates, SignerAddress};
-pub use vote_log::VoteJournal;
+pub use vote_log_store::VoteJournal;

@@ -4,7 +4,7 @@
 //! indistinguishable from the first one after a restart, and cannot make the key sign twice (R14).
 
 use crate::error::SignerError;
-use crate::local::LocalSigner;
+use crate::local_signer::LocalSigner;
 use crate::remote_protocol::{Answer, Hello, Keys, PATIENCE, Request, VERSION, frame, room};
 use crate::signer::Signer;
 use crate::transport::SignerAddress;

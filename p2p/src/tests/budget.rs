@@ -98,7 +98,7 @@ async fn who_is_refused_is_gone_at_once_and_let_in_after_a_while() {
     good.network.send(judge.key(), Bytes::from_static(b"still here"));
     assert_eq!(judge.frame(good.key()).await, "still here");
     judge.connected(bad.key()).await;
-    assert!(start.elapsed() >= crate::refusal::REFUSAL_FIRST);
+    assert!(start.elapsed() >= crate::bans::REFUSAL_FIRST);
     assert!(judge.network.refused().is_empty());
     assert_eq!(judge.network.refusals(), 1);
 }

@@ -3,7 +3,7 @@
 use super::raw::{Faults, Raw};
 use super::{CHAIN, Node, at, cluster, config, mesh, node, seeds, until};
 use crate::behaviour::GOSSIP_HEARTBEAT;
-use crate::standing::REJECTS_MAX;
+use crate::gossip_scoring::REJECTS_MAX;
 use crate::{Error, Event, GOSSIP_BATCH_BYTES_MAX, GossipVerdict, NetworkKey};
 use bytes::Bytes;
 use tokio::time::Instant;

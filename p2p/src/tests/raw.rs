@@ -2,7 +2,7 @@
 
 use super::{CHAIN, Node, key, secret, until};
 use crate::behaviour::{Behaviour, BehaviourEvent, Names};
-use crate::direct::ACCEPTED;
+use crate::direct_messages::ACCEPTED;
 use futures::{AsyncReadExt, AsyncWriteExt, StreamExt};
 use libp2p::identity::Keypair;
 use libp2p::swarm::SwarmEvent;

@@ -5,8 +5,8 @@
 //! serve others, and take longer than all the rest: they have a walk of their own. Indexes and the ranges of bases are the scrub's.
 
 use super::Reader;
-use crate::base::Pace;
 use crate::error::LedgerError;
+use crate::snapshot::Pace;
 use crate::tip::Tip;
 use quorate_types::certificate::CertifiedHeader;
 use quorate_types::proof::LightClient;

@@ -4,10 +4,10 @@
 //! audit applies them to a Merkle tree of hashes, block by block, and compares each root with the block's certified one.
 
 use super::Reader;
-use crate::base::{Base, Pace, rest};
 use crate::error::LedgerError;
-use crate::record::{LongCommit, read_long_commit};
+use crate::journal_records::{LongCommit, read_long_commit};
 use crate::replay::damaged;
+use crate::snapshot::{Base, Pace, rest};
 use quorate_types::Height;
 use quorate_types::genesis::GenesisState;
 use quorate_types::state::tree::{self, KeyHash, LeafSource, Pair, Prefix, Tree, ValueHash};

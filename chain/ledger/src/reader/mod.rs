@@ -7,34 +7,34 @@
 //! | `consumers.rs` | [`Consumers`]: registering as a consumer of those blocks, and acknowledging them |
 //! | `audit.rs` | all of it against genesis and the certificates |
 //! | `audit_changes.rs` | the journal's state changes against the certified state roots |
-//! | `kept.rs` | what is still known of blocks that are pruned |
+//! | `pruned_blocks.rs` | what is still known of blocks that are pruned |
 //! | `state_at.rs` | [`StateAt`]: the state at one height |
-//! | `sent.rs` | a transaction by account and nonce |
-//! | `recorded.rs` | [`Recorded`]: the same with proof of all that was read |
+//! | `nonce_lookup.rs` | a transaction by account and nonce |
+//! | `state_proofs.rs` | [`Recorded`]: the same with proof of all that was read |
 
 mod audit;
 mod audit_changes;
 pub(super) mod blocks;
 mod consumers;
-mod kept;
-mod recorded;
-mod sent;
+mod nonce_lookup;
+mod pruned_blocks;
 mod state_at;
+mod state_proofs;
 mod stream;
 
 pub use blocks::{CommittedBlock, TransactionRecord};
 pub use consumers::Consumers;
-pub use recorded::Recorded;
 pub use state_at::{AccountRecord, StateAt, StateProof};
+pub use state_proofs::Recorded;
 pub use stream::BlockWithChanges;
 
-use crate::apply::{history_key, history_place};
 use crate::error::LedgerError;
 use crate::executor::BlockExecutor;
+use crate::journal_records::{CommitRecord, read_body, read_commit};
 use crate::options::IndexLevel;
-use crate::record::{CommitRecord, read_body, read_commit};
 use crate::scrub::{Scrub, ScrubStatus};
 use crate::shared::Shared;
+use crate::state_and_index_updates::{history_key, history_place};
 use crate::tip::Tip;
 use blocks::RecentBlocks;
 use quorate_types::ids::{AccountId, BlockHash, ChainId, Epoch, Height, TransactionId};

@@ -1,10 +1,10 @@
 //! The block stream: committed blocks with their state changes, read one height at a time.
 
 use super::{CommittedBlock, Reader, another_block};
-use crate::apply::BlockPlace;
 use crate::consumers::StreamError;
 use crate::error::LedgerError;
-use crate::record::{CommitRecord, read_body, read_long_commit};
+use crate::journal_records::{CommitRecord, read_body, read_long_commit};
+use crate::state_and_index_updates::BlockPlace;
 use quorate_types::Height;
 use quorate_types::state::Changes;
 use std::sync::Arc;

@@ -1,12 +1,12 @@
 //! The first checkpoint of an empty store: at the newest base that is whole, or else at genesis.
 
 use super::{PROGRESS_HEIGHTS, REPLAY_BATCH_BYTES, Truth, Watch, damaged, write};
-use crate::apply::{Commit, epoch_entry, holding, state_entry};
-use crate::base::{Base, Row, Shelf, Task};
 use crate::error::{LedgerError, StoreError};
+use crate::index_runs::Writer;
+use crate::journal_records::{self, front, read_body};
 use crate::options::IndexLevel;
-use crate::record::{self, front, read_body};
-use crate::runs::Writer;
+use crate::snapshot::{Base, Row, Shelf, Task};
+use crate::state_and_index_updates::{Commit, epoch_entry, holding, state_entry};
 use crate::store::{Applied, Manifest, Store, TreeFile};
 use crate::tail::Batch;
 use borsh::BorshDeserialize;
@@ -133,13 +133,17 @@ fn index(
     while applied.height < base.id.height {
         let Some(entry) = entries.next().transpose()? else { return Ok(None) };
         let (position, next) = (entry.position, applied.height.next());
-        if entry.kind == record::BODY && front::<Header>(&entry.payload, position)?.height > base.id.height {
+        if entry.kind == journal_records::BODY
+            && front::<Header>(&entry.payload, position)?.height > base.id.height
+        {
             body_above.get_or_insert(position);
         }
-        if !record::is_commit(entry.kind) || front::<Height>(&entry.payload, position)? < shelf.first() {
+        if !journal_records::is_commit(entry.kind)
+            || front::<Height>(&entry.payload, position)? < shelf.first()
+        {
             continue;
         }
-        let commit = record::decode_commit(entry.kind, &entry.payload)
+        let commit = journal_records::decode_commit(entry.kind, &entry.payload)
             .map_err(|error| damaged(next, &error.0))?
             .commit;
         let block = read_body(&journal.reader(), commit.body)?;

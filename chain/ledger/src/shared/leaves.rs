@@ -1,7 +1,7 @@
 //! The state at a height as the tree reads it: leaves, from store, tail and history.
 
 use super::Shared;
-use crate::apply::pair;
+use crate::state_and_index_updates::pair;
 use crate::store::Table;
 use quorate_types::ids::Height;
 use quorate_types::state::tree::{self, Digest, KeyHash, LEAF_KEYS_MAX, LeafSource, Pair, Prefix};

@@ -13,31 +13,31 @@
 //! | --- | --- |
 //! | `history.rs` | the last states: trees, and what blocks overwrote |
 //! | `cache.rs` | a cache bounded in bytes |
-//! | `changed.rs` | how much the last blocks have changed |
+//! | `change_counter.rs` | how much the last blocks have changed |
 //! | `leaves.rs` | reading the tree at a height, leaf by leaf |
 //! | `version_reader.rs` | reading the state after an executed block |
-//! | `indexes.rs` | reading the indexes; that what the store does not have was never there |
+//! | `index_lookup.rs` | reading the indexes; that what the store does not have was never there |
 
 mod cache;
-pub(super) mod changed;
+pub(super) mod change_counter;
 pub(super) mod history;
-pub(super) mod indexes;
+pub(super) mod index_lookup;
 pub(super) mod leaves;
 mod version_reader;
 
 pub use version_reader::VersionReader;
 
-use crate::apply::{Commit, IndexKey, RunKey, RunValue, state_value, state_value_hash};
-use crate::base::Shelf;
 use crate::consumers::Registry;
 use crate::error::{LedgerError, StoreError};
 use crate::locks::{Guard, Mutex, Rank, RwLock};
 use crate::options::LedgerOptions;
+use crate::snapshot::Shelf;
+use crate::state_and_index_updates::{Commit, IndexKey, RunKey, RunValue, state_value, state_value_hash};
 use crate::store::{Applied, Manifest, Store};
 use crate::tail::{Batch, weight};
 use crate::tip::Tip;
 use cache::Cache;
-use changed::{ChangedBytes, changed_bytes};
+use change_counter::{ChangedBytes, changed_bytes};
 use history::{Before, History, Past};
 use leaves::Seeing;
 use quorate_journal as journal;

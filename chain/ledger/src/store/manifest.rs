@@ -1,4 +1,4 @@
-//! Which runs there are (`runs/`): what a store notes of them with each checkpoint.
+//! Which runs there are (`index_runs/`): what a store notes of them with each checkpoint.
 
 use crate::error::StoreError;
 use crate::options::IndexLevel;

@@ -12,15 +12,15 @@
 //! - It writes at nearly every opening, so a full disk keeps it from opening. What the system refuses is told apart from
 //!   damage everywhere (`refused`); only what is damaged is moved aside by the caller and made again from the journal.
 //! - Who waits for a write that fails may wait for ever (`waker.rs`).
-//! - Some damage makes a call compute for ever (`watch.rs`).
+//! - Some damage makes a call compute for ever (`stuck_calls.rs`).
 
 mod files;
 mod floor;
 #[cfg(test)]
 mod floor_tests;
 mod state;
+mod stuck_calls;
 mod waker;
-mod watch;
 
 use super::{Applied, Manifest, Pair, Store, StoreError, Table, TreeFile, guarded, open, seal};
 use crate::error::LedgerError;
@@ -36,8 +36,8 @@ use std::io::{self, BufReader, BufWriter, Read};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
+use stuck_calls::{WHEN_STUCK, Watch, lookout};
 use waker::Waker;
-use watch::{WHEN_STUCK, Watch, lookout};
 
 /// While it is there the store is open, or was not closed.
 const OPEN: &str = "open";

@@ -1,7 +1,7 @@
 //! What the blocks of a batch have entered into the indexes whose entries are set once. Each block's entries are sorted by
 //! themselves while the processor has them at hand; the blocks are merged only as they are written.
 
-use crate::apply::{RunKey, RunValue};
+use crate::state_and_index_updates::{RunKey, RunValue};
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 use std::collections::binary_heap::PeekMut;

@@ -65,7 +65,7 @@ fn damage_found_while_running_stops_the_ledger_and_the_next_opening_mends_it() {
     let whole = summary(&opened);
     // With a checksum that fits, so that only the root tells.
     let key = StateKey::Account(id(30));
-    let forged = apply::state_entry(&key, &StateValue::Account(Account::default()));
+    let forged = state_and_index_updates::state_entry(&key, &StateValue::Account(Account::default()));
     store.set(Table::State, &key.hash().0, Some(&forged)).unwrap();
     assert!(opened.reader.prove(&key).is_err());
     assert!(opened.reader.failure().is_some());
@@ -268,7 +268,7 @@ fn what_a_store_lost_is_never_not_found() {
     let page = |index, key: &[u8]| page_of(&store, index, key);
     let hash = page(Index::Hashes, &hash.0);
     let transaction = page(Index::Transactions, &transfer(2, 4, 8).id().0);
-    let history = page(Index::History, &apply::history_key(id(1), Height(80), 0));
+    let history = page(Index::History, &state_and_index_updates::history_key(id(1), Height(80), 0));
     let losses: [(Table, &[u8], Read); 6] = [
         (Table::State, &StateKey::Account(id(9)).hash().0, |o| o.reader.account(id(9)).map(drop)),
         (Table::Blocks, &5u64.to_be_bytes(), |o| o.reader.block(Height(5)).map(drop)),

@@ -203,7 +203,7 @@ fn a_recorded_block_of_another_epoch_is_damage() {
     let overlay = &ledger.overlays[&odd.hash()];
     let (receipts, changes) =
         (overlay.receipts.clone(), quorate_types::state::Changes::clone(overlay.version.changes()));
-    let record = record::CommitRecord {
+    let record = journal_records::CommitRecord {
         height: Height(1),
         block: odd.hash(),
         body: ledger.write_body(odd.hash(), &odd).unwrap(),
@@ -213,7 +213,7 @@ fn a_recorded_block_of_another_epoch_is_damage() {
         receipts,
         changes,
     };
-    ledger.journal.append(record::COMMIT, &encode(&record)).unwrap();
+    ledger.journal.append(journal_records::COMMIT, &encode(&record)).unwrap();
     ledger.sync().unwrap();
     drop(opened);
     assert!(matches!(memory(&disk, &store), Err(LedgerError::Damaged { height: Height(1), .. })));

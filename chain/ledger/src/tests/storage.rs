@@ -1,7 +1,7 @@
 //! Writing behind, past states, opening by the kept tree, damage while running, index levels.
 
 use super::*;
-use crate::shared::{history, indexes, leaves};
+use crate::shared::{history, index_lookup, leaves};
 use quorate_types::ids::TransactionId;
 use quorate_types::state::Changes;
 use quorate_types::state::StateReader;
@@ -253,8 +253,11 @@ fn a_page_of_history_has_an_end() {
     let applied = Applied { height: last, ..opened.ledger.applied() };
     let mut batch = tail::Batch::new(applied, opened.ledger.version.tree().clone(), 0);
     for height in 1..=last.0 {
-        let key = apply::history_key(id(1), Height(height), 0);
-        batch.enter([(apply::RunKey::new(Index::History, &key), apply::RunValue::new())]);
+        let key = state_and_index_updates::history_key(id(1), Height(height), 0);
+        batch.enter([(
+            state_and_index_updates::RunKey::new(Index::History, &key),
+            state_and_index_updates::RunValue::new(),
+        )]);
     }
     opened.ledger.shared.inner().active = Some(batch);
     for _ in ["in the tail", "in a run"] {
@@ -307,7 +310,7 @@ fn runs_are_read_again_a_bounded_number_of_times() {
     };
     let error = shared.read_runs(gone).unwrap_err();
     assert!(error.to_string().contains("compacted during every attempt"), "{error}");
-    assert_eq!((reads.get(), shared.failure()), (indexes::RUN_READS_MAX, None));
+    assert_eq!((reads.get(), shared.failure()), (index_lookup::RUN_READS_MAX, None));
     let lost = |_: &Manifest| Err::<(), _>(StoreError::Failed("lost".into()));
     assert!(shared.read_runs(lost).is_err() && shared.failure().is_some());
 }

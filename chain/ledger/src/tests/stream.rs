@@ -45,7 +45,7 @@ fn changes_that_span_several_journal_records_are_joined() {
     let block = fixture::next_block(&ledger, transactions);
     fixture::commit(&mut ledger, &block, &[0, 1, 2]).unwrap();
     let place = ledger.shared.block_place(Height(1)).unwrap().unwrap();
-    let record = record::read_long_commit(&ledger.shared.journal, place.commit).unwrap();
+    let record = journal_records::read_long_commit(&ledger.shared.journal, place.commit).unwrap();
     assert!(!record.others.is_empty(), "the test needs a commit that does not fit into one record");
     assert_changes_lead_to_each_state_root(&ledger.reader());
 }

@@ -2,7 +2,7 @@
 
 use super::archives::chain;
 use super::journal::{Disk, Journal, Options, Owner, SEGMENT_HEADER_BYTES};
-use super::record::{self, CommitRecord};
+use super::journal_records::{self, CommitRecord};
 use super::*;
 use crate::tools::{
     Findings, Part, Remedy, Stage, StateVerdict, ToolError, Verified, VerifyOptions, repair_index, stats,
@@ -80,7 +80,7 @@ fn r54_forged_changes_in_the_journal_are_found() {
         Journal::open(Arc::new(forged.clone()), Path::new("/journal"), Owner::Chain(CHAIN), options).unwrap();
     for entry in records {
         let mut entry = entry.unwrap();
-        if record::is_commit(entry.kind) {
+        if journal_records::is_commit(entry.kind) {
             let mut commit: CommitRecord = quorate_types::codec::decode(&entry.payload).unwrap();
             if commit.height == Height(1) {
                 let account = |entry: &quorate_types::state::Entry| match &entry.value {
@@ -108,7 +108,7 @@ fn r54_forged_changes_in_the_journal_are_found() {
 fn r54_an_audit_finds_what_an_intruder_has_written_into_the_store() {
     fn epoch(store: &MemoryStore, epoch: u64, first: u64, seats: u16) {
         let ((table, key), start) =
-            crate::apply::epoch_entry(Epoch(epoch), Height(first), &validator_set(seats));
+            crate::state_and_index_updates::epoch_entry(Epoch(epoch), Height(first), &validator_set(seats));
         store.set(table, &key, start.as_deref()).unwrap();
     }
     let forgeries: [fn(&MemoryStore); 5] = [
@@ -208,7 +208,7 @@ fn all_damage_is_told_with_the_height_from_which_on_and_what_is_still_good() {
     let (disk, store, _) = stored(73);
     let reader = memory(&disk, &store).unwrap().ledger.journal.reader();
     let places: Vec<_> = reader.scan(reader.first()).map(|entry| entry.unwrap()).collect();
-    let commits: Vec<_> = places.iter().filter(|entry| entry.kind == record::COMMIT).collect();
+    let commits: Vec<_> = places.iter().filter(|entry| entry.kind == journal_records::COMMIT).collect();
     // The commits of heights 4, where the epoch ends, and 9.
     for height in [4, 9] {
         let at = commits[height - 1].position.offset + 60;

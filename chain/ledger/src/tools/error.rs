@@ -1,7 +1,7 @@
 //! Why a tool ends early.
 
 use super::archive::ArchiveError;
-use super::link::LinkError;
+use super::chain_checks::LinkError;
 use crate::error::LedgerError;
 use quorate_types::ids::{BlockHash, ChainId, Height};
 use std::path::PathBuf;

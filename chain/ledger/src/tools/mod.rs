@@ -7,17 +7,17 @@
 //! | `repair.rs` | the store made again from the journal |
 //! | `archive/` | blocks with their certificates as a stream: format, export, import |
 //! | `backup/` | a base and the blocks above it as a stream; made without the lock, while the node runs |
-//! | `end.rs` `history/` | what a chain leaves to its successor: the last state; all blocks, to be read in place |
-//! | `link.rs` | what a block must follow from |
+//! | `final_blocks.rs` `history/` | what a chain leaves to its successor: the last state; all blocks, to be read in place |
+//! | `chain_checks.rs` | what a block must follow from |
 //! | `pages.rs` | all entries of a table, past damaged ones |
 //! | `error.rs` | why a tool ends early |
 
 mod archive;
 mod backup;
-mod end;
+mod chain_checks;
 mod error;
+mod final_blocks;
 mod history;
-mod link;
 mod pages;
 mod repair;
 mod stats;
@@ -28,10 +28,10 @@ pub use archive::{
     ArchiveWriter, ArchivedBlock, Exported, Imported, Range, export, import, resume_export,
 };
 pub use backup::{Backup, BackupError, create_backup, restore_backup, restore_backup_with_executor};
-pub use end::{End, end};
+pub use chain_checks::LinkError;
 pub use error::ToolError;
+pub use final_blocks::{End, end};
 pub use history::{History, HistoryError, LastBlock, PastBlock, write_history};
-pub use link::LinkError;
 pub use repair::{Repaired, repair_index};
 pub use stats::{KindStats, Stats, stats};
 pub use verify::{
@@ -39,8 +39,8 @@ pub use verify::{
     verify_with,
 };
 
+use crate::data_directory::{self, journal_folder};
 use crate::error::LedgerError;
-use crate::folder::{self, journal_folder};
 use quorate_journal::{self as journal, Disk, FsDisk, Owner, Survey};
 use quorate_types::genesis::GenesisState;
 use quorate_types::ids::ChainId;
@@ -105,7 +105,7 @@ fn store_folder(data: &Path) -> PathBuf {
 fn survey(data: &Path, genesis: &GenesisState) -> Result<Survey, ToolError> {
     let chain = genesis.chain;
     let folder = journal_folder(data);
-    if !folder::is_of(data, chain)? || !folder.is_dir() {
+    if !data_directory::is_of(data, chain)? || !folder.is_dir() {
         return Err(ToolError::NoLedger(data.to_path_buf()));
     }
     survey_on(Arc::new(FsDisk), &folder, chain)

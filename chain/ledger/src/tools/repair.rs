@@ -2,10 +2,10 @@
 
 use super::error::ToolError;
 use super::{Progress, Stage, store_folder, survey, tell};
-use crate::base::Shelf;
 use crate::error::LedgerError;
+use crate::journal_records;
 use crate::options::LedgerOptions;
-use crate::record;
+use crate::snapshot::Shelf;
 use crate::store::SledStore;
 use crate::writer::{OpenReport, open_watched};
 use quorate_journal::Found;
@@ -43,8 +43,8 @@ pub fn repair_index(
                 places += 1;
                 first.get_or_insert_with(|| error.to_string());
             }
-            Found::Record(entry) if record::is_commit(entry.kind) => {
-                blocks = record::front(&entry.payload, entry.position)?
+            Found::Record(entry) if journal_records::is_commit(entry.kind) => {
+                blocks = journal_records::front(&entry.payload, entry.position)?
             }
             Found::Record(_) | Found::Torn(_) => {}
         }

@@ -3,10 +3,10 @@
 use super::error::ToolError;
 use super::pages::Pages;
 use super::{Progress, Stage, store_folder, survey, tell};
-use crate::apply::next_epoch;
-use crate::base::Shelf;
 use crate::error::LedgerError;
-use crate::record::{self, CommitRecord, read_body};
+use crate::journal_records::{self, CommitRecord, read_body};
+use crate::snapshot::Shelf;
+use crate::state_and_index_updates::next_epoch;
 use crate::store::{SledStore, Store, Table};
 use quorate_journal::{Found, Survey};
 use quorate_types::codec::decode;
@@ -112,12 +112,12 @@ fn journal(stats: &mut Stats, survey: &mut Survey, progress: &mut dyn Progress) 
         };
         let bytes = entry.payload.len() as u64;
         match entry.kind {
-            record::BODY => stats.body_bytes += bytes,
-            record::CHANGES => stats.commit_bytes += bytes,
-            kind => match record::decode_commit(kind, &entry.payload) {
+            journal_records::BODY => stats.body_bytes += bytes,
+            journal_records::CHANGES => stats.commit_bytes += bytes,
+            kind => match journal_records::decode_commit(kind, &entry.payload) {
                 // Pruned, in a segment that stays.
-                Ok(found) if record::is_commit(kind) && found.commit.height <= stats.height => {}
-                Ok(found) if record::is_commit(kind) => {
+                Ok(found) if journal_records::is_commit(kind) && found.commit.height <= stats.height => {}
+                Ok(found) if journal_records::is_commit(kind) => {
                     stats.commit_bytes += bytes;
                     let body = found.commit.body;
                     places = Some((places.map_or(body, |(first, _)| first), body));

@@ -1,12 +1,12 @@
 //! Making an executed block final.
 
 use super::Ledger;
-use super::overlay::Overlay;
-use crate::apply::Commit;
+use super::speculative_execution::Overlay;
 use crate::error::LedgerError;
+use crate::journal_records::{CommitRef, append_commit, length};
 use crate::reader::CommittedBlock;
-use crate::record::{CommitRef, append_commit, length};
 use crate::shared::Publication;
+use crate::state_and_index_updates::Commit;
 use crate::store::Applied;
 use quorate_journal::Position;
 use quorate_types::block::Header;

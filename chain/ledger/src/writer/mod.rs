@@ -2,7 +2,7 @@
 //!
 //! | file | what |
 //! | --- | --- |
-//! | `overlay.rs` | execution beside the tip, by the parent's state |
+//! | `speculative_execution.rs` | execution beside the tip, by the parent's state |
 //! | `commit.rs` | what makes an executed block final |
 //! | `threads.rs` | the ledger's own threads, for what is written behind and for the scrub |
 //! | `open.rs` | opening: journal and store |
@@ -11,24 +11,23 @@ mod commit;
 #[cfg(feature = "mistakes")]
 mod mistakes;
 mod open;
-mod overlay;
+mod speculative_execution;
 mod threads;
 
 pub(super) use open::open_watched;
 pub use open::{OpenReport, Opened};
-pub use overlay::{ExecutedBlock, OVERLAYS_MAX};
+pub use speculative_execution::{ExecutedBlock, OVERLAYS_MAX};
 
 use crate::consumers::CloseOnDrop;
+use crate::data_directory;
 use crate::error::LedgerError;
-use crate::folder;
+use crate::journal_records;
 use crate::reader::Reader;
-use crate::record;
 use crate::scrub::Scrub;
 use crate::shared::Shared;
 use crate::store::cause;
 use crate::tip::Tip;
 use crate::write_behind::WriteBehind;
-use overlay::{Context, Overlays};
 use quorate_journal::{Journal, Position};
 use quorate_types::block::Block;
 use quorate_types::codec::encode;
@@ -36,6 +35,7 @@ use quorate_types::execution::Rules;
 use quorate_types::ids::{BlockHash, ChainId, Height, StateRoot};
 use quorate_types::parameters::{Parameters, WINDOW_MAX};
 use quorate_types::state::{StateError, Version};
+use speculative_execution::{Context, Overlays};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use threads::Threads;
@@ -127,11 +127,14 @@ impl Ledger {
             return Ok(*position);
         }
         // Before anything is in the folder that an older program would take for damage.
-        if block.transactions.iter().any(|transaction| transaction.readable_since() > folder::READABLE_BEFORE)
+        if block
+            .transactions
+            .iter()
+            .any(|transaction| transaction.readable_since() > data_directory::READABLE_BEFORE)
         {
-            self.shared.shelf.format.raise(folder::FORMAT_WITH_CHANGES)?;
+            self.shared.shelf.format.raise(data_directory::FORMAT_WITH_CHANGES)?;
         }
-        let position = self.journal.append(record::BODY, &encode(block))?;
+        let position = self.journal.append(journal_records::BODY, &encode(block))?;
         self.bodies.insert(hash, (block.header.height, position));
         Ok(position)
     }
@@ -159,7 +162,7 @@ impl Ledger {
     /// When the journal is damaged.
     pub fn body(&self, hash: BlockHash) -> Result<Option<Block>, LedgerError> {
         match self.bodies.get(&hash) {
-            Some((_, position)) => Ok(Some(record::read_body(&self.shared.journal, *position)?)),
+            Some((_, position)) => Ok(Some(journal_records::read_body(&self.shared.journal, *position)?)),
             None => Ok(self.reader.block_by_hash(hash)?.map(|committed| committed.block.clone())),
         }
     }
@@ -172,7 +175,7 @@ impl Ledger {
         let mut path = Vec::new();
         while hash != self.tip.block {
             let Some((_, position)) = self.bodies.get(&hash) else { return Ok(None) };
-            let block = record::read_body(&self.shared.journal, *position)?;
+            let block = journal_records::read_body(&self.shared.journal, *position)?;
             hash = block.header.parent;
             path.push(block);
         }

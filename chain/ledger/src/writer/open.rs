@@ -1,19 +1,19 @@
 //! Opening: one process a folder, one chain a folder, a store that is made again when it is damaged.
 
 use super::Ledger;
-use super::overlay::Context;
+use super::speculative_execution::Context;
 use super::threads::Threads;
-use crate::base::Shelf;
 use crate::consumers::{self, CloseOnDrop, Registry};
+use crate::data_directory::{self, journal_folder};
 use crate::error::{LedgerError, StoreError};
 use crate::executor::{BlockExecutor, NativeExecutor, WithExecutor};
-use crate::folder::{self, journal_folder};
+use crate::journal_records::read_body;
 use crate::options::{IndexLevel, LedgerOptions};
 use crate::reader::Reader;
-use crate::record::read_body;
 use crate::replay::{Replayed, Truth, Watch, catch_up, damaged, reindex};
 use crate::scrub::Scrub;
 use crate::shared::Shared;
+use crate::snapshot::Shelf;
 use crate::store::{SledStore, Store, Table, Unopened, cause, guarded};
 use crate::tip::Tip;
 use crate::write_behind::WriteBehind;
@@ -150,14 +150,14 @@ pub(crate) fn open_watched(
 ) -> Result<Opened, LedgerError> {
     let options = &setup.options;
     std::fs::create_dir_all(data).map_err(|source| io(data, source))?;
-    let claimed = folder::is_of(data, genesis.chain)?;
+    let claimed = data_directory::is_of(data, genesis.chain)?;
     let folder = data.join("state");
     let disk: Arc<dyn Disk> = Arc::new(FsDisk);
     // The journal's lock comes first: it guards the store too.
     let (journal, recovered) =
         Journal::open(Arc::clone(&disk), &journal_folder(data), owner(genesis), options.segments)?;
     if !claimed {
-        folder::claim(data, genesis.chain)?;
+        data_directory::claim(data, genesis.chain)?;
     }
     let shelf = Shelf::open(data, genesis)?;
     shelf.settle()?;

@@ -1,8 +1,8 @@
 //! Who gets in when the pool is full, and who gives way.
 
+use super::super::account_shares::Amount;
 use super::super::block_selection::{AGAIN_MAX, Chance, PASSED_MAX};
-use super::super::shares::Amount;
-use super::super::turns::Place;
+use super::super::round_robin::Place;
 use super::*;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;

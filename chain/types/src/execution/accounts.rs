@@ -1,8 +1,8 @@
 //! Instructions on organisations and accounts.
 
 use super::admins;
-use super::draft::{Draft, Outcome};
 use super::ensure;
+use super::pending_state::{Draft, Outcome};
 use super::permission::{Act, Case, Who, acting, is_chain_admin, living, may, may_organise, permitted};
 use super::quota::Limits;
 use crate::codec::{List, Text};

@@ -1,8 +1,8 @@
 //! The chain always has an admin, as long as one is known to be active. Version 2 of the rules keeps some of them in the state:
 //! all who have done something as such, or became one, until there are [`ADMINS_MAX`].
 
-use super::draft::{Draft, Outcome};
 use super::ensure;
+use super::pending_state::{Draft, Outcome};
 use super::permission::is_chain_admin;
 use crate::codec::List;
 use crate::ids::AccountId;

@@ -1,8 +1,8 @@
 //! Instructions on assets. What accounts hold of an asset always adds up to its supply.
 
 use super::accounts::make;
-use super::draft::{Draft, Outcome};
 use super::ensure;
+use super::pending_state::{Draft, Outcome};
 use super::permission::{Act, Who, acting, is_chain_admin, living, not_closed, permitted};
 use crate::ids::{AccountId, Amount, AssetId};
 use crate::instruction::DECIMALS_MAX;

@@ -1,7 +1,7 @@
 //! Instructions on data entries and documents.
 
-use super::draft::{Draft, Outcome};
 use super::ensure;
+use super::pending_state::{Draft, Outcome};
 use super::permission::{Act, Case, Who, acting, living, permitted};
 use crate::codec::Bytes;
 use crate::ids::{AccountId, Digest};

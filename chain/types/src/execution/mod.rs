@@ -15,32 +15,32 @@
 
 mod accounts;
 mod admins;
-mod admission;
 mod assets;
+#[cfg(feature = "random")]
+mod block_validation;
 mod data;
-mod decisions;
-mod draft;
+mod dispatch;
 pub mod fixture;
-mod instructions;
+mod governance_proposals;
 mod parameter_bounds;
+mod pending_state;
 mod permission;
 mod policy;
+mod protocol_versions;
 mod quota;
-mod rules;
 mod switches;
-#[cfg(feature = "random")]
-mod validity;
-mod writes;
+mod transaction_validation;
+mod write_accounting;
 
-pub use admission::{Admission, InvalidTransaction, check_form};
+#[cfg(feature = "random")]
+pub use block_validation::{BlockError, Parent, validate_block};
 pub use parameter_bounds::{AHEAD_MS_MAX, REFILL_SECONDS_MAX, STATUS_MS_MIN, TIMEOUT_CAP_MS_MIN};
 pub use permission::{Act, RIGHTS, Right, Who};
 pub use policy::{check_policy, earliest_block_time};
+pub use protocol_versions::{Costs, RULES_LATEST, Rules, check_parameters};
 pub use quota::{TRANSACTION_WORK, TRANSACTION_WORK_MAX, WITNESS_WORK, instruction_work, work, work_left};
-pub use rules::{Costs, RULES_LATEST, Rules, check_parameters};
-#[cfg(feature = "random")]
-pub use validity::{BlockError, Parent, validate_block};
-pub use writes::{EXCESS_MAX, WRITTEN_PER_BYTE, excess};
+pub use transaction_validation::{Admission, InvalidTransaction, check_form};
+pub use write_accounting::{EXCESS_MAX, WRITTEN_PER_BYTE, excess};
 
 use crate::block::Block;
 use crate::codec::List;
@@ -49,8 +49,8 @@ use crate::parameters::Parameters;
 use crate::receipt::{ExecutionError, Receipt, ReceiptStatus};
 use crate::state::{Changes, StateError, StateReader};
 use crate::transaction::Transaction;
-use draft::{Draft, Outcome, Stop};
-use instructions::execute_step;
+use dispatch::execute_step;
+use pending_state::{Draft, Outcome, Stop};
 
 /// The output of executing a block.
 #[derive(Debug)]
@@ -108,7 +108,7 @@ fn payer<R: StateReader>(draft: &Draft<'_, R>, transaction: &Transaction) -> Res
     let body = transaction.body();
     let Some(sponsor) = body.sponsor else { return Ok(body.account) };
     let looks = draft.rules.switches().recheck_sponsor && draft.authority_changed;
-    let pays = !looks || admission::may_still_act(draft, transaction, sponsor)?;
+    let pays = !looks || transaction_validation::may_still_act(draft, transaction, sponsor)?;
     Ok(if pays { sponsor } else { body.account })
 }
 
@@ -124,7 +124,7 @@ fn lost_authority<R: StateReader>(
     let switches = draft.rules.switches();
     let sponsor = body.sponsor.filter(|_| switches.recheck_sponsor);
     for id in [body.account].into_iter().chain(body.parties()).chain(sponsor) {
-        if !admission::may_still_act(draft, transaction, id)? {
+        if !transaction_validation::may_still_act(draft, transaction, id)? {
             let first = body.instructions.iter().position(|step| body.actor(step) == id);
             return Ok(Some(first.filter(|_| switches.blame_unauthorised_step).unwrap_or(0)));
         }
@@ -159,7 +159,7 @@ fn begin_step<R: StateReader>(draft: &mut Draft<'_, R>, actor: AccountId, accoun
     let switches = draft.rules.switches();
     if switches.recheck_actor_before_each_step
         && draft.authority_changed
-        && !admission::is_active(draft, actor)?
+        && !transaction_validation::is_active(draft, actor)?
     {
         return Err(ExecutionError::Unauthorised.into());
     }

@@ -3,7 +3,7 @@
 //! These are not consensus rules, because committed blocks must replay unchanged. The commands, the mempool and the primary
 //! enforce them, and a block that violates them is still valid.
 
-use super::rules::{RULES_LATEST, check_parameters};
+use super::protocol_versions::{RULES_LATEST, check_parameters};
 use crate::parameters::{ParameterError, Parameters};
 use crate::validator::PRESENCE_MS;
 

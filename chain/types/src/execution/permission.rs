@@ -5,8 +5,8 @@
 //! them.
 
 use super::admins;
-use super::draft::{Draft, Outcome};
 use super::ensure;
+use super::pending_state::{Draft, Outcome};
 use crate::ids::{AccountId, OrganisationId};
 use crate::receipt::ExecutionError;
 use crate::state::{Account, AccountStatus, Roles, Standing, StateReader};

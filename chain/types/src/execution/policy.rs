@@ -3,7 +3,7 @@
 //! A block that violates them is still valid, because committed blocks must replay unchanged and older primaries do not know
 //! these limits.
 
-use super::admission::InvalidTransaction;
+use super::transaction_validation::InvalidTransaction;
 use crate::decision::{Decision, DecisionError};
 use crate::ids::TimestampMs;
 use crate::parameters::Parameters;

@@ -6,7 +6,7 @@
 
 pub use crate::limits::TRANSACTION_WORK_MAX;
 
-use super::rules::{CARD_SIGNATURES, decision_work};
+use super::protocol_versions::{CARD_SIGNATURES, decision_work};
 
 use crate::ids::TimestampMs;
 use crate::instruction::{INSTRUCTIONS_MAX, Instruction};

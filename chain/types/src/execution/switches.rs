@@ -2,7 +2,7 @@
 //!
 //! Execution code tests a switch and never compares version numbers. To change behaviour in a new version, add a switch
 //! that is off in every released table. A released table never changes, because old blocks are executed by it for ever
-//! (R51). Costs are in `rules.rs`, and the consensus core has the lower bound on a block's time (R6).
+//! (R51). Costs are in `protocol_versions.rs`, and the consensus core has the lower bound on a block's time (R6).
 
 /// The behaviour that one protocol version turns on.
 ///

@@ -83,17 +83,17 @@ mod attestation;
 mod epoch_end;
 mod fork;
 mod hexed;
-mod light;
-mod pin;
+mod light_client;
 mod state;
+mod trusted_checkpoint;
 
 pub use attestation::{Attestation, SignedAttestation};
 pub use epoch_end::EpochEnd;
 pub use fork::{Fork, Forked};
 pub use hexed::Hexed;
-pub use light::LightClient;
-pub use pin::{ParsePinError, Pin};
+pub use light_client::LightClient;
 pub use state::ProvenState;
+pub use trusted_checkpoint::{ParsePinError, Pin};
 
 use crate::block::{BLOCK_TRANSACTIONS_MAX, transactions_root};
 use crate::certificate::{CertificateError, CertifiedHeader};

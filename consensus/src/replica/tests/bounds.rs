@@ -4,7 +4,7 @@ use super::fixture::*;
 use crate::message::Unsigned;
 use crate::replica::blocks::Blocks;
 use crate::replica::epochs::PEERS_MAX;
-use crate::replica::sync::HELP_BYTES_MAX;
+use crate::replica::retransmission::HELP_BYTES_MAX;
 use crate::replica::{AHEAD_MAX, DECIDED_MAX, Effect, Input, Peer, RECENT_MAX, Replica, blocks};
 use crate::time::Time;
 use crate::{DurableState, Outgoing, SealedBlock};

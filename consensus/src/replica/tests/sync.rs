@@ -3,7 +3,7 @@
 use super::fixture::*;
 use crate::Unsigned;
 use crate::record::Record;
-use crate::replica::sync::Help;
+use crate::replica::retransmission::Help;
 use crate::replica::{Effect, Input};
 use crate::{Outgoing, message::Message};
 use quorate_types::{Height, ValidatorIndex};

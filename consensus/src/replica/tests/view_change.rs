@@ -4,7 +4,7 @@ use super::fixture::*;
 use crate::Evidence;
 use crate::message::{AskCounter, Message};
 use crate::record::{Record, ViewChangeRecord};
-use crate::replica::asks::Asks;
+use crate::replica::view_change_requests::Asks;
 use crate::replica::{Effect, Input, Phase};
 use crate::{Outgoing, Unsigned};
 use quorate_types::{CommitCertificate, PreparedCertificate, ValidatorIndex, View};

@@ -2,12 +2,12 @@
 //! the journal only grows above it. What does not prove itself is not handed on.
 
 use super::{Backup, BackupError, MAGIC, refused};
-use crate::base::{Base, Shelf};
+use crate::data_directory::{self, journal_folder};
 use crate::error::LedgerError;
-use crate::folder::{self, journal_folder};
-use crate::record::{self, CommitRecord, front, read_body};
+use crate::journal_records::{self, CommitRecord, front, read_body};
+use crate::snapshot::{Base, Shelf};
 use crate::tip::Tip;
-use crate::tools::link::{Link, Proof};
+use crate::tools::chain_checks::{Link, Proof};
 use crate::tools::{ArchiveWriter, ArchivedBlock, Progress, Stage, ToolError, tell};
 use crate::transfer::Proving;
 use quorate_journal::{self as journal, Entry, FsDisk, Owner, Position, Survey};
@@ -32,7 +32,7 @@ pub fn create_backup(
     progress: &mut dyn Progress,
 ) -> Result<Backup, BackupError> {
     let (chain, folder) = (genesis.chain, journal_folder(data));
-    if !folder::is_of(data, chain)? || !folder.is_dir() {
+    if !data_directory::is_of(data, chain)? || !folder.is_dir() {
         return Err(ToolError::NoLedger(data.to_owned()).into());
     }
     let shelf = Shelf::open(data, genesis)?;
@@ -97,8 +97,9 @@ fn commits(
     journal: &journal::Reader,
     from: Position,
 ) -> impl Iterator<Item = Result<(Height, Entry), LedgerError>> {
-    let commits =
-        journal.scan(from).filter(|entry| entry.as_ref().map_or(true, |entry| record::is_commit(entry.kind)));
+    let commits = journal
+        .scan(from)
+        .filter(|entry| entry.as_ref().map_or(true, |entry| journal_records::is_commit(entry.kind)));
     commits.map(|entry| {
         let entry = entry?;
         Ok((front(&entry.payload, entry.position)?, entry))
@@ -122,7 +123,7 @@ fn proven(
     chain: ChainId,
     tip: &mut Tip,
 ) -> Result<ArchivedBlock, BackupError> {
-    let commit = record::decode_commit(entry.kind, &entry.payload).map_err(refused)?.commit;
+    let commit = journal_records::decode_commit(entry.kind, &entry.payload).map_err(refused)?.commit;
     let block = read_body(journal, commit.body)?;
     let link = Link::tip(tip);
     *tip = tip.after(&block.header, &commit.as_ref());

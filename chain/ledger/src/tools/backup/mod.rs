@@ -19,8 +19,8 @@ pub(super) use restore::plant;
 pub use restore::{restore_backup, restore_backup_with_executor};
 
 use super::error::ToolError;
-use crate::base::BaseId;
 use crate::error::LedgerError;
+use crate::snapshot::BaseId;
 use quorate_types::{Epoch, Height, TimestampMs};
 
 const MAGIC: [u8; 8] = *b"QRTBACK1";

@@ -1,11 +1,11 @@
 //! A backup into an empty data folder: the base is proven as one from peers is, the blocks are executed as an archive's are.
 
 use super::{Backup, BackupError, MAGIC, refused};
-use crate::base::{BaseId, Shelf};
+use crate::data_directory::{self, journal_folder};
 use crate::error::LedgerError;
 use crate::executor::{BlockExecutor, NativeExecutor};
-use crate::folder::{self, journal_folder};
 use crate::options::LedgerOptions;
+use crate::snapshot::{BaseId, Shelf};
 use crate::tools::{Progress, Stage, ToolError, import, tell};
 use crate::transfer::{Ask, Proving, Taking};
 use crate::writer::open_watched;
@@ -121,7 +121,7 @@ pub(in crate::tools) fn plant(
     let journal = journal_folder(data);
     std::fs::create_dir_all(&journal)
         .map_err(|source| ToolError::from(LedgerError::Io { path: journal, source }))?;
-    folder::claim(data, genesis.chain)?;
+    data_directory::claim(data, genesis.chain)?;
     let (shelf, pace) = (Shelf::open(data, genesis)?, &mut || ControlFlow::Continue(()));
     let mut proving = Proving::new(&shelf, id, None);
     while let Some(ask) = proving.wants() {

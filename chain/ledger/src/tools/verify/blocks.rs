@@ -4,12 +4,12 @@ use super::execute::Execution;
 use super::findings::{Findings, Part};
 use super::store::StoreCheck;
 use super::{ToolError, VerifyOptions};
-use crate::apply::next_epoch;
-use crate::base::Shelf;
 use crate::executor::WithExecutor;
-use crate::record::{self, CommitRecord, LongCommit, read_body};
+use crate::journal_records::{self, CommitRecord, LongCommit, read_body};
+use crate::snapshot::Shelf;
+use crate::state_and_index_updates::next_epoch;
 use crate::tip::Tip;
-use crate::tools::link::{Link, Proof};
+use crate::tools::chain_checks::{Link, Proof};
 use borsh::BorshDeserialize;
 use quorate_journal::{self as journal, Entry, Position, Survey};
 use quorate_types::block::{Block, Header};
@@ -129,7 +129,7 @@ impl Blocks {
         let place = || format!("{} at byte {}", survey.path(entry.position).display(), entry.position.offset);
         let next = self.next_height();
         match entry.kind {
-            record::BODY => match Header::deserialize(&mut entry.payload.as_slice()) {
+            journal_records::BODY => match Header::deserialize(&mut entry.payload.as_slice()) {
                 Ok(header) if header.height < self.first => {}
                 Ok(header) => {
                     self.bodies.insert(entry.position, header.height);
@@ -141,21 +141,23 @@ impl Blocks {
                 ),
             },
             // Of the commit behind them, or of one that a crash kept from being written.
-            record::CHANGES => {}
-            kind if record::is_commit(kind) => match record::decode_commit(kind, &entry.payload) {
-                Ok(found) if found.commit.height < self.first => {}
-                Ok(found) => {
-                    self.commit(&found.commit, entry.position, &place(), store, findings)?;
-                    if self.tip() == found.commit.height {
-                        self.others(&found, &place(), store, findings);
+            journal_records::CHANGES => {}
+            kind if journal_records::is_commit(kind) => {
+                match journal_records::decode_commit(kind, &entry.payload) {
+                    Ok(found) if found.commit.height < self.first => {}
+                    Ok(found) => {
+                        self.commit(&found.commit, entry.position, &place(), store, findings)?;
+                        if self.tip() == found.commit.height {
+                            self.others(&found, &place(), store, findings);
+                        }
                     }
+                    Err(_) => findings.add(
+                        Part::Journal,
+                        Some(next),
+                        format!("{}: cannot decode the commit record", place()),
+                    ),
                 }
-                Err(_) => findings.add(
-                    Part::Journal,
-                    Some(next),
-                    format!("{}: cannot decode the commit record", place()),
-                ),
-            },
+            }
             kind => {
                 findings.add(
                     Part::Journal,

@@ -1,11 +1,11 @@
 //! Every block once more, in a ledger of its own: what a new member would get.
 
 use super::ToolError;
-use crate::base::Shelf;
 use crate::error::LedgerError;
 use crate::executor::{BlockExecutor, WithExecutor};
+use crate::journal_records::CommitRecord;
 use crate::options::LedgerOptions;
-use crate::record::CommitRecord;
+use crate::snapshot::Shelf;
 use crate::tools::backup::{BackupError, plant};
 use crate::writer::Opened;
 use quorate_types::block::Block;

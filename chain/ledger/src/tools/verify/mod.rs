@@ -12,12 +12,12 @@
 //! | `blocks.rs` | the chain of blocks in the journal |
 //! | `execute.rs` | every block once more, in a folder of its own |
 //! | `store.rs` | state and indexes against the journal |
-//! | `runs.rs` | the same for the indexes whose entries are set once |
+//! | `index_runs.rs` | the same for the indexes whose entries are set once |
 
 mod blocks;
 mod execute;
 mod findings;
-mod runs;
+mod index_runs;
 mod store;
 
 pub use findings::{DAMAGE_LISTED_MAX, Damage, Findings, Part, Remedy};
@@ -25,9 +25,9 @@ pub use store::StateVerdict;
 
 use super::error::ToolError;
 use super::{Progress, Stage, pages, store_folder, survey, survey_on, tell};
-use crate::base::Shelf;
 use crate::error::StoreError;
 use crate::executor::{BlockExecutor, NativeExecutor, WithExecutor};
+use crate::snapshot::Shelf;
 use crate::store::{SledStore, Store};
 use blocks::Blocks;
 use quorate_journal::{Disk, Found, Survey, TornTail};

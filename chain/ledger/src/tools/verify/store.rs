@@ -1,12 +1,12 @@
 //! State and indexes against what the journal says they must be.
 
 use super::findings::{Findings, Part};
+use super::index_runs::RunCheck;
 use super::pages::Pages;
-use super::runs::RunCheck;
 use super::{Progress, Stage, ToolError, tell};
-use crate::apply::{Commit, EpochStart, index_entries, run_entries, state_value_hash};
 use crate::error::StoreError;
-use crate::record::CommitRecord;
+use crate::journal_records::CommitRecord;
+use crate::state_and_index_updates::{Commit, EpochStart, index_entries, run_entries, state_value_hash};
 use crate::store::{Applied, Store, Table, guarded};
 use quorate_journal::Position;
 use quorate_types::block::Block;

@@ -2,7 +2,7 @@
 //! one block does what its transactions do in blocks of their own.
 
 use super::fixture::check_state;
-use super::writes::written_at_most;
+use super::write_accounting::written_at_most;
 use super::*;
 use crate::codec::{Text, encode};
 use crate::receipt::accounts_of;

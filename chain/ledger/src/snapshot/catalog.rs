@@ -1,0 +1,377 @@
+//! The bases that count, the ends of epochs, and the first block that is kept. Anybody reads; one thread writes.
+
+use super::file::BaseFile;
+use super::files::{Folder, Kind, Pace};
+use super::manifest_file::{BaseId, End, Note, ends_digest};
+use super::status::{BaseStatus, Task, Work};
+use crate::data_directory::{FORMAT_PRUNED, FolderFormat};
+use crate::error::LedgerError;
+use crate::locks::{Mutex, Rank};
+use crate::tip::Tip;
+use quorate_journal::Disk;
+use quorate_types::genesis::GenesisState;
+use quorate_types::mistakes::Mistake;
+use quorate_types::{ChainId, Epoch, Height, ValidatorSet};
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, OnceLock};
+use std::time::{Duration, Instant};
+
+/// Bases that are kept.
+const KEPT: usize = 2;
+/// Between two lines of progress in the log.
+const TELL_EVERY: Duration = Duration::from_secs(5);
+
+/// A base that was read back once.
+#[derive(Debug)]
+pub(crate) struct Base {
+    pub(crate) id: BaseId,
+    pub(crate) note: Note,
+    damage: OnceLock<String>,
+}
+
+impl Base {
+    fn new(id: BaseId, note: Note) -> Arc<Self> {
+        Arc::new(Self { id, note, damage: OnceLock::new() })
+    }
+
+    pub(crate) fn is_good(&self) -> bool {
+        self.damage.get().is_none()
+    }
+
+    /// Remembers it if reading has found damage.
+    pub(crate) fn judge<T>(&self, read: Result<T, LedgerError>) -> Result<T, LedgerError> {
+        if let Err(LedgerError::Damaged { what, .. }) = &read
+            && self.damage.set(what.clone()).is_ok()
+        {
+            tracing::error!(height = self.id.height.0, what, "a state snapshot is damaged");
+        }
+        read
+    }
+}
+
+/// A ledger's bases. They can be read and mended without its journal and store.
+#[derive(Debug)]
+pub struct Shelf {
+    pub(crate) folder: Folder,
+    pub(crate) format: FolderFormat,
+    pub(crate) first_validators: ValidatorSet,
+    first: AtomicU64,
+    bases: Mutex<BTreeMap<Height, Arc<Base>>>,
+    /// But for the bases.
+    shown: Mutex<BaseStatus>,
+}
+
+impl Shelf {
+    /// That of the journal in a folder of any disk.
+    ///
+    /// # Errors
+    /// Those of the disk. What is damaged is left out.
+    pub fn open_with(
+        disk: Arc<dyn Disk>,
+        journal: &Path,
+        genesis: &GenesisState,
+    ) -> Result<Self, LedgerError> {
+        let folder = Folder::new(disk, journal, genesis.chain);
+        let first = folder.list(Kind::First)?.pop().unwrap_or_default().max(1);
+        let mut bases = BTreeMap::new();
+        // From a lower one no blocks lead to the tip.
+        for height in folder.list(Kind::Note)?.into_iter().filter(|height| *height >= first - 1) {
+            if let Some((id, note)) = folder.read(Kind::Note, height)? {
+                bases.insert(Height(height), Base::new(id, note));
+            }
+        }
+        Ok(Self {
+            folder,
+            format: FolderFormat::default(),
+            first_validators: genesis.validators.clone(),
+            first: AtomicU64::new(first),
+            bases: Mutex::new(Rank::Bases, bases),
+            shown: Mutex::new(Rank::Bases, BaseStatus::default()),
+        })
+    }
+
+    /// That of a node's data folder. Whoever changes it holds the journal's lock.
+    ///
+    /// # Errors
+    /// As [`Self::open_with`]; when the folder is of another chain or format.
+    pub fn open(data: &Path, genesis: &GenesisState) -> Result<Self, LedgerError> {
+        let (disk, format) = (Arc::new(quorate_journal::FsDisk), FolderFormat::of(data, genesis.chain)?);
+        Ok(Self { format, ..Self::open_with(disk, &crate::data_directory::journal_folder(data), genesis)? })
+    }
+
+    /// Makes durable what a process that was killed had only written, before anything stands on it.
+    pub(crate) fn settle(&self) -> Result<(), LedgerError> {
+        for base in self.bases() {
+            self.folder.keep(Kind::Note, base.id.height.0, &(base.id, base.note.clone()))?;
+            self.folder.sync()?;
+        }
+        if self.is_pruned() { self.format.raise(FORMAT_PRUNED) } else { Ok(()) }
+    }
+
+    pub(crate) const fn chain(&self) -> ChainId {
+        self.folder.chain
+    }
+
+    /// No block below this height is kept.
+    #[must_use]
+    pub fn first(&self) -> Height {
+        Height(self.first.load(Ordering::SeqCst))
+    }
+
+    /// Whether the first blocks are gone, so that the state cannot be made from genesis.
+    #[must_use]
+    pub fn is_pruned(&self) -> bool {
+        self.first() > Height(1)
+    }
+
+    /// Whether there is nothing to make the state from, for all that is known: a base must come from others.
+    #[must_use]
+    pub fn is_bare(&self) -> bool {
+        self.is_pruned() && self.good().is_empty()
+    }
+
+    pub(crate) fn no_base(&self) -> LedgerError {
+        let what = "cannot rebuild the state, because earlier blocks are pruned and no state snapshot is intact. \
+             Start the node to fetch a snapshot from its peers. If it has no peers, use `quorate backup \
+             restore`";
+        LedgerError::Damaged { height: self.first(), what: what.into() }
+    }
+
+    /// Ascending.
+    pub(crate) fn bases(&self) -> Vec<Arc<Base>> {
+        self.bases.lock().values().cloned().collect()
+    }
+
+    /// Those that nothing is known against, ascending.
+    pub(crate) fn good(&self) -> Vec<Arc<Base>> {
+        self.bases().into_iter().filter(|base| base.is_good()).collect()
+    }
+
+    pub(crate) fn at(&self, height: Height) -> Option<Arc<Base>> {
+        self.bases.lock().get(&height).cloned()
+    }
+
+    fn missing(&self, height: Height, kind: Kind, number: u64) -> LedgerError {
+        let what = format!("{} is damaged or missing", self.folder.path(kind, number).display());
+        LedgerError::Damaged { height, what }
+    }
+
+    pub(crate) fn file(&self, Base { id, note, .. }: &Base) -> Result<BaseFile, LedgerError> {
+        let file = self.folder.open(Kind::Base, id.height.0)?;
+        let file = file.ok_or_else(|| self.missing(id.height, Kind::Base, id.height.0))?;
+        Ok(BaseFile { file, chain: self.chain(), id: *id, root: note.certified.result.state_root })
+    }
+
+    pub(crate) fn end(&self, epoch: Epoch) -> Result<Option<End>, LedgerError> {
+        self.folder.read(Kind::End, epoch.0)
+    }
+
+    /// The end of an epoch that is over at a base. Without it no base above it is whole.
+    pub(crate) fn needed_end(&self, epoch: Epoch) -> Result<End, LedgerError> {
+        let end = self.end(epoch)?.ok_or_else(|| self.missing(self.first(), Kind::End, epoch.0));
+        self.bases().iter().filter(|base| base.id.epoch > epoch).fold(end, |end, base| base.judge(end))
+    }
+
+    /// The ends of all epochs before a base, if they and its note are on the disk.
+    pub(crate) fn ends(&self, id: &BaseId) -> Result<Vec<End>, LedgerError> {
+        let ends: Vec<_> =
+            (0..id.epoch.0).map(|epoch| self.needed_end(Epoch(epoch))).collect::<Result<_, _>>()?;
+        let noted = self.folder.read::<(BaseId, Note)>(Kind::Note, id.height.0)?;
+        let is_whole = noted.is_some() && ends_digest(&ends) == id.ends;
+        if is_whole { Ok(ends) } else { Err(self.missing(id.height, Kind::Note, id.height.0)) }
+    }
+
+    /// The last epoch up to a height's whose beginning has a file here, and its validators.
+    ///
+    /// # Errors
+    /// When the system refuses something.
+    pub fn validators_at(&self, height: Height) -> Result<(Epoch, ValidatorSet), LedgerError> {
+        for epoch in self.folder.list(Kind::End)?.into_iter().rev().map(Epoch) {
+            if let Some((_, set)) = self.end(epoch)?.filter(|(last, _)| last.header.height < height) {
+                return Ok((epoch.next(), set));
+            }
+        }
+        Ok((Epoch::ZERO, self.first_validators.clone()))
+    }
+
+    /// The ledger's tip at a base.
+    pub(crate) fn tip(&self, Base { id, note, .. }: &Base) -> Result<Tip, LedgerError> {
+        let header = &note.certified.header;
+        let validators = match id.epoch {
+            Epoch::ZERO => self.first_validators.clone(),
+            epoch => self.needed_end(epoch.previous())?.1,
+        };
+        Ok(Tip {
+            height: id.height,
+            block: header.hash(),
+            timestamp_ms: header.timestamp_ms,
+            result: note.certified.result,
+            certificate: Some(note.certified.commit.clone()),
+            ends_epoch: header.epoch != id.epoch,
+            epoch: id.epoch,
+            validators: Arc::new(validators),
+        })
+    }
+
+    /// Reads all of a base.
+    pub(crate) fn read(&self, base: &Base, pace: Pace<'_>) -> Result<(), LedgerError> {
+        base.judge(self.ends(&base.id).and_then(|_| self.file(base)?.check(drop, pace)))
+    }
+
+    /// Reads all bases; [`Self::status`] then says what is damaged.
+    ///
+    /// # Errors
+    /// When the system refuses something, or `pace` ends it.
+    pub fn check(&self, pace: Pace<'_>) -> Result<(), LedgerError> {
+        for base in self.good() {
+            match self.read(&base, pace) {
+                Err(error) if base.is_good() => return Err(error),
+                _ => {}
+            }
+        }
+        Ok(())
+    }
+
+    /// R56: a base counts once it is durable and read back, with the ends of epochs before it.
+    pub(crate) fn add(
+        &self,
+        file: &BaseFile,
+        note: Note,
+        ends: &[End],
+        pace: Pace<'_>,
+    ) -> Result<(), LedgerError> {
+        let id = file.id;
+        if !Mistake::PruneBeforeReadBack.is_made() {
+            let working = self.begin(Task::Checking, id.height, id.bytes);
+            file.check(|bytes| working.advance(bytes), pace)?;
+        }
+        for (epoch, end) in (0..).zip(ends) {
+            // A transfer that was given up may have left one of another chain of validators.
+            if self.end(Epoch(epoch))?.is_some_and(|(last, _)| last.header != end.0.header) {
+                self.folder.remove(Kind::End, epoch)?;
+            }
+            self.folder.keep(Kind::End, epoch, end)?;
+        }
+        self.folder.sync()?;
+        self.folder.keep(Kind::Note, id.height.0, &(id, note.clone()))?;
+        self.folder.sync()?;
+        self.ends(&id)?;
+        self.bases.lock().insert(id.height, Base::new(id, note));
+        // Another one may have lacked nothing but an epoch's end.
+        for other in self.bases().iter().filter(|other| !other.is_good()) {
+            if self.read(other, pace).is_ok() {
+                self.bases.lock().insert(other.id.height, Base::new(other.id, other.note.clone()));
+            }
+        }
+        Ok(())
+    }
+
+    /// Removes the bases below the last two good ones that the ledger has come to.
+    pub(crate) fn trim(&self, tip: Height) -> Result<(), LedgerError> {
+        let older = self.good().iter().rev().map(|base| base.id.height).filter(|at| *at <= tip).nth(KEPT - 1);
+        self.remove_below(older.unwrap_or_default())
+    }
+
+    fn remove_below(&self, height: Height) -> Result<(), LedgerError> {
+        self.bases()
+            .iter()
+            .filter(|base| base.id.height < height)
+            .try_for_each(|base| self.remove(base.id.height))
+    }
+
+    pub(crate) fn remove(&self, height: Height) -> Result<(), LedgerError> {
+        if self.bases.lock().remove(&height).is_some() {
+            self.folder.remove(Kind::Note, height.0)?;
+            self.folder.sync()?;
+            self.folder.remove(Kind::Base, height.0)?;
+        }
+        Ok(())
+    }
+
+    /// Removes what work that never came to its end has left, but for a base that is to be gone on with.
+    pub(crate) fn sweep(&self, begun: Option<Height>) -> Result<(), LedgerError> {
+        for kind in [Kind::Sort, Kind::Note, Kind::Base] {
+            for height in self.folder.list(kind)?.into_iter().map(Height) {
+                let is_used = self.at(height).is_some() || (kind == Kind::Base && begun == Some(height));
+                if kind == Kind::Sort || !is_used {
+                    self.folder.remove(kind, height.0)?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// From now on, and after any crash, the blocks below a height count as gone. Older programs would take that for damage.
+    pub(crate) fn keep_from(&self, first: Height) -> Result<(), LedgerError> {
+        if first <= self.first() {
+            return Ok(());
+        }
+        self.format.raise(FORMAT_PRUNED)?;
+        self.folder.create(Kind::First, first.0, 0)?.sync()?;
+        self.folder.sync()?;
+        self.first.store(first.0, Ordering::SeqCst);
+        let mut lower = self.folder.list(Kind::First)?.into_iter().filter(|height| *height < first.0);
+        lower.try_for_each(|height| self.folder.remove(Kind::First, height))?;
+        self.remove_below(first.previous())
+    }
+
+    /// The bases, and what is done with them.
+    #[must_use]
+    pub fn status(&self) -> BaseStatus {
+        let bases = self.bases().iter().map(|base| (base.id, base.damage.get().cloned())).collect();
+        BaseStatus { bases, ..self.shown.lock().clone() }
+    }
+
+    /// Says why what is due cannot be done, or that it can; the log hears each reason once.
+    pub fn wait(&self, why: Option<String>) {
+        let mut shown = self.shown.lock();
+        if let Some(why) = why.as_ref().filter(|_| shown.waits != why) {
+            tracing::warn!(why, "work on state snapshots is delayed");
+        }
+        shown.waits = why;
+    }
+
+    pub(crate) fn blame(&self, blamed: BTreeMap<String, String>) {
+        self.shown.lock().blamed = blamed;
+    }
+
+    /// Shows long work, until the answer is dropped.
+    pub(crate) fn begin(&self, task: Task, height: Height, total: u64) -> Working<'_> {
+        let now = Instant::now();
+        self.shown.lock().work = Some(Work { task, height, done: 0, total, began: now, told: now });
+        tracing::info!(height = height.0, bytes = total, "{} a state snapshot", task.name());
+        Working(self)
+    }
+}
+
+/// Long work that is shown.
+#[derive(Debug)]
+pub(crate) struct Working<'a>(&'a Shelf);
+
+impl Working<'_> {
+    pub(crate) fn advance(&self, bytes: u64) {
+        let mut shown = self.0.shown.lock();
+        let Some(work) = &mut shown.work else { return };
+        work.done = work.total.min(work.done + bytes);
+        if work.told.elapsed() >= TELL_EVERY {
+            work.told = Instant::now();
+            tracing::info!(
+                height = work.height.0,
+                bytes = work.done,
+                of = work.total,
+                bytes_per_s = work.rate(),
+                seconds_left = work.left().map(|left| left.as_secs()),
+                "{} a state snapshot",
+                work.task.name()
+            );
+        }
+    }
+}
+
+impl Drop for Working<'_> {
+    fn drop(&mut self) {
+        self.0.shown.lock().work = None;
+    }
+}

@@ -1,0 +1,102 @@
+//! A base's file, the same bytes on every node. Whatever is read of it is checked.
+//!
+//! ```text
+//! | magic (8) | chain id (32) | height (8) | ranges | rows, 77 bytes each | number of rows (4) |
+//! ```
+
+use super::files::{File, Pace, rest};
+use super::manifest_file::BaseId;
+use super::range::{Item, RANGE_BYTES_MAX, Row};
+use super::table::{HEAD_BYTES, check_table};
+use crate::error::LedgerError;
+use quorate_types::codec::{decode, encode};
+use quorate_types::{ChainId, StateRoot};
+use std::fmt::Display;
+
+const MAGIC: [u8; 8] = *b"QRTBASE1";
+const ROW_BYTES: usize = 77;
+
+fn row_at(id: &BaseId, index: u32) -> u64 {
+    HEAD_BYTES + id.bytes + u64::from(index) * ROW_BYTES as u64
+}
+
+/// The length of a base's file.
+pub(crate) fn file_bytes(id: &BaseId) -> u64 {
+    row_at(id, id.ranges) + size_of::<u32>() as u64
+}
+
+/// A file, and what it is said to be.
+#[derive(Debug)]
+pub(crate) struct BaseFile {
+    pub(crate) file: File,
+    pub(crate) chain: ChainId,
+    pub(crate) id: BaseId,
+    pub(crate) root: StateRoot,
+}
+
+impl BaseFile {
+    fn head(&self) -> Vec<u8> {
+        encode(&(MAGIC, self.chain, self.id.height))
+    }
+
+    fn damaged(&self, what: impl Display) -> LedgerError {
+        LedgerError::Damaged { height: self.id.height, what: format!("{}: {what}", self.file.path.display()) }
+    }
+
+    /// A sector that cannot be read is damage like any other.
+    fn read(&self, offset: u64, length: usize) -> Result<Vec<u8>, LedgerError> {
+        self.file.read(offset, length).map_err(|error| match &error {
+            LedgerError::Io { source, .. } if error.lack().is_none() => self.damaged(source),
+            _ => error,
+        })
+    }
+
+    /// Writes what stands around the ranges, and makes all of it durable.
+    pub(crate) fn close(&mut self, rows: &[Row]) -> Result<(), LedgerError> {
+        let table: Vec<_> = rows.iter().flat_map(encode).chain(self.id.ranges.to_le_bytes()).collect();
+        self.file.write(0, &self.head())?;
+        self.file.write(row_at(&self.id, 0), &table)?;
+        self.file.sync()
+    }
+
+    pub(crate) fn table(&self) -> Result<Vec<Row>, LedgerError> {
+        let from = row_at(&self.id, 0);
+        let table = self.read(from, (file_bytes(&self.id) - from) as usize)?;
+        let rows = table.chunks_exact(ROW_BYTES);
+        if rows.remainder() != self.id.ranges.to_le_bytes()
+            || self.read(0, HEAD_BYTES as usize)? != self.head()
+        {
+            return Err(self.damaged("the file's header or trailer does not match this state snapshot"));
+        }
+        let rows: Vec<Row> =
+            rows.map(decode).collect::<Result<_, _>>().map_err(|error| self.damaged(error))?;
+        check_table(&rows, &self.id, self.root).map_err(|what| self.damaged(what))?;
+        Ok(rows)
+    }
+
+    pub(crate) fn items(&self, row: &Row) -> Result<Vec<Item>, LedgerError> {
+        row.open(&self.read(row.offset, row.length as usize)?).map_err(|what| self.damaged(what))
+    }
+
+    /// The bytes of a range, without the rest of the table: a row that has rotted fits no range.
+    pub(crate) fn range(&self, index: u32) -> Result<Vec<u8>, LedgerError> {
+        let row = self.read(row_at(&self.id, index), ROW_BYTES)?;
+        let row =
+            decode(&row).ok().filter(|row: &Row| (1..=RANGE_BYTES_MAX).contains(&(row.length as usize)));
+        let row =
+            row.ok_or_else(|| self.damaged("an entry in the state snapshot's table of ranges is invalid"))?;
+        let bytes = self.read(row.offset, row.length as usize)?;
+        row.open(&bytes).map_err(|what| self.damaged(what))?;
+        Ok(bytes)
+    }
+
+    /// Reads all of it; `read` hears the bytes of each range.
+    pub(crate) fn check(&self, mut read: impl FnMut(u64), pace: Pace<'_>) -> Result<(), LedgerError> {
+        for row in self.table()? {
+            self.items(&row)?;
+            read(row.length.into());
+            rest(pace)?;
+        }
+        Ok(())
+    }
+}

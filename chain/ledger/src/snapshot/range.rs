@@ -1,0 +1,79 @@
+//! A range: the entries below one prefix of the partition tree, each key ‖ value, ascending by the hash of the key.
+
+use crate::state_and_index_updates::state_value_hash;
+use borsh::{BorshDeserialize, BorshSerialize};
+use quorate_types::mistakes::Mistake;
+use quorate_types::state::tree::{Digest, EMPTY, KeyHash, Pair, Prefix, inner_digest, leaf_digest};
+use quorate_types::state::{StateKey, StateValue};
+
+/// Bytes of a range. The largest leaf has about half as many, so whatever has more can be divided.
+pub(crate) const RANGE_BYTES_MAX: usize = 1024 * 1024;
+
+/// An entry as a base and the store have it.
+#[derive(Clone, Debug)]
+pub(crate) struct Item {
+    pub(crate) pair: Pair,
+    pub(crate) bytes: Vec<u8>,
+}
+
+impl Item {
+    pub(crate) fn new(key: KeyHash, bytes: Vec<u8>) -> Self {
+        Self { pair: (key, state_value_hash(&bytes)), bytes }
+    }
+}
+
+/// What the table says of a range.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(crate) struct Row {
+    pub(crate) prefix: Prefix,
+    /// In the file.
+    pub(crate) offset: u64,
+    pub(crate) length: u32,
+    pub(crate) digest: Digest,
+}
+
+impl Row {
+    /// The entries, if these bytes are the range; else what is wrong with them.
+    pub(crate) fn open(&self, mut bytes: &[u8]) -> Result<Vec<Item>, String> {
+        let prefix = self.prefix;
+        if bytes.len() != self.length as usize {
+            return Err(format!(
+                "the range {prefix} of the state snapshot has {} bytes instead of {}",
+                bytes.len(),
+                self.length
+            ));
+        }
+        let mut items: Vec<Item> = Vec::new();
+        while !bytes.is_empty() {
+            let from = bytes;
+            let (key, _) = <(StateKey, StateValue)>::deserialize(&mut bytes).map_err(|_| {
+                format!("the range {prefix} of the state snapshot contains an entry that cannot be decoded")
+            })?;
+            let key = key.hash();
+            if !prefix.contains(&key) || items.last().is_some_and(|last| last.pair.0 >= key) {
+                return Err(format!(
+                    "the range {prefix} of the state snapshot has an entry that is out of order or belongs \
+                     to another range"
+                ));
+            }
+            items.push(Item::new(key, from[..from.len() - bytes.len()].to_vec()));
+        }
+        let pairs: Vec<_> = items.iter().map(|item| item.pair).collect();
+        if digest(&prefix, &pairs) != self.digest && !Mistake::RangeWithoutProof.is_made() {
+            return Err(format!("the range {prefix} of the state snapshot does not match the state root"));
+        }
+        Ok(items)
+    }
+}
+
+/// Of the subtree at `prefix` with these pairs, which lie below it and ascend.
+pub(crate) fn digest(prefix: &Prefix, mut pairs: &[Pair]) -> Digest {
+    leaf_digest(pairs).unwrap_or_else(|| {
+        inner_digest(&std::array::from_fn(|nibble| {
+            let Some(child) = prefix.child(nibble as u8) else { return EMPTY };
+            let (below, behind) = pairs.split_at(pairs.partition_point(|pair| child.contains(&pair.0)));
+            pairs = behind;
+            digest(&child, below)
+        }))
+    })
+}

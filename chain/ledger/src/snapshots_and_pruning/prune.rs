@@ -1,0 +1,87 @@
+//! R56: blocks go only below the older of two good bases, below every kept or uncommitted body and below what the last checkpoint
+//! needs. Pruning waits for no peer, but it waits for local consumers of the block stream (`consumer_holds.rs`).
+//!
+//! First the shelf says durably where the blocks begin. All else follows from that, and is done again after a crash.
+
+use super::Upkeep;
+use crate::error::LedgerError;
+use crate::snapshot::{Base, Pace, rest};
+use crate::write_behind::WriteBehind;
+use crate::writer::Ledger;
+use quorate_journal::{Position, Pruner};
+use quorate_types::Height;
+use quorate_types::mistakes::Mistake;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+pub(super) struct Pruning {
+    journal: Pruner,
+    write_behind: Arc<WriteBehind>,
+    /// For each segment the highest block whose body it holds. Bodies are not in the order of heights.
+    highest: BTreeMap<u64, Height>,
+    /// Up to which block that is known.
+    seen: Height,
+    /// Below this height the store has nothing of blocks.
+    swept: Height,
+}
+
+impl Pruning {
+    pub(super) fn new(ledger: &Ledger) -> Self {
+        let (journal, write_behind) = (ledger.journal.pruner(), Arc::clone(&ledger.write_behind));
+        Self { journal, write_behind, highest: BTreeMap::new(), seen: Height::ZERO, swept: Height(1) }
+    }
+}
+
+impl Upkeep {
+    pub(super) fn prune(&mut self, older: Option<&Base>, pace: Pace<'_>) -> Result<(), LedgerError> {
+        let (shelf, older) = (&self.shared.shelf, older.filter(|_| !self.options.is_archive()));
+        let applied = self.shared.store.applied().filter(|_| older.is_some() || shelf.is_pruned());
+        let Some(applied) = applied else { return Ok(()) };
+        for height in (self.pruning.seen.next().max(shelf.first()).0..=applied.height.0).map(Height) {
+            self.pruning
+                .highest
+                .extend(self.shared.block_place(height)?.map(|place| (place.body.segment, height)));
+            self.pruning.seen = height;
+            rest(pace)?;
+        }
+        if let Some(older) = older {
+            self.raise_first_block(older.id.height, applied.height)?;
+        }
+        let (first, pruning) = (shelf.first(), &mut self.pruning);
+        pruning.highest.retain(|_, highest| *highest >= first);
+        // The checkpoint's place lies before the bodies of all blocks above it, committed or not.
+        let body = pruning.highest.keys().next().map(|segment| Position::start_of(*segment));
+        let mut needed = body.map_or(applied.scan_from, |body| body.min(applied.scan_from));
+        if Mistake::PruneKeptBodies.is_made() {
+            needed = self.shared.block_place(first)?.map_or(needed, |place| place.body);
+        }
+        let freed = if shelf.is_pruned() { pruning.journal.prune_before(needed)? } else { 0 };
+        if pruning.swept < first {
+            while pruning.write_behind.prune_slice(first)? {
+                rest(pace)?;
+            }
+            pruning.swept = first;
+            tracing::info!(first = first.0, freed_bytes = freed, "pruned old blocks");
+        }
+        Ok(())
+    }
+
+    /// Returns the first block to keep, which is raised no further than `limit`. It rises only to a height that frees a
+    /// journal segment, or to the older snapshot.
+    pub(super) fn first_to_keep(&self, older: Height, limit: Height) -> Result<Height, LedgerError> {
+        let (tip, mut first) = (self.reader.tip(), self.reader.first_block());
+        let counted = Height(tip.height.next().0.saturating_sub(self.options.retain_blocks.unwrap_or(0)));
+        let steps: BTreeSet<_> =
+            self.pruning.highest.values().map(|last| last.next()).chain([older]).collect();
+        for step in steps.range(first.next()..).take_while(|step| **step <= older.min(limit).min(counted)) {
+            if let Some(time) = self.options.retain_time
+                && let Some(last) = self.reader.header(step.previous())?
+                && u128::from(tip.timestamp_ms.0.saturating_sub(last.timestamp_ms.0)) <= time.as_millis()
+            {
+                break;
+            }
+            first = *step;
+        }
+        Ok(first)
+    }
+}

@@ -1,0 +1,122 @@
+//! A base from the one before, or from genesis, and the journal's changes since. The store's state is not read.
+
+use super::range_split::Cutter;
+use super::sort::{Sorted, Sorter};
+use super::{Stretch, Upkeep};
+use crate::error::LedgerError;
+use crate::replay::damaged;
+use crate::shared::change_counter::changed_bytes;
+use crate::snapshot::{
+    Base, BaseFile, BaseId, EARLIER_MAX, End, Item, Kind, Note, Pace, Task, Working, ends_digest, rest,
+    table_digest,
+};
+use crate::state_and_index_updates::state_entry;
+use quorate_types::codec::List;
+use quorate_types::state::Entry;
+use quorate_types::state::tree::KeyHash;
+use quorate_types::{Epoch, Height};
+
+/// Hands on the changes up to a key; whether that one is changed.
+fn changes_up_to(
+    last: KeyHash,
+    sorted: &mut Sorted,
+    cutter: &mut Cutter,
+    pace: Pace<'_>,
+) -> Result<bool, LedgerError> {
+    let mut is_changed = false;
+    while let Some((key, entry)) = sorted.next_up_to(last)? {
+        is_changed = key == last;
+        if let Some(entry) = entry
+            && cutter.push(Item::new(key, entry))?
+        {
+            rest(pace)?;
+        }
+    }
+    Ok(is_changed)
+}
+
+impl Upkeep {
+    /// Makes the base at the end of the stretch that is counted.
+    pub(super) fn make(&self, before: Option<&Base>, pace: Pace<'_>) -> Result<(), LedgerError> {
+        let (shelf, Stretch { last: height, changed, .. }) = (&self.shared.shelf, self.counted);
+        let (note, ends) = (self.note(height)?, self.ends(height)?);
+        let working = shelf.begin(Task::Making, height, changed + before.map_or(0, |base| base.id.bytes));
+        let mut sorted = self.sort(&working, pace)?;
+        // A damaged one that no peer could mend. Its good ranges are given up only for a base before it that is whole.
+        if let Some(base) = before.filter(|_| shelf.at(height).is_some()) {
+            shelf.read(base, pace)?;
+        }
+        shelf.remove(height)?;
+        let mut cutter = Cutter::new(shelf.folder.create(Kind::Base, height.0, 0)?, self.options.range_bytes);
+        if let Some(base) = before {
+            let file = base.judge(shelf.file(base))?;
+            for row in base.judge(file.table())? {
+                for item in base.judge(file.items(&row))? {
+                    if !changes_up_to(item.pair.0, &mut sorted, &mut cutter, pace)? {
+                        cutter.push(item)?;
+                    }
+                }
+                working.advance(row.length.into());
+                rest(pace)?;
+            }
+        }
+        changes_up_to(KeyHash([u8::MAX; 32]), &mut sorted, &mut cutter, pace)?;
+        let (file, rows) = cutter.finish()?;
+        let id = BaseId {
+            height,
+            epoch: Epoch(ends.len() as u64),
+            bytes: rows.iter().map(|row| u64::from(row.length)).sum(),
+            ranges: rows.len() as u32,
+            table: table_digest(&rows),
+            ends: ends_digest(&ends),
+        };
+        let mut file = BaseFile { file, chain: shelf.chain(), id, root: note.certified.result.state_root };
+        file.close(&rows)?;
+        shelf.add(&file, note, &ends, pace)?;
+        tracing::info!(height = height.0, bytes = id.bytes, ranges = id.ranges, "created a state snapshot");
+        Ok(())
+    }
+
+    fn sort(&self, working: &Working<'_>, pace: Pace<'_>) -> Result<Sorted, LedgerError> {
+        let Stretch { after, last, .. } = self.counted;
+        let mut sorter =
+            Sorter::new(self.shared.shelf.folder.create(Kind::Sort, last.0, 0)?, self.options.sort_bytes);
+        if let Some((genesis, _)) = self.genesis.as_ref().filter(|_| after == Height::ZERO) {
+            for (key, value) in &genesis.entries {
+                sorter.push((key.hash(), Some(state_entry(key, value))), pace)?;
+            }
+        }
+        for height in (after.0 + 1..=last.0).map(Height) {
+            self.changes(height, |changes| {
+                for Entry { key, value } in changes.iter() {
+                    sorter.push((key.hash(), value.as_ref().map(|value| state_entry(key, value))), pace)?;
+                }
+                working.advance(changed_bytes(changes));
+                rest(pace)
+            })?;
+        }
+        sorter.finish()
+    }
+
+    fn note(&self, height: Height) -> Result<Note, LedgerError> {
+        let certified = self
+            .reader
+            .certified(height)?
+            .ok_or_else(|| damaged(height, "the block is missing from the ledger"))?;
+        let earlier =
+            (1..height.0).rev().take(EARLIER_MAX).map_while(|at| self.reader.header(Height(at)).transpose());
+        let earlier =
+            List::new(earlier.collect::<Result<_, _>>()?).map_err(|error| damaged(height, &error.0))?;
+        Ok(Note { certified, earlier })
+    }
+
+    fn ends(&self, height: Height) -> Result<Vec<End>, LedgerError> {
+        let mut ends = Vec::new();
+        while let Some(end) = self.reader.end_of(Epoch(ends.len() as u64))?
+            && end.last.header.height <= height
+        {
+            ends.push((end.last, end.validators));
+        }
+        Ok(ends)
+    }
+}

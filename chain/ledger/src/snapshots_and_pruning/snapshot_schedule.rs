@@ -1,0 +1,73 @@
+//! Decides when the next state snapshot is due, by the bytes that have changed since the last one.
+
+use super::{Stretch, Upkeep};
+use crate::error::LedgerError;
+use crate::shared::change_counter::changed_bytes;
+use crate::snapshot::{Pace, rest};
+use quorate_types::Height;
+
+/// What a block counts for beside its changes, so that a chain of empty blocks is pruned too.
+const BLOCK_BYTES: u64 = 1024;
+
+impl Upkeep {
+    /// Saves the consumers' positions, prunes old blocks, and makes the next snapshot if it is due. Returns whether it
+    /// made one.
+    ///
+    /// # Errors
+    /// None of them harms the ledger, and the next call tries again. A full disk is one.
+    pub fn step(&mut self, pace: Pace<'_>) -> Result<bool, LedgerError> {
+        self.shared.check()?;
+        self.save_positions_if_due();
+        let durable = self.shared.durable_height();
+        self.shared.shelf.trim(durable)?;
+        let mut good = self.shared.shelf.good();
+        good.retain(|base| base.id.height <= durable);
+        let (newer, older) = (good.pop(), good.pop());
+        self.prune(older.as_deref(), pace)?;
+        self.genesis.take_if(|_| self.shared.shelf.is_pruned());
+        let (after, bytes) = match (&newer, &self.genesis) {
+            (Some(base), _) => (base.id.height, base.id.bytes),
+            (None, Some((_, bytes))) => (Height::ZERO, *bytes),
+            (None, None) => return Ok(false),
+        };
+        if !self.count(after, durable, bytes.max(self.options.distance_bytes), pace)? {
+            return Ok(false);
+        }
+        // Every change may be a new entry, and is sorted on the disk with the hash of its key.
+        self.make_room(bytes + 3 * self.counted.changed, older.as_deref())?;
+        let made = self.make(newer.as_deref(), pace);
+        self.shared.shelf.sweep(None)?;
+        made?;
+        self.shared.shelf.trim(durable).map(|()| true)
+    }
+
+    /// Goes on to the first block at which so much has changed after a height; whether there is one yet.
+    fn count(&mut self, after: Height, tip: Height, due: u64, pace: Pace<'_>) -> Result<bool, LedgerError> {
+        if self.counted.after != after {
+            self.counted = Stretch { after, last: after, changed: 0 };
+        }
+        while self.counted.changed + (self.counted.last.0 - after.0) * BLOCK_BYTES < due {
+            let Stretch { last, changed, .. } = self.counted;
+            if last >= tip {
+                return Ok(false);
+            }
+            let changed = changed + self.changed_at(last.next(), pace)?;
+            self.counted = Stretch { after, last: last.next(), changed };
+        }
+        Ok(true)
+    }
+
+    /// Bytes of a block's changes.
+    fn changed_at(&self, height: Height, pace: Pace<'_>) -> Result<u64, LedgerError> {
+        let known = self.shared.inner().changed.at(height);
+        if let Some(bytes) = known {
+            return Ok(bytes);
+        }
+        let mut bytes = 0;
+        self.changes(height, |changes| {
+            bytes += changed_bytes(changes);
+            rest(pace)
+        })?;
+        Ok(bytes)
+    }
+}

@@ -1,0 +1,201 @@
+//! What a commit writes into the store: state, holdings, indexes. Absolute values, so doing it twice does no harm.
+
+use crate::error::StoreError;
+use crate::journal_records::CommitRef;
+use crate::options::IndexLevel;
+use crate::store::{Index, Table};
+use arrayvec::ArrayVec;
+use borsh::{BorshDeserialize, BorshSerialize};
+use quorate_journal::Position;
+use quorate_types::block::Block;
+use quorate_types::codec::{decode, encode};
+use quorate_types::crypto::Domain;
+use quorate_types::ids::{AccountId, BlockHash, Epoch, Height};
+use quorate_types::receipt::accounts_of;
+use quorate_types::state::tree::{KeyHash, Pair, ValueHash};
+use quorate_types::state::{Changes, StateKey, StateValue};
+use quorate_types::validator::ValidatorSet;
+use std::cmp::Ordering;
+
+/// A key of the index tables.
+pub(super) type IndexKey = (Table, Vec<u8>);
+/// Longest key of the indexes whose entries are set once: an account, a height, an index in the block.
+pub(super) const RUN_KEY_BYTES_MAX: usize = 44;
+/// Longest value there: a height, an index in the block.
+const RUN_VALUE_BYTES_MAX: usize = 12;
+
+/// A key of the indexes whose entries are set once. There are several a transaction, so neither keys nor values lie behind
+/// pointers.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct RunKey {
+    pub(super) index: Index,
+    pub(super) key: ArrayVec<u8, RUN_KEY_BYTES_MAX>,
+}
+/// A value there.
+pub(super) type RunValue = ArrayVec<u8, RUN_VALUE_BYTES_MAX>;
+
+impl RunKey {
+    /// Of at most [`RUN_KEY_BYTES_MAX`] bytes.
+    pub(super) fn new(index: Index, key: &[u8]) -> Self {
+        Self { index, key: key.iter().copied().collect() }
+    }
+}
+
+/// By index, then by bytes. Keys begin with a hash, so mostly one word decides.
+impl Ord for RunKey {
+    fn cmp(&self, other: &Self) -> Ordering {
+        let words = self.key.first_chunk().zip(other.key.first_chunk());
+        let by_word =
+            words.map_or(Ordering::Equal, |(a, b)| u64::from_be_bytes(*a).cmp(&u64::from_be_bytes(*b)));
+        self.index.cmp(&other.index).then(by_word).then_with(|| self.key.cmp(&other.key))
+    }
+}
+
+impl PartialOrd for RunKey {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+/// Where a committed block is in the journal.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(super) struct BlockPlace {
+    pub(super) hash: BlockHash,
+    pub(super) body: Position,
+    pub(super) commit: Position,
+}
+
+/// Where a committed transaction is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(super) struct TransactionPlace {
+    pub(super) height: Height,
+    pub(super) index: u32,
+}
+
+/// Where an epoch starts, and who votes in it.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(super) struct EpochStart {
+    pub(super) first: Height,
+    pub(super) validators: ValidatorSet,
+}
+
+/// The epoch and validators that follow when these changes ended an epoch (R45).
+pub(super) fn next_epoch(changes: &Changes) -> Option<(Epoch, &ValidatorSet)> {
+    match changes.value(&StateKey::Validators) {
+        Some(StateValue::Validators(epoch, validators)) => Some((*epoch, validators)),
+        _ => None,
+    }
+}
+
+/// A commit, as the indexes see it.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Commit<'a> {
+    pub(super) record: CommitRef<'a>,
+    /// Where the record is in the journal.
+    pub(super) position: Position,
+    pub(super) block: &'a Block,
+}
+
+/// Where the block is, and the epoch that starts after it.
+pub(super) fn index_entries(commit: &Commit<'_>) -> Vec<(IndexKey, Option<Vec<u8>>)> {
+    let Commit { record, position, block } = commit;
+    let mut entries = Vec::with_capacity(2);
+    if let Some((epoch, validators)) = next_epoch(record.changes) {
+        entries.push(epoch_entry(epoch, record.height.next(), validators));
+    }
+    let place = BlockPlace { hash: block.hash(), body: record.body, commit: *position };
+    entries.push(((Table::Blocks, record.height.0.to_be_bytes().to_vec()), Some(encode(&place))));
+    entries
+}
+
+/// What is entered once into the indexes of a level: the block's hash, its transactions.
+pub(super) fn run_entries(commit: &Commit<'_>, level: IndexLevel) -> Vec<(RunKey, RunValue)> {
+    let height = commit.record.height;
+    let hash = RunKey::new(Index::Hashes, &commit.record.block.0);
+    let mut entries = vec![(hash, encode(&height).into_iter().collect())];
+    if level == IndexLevel::None {
+        return entries;
+    }
+    for (transaction, index) in commit.block.transactions.iter().zip(0u32..) {
+        let place = encode(&TransactionPlace { height, index }).into_iter().collect();
+        entries.push((RunKey::new(Index::Transactions, &transaction.id().0), place));
+        let receipt = commit.record.receipts.get(index as usize);
+        if let Some(receipt) = receipt.filter(|_| level == IndexLevel::Full) {
+            let accounts = accounts_of(transaction, receipt).into_iter();
+            let keys = accounts.map(|account| history_key(account, height, index));
+            entries.extend(keys.map(|key| (RunKey::new(Index::History, &key), RunValue::new())));
+        }
+    }
+    entries
+}
+
+/// Account, height, index in the block: ascending as they came.
+pub(super) fn history_key(account: AccountId, height: Height, index: u32) -> [u8; RUN_KEY_BYTES_MAX] {
+    let mut key = [0; RUN_KEY_BYTES_MAX];
+    key[..32].copy_from_slice(&account.0);
+    key[32..40].copy_from_slice(&height.0.to_be_bytes());
+    key[40..].copy_from_slice(&index.to_be_bytes());
+    key
+}
+
+/// Height and index of a key of [`Index::History`].
+pub(super) fn history_place(key: &[u8]) -> Option<(Height, u32)> {
+    let (height, index) = key.get(32..)?.split_at_checked(8)?;
+    Some((Height(u64::from_be_bytes(height.try_into().ok()?)), u32::from_be_bytes(index.try_into().ok()?)))
+}
+
+pub(super) fn epoch_entry(
+    epoch: Epoch,
+    first: Height,
+    validators: &ValidatorSet,
+) -> (IndexKey, Option<Vec<u8>>) {
+    let start = EpochStart { first, validators: validators.clone() };
+    ((Table::Epochs, epoch.0.to_be_bytes().to_vec()), Some(encode(&start)))
+}
+
+/// The account and asset of a balance, and whether there is one.
+pub(super) fn holding(key: &StateKey, held: bool) -> Option<(IndexKey, Option<Vec<u8>>)> {
+    match key {
+        StateKey::Balance(account, asset) => {
+            Some(((Table::Holdings, [account.0, asset.0].concat()), held.then(Vec::new)))
+        }
+        _ => None,
+    }
+}
+
+/// A state entry's bytes in the store.
+pub(super) fn state_entry(key: &StateKey, value: &StateValue) -> Vec<u8> {
+    encode(&(key, value))
+}
+
+/// The value of a state entry as [`state_entry`] makes it; `None` if it is another key's.
+pub(super) fn state_value(key: &StateKey, entry: &[u8]) -> Option<StateValue> {
+    let (found, value) = decode::<(StateKey, StateValue)>(entry).ok()?;
+    (found == *key).then_some(value)
+}
+
+/// Hash of the value of a stored state entry: its bytes are what is hashed.
+pub(super) fn state_value_hash(entry: &[u8]) -> ValueHash {
+    let mut hasher = blake3::Hasher::new();
+    hasher.update(Domain::StateValue.tag()).update(entry);
+    ValueHash(*hasher.finalize().as_bytes())
+}
+
+/// A stored state entry as the tree sees it.
+pub(super) fn pair(key: &[u8], entry: &[u8]) -> Result<Pair, StoreError> {
+    let hash = key
+        .try_into()
+        .map_err(|_| StoreError::Failed("the key of a state entry is not a 32-byte hash".into()))?;
+    Ok((KeyHash(hash), state_value_hash(entry)))
+}
+
+/// The value that an index has at a key.
+pub(super) fn decoded<T: BorshDeserialize>(
+    bytes: Option<Vec<u8>>,
+    index: &'static str,
+    key: &[u8],
+) -> Result<Option<T>, StoreError> {
+    let Some(bytes) = bytes else { return Ok(None) };
+    let damaged = |_| StoreError::Damaged { table: index, key: hex::encode(key) };
+    decode(&bytes).map(Some).map_err(damaged)
+}

@@ -1,0 +1,260 @@
+//! Who is asked for what. Nobody is waited for: what takes long is asked of another source as well.
+//!
+//! Each source proves the table by itself, so that it alone is to blame if that fails. Ranges come from all of them.
+
+use super::chunk_writer::Taking;
+use super::messages::Ask;
+use super::snapshot_selection::Choice;
+use super::snapshot_verification::Proving;
+use crate::error::LedgerError;
+use crate::snapshot::{Pace, Shelf};
+use quorate_types::Header;
+use quorate_types::proof::Pin;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Display;
+use std::time::{Duration, Instant};
+
+/// Ranges that one source is asked for at once, while it answers quickly.
+const WINDOW: usize = 4;
+/// Asks under way, of all sources together.
+const ASKED_MAX: usize = 32;
+/// After so long the same is asked of one more source.
+const PATIENCE: Duration = Duration::from_millis(500);
+/// An answer that takes longer shows a slow link: one ask at a time, so that each is answered before it is given up.
+const SLOW: Duration = Duration::from_secs(2);
+/// Asks in a row that a source may leave unanswered.
+const SILENCES: u32 = 3;
+/// Ranges that a source may lack. With more it has given the base up.
+const LACKS: usize = 256;
+
+#[derive(Debug, Default)]
+struct Source {
+    proving: Option<Proving>,
+    /// It has had its turn at proving.
+    tried: bool,
+    asked: BTreeMap<Ask, Instant>,
+    /// How many more than one ask it may have.
+    credit: usize,
+    silences: u32,
+    lacks: BTreeSet<Ask>,
+}
+
+/// One try to take a base from peers, each of which is a `P`.
+#[derive(Debug)]
+pub struct Transfer<'a, P> {
+    shelf: &'a Shelf,
+    choice: Choice<P>,
+    trust: Option<Pin>,
+    reserve_bytes: u64,
+    sources: BTreeMap<P, Source>,
+    /// When the last source began to prove.
+    turn: Option<Instant>,
+    taking: Option<Taking<'a>>,
+    blamed: BTreeMap<String, String>,
+    received_bytes: u64,
+}
+
+impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
+    /// `trust` is the latest epoch that the node knows of, by its own ledger or by a member (R50). Nothing else may write the
+    /// shelf meanwhile.
+    #[must_use]
+    pub fn new(shelf: &'a Shelf, choice: Choice<P>, trust: Option<Pin>, reserve_bytes: u64) -> Self {
+        let sources = choice.sources.iter().map(|peer| (*peer, Source::default())).collect();
+        // Of a base that counts here the name says all: it binds the table.
+        let trust = trust
+            .filter(|_| choice.leaps || shelf.at(choice.id.height).is_none_or(|own| own.id != choice.id));
+        Self {
+            shelf,
+            choice,
+            trust,
+            reserve_bytes,
+            sources,
+            turn: None,
+            taking: None,
+            blamed: BTreeMap::new(),
+            received_bytes: 0,
+        }
+    }
+
+    /// Whom to ask for what, if anybody. Each ask must come back to [`Self::answered`].
+    pub fn next(&mut self, now: Instant) -> Option<(P, Ask)> {
+        if self.asked().count() >= ASKED_MAX {
+            return None;
+        }
+        let (peer, ask) = if self.taking.is_some() { self.next_range(now)? } else { self.next_proof(now)? };
+        self.sources.get_mut(&peer)?.asked.insert(ask, now);
+        Some((peer, ask))
+    }
+
+    fn asked(&self) -> impl Iterator<Item = (&Ask, &Instant)> {
+        self.sources.values().flat_map(|source| &source.asked)
+    }
+
+    fn next_proof(&mut self, now: Instant) -> Option<(P, Ask)> {
+        let proving = self.sources.values().filter(|source| source.proving.is_some()).count() as u32;
+        if self.turn.is_none_or(|turn| now >= turn + PATIENCE * proving * proving)
+            && let Some(source) = self.sources.values_mut().find(|source| !source.tried)
+        {
+            source.proving = Some(Proving::new(self.shelf, self.choice.id, self.trust));
+            (source.tried, self.turn) = (true, Some(now));
+        }
+        let mut idle = self.sources.iter().filter(|(_, source)| source.asked.is_empty());
+        idle.find_map(|(peer, source)| Some((*peer, source.proving.as_ref()?.wants()?)))
+    }
+
+    fn next_range(&self, now: Instant) -> Option<(P, Ask)> {
+        let missing = &self.taking.as_ref()?.missing;
+        let last_asked = |ask: &Ask| self.asked().filter(|(other, _)| *other == ask).map(|(_, at)| *at).max();
+        let mut free: Vec<_> =
+            self.sources.iter().filter(|(_, source)| source.asked.len() <= source.credit).collect();
+        free.sort_by_key(|(_, source)| source.asked.len());
+        free.into_iter().find_map(|(peer, source)| {
+            let asks = missing.iter().map(|index| Ask::Range(self.choice.id.height, *index));
+            let mut asks = asks.filter(|ask| !source.lacks.contains(ask) && !source.asked.contains_key(ask));
+            let new = asks.clone().find(|ask| last_asked(ask).is_none());
+            let late = || asks.find(|ask| last_asked(ask).is_some_and(|at| now >= at + PATIENCE));
+            Some((*peer, new.or_else(late)?))
+        })
+    }
+
+    /// Takes in an answer, or `None` where none came.
+    ///
+    /// # Errors
+    /// Those of the own disk; the transfer is over then.
+    pub fn answered(
+        &mut self,
+        (peer, ask): (P, Ask),
+        answer: Option<&[u8]>,
+        now: Instant,
+        pace: Pace<'_>,
+    ) -> Result<(), LedgerError> {
+        let Some(source) = self.sources.get_mut(&peer) else { return Ok(()) };
+        let Some(asked) = source.asked.remove(&ask) else { return Ok(()) };
+        let is_quick = matches!(ask, Ask::Range(..)) && answer.is_some() && now < asked + SLOW;
+        source.credit = if is_quick { (source.credit + 1).min(WINDOW - 1) } else { 0 };
+        source.silences = if answer.is_some() { 0 } else { source.silences + 1 };
+        let verdict = match (answer, ask, &mut self.taking) {
+            (None, ..) if source.silences >= SILENCES => Err("the peer does not answer".to_owned()),
+            (Some([]), ..) => {
+                source.proving = None;
+                source.lacks.insert(ask);
+                if source.lacks.len() > LACKS {
+                    Err("the peer does not have the state snapshot that it offered".to_owned())
+                } else {
+                    Ok(())
+                }
+            }
+            (Some(bytes), Ask::Range(_, index), Some(taking)) => taking.take(index, bytes)?,
+            (Some(bytes), _, None) => {
+                match source.proving.take().map(|proving| proving.take(bytes)).transpose() {
+                    Ok(Some(proven)) if proven.wants().is_none() => {
+                        self.taking = Some(Taking::begin(self.shelf, proven, self.reserve_bytes, pace)?);
+                        Ok(())
+                    }
+                    further => further.map(|proving| source.proving = proving).map_err(|why| why.to_string()),
+                }
+            }
+            _ => Ok(()),
+        };
+        match verdict {
+            Ok(()) => self.received_bytes += answer.map_or(0, <[u8]>::len) as u64,
+            Err(why) => self.blame(peer, why),
+        }
+        Ok(())
+    }
+
+    /// Returns the total size of the answers that passed their checks.
+    #[must_use]
+    pub const fn received_bytes(&self) -> u64 {
+        self.received_bytes
+    }
+
+    /// Returns the header of the snapshot's block, once a source has proven it.
+    #[must_use]
+    pub fn proven_header(&self) -> Option<&Header> {
+        self.taking.as_ref().map(Taking::header)
+    }
+
+    fn blame(&mut self, peer: P, why: String) {
+        tracing::warn!(
+            %peer,
+            height = self.choice.id.height.0,
+            why,
+            "no longer using this peer as a source of the state snapshot"
+        );
+        self.sources.remove(&peer);
+        self.blamed.insert(peer.to_string(), why);
+        self.shelf.blame(self.blamed.clone());
+    }
+
+    fn is_whole(&self) -> bool {
+        self.taking.as_ref().is_some_and(|taking| taking.missing.is_empty())
+    }
+
+    /// Whether there is nothing to wait for, once [`Self::next`] has nothing to ask.
+    #[must_use]
+    pub fn is_over(&self) -> bool {
+        self.is_whole() || self.asked().next().is_none()
+    }
+
+    /// Makes the base count, or says what nobody has sent. What has come stays for the next try.
+    ///
+    /// # Errors
+    /// Those of the own disk.
+    pub fn finish(self, now: Instant, pace: Pace<'_>) -> Result<Result<(), String>, LedgerError> {
+        self.finish_if(now, pace, |_| true)
+    }
+
+    /// Finishes like [`Self::finish`], but passes the snapshot's header to `confirm` just before the ledger would give up its
+    /// blocks. If that returns false, the snapshot is removed and the ledger stays as it is.
+    ///
+    /// # Errors
+    /// Fails if this node's disk fails.
+    pub fn finish_if(
+        mut self,
+        now: Instant,
+        pace: Pace<'_>,
+        confirm: impl FnOnce(&Header) -> bool,
+    ) -> Result<Result<(), String>, LedgerError> {
+        let Some(taking) = self.taking.take_if(|taking| taking.missing.is_empty()) else {
+            return Ok(Err(self.lack()));
+        };
+        let is_late = |source: &Source| source.asked.values().any(|at| now >= *at + PATIENCE);
+        let silent = self.sources.iter().filter(|(_, source)| source.credit == 0 && is_late(source));
+        let silent: Vec<_> = silent.map(|(peer, _)| *peer).collect();
+        silent.into_iter().for_each(|peer| self.blame(peer, "the peer does not answer in time".into()));
+        for peer in std::mem::take(&mut self.choice.dissenters) {
+            self.blame(peer, "the peer offers a different state snapshot for this height".into());
+        }
+        self.shelf.blame(self.blamed);
+        let (header, height) = (taking.header().clone(), self.choice.id.height);
+        taking.finish(false, pace)?;
+        if !self.choice.leaps {
+            return Ok(Ok(()));
+        }
+        // Reading the snapshot back can take minutes, so the decision comes after it.
+        if confirm(&header) {
+            return self.shelf.keep_from(height.next()).map(Ok);
+        }
+        self.shelf.remove(height)?;
+        Ok(Err(format!("the state snapshot at height {height} is no longer needed")))
+    }
+
+    fn lack(&self) -> String {
+        let height = self.choice.id.height;
+        match (&self.taking, self.sources.values().find_map(|source| source.lacks.first())) {
+            (Some(taking), _) => {
+                format!(
+                    "{} ranges of the state snapshot at height {height} could not be fetched from any peer",
+                    taking.missing.len()
+                )
+            }
+            (None, Some(Ask::Opening(epoch))) => format!(
+                "no peer has a block of the trusted epoch {epoch}, which is needed to verify the state \
+                 snapshot at height {height}. If that epoch cannot commit a block without this node, set \
+                 --trust to the previous epoch"
+            ),
+            (None, _) => format!("no peer has sent a valid proof of the state snapshot at height {height}"),
+        }
+    }
+}

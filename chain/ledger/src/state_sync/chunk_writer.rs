@@ -1,0 +1,85 @@
+//! Ranges into the file of a base whose table is proven. What is there already and fits stays: so a transfer goes on after a
+//! crash, and of a damaged base only the damaged ranges are fetched.
+
+use super::snapshot_verification::Proving;
+use crate::error::LedgerError;
+use crate::replay::damaged;
+use crate::snapshot::{BaseFile, End, Kind, Note, Pace, Row, Shelf, Task, Working, file_bytes, rest};
+use quorate_types::Header;
+use std::collections::BTreeSet;
+
+#[derive(Debug)]
+pub(crate) struct Taking<'a> {
+    shelf: &'a Shelf,
+    file: BaseFile,
+    ends: Vec<End>,
+    note: Note,
+    rows: Vec<Row>,
+    /// By row.
+    pub(crate) missing: BTreeSet<u32>,
+    working: Working<'a>,
+}
+
+impl<'a> Taking<'a> {
+    /// A new file must leave twice the reserve.
+    pub(crate) fn begin(
+        shelf: &'a Shelf,
+        proven: Proving,
+        reserve_bytes: u64,
+        pace: Pace<'_>,
+    ) -> Result<Self, LedgerError> {
+        let is_proven = proven.wants().is_none();
+        let Proving { id, ends, note, rows, .. } = proven;
+        let note = note.filter(|_| is_proven).ok_or_else(|| {
+            damaged(id.height, "cannot fetch the state snapshot before its proof has been verified")
+        })?;
+        if shelf.at(id.height).is_some_and(|own| own.id != id) {
+            shelf.remove(id.height)?;
+        }
+        shelf.sweep(Some(id.height))?;
+        let (there, bytes) = (shelf.folder.open(Kind::Base, id.height.0)?, file_bytes(&id));
+        let had = there.as_ref().map_or(Ok(0), |file| file.len())?;
+        let needed = bytes.saturating_sub(had).saturating_add(reserve_bytes.saturating_mul(2));
+        if had < bytes && shelf.folder.free_bytes()? < needed {
+            return Err(shelf.folder.no_room(id.height, needed));
+        }
+        let there = there.filter(|_| had <= bytes);
+        let is_new = there.is_none();
+        let file = there.map_or_else(|| shelf.folder.create(Kind::Base, id.height.0, bytes), Ok)?;
+        let file = BaseFile { file, chain: shelf.chain(), id, root: note.certified.result.state_root };
+        let (mut missing, mut lacking) = (BTreeSet::new(), 0);
+        for (index, row) in (0..).zip(&rows) {
+            if is_new || file.items(row).is_err() {
+                missing.insert(index);
+                lacking += u64::from(row.length);
+            }
+            rest(pace)?;
+        }
+        let working = shelf.begin(Task::Fetching, id.height, lacking);
+        Ok(Self { shelf, file, ends, note, rows, missing, working })
+    }
+
+    /// Returns the certified header of the snapshot's block.
+    pub(crate) const fn header(&self) -> &Header {
+        &self.note.certified.header
+    }
+
+    /// Writes a range, or says what is wrong with it.
+    pub(crate) fn take(&mut self, index: u32, bytes: &[u8]) -> Result<Result<(), String>, LedgerError> {
+        let row = &self.rows[index as usize];
+        let verdict = row.open(bytes).map(drop);
+        if verdict.is_ok() && self.missing.contains(&index) {
+            self.file.file.write(row.offset, bytes)?;
+            self.missing.remove(&index);
+            self.working.advance(row.length.into());
+        }
+        Ok(verdict)
+    }
+
+    /// The base counts. If the ledger `leaps`, it goes on from there when it is opened next.
+    pub(crate) fn finish(mut self, leaps: bool, pace: Pace<'_>) -> Result<(), LedgerError> {
+        self.file.close(&self.rows)?;
+        self.shelf.add(&self.file, self.note, &self.ends, pace)?;
+        if leaps { self.shelf.keep_from(self.file.id.height.next()) } else { Ok(()) }
+    }
+}

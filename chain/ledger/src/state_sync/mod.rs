@@ -1,0 +1,17 @@
+//! A base from peers: for a node that is far behind, and for one whose own is damaged. Knows no network, and time is passed in.
+//!
+//! This module is public as `transfer`, which is its released name.
+
+mod chunk_scheduler;
+mod chunk_writer;
+mod journal_end;
+mod messages;
+mod snapshot_selection;
+mod snapshot_verification;
+
+pub use chunk_scheduler::Transfer;
+pub(crate) use chunk_writer::Taking;
+pub use journal_end::last_committed;
+pub use messages::{Ask, Offer};
+pub use snapshot_selection::{Choice, FAR_HEIGHTS, Need, choose, choose_among};
+pub(crate) use snapshot_verification::Proving;

@@ -1,0 +1,189 @@
+//! R57: from the genesis document to a base's table, by the answers of one source.
+//!
+//! A base is not executed, so whoever has stolen the keys of its epoch could certify any state. A base of an epoch before the
+//! trusted one therefore counts only if headers lead down to it from a block that the trusted validators have signed.
+
+use super::messages::{Ask, Ends, Headers, Rows};
+use crate::snapshot::{BaseId, EARLIER_MAX, End, Note, RANGES_MAX, Row, Shelf, check_table, ends_digest};
+use quorate_types::certificate::CertifiedHeader;
+use quorate_types::codec::decode;
+use quorate_types::mistakes::Mistake;
+use quorate_types::proof::{EpochEnd, LightClient, Pin};
+use quorate_types::{Header, ValidatorSet};
+
+/// Bytes of the ends of epochs that one source may send: a hundred thousand of ten validators each.
+const ENDS_BYTES_MAX: usize = 256 * 1024 * 1024;
+
+/// Why an answer proves nothing.
+type Refusal = Box<dyn std::error::Error>;
+
+/// What is proven so far.
+#[derive(Clone, Debug)]
+pub(crate) struct Proving {
+    pub(super) id: BaseId,
+    light: LightClient,
+    pub(super) ends: Vec<End>,
+    ends_bytes: usize,
+    pub(super) note: Option<Note>,
+    /// Until the note is tied to it.
+    trust: Option<Pin>,
+    /// The lowest header that is.
+    trusted: Option<Header>,
+    pub(super) rows: Vec<Row>,
+}
+
+fn require(holds: bool, or: &str) -> Result<(), Refusal> {
+    if holds { Ok(()) } else { Err(or.into()) }
+}
+
+impl Proving {
+    pub(crate) fn new(shelf: &Shelf, id: BaseId, trust: Option<Pin>) -> Self {
+        let light = LightClient::new(shelf.chain(), shelf.first_validators.clone());
+        let trust = trust.filter(|_| !Mistake::RootBeforeSet.is_made());
+        Self {
+            id,
+            light,
+            ends: Vec::new(),
+            ends_bytes: 0,
+            note: None,
+            trust,
+            trusted: None,
+            rows: Vec::new(),
+        }
+    }
+
+    /// What is to be asked next; `None` when the table is proven.
+    pub(crate) fn wants(&self) -> Option<Ask> {
+        let (height, rows) = (self.id.height, self.rows.len() as u32);
+        match (&self.note, self.trust, &self.trusted) {
+            (None, ..) if self.light.epoch() < self.id.epoch => Some(Ask::Ends(self.light.epoch())),
+            (None, ..) => Some(Ask::Note(height)),
+            (_, Some(pin), None) => Some(Ask::Opening(pin.epoch)),
+            (_, Some(_), Some(lowest)) => Some(Ask::Headers(lowest.height.previous())),
+            _ => (rows < self.id.ranges.max(1)).then_some(Ask::Table(height, rows)),
+        }
+    }
+
+    /// Takes the answer to what it [wants](Self::wants).
+    pub(crate) fn take(mut self, answer: &[u8]) -> Result<Self, Refusal> {
+        match self.wants() {
+            Some(Ask::Ends(_)) => self.take_ends(answer)?,
+            Some(Ask::Note(_)) => self.take_note(decode(answer)?)?,
+            Some(Ask::Opening(_)) => self.take_opening(decode(answer)?)?,
+            Some(Ask::Headers(_)) => self.take_headers(decode(answer)?)?,
+            _ => self.take_rows(decode(answer)?)?,
+        }
+        Ok(self)
+    }
+
+    fn take_ends(&mut self, answer: &[u8]) -> Result<(), Refusal> {
+        self.ends_bytes += answer.len();
+        require(
+            self.ends_bytes <= ENDS_BYTES_MAX,
+            "the validator set changes for the state snapshot exceed 256 MiB",
+        )?;
+        for (last, validators) in decode::<Ends>(answer)?.into_inner() {
+            if self.light.epoch() < self.id.epoch {
+                let end = EpochEnd { last, validators };
+                self.light.follow(&end)?;
+                self.ends.push((end.last, end.validators));
+            }
+        }
+        Ok(())
+    }
+
+    fn take_note(&mut self, note: Note) -> Result<(), Refusal> {
+        let CertifiedHeader { header, result, .. } = &note.certified;
+        if let Some(pin) = self.trust.take_if(|pin| pin.epoch <= header.epoch) {
+            require(
+                self.light.validators(pin.epoch)?.hash() == pin.set,
+                "the state snapshot's validator set differs from the trusted checkpoint",
+            )?;
+        }
+        self.light.verify(&note.certified)?;
+        self.light.check_latest(&note.certified)?;
+        let is_named = header.height == self.id.height
+            && result.next_set_hash == self.light.validators(self.id.epoch)?.hash()
+            && ends_digest(&self.ends) == self.id.ends;
+        require(is_named, "the certified header belongs to a different state snapshot")?;
+        let follow =
+            note.headers().zip(note.earlier.iter()).all(|(child, parent)| child.parent == parent.hash());
+        let are_all = note.earlier.len() as u64 == header.height.previous().0.min(EARLIER_MAX as u64);
+        require(
+            follow && are_all,
+            "the headers before the state snapshot are incomplete or do not form a chain",
+        )?;
+        self.note = Some(note);
+        Ok(())
+    }
+
+    fn take_opening(&mut self, (first, set): (CertifiedHeader, ValidatorSet)) -> Result<(), Refusal> {
+        let pin = self
+            .trust
+            .filter(|pin| pin.set == set.hash())
+            .ok_or("the peer's validator set differs from the trusted checkpoint")?;
+        first.verify(pin.epoch, &set, self.light.chain())?;
+        self.descend(first.header)
+    }
+
+    fn take_headers(&mut self, headers: Headers) -> Result<(), Refusal> {
+        for header in headers.into_inner() {
+            let Some(child) = self.trusted.take() else { break };
+            require(child.parent == header.hash(), "the peer's block headers do not form a chain")?;
+            self.descend(header)?;
+        }
+        Ok(())
+    }
+
+    /// This header is of the trusted chain.
+    fn descend(&mut self, header: Header) -> Result<(), Refusal> {
+        if header.height > self.id.height.next() {
+            self.trusted = Some(header);
+            return Ok(());
+        }
+        let base = &self.note.as_ref().ok_or("the state snapshot's certified header is missing")?.certified;
+        self.trust = None;
+        let is_child = header.parent == base.header.hash() && header.parent_result == base.result.hash();
+        require(is_child, "the state snapshot's block is not an ancestor of the blocks of the trusted epoch")
+    }
+
+    fn take_rows(&mut self, rows: Rows) -> Result<(), Refusal> {
+        require(self.id.ranges <= RANGES_MAX, "the state snapshot has more ranges than are allowed")?;
+        self.rows.extend(rows.into_inner());
+        match &self.note {
+            Some(note) if self.wants().is_none() => {
+                Ok(check_table(&self.rows, &self.id, note.certified.result.state_root)?)
+            }
+            _ => Ok(()),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::tests::shelf;
+    use quorate_types::state::tree::Prefix;
+    use quorate_types::{Epoch, Height};
+
+    #[test]
+    fn a_source_may_send_so_many_ends_and_rows() {
+        for more in [0, 1] {
+            let id = BaseId {
+                height: Height(9),
+                epoch: Epoch(1),
+                bytes: 1,
+                ranges: RANGES_MAX + more,
+                table: [0; 32],
+                ends: [0; 32],
+            };
+            let mut proving = Proving {
+                ends_bytes: ENDS_BYTES_MAX - 1 + more as usize,
+                ..Proving::new(&shelf(), id, None)
+            };
+            assert_eq!(proving.take_ends(&[0]).unwrap_err().to_string().contains("256 MiB"), more == 1);
+            let row = Row { prefix: Prefix::ROOT, offset: 0, length: 1, digest: [0; 32] };
+            assert_eq!(proving.take_rows(Rows::new(vec![row]).unwrap()).is_err(), more == 1);
+        }
+    }
+}

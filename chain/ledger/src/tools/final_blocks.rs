@@ -1,0 +1,64 @@
+//! The end of a chain that has lost its quorum (R49): its last blocks executed without certificates, and the state after them.
+
+use super::error::ToolError;
+use super::history::PastBlock;
+use super::pages::Pages;
+use super::{Progress, Stage, tell};
+use crate::error::LedgerError;
+use crate::state_and_index_updates::decoded;
+use crate::store::Table;
+use crate::writer::Ledger;
+use quorate_types::Block;
+use quorate_types::state::{StateKey, StateValue};
+use std::collections::BTreeMap;
+
+/// What a chain leaves to its successor.
+#[derive(Debug)]
+pub struct End {
+    /// The blocks above the ledger's tip, ascending.
+    pub blocks: Vec<PastBlock>,
+    /// All of the state after them. Whoever uses it compares it with the root.
+    pub entries: BTreeMap<StateKey, StateValue>,
+}
+
+/// Executes blocks upward from the tip and reads the whole state. Nothing is committed.
+///
+/// # Errors
+/// When a block does not follow from the one before or its result; else those of the ledger.
+pub fn end<'a>(
+    ledger: &mut Ledger,
+    last: impl IntoIterator<Item = &'a Block>,
+    progress: &mut dyn Progress,
+) -> Result<End, ToolError> {
+    ledger.checkpoint()?;
+    let mut stored: Vec<(StateKey, StateValue)> = Vec::new();
+    for pair in Pages::new(ledger.shared.store.as_ref(), Table::State) {
+        tell(progress, Stage::Store, stored.len() as u64, 0)?;
+        let entry =
+            pair.and_then(|(hash, entry)| decoded::<(StateKey, StateValue)>(Some(entry), "state", &hash));
+        stored.extend(entry.map_err(LedgerError::from)?);
+    }
+    let mut end = End { blocks: Vec::new(), entries: stored.into_iter().collect() };
+    let (mut parent, mut own) = (ledger.tip().block, ledger.tip().result.hash());
+    for block in last {
+        let header = &block.header;
+        if header.parent != parent {
+            return Err(LedgerError::NotExecuted(header.parent).into());
+        }
+        if header.parent_result != own {
+            let (height, certified) = (header.height.previous(), header.parent_result);
+            return Err(LedgerError::Diverged { height, own, certified }.into());
+        }
+        let result = ledger.execute(block)?.result;
+        (parent, own) = (block.hash(), result.hash());
+        let overlay = ledger.overlays.get(&parent).ok_or(LedgerError::NotExecuted(parent))?;
+        for change in overlay.version.changes().iter() {
+            match &change.value {
+                Some(value) => end.entries.insert(change.key.clone(), value.clone()),
+                None => end.entries.remove(&change.key),
+            };
+        }
+        end.blocks.push(PastBlock { block: block.clone(), result, receipts: overlay.receipts.clone() });
+    }
+    Ok(end)
+}

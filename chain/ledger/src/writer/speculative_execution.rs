@@ -1,0 +1,282 @@
+//! Blocks executed beside the tip: each on its parent's state, by its parent's parameters and epoch.
+
+use super::Ledger;
+use crate::error::LedgerError;
+use crate::executor::ParentState;
+use crate::shared::VersionReader;
+use crate::state_and_index_updates::next_epoch;
+use quorate_types::block::{Block, BlockResult};
+use quorate_types::execution::{BlockError, Parent};
+use quorate_types::ids::{
+    BlockHash, Epoch, Height, ResultHash, TimestampMs, TransactionId, ValidatorSetHash,
+};
+use quorate_types::parameters::{Parameters, WINDOW_MAX};
+use quorate_types::receipt::{Receipt, receipts_root};
+use quorate_types::state::{Changes, StateKey, StateValue, Version};
+use quorate_types::validator::ValidatorSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+/// Most executed blocks that wait for their commit. When there are so many, one that no other builds on goes
+/// for the next; it can be executed again.
+pub const OVERLAYS_MAX: usize = 128;
+const _: () = assert!(OVERLAYS_MAX >= 2 * WINDOW_MAX as usize, "a whole window, and what a view dropped");
+
+/// What the state after a block lays down for its children.
+#[derive(Clone, Debug)]
+pub(crate) struct Context {
+    pub(crate) parameters: Arc<Parameters>,
+    /// The version of the rules.
+    pub(crate) rules: u16,
+    pub(crate) epoch: Epoch,
+    pub(crate) validators: Arc<ValidatorSet>,
+    pub(crate) validators_hash: ValidatorSetHash,
+}
+
+impl Context {
+    /// The context after a block with these changes.
+    pub(crate) fn after(&self, changes: &Changes) -> Self {
+        let mut next = self.clone();
+        if let Some(StateValue::Parameters(parameters)) = changes.value(&StateKey::Parameters) {
+            next.parameters = Arc::new(parameters.clone());
+        }
+        if let Some(StateValue::Rules(rules)) = changes.value(&StateKey::Rules) {
+            next.rules = rules.version;
+        }
+        if let Some((epoch, validators)) = next_epoch(changes) {
+            next.epoch = epoch;
+            next.validators_hash = validators.hash();
+            next.validators = Arc::new(validators.clone());
+        }
+        next
+    }
+}
+
+/// What executing a block gave.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ExecutedBlock {
+    /// The state after it.
+    pub result: BlockResult,
+    /// Whether it is the last block of its epoch: its execution changed the validators (R45).
+    pub ends_epoch: bool,
+}
+
+impl ExecutedBlock {
+    /// The result's hash, as votes and headers carry it.
+    #[must_use]
+    pub fn hash(&self) -> ResultHash {
+        self.result.hash()
+    }
+}
+
+/// A block executed on its parent's state but not committed.
+pub(crate) struct Overlay {
+    pub(crate) parent: BlockHash,
+    pub(crate) version: Version,
+    pub(crate) receipts: Vec<Receipt>,
+    pub(crate) executed: ExecutedBlock,
+    /// For its children.
+    pub(crate) context: Context,
+    pub(crate) block: Block,
+    /// Number of the last execution or look-up.
+    used: u64,
+}
+
+/// Executed blocks above the tip.
+pub(crate) type Overlays = BTreeMap<BlockHash, Overlay>;
+
+impl Overlay {
+    pub(super) const fn height(&self) -> Height {
+        self.block.header.height
+    }
+}
+
+/// The tip or an executed block, as what its children build on.
+pub(super) struct Base<'a> {
+    pub(super) version: &'a Version,
+    pub(super) context: &'a Context,
+    parent: Parent,
+    /// It ends its epoch and is not committed: it has no children yet (R45).
+    ending: bool,
+}
+
+impl Ledger {
+    fn base(&self, block: BlockHash) -> Option<Base<'_>> {
+        let (version, context, height, timestamp_ms, executed) = if block == self.tip.block {
+            let executed = ExecutedBlock { result: self.tip.result, ends_epoch: false };
+            (&self.version, &self.context, self.tip.height, self.tip.timestamp_ms, executed)
+        } else {
+            let overlay = self.overlays.get(&block)?;
+            let header = &overlay.block.header;
+            (&overlay.version, &overlay.context, header.height, header.timestamp_ms, overlay.executed)
+        };
+        let parent = Parent { height, block, timestamp_ms, result: executed.hash(), epoch: context.epoch };
+        Some(Base { version, context, parent, ending: executed.ends_epoch })
+    }
+
+    fn parent_state<'a>(&'a self, base: &Base<'a>) -> ParentState<'a> {
+        let reader = VersionReader { version: base.version, shared: &self.shared };
+        ParentState::of_version(reader, &base.context.parameters, self.chain)
+    }
+
+    /// The parameters in the state after the tip or an executed block: those of its children.
+    #[must_use]
+    pub fn parameters_at(&self, block: BlockHash) -> Option<&Parameters> {
+        self.base(block).map(|base| &*base.context.parameters)
+    }
+
+    /// The version of the rules of the tip's or an executed block's children, whether this program knows it or not.
+    #[must_use]
+    pub fn version_at(&self, block: BlockHash) -> u16 {
+        self.base(block).map_or(self.context.rules, |base| base.context.rules)
+    }
+
+    /// The time of the tip or an executed block.
+    #[must_use]
+    pub fn timestamp_at(&self, block: BlockHash) -> Option<TimestampMs> {
+        self.base(block).map(|base| base.parent.timestamp_ms)
+    }
+
+    /// R6 against the parent's state. `authentic` says which transactions' signatures are known to hold.
+    ///
+    /// # Errors
+    /// What is wrong with the block, or with the own disk. [`BlockError::EpochEnd`] when the block is of the
+    /// epoch that starts after a parent that is not committed yet.
+    pub fn validate(
+        &self,
+        block: &Block,
+        authentic: impl Fn(TransactionId) -> bool,
+    ) -> Result<(), BlockError> {
+        let Some(base) = self.base(block.header.parent) else {
+            return Err(BlockError::Header("parent"));
+        };
+        self.reader.executor().validate(&self.parent_state(&base), &base.parent, block, &authentic)?;
+        if base.ending { Err(BlockError::EpochEnd(block.header.parent)) } else { Ok(()) }
+    }
+
+    /// Executes a block on its parent's state and keeps the outcome beside the tip. Again is a look-up. At most
+    /// [`OVERLAYS_MAX`] outcomes are kept.
+    ///
+    /// # Errors
+    /// [`LedgerError::NotExecuted`] when the parent was not, [`LedgerError::EpochEnd`] when the parent ends
+    /// its epoch and is not committed, [`LedgerError::OverlaysFull`] when there is no room; else the disk's.
+    ///
+    /// # Panics
+    /// Panics if a custom [`BlockExecutor`](crate::BlockExecutor) does not return one receipt per transaction.
+    pub fn execute(&mut self, block: &Block) -> Result<ExecutedBlock, LedgerError> {
+        let (hash, parent) = (block.hash(), block.header.parent);
+        self.executions += 1;
+        self.shared.check()?;
+        if let Some(overlay) = self.overlays.get_mut(&hash) {
+            overlay.used = self.executions;
+            return Ok(overlay.executed);
+        }
+        let base = self.base(parent).ok_or(LedgerError::NotExecuted(parent))?;
+        if base.ending {
+            return Err(LedgerError::EpochEnd(parent));
+        }
+        let displaced = self.displaced(parent)?;
+        let execution = self.reader.executor().execute(&self.parent_state(&base), block)?;
+        assert_eq!(
+            execution.receipts.len(),
+            block.transactions.len(),
+            "the block executor must return one receipt per transaction"
+        );
+        let version = self.child(base.version, execution.changes)?;
+        let context = base.context.after(version.changes());
+        let result = BlockResult {
+            state_root: version.root(),
+            receipts_root: receipts_root(&execution.receipts),
+            next_set_hash: context.validators_hash,
+        };
+        let executed = ExecutedBlock { result, ends_epoch: next_epoch(version.changes()).is_some() };
+        let overlay = Overlay {
+            parent,
+            version,
+            receipts: execution.receipts,
+            executed,
+            context,
+            block: block.clone(),
+            used: self.executions,
+        };
+        if let Some(displaced) = displaced {
+            self.overlays.remove(&displaced);
+        }
+        self.overlays.insert(hash, overlay);
+        Ok(executed)
+    }
+
+    #[cfg(not(feature = "mistakes"))]
+    fn child(&self, parent: &Version, changes: Changes) -> Result<Version, quorate_types::state::StateError> {
+        parent.child(&crate::shared::leaves::Leaves { shared: &self.shared, height: None }, changes)
+    }
+
+    /// What goes for a child of `parent` when there is no room: of the blocks that nothing builds on, the one
+    /// executed or asked for longest ago.
+    fn displaced(&self, parent: BlockHash) -> Result<Option<BlockHash>, LedgerError> {
+        if self.overlays.len() < OVERLAYS_MAX {
+            return Ok(None);
+        }
+        let mut needed: BTreeSet<_> = self.overlays.values().map(|overlay| overlay.parent).collect();
+        needed.insert(parent);
+        let spare = self.overlays.iter().filter(|(hash, _)| !needed.contains(hash));
+        let oldest = spare.min_by_key(|(_, overlay)| overlay.used).map(|(hash, _)| *hash);
+        oldest.map(Some).ok_or(LedgerError::OverlaysFull(self.overlays.len()))
+    }
+
+    /// What executing the tip or an executed block gave.
+    #[must_use]
+    pub fn executed(&self, block: BlockHash) -> Option<ExecutedBlock> {
+        if block == self.tip.block {
+            return Some(ExecutedBlock { result: self.tip.result, ends_epoch: self.tip.ends_epoch });
+        }
+        self.overlays.get(&block).map(|overlay| overlay.executed)
+    }
+
+    /// Reads the state after the tip or an executed block.
+    #[must_use]
+    pub fn reader_at(&self, block: BlockHash) -> Option<VersionReader<'_>> {
+        let base = self.base(block)?;
+        Some(VersionReader { version: base.version, shared: &self.shared })
+    }
+
+    /// R23: forgets what executing a block that a view dropped gave, and all that was executed on top of it.
+    /// Their bodies stay, so they can be executed again. The tip and unknown blocks are left alone.
+    pub fn discard(&mut self, block: BlockHash) {
+        if !self.overlays.contains_key(&block) {
+            return;
+        }
+        let mut dropped = BTreeSet::from([block]);
+        for (hash, overlay) in self.take_overlays() {
+            if dropped.contains(&hash) || dropped.contains(&overlay.parent) {
+                dropped.insert(hash);
+            } else {
+                self.overlays.insert(hash, overlay);
+            }
+        }
+    }
+
+    /// All overlays, parents before children.
+    fn take_overlays(&mut self) -> Vec<(BlockHash, Overlay)> {
+        let mut overlays: Vec<_> = std::mem::take(&mut self.overlays).into_iter().collect();
+        overlays.sort_unstable_by_key(|(_, overlay)| overlay.height());
+        overlays
+    }
+
+    /// Puts what builds on the new tip onto the version that the store now holds, so that neither versions nor
+    /// leaves pile up however long blocks are in flight. R23: what does not build on it can never be committed
+    /// and is dropped.
+    pub(super) fn rebase_overlays(&mut self, committed: &Version) {
+        for (hash, mut overlay) in self.take_overlays() {
+            let parent = if overlay.parent == self.tip.block {
+                Some(&self.version)
+            } else {
+                self.overlays.get(&overlay.parent).map(|parent| &parent.version)
+            };
+            if let Some(parent) = parent {
+                overlay.version = overlay.version.rebased(parent, committed);
+                self.overlays.insert(hash, overlay);
+            }
+        }
+    }
+}

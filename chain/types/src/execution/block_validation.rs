@@ -1,0 +1,160 @@
+//! R6: whether a fresh block may be prepared, against its parent's state.
+//!
+//! Who proposed it and whether its time is not ahead of the own clock is the consensus core's part.
+
+use super::protocol_versions::Rules;
+use super::transaction_validation::{Admission, InvalidTransaction, check_form};
+use crate::block::Block;
+use crate::decision::DecisionError;
+use crate::ids::{BlockHash, ChainId, Epoch, Height, ResultHash, TimestampMs, TransactionId};
+use crate::parameters::Parameters;
+use crate::state::{StateError, StateReader};
+
+/// The properties of a parent block against which its child's header is validated.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Parent {
+    /// The parent's height.
+    pub height: Height,
+    /// The parent's hash.
+    pub block: BlockHash,
+    /// The parent's timestamp.
+    pub timestamp_ms: TimestampMs,
+    /// The hash of the result that this node obtained by executing the parent.
+    pub result: ResultHash,
+    /// The epoch to which the child must belong.
+    pub epoch: Epoch,
+}
+
+/// The reason why a validator cannot vote for a proposed block.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum BlockError {
+    /// The named header field is inconsistent with the parent block.
+    #[error("the {0} in the block's header is inconsistent with the parent block")]
+    Header(&'static str),
+    /// The transactions do not match the count or the Merkle root in the header.
+    #[error("the block's transactions do not match its header")]
+    Transactions,
+    /// The block exceeds the named limit, which is `transactions`, `bytes` or `work`.
+    #[error("the block exceeds the chain's limit on {0} per block")]
+    TooLarge(&'static str),
+    /// A transaction is invalid at its position in the block.
+    #[error("the block contains the invalid transaction {id}: {error}")]
+    Transaction {
+        /// The id of the invalid transaction.
+        id: TransactionId,
+        /// The reason why the transaction is invalid.
+        error: InvalidTransaction,
+    },
+    /// The parent is the last block of its epoch and is not committed yet. The child must wait for that
+    /// commit.
+    // Protocol rule R45.
+    #[error("cannot validate the block yet: its parent {0} ends an epoch and must be committed first")]
+    EpochEnd(BlockHash),
+    /// The node could not read its state. The block itself may be valid.
+    #[error("{0}")]
+    State(#[from] StateError),
+}
+
+impl BlockError {
+    /// Returns whether the block is invalid. It returns `false` if the block only arrived too early or this
+    /// node could not read its state.
+    #[must_use]
+    pub const fn is_peer_fault(&self) -> bool {
+        !matches!(
+            self,
+            Self::EpochEnd(_)
+                | Self::State(_)
+                | Self::Transaction { error: InvalidTransaction::State(_), .. }
+        )
+    }
+}
+
+/// Validates a proposed block against its parent and the state after the parent.
+///
+/// `authentic` returns whether a transaction's signatures have already been verified, for example by the
+/// mempool. All other signatures are verified here in one batch. The consensus core separately checks the
+/// proposer and compares the block's time with the local clock.
+///
+/// # Errors
+/// Returns the first check that failed.
+// Protocol rule R6.
+pub fn validate_block<R: StateReader>(
+    parent_state: &R,
+    parameters: &Parameters,
+    chain: ChainId,
+    parent: &Parent,
+    block: &Block,
+    authentic: impl Fn(TransactionId) -> bool,
+) -> Result<(), BlockError> {
+    let rules = Rules::after(parent_state)?;
+    check_header(rules, parameters, parent, block)?;
+    let admission = Admission::new(parent_state, parameters, block.header.timestamp_ms).by(rules).on(chain);
+    let mut admission = admission.for_count(block.transactions.len());
+    for transaction in block.transactions.iter() {
+        let invalid = |error| BlockError::Transaction { id: transaction.id(), error };
+        check_form(transaction, chain, block.header.height).map_err(invalid)?;
+        // R51: what follows must be made by other rules.
+        if transaction.is_decision() && block.transactions.len() > 1 {
+            return Err(invalid(DecisionError::NotAlone.into()));
+        }
+        admission.admit(transaction).map_err(invalid)?;
+    }
+    if admission.work() > parameters.block_work_max {
+        return Err(BlockError::TooLarge("work"));
+    }
+    check_signatures(chain, block, authentic)
+}
+
+fn check_header(
+    rules: &Rules,
+    parameters: &Parameters,
+    parent: &Parent,
+    block: &Block,
+) -> Result<(), BlockError> {
+    let header = &block.header;
+    let follows = [
+        ("version", header.version == rules.version),
+        ("height", header.height == parent.height.next()),
+        ("parent", header.parent == parent.block),
+        ("parent result", header.parent_result == parent.result),
+        ("epoch", header.epoch == parent.epoch),
+        ("time", header.timestamp_ms > parent.timestamp_ms),
+    ];
+    if let Some((name, _)) = follows.iter().find(|(_, ok)| !ok) {
+        return Err(BlockError::Header(name));
+    }
+    if block.transactions.len() > parameters.block_transactions_max as usize {
+        return Err(BlockError::TooLarge("transactions"));
+    }
+    let bytes: usize = block.transactions.iter().map(|t| t.bytes().len()).sum();
+    if bytes > parameters.block_bytes_max as usize {
+        return Err(BlockError::TooLarge("bytes"));
+    }
+    if block.is_bound() { Ok(()) } else { Err(BlockError::Transactions) }
+}
+
+fn check_signatures(
+    chain: ChainId,
+    block: &Block,
+    authentic: impl Fn(TransactionId) -> bool,
+) -> Result<(), BlockError> {
+    let unknown: Vec<_> = block
+        .transactions
+        .iter()
+        .filter(|t| !authentic(t.id()))
+        .map(|transaction| (transaction, transaction.signed_bytes(chain)))
+        .collect();
+    let mut owners = Vec::new();
+    let mut signed = Vec::new();
+    for (transaction, message) in &unknown {
+        for one in transaction.signed_messages(message) {
+            owners.push(transaction.id());
+            signed.push(one);
+        }
+    }
+    let verdicts = crate::crypto::verify_batch(&signed);
+    match verdicts.iter().position(|ok| !ok) {
+        None => Ok(()),
+        Some(bad) => Err(BlockError::Transaction { id: owners[bad], error: InvalidTransaction::Signature }),
+    }
+}

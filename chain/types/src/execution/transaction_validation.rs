@@ -1,0 +1,382 @@
+//! Whether transactions may execute: checks without their effects.
+
+use super::protocol_versions::Rules;
+use super::quota::Limits;
+use crate::decision::DecisionError;
+use crate::ids::{AccountId, ChainId, Height, Nonce, OrganisationId, PublicKey, TimestampMs};
+use crate::instruction::Instruction;
+use crate::parameters::Parameters;
+use crate::state::{Account, AccountStatus, Organisation, StateError, StateReader};
+use crate::transaction::{ChainTag, Transaction};
+use hashbrown::HashMap;
+use hashbrown::hash_map::Entry;
+
+/// The reason why a transaction cannot be included in a block. Each reason has its own error code in the API.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum InvalidTransaction {
+    /// The bytes cannot be decoded as a transaction.
+    #[error("cannot decode the transaction: {0}")]
+    Encoding(String),
+    /// The transaction was created for another chain.
+    #[error(
+        "the transaction is for another chain: its chain id starts with {found}, but this chain's starts \
+         with {expected}"
+    )]
+    WrongChain {
+        /// The first four bytes of this chain's id, in hexadecimal.
+        expected: String,
+        /// The chain tag in the transaction, in hexadecimal.
+        found: String,
+    },
+    /// A signature is invalid.
+    #[error("a signature on the transaction is invalid")]
+    Signature,
+    /// The sender, an actor or the sponsor does not exist.
+    #[error("the account {0} does not exist")]
+    UnknownAccount(AccountId),
+    /// The sender, an actor or the sponsor is frozen or closed, or its organisation is.
+    #[error("the account {0} cannot send transactions, because it or its organisation is frozen or closed")]
+    Inactive(AccountId),
+    /// The account has no role that permits sending transactions.
+    #[error("the account {0} cannot send transactions, because it lacks the role member, issuer or admin")]
+    NoRole(AccountId),
+    /// The signatures do not authorise the sender, an actor or the sponsor, or an unrelated key has signed.
+    #[error(
+        "the signatures do not authorise the account {0}: a required key is missing, or an unrelated key \
+         has signed"
+    )]
+    Unauthorised(AccountId),
+    /// The nonce is not the account's next nonce.
+    #[error("the transaction has nonce {found}, but the account's next nonce is {expected}")]
+    Nonce {
+        /// The account's next nonce.
+        expected: Nonce,
+        /// The nonce in the transaction.
+        found: Nonce,
+    },
+    /// The transaction's expiry height has passed.
+    #[error(
+        "the transaction has expired: it was valid until height {valid_until}, and the next block is \
+         {height}"
+    )]
+    Expired {
+        /// The last height at which the transaction could execute.
+        valid_until: Height,
+        /// The height of the block for which it was checked.
+        height: Height,
+    },
+    /// The paying account or its organisation has exhausted its work quota.
+    #[error("the account {payer} or its organisation has exhausted its work quota. {}", retry(*.retry_ms))]
+    Quota {
+        /// The account whose quota pays.
+        payer: AccountId,
+        /// The time in milliseconds until the quota suffices, if nothing else uses it. `None` means that it
+        /// never will.
+        retry_ms: Option<u64>,
+    },
+    /// The chain's protocol version does not support one of the instructions.
+    #[error("the chain uses protocol version {rules}, which does not support this instruction")]
+    NotYet {
+        /// The chain's protocol version.
+        rules: u16,
+    },
+    /// The transaction contains a governance proposal that is invalid or lacks approvals.
+    #[error("{0}")]
+    Undecided(#[from] DecisionError),
+    /// The node could not read its state. The transaction itself may be valid.
+    #[error("{0}")]
+    State(#[from] StateError),
+}
+
+fn retry(after: Option<u64>) -> String {
+    after.map_or_else(
+        || "With the current chain parameters, the quota will never cover this transaction".into(),
+        |ms| format!("Try again in {ms} ms"),
+    )
+}
+
+impl InvalidTransaction {
+    /// Returns whether the transaction is invalid in every state, which means that an honest peer would never
+    /// have forwarded it.
+    #[must_use]
+    pub const fn is_peer_fault(&self) -> bool {
+        matches!(self, Self::Encoding(_) | Self::WrongChain { .. } | Self::Signature)
+    }
+}
+
+/// Checks a transaction's chain tag, and that it has not expired at `height`. This needs no state and
+/// verifies no signatures.
+///
+/// # Errors
+/// Returns [`InvalidTransaction::WrongChain`] or [`InvalidTransaction::Expired`].
+pub fn check_form(
+    transaction: &Transaction,
+    chain: ChainId,
+    height: Height,
+) -> Result<(), InvalidTransaction> {
+    let body = transaction.body();
+    let expected = ChainTag::from(chain);
+    if body.chain != expected {
+        return Err(InvalidTransaction::WrongChain {
+            expected: hex::encode(expected.0),
+            found: hex::encode(body.chain.0),
+        });
+    }
+    if body.valid_until != Height::ZERO && body.valid_until < height {
+        return Err(InvalidTransaction::Expired { valid_until: body.valid_until, height });
+    }
+    Ok(())
+}
+
+/// A checker that admits transactions to a block one at a time, based on the state after the parent block.
+///
+/// It checks authorisation, nonces and quotas, and takes the transactions that it has already admitted into
+/// account. It does not verify the transactions' signatures or execute them.
+// Protocol rule R6.
+pub struct Admission<'a, R> {
+    state: &'a R,
+    /// `None`: looked up when it is needed.
+    rules: Option<&'static Rules>,
+    /// Whose validators' decisions are admitted, if any.
+    chain: Option<ChainId>,
+    parameters: &'a Parameters,
+    at: TimestampMs,
+    accounts: Vec<(AccountId, Account)>,
+    /// Places in `accounts`.
+    places: HashMap<AccountId, usize>,
+    organisations: HashMap<OrganisationId, Organisation>,
+    work: u64,
+}
+
+/// Who is asked about a transaction, as places in `accounts`.
+struct Involved {
+    account: usize,
+    parties: Vec<usize>,
+    sponsor: Option<usize>,
+}
+
+impl Involved {
+    fn all(&self) -> impl Iterator<Item = usize> + '_ {
+        [self.account].into_iter().chain(self.parties.iter().copied()).chain(self.sponsor)
+    }
+
+    fn payer(&self) -> usize {
+        self.sponsor.unwrap_or(self.account)
+    }
+}
+
+impl<'a, R: StateReader> Admission<'a, R> {
+    /// Creates a checker for a block with the time `at`, whose parent has the given state.
+    pub fn new(state: &'a R, parameters: &'a Parameters, at: TimestampMs) -> Self {
+        let (accounts, places, organisations) = (Vec::new(), HashMap::new(), HashMap::new());
+        let (rules, chain) = (None, None);
+        Self { state, rules, chain, parameters, at, accounts, places, organisations, work: 0 }
+    }
+
+    /// Sets the protocol version, which saves reading it from the state. `rules` must be the state's own
+    /// version.
+    #[must_use]
+    pub const fn by(mut self, rules: &'static Rules) -> Self {
+        self.rules = Some(rules);
+        self
+    }
+
+    /// Sets the chain id, which is needed to verify approvals. Without it, governance proposals are rejected.
+    #[must_use]
+    pub const fn on(mut self, chain: ChainId) -> Self {
+        self.chain = Some(chain);
+        self
+    }
+
+    /// The rules that the next block goes by.
+    fn rules(&mut self) -> Result<&'static Rules, StateError> {
+        let rules = self.rules.map_or_else(|| Rules::after(self.state), Ok)?;
+        Ok(*self.rules.insert(rules))
+    }
+
+    /// Returns a transaction's cost in work units under the state's protocol version.
+    ///
+    /// # Errors
+    /// Fails if the state cannot be read, or if this release does not support its protocol version.
+    pub fn work_of(&mut self, transaction: &Transaction) -> Result<u64, InvalidTransaction> {
+        Ok(self.rules()?.work(transaction))
+    }
+
+    /// Reserves memory for the given number of transactions.
+    #[must_use]
+    pub fn for_count(mut self, transactions: usize) -> Self {
+        self.accounts.reserve(transactions);
+        self.places.reserve(transactions);
+        self
+    }
+
+    /// Returns the total cost of the admitted transactions, in work units.
+    #[must_use]
+    pub const fn work(&self) -> u64 {
+        self.work
+    }
+
+    /// Checks a transaction's authorisation and quota without admitting it, and returns the sender's next
+    /// nonce.
+    ///
+    /// The signers must authorise the sender, every actor and the sponsor, and no unrelated key may have
+    /// signed. The transaction's own nonce is not checked.
+    ///
+    /// # Errors
+    /// Returns the check that failed, or an error from reading the state.
+    pub fn check(&mut self, transaction: &Transaction) -> Result<Nonce, InvalidTransaction> {
+        let (involved, work) = (self.involved(transaction)?, self.work_of(transaction)?);
+        self.check_with(transaction, &involved, work)
+    }
+
+    /// Admits a transaction if it passes [`Self::check`] and has the sender's next nonce. This uses up the
+    /// nonce and the work units. A rejected transaction changes nothing.
+    ///
+    /// # Errors
+    /// Returns the errors of [`Self::check`], or [`InvalidTransaction::Nonce`].
+    pub fn admit(&mut self, transaction: &Transaction) -> Result<(), InvalidTransaction> {
+        let (involved, work) = (self.involved(transaction)?, self.work_of(transaction)?);
+        let (expected, found) = (self.check_with(transaction, &involved, work)?, transaction.body().nonce);
+        if found != expected {
+            return Err(InvalidTransaction::Nonce { expected, found });
+        }
+        self.accounts[involved.account].1.nonce = expected.next();
+        let payer = &mut self.accounts[involved.payer()].1;
+        Limits::of_account(self.parameters).charge(&mut payer.quota, self.at, work);
+        let organisation = payer.organisation.and_then(|id| self.organisations.get_mut(&id));
+        if let Some(organisation) = organisation {
+            Limits::of_organisation(self.parameters).charge(&mut organisation.quota, self.at, work);
+        }
+        self.work = self.work.saturating_add(work);
+        Ok(())
+    }
+
+    fn involved(&mut self, transaction: &Transaction) -> Result<Involved, InvalidTransaction> {
+        let (body, rules) = (transaction.body(), self.rules()?);
+        if !body.instructions.iter().all(|step| rules.know(&step.instruction)) {
+            return Err(InvalidTransaction::NotYet { rules: rules.version });
+        }
+        super::governance_proposals::check(self.state, self.chain, self.at, transaction)?;
+        let parties = body.parties().into_iter().map(|id| self.place(id)).collect::<Result<_, _>>()?;
+        let account = self.place(body.account)?;
+        let sponsor = body.sponsor.map(|id| self.place(id)).transpose()?;
+        Ok(Involved { account, parties, sponsor })
+    }
+
+    /// Where an account is that may transact.
+    fn place(&mut self, id: AccountId) -> Result<usize, InvalidTransaction> {
+        let vacant = match self.places.entry(id) {
+            Entry::Occupied(place) => return Ok(*place.get()),
+            Entry::Vacant(vacant) => vacant,
+        };
+        let (account, organisation) = active(self.state, id)?;
+        if let Some((id, organisation)) = account.organisation.zip(organisation) {
+            self.organisations.entry(id).or_insert(organisation);
+        }
+        self.accounts.push((id, account));
+        Ok(*vacant.insert(self.accounts.len() - 1))
+    }
+
+    fn check_with(
+        &self,
+        transaction: &Transaction,
+        involved: &Involved,
+        work: u64,
+    ) -> Result<Nonce, InvalidTransaction> {
+        let all = || involved.all().map(|at| &self.accounts[at]);
+        check_authority(transaction, all, |key| self.is_asked(transaction, key))?;
+        let (payer, account) = &self.accounts[involved.payer()];
+        self.check_quota(*payer, account, work)?;
+        Ok(self.accounts[involved.account].1.nonce)
+    }
+
+    /// Whether the transaction wants this key's agreement: version 2 lets whoever is registered for an organisation, or gets
+    /// one, sign that.
+    fn is_asked(&self, transaction: &Transaction, key: PublicKey) -> bool {
+        let asked = |instruction: &Instruction| match instruction {
+            Instruction::RegisterAccount { account, .. } => account.0 == key.0,
+            Instruction::SetAccountOrganisation { account, .. } => {
+                let found = self.state.account_entry(*account).ok().flatten();
+                found.is_some_and(|found| found.acts(*account, key))
+            }
+            _ => false,
+        };
+        self.rules.is_some_and(|rules| rules.switches().organisation_consent)
+            && transaction.body().instructions.iter().any(|step| asked(&step.instruction))
+    }
+
+    fn check_quota(&self, payer: AccountId, account: &Account, work: u64) -> Result<(), InvalidTransaction> {
+        let own = Limits::of_account(self.parameters).wait_ms(&account.quota, self.at, work);
+        let organisation = account.organisation.and_then(|id| self.organisations.get(&id));
+        let shared = organisation.map_or(Some(0), |organisation| {
+            Limits::of_organisation(self.parameters).wait_ms(&organisation.quota, self.at, work)
+        });
+        match own.zip(shared).map(|(own, shared)| own.max(shared)) {
+            Some(0) => Ok(()),
+            retry_ms => Err(InvalidTransaction::Quota { payer, retry_ms }),
+        }
+    }
+}
+
+/// An account that may transact, and its organisation.
+fn active<R: StateReader>(
+    state: &R,
+    id: AccountId,
+) -> Result<(Account, Option<Organisation>), InvalidTransaction> {
+    let account = state.account_entry(id)?.ok_or(InvalidTransaction::UnknownAccount(id))?;
+    if account.status != AccountStatus::Active {
+        return Err(InvalidTransaction::Inactive(id));
+    }
+    if !account.roles.transact() {
+        return Err(InvalidTransaction::NoRole(id));
+    }
+    let organisation = match account.organisation {
+        Some(key) => match state.organisation_entry(key)? {
+            Some(it) if it.status == AccountStatus::Active => Some(it),
+            _ => return Err(InvalidTransaction::Inactive(id)),
+        },
+        None => None,
+    };
+    Ok((account, organisation))
+}
+
+/// Whether the signers may act for all who are involved, the transaction's account first, and each of them for one
+/// of these.
+fn check_authority<'a, I: Iterator<Item = &'a (AccountId, Account)>>(
+    transaction: &Transaction,
+    involved: impl Fn() -> I,
+    is_asked: impl Fn(PublicKey) -> bool,
+) -> Result<(), InvalidTransaction> {
+    if let Some((id, _)) = involved().find(|(id, account)| !account.authorises(*id, transaction.signers())) {
+        return Err(InvalidTransaction::Unauthorised(*id));
+    }
+    let known = |key| involved().any(|(id, account)| account.acts(*id, key)) || is_asked(key);
+    if transaction.signers().all(known) {
+        Ok(())
+    } else {
+        Err(InvalidTransaction::Unauthorised(transaction.body().account))
+    }
+}
+
+/// Whether an account may still act by these signatures: it was admitted against the parent's state, and this is the state at
+/// its place in the block.
+pub(super) fn may_still_act<R: StateReader>(
+    state: &R,
+    transaction: &Transaction,
+    id: AccountId,
+) -> Result<bool, StateError> {
+    match active(state, id) {
+        Ok((account, _)) => Ok(account.authorises(id, transaction.signers())),
+        Err(InvalidTransaction::State(error)) => Err(error),
+        Err(_) => Ok(false),
+    }
+}
+
+/// Whether an account may transact at all.
+pub(super) fn is_active<R: StateReader>(state: &R, id: AccountId) -> Result<bool, StateError> {
+    match active(state, id) {
+        Ok(_) => Ok(true),
+        Err(InvalidTransaction::State(error)) => Err(error),
+        Err(_) => Ok(false),
+    }
+}

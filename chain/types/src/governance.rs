@@ -1,0 +1,269 @@
+//! Governance proposals and their approvals.
+//!
+//! This module is public as `decision`, which is its released name.
+
+// Protocol rules R52, R53.
+
+use crate::codec::List;
+use crate::crypto::{Domain, SecretKey, verify_strict};
+use crate::ids::{AccountId, ChainId, Signature, TimestampMs, ValidatorIndex};
+use crate::mistakes::Mistake;
+use crate::parameters::{ParameterError, Parameters};
+use crate::validator::{SeatChange, SeatError, VALIDATORS_MAX, ValidatorSet};
+use borsh::{BorshDeserialize, BorshSerialize};
+use serde::{Deserialize, Serialize};
+
+/// The time for which an approval is valid, in milliseconds (30 days).
+pub const APPROVAL_MS: u64 = 30 * 24 * 3_600_000;
+/// Maximum time by which an approval can be dated ahead of its block, in milliseconds. It allows for clock
+/// skew.
+pub const APPROVAL_AHEAD_MS: u64 = 60_000;
+
+/// One validator's signature on a governance proposal.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct Approval {
+    /// The index of the validator whose identity key signed.
+    pub seat: ValidatorIndex,
+    /// The time of signing, in Unix milliseconds.
+    pub time_ms: TimestampMs,
+    /// The signature on the proposal and the time.
+    pub signature: Signature,
+}
+
+impl Default for Approval {
+    /// Returns a placeholder that is never valid, for use until real approvals have been collected.
+    fn default() -> Self {
+        let (seat, time_ms) = (ValidatorIndex::default(), TimestampMs::default());
+        Self { seat, time_ms, signature: Signature([0; 64]) }
+    }
+}
+
+impl Approval {
+    /// Returns whether the approval's time is valid in a block with the time `at`. The approval must be later
+    /// than `last`, younger than [`APPROVAL_MS`], and at most [`APPROVAL_AHEAD_MS`] ahead of the block.
+    // Protocol rule R53.
+    #[must_use]
+    pub const fn counts(&self, last: TimestampMs, at: TimestampMs) -> bool {
+        let time = self.time_ms.0;
+        time > last.0
+            && time <= at.0.saturating_add(APPROVAL_AHEAD_MS)
+            && at.0 < time.saturating_add(APPROVAL_MS)
+    }
+}
+
+/// The approvals of a governance proposal, in ascending order of validator index.
+pub type Approvals = List<Approval, 1, VALIDATORS_MAX>;
+
+/// A governance proposal.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Decision<'a> {
+    /// A proposal to set the chain parameters and the protocol version.
+    Parameters(&'a Parameters, u16),
+    /// A proposal to make an account a chain admin.
+    Admin(AccountId),
+    /// A proposal to add, remove or replace a validator, or to rotate its keys.
+    Seat(SeatChange<'a>),
+}
+
+/// The reason why a governance proposal is rejected.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum DecisionError {
+    /// The proposal is not the only step of its transaction, or the transaction is not alone in its block.
+    #[error("a governance proposal must be the only step of its transaction, and alone in its block")]
+    NotAlone,
+    /// The approvals are out of order, or one is from an unknown or repeated validator.
+    #[error("the approvals are out of order, or one is from a repeated or unknown validator")]
+    Seats,
+    /// An approval has expired, is dated in the future, or predates a change that invalidates it.
+    #[error(
+        "the approval of validator {seat} is not valid at this time: it is over 30 days old, was superseded \
+         by a later change, or is dated in the future. Ask that validator for a new approval"
+    )]
+    Time {
+        /// The index of the approving validator.
+        seat: ValidatorIndex,
+    },
+    /// An approval was signed with another key or for another proposal.
+    #[error("the approval of validator {seat} is not signed by its identity key, or is for another proposal")]
+    Signature {
+        /// The index of the approving validator.
+        seat: ValidatorIndex,
+    },
+    /// A key rotation has an approval from another validator.
+    #[error("a key rotation must be approved only by the identity key of the validator whose keys change")]
+    NotOwn,
+    /// The validator set change is invalid.
+    #[error("{0}")]
+    Seat(#[from] SeatError),
+    /// The proposal has too few approvals.
+    #[error("the governance proposal has {found} approvals, but needs {needed}")]
+    TooFew {
+        /// The number of approvals that were given.
+        found: usize,
+        /// The number of approvals that are required.
+        needed: usize,
+    },
+    /// A proposed parameter is outside its allowed range.
+    #[error("{0}")]
+    Parameter(#[from] ParameterError),
+    /// The proposed protocol version is older than the chain's, or this release does not support it.
+    #[error(
+        "cannot change the protocol version from {now} to {wanted}: that version is older, or this release \
+         does not support it"
+    )]
+    Rules {
+        /// The chain's current protocol version.
+        now: u16,
+        /// The proposed protocol version.
+        wanted: u16,
+    },
+}
+
+impl Decision<'_> {
+    /// Signs an approval of the proposal with the identity key of the validator at index `seat`.
+    #[must_use]
+    pub fn approve(
+        &self,
+        chain: ChainId,
+        seat: ValidatorIndex,
+        time_ms: TimestampMs,
+        identity: &SecretKey,
+    ) -> Approval {
+        let signature = match self {
+            Self::Parameters(parameters, rules) => {
+                identity.sign(Domain::Parameters, chain, &(parameters, rules, time_ms))
+            }
+            Self::Admin(account) => identity.sign(Domain::Admin, chain, &(account, time_ms)),
+            Self::Seat(change) => identity.sign(Domain::Seat, chain, &change.payload(time_ms)),
+        };
+        Approval { seat, time_ms, signature }
+    }
+
+    /// Returns the number of approvals that the proposal needs: one for a key rotation, and otherwise a
+    /// quorum of `set`.
+    #[must_use]
+    pub fn approvers(&self, set: &ValidatorSet) -> usize {
+        match self.own_seat(set) {
+            Some(_) => 1,
+            None if Mistake::FewApprovals.is_made() => set.quorum().one_honest(),
+            None => set.quorum().q(),
+        }
+    }
+
+    /// Returns the index of the validator whose keys the proposal rotates, or `None` if it is not a key
+    /// rotation. Only that validator can approve a key rotation.
+    #[must_use]
+    pub fn own_seat(&self, set: &ValidatorSet) -> Option<ValidatorIndex> {
+        let Self::Seat(change) = self else { return None };
+        let identity = change.leaves.filter(|_| change.is_renewal(set))?;
+        set.seat_of(identity).map(|(index, _)| index)
+    }
+
+    /// Returns whether `approval` has a valid signature on this proposal by the validator that it names. It
+    /// does not check the approval's time.
+    #[must_use]
+    pub fn is_approved_by(&self, approval: &Approval, chain: ChainId, set: &ValidatorSet) -> bool {
+        let Approval { seat, time_ms, signature } = approval;
+        let Some(key) = set.get(*seat).map(|validator| validator.identity) else { return false };
+        match self {
+            Self::Parameters(parameters, rules) => {
+                verify_strict(key, Domain::Parameters, chain, &(parameters, rules, time_ms), signature)
+            }
+            Self::Admin(account) => verify_strict(key, Domain::Admin, chain, &(account, time_ms), signature),
+            Self::Seat(change) => {
+                verify_strict(key, Domain::Seat, chain, &change.payload(*time_ms), signature)
+            }
+        }
+    }
+
+    /// Checks that the proposal has the required approvals from `set` in a block with the time `at`. Each
+    /// approval must be later than `last`, which is the time of the last change that invalidates older
+    /// approvals.
+    ///
+    /// # Errors
+    /// Fails if approvals are missing or out of order, or if one has an invalid signer, time or signature.
+    pub fn check(
+        &self,
+        approvals: &[Approval],
+        chain: ChainId,
+        set: &ValidatorSet,
+        last: TimestampMs,
+        at: TimestampMs,
+    ) -> Result<(), DecisionError> {
+        let known = approvals.iter().all(|approval| set.get(approval.seat).is_some());
+        if !known || !approvals.is_sorted_by(|one, other| one.seat < other.seat) {
+            return Err(DecisionError::Seats);
+        }
+        if self.own_seat(set).is_some_and(|own| approvals.iter().any(|approval| approval.seat != own)) {
+            return Err(DecisionError::NotOwn);
+        }
+        let needed = self.approvers(set);
+        if approvals.len() < needed {
+            return Err(DecisionError::TooFew { found: approvals.len(), needed });
+        }
+        // What costs nothing comes first.
+        if let Some(approval) = approvals.iter().find(|approval| !approval.counts(last, at)) {
+            return Err(DecisionError::Time { seat: approval.seat });
+        }
+        match approvals.iter().find(|approval| !self.is_approved_by(approval, chain, set)) {
+            Some(approval) => Err(DecisionError::Signature { seat: approval.seat }),
+            None => Ok(()),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::validator::fixture::{identity_key, validator_set};
+
+    const CHAIN: ChainId = ChainId([7; 32]);
+    const DAY: u64 = 24 * 3_600_000;
+
+    fn approve(decision: &Decision<'_>, seat: u16, at: u64) -> Approval {
+        decision.approve(CHAIN, ValidatorIndex(seat), TimestampMs(at), &identity_key(seat))
+    }
+
+    fn check(decision: &Decision<'_>, approvals: &[Approval], at: u64) -> Result<(), DecisionError> {
+        decision.check(approvals, CHAIN, &validator_set(4), TimestampMs(DAY), TimestampMs(at))
+    }
+
+    #[test]
+    fn r52_a_quorum_of_identity_keys_decides() {
+        let parameters = Parameters::default();
+        let decision = Decision::Parameters(&parameters, 2);
+        let approvals: Vec<_> = (0..4).map(|seat| approve(&decision, seat, 2 * DAY)).collect();
+        assert_eq!(check(&decision, &approvals, 3 * DAY), Ok(()));
+        assert_eq!(check(&decision, &approvals[1..], 3 * DAY), Ok(()));
+        let few = Err(DecisionError::TooFew { found: 2, needed: 3 });
+        assert_eq!(check(&decision, &approvals[2..], 3 * DAY), few);
+        let twice = [approvals[0].clone(), approvals[0].clone(), approvals[1].clone()];
+        assert_eq!(check(&decision, &twice, 3 * DAY), Err(DecisionError::Seats));
+        let stranger = [approvals[1].clone(), approvals[2].clone(), approve(&decision, 4, 2 * DAY)];
+        assert_eq!(check(&decision, &stranger, 3 * DAY), Err(DecisionError::Seats));
+        // For other parameters, other rules, another chain, or by a consensus key, it is worth nothing.
+        let other = Parameters { window: 9, ..parameters.clone() };
+        let refused = |seat| Err(DecisionError::Signature { seat: ValidatorIndex(seat) });
+        assert_eq!(check(&Decision::Parameters(&other, 2), &approvals, 3 * DAY), refused(0));
+        assert_eq!(check(&Decision::Parameters(&parameters, 3), &approvals, 3 * DAY), refused(0));
+        let mut elsewhere = approvals;
+        elsewhere[2] =
+            decision.approve(ChainId([8; 32]), ValidatorIndex(2), TimestampMs(2 * DAY), &identity_key(2));
+        assert_eq!(check(&decision, &elsewhere, 3 * DAY), refused(2));
+    }
+
+    #[test]
+    fn r53_a_signature_counts_for_thirty_days_and_until_the_next_decision() {
+        let decision = Decision::Admin(AccountId([1; 32]));
+        let at = |time: u64| (0..3).map(|seat| approve(&decision, seat, time)).collect::<Vec<_>>();
+        let late = Err(DecisionError::Time { seat: ValidatorIndex(0) });
+        assert_eq!(check(&decision, &at(2 * DAY), 32 * DAY - 1), Ok(()));
+        assert_eq!(check(&decision, &at(2 * DAY), 32 * DAY), late);
+        assert_eq!(check(&decision, &at(DAY + 1), 2 * DAY), Ok(()));
+        assert_eq!(check(&decision, &at(DAY), 2 * DAY), late, "the last decision is as late");
+        assert_eq!(check(&decision, &at(2 * DAY + APPROVAL_AHEAD_MS), 2 * DAY), Ok(()));
+        assert_eq!(check(&decision, &at(2 * DAY + APPROVAL_AHEAD_MS + 1), 2 * DAY), late);
+    }
+}

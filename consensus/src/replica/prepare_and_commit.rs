@@ -1,0 +1,288 @@
+//! The normal case: accept, prepare, commit (R4–R11, R15–R17; PBFT §4.2).
+
+use super::blocks::{Asked, Execution};
+use super::effect::Effect;
+use super::outbox::{Cast, Withheld};
+use super::votes::Counted;
+use super::{AHEAD_MAX, Replica};
+use crate::evidence::Evidence;
+use crate::message::{AnchorKind, Proposal, SealedBlock, Signed};
+use crate::record::Record;
+use quorate_types::certificate::{CommitVote, PrepareVote};
+use quorate_types::{BlockHash, Height, PreparedCertificate, ResultHash, TimestampMs};
+use std::sync::Arc;
+
+/// A block that another may be built on: height, hash, time and the own result.
+pub(super) struct Parent {
+    pub(super) height: Height,
+    pub(super) block: BlockHash,
+    pub(super) timestamp_ms: TimestampMs,
+    pub(super) result: ResultHash,
+}
+
+impl Replica {
+    /// Whether something for this height is kept: above the tip and not too far.
+    fn in_reach(&self, height: Height) -> bool {
+        height > self.epoch.tip.height
+            && height.0 <= self.epoch.tip.height.0 + self.settings.window + AHEAD_MAX
+    }
+
+    pub(super) fn on_proposal(&mut self, proposal: Arc<Proposal>) {
+        let (view, height) = (proposal.view, proposal.block.height());
+        let primary = self.epoch.primary(view);
+        if view > self.view.number || height.0 > self.epoch.tip.height.0 + self.settings.window {
+            self.look_up_to(primary);
+        }
+        if view < self.view.number || !self.in_reach(height) {
+            return;
+        }
+        let early = self.epoch.early.get(&primary).filter(|_| view > self.view.number);
+        let known = if view == self.view.number { self.view.proposals.get(&height) } else { early };
+        match known {
+            Some(known) if (known.view, known.block.height()) == (view, height) => {
+                let (first, second) = (known.signed_claim(primary), proposal.signed_claim(primary));
+                if first.payload != second.payload {
+                    self.accuse(Evidence::Proposals(first, second));
+                }
+            }
+            Some(known) if known.view > view || known.view == view && known.block.height() < height => {}
+            _ if view > self.view.number => {
+                self.epoch.early.insert(primary, proposal);
+            }
+            _ => {
+                self.view.proposals.insert(height, proposal);
+            }
+        }
+    }
+
+    pub(super) fn on_validated(&mut self, block: BlockHash, valid: bool) {
+        if let Some(entry) = self.epoch.blocks.get_mut(block) {
+            entry.valid = Asked::Answer(valid);
+        }
+    }
+
+    pub(super) fn on_prepare(&mut self, vote: &Signed<PrepareVote>) {
+        let PrepareVote { view, height, .. } = vote.payload;
+        if view > self.view.number || height.0 > self.epoch.tip.height.0 + self.settings.window {
+            self.look_up_to(vote.signer);
+        }
+        // At the anchor's height a vote counts even below the tip (R17).
+        if view < self.view.number || !(self.in_reach(height) || height == self.view.anchor.height) {
+            return;
+        }
+        if let Counted::Conflict(evidence) = self.epoch.votes.prepare(vote) {
+            self.accuse(*evidence);
+        }
+    }
+
+    /// R35: Commits count in every phase, and of lower views too.
+    pub(super) fn on_commit(&mut self, vote: &Signed<CommitVote>) {
+        let CommitVote { view, height, .. } = vote.payload;
+        if view > self.view.number || height.0 > self.epoch.tip.height.0 + self.settings.window {
+            self.look_up_to(vote.signer);
+        }
+        if !(self.in_reach(height) || height == self.view.anchor.height) {
+            return;
+        }
+        match self.epoch.votes.commit(vote) {
+            Counted::Conflict(evidence) => self.accuse(*evidence),
+            Counted::Old => {}
+            Counted::New => {
+                if let Some(certificate) = self.epoch.votes.committed(&vote.payload, self.q()) {
+                    self.on_certificate(certificate);
+                } else if let Some(votes) =
+                    self.epoch.votes.results_differ(&vote.payload, self.epoch.quorum())
+                {
+                    self.out.push(Effect::ResultsDiffer(votes));
+                }
+            }
+        }
+    }
+
+    /// R5: what the next block of this view is built on: the last accepted block, else the own tip once it
+    /// has reached the anchor. `None` while the anchor is still to be adopted or the parent executes.
+    pub(super) fn parent(&self) -> Option<Parent> {
+        let accepted =
+            self.view.chain.last_key_value().filter(|(height, _)| **height > self.epoch.tip.height);
+        match accepted {
+            Some((_, hash)) => {
+                let entry = self.epoch.blocks.get(*hash)?;
+                let Asked::Answer(Execution { result, ends_epoch }) = entry.executed else { return None };
+                // R45: no child is accepted in this epoch.
+                if ends_epoch && !mistaken!(self, ChildOfLastBlock) {
+                    return None;
+                }
+                let header = entry.block.header();
+                let (height, timestamp_ms) = (header.height, header.timestamp_ms);
+                Some(Parent { height, block: *hash, timestamp_ms, result })
+            }
+            None if self.is_past_anchor() => Some(Parent {
+                height: self.epoch.tip.height,
+                block: self.epoch.tip.block,
+                timestamp_ms: self.epoch.tip.timestamp_ms,
+                result: self.epoch.tip.result,
+            }),
+            None => None,
+        }
+    }
+
+    /// R5, R21: whether the own tip has reached the anchor.
+    fn is_past_anchor(&self) -> bool {
+        self.epoch.tip.height >= self.view.anchor.height && !self.is_off_anchor()
+            || mistaken!(self, PrepareBelowAnchor)
+    }
+
+    /// R7: within W of the own tip; until there is a C of this view or above, only one block above the anchor.
+    pub(super) fn within_window(&self, height: Height) -> bool {
+        height.0 <= self.epoch.tip.height.0 + self.settings.window
+            && (self.epoch.commit_view >= Some(self.view.number)
+                || height <= self.view.anchor.height.next()
+                || mistaken!(self, NoWindowBound))
+    }
+
+    /// R4–R7: accepts the proposals that follow on the chain of this view.
+    pub(super) fn accept(&mut self) {
+        while let Some(parent) = self.parent() {
+            let height = parent.height.next();
+            let Some(proposal) = self.view.proposals.get(&height).filter(|p| p.view == self.view.number)
+            else {
+                return;
+            };
+            let block = proposal.block.clone();
+            if !self.within_window(height) || !self.follows(&parent, &block) {
+                return;
+            }
+            if self.has_voted_otherwise(height, block.hash()) || !self.epoch.blocks.insert(&block) {
+                return;
+            }
+            let Some(entry) = self.epoch.blocks.get_mut(block.hash()) else { return };
+            match entry.valid {
+                Asked::No => {
+                    entry.valid = Asked::Waiting;
+                    self.out.push(Effect::Validate(block));
+                    return;
+                }
+                Asked::Waiting | Asked::Answer(false) => return,
+                Asked::Answer(true) => self.accept_block(&block),
+            }
+        }
+    }
+
+    /// R9, R10: takes a block into the chain of this view; its Prepare leaves once body and vote are durable.
+    pub(super) fn accept_block(&mut self, block: &SealedBlock) {
+        let (height, hash) = (block.height(), block.hash());
+        self.view.chain.insert(height, hash);
+        self.view.accepted_at.insert(height, self.now.time);
+        self.view.primary_heard_at = self.now.time;
+        self.store_and_execute(hash);
+        self.cast_prepare(height, hash);
+    }
+
+    pub(super) fn store(&mut self, hash: BlockHash) {
+        let Some(entry) = self.epoch.blocks.get_mut(hash) else { return };
+        entry.prepared = true;
+        if entry.stored == Asked::No {
+            entry.stored = Asked::Waiting;
+            self.out.push(Effect::StoreBody(entry.block.clone()));
+        }
+    }
+
+    pub(super) fn store_and_execute(&mut self, hash: BlockHash) {
+        self.store(hash);
+        let Some(entry) = self.epoch.blocks.get_mut(hash) else { return };
+        if entry.executed == Asked::No {
+            entry.executed = Asked::Waiting;
+            self.out.push(Effect::Execute(entry.block.clone()));
+        }
+    }
+
+    pub(super) fn cast_prepare(&mut self, height: Height, block: BlockHash) {
+        if self.view.own_prepares.contains_key(&height) {
+            return;
+        }
+        let vote = PrepareVote { epoch: self.epoch.context.epoch, view: self.view.number, height, block };
+        self.view.own_prepares.insert(height, Cast { vote, released: false });
+        let id = self.persist(Record::Prepare(vote));
+        self.withhold(id, Withheld::Prepare(vote));
+    }
+
+    /// R2: q Prepares for an accepted block make its P.
+    pub(super) fn prepare(&mut self) {
+        let (epoch, view, q) = (self.epoch.context.epoch, self.view.number, self.q());
+        for (height, block) in &self.view.chain {
+            if self.view.prepared.contains_key(height) {
+                continue;
+            }
+            let vote = PrepareVote { epoch, view, height: *height, block: *block };
+            if let Some(certificate) = self.epoch.votes.prepared(&vote, q) {
+                // R19: never lowered.
+                let key = |p: &PreparedCertificate| (p.vote.view, p.vote.height);
+                if self.epoch.highest_prepared.as_ref().is_none_or(|highest| key(highest) < key(&certificate))
+                {
+                    self.epoch.highest_prepared = Some(certificate.clone());
+                }
+                self.view.prepared.insert(*height, certificate);
+            }
+        }
+    }
+
+    /// R15, R16: Commits for what is accepted, prepared and executed, in ascending height; for an anchor,
+    /// first for its ancestors.
+    pub(super) fn commit(&mut self) {
+        let mut from = Height::ZERO;
+        while let Some((height, block)) = self.view.chain.range(from..).next().map(|(h, b)| (*h, *b)) {
+            from = height.next();
+            if self.view.own_commits.contains_key(&height) {
+                continue;
+            }
+            let ready = self.view.prepared.get(&height).cloned().zip(self.result_of(height, block));
+            let Some((certificate, result)) = ready else {
+                if height <= self.epoch.tip.height {
+                    continue;
+                }
+                return;
+            };
+            if self.view.anchor.kind == AnchorKind::Prepared && height == self.view.anchor.height {
+                self.commit_ancestors(block, &certificate);
+            }
+            self.cast_commit(height, block, result, &certificate);
+        }
+    }
+
+    /// R16: the anchor's P justifies a Commit for every ancestor above the own tip.
+    fn commit_ancestors(&mut self, anchor: BlockHash, certificate: &PreparedCertificate) {
+        let Ok(path) = self.epoch.path_to(anchor) else { return };
+        for ancestor in path.iter().filter(|block| block.hash() != anchor) {
+            if let Some(result) = self.result_of(ancestor.height(), ancestor.hash()) {
+                self.cast_commit(ancestor.height(), ancestor.hash(), result, certificate);
+            }
+        }
+    }
+
+    /// R8: Prepare and Commit are for one block, as whatever is in the chain of this view was prepared by this
+    /// replica, and nothing below a prepared anchor is.
+    fn cast_commit(
+        &mut self,
+        height: Height,
+        block: BlockHash,
+        result: ResultHash,
+        certificate: &PreparedCertificate,
+    ) {
+        if self.view.own_commits.contains_key(&height) {
+            return;
+        }
+        let vote =
+            CommitVote { epoch: self.epoch.context.epoch, view: self.view.number, height, block, result };
+        self.view.own_commits.insert(height, Cast { vote, released: false });
+        let id = self.persist(Record::Commit(vote, certificate.clone()));
+        self.withhold(id, Withheld::Commit(vote));
+    }
+
+    /// The own result of a block at this height, committed lately or executed tentatively.
+    pub(super) fn result_of(&self, height: Height, block: BlockHash) -> Option<ResultHash> {
+        match self.recent.get(&height) {
+            Some((hash, result)) => (*hash == block).then_some(*result),
+            None => self.epoch.blocks.execution(block).map(|execution| execution.result),
+        }
+    }
+}

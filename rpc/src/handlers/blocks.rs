@@ -1,0 +1,158 @@
+//! Blocks, transactions and receipts, and the changes of the validators.
+
+use super::recent_submissions::find_form;
+use super::{Api, not_found};
+use crate::errors::ApiError;
+use quorate_ledger::{CommittedBlock, LedgerError, Reader, TransactionRecord};
+use quorate_rpc_types::At;
+use quorate_rpc_types::block::{
+    Block, BlockAnswer, BlockByHash, BlockResults, BlockView, Commit, CommitView, EPOCH_ENDS_MAX, HeaderAt,
+    HeaderView, Light, LightView, ResultsView, SentTx, TransactionAnswer, Tx,
+};
+use quorate_types::codec::List;
+use quorate_types::proof::{Content, Hexed, Proof};
+use quorate_types::{Epoch, Height};
+use std::sync::Arc;
+
+impl Api {
+    pub(crate) async fn block(self, call: Block) -> Result<BlockAnswer<BlockView>, ApiError> {
+        self.reads.run(move |reader| whole(&*find_block(reader, call.height)?, call.prove)).await
+    }
+
+    pub(crate) async fn block_by_hash(self, call: BlockByHash) -> Result<BlockAnswer<BlockView>, ApiError> {
+        let read = move |reader: &Reader| match reader.block_by_hash(call.hash)? {
+            Some(block) => whole(&block, call.prove),
+            None => Err(not_found(reader, format!("block {}", call.hash))),
+        };
+        self.reads.run(read).await
+    }
+
+    pub(crate) async fn block_results(
+        self,
+        call: BlockResults,
+    ) -> Result<BlockAnswer<ResultsView>, ApiError> {
+        let read = move |reader: &Reader| {
+            let block = find_block(reader, call.height)?;
+            let value = ResultsView::new(&block.block.header, &block.receipts);
+            let receipts = || block.receipts.iter().cloned().map(Hexed).collect();
+            prove(&block, call.prove, value, || listed(receipts()).map(Content::Receipts))
+        };
+        self.reads.run(read).await
+    }
+
+    pub(crate) async fn header(self, call: HeaderAt) -> Result<BlockAnswer<HeaderView>, ApiError> {
+        let read = move |reader: &Reader| {
+            let block = find(reader, call.height, Reader::certified)?;
+            let value = (&block).into();
+            Ok(BlockAnswer {
+                value,
+                proof: call.prove.then(|| Box::new(Proof { block, content: Content::Header })),
+            })
+        };
+        self.reads.run(read).await
+    }
+
+    pub(crate) async fn commit(self, call: Commit) -> Result<CommitView, ApiError> {
+        self.reads.run(move |reader| Ok(find(reader, call.height, Reader::certified)?.into())).await
+    }
+
+    pub(crate) async fn transaction(self, call: Tx) -> Result<BlockAnswer<TransactionAnswer>, ApiError> {
+        // A proof is of one id, and of no other.
+        let handed_over = self.handed_over.get(call.id).filter(|_| !call.prove);
+        let read = move |reader: &Reader| {
+            let found = match (reader.transaction(call.id)?, &handed_over) {
+                (None, Some(transaction)) => find_form(reader, transaction)?,
+                (found, _) => found,
+            };
+            let what = || format!("committed transaction {}", call.id);
+            show_transaction(reader, &found.ok_or_else(|| not_found(reader, what()))?, call.prove)
+        };
+        self.reads.run(read).await
+    }
+
+    pub(crate) async fn sent(self, call: SentTx) -> Result<BlockAnswer<TransactionAnswer>, ApiError> {
+        let read = move |reader: &Reader| {
+            let what =
+                || format!("committed transaction from account {} with nonce {}", call.address, call.nonce);
+            let found = reader.sent(call.address, call.nonce)?;
+            show_transaction(reader, &found.ok_or_else(|| not_found(reader, what()))?, false)
+        };
+        self.reads.run(read).await
+    }
+
+    pub(crate) async fn light(self, call: Light) -> Result<LightView, ApiError> {
+        let read = move |reader: &Reader| {
+            let mut ends = Vec::new();
+            let mut epoch: Epoch = call.from;
+            while ends.len() < EPOCH_ENDS_MAX
+                && let Some(end) = reader.end_of(epoch)?
+            {
+                epoch = epoch.next();
+                ends.push(end);
+            }
+            Ok(LightView { ends })
+        };
+        self.reads.run(read).await
+    }
+}
+
+fn show_transaction(
+    reader: &Reader,
+    found: &TransactionRecord,
+    proven: bool,
+) -> Result<BlockAnswer<TransactionAnswer>, ApiError> {
+    let block = find_block(reader, At::Height(found.height))?;
+    let header = &block.block.header;
+    let value = TransactionAnswer::new(header, found.index, &found.transaction, &found.receipt);
+    prove(&block, proven, value, || {
+        let one = block.prove_transaction(found.index).ok_or(ApiError::Internal)?;
+        Ok(Content::Transaction(Box::new(one)))
+    })
+}
+
+/// An answer, with its proof if that is wanted.
+fn prove<T>(
+    block: &CommittedBlock,
+    wanted: bool,
+    value: T,
+    content: impl FnOnce() -> Result<Content, ApiError>,
+) -> Result<BlockAnswer<T>, ApiError> {
+    let proof = match wanted {
+        true => Some(Box::new(Proof { block: block.certified(), content: content()? })),
+        false => None,
+    };
+    Ok(BlockAnswer { value, proof })
+}
+
+/// What a block holds is never more than a proof does.
+fn listed<T, const MIN: usize, const MAX: usize>(items: Vec<T>) -> Result<List<T, MIN, MAX>, ApiError> {
+    List::new(items).map_err(|_| ApiError::Internal)
+}
+
+fn whole(block: &CommittedBlock, wanted: bool) -> Result<BlockAnswer<BlockView>, ApiError> {
+    let transactions = &block.block.transactions;
+    let value = BlockView::new(block.certified(), transactions.iter());
+    let all = || transactions.iter().cloned().map(Hexed).collect();
+    prove(block, wanted, value, || listed(all()).map(Content::Transactions))
+}
+
+/// The block, or why there is none.
+pub(crate) fn find_block(reader: &Reader, at: At) -> Result<Arc<CommittedBlock>, ApiError> {
+    find(reader, at, Reader::block)
+}
+
+fn find<T>(
+    reader: &Reader,
+    at: At,
+    read: fn(&Reader, Height) -> Result<Option<T>, LedgerError>,
+) -> Result<T, ApiError> {
+    let height = at.height().unwrap_or_else(|| reader.tip().height);
+    if height == Height::ZERO {
+        // Height 0 is the genesis state, which no block made.
+        return Err(not_found(reader, "block at height 0 (the genesis state has no block)".to_owned()));
+    }
+    read(reader, height)?.ok_or_else(|| match reader.first_block() {
+        first if height < first => ApiError::Pruned { first, last: reader.tip().height },
+        _ => not_found(reader, format!("block at height {height}")),
+    })
+}

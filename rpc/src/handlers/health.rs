@@ -1,0 +1,288 @@
+//! Explains whether blocks can be committed, and what is missing if they cannot.
+//!
+//! The verdict rests on the validators that vote. A connection alone does not count.
+
+mod clocks;
+#[cfg(test)]
+mod tests;
+mod warnings;
+mod words;
+
+use super::now;
+use crate::diagnosis::{Diagnosis, NotVoting};
+use crate::view::{NodeStatus, NodeView};
+use quorate_ledger::Tip;
+use quorate_rpc_types::node::{AbsentView, Health, HealthStatus};
+use quorate_types::TimestampMs;
+use quorate_types::text::shown;
+use words::{argument, named, span};
+
+/// Transactions that wait this long without any commit get a note, in milliseconds.
+const STALLED_MS: u64 = 2_000;
+
+impl NodeView {
+    /// Reports whether blocks can be committed, and what is missing if they cannot.
+    #[must_use]
+    pub fn health(&self) -> Health {
+        self.health_with(&Diagnosis::default())
+    }
+
+    /// Reports the node's health like [`Self::health`], with the causes and warnings in `diagnosis`.
+    #[must_use]
+    pub fn health_with(&self, diagnosis: &Diagnosis) -> Health {
+        let (node, tip) = self.seated();
+        let mut health = Facts::new(&node, diagnosis, &tip, now()).judge();
+        let bases = self.reader.shelf().status();
+        let damaged = bases.bases.iter().filter(|(_, damage)| damage.is_some());
+        health.notes.extend(damaged.map(|(id, _)| {
+            format!("The state snapshot at height {} is damaged. This node is repairing it.", id.height)
+        }));
+        health.notes.extend(bases.waits.map(|why| format!("This node is waiting because {why}.")));
+        health
+    }
+}
+
+/// Everything that a verdict is based on.
+struct Facts<'a> {
+    node: &'a NodeStatus,
+    diagnosis: &'a Diagnosis,
+    tip: &'a Tip,
+    now: TimestampMs,
+    /// The validators that are unreachable or do not vote.
+    absent: Vec<AbsentView>,
+    present: usize,
+    quorum: usize,
+}
+
+impl<'a> Facts<'a> {
+    fn new(node: &'a NodeStatus, diagnosis: &'a Diagnosis, tip: &'a Tip, now: TimestampMs) -> Self {
+        let mut absent = Vec::new();
+        for (index, validator) in tip.validators.seats() {
+            let heard = node.validators.get(usize::from(index.0)).copied().unwrap_or_default();
+            if !heard.present {
+                let (name, last_heard_ms) = (validator.name.to_string(), heard.last_heard);
+                absent.push(AbsentView { validator: index, name, last_heard_ms, chain_id: heard.elsewhere });
+            }
+        }
+        let size = tip.validators.quorum();
+        Self { node, diagnosis, tip, now, present: size.n() - absent.len(), absent, quorum: size.q() }
+    }
+
+    fn judge(self) -> Health {
+        let Self { node, diagnosis, tip, now, .. } = self;
+        let mut urgent = warnings::urgent(diagnosis, tip, now);
+        urgent.extend(clocks::own_clock_note(node, tip, now).into_iter().chain(self.stall_note()));
+        let trust = diagnosis.unreached_trust.map(|epoch| warnings::unreached_trust(epoch, tip));
+        let (status, reason, steps) = if let Some(halted) = &node.halted {
+            (HealthStatus::Halted, Some(format!("This node has stopped voting: {halted}.")), Vec::new())
+        } else if let Some((status, reason)) = self.cannot_tell() {
+            (status, Some(reason), Vec::new())
+        } else if self.present < self.quorum {
+            (HealthStatus::NoQuorum, Some(self.no_quorum()), self.steps_without_quorum())
+        } else if node.catching_up {
+            (HealthStatus::CatchingUp, trust.clone().or_else(|| Some(FETCHING.to_owned())), self.steps())
+        } else if let Some(lost) = &node.record_lost {
+            (HealthStatus::RecordLost, Some(lost_vote_log(lost)), self.steps())
+        } else if !self.absent.is_empty() {
+            let verdict = match self.stall_note() {
+                None => "Blocks can be committed, but",
+                Some(_) => {
+                    "Enough validators appear to be voting, but transactions are not being committed, and"
+                }
+            };
+            (HealthStatus::Degraded, Some(format!("{verdict} {}.", self.missing())), self.steps())
+        } else {
+            let status = if urgent.is_empty() { HealthStatus::Ok } else { HealthStatus::Degraded };
+            (status, urgent.first().cloned(), Vec::new())
+        };
+        let lost =
+            node.record_lost.as_deref().filter(|_| status != HealthStatus::RecordLost).map(lost_vote_log);
+        let mut notes: Vec<_> = urgent.into_iter().chain(trust).chain(lost).collect();
+        notes.extend(clocks::single_clocks(node, tip, now));
+        notes.extend(warnings::advisory(node, diagnosis, tip).into_iter().chain(steps));
+        // A validator set has at most 128 members.
+        let count = |n: usize| u32::try_from(n).unwrap_or(u32::MAX);
+        Health {
+            status,
+            reason,
+            height: tip.height,
+            timestamp_ms: tip.timestamp_ms,
+            quorum: count(self.quorum),
+            present: count(self.present),
+            absent: self.absent,
+            notes,
+        }
+    }
+
+    /// Returns the verdict if this node sees no quorum for a reason of its own, while the chain may be running.
+    fn cannot_tell(&self) -> Option<(HealthStatus, String)> {
+        let Self { node, diagnosis, tip, .. } = self;
+        if self.present >= self.quorum {
+            return None;
+        }
+        let is_behind = node.peers.iter().flat_map(|peer| &peer.said).any(|said| said.height > tip.height);
+        let unreachable = self.absent.iter().filter(|one| self.is_unreachable(one)).count();
+        let is_isolated = node.peers.is_empty() && unreachable >= self.quorum;
+        let rotated = self.absent.iter().filter(|one| diagnosis.other_keys.contains(&one.validator));
+        let rotated: Vec<_> = rotated.map(|one| named(tip, one.validator)).collect();
+        Some(if node.catching_up && is_behind {
+            // A node that lacks blocks may know only past validators, whose keys are no longer in use.
+            (HealthStatus::CatchingUp, FETCHING.to_owned())
+        } else if self.present + rotated.len() >= self.quorum && rotated.len() > tip.validators.quorum().f() {
+            let reason = format!(
+                "This node has probably missed key rotations, because nodes with other network keys respond at the \
+                 addresses of {}. The chain may be running normally. Run `quorate validator status` against another \
+                 member's node, and restart this one with the --trust and --peer options that it prints.",
+                rotated.join(", ")
+            );
+            (HealthStatus::CatchingUp, reason)
+        } else if diagnosis.is_starting && self.present + unreachable >= self.quorum {
+            let reason = "This node has just started and is still connecting to the validators. Ask again in a few seconds.";
+            (HealthStatus::CatchingUp, reason.to_owned())
+        } else if diagnosis.is_partial {
+            let reason = "This node is an observer, and its peers do not report on the validators that it is not connected \
+                to. Ask a validator whether blocks can be committed.";
+            (HealthStatus::Degraded, reason.to_owned())
+        } else if is_isolated {
+            let reason = format!(
+                "This node has no peers, so it cannot tell whether the chain is running: {}. Check its network and \
+                 firewall, and that the validators admit its network key. They admit a new validator with `quorate \
+                 validator approve`, and an observer with `peers`.",
+                self.missing()
+            );
+            (HealthStatus::NoQuorum, reason)
+        } else {
+            return None;
+        })
+    }
+
+    /// Checks whether a validator is absent only because this node has no working connection to it.
+    fn is_unreachable(&self, one: &AbsentView) -> bool {
+        one.chain_id.is_none() && !self.diagnosis.not_voting.contains_key(&one.validator)
+    }
+
+    fn no_quorum(&self) -> String {
+        let (present, quorum, needed) = (self.present, self.quorum, self.quorum - self.present);
+        let those = if needed == self.absent.len() { "them".to_owned() } else { format!("{needed} of them") };
+        let same_chain = self.absent.iter().filter(|one| one.chain_id.is_none()).count();
+        let remedy = if same_chain < needed {
+            "All validators need the same genesis document".to_owned()
+        } else if self.absent.iter().any(|one| self.diagnosis.not_voting.contains_key(&one.validator)) {
+            format!("Get {those} voting again")
+        } else {
+            format!("Start {those}, or repair the network between the validators")
+        };
+        let total = present + self.absent.len();
+        format!(
+            "No block can be committed: {}. {present} of {total} validators are voting, and {quorum} are needed. {remedy}.",
+            self.missing()
+        )
+    }
+
+    /// Lists the absent validators, each with the cause.
+    fn missing(&self) -> String {
+        let cause = |one: &AbsentView| {
+            if let Some(chain) = one.chain_id {
+                return format!("has another genesis document, that of chain {chain}");
+            }
+            if let Some(why) = self.diagnosis.not_voting.get(&one.validator) {
+                return format!("is running but does not vote ({})", not_voting(*why));
+            }
+            let since = match one.last_heard_ms {
+                Some(heard) => format!("for {}", span(self.now.0.saturating_sub(heard.0))),
+                None => "since this node started".to_owned(),
+            };
+            let dialled = self.node.unreached.get(&one.validator);
+            format!(
+                "has been unreachable {since}{}",
+                dialled.map_or_else(String::new, |why| format!(" (dialled {why})"))
+            )
+        };
+        let all = self.absent.iter().map(|one| format!("{} {}", named(self.tip, one.validator), cause(one)));
+        all.collect::<Vec<_>>().join(", ")
+    }
+
+    fn stall_note(&self) -> Option<String> {
+        let Self { node, tip, now, .. } = self;
+        let stalled = now.0.saturating_sub(node.stalled_since?.0);
+        (stalled >= STALLED_MS).then(|| {
+            let (waiting, primary) = (node.mempool_transactions, named(tip, node.primary));
+            let waiting = if waiting == 1 {
+                "1 transaction has".to_owned()
+            } else {
+                format!("{waiting} transactions have")
+            };
+            format!(
+                "{waiting} waited for {} without a block. View {} is led by {primary}.",
+                span(stalled),
+                node.view
+            )
+        })
+    }
+
+    /// Returns the next steps while there is a quorum.
+    fn steps(&self) -> Vec<String> {
+        // This node explains its own condition, and another genesis document needs no change of the validator set.
+        let others =
+            self.absent.iter().filter(|one| Some(one.validator) != self.node.me && one.chain_id.is_none());
+        // The other causes pass, or have a remedy that leaves the validator set alone.
+        let may_be_lost = others.clone().any(|one| {
+            matches!(
+                self.diagnosis.not_voting.get(&one.validator),
+                None | Some(NotVoting::VoteLogLost | NotVoting::NoKey)
+            )
+        });
+        let names: Vec<_> = others.map(|one| shown(&one.name)).collect();
+        let name = match &names[..] {
+            [] => return Vec::new(),
+            [name] => argument(name),
+            _ => "NAME",
+        };
+        let names = names.join(", ");
+        let danger = match self.present - self.quorum {
+            0 => format!("Without {names}, the chain stops if one more validator fails."),
+            spare => format!("Without {names}, {spare} more may fail before the chain stops."),
+        };
+        let ways = format!(
+            "If a validator's disk, keys or vote log are lost, its operator rotates its keys with `quorate \
+             validator renew`. To replace it permanently, a quorum of the members runs `quorate validator \
+             approve CARD --for {name}`, where CARD is the newcomer's validator descriptor, and the \
+             newcomer runs `quorate validator join`. To remove it, a quorum runs `quorate validator \
+             approve --remove {name}`, and then `quorate validator remove`."
+        );
+        if may_be_lost { vec![danger, ways] } else { vec![danger] }
+    }
+
+    /// Returns the next steps without a quorum. They never name an irreversible command, because this node cannot know whether
+    /// an unreachable validator will come back.
+    fn steps_without_quorum(&self) -> Vec<String> {
+        let lost = self.diagnosis.not_voting.values().filter(|why| **why == NotVoting::VoteLogLost).count();
+        let step = if self.present + self.absent.len() < self.quorum + lost {
+            "So many validators have incomplete vote logs that waiting will not help. Keep every disk as it is, and read \
+             \"Disaster recovery\" in the manual."
+        } else {
+            "The chain resumes by itself when enough validators vote again, and no committed block is lost. The validator \
+             set cannot be changed until then."
+        };
+        vec![step.to_owned()]
+    }
+}
+
+const FETCHING: &str = "This node lacks committed blocks and is fetching them.";
+
+fn lost_vote_log(why: &str) -> String {
+    format!("This node follows the chain without voting: {why}.")
+}
+
+const fn not_voting(why: NotVoting) -> &'static str {
+    match why {
+        NotVoting::VoteLogLost => "its vote log is incomplete, so it needs new keys",
+        NotVoting::Halted => "it has halted or paused, and its log says why",
+        NotVoting::NoKey => "its node does not have the current consensus key",
+        NotVoting::CatchingUp => "it is still fetching blocks",
+        NotVoting::WrongClock => "its clock is wrong by more than two hours",
+        NotVoting::Silent => "it sends no signed messages",
+        NotVoting::Unconfirmed => "it has not sent a signed message yet",
+        NotVoting::MissesVotes => "it has missed the latest proposals",
+    }
+}

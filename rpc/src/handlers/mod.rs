@@ -1,0 +1,178 @@
+//! The calls, one function each; every door comes here.
+//!
+//! | file | what |
+//! | --- | --- |
+//! | `mod.rs` | what the calls share |
+//! | `reads.rs` | ledger reads off the async threads, so many at once |
+//! | `state.rs` | reads of the state, with their proofs |
+//! | `blocks.rs` | blocks, transactions, receipts, set changes, with their proofs |
+//! | `epochs.rs` | the history of the seats |
+//! | `recovery.rs` | the ages of their keys, and their recoveries |
+//! | `node.rs` | what the node says of itself |
+//! | `health.rs` | why no block is committed |
+//! | `submission.rs` `recent_submissions.rs` | taking transactions; those taken lately |
+//! | `simulation.rs` | transactions that are only tried out |
+//! | `bulk.rs` | many transactions in a request, many outcomes in an answer |
+//! | `query_language.rs` `search.rs` | queries, and what they find |
+//! | `recent_activity.rs` | the last blocks, seconds and views |
+
+pub(crate) mod blocks;
+pub(crate) mod bulk;
+pub(crate) mod epochs;
+mod health;
+mod node;
+pub(crate) mod query_language;
+pub(crate) mod reads;
+pub(crate) mod recent_activity;
+pub(crate) mod recent_submissions;
+mod recovery;
+mod search;
+mod simulation;
+mod state;
+pub(crate) mod submission;
+pub(crate) mod sync;
+
+pub(crate) use node::Ready;
+pub use query_language::QUERY_BYTES_MAX;
+pub(crate) use search::PAGE_TIME_MAX;
+pub use search::SEARCH_TIME_MAX;
+
+use crate::config::ServerConfig;
+use crate::diagnosis::Diagnosis;
+use crate::errors::ApiError;
+use crate::view::{NodeStatus, NodeView, Recoveries};
+use quorate_ledger::Reader;
+use quorate_types::{Height, TimestampMs};
+use reads::Reads;
+use recent_activity::Recent;
+use recent_submissions::HandedOver;
+use serde_json::value::RawValue;
+use std::ops::Deref;
+use std::sync::{Arc, OnceLock};
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use tokio::sync::{Semaphore, watch};
+use tokio::time::{Instant, timeout_at};
+
+/// What the doors share.
+#[derive(Clone, Debug)]
+pub(crate) struct Api(Arc<Shared>);
+
+impl Deref for Api {
+    type Target = Shared;
+    fn deref(&self) -> &Shared {
+        &self.0
+    }
+}
+
+/// Of all doors.
+#[derive(Debug)]
+pub(crate) struct Shared {
+    pub(crate) view: NodeView,
+    pub(crate) reads: Reads,
+    /// Requests that may wait for a commit.
+    pub(crate) waiting: Arc<Semaphore>,
+    /// Streams of events.
+    pub(crate) subscriptions: Arc<Semaphore>,
+    pub(crate) check_timeout: Duration,
+    pub(crate) commit_timeout: Duration,
+    pub(crate) recent: Recent,
+    pub(crate) handed_over: HandedOver,
+    /// Whether not everybody may read.
+    pub(crate) private: bool,
+    /// True once the server stops: streams end.
+    pub(crate) stopping: watch::Receiver<bool>,
+    genesis: Arc<RawValue>,
+    /// The time of genesis.
+    pub(crate) began: Option<TimestampMs>,
+    recoveries: watch::Receiver<Recoveries>,
+    /// The source of the node's findings, if the node has set one.
+    pub(crate) diagnosis: Arc<OnceLock<watch::Receiver<Diagnosis>>>,
+    /// The clock that limits the duration of searches. Tests replace it.
+    search_clock: fn() -> std::time::Instant,
+}
+
+/// Of a genesis document.
+#[derive(serde::Deserialize)]
+struct Began {
+    timestamp_ms: TimestampMs,
+}
+
+impl Api {
+    /// # Errors
+    /// When the genesis document is not JSON.
+    pub(crate) fn new(
+        config: &ServerConfig,
+        view: NodeView,
+        recoveries: watch::Receiver<Recoveries>,
+        stopping: watch::Receiver<bool>,
+    ) -> Result<Self, serde_json::Error> {
+        Ok(Self(Arc::new(Shared {
+            reads: Reads::new(view.reader.clone(), config.reads_max),
+            waiting: Arc::new(Semaphore::new(config.waiting_max)),
+            subscriptions: Arc::new(Semaphore::new(config.subscriptions_max)),
+            check_timeout: config.check_timeout,
+            commit_timeout: config.commit_timeout,
+            recent: Recent::default(),
+            handed_over: HandedOver::default(),
+            private: config.tokens.are_wanted()
+                || config.tls.as_ref().is_some_and(|tls| tls.client_ca.is_some()),
+            stopping,
+            genesis: RawValue::from_string(view.genesis_json.to_string())?.into(),
+            began: serde_json::from_str(&view.genesis_json).ok().map(|began: Began| began.timestamp_ms),
+            recoveries,
+            diagnosis: Arc::default(),
+            search_clock: std::time::Instant::now,
+            view,
+        })))
+    }
+
+    /// Replaces the search clock with one that advances by a millisecond each time it is read.
+    #[cfg(test)]
+    pub(crate) fn use_ticking_search_clock(&mut self) {
+        use std::cell::Cell;
+        // A search runs on one thread, so other tests cannot advance its clock.
+        thread_local!(static NOW: Cell<std::time::Instant> = Cell::new(std::time::Instant::now()));
+        Arc::get_mut(&mut self.0).unwrap().search_clock =
+            || NOW.replace(NOW.get() + Duration::from_millis(1));
+    }
+
+    pub(crate) fn node(&self) -> NodeStatus {
+        self.view.status.borrow().clone()
+    }
+
+    /// Waits until a height is committed here.
+    async fn reach(&self, height: Height) -> Result<(), ApiError> {
+        let mut committed = self.view.committed.clone();
+        if *committed.borrow_and_update() >= height {
+            return Ok(());
+        }
+        let Ok(_waiting) = self.waiting.try_acquire() else {
+            return Err(crate::Rejection::Busy.into());
+        };
+        let deadline = Instant::now() + self.check_timeout;
+        match timeout_at(deadline, committed.wait_for(|tip| *tip >= height)).await {
+            Ok(Ok(_)) => Ok(()),
+            Ok(Err(_)) => Err(ApiError::Stopping),
+            Err(_) => Err(ApiError::Behind { wanted: height, height: self.view.reader.tip().height }),
+        }
+    }
+}
+
+/// Returns once the server stops.
+pub(crate) async fn stopped(stopping: &mut watch::Receiver<bool>) {
+    let _ = stopping.wait_for(|stopping| *stopping).await;
+}
+
+/// The node's clock.
+pub(crate) fn now() -> TimestampMs {
+    let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
+    TimestampMs(u64::try_from(now.as_millis()).unwrap_or(u64::MAX))
+}
+
+/// Names the heights at which the node looked.
+pub(crate) fn not_found(reader: &Reader, mut what: String) -> ApiError {
+    what.extend(
+        sync::pruned_below(reader).map(|first| format!(" in the unpruned blocks (from height {first} on)")),
+    );
+    ApiError::NotFound { what, height: reader.tip().height, proof: None }
+}

@@ -1,0 +1,254 @@
+//! Finding what was committed, newest first, within a time.
+
+use super::Api;
+use super::blocks::find_block;
+use super::query_language::Filter;
+use crate::errors::ApiError;
+use quorate_ledger::{CommittedBlock, Reader};
+use quorate_rpc_types::At;
+use quorate_rpc_types::block::{HeaderView, TransactionAnswer};
+use quorate_rpc_types::node::Trust;
+use quorate_rpc_types::search::{BlockSearch, Blockchain, Cursor, FoundBlocks, FoundTransactions, TxSearch};
+use quorate_rpc_types::state::PER_PAGE_MAX;
+use quorate_types::receipt::Receipt;
+use quorate_types::{Height, Transaction};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+/// A search ends after so long, with what it has found and the place to go on from.
+pub const SEARCH_TIME_MAX: Duration = Duration::from_millis(500);
+/// One that a page of the explorer waits for ends sooner.
+pub(crate) const PAGE_TIME_MAX: Duration = Duration::from_millis(10);
+/// Places of an account that are looked up together.
+const HISTORY_STEP: usize = 128;
+
+/// Which of what is found is wanted.
+struct Page {
+    skip: usize,
+    take: usize,
+}
+
+impl Page {
+    fn new(page: u32, per_page: u32) -> Self {
+        let take = per_page.clamp(1, PER_PAGE_MAX) as usize;
+        Self { skip: page.saturating_sub(1) as usize * take, take }
+    }
+
+    /// Whether one more is on the page.
+    const fn wants(&mut self) -> bool {
+        if self.skip > 0 {
+            self.skip -= 1;
+            return false;
+        }
+        self.take -= 1;
+        true
+    }
+
+    const fn is_full(&self) -> bool {
+        self.take == 0
+    }
+}
+
+/// Places in the chain, from the newest down: those of an account, or all.
+struct Places<'a> {
+    reader: &'a Reader,
+    filter: &'a Filter,
+    /// What was looked at last.
+    at: Cursor,
+    until: Instant,
+    clock: fn() -> Instant,
+    /// Places of the account, the newest last.
+    found: Vec<(Height, u32)>,
+    block: Option<Arc<CommittedBlock>>,
+}
+
+impl<'a> Places<'a> {
+    fn new(
+        reader: &'a Reader,
+        filter: &'a Filter,
+        before: Option<Cursor>,
+        time: Duration,
+        clock: fn() -> Instant,
+    ) -> Self {
+        let top = Cursor { height: filter.last.min(reader.tip().height), index: None };
+        // The end of a block is above its transactions.
+        let at = before.filter(|before| before.height <= top.height).unwrap_or(top);
+        let until = clock() + time;
+        Self { reader, filter, at, until, clock, found: Vec::new(), block: None }
+    }
+
+    /// The next place that may hold something; `None`: there is none, or the time is over.
+    fn next(&mut self) -> Result<Option<(Arc<CommittedBlock>, u32)>, ApiError> {
+        loop {
+            if (self.clock)() >= self.until {
+                return Ok(None);
+            }
+            // The others are looked for in what the first one took part in.
+            let next = match self.filter.accounts.first().copied() {
+                Some(account) => {
+                    if self.found.is_empty() {
+                        let before = (self.at.height, self.at.index.unwrap_or(u32::MAX));
+                        self.found = self.reader.history(account, Some(before), HISTORY_STEP)?;
+                        self.found.reverse();
+                    }
+                    self.found.pop()
+                }
+                None => match self.at.index {
+                    Some(index @ 1..) => Some((self.at.height, index - 1)),
+                    Some(0) => self.last_of(self.at.height.previous())?,
+                    None => self.last_of(self.at.height)?,
+                },
+            };
+            let Some((height, index)) = next.filter(|(height, _)| *height >= self.first()) else {
+                self.at = Cursor { height: Height::ZERO, index: None };
+                return Ok(None);
+            };
+            self.at = Cursor { height, index: Some(index) };
+            let block = self.block(height)?;
+            let count = block.block.header.transaction_count;
+            if index < count {
+                return Ok(Some((block, index)));
+            }
+            // A block without transactions, or a place behind its last one.
+            self.at.index = Some(count);
+        }
+    }
+
+    /// The lowest height that is wanted and kept.
+    fn first(&self) -> Height {
+        self.filter.first.max(self.reader.first_block())
+    }
+
+    fn last_of(&mut self, height: Height) -> Result<Option<(Height, u32)>, ApiError> {
+        if height < self.first() {
+            return Ok(None);
+        }
+        let count = self.block(height)?.block.header.transaction_count;
+        Ok(Some((height, count.saturating_sub(1))))
+    }
+
+    fn block(&mut self, height: Height) -> Result<Arc<CommittedBlock>, ApiError> {
+        if let Some(block) = self.block.as_ref().filter(|block| block.block.header.height == height) {
+            return Ok(Arc::clone(block));
+        }
+        let block = find_block(self.reader, At::Height(height))?;
+        self.block = Some(Arc::clone(&block));
+        Ok(block)
+    }
+
+    /// Where to go on.
+    fn rest(&self) -> Option<Cursor> {
+        (self.at.height >= self.first()).then_some(self.at)
+    }
+}
+
+fn one(block: &CommittedBlock, index: u32) -> Option<(&Transaction, &Receipt)> {
+    block.block.transactions.get(index as usize).zip(block.receipts.get(index as usize))
+}
+
+impl Api {
+    pub(crate) async fn tx_search(self, call: TxSearch) -> Result<FoundTransactions, ApiError> {
+        self.search_within(call, SEARCH_TIME_MAX).await
+    }
+
+    /// Ends after `time`, with what it has found by then.
+    pub(crate) async fn search_within(
+        self,
+        call: TxSearch,
+        time: Duration,
+    ) -> Result<FoundTransactions, ApiError> {
+        let filter: Filter = call.query.parse()?;
+        let clock = self.search_clock;
+        let read = move |reader: &Reader| {
+            let mut page = Page::new(call.page, call.per_page);
+            let mut places = Places::new(reader, &filter, call.before, time, clock);
+            let mut transactions = Vec::new();
+            while !page.is_full()
+                && let Some((block, index)) = places.next()?
+            {
+                let Some((transaction, receipt)) = one(&block, index) else { continue };
+                if filter.matches(transaction, receipt) && page.wants() {
+                    let header = &block.block.header;
+                    transactions.push(TransactionAnswer::new(header, index, transaction, receipt));
+                }
+            }
+            Ok(FoundTransactions { transactions, next: places.rest(), trust: Trust::Node })
+        };
+        self.reads.run(read).await
+    }
+
+    pub(crate) async fn block_search(self, call: BlockSearch) -> Result<FoundBlocks, ApiError> {
+        let filter: Filter = call.query.parse()?;
+        let clock = self.search_clock;
+        let read = move |reader: &Reader| {
+            let mut page = Page::new(call.page, call.per_page);
+            let mut places = Places::new(reader, &filter, call.before, SEARCH_TIME_MAX, clock);
+            let mut blocks = Vec::new();
+            while !page.is_full()
+                && let Some((block, index)) = places.next()?
+            {
+                let Some((transaction, receipt)) = one(&block, index) else { continue };
+                if filter.matches(transaction, receipt) {
+                    // Its other transactions are passed over.
+                    places.at.index = Some(0);
+                    places.found.retain(|(height, _)| *height < places.at.height);
+                    if page.wants() {
+                        blocks.push(HeaderView::from(&block.certified()));
+                    }
+                }
+            }
+            Ok(FoundBlocks { blocks, next: places.rest(), trust: Trust::Node })
+        };
+        self.reads.run(read).await
+    }
+
+    pub(crate) async fn blockchain(self, call: Blockchain) -> Result<FoundBlocks, ApiError> {
+        let read = move |reader: &Reader| {
+            let tip = reader.tip().height;
+            let last = call.max_height.unwrap_or(tip).min(tip);
+            let first = call.min_height.max(reader.first_block());
+            let mut blocks = Vec::new();
+            let mut height = last;
+            while height >= first && blocks.len() < PER_PAGE_MAX as usize {
+                if let Some(block) = reader.block(height)? {
+                    blocks.push(HeaderView::from(&block.certified()));
+                }
+                height = height.previous();
+            }
+            let next = (height >= first).then_some(Cursor { height, index: None });
+            Ok(FoundBlocks { blocks, next, trust: Trust::Node })
+        };
+        self.reads.run(read).await
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::test_chain::TestChain;
+
+    #[tokio::test]
+    async fn a_search_stops_at_the_time_limit_and_resumes_from_its_cursor() {
+        let mut chain = TestChain::new();
+        chain.api.use_ticking_search_clock();
+        // Each transaction takes one millisecond, and the last tick only detects the deadline.
+        let examined = usize::try_from(SEARCH_TIME_MAX.as_millis()).unwrap() - 1;
+        chain.commit(examined + 10);
+        let query = "status = 'failed'";
+        let search = |before| {
+            chain.api.clone().tx_search(TxSearch { query: query.to_owned(), page: 1, per_page: 1, before })
+        };
+        let stop = Some(Cursor { height: Height(1), index: Some(10) });
+
+        let first = search(None).await.unwrap();
+        assert_eq!((first.transactions.len(), first.next), (0, stop));
+        assert_eq!(
+            search(stop).await.unwrap().next,
+            None,
+            "the second search reaches the start of the chain"
+        );
+
+        let blocks = BlockSearch { query: query.to_owned(), page: 1, per_page: 1, before: None };
+        assert_eq!(chain.api.clone().block_search(blocks).await.unwrap().next, stop);
+    }
+}

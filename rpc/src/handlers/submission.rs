@@ -1,0 +1,293 @@
+//! Taking transactions: decoded here, checked by the node, and found again in the chain.
+
+use super::Api;
+use super::recent_submissions::find_form;
+use super::state::answer;
+use crate::errors::{ApiError, Fate};
+use crate::view::Submission;
+use quorate_ledger::{CommittedBlock, Reader, StateAt};
+use quorate_rpc_types::block::CommittedView;
+use quorate_rpc_types::state::{Account, StateCall};
+use quorate_rpc_types::submit::{BroadcastTxAsync, BroadcastTxCommit, BroadcastTxSync, SubmittedView};
+use quorate_types::rejection::Rejection;
+use quorate_types::state::{StateKey, StateValue};
+use quorate_types::transaction::TRANSACTION_BYTES_MAX;
+use quorate_types::{AccountId, Height, Nonce, Transaction};
+use tokio::sync::mpsc::error::TrySendError;
+use tokio::sync::oneshot;
+use tokio::time::{Instant, timeout_at};
+
+pub(crate) type Checked = oneshot::Receiver<Result<(), Rejection>>;
+
+/// Decodes a transaction from its bytes.
+pub(crate) fn from_bytes(bytes: &[u8]) -> Result<Transaction, Rejection> {
+    check_size(bytes.len())?;
+    Ok(Transaction::from_bytes(bytes)?)
+}
+
+/// Decodes a transaction from hex digits of either case.
+pub(crate) fn from_hex(digits: &str) -> Result<Transaction, Rejection> {
+    check_size(digits.len() / 2)?;
+    let bytes = hex::decode(digits)
+        .map_err(|error| Rejection::Undecodable(format!("the parameter tx is not hexadecimal: {error}")))?;
+    from_bytes(&bytes)
+}
+
+const fn check_size(bytes: usize) -> Result<(), Rejection> {
+    let max = TRANSACTION_BYTES_MAX;
+    if bytes > max { Err(Rejection::TooLarge { bytes, max }) } else { Ok(()) }
+}
+
+impl Api {
+    pub(crate) async fn submit_async(self, call: BroadcastTxAsync) -> Result<SubmittedView, ApiError> {
+        self.broadcast_async(from_hex(&call.tx)?)
+    }
+
+    pub(crate) async fn submit_sync(self, call: BroadcastTxSync) -> Result<SubmittedView, ApiError> {
+        self.broadcast_sync(from_hex(&call.tx)?).await
+    }
+
+    pub(crate) async fn submit_commit(self, call: BroadcastTxCommit) -> Result<CommittedView, ApiError> {
+        self.broadcast_commit(from_hex(&call.tx)?).await
+    }
+
+    /// Hands a transaction over without waiting for its check.
+    fn broadcast_async(&self, transaction: Transaction) -> Result<SubmittedView, ApiError> {
+        let id = transaction.id();
+        self.hand_over(transaction)?;
+        Ok(SubmittedView { id })
+    }
+
+    /// Waits for the check.
+    async fn broadcast_sync(&self, transaction: Transaction) -> Result<SubmittedView, ApiError> {
+        let checked = self.hand_over(transaction.clone())?;
+        self.verdict_by(&transaction, checked, Instant::now() + self.check_timeout).await?;
+        Ok(SubmittedView { id: transaction.id() })
+    }
+
+    /// What the check says; of one that was committed before, that it was.
+    pub(crate) async fn verdict_by(
+        &self,
+        transaction: &Transaction,
+        checked: Checked,
+        deadline: Instant,
+    ) -> Result<(), ApiError> {
+        let Err(error) = self.checked(checked, deadline).await else { return Ok(()) };
+        match self.committed_before(transaction, &error).await? {
+            // Under the id that it has there.
+            Some(CommittedView { id, height, index, .. }) => {
+                Err(ApiError::AlreadyCommitted { id, height, index })
+            }
+            None => Err(error),
+        }
+    }
+
+    /// Waits for the block. Asking again for one that waits or is committed is no error: it is the answer
+    /// to a client that lost the first one.
+    pub(crate) async fn broadcast_commit(&self, transaction: Transaction) -> Result<CommittedView, ApiError> {
+        let Ok(_waiting) = self.waiting.try_acquire() else {
+            return Err(Rejection::Busy.into());
+        };
+        // What is taken now can only be in a block above this height.
+        let before = *self.view.committed.borrow();
+        let checked = self.hand_over(transaction.clone())?;
+        match self.checked(checked, Instant::now() + self.check_timeout).await {
+            Ok(()) => self.wait_for_commit(transaction, before).await,
+            Err(ApiError::Rejected(Rejection::Duplicate)) => match self.find(&transaction).await {
+                Ok(None) | Err(ApiError::NotIndexed(_)) => self.wait_for_commit(transaction, before).await,
+                Ok(Some(found)) => Ok(found),
+                Err(error) => Err(error),
+            },
+            Err(error) => self.committed_before(&transaction, &error).await?.ok_or(error),
+        }
+    }
+
+    /// What the node is given, and where its answer comes.
+    fn submission(&self, transaction: Transaction) -> (Submission, Checked) {
+        self.handed_over.remember(&transaction);
+        let (answer, checked) = oneshot::channel();
+        (Submission { transaction, answer }, checked)
+    }
+
+    fn hand_over(&self, transaction: Transaction) -> Result<Checked, ApiError> {
+        let (submission, checked) = self.submission(transaction);
+        match self.view.submit.try_send(submission) {
+            Ok(()) => Ok(checked),
+            Err(TrySendError::Full(_)) => Err(Rejection::Busy.into()),
+            Err(TrySendError::Closed(_)) => Err(ApiError::Stopping),
+        }
+    }
+
+    /// Hands over one of many: a full queue makes it wait.
+    pub(crate) async fn hand_over_by(
+        &self,
+        transaction: Transaction,
+        deadline: Instant,
+    ) -> Result<Checked, ApiError> {
+        let (submission, checked) = self.submission(transaction);
+        match timeout_at(deadline, self.view.submit.send(submission)).await {
+            Ok(Ok(())) => Ok(checked),
+            Ok(Err(_)) => Err(ApiError::Stopping),
+            Err(_) => Err(Rejection::Busy.into()),
+        }
+    }
+
+    async fn checked(&self, checked: Checked, deadline: Instant) -> Result<(), ApiError> {
+        match timeout_at(deadline, checked).await {
+            Ok(Ok(verdict)) => Ok(verdict.inspect_err(log_failure)?),
+            Ok(Err(_)) => Err(ApiError::Stopping),
+            Err(_) => Err(Rejection::Busy.into()),
+        }
+    }
+
+    /// A used nonce may have been used by this very transaction.
+    async fn committed_before(
+        &self,
+        transaction: &Transaction,
+        error: &ApiError,
+    ) -> Result<Option<CommittedView>, ApiError> {
+        match error {
+            ApiError::Rejected(Rejection::WrongNonce { .. } | Rejection::Expired { .. }) => {
+                match self.find(transaction).await {
+                    // Then nobody here can tell.
+                    Err(ApiError::NotIndexed(_)) => Ok(None),
+                    found => found,
+                }
+            }
+            _ => Ok(None),
+        }
+    }
+
+    /// Where it is in the chain, with these signatures or others.
+    async fn find(&self, transaction: &Transaction) -> Result<Option<CommittedView>, ApiError> {
+        let transaction = transaction.clone();
+        let read = move |reader: &Reader| {
+            let found = match reader.transaction(transaction.id())? {
+                None => find_form(reader, &transaction)?,
+                found => found,
+            };
+            Ok(found.map(|found| CommittedView::new(found.height, found.index, &found.receipt)))
+        };
+        self.reads.run(read).await
+    }
+
+    /// Waits for a transaction that is in no block up to `seen`.
+    async fn wait_for_commit(
+        &self,
+        transaction: Transaction,
+        seen: Height,
+    ) -> Result<CommittedView, ApiError> {
+        let mut awaited = Awaited { transaction: transaction.clone(), seen };
+        let deadline = Instant::now() + self.commit_timeout;
+        let mut committed = self.view.committed.clone();
+        loop {
+            committed.mark_unchanged();
+            if let Some(found) = self.look(&mut awaited).await? {
+                return Ok(found);
+            }
+            match timeout_at(deadline, committed.changed()).await {
+                Ok(Ok(())) => {}
+                Ok(Err(_)) => return Err(ApiError::Stopping),
+                Err(_) => return self.too_late(transaction, awaited).await,
+            }
+        }
+    }
+
+    /// Looks into the blocks that have come.
+    ///
+    /// # Errors
+    /// When it can be in none any more.
+    async fn look(&self, awaited: &mut Awaited) -> Result<Option<CommittedView>, ApiError> {
+        let Awaited { transaction, seen } = awaited;
+        let (body, account) = (transaction.body(), transaction.body().account);
+        let next = |state: &StateAt| match state.get(&StateKey::Account(account))? {
+            Some(StateValue::Account(account)) => Ok((state.height(), account.nonce)),
+            _ => Ok((state.height(), Nonce::ZERO)),
+        };
+        let (height, next) = self.reads.now(|reader| Ok(reader.at_tip(next)?))?;
+        while *seen < height {
+            *seen = seen.next();
+            let at = *seen;
+            let found = match self.view.reader.recent_block(at) {
+                Some(block) => in_block(&block, transaction),
+                // Not in memory: the index, if there is one, knows of all heights up to the tip.
+                None => match self.find(transaction).await {
+                    Err(ApiError::NotIndexed(_)) => {
+                        let block = self.reads.run(move |reader| Ok(reader.block(at)?)).await?;
+                        block.and_then(|block| in_block(&block, transaction))
+                    }
+                    found => {
+                        *seen = height;
+                        found?
+                    }
+                },
+            };
+            if found.is_some() {
+                return Ok(found);
+            }
+        }
+        let valid_until = body.valid_until;
+        if valid_until != Height::ZERO && valid_until <= height {
+            return Err(Rejection::Expired { valid_until, height: height.next() }.into());
+        }
+        if next > body.nonce {
+            return Err(ApiError::CommitTimeout { id: transaction.id(), known: self.never(account).await });
+        }
+        Ok(None)
+    }
+
+    /// What is known of a transaction that no block had in time. It is handed over once more, which changes nothing if
+    /// it waits.
+    async fn too_late(
+        &self,
+        transaction: Transaction,
+        mut awaited: Awaited,
+    ) -> Result<CommittedView, ApiError> {
+        let again = match self.hand_over(transaction) {
+            Ok(checked) => self.checked(checked, Instant::now() + self.check_timeout).await,
+            Err(error) => Err(error),
+        };
+        let known = match again {
+            Ok(()) | Err(ApiError::Rejected(Rejection::Duplicate)) => Fate::Pending,
+            // A block may have had it just now.
+            Err(ApiError::Rejected(Rejection::WrongNonce { .. } | Rejection::Expired { .. })) => {
+                match self.look(&mut awaited).await? {
+                    Some(found) => return Ok(found),
+                    None => Fate::Unseen,
+                }
+            }
+            Err(_) => Fate::Unseen,
+        };
+        Err(ApiError::CommitTimeout { id: awaited.transaction.id(), known })
+    }
+}
+
+/// A transaction that is in no block up to a height.
+struct Awaited {
+    transaction: Transaction,
+    seen: Height,
+}
+
+impl Api {
+    /// Another transaction has used the nonce, as the account's entry shows.
+    async fn never(&self, account: AccountId) -> Fate {
+        let call = Account::new(account).proven();
+        let options = call.options();
+        let read = self.reads.run(move |reader| answer(reader, &call, options)).await;
+        Fate::Never(read.ok().and_then(|account| account.proof))
+    }
+}
+
+/// What became of a transaction, if it is in this block.
+fn in_block(block: &CommittedBlock, wanted: &Transaction) -> Option<CommittedView> {
+    let is_wanted = |one: &Transaction| one.id() == wanted.id() || one.is_another_form_of(wanted);
+    let index = block.block.transactions.iter().position(is_wanted)?;
+    let (height, receipt) = (block.block.header.height, block.receipts.get(index)?);
+    Some(CommittedView::new(height, u32::try_from(index).ok()?, receipt))
+}
+
+fn log_failure(rejection: &Rejection) {
+    if let Rejection::Internal(what) = rejection {
+        tracing::error!(what, "cannot check a submitted transaction because of an internal error");
+    }
+}

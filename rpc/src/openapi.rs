@@ -1,0 +1,228 @@
+//! The documents that describe the API, made from the table of calls: OpenRPC 1.3 for JSON-RPC, OpenAPI 3.1 for REST.
+
+use crate::errors::ErrorKind;
+use crate::permission::Scope;
+use crate::route_table::{Calls, Entry};
+use schemars::Schema;
+use serde_json::value::{RawValue, to_raw_value};
+use serde_json::{Map, Value, json};
+use std::fmt::Write;
+
+/// The documents.
+#[derive(Debug)]
+pub(crate) struct Documents {
+    pub(crate) open_rpc: Box<RawValue>,
+    pub(crate) open_api: Box<RawValue>,
+}
+
+impl Documents {
+    /// # Errors
+    /// None that is known: the documents are JSON.
+    pub(crate) fn new(calls: &Calls, version: &str) -> Result<Self, serde_json::Error> {
+        Ok(Self {
+            open_rpc: to_raw_value(&open_rpc(calls, version))?,
+            open_api: to_raw_value(&open_api(calls, version))?,
+        })
+    }
+}
+
+fn info(version: &str, license: Value) -> Value {
+    json!({
+        "title": "Quorate node",
+        "version": version,
+        "license": license,
+        "description": "The API of a Quorate blockchain node. Heights are numbers, amounts are decimal \
+                        strings, and hashes and keys are lower-case hexadecimal strings. Methods with the \
+                        parameter `prove` can return a proof of their response. Responses marked with \
+                        `\"trust\": \"node\"` have no proof, so you must trust the node."
+    })
+}
+
+fn description(schema: &Schema) -> String {
+    let text = schema.get("description").and_then(Value::as_str).unwrap_or_default();
+    text.replace('\n', " ")
+}
+
+fn error_schema() -> Value {
+    let reasons: Vec<_> = ErrorKind::ALL.iter().map(|kind| kind.reason()).collect();
+    json!({
+        "type": "object",
+        "required": ["error"],
+        "properties": { "error": {
+            "type": "object",
+            "required": ["code", "message", "data"],
+            "properties": {
+                "code": { "type": "integer" },
+                "message": {
+                    "type": "string",
+                    "description": "A description for people. Do not match on it, because it may change."
+                },
+                "data": {
+                    "type": "object",
+                    "required": ["reason"],
+                    "properties": { "reason": { "type": "string", "enum": reasons } }
+                }
+            }
+        } }
+    })
+}
+
+fn open_rpc(calls: &Calls, version: &str) -> Value {
+    let method = |entry: &Entry| {
+        let param = |(name, schema): (&String, &Value)| json!({ "name": name, "required": entry.is_required(name), "schema": schema });
+        json!({
+            "name": entry.method,
+            "summary": description(&entry.params),
+            "paramStructure": "either",
+            "params": entry.parameters().map(param).collect::<Vec<_>>(),
+            "result": { "name": "result", "schema": entry.answer }
+        })
+    };
+    let methods: Vec<_> = calls.entries.values().map(|entry| method(entry)).collect();
+    json!({
+        "openrpc": "1.3.2",
+        "info": info(version, json!({ "name": "Apache-2.0", "url": "https://www.apache.org/licenses/LICENSE-2.0" })),
+        "methods": methods,
+        "components": { "schemas": calls.schemas }
+    })
+}
+
+fn responses(content: &Value) -> Value {
+    let failed = json!({
+        "description": "The request failed. The manual lists all error codes in docs/reference/errors.md.",
+        "content": { "application/json": { "schema": { "$ref": "#/components/schemas/ErrorBody" } } }
+    });
+    json!({ "200": { "description": "The request succeeded.", "content": content }, "default": failed })
+}
+
+fn operation(entry: &Entry) -> Value {
+    let in_path = |name: &str| entry.path.contains(&format!("{{{name}}}"));
+    let mut operation = json!({
+        "operationId": entry.method,
+        "summary": description(&entry.params),
+        "tags": [if entry.scope == Scope::Submit { "submit" } else { "read" }],
+        "responses": responses(&json!({ "application/json": { "schema": entry.answer } }))
+    });
+    if entry.posted {
+        let bytes = json!({ "schema": { "type": "string", "format": "binary" } });
+        operation["requestBody"] = json!({
+            "required": true,
+            "description": "The parameters as a JSON object. If the method has a single parameter, you can \
+                            send its raw bytes instead.",
+            "content": { "application/json": { "schema": entry.params }, "application/octet-stream": bytes }
+        });
+    } else {
+        let parameter = |(name, schema): (&String, &Value)| {
+            json!({
+                "name": name,
+                "in": if in_path(name) { "path" } else { "query" },
+                "required": in_path(name) || entry.is_required(name),
+                "description": schema.get("description").cloned().unwrap_or_else(|| json!("")),
+                "schema": schema
+            })
+        };
+        operation["parameters"] = entry.parameters().map(parameter).collect();
+    }
+    operation
+}
+
+/// What is not made from the table: bodies that are no JSON, and the stream of events.
+fn by_hand(paths: &mut Map<String, Value>) {
+    let query = |name: &str, required: bool, schema: Value, what: &str| json!({ "name": name, "in": "query", "required": required, "schema": schema, "description": what });
+    let bytes = json!({ "application/octet-stream": { "schema": { "type": "string", "format": "binary" } } });
+    let height = json!({ "type": "integer", "minimum": 1 });
+    let mut many = responses(&json!({ "application/json": { "schema": {
+        "type": "object",
+        "required": ["taken", "refused"],
+        "properties": { "taken": { "type": "integer" }, "refused": { "type": "array" } }
+    } } }));
+    if let Some(many) = many.as_object_mut()
+        && let Some(done) = many.remove("200")
+    {
+        many.insert("202".to_owned(), done);
+    }
+    paths.insert(
+        "/v1/transactions/batch".to_owned(),
+        json!({ "post": {
+        "operationId": "broadcast_many", "tags": ["submit"],
+        "summary": "Submits up to 1,000 transactions as a Borsh list of their binary encodings, and \
+                    reports which were rejected.",
+        "requestBody": { "required": true, "content": bytes }, "responses": many
+    } }),
+    );
+    paths.insert(
+        "/v1/outcomes".to_owned(),
+        json!({ "get": {
+        "operationId": "outcomes", "tags": ["read"],
+        "summary": "Returns the id and outcome of each transaction in consecutive blocks, as a Borsh list \
+                    of blocks.",
+        "parameters": [
+            query("from", true, height, "The height of the first block to return."),
+            query("wait_ms", false, json!({ "type": "integer", "minimum": 0, "maximum": 10_000 }),
+                "The maximum time to wait for the first block to be committed, in milliseconds. The list is \
+                 empty if it does not arrive in time."),
+        ],
+        "responses": responses(&bytes)
+    } }),
+    );
+    paths.insert(
+        "/v1/events".to_owned(),
+        json!({ "get": {
+        "operationId": "events", "tags": ["read"],
+        "summary": "Streams committed transactions or blocks as server-sent events. Each event's id is a \
+                    cursor from which you can resume.",
+        "parameters": [
+            query("query", false, json!({ "type": "string" }),
+                "Conditions in the query syntax of `tx_search`. Use `type = block` to receive blocks \
+                 instead of transactions."),
+            query("since", false, json!({ "type": "string", "pattern": "^[0-9]{1,19}(\\.[0-9]{1,9})?$" }),
+                "The cursor of the last event that you processed. Use 0 to start at the first block. By \
+                 default, the stream starts with the next commit."),
+        ],
+        "responses": responses(&json!({ "text/event-stream": { "schema": { "type": "string" } } }))
+    } }),
+    );
+}
+
+fn open_api(calls: &Calls, version: &str) -> Value {
+    let mut paths = Map::new();
+    for entry in calls.entries.values() {
+        let path = paths.entry(format!("/v1{}", entry.path)).or_insert_with(|| json!({}));
+        path[if entry.posted { "post" } else { "get" }] = operation(entry);
+    }
+    by_hand(&mut paths);
+    let mut schemas = calls.schemas.clone();
+    schemas.insert("ErrorBody".to_owned(), error_schema());
+    let required = "An API token. It is required only if the node's operator has enabled tokens.";
+    let token = json!({ "type": "http", "scheme": "bearer", "description": required });
+    json!({
+        "openapi": "3.1.0",
+        "info": info(version, json!({ "name": "Apache-2.0", "identifier": "Apache-2.0" })),
+        "servers": [{ "url": "/" }],
+        "paths": paths,
+        "components": { "schemas": schemas, "securitySchemes": { "token": token } },
+        "security": [{}, { "token": [] }]
+    })
+}
+
+/// The table of all calls in Markdown, as in `docs/reference/api.md`.
+#[must_use]
+pub fn call_table() -> String {
+    let mut table = String::from("| Method | Parameters | REST | Description |\n| --- | --- | --- | --- |\n");
+    for entry in Calls::new().entries.values() {
+        let parameter = |(name, _): (&String, &Value)| {
+            if entry.is_required(name) { format!("`{name}`") } else { format!("`{name}`?") }
+        };
+        let parameters: Vec<_> = entry.parameters().map(parameter).collect();
+        let (verb, what) = (if entry.posted { "POST" } else { "GET" }, description(&entry.params));
+        // Writing into a String cannot fail.
+        let _ = writeln!(
+            table,
+            "| `{}` | {} | `{verb} /v1{}` | {what} |",
+            entry.method,
+            parameters.join(" "),
+            entry.path
+        );
+    }
+    table
+}

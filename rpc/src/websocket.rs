@@ -1,0 +1,358 @@
+//! JSON-RPC over WebSocket at `/websocket`: all methods, and subscriptions.
+//!
+//! `subscribe {query, since}` answers `{subscription, since}`, and `beyond_tip`, the committed height, where the cursor is of
+//! one that is not committed here yet. From then on each notice comes as the notification
+//! `{"jsonrpc": "2.0", "method": "subscription", "params": {"subscription": N, "result": …}}`; one that ends has `error` in
+//! place of `result`. `unsubscribe {subscription}` and `unsubscribe_all` end them.
+
+use crate::config::ServerConfig;
+use crate::connections::{Connection, Held};
+use crate::errors::ApiError;
+use crate::events::Follower;
+use crate::handlers::stopped;
+use crate::json_rpc_transport::{JsonRpc, Reply, Request, is_batch, is_subscription, refuse};
+use crate::live_tokens::Grant;
+use crate::permission::{Allowed, Scope};
+use crate::route_table::bad_parameters;
+use axum::Extension;
+use axum::extract::State;
+use axum::extract::ws::rejection::WebSocketUpgradeRejection;
+use axum::extract::ws::{CloseFrame, Message, WebSocket, WebSocketUpgrade, close_code};
+use axum::response::Response;
+use quorate_rpc_types::search::Cursor;
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+use serde_json::json;
+use serde_json::value::to_raw_value;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::{mpsc, oneshot};
+use tokio::task::{AbortHandle, JoinSet};
+use tokio::time::{Instant, timeout};
+
+/// Subscriptions of one connection.
+pub const SUBSCRIPTIONS_PER_CONNECTION_MAX: usize = 16;
+/// Calls of one connection that are answered at once; more wait.
+const CALLS_MAX: usize = 16;
+/// Messages on their way to a client; whoever makes more waits until it has read some.
+const OUTGOING_MAX: usize = 16;
+/// How long the other side may take to agree that a connection is over.
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(1);
+
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Subscribe {
+    #[serde(default)]
+    query: String,
+    #[serde(default)]
+    since: Option<Cursor>,
+}
+
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Unsubscribe {
+    subscription: u64,
+}
+
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Nothing {}
+
+/// What the limits of a connection are.
+#[derive(Clone, Debug)]
+pub(crate) struct Door {
+    pub(crate) json_rpc: JsonRpc,
+    /// How long a client may take to read something, and how long it may say nothing.
+    pub(crate) slow: Duration,
+    pub(crate) message_bytes_max: usize,
+}
+
+impl Door {
+    pub(crate) const fn new(config: &ServerConfig, json_rpc: JsonRpc) -> Self {
+        Self { json_rpc, slow: config.write_timeout, message_bytes_max: config.body_bytes_max }
+    }
+}
+
+/// `GET /websocket`.
+pub(crate) async fn upgrade(
+    State(door): State<Door>,
+    Extension(grant): Extension<Grant>,
+    Extension(connection): Extension<Arc<Connection>>,
+    upgrade: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
+) -> Response {
+    match upgrade {
+        Ok(upgrade) => upgrade
+            .max_message_size(door.message_bytes_max)
+            .max_frame_size(door.message_bytes_max)
+            .on_upgrade(move |socket| Session::new(door, grant.allowed, connection).run(socket, grant)),
+        Err(error) => refuse(&ApiError::BadParameters(error.body_text())),
+    }
+}
+
+/// One connection.
+struct Session {
+    door: Door,
+    allowed: Allowed,
+    /// Its place, and the room of what is on its way.
+    connection: Arc<Connection>,
+    /// Calls under way and subscriptions.
+    tasks: JoinSet<()>,
+    subscriptions: BTreeMap<u64, AbortHandle>,
+    next: u64,
+    outgoing: mpsc::Sender<Outgoing>,
+    queue: mpsc::Receiver<Outgoing>,
+}
+
+/// A message on its way, and its room.
+type Outgoing = (String, Option<Held>);
+
+/// Lets a subscription begin, once its number has been told.
+type Begin = oneshot::Sender<()>;
+
+fn begin_all(begin: Vec<Begin>) {
+    for begin in begin {
+        // It may have been ended meanwhile.
+        let _ = begin.send(());
+    }
+}
+
+fn is_too_long(error: &axum::Error) -> bool {
+    let source = std::error::Error::source(error).and_then(|error| error.downcast_ref());
+    matches!(source, Some(tungstenite::Error::Capacity(_)))
+}
+
+impl Session {
+    fn new(door: Door, allowed: Allowed, connection: Arc<Connection>) -> Self {
+        let (outgoing, queue) = mpsc::channel(OUTGOING_MAX);
+        let (tasks, subscriptions) = (JoinSet::new(), BTreeMap::new());
+        Self { door, allowed, connection, tasks, subscriptions, next: 1, outgoing, queue }
+    }
+
+    async fn run(mut self, mut socket: WebSocket, grant: Grant) {
+        let mut withdrawn = std::pin::pin!(grant.withdrawn());
+        let mut stopping = self.door.json_rpc.api.stopping.clone();
+        let mut heard = Instant::now();
+        // An interval would begin with a ping at once, which says nothing of a client that has just come.
+        let mut ping = tokio::time::interval_at(heard + self.door.slow, self.door.slow);
+        let reason = loop {
+            let busy = self.tasks.len() >= CALLS_MAX + self.subscriptions.len();
+            tokio::select! {
+                // Others need its place, or the room of what it does not read.
+                () = self.connection.ended() => return,
+                () = &mut withdrawn => break (close_code::POLICY, "the API token was revoked or changed"),
+                Some((text, _held)) = self.queue.recv() => {
+                    if let Err(reason) = self.send(&mut socket, Message::Text(text.into())).await {
+                        break reason;
+                    }
+                }
+                Some(_) = self.tasks.join_next() => {}
+                message = socket.recv(), if !busy => match message {
+                    Some(Ok(Message::Text(text))) => {
+                        heard = Instant::now();
+                        if let Some(reply) = self.take(text.as_str())
+                            && let Err(reason) = self.send(&mut socket, Message::Text(reply.into())).await
+                        {
+                            break reason;
+                        }
+                    }
+                    Some(Ok(Message::Binary(_))) => {
+                        break (close_code::UNSUPPORTED, "binary messages are not supported. Send JSON-RPC as text");
+                    }
+                    Some(Ok(Message::Ping(_) | Message::Pong(_))) => heard = Instant::now(),
+                    // Reading on sends the answer to it.
+                    Some(Ok(Message::Close(_))) => {
+                        let closed = async { while socket.recv().await.is_some_and(|message| message.is_ok()) {} };
+                        return drop(timeout(CLOSE_TIMEOUT, closed).await);
+                    }
+                    Some(Err(error)) if is_too_long(&error) => {
+                        break (close_code::SIZE, "the message is too long for the node's request size limit");
+                    }
+                    Some(Err(_)) | None => return,
+                },
+                _ = ping.tick() => {
+                    if heard.elapsed() > 3 * self.door.slow {
+                        break (close_code::AGAIN, "the client did not respond to pings. Reconnect and \
+                            subscribe from your last cursor");
+                    }
+                    if let Err(reason) = self.send(&mut socket, Message::Ping(Default::default())).await {
+                        break reason;
+                    }
+                }
+                () = stopped(&mut stopping) => break (close_code::AWAY, "the node is stopping"),
+            }
+            self.subscriptions.retain(|_, task| !task.is_finished());
+        };
+        let frame = CloseFrame { code: reason.0, reason: reason.1.into() };
+        let _ = timeout(CLOSE_TIMEOUT, socket.send(Message::Close(Some(frame)))).await;
+        // Closed with something unread, the connection would be reset, and the reason might be lost.
+        if reason.0 == close_code::SIZE {
+            tokio::time::sleep(CLOSE_TIMEOUT).await;
+        }
+    }
+
+    async fn send(&self, socket: &mut WebSocket, message: Message) -> Result<(), (u16, &'static str)> {
+        match timeout(self.door.slow, socket.send(message)).await {
+            Ok(Ok(())) => Ok(()),
+            Ok(Err(_)) => Err((close_code::ERROR, "sending to the client failed")),
+            Err(_) => Err((
+                close_code::AGAIN,
+                "the client is too slow to read messages. Reconnect and subscribe from your last cursor",
+            )),
+        }
+    }
+
+    /// A request or a batch. Subscriptions change at once, with the answer; calls are answered beside each other.
+    fn take(&mut self, text: &str) -> Option<String> {
+        let mut begin = Vec::new();
+        if let Some(reply) = self.subscription(text, &mut begin) {
+            // What they send is behind the answer, which goes out at once.
+            begin_all(begin);
+            return reply.map(|reply| reply.json);
+        }
+        let answered = self.subscriptions_of(text, &mut begin);
+        let (json_rpc, allowed, outgoing) = (self.door.json_rpc.clone(), self.allowed, self.outgoing.clone());
+        let (text, connection) = (text.to_owned(), Arc::clone(&self.connection));
+        self.tasks.spawn(async move {
+            let answer = if is_batch(&text) {
+                match json_rpc.batch(&text, allowed, &connection, answered).await {
+                    Ok(answers) => answers.map(|(answers, held)| (answers, Some(held))),
+                    Err(error) => Some((Reply::refusal(&error).json, None)),
+                }
+            } else {
+                let reply = json_rpc.one(&text, allowed).await;
+                reply.map(|reply| match connection.hold(reply.json.len()) {
+                    Ok(held) => (reply.json, Some(held)),
+                    Err(error) => (Reply::refusal(&error).json, None),
+                })
+            };
+            if let Some(answer) = answer {
+                let _ = outgoing.send(answer).await;
+            }
+            begin_all(begin);
+        });
+        None
+    }
+
+    /// The answers to what a batch says of subscriptions, by their places.
+    fn subscriptions_of(&mut self, text: &str, begin: &mut Vec<Begin>) -> BTreeMap<usize, Option<Reply>> {
+        let json_rpc = self.door.json_rpc.clone();
+        let calls = if is_batch(text) { json_rpc.calls(text).unwrap_or_default() } else { Vec::new() };
+        let calls = calls.into_iter().enumerate();
+        calls.filter_map(|(index, call)| Some((index, self.subscription(call.get(), begin)?))).collect()
+    }
+
+    /// `None`: the request is another one.
+    fn subscription(&mut self, text: &str, begin: &mut Vec<Begin>) -> Option<Option<Reply>> {
+        let request = Request::read(text).filter(|request| is_subscription(&request.method))?;
+        let params = request.params();
+        let done = match &*request.method {
+            "subscribe" => self.subscribe(params, begin),
+            "unsubscribe" => parse(params).and_then(|Unsubscribe { subscription }| {
+                let task = self.subscriptions.remove(&subscription);
+                let task = task.ok_or_else(|| {
+                    ApiError::BadParameters(format!(
+                        "this connection has no subscription with the number {subscription}"
+                    ))
+                })?;
+                task.abort();
+                Ok(json!({ "ended": 1 }))
+            }),
+            _ => parse(params).map(|Nothing {}| {
+                let ended = std::mem::take(&mut self.subscriptions);
+                ended.values().for_each(AbortHandle::abort);
+                json!({ "ended": ended.len() })
+            }),
+        };
+        let done = done.and_then(|answer| to_raw_value(&answer).map_err(|_| ApiError::Internal));
+        Some(request.reply(done))
+    }
+
+    fn subscribe(&mut self, params: &str, begin: &mut Vec<Begin>) -> Result<serde_json::Value, ApiError> {
+        self.allowed.check(Scope::Read)?;
+        let Subscribe { query, since } = parse(params)?;
+        if self.subscriptions.len() >= SUBSCRIPTIONS_PER_CONNECTION_MAX {
+            return Err(ApiError::TooManySubscriptions(SUBSCRIPTIONS_PER_CONNECTION_MAX));
+        }
+        let follower = Follower::new(self.door.json_rpc.api.clone(), query.parse()?, since)?;
+        let (number, since) = (self.next, follower.cursor());
+        self.next += 1;
+        let (answered, is_answered) = oneshot::channel();
+        let outgoing = self.outgoing.clone();
+        let task = self.tasks.spawn(async move {
+            if is_answered.await.is_ok() {
+                follow(follower, number, outgoing).await;
+            }
+        });
+        self.subscriptions.insert(number, task);
+        begin.push(answered);
+        let height = self.door.json_rpc.api.height();
+        let mut answer = json!({ "subscription": number, "since": since });
+        if since.height > height {
+            answer["beyond_tip"] = json!(height);
+        }
+        Ok(answer)
+    }
+}
+
+/// Waits whenever the client has much to read.
+async fn follow(mut follower: Follower, number: u64, outgoing: mpsc::Sender<Outgoing>) {
+    loop {
+        let notices = match follower.next().await {
+            Ok(Some(notices)) => notices,
+            Ok(None) => return,
+            Err(error) => {
+                let _ = outgoing.send((notification(number, "error", &json!(error.object())), None)).await;
+                return;
+            }
+        };
+        for notice in notices {
+            if outgoing.send((notification(number, "result", &json!(notice)), None)).await.is_err() {
+                return;
+            }
+        }
+    }
+}
+
+fn notification(number: u64, name: &str, value: &serde_json::Value) -> String {
+    let params = json!({ "subscription": number, name: value });
+    json!({ "jsonrpc": "2.0", "method": "subscription", "params": params }).to_string()
+}
+
+fn parse<T: DeserializeOwned>(params: &str) -> Result<T, ApiError> {
+    serde_json::from_str(params).map_err(|error| bad_parameters(&error))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::connections::Connections;
+    use crate::openapi::Documents;
+    use crate::route_table::Calls;
+    use crate::test_chain::TestChain;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_subscription_waits_while_the_outgoing_queue_is_full_and_loses_nothing() {
+        let mut chain = TestChain::new();
+        let calls = Arc::new(Calls::new());
+        let documents = Arc::new(Documents::new(&calls, "0.0.0").unwrap());
+        let door = Door::new(&chain.config, JsonRpc::new(&chain.config, chain.api.clone(), calls, documents));
+        let connection = Connections::new(1, 0).enter([127, 0, 0, 1].into()).await.unwrap();
+        let mut session = Session::new(door, Allowed { read: true, submit: false }, connection);
+        let reply = session.take(r#"{"jsonrpc":"2.0","id":1,"method":"subscribe","params":{}}"#).unwrap();
+        assert!(reply.contains("\"subscription\":1"), "{reply}");
+
+        let total = OUTGOING_MAX + 5;
+        chain.commit(total);
+        for index in 0..total {
+            // The paused clock advances only when the subscription cannot queue anything more.
+            tokio::time::sleep(Duration::from_millis(1)).await;
+            assert_eq!(session.queue.len(), OUTGOING_MAX.min(total - index));
+            let (text, _) = session.queue.try_recv().unwrap();
+            let message: serde_json::Value = serde_json::from_str(&text).unwrap();
+            let cursor =
+                Cursor { height: quorate_types::Height(1), index: Some(u32::try_from(index).unwrap()) };
+            assert_eq!(message["params"]["result"]["cursor"], json!(cursor));
+        }
+    }
+}
