@@ -47,4 +47,6 @@ pub enum NotVoting {
     Silent,
     /// It has not voted for recent proposals.
     MissesVotes,
+    /// It has sent no signed message since it connected, or since the validator set changed.
+    Unconfirmed,
 }

@@ -62,7 +62,10 @@ impl ConfigFile {
     pub fn keeping(&self) -> Result<Retention, ConfigError> {
         let usage = |text: &str| Err(ConfigError::Invalid(text.to_owned()));
         let time = |text: &str| {
-            let wrong = |error| {
+            let wrong = |error: humantime::DurationError| {
+                // The library suggests seconds or milliseconds, which would prune almost every block.
+                let is_bare = text.trim().parse::<u64>().is_ok();
+                let error = if is_bare { "it has no unit".to_owned() } else { error.to_string() };
                 ConfigError::Invalid(format!(
                     "retain_time = {text:?} is not a valid duration: {error}. Write it as in \"90d\" or \
                      \"12h\""

@@ -19,6 +19,9 @@ const SILENT_AFTER_STATUS_PERIODS: u32 = 12;
 /// A validator whose tip is more than this many blocks behind is catching up, and cannot vote on current proposals.
 const LAG_BLOCKS: u64 = 8;
 
+/// A message can arrive this long before the notice of the connection that carried it.
+const OVERTAKES_WITHIN: Duration = Duration::from_millis(200);
+
 /// A handle to the tracker, which the consensus driver writes and the status task reads.
 #[derive(Clone)]
 pub(crate) struct VoteTracker(Arc<Mutex<Tracked>>);
@@ -44,6 +47,10 @@ struct Seat {
     missed: Option<Missed>,
     /// Whether it was behind or silent, which excuses the proposals that it missed until it has caught up.
     was_away: bool,
+    /// The reason to doubt that it can vote, until a new vote or a current Status removes it.
+    doubt: Option<NotVoting>,
+    /// The time of its last new vote or Status.
+    signed_at: Option<Instant>,
 }
 
 /// The proposals that this validator has voted for since another one last did.
@@ -56,12 +63,28 @@ struct Missed {
 
 impl Seat {
     const fn new(now: Instant) -> Self {
-        Self { heard_at: now, voted: None, view_change: View::ZERO, missed: None, was_away: false }
+        Self {
+            heard_at: now,
+            voted: None,
+            view_change: View::ZERO,
+            missed: None,
+            was_away: false,
+            doubt: Some(NotVoting::Unconfirmed),
+            signed_at: None,
+        }
     }
 
-    fn vote(&mut self, position: (View, Height)) {
+    fn vote(&mut self, position: (View, Height), now: Instant) {
         if Some(position) > self.voted {
-            (self.voted, self.missed) = (Some(position), None);
+            (self.voted, self.missed, self.doubt, self.signed_at) = (Some(position), None, None, Some(now));
+        }
+    }
+
+    /// Records a new connection. The validator may have restarted, so only its next message shows that it can vote.
+    fn connect(&mut self, now: Instant) {
+        (self.heard_at, self.missed, self.was_away) = (now, None, false);
+        if self.signed_at.is_none_or(|at| now.saturating_duration_since(at) > OVERTAKES_WITHIN) {
+            self.doubt = Some(NotVoting::Unconfirmed);
         }
     }
 }
@@ -95,16 +118,18 @@ impl Tracked {
         let (silent_after, tip, is_current) = (self.silent_after(), self.tip, message.epoch() == self.epoch);
         let Some(seat) = self.seats.get_mut(usize::from(signer.0)).filter(|_| is_current) else { return };
         match message {
-            Message::Prepare(vote) => seat.vote((vote.payload.view, vote.payload.height)),
-            Message::Commit(vote) => seat.vote((vote.payload.view, vote.payload.height)),
+            Message::Prepare(vote) => seat.vote((vote.payload.view, vote.payload.height), now),
+            Message::Commit(vote) => seat.vote((vote.payload.view, vote.payload.height), now),
             Message::ViewChange(asked) => {
                 seat.view_change = seat.view_change.max(asked.claims.payload.target)
             }
             // Only a Status shows that its signer is alive, because others may relay or replay the rest.
             Message::Status(status) => {
                 seat.was_away |= now.saturating_duration_since(seat.heard_at) > silent_after;
-                seat.heard_at = now;
-                if status.payload.tip.0.saturating_add(LAG_BLOCKS) < tip.0 {
+                let is_behind = status.payload.tip.0.saturating_add(LAG_BLOCKS) < tip.0;
+                (seat.heard_at, seat.signed_at) = (now, Some(now));
+                seat.doubt = is_behind.then_some(NotVoting::CatchingUp);
+                if is_behind {
                     seat.was_away = true;
                 } else if std::mem::take(&mut seat.was_away) {
                     seat.missed = None;
@@ -147,7 +172,7 @@ impl Tracked {
         let misses_view_change = self
             .changing
             .is_some_and(|(target, since)| is_stalled && seat.view_change < target && age(since) >= PATIENCE);
-        (misses_proposals || misses_view_change).then_some(NotVoting::MissesVotes)
+        seat.doubt.or((misses_proposals || misses_view_change).then_some(NotVoting::MissesVotes))
     }
 }
 
@@ -172,7 +197,7 @@ impl VoteTracker {
             Input::Message(message) => self.note_message(message.get()),
             Input::Connected(seat) => {
                 if let Some(seat) = self.lock().seats.get_mut(usize::from(seat.0)) {
-                    *seat = Seat::new(Instant::now());
+                    seat.connect(Instant::now());
                 }
             }
             // The block may never commit, and a longer period only delays a verdict.
@@ -285,9 +310,26 @@ mod tests {
         let mut tracked = Tracked::new(&context(), 500, Instant::now());
         commit(&mut tracked, 1..=20);
         tracked.message(&status(3, 2), tracked.active_at);
-        assert_eq!(verdicts(&tracked, false)[2], Some(NotVoting::MissesVotes), "it may never catch up");
+        assert_eq!(verdicts(&tracked, false)[2], Some(NotVoting::CatchingUp), "it may never catch up");
         tracked.message(&status(3, 20), tracked.active_at);
         assert_eq!(verdicts(&tracked, false)[2], None);
+    }
+
+    #[test]
+    fn a_validator_counts_after_a_reconnection_or_in_a_new_epoch_only_once_it_signs() {
+        let mut tracked = Tracked::new(&context(), 500, Instant::now());
+        assert_eq!(verdicts(&tracked, false), [Some(NotVoting::Unconfirmed); 3]);
+        commit(&mut tracked, 1..=1);
+        let later = tracked.active_at + SECOND;
+        tracked.seats[1].connect(later);
+        tracked.message(&prepare(1, 1), later);
+        assert_eq!(
+            verdicts(&tracked, false)[0],
+            Some(NotVoting::Unconfirmed),
+            "others can replay an old vote"
+        );
+        tracked.message(&status(1, 1), later);
+        assert_eq!(verdicts(&tracked, false), [None; 3]);
     }
 
     #[test]

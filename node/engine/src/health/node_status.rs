@@ -26,6 +26,9 @@ const STARTING_FOR: Duration = Duration::from_secs(5);
 /// After transactions have waited this long without a commit, every missing vote counts, in milliseconds.
 const STALLED_AFTER_MS: u64 = 5_000;
 
+/// A node that stays behind its peers for this long without a new block cannot vote.
+const STUCK_AFTER: Duration = Duration::from_secs(2);
+
 /// The inputs of the status task.
 pub(crate) struct StatusTask {
     pub(crate) network: Network,
@@ -60,6 +63,17 @@ impl Stall {
             self.since.get_or_insert_with(now);
         }
         self.since
+    }
+}
+
+/// Tracks since when this node has been behind its peers at one height, for example because they have pruned its next block.
+#[derive(Default)]
+struct Lag(Option<(Height, Instant)>);
+
+impl Lag {
+    fn is_stuck(&mut self, height: Height, highest: Height, now: Instant) -> bool {
+        self.0 = (highest > height).then(|| self.0.filter(|(at, _)| *at == height).unwrap_or((height, now)));
+        self.0.is_some_and(|(_, since)| now.saturating_duration_since(since) >= STUCK_AFTER)
     }
 }
 
@@ -123,10 +137,10 @@ impl StatusTask {
     ) {
         let mut renew = tokio::time::interval(STATUS_EVERY);
         renew.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
-        let mut stall = Stall::default();
+        let (mut stall, mut lag) = (Stall::default(), Lag::default());
         loop {
             let stalled_since = stall.look(*self.progress.borrow());
-            let (current, diagnosed, own) = self.gather(stalled_since);
+            let (current, diagnosed, own) = self.gather(stalled_since, &mut lag);
             log_changes(&diagnosis.send_replace(diagnosed.clone()), &diagnosed);
             report.send_replace(Some(own));
             status.send_if_modified(|shown| {
@@ -157,8 +171,13 @@ impl StatusTask {
         Snapshot { core, progress, catching_up, connected, neighbours, responding, reports, own, highest }
     }
 
-    fn gather(&self, stalled_since: Option<TimestampMs>) -> (NodeStatus, Diagnosis, OwnReport) {
-        let snapshot = self.snapshot();
+    fn gather(
+        &self,
+        stalled_since: Option<TimestampMs>,
+        lag: &mut Lag,
+    ) -> (NodeStatus, Diagnosis, OwnReport) {
+        let mut snapshot = self.snapshot();
+        snapshot.catching_up |= lag.is_stuck(snapshot.progress.height, snapshot.highest, Instant::now());
         let is_stalled =
             stalled_since.is_some_and(|since| now().0.saturating_sub(since.0) >= STALLED_AFTER_MS);
         let verdicts = participation::judge(&self.evidence(&snapshot, is_stalled), snapshot.own, is_stalled);
@@ -354,6 +373,16 @@ mod tests {
             started: Instant::now(),
             instance: 1,
         }
+    }
+
+    #[test]
+    fn a_node_is_stuck_only_while_it_stays_behind_at_one_height() {
+        let (mut lag, start) = (Lag::default(), Instant::now());
+        let is_stuck = |(seconds, height, highest)| {
+            lag.is_stuck(Height(height), Height(highest), start + Duration::from_secs(seconds))
+        };
+        let steps = [(0, 5, 5), (9, 5, 6), (10, 6, 9), (11, 6, 9), (12, 6, 9), (13, 9, 9)];
+        assert_eq!(steps.map(is_stuck), [false, false, false, false, true, false]);
     }
 
     /// Validators 0 to 3, this node and an observer. One validator and the observer say that they are where nobody is.

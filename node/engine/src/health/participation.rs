@@ -43,16 +43,22 @@ pub(super) enum Participation {
 /// for seconds without a commit.
 pub(super) fn judge(all: &[Evidence], own: Option<ValidatorIndex>, is_stalled: bool) -> Vec<Participation> {
     let mut verdicts = judge_each(all, own);
-    // A Byzantine primary can withhold its proposals from an honest validator, and then report itself as halted. Missed
-    // proposals alone therefore do not prove the loss of the quorum, unless the chain has really stalled.
     let is_willing = |one: &Evidence, verdict: &Participation| {
-        *verdict == Participation::NotVoting(NotVoting::MissesVotes)
-            && one.role == Some(Role::Voting)
-            && one.clock_ahead_ms.is_some_and(|ahead| ahead.unsigned_abs() <= CLOCK_SKEW_MS)
+        let is_excused = match verdict {
+            // A Byzantine primary can withhold its proposals from an honest validator, and then report itself as halted.
+            // Missed proposals therefore prove the loss of the quorum only if the chain has really stalled.
+            Participation::NotVoting(NotVoting::MissesVotes) => {
+                !is_stalled && one.clock_ahead_ms.is_some_and(|ahead| ahead.unsigned_abs() <= CLOCK_SKEW_MS)
+            }
+            // A restarted validator signs nothing until a quorum is connected (R47).
+            Participation::NotVoting(NotVoting::Unconfirmed) => true,
+            _ => false,
+        };
+        is_excused && one.role == Some(Role::Voting)
     };
     let voting =
         verdicts.iter().filter(|one| matches!(one, Participation::Voting | Participation::VotingIndirectly));
-    if !is_stalled && voting.count() < Quorum::of(all.len().max(1)).q() {
+    if voting.count() < Quorum::of(all.len().max(1)).q() {
         let willing = all.iter().zip(&mut verdicts).filter(|(one, verdict)| is_willing(one, verdict));
         willing.for_each(|(_, verdict)| *verdict = Participation::Voting);
     }
@@ -134,6 +140,16 @@ mod tests {
         assert_eq!((judge(&all, OWN, false)[2], judge(&all, OWN, true)[2]), (Voting, missing));
         all[2].clock_ahead_ms = Some(-600_000);
         assert_eq!(judge(&all, OWN, false)[2], missing, "its clock explains the missed proposals");
+    }
+
+    #[test]
+    fn an_unconfirmed_validator_counts_only_on_its_own_word_and_while_it_waits_for_a_quorum() {
+        let restarted = |role| Evidence { role, tracked: Some(NotVoting::Unconfirmed), ..reachable() };
+        let last = |third, role| judge(&[reachable(), reachable(), third, restarted(role)], OWN, false)[3];
+        let unconfirmed = Participation::NotVoting(NotVoting::Unconfirmed);
+        assert_eq!(last(reachable(), Some(Role::Voting)), unconfirmed);
+        assert_eq!(last(Evidence::default(), Some(Role::Voting)), Voting);
+        assert_eq!(last(Evidence::default(), None), unconfirmed);
     }
 
     #[test]

@@ -56,6 +56,7 @@ fn review_parameters(
     let timing = |of: &Parameters| (of.block_work_max, of.timeout_base_ms);
     let mut warnings: Vec<_> =
         slow_blocks(parameters).filter(|_| timing(parameters) != timing(current)).into_iter().collect();
+    warnings.extend(harsh_changes(parameters, current));
     if rules > version {
         warnings.push(format!(
             "a protocol upgrade cannot be reversed, and nodes whose program does not support version {rules} will stop. Check \
@@ -63,6 +64,25 @@ fn review_parameters(
         ));
     }
     Ok(warnings)
+}
+
+/// Returns warnings about new values that can be voted out again, but make the chain hard to use until then.
+fn harsh_changes(new: &Parameters, old: &Parameters) -> impl Iterator<Item = String> {
+    let changes = [
+        (
+            new.timeout_base_ms > old.timeout_base_ms.max(60_000),
+            "with timeout_base_ms above 60000, each failure of the primary stops the chain for more than a minute",
+        ),
+        (
+            new.max_ahead_ms < old.max_ahead_ms.min(100),
+            "with max_ahead_ms below 100, every small difference between the validators' clocks delays blocks",
+        ),
+        (
+            new.account_state_bytes_max < old.account_state_bytes_max,
+            "accounts that store more than the lower account_state_bytes_max can add no data until they delete some",
+        ),
+    ];
+    changes.into_iter().filter(|(applies, _)| *applies).map(|(_, warning)| warning.to_owned())
 }
 
 fn review_validator_change(change: SeatChange<'_>, chain: &ChainState) -> Result<Vec<String>, CliError> {
@@ -129,4 +149,12 @@ fn review_admin(address: AccountId, chain: &ChainState) -> Result<Vec<String>, C
         }
         AccountStatus::Active => Ok(Vec::new()),
     }
+}
+
+#[test]
+fn only_a_change_for_the_worse_is_warned_of() {
+    let old = Parameters::default();
+    let new = Parameters { timeout_base_ms: 600_000, max_ahead_ms: 0, account_state_bytes_max: 0, ..old };
+    let count = |new, old| harsh_changes(new, old).count();
+    assert_eq!([count(&new, &old), count(&new, &new), count(&old, &new)], [3, 0, 0]);
 }
