@@ -169,7 +169,7 @@ fn the_calls_can_be_looked_through() {
     let html = page(&node, "/explorer/api", 200);
     contains(
         &html,
-        &["broadcast_tx_commit", "/v1/accounts/{address}", "hex or bech32m", "AccountViewAnswer"],
+        &["broadcast_tx_commit", "/v1/accounts/{address}", "the bech32m form", "AccountViewAnswer"],
     );
     assert!(!html.contains("http://") && !html.contains("https://json-schema"), "nothing from outside");
 }

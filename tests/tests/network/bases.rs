@@ -109,7 +109,7 @@ fn r56_a_node_that_prunes_says_from_where_on_it_looks() {
             "format 7",
             "retain_blocks = 1",
             "created a state snapshot",
-            "validators are here",
+            "validators are voting",
             &format!("quorate_first_block {first}"),
         ],
     );

@@ -189,7 +189,9 @@ fn r46b_a_newcomer_must_be_heard_and_refuses_another_chain_than_it_was_told() {
     // It begins with a network key that nobody admits, as does one that was away for its renewal, and tries the other.
     HotKeys::make(&home).unwrap();
     let _node = Node::start(&home);
-    wait_until("three hear it", || devnet.node(4).health().is_ok_and(|health| health.present == 3));
+    wait_until("three admit it", || {
+        devnet.node(4).status().is_ok_and(|status| status.peers == 3 && status.epoch.0 == 1)
+    });
 
     let join = ["join", &first, &second, &third, "--home", &path(&home)];
     assert_says(&fail(&devnet.change(0, &join)), &["needs the node of bank-e"]);
