@@ -21,6 +21,7 @@
 //!
 //! | file | what |
 //! | --- | --- |
+//! | `admission.rs` `limits.rs` | which transactions are accepted, and how many |
 //! | `account_queue.rs` | the transactions of one account |
 //! | `round_robin.rs` | the accounts that have one with their next nonce, in turn |
 //! | `account_shares.rs` | how much each has beside that |
@@ -30,131 +31,27 @@
 
 mod account_queue;
 mod account_shares;
+mod admission;
 mod arrival_order;
 mod block_selection;
 mod eviction;
+mod limits;
 mod round_robin;
 #[cfg(test)]
 mod tests;
 
+pub use admission::Refused;
 pub use block_selection::{Chance, Upcoming};
+pub use limits::Limits;
 
 use account_queue::{Queue, Waiting};
 use account_shares::Shares;
 use arrival_order::Arrivals;
 use hashbrown::{HashMap, HashSet};
 use quorate_types::ids::{AccountId, Height, Nonce, TimestampMs, TransactionId};
-use quorate_types::rejection::Rejection;
-use quorate_types::transaction::{TRANSACTION_BYTES_MAX, Transaction};
+use quorate_types::transaction::Transaction;
 use round_robin::Turns;
 use std::collections::{BTreeSet, VecDeque};
-
-/// What the pool may hold.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Limits {
-    /// Most transactions.
-    pub transactions_max: usize,
-    /// Most bytes of transactions.
-    pub bytes_max: usize,
-    /// Most transactions of one account; also how far a nonce may be ahead of the account's next.
-    pub per_account_max: usize,
-    /// Most transactions, of all accounts together, that wait for a nonce that is missing.
-    pub gapped_max: usize,
-    /// Milliseconds after which a transaction is given up.
-    pub age_max_ms: u64,
-}
-
-impl Limits {
-    /// Most bytes of one account: an eighth of all, and any transaction fits in.
-    #[must_use]
-    pub const fn account_bytes_max(&self) -> usize {
-        let eighth = self.bytes_max / 8;
-        if eighth < TRANSACTION_BYTES_MAX { TRANSACTION_BYTES_MAX } else { eighth }
-    }
-
-    /// Most bytes that wait for a nonce that is missing: as many.
-    #[must_use]
-    pub const fn gapped_bytes_max(&self) -> usize {
-        self.account_bytes_max()
-    }
-
-    /// Whether a transaction with this nonce may wait, given its account's next.
-    ///
-    /// # Errors
-    /// When the nonce is used, or too far ahead.
-    pub const fn check_nonce(&self, expected: Nonce, found: Nonce) -> Result<(), Refused> {
-        let ahead_max = self.per_account_max;
-        match found.0.checked_sub(expected.0) {
-            Some(ahead) if ahead < ahead_max as u64 => Ok(()),
-            _ => Err(Refused::Nonce { expected, found, ahead_max }),
-        }
-    }
-}
-
-impl Default for Limits {
-    fn default() -> Self {
-        Self {
-            transactions_max: 100_000,
-            bytes_max: 64 * 1024 * 1024,
-            per_account_max: 4096,
-            gapped_max: 20_000,
-            age_max_ms: 15 * 60 * 1_000,
-        }
-    }
-}
-
-/// Why the pool does not take a transaction.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-pub enum Refused {
-    /// It is in the pool already, perhaps with more or fewer signatures.
-    #[error("the transaction is already in the mempool")]
-    Duplicate,
-    /// Another transaction of the account with this nonce waits.
-    #[error(
-        "the mempool already has another transaction from this account with nonce {0}, and it cannot be \
-         replaced"
-    )]
-    NonceTaken(Nonce),
-    /// The nonce has been used, or is too far ahead.
-    #[error(
-        "the transaction has nonce {found}, but the mempool accepts only {ahead_max} nonces, starting at \
-         the account's next nonce {expected}"
-    )]
-    Nonce {
-        /// The account's next nonce.
-        expected: Nonce,
-        /// The transaction's.
-        found: Nonce,
-        /// How far ahead it may be.
-        ahead_max: usize,
-    },
-    /// One before it is missing, and enough such wait already.
-    #[error(
-        "the mempool has no room for nonce {found} while the account's nonce {missing} is missing. Send \
-         that transaction first"
-    )]
-    Gapped {
-        /// The first that is missing.
-        missing: Nonce,
-        /// The transaction's.
-        found: Nonce,
-    },
-    /// The pool is full, for this account at least.
-    #[error("the mempool is full. Try again after more blocks have been committed")]
-    Full,
-}
-
-impl From<Refused> for Rejection {
-    fn from(refused: Refused) -> Self {
-        match refused {
-            Refused::Duplicate => Self::Duplicate,
-            Refused::NonceTaken(nonce) => Self::NonceTaken(nonce),
-            Refused::Nonce { expected, found, .. } => Self::WrongNonce { expected, found },
-            Refused::Gapped { missing, found } => Self::WrongNonce { expected: missing, found },
-            Refused::Full => Self::PoolFull,
-        }
-    }
-}
 
 /// Waiting transactions. Owned by one task.
 #[derive(Debug)]
@@ -249,55 +146,6 @@ impl Mempool {
     pub fn get(&self, id: TransactionId) -> Option<&Transaction> {
         let (account, nonce) = self.ids.get(&id)?;
         self.accounts.get(account)?.get(*nonce)
-    }
-
-    /// [`Self::take_in`] for who need not know what left.
-    ///
-    /// # Errors
-    /// Says why not; the pool is then unchanged.
-    pub fn insert(&mut self, transaction: Transaction, next: Nonce, now: TimestampMs) -> Result<(), Refused> {
-        self.take_in(transaction, next, now).map(drop)
-    }
-
-    /// Takes in a checked transaction; `next` is its account's next nonce at the committed tip. Gives what had to leave for
-    /// it.
-    ///
-    /// # Errors
-    /// Says why not; then nothing has left.
-    pub fn take_in(
-        &mut self,
-        transaction: Transaction,
-        next: Nonce,
-        now: TimestampMs,
-    ) -> Result<Vec<Transaction>, Refused> {
-        let (id, body) = (transaction.id(), transaction.body());
-        if self.ids.contains_key(&id) {
-            return Err(Refused::Duplicate);
-        }
-        let (account, nonce, valid_until) = (body.account, body.nonce, body.valid_until);
-        self.limits.check_nonce(next, nonce)?;
-        let used = self.change(account, |queue| queue.advance(next));
-        self.forget(used.unwrap_or_default());
-        let queue = self.accounts.get(&account);
-        if let Some(waiting) = queue.and_then(|queue| queue.get(nonce)) {
-            let is_there = waiting.is_another_form_of(&transaction);
-            return Err(if is_there { Refused::Duplicate } else { Refused::NonceTaken(nonce) });
-        }
-        let missing = queue.map_or(next, Queue::end);
-        let displaced = self.make_room(account, transaction.bytes().len(), nonce > missing);
-        let displaced = displaced.ok_or(match nonce > missing {
-            true => Refused::Gapped { missing, found: nonce },
-            false => Refused::Full,
-        })?;
-        self.bytes += transaction.bytes().len();
-        self.ids.insert(id, (account, nonce));
-        let arrival = self.arrivals.push(now, transaction.clone());
-        if valid_until != Height::ZERO {
-            self.expiries.insert((valid_until, arrival));
-        }
-        self.accounts.entry(account).or_insert_with(|| Queue::new(next));
-        self.change(account, |queue| queue.insert(nonce, Waiting { transaction, arrival }));
-        Ok(displaced)
     }
 
     /// Changes an account's queue, and all that follows from it; one that becomes empty goes.

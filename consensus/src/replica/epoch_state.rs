@@ -2,11 +2,11 @@
 
 use super::blocks::{Blocks, Broken};
 use super::censorship_detection::PassedOver;
-use super::double_sign_guard::{Recalling, Recorded, Seen};
 use super::late_votes::LateVotes;
 use super::pipelining::Overlap;
 use super::retransmission::Sent;
 use super::slow_primary::Rates;
+use super::startup_vote_check::{Recalling, Recorded, Seen};
 use super::timers::{Timeout, Timers};
 use super::view_change_requests::Asks;
 use super::votes::Votes;

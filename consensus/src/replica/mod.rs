@@ -28,7 +28,7 @@
 //! | `late_votes.rs` | Deferred verification of surplus votes | R59 |
 //! | `retransmission.rs` | Status messages, retransmission and catching up | R28–R34, R48 |
 //! | `connection_events.rs` | Reacting to new and lost connections | R33 |
-//! | `double_sign_guard.rs` | Checking the vote log against peers after a start | R42, R47 |
+//! | `startup_vote_check.rs` | Checking the vote log against peers after a start | R42, R47 |
 //! | `epochs.rs` | Validator set changes | R45, R46 |
 //! | `restart.rs` | Starting from the vote log | R14 |
 //! | `outbox.rs` | Withholding messages until their records are durable | R9–R13 |
@@ -43,7 +43,6 @@ mod accessors;
 mod blocks;
 mod censorship_detection;
 mod connection_events;
-mod double_sign_guard;
 mod effect;
 mod epoch_state;
 mod epochs;
@@ -60,6 +59,7 @@ mod proposal_checks;
 mod restart;
 mod retransmission;
 mod slow_primary;
+mod startup_vote_check;
 mod timers;
 mod view_change;
 mod view_change_requests;

@@ -1,10 +1,10 @@
 //! A replica from its durable record, its ledger's tip and its uncommitted bodies, and nothing else (R14).
 
 use super::blocks::{ABANDONED_MAX, Asked};
-use super::double_sign_guard::Recorded;
 use super::epoch_state::EpochState;
 use super::outbox::{Cast, Withheld};
 use super::primary::Proposing;
+use super::startup_vote_check::Recorded;
 use super::view_change::OwnAsk;
 use super::view_state::ViewState;
 use super::{CommittedTip, Config, Pending, Phase, RECENT_MAX, Replica, Settings};

@@ -10,21 +10,21 @@
 
 mod error;
 mod listener;
-mod local_signer;
 mod remote_client;
 mod remote_protocol;
 mod remote_server;
-mod signer;
+mod signer_trait;
 #[cfg(test)]
 mod tests;
 mod transport;
 mod vote_log_store;
+mod vote_signing;
 
 pub use error::SignerError;
-pub use local_signer::LocalSigner;
 pub use remote_client::RemoteSigner;
 pub use remote_protocol::PING_EVERY;
 pub use remote_server::SignerServer;
-pub use signer::{HeldKeys, Signer, Voter};
+pub use signer_trait::{HeldKeys, Signer, Voter};
 pub use transport::{Certificates, SignerAddress};
 pub use vote_log_store::VoteJournal;
+pub use vote_signing::LocalSigner;

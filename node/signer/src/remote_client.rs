@@ -5,7 +5,7 @@
 
 use crate::error::SignerError;
 use crate::remote_protocol::{Answer, Hello, Keys, PATIENCE, Request, VERSION, frame, room};
-use crate::signer::{HeldKeys, Signer, Voter};
+use crate::signer_trait::{HeldKeys, Signer, Voter};
 use crate::transport::SignerAddress;
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_consensus::Record;

@@ -4,10 +4,10 @@
 //! indistinguishable from the first one after a restart, and cannot make the key sign twice (R14).
 
 use crate::error::SignerError;
-use crate::local_signer::LocalSigner;
 use crate::remote_protocol::{Answer, Hello, Keys, PATIENCE, Request, VERSION, frame, room};
-use crate::signer::Signer;
+use crate::signer_trait::Signer;
 use crate::transport::SignerAddress;
+use crate::vote_signing::LocalSigner;
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_platform::ErrorContext;
 use quorate_types::ChainId;

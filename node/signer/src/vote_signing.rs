@@ -1,7 +1,7 @@
 //! A signer that reads its keys and vote logs from a directory on this machine.
 
 use crate::error::SignerError;
-use crate::signer::{HeldKeys, Signer, Voter};
+use crate::signer_trait::{HeldKeys, Signer, Voter};
 use crate::vote_log_store::VoteJournal;
 use quorate_consensus::Record;
 use quorate_consensus::message::Signable;
