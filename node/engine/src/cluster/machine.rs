@@ -129,6 +129,17 @@ impl Machine {
         ended(fatal, reasons).await;
     }
 
+    /// Blocks the node's tasks, such as the consensus core, until the result is dropped. Its threads keep running.
+    pub(super) async fn freeze(&self) -> Option<std::sync::mpsc::Sender<()>> {
+        let ((release, released), (frozen, is_frozen)) =
+            (std::sync::mpsc::channel(), tokio::sync::oneshot::channel());
+        self.running.as_ref()?.runtime.spawn(async move {
+            let _ = frozen.send(());
+            let _ = released.recv();
+        });
+        is_frozen.await.ok().map(|()| release)
+    }
+
     /// Its tasks stand still for so long.
     pub(super) fn pause(&self, time: Duration) {
         if let Some(running) = &self.running {

@@ -1,6 +1,6 @@
 //! The actions that send governance proposals.
 
-use super::consortium::{Consortium, SECRETARY, payment};
+use super::consortium::{Consortium, SECRETARY};
 use super::model::{QUORUM, validators};
 use crate::cluster::links::address;
 use crate::runtime::clock::{SimulatedClock, now};
@@ -12,9 +12,10 @@ use quorate_types::state::StateReader;
 use quorate_types::validator::{Card, KEYS_KEPT_MS, PRESENCE_MS, SeatChange};
 use quorate_types::{ChainId, Instruction, Nonce, TimestampMs, ValidatorIndex};
 use std::path::Path;
+use std::time::Duration;
 
 /// The time that is left of an expiring signature when it is submitted, in milliseconds.
-const EXPIRES_IN_MS: u64 = 300;
+const EXPIRES_IN_MS: u64 = 200;
 
 /// New keys for a validator, with everything that is needed to sign their rotation.
 struct Rotation {
@@ -74,14 +75,19 @@ impl Consortium {
     pub(super) async fn send_expiring_rotation(&mut self) {
         let (directory, account) = (tempfile::tempdir().unwrap(), self.unused_attackers.next().unwrap());
         let rotation = self.prepare_rotation(self.model.byzantine, directory.path());
-        let expires = now().0 + EXPIRES_IN_MS;
-        // It waits for an earlier nonce, which is sent when its signature has expired.
-        let waiting = self.sign(account, Nonce(1), rotation.instruction(TimestampMs(expires - PRESENCE_MS)));
-        for _ in self.model.voters() {
-            self.offer(&waiting).await;
+        // The mempools accept the rotation in time, but no primary can propose before its signature has expired.
+        let mut frozen = Vec::new();
+        for machine in &self.machines {
+            frozen.push(machine.freeze().await);
         }
-        self.until("the signature expires", |_| now().0 > expires).await;
-        self.commit(account, payment).await;
+        let expires = now().0 + EXPIRES_IN_MS;
+        let expiring = self.sign(account, Nonce(0), rotation.instruction(TimestampMs(expires - PRESENCE_MS)));
+        for _ in self.model.voters() {
+            self.offer(&expiring).await;
+        }
+        tokio::time::sleep(Duration::from_millis((expires + 2).saturating_sub(now().0))).await;
+        drop(frozen);
+        self.pay().await;
     }
 
     pub(super) async fn vote(&mut self, window: u16, block_transactions_max: u32, ahead_ms: u64) {

@@ -53,7 +53,7 @@ pub(super) enum Action {
         manner: Manner,
         misdeed: Misdeed,
     },
-    /// Lets the Byzantine validator's key rotation become includable just after its signature has expired.
+    /// Sends the Byzantine validator's key rotation just before its signature expires.
     ExpiringRotation,
     /// Fails thousands of views by stopping one validator and setting another one's clock wrong.
     LongOutage {
