@@ -132,12 +132,15 @@ fn after_restore(home: &Path) -> String {
     let is_observer = consensus_keys.is_empty()
         && !member::card_path(home).exists()
         && HotKeys::network_keys(home).is_ok_and(|keys| !keys.is_empty());
+    // A failed `validator renew` leaves a key that the chain never had.
+    let named = member::load_card(&member::card_path(home)).ok().map(|card| card.validator.consensus);
+    let can_vote = |keys: &HotKeys| {
+        !keys.is_lost()
+            && (named == Some(keys.consensus().public()) || quorate_signer::VoteJournal::was_taken_up(keys))
+    };
     if has_signer || is_observer {
         "start the node".to_owned()
-    } else if consensus_keys
-        .iter()
-        .any(|keys| !keys.is_lost() && quorate_signer::VoteJournal::was_taken_up(keys))
-    {
+    } else if consensus_keys.iter().any(can_vote) {
         "start the node. Its consensus key and vote log are in place, so it needs new keys only if\n\
          you restored these two from a copy as well"
             .to_owned()
