@@ -37,10 +37,8 @@ pub use error::BenchError;
 use fixed_rate::Bench;
 use hostile_clients::Hostile;
 use quorate_platform::files;
+use quorate_platform::interruption::stop_flag;
 use quorate_platform::output::Output;
-use quorate_platform::signals::stop_at_signal;
-use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
 use target_network::Network;
 
 /// Connections to a node, unless it is said otherwise.
@@ -51,8 +49,7 @@ const CLIENTS_EACH: usize = 2;
 /// # Errors
 /// Fails if no node responds, if the sending accounts cannot be funded, or if nothing was committed.
 pub fn run(options: &Options, output: Output) -> Result<(), BenchError> {
-    let stop = Arc::new(AtomicBool::new(false));
-    stop_at_signal(Arc::clone(&stop))?;
+    let stop = stop_flag()?;
     // Sooner than after the run.
     options.report.as_deref().map_or(Ok(()), |path| files::check_out(path, html_report::is_one))?;
     let network = Network::open(options, output)?;

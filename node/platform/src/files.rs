@@ -137,19 +137,6 @@ pub fn write_out(
     }
 }
 
-/// Creates a file atomically and durably, readable only by its owner. It never overwrites a file.
-pub fn write_new<T, E: From<PlatformError>>(
-    to: &Path,
-    write: impl FnOnce(&mut File) -> Result<T, E>,
-) -> Result<T, E> {
-    check_out(to, |_| false)?;
-    let mut file = unnamed_in(folder_of(to), 0o600).map_err(PlatformError::file("write", to))?;
-    let written = write(file.as_file_mut())?;
-    let named = file.as_file().sync_all().and_then(|()| Ok(file.persist_noclobber(to)?));
-    named.and_then(|_| File::open(folder_of(to))?.sync_all()).map_err(PlatformError::file("write", to))?;
-    Ok(written)
-}
-
 /// Writes a genesis document. It never overwrites a file.
 pub fn write_genesis(genesis: &Genesis, path: &Path) -> Result<(), PlatformError> {
     let json = genesis.to_json().map_err(|error| PlatformError::in_file(path, error))?;

@@ -2,44 +2,13 @@
 
 use crate::error::ErrorContext;
 use crate::error::PlatformError;
-use std::process::exit;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 use tokio::signal::unix::{Signal, SignalKind, signal};
-
-/// What a shell says of a program that Ctrl-C ended.
-const INTERRUPTED: i32 = 130;
 
 /// The time that a node may take to stop. Clients get five seconds of it, and the rest is for writing the store.
 pub const STOP_TIMEOUT: Duration = Duration::from_secs(25);
 /// The time that an exiting process waits for background work whose result is no longer needed.
 pub const LEFT_OVER_TIMEOUT: Duration = Duration::from_millis(200);
-
-/// Sets `stop` at the first shutdown signal, and exits the process at the second.
-///
-/// # Errors
-/// Fails if the signal handlers or their thread cannot be set up.
-pub fn stop_at_signal(stop: Arc<AtomicBool>) -> Result<(), PlatformError> {
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    let runtime = runtime.map_err(PlatformError::system("cannot install the signal handlers"))?;
-    let signals = {
-        let _context = runtime.enter();
-        stop_signals()?
-    };
-    let wait = move || {
-        runtime.block_on(async {
-            signals.received().await;
-            stop.store(true, Ordering::Relaxed);
-            if let Ok(again) = stop_signals() {
-                again.received().await;
-                exit(INTERRUPTED);
-            }
-        });
-    };
-    let spawned = std::thread::Builder::new().name("signals".into()).spawn(wait);
-    spawned.map(|_| ()).map_err(PlatformError::system("cannot start a thread"))
-}
 
 /// Exits the process after [`STOP_TIMEOUT`], even if a thread is blocked on a disk or a stopped terminal. Everything that
 /// was acknowledged is already durable.

@@ -11,8 +11,8 @@ use quorate_config::{Notice, load_genesis};
 use quorate_consensus::rota::Rota;
 use quorate_genesis::KeyFile;
 use quorate_platform::clock::now;
+use quorate_platform::interruption::stop_flag;
 use quorate_platform::output::Output;
-use quorate_platform::signals::stop_at_signal;
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::recovery::{Recovered, RecoveryOf, RecoveryView, SeatRecovery, Supervised};
 use quorate_types::validator::VALIDATORS_MAX;
@@ -109,8 +109,8 @@ impl Options {
 impl Supervisor {
     /// Runs and recovers the node until a shutdown signal arrives or a failure needs the operator.
     pub fn run(orders: Options, folder: Directory) -> Result<(), SupervisorError> {
-        let (genesis, stop) = (load_genesis(&folder.clean())?.0, Arc::<AtomicBool>::default());
-        stop_at_signal(Arc::clone(&stop))?;
+        let genesis = load_genesis(&folder.clean())?.0;
+        let stop = stop_flag()?;
         let mut this = Self {
             memory: Memory::load(&folder, &orders.cell.home, &genesis)?,
             processes: Processes::new(orders.cell.root.is_some())?,
