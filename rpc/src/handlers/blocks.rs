@@ -1,14 +1,16 @@
-//! Blocks, transactions and receipts, and the changes of the validators.
+//! Returns blocks, headers, ranges of headers, receipts and the last blocks of epochs, with their proofs.
 
-use super::recent_submissions::find_form;
 use super::{Api, not_found};
 use crate::errors::ApiError;
-use quorate_ledger::{CommittedBlock, LedgerError, Reader, TransactionRecord};
+use quorate_ledger::{CommittedBlock, LedgerError, Reader};
 use quorate_rpc_types::At;
 use quorate_rpc_types::block::{
     Block, BlockAnswer, BlockByHash, BlockResults, BlockView, Commit, CommitView, EPOCH_ENDS_MAX, HeaderAt,
-    HeaderView, Light, LightView, ResultsView, SentTx, TransactionAnswer, Tx,
+    HeaderView, Light, LightView, ResultsView,
 };
+use quorate_rpc_types::node::Trust;
+use quorate_rpc_types::search::{Blockchain, Cursor, FoundBlocks};
+use quorate_rpc_types::state::PER_PAGE_MAX;
 use quorate_types::codec::List;
 use quorate_types::proof::{Content, Hexed, Proof};
 use quorate_types::{Epoch, Height};
@@ -56,26 +58,21 @@ impl Api {
         self.reads.run(move |reader| Ok(find(reader, call.height, Reader::certified)?.into())).await
     }
 
-    pub(crate) async fn transaction(self, call: Tx) -> Result<BlockAnswer<TransactionAnswer>, ApiError> {
-        // A proof is of one id, and of no other.
-        let handed_over = self.handed_over.get(call.id).filter(|_| !call.prove);
+    pub(crate) async fn blockchain(self, call: Blockchain) -> Result<FoundBlocks, ApiError> {
         let read = move |reader: &Reader| {
-            let found = match (reader.transaction(call.id)?, &handed_over) {
-                (None, Some(transaction)) => find_form(reader, transaction)?,
-                (found, _) => found,
-            };
-            let what = || format!("committed transaction {}", call.id);
-            show_transaction(reader, &found.ok_or_else(|| not_found(reader, what()))?, call.prove)
-        };
-        self.reads.run(read).await
-    }
-
-    pub(crate) async fn sent(self, call: SentTx) -> Result<BlockAnswer<TransactionAnswer>, ApiError> {
-        let read = move |reader: &Reader| {
-            let what =
-                || format!("committed transaction from account {} with nonce {}", call.address, call.nonce);
-            let found = reader.sent(call.address, call.nonce)?;
-            show_transaction(reader, &found.ok_or_else(|| not_found(reader, what()))?, false)
+            let tip = reader.tip().height;
+            let last = call.max_height.unwrap_or(tip).min(tip);
+            let first = call.min_height.max(reader.first_block());
+            let mut blocks = Vec::new();
+            let mut height = last;
+            while height >= first && blocks.len() < PER_PAGE_MAX as usize {
+                if let Some(block) = reader.block(height)? {
+                    blocks.push(HeaderView::from(&block.certified()));
+                }
+                height = height.previous();
+            }
+            let next = (height >= first).then_some(Cursor { height, index: None });
+            Ok(FoundBlocks { blocks, next, trust: Trust::Node })
         };
         self.reads.run(read).await
     }
@@ -96,22 +93,8 @@ impl Api {
     }
 }
 
-fn show_transaction(
-    reader: &Reader,
-    found: &TransactionRecord,
-    proven: bool,
-) -> Result<BlockAnswer<TransactionAnswer>, ApiError> {
-    let block = find_block(reader, At::Height(found.height))?;
-    let header = &block.block.header;
-    let value = TransactionAnswer::new(header, found.index, &found.transaction, &found.receipt);
-    prove(&block, proven, value, || {
-        let one = block.prove_transaction(found.index).ok_or(ApiError::Internal)?;
-        Ok(Content::Transaction(Box::new(one)))
-    })
-}
-
 /// An answer, with its proof if that is wanted.
-fn prove<T>(
+pub(super) fn prove<T>(
     block: &CommittedBlock,
     wanted: bool,
     value: T,

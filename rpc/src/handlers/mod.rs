@@ -1,20 +1,7 @@
-//! The calls, one function each; every door comes here.
+//! The API's calls, one function each. JSON-RPC, REST, WebSocket and the explorer all use these functions.
 //!
-//! | file | what |
-//! | --- | --- |
-//! | `mod.rs` | what the calls share |
-//! | `reads.rs` | ledger reads off the async threads, so many at once |
-//! | `state.rs` | reads of the state, with their proofs |
-//! | `blocks.rs` | blocks, transactions, receipts, set changes, with their proofs |
-//! | `epochs.rs` | the history of the seats |
-//! | `recovery.rs` | the ages of their keys, and their recoveries |
-//! | `node.rs` | what the node says of itself |
-//! | `health.rs` | why no block is committed |
-//! | `submission.rs` `recent_submissions.rs` | taking transactions; those taken lately |
-//! | `simulation.rs` | transactions that are only tried out |
-//! | `bulk.rs` | many transactions in a request, many outcomes in an answer |
-//! | `query_language.rs` `search.rs` | queries, and what they find |
-//! | `recent_activity.rs` | the last blocks, seconds and views |
+//! Each module holds the calls on one subject. This file has the state that they share, and `reads.rs` runs their reads of
+//! the ledger outside the async threads.
 
 pub(crate) mod blocks;
 pub(crate) mod bulk;
@@ -26,16 +13,17 @@ pub(crate) mod reads;
 pub(crate) mod recent_activity;
 pub(crate) mod recent_submissions;
 mod recovery;
-mod search;
 mod simulation;
 mod state;
 pub(crate) mod submission;
 pub(crate) mod sync;
+mod transaction_search;
+mod transactions;
 
 pub(crate) use node::Ready;
 pub use query_language::QUERY_BYTES_MAX;
-pub(crate) use search::PAGE_TIME_MAX;
-pub use search::SEARCH_TIME_MAX;
+pub(crate) use transaction_search::PAGE_TIME_MAX;
+pub use transaction_search::SEARCH_TIME_MAX;
 
 use crate::config::ServerConfig;
 use crate::diagnosis::Diagnosis;

@@ -1,4 +1,4 @@
-//! Finding what was committed, newest first, within a time.
+//! Searches committed transactions and blocks, newest first and within a time limit. An account's history is such a search.
 
 use super::Api;
 use super::blocks::find_block;
@@ -8,7 +8,7 @@ use quorate_ledger::{CommittedBlock, Reader};
 use quorate_rpc_types::At;
 use quorate_rpc_types::block::{HeaderView, TransactionAnswer};
 use quorate_rpc_types::node::Trust;
-use quorate_rpc_types::search::{BlockSearch, Blockchain, Cursor, FoundBlocks, FoundTransactions, TxSearch};
+use quorate_rpc_types::search::{BlockSearch, Cursor, FoundBlocks, FoundTransactions, TxSearch};
 use quorate_rpc_types::state::PER_PAGE_MAX;
 use quorate_types::receipt::Receipt;
 use quorate_types::{Height, Transaction};
@@ -198,25 +198,6 @@ impl Api {
                 }
             }
             Ok(FoundBlocks { blocks, next: places.rest(), trust: Trust::Node })
-        };
-        self.reads.run(read).await
-    }
-
-    pub(crate) async fn blockchain(self, call: Blockchain) -> Result<FoundBlocks, ApiError> {
-        let read = move |reader: &Reader| {
-            let tip = reader.tip().height;
-            let last = call.max_height.unwrap_or(tip).min(tip);
-            let first = call.min_height.max(reader.first_block());
-            let mut blocks = Vec::new();
-            let mut height = last;
-            while height >= first && blocks.len() < PER_PAGE_MAX as usize {
-                if let Some(block) = reader.block(height)? {
-                    blocks.push(HeaderView::from(&block.certified()));
-                }
-                height = height.previous();
-            }
-            let next = (height >= first).then_some(Cursor { height, index: None });
-            Ok(FoundBlocks { blocks, next, trust: Trust::Node })
         };
         self.reads.run(read).await
     }
