@@ -177,6 +177,8 @@ def main() -> int:
     os.environ.update(CARGO_TERM_COLOR="never", RUST_BACKTRACE="1")
     # Every run tries the same cases. A plain `cargo test` draws new ones.
     os.environ.setdefault("PROPTEST_RNG_SEED", "1")
+    # Incremental compilation makes a first build much slower, and it saves little time beside that of the tests.
+    os.environ.setdefault("CARGO_INCREMENTAL", "0")
     logs = TARGET / "test-logs" / selection.name
     shutil.rmtree(logs, ignore_errors=True)
     logs.mkdir(parents=True)

@@ -12,6 +12,10 @@ from scheduler import Job
 ROOT = Path(__file__).resolve().parents[2]
 TARGET = ROOT / os.environ.get("CARGO_TARGET_DIR", "target")
 
+#: Makes Clippy compile the workspace's own crates, so that one pass both lints and builds them. Every step that uses
+#: the test build through cargo needs this too, because cargo would otherwise compile those crates again.
+LINTED = {"RUSTC_WORKSPACE_WRAPPER": "clippy-driver"}
+
 
 def lanes(cores: int) -> dict[str, int]:
     """Returns how many jobs of each lane run at once."""
@@ -23,8 +27,8 @@ def lanes(cores: int) -> dict[str, int]:
         "tools": 1,
         # Tests with real nodes wait for much of their time.
         "clusters": max(2, cores // 2),
-        # The extra job keeps the cores busy while another test waits for a time-out or a disk.
-        "tests": cores + 1,
+        # The extra jobs keep the cores busy while other tests wait for a time-out or a disk.
+        "tests": cores + 2,
     }
 
 
@@ -56,18 +60,11 @@ STEPS = {
     "fmt": Step("quick", "formatting", "cargo fmt --all --check", "tests"),
     "build": Step(
         "quick",
-        "one debug build of all binaries, examples and tests",
-        "cargo build --locked --workspace --lib --bins --examples --tests --message-format=json-render-diagnostics",
+        "one debug build of all binaries, examples and tests, with Clippy's lints",
+        "cargo build --locked --workspace --all-targets --message-format=json-render-diagnostics",
         "cargo",
         deadline_seconds=3600,
-    ),
-    "clippy": Step(
-        "quick",
-        "lints, with all features",
-        "cargo clippy --locked --workspace --all-targets --all-features -- -D warnings",
-        "cargo",
-        nice=10,
-        deadline_seconds=3600,
+        environment=LINTED,
     ),
     "vectors": Step("quick", "golden vectors, recomputed in Python", "python3 -B tests/vectors/check.py", "tests"),
     "runner": Step("quick", "tests of this runner", "python3 -B -m unittest discover -s tests/runner", "tests"),
@@ -85,15 +82,29 @@ STEPS = {
         deadline_seconds=3600,
     ),
     "doctest": Step(
-        "full", "examples in doc comments", "cargo test --locked --workspace --doc", "cargo", needs_build=True, nice=10
+        "full",
+        "examples in doc comments",
+        "cargo test --locked --workspace --doc",
+        "cargo",
+        needs_build=True,
+        nice=10,
+        environment=LINTED,
+    ),
+    "features": Step(
+        "full",
+        "Clippy's lints with all optional features",
+        "cargo check --locked --workspace --all-features",
+        "cargo",
+        nice=19,
+        environment=LINTED,
     ),
     "doc": Step(
         "full",
         "rustdoc without warnings",
         "cargo doc --locked --workspace --no-deps --all-features",
         "cargo",
-        nice=10,
-        environment={"RUSTDOCFLAGS": "-D warnings"},
+        nice=19,
+        environment={**LINTED, "RUSTDOCFLAGS": "-D warnings"},
     ),
     "release": Step(
         "full",
@@ -101,7 +112,7 @@ STEPS = {
         "cargo build --locked --release",
         "release",
         needs_build=True,
-        nice=19,
+        nice=15,
         deadline_seconds=4500,
     ),
     "api": Step("full", "a devnet against its OpenAPI document", "tests/api/check.sh {quorate}", needs_build=True),
@@ -123,7 +134,9 @@ STEPS = {
         needs_build=True,
         deadline_seconds=900,
     ),
-    "browser": Step("full", "the explorer in Chromium", "tests/browser/check.sh", needs_build=True),
+    "browser": Step(
+        "full", "the explorer in Chromium", "tests/browser/check.sh", needs_build=True, environment=LINTED
+    ),
     # This step has fewer scenarios and less load than the script's default, because the binary is not optimised.
     "hosts": Step(
         "full",
