@@ -1,6 +1,6 @@
 //! The transactions of one account, by nonce.
 
-use super::account_shares::{Amount, Share};
+use super::eviction_order::{Amount, Share};
 use super::round_robin::Place;
 use quorate_types::ids::Nonce;
 use quorate_types::transaction::Transaction;

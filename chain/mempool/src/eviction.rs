@@ -1,7 +1,7 @@
 //! Who gives way to whom in a full pool.
 
 use super::account_queue::Queue;
-use super::account_shares::{Amount, Rank, Share};
+use super::eviction_order::{Amount, Rank, Share};
 use super::round_robin::Place;
 use super::{Mempool, SHORT_BYTES_MAX};
 use quorate_types::ids::AccountId;

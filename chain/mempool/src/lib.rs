@@ -24,17 +24,17 @@
 //! | `admission.rs` `limits.rs` | which transactions are accepted, and how many |
 //! | `account_queue.rs` | the transactions of one account |
 //! | `round_robin.rs` | the accounts that have one with their next nonce, in turn |
-//! | `account_shares.rs` | how much each has beside that |
+//! | `eviction_order.rs` | how much each has beside that |
 //! | `eviction.rs` | who gives way to whom |
 //! | `block_selection.rs` | what comes next, and what a block gets |
 //! | `arrival_order.rs` | all of them in the order in which they came |
 
 mod account_queue;
-mod account_shares;
 mod admission;
 mod arrival_order;
 mod block_selection;
 mod eviction;
+mod eviction_order;
 mod limits;
 mod round_robin;
 #[cfg(test)]
@@ -45,8 +45,8 @@ pub use block_selection::{Chance, Upcoming};
 pub use limits::Limits;
 
 use account_queue::{Queue, Waiting};
-use account_shares::Shares;
 use arrival_order::Arrivals;
+use eviction_order::Shares;
 use hashbrown::{HashMap, HashSet};
 use quorate_types::ids::{AccountId, Height, Nonce, TimestampMs, TransactionId};
 use quorate_types::transaction::Transaction;

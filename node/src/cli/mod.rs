@@ -14,7 +14,6 @@ mod help;
 mod keys;
 mod ledger;
 mod log;
-mod node;
 mod node_address;
 #[cfg(feature = "otel")]
 mod otel;
@@ -24,6 +23,7 @@ mod proof;
 mod query;
 mod receipts;
 mod signer;
+mod start_node;
 mod supervise;
 mod support;
 #[cfg(test)]
@@ -60,7 +60,7 @@ struct Cli {
 #[derive(Debug, Subcommand)]
 enum Command {
     #[command(visible_alias = "start")]
-    Node(node::NodeArgs),
+    Node(start_node::NodeArgs),
     Supervise(supervise::SuperviseArgs),
     #[command(visible_alias = "remote-signer")]
     Signer(signer::SignerArgs),
@@ -165,7 +165,7 @@ pub(crate) fn run() -> ExitCode {
     let output = Output::new(cli.json);
     end_when_stuck(matches!(cli.command, Command::Node(_)), output);
     let done = match cli.command {
-        Command::Node(args) => node::run(args),
+        Command::Node(args) => start_node::run(args),
         Command::Supervise(args) => supervise::run(args, output),
         Command::Chore(args) => supervise::chore(&args),
         Command::Launch(args) => supervise::launch(&args),

@@ -1,9 +1,9 @@
 //! `quorate supervise`.
 
 use super::log::Log;
-use super::node::{NodeArgs, flags};
 use super::node_address::Credentials;
 use super::parsing::{gist, without_empty};
+use super::start_node::{NodeArgs, flags};
 use crate::error::CliError;
 use clap::{ArgGroup, Args, FromArgMatches};
 use quorate_config::{ConfigFile, Notice};

@@ -1,7 +1,7 @@
 //! Who gets in when the pool is full, and who gives way.
 
-use super::super::account_shares::Amount;
 use super::super::block_selection::{AGAIN_MAX, Chance, PASSED_MAX};
+use super::super::eviction_order::Amount;
 use super::super::round_robin::Place;
 use super::*;
 use proptest::prelude::*;

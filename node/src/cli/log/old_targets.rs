@@ -1,7 +1,8 @@
 //! Translates the log targets of release 994d5b9, so that existing log filters keep selecting the same code.
 
 /// Old targets below `quorate::` and their current names.
-const MOVED: [(&str, &str); 24] = [
+const MOVED: [(&str, &str); 25] = [
+    ("cli::node", "quorate::cli::start_node"),
     ("run::admission", "quorate_engine::network::allowlist"),
     ("run::again", "quorate_engine::lifecycle::restart"),
     ("run::bases", "quorate_engine::sync"),

@@ -2,12 +2,12 @@
 //!
 //! It shows the block's header, commit certificate, execution result and transactions.
 
+use crate::components::block_and_transaction_lists as lists;
 use crate::components::error_page::PageError;
 use crate::components::formatting::{
     account_link, block_link, count, full, short, time, transaction_link, validator,
 };
 use crate::components::layout::{self, number, table, text};
-use crate::components::tables;
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::Segment;
@@ -122,9 +122,9 @@ fn transactions(committed: &CommittedBlock) -> Markup {
         [
             html! { (index) },
             transaction_link(one.committed.id),
-            tables::what(&one.transaction),
+            lists::what(&one.transaction),
             account_link(one.transaction.account),
-            tables::outcome(&one.committed.receipt),
+            lists::outcome(&one.committed.receipt),
         ]
     };
     html! {

@@ -2,11 +2,11 @@
 //!
 //! This live page shows the chain's health, throughput, commit latency, validators, and latest blocks and transactions.
 
+use crate::components::block_and_transaction_lists as lists;
 use crate::components::charts::bars;
 use crate::components::error_page::PageError;
 use crate::components::formatting::{count, full, moment, organisation_link, validator, with_commands};
 use crate::components::layout::{self, part, table, text};
-use crate::components::tables;
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::live_pages::Live;
@@ -44,7 +44,7 @@ pub(crate) async fn parts(explorer: &Explorer) -> Result<Markup, ExplorerError> 
         @if let Some(old) = &explorer.config.previous_chain { section #before aria-label="Previous chain" { (previous_chain::mention(old)) } }
         (part("now", "Current activity", &figures(explorer, &status)))
         (part("validators", "Validators", &validators(explorer, &health, &tip, &organisations)))
-        (part("blocks", "Latest blocks", &tables::blocks(&blocks, &sets)))
+        (part("blocks", "Latest blocks", &lists::blocks(&blocks, &sets)))
         (part("transactions", "Latest transactions", &transactions(&blocks, !explorer.config.demo_accounts.is_empty())))
         (part("node", "This node", &node(&status, &tip)))
     })
@@ -169,7 +169,7 @@ fn transactions(blocks: &[Arc<CommittedBlock>], can_send: bool) -> Markup {
     };
     let latest: Vec<_> = blocks.iter().flat_map(of).take(TRANSACTIONS_MAX).collect();
     html! {
-        @if latest.is_empty() { p { "The latest blocks contain no transactions." } } @else { (tables::transactions(&latest)) }
+        @if latest.is_empty() { p { "The latest blocks contain no transactions." } } @else { (lists::transactions(&latest)) }
         p.neighbours {
             a href="/explorer/transactions" { "All transactions" }
             @if can_send { a href="/explorer/send" { "Send a transfer" } }

@@ -2,10 +2,10 @@
 //!
 //! They show where the previous chain ended, and read its blocks and transactions from the `genesis.history` file.
 
+use crate::components::block_and_transaction_lists as lists;
 use crate::components::error_page::PageError;
 use crate::components::formatting::{account_link, count, full, moment, short, time};
 use crate::components::layout::{self, number, table, text};
-use crate::components::tables;
 use crate::config::PreviousChain;
 use crate::context::Explorer;
 use crate::error::ExplorerError;
@@ -198,9 +198,9 @@ fn block_body(PastBlock { block, result, receipts }: &PastBlock, last: Height, f
         [
             html! { (index) },
             html! { a href={ "/explorer/before/transactions/" (id) } { (short(&id)) } },
-            tables::what(&one.transaction),
+            lists::what(&one.transaction),
             account_link(one.transaction.account),
-            tables::outcome(&one.committed.receipt),
+            lists::outcome(&one.committed.receipt),
         ]
     };
     let rows = block.transactions.iter().zip(receipts).zip(0..).skip(from).take(ROWS).map(row);

@@ -4,7 +4,7 @@
 
 use crate::components::error_page::PageError;
 use crate::components::formatting::looked_from;
-use crate::components::{layout, tables};
+use crate::components::{block_and_transaction_lists as lists, layout};
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::UrlQuery;
@@ -79,7 +79,7 @@ pub(crate) async fn history(
                 @else { "No transactions found." }
             }
         } @else {
-            (tables::transactions(&found.transactions))
+            (lists::transactions(&found.transactions))
         }
         @if let Some(note) = looked_from(explorer.reader()) { p.note { (note) } }
         p.neighbours {
