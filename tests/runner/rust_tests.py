@@ -42,16 +42,19 @@ class Build:
 
 
 def read_build(cargo_output: str, root: Path) -> Build:
-    """Reads the JSON messages of `cargo build --tests`, and asks each test binary for its tests."""
+    """Reads the JSON messages of `cargo build --all-targets`, and asks each test binary for its tests."""
     build = Build([], {})
     for line in cargo_output.splitlines():
         if not line.startswith('{"reason":"compiler-artifact"'):
             continue
         message = json.loads(line)
         target = message["target"]
+        if target["kind"] == ["bench"]:
+            # Benchmarks are built only to be linted. They have their own `main`, which cannot list tests.
+            continue
         if message["profile"]["test"]:
             crate = Path(message["manifest_path"]).parent.resolve()
-            name = target["name"] if target["kind"][0] in ("test", "bin", "example", "bench") else "lib"
+            name = target["name"] if target["kind"][0] in ("test", "bin", "example") else "lib"
             build.tests += _list_tests(Path(message["executable"]), crate, f"{crate.relative_to(root)}:{name}")
         elif target["kind"] in (["bin"], ["cdylib"]):
             build.artifacts[target["name"]] = message["executable"] or message["filenames"][0]
