@@ -112,7 +112,8 @@ STEPS = {
         "cargo build --locked --release",
         "release",
         needs_build=True,
-        nice=15,
+        # It must finish before the other builds do, because its last crates use only one core.
+        nice=8,
         deadline_seconds=4500,
     ),
     "api": Step("full", "a devnet against its OpenAPI document", "tests/api/check.sh {quorate}", needs_build=True),
