@@ -43,6 +43,10 @@ impl Queue {
         self.waiting.get(&nonce).map(|waiting| &waiting.transaction)
     }
 
+    pub(super) fn transactions(&self) -> impl Iterator<Item = &Transaction> {
+        self.waiting.values().map(|waiting| &waiting.transaction)
+    }
+
     pub(super) fn is_empty(&self) -> bool {
         self.waiting.is_empty()
     }

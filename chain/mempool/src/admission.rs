@@ -102,17 +102,8 @@ impl Mempool {
         self.limits.check_nonce(next, nonce)?;
         let used = self.change(account, |queue| queue.advance(next));
         self.forget(used.unwrap_or_default());
-        let queue = self.accounts.get(&account);
-        if let Some(waiting) = queue.and_then(|queue| queue.get(nonce)) {
-            let is_there = waiting.is_another_form_of(&transaction);
-            return Err(if is_there { Refused::Duplicate } else { Refused::NonceTaken(nonce) });
-        }
-        let missing = queue.map_or(next, Queue::end);
-        let displaced = self.make_room(account, transaction.bytes().len(), nonce > missing);
-        let displaced = displaced.ok_or(match nonce > missing {
-            true => Refused::Gapped { missing, found: nonce },
-            false => Refused::Full,
-        })?;
+        let gapped = self.find_place(&transaction, next)?;
+        let displaced = self.make_room(account, transaction.bytes().len(), gapped);
         self.bytes += transaction.bytes().len();
         self.ids.insert(id, (account, nonce));
         let arrival = self.arrivals.push(now, transaction.clone());
@@ -122,5 +113,30 @@ impl Mempool {
         self.accounts.entry(account).or_insert_with(|| Queue::new(next));
         self.change(account, |queue| queue.insert(nonce, Waiting { transaction, arrival }));
         Ok(displaced)
+    }
+
+    /// Returns the verdict that [`Self::take_in`] would give, without changing the mempool.
+    ///
+    /// # Errors
+    /// Returns the reason why the transaction would be rejected.
+    pub fn check(&self, transaction: &Transaction, next: Nonce) -> Result<(), Refused> {
+        self.limits.check_nonce(next, transaction.body().nonce)?;
+        self.find_place(transaction, next).map(drop)
+    }
+
+    /// Checks that the nonce is free and that there is room. Returns whether an earlier nonce is missing.
+    fn find_place(&self, transaction: &Transaction, next: Nonce) -> Result<bool, Refused> {
+        let (account, nonce) = (transaction.body().account, transaction.body().nonce);
+        if let Some(waiting) = self.with_nonce(account, nonce) {
+            let is_there = waiting.is_another_form_of(transaction);
+            return Err(if is_there { Refused::Duplicate } else { Refused::NonceTaken(nonce) });
+        }
+        let missing = self.accounts.get(&account).map_or(next, Queue::end);
+        let gapped = nonce > missing;
+        match self.has_room(account, transaction.bytes().len(), gapped) {
+            true => Ok(gapped),
+            false if gapped => Err(Refused::Gapped { missing, found: nonce }),
+            false => Err(Refused::Full),
+        }
     }
 }

@@ -1,4 +1,4 @@
-//! Who gives way to whom in a full pool.
+//! Makes room in a full mempool. `eviction_order.rs` decides whose transactions are evicted first.
 
 use super::account_queue::Queue;
 use super::eviction_order::{Amount, Rank, Share};
@@ -8,14 +8,9 @@ use quorate_types::ids::AccountId;
 use quorate_types::transaction::Transaction;
 
 impl Mempool {
-    /// Makes room for a transaction of this account and length, behind a gap or as the account's first that is missing;
-    /// gives what has left for it. `None`: it must not come in, and nothing has left.
-    pub(super) fn make_room(
-        &mut self,
-        account: AccountId,
-        bytes: usize,
-        gapped: bool,
-    ) -> Option<Vec<Transaction>> {
+    /// Checks whether a transaction of this account and length fits, if necessary by evicting others. `gapped` states
+    /// whether it would wait behind a missing nonce.
+    pub(super) fn has_room(&self, account: AccountId, bytes: usize, gapped: bool) -> bool {
         let queue = self.accounts.get(&account);
         let (own, share) = queue.map_or((0, Share::default()), |queue| (queue.bytes(), queue.share()));
         let rank = match queue.and_then(|queue| queue.place) {
@@ -28,26 +23,28 @@ impl Mempool {
         let behind_it = if gapped { 0 } else { share.gapped.bytes };
         let own_max = self.limits.account_bytes_max();
         if (own + bytes).saturating_sub(own_max) > behind_it {
-            return None;
+            return false;
         }
         let excess = self.excess(bytes, gapped);
-        let may = excess == 0
+        excess == 0
             || match rank {
                 Some(rank) => self.shares.yield_to(rank, share.of(rank).bytes, bytes, excess),
                 None => self.shares.total().all().bytes >= excess || self.may_displace_long(bytes),
-            };
-        may.then(|| {
-            let mut left = Vec::new();
-            while self.accounts.get(&account).map_or(0, Queue::bytes) + bytes > own_max {
-                left.extend(self.displace_last(account));
             }
-            while self.excess(bytes, gapped) > 0
-                && let Some(first) = self.shares.first_to_go().or_else(|| self.turns.last_long())
-            {
-                left.extend(self.displace_last(first));
-            }
-            left
-        })
+    }
+
+    /// Evicts transactions until one that has passed [`Self::has_room`] fits, and returns them.
+    pub(super) fn make_room(&mut self, account: AccountId, bytes: usize, gapped: bool) -> Vec<Transaction> {
+        let mut left = Vec::new();
+        while self.accounts.get(&account).map_or(0, Queue::bytes) + bytes > self.limits.account_bytes_max() {
+            left.extend(self.displace_last(account));
+        }
+        while self.excess(bytes, gapped) > 0
+            && let Some(first) = self.shares.first_to_go().or_else(|| self.turns.last_long())
+        {
+            left.extend(self.displace_last(first));
+        }
+        left
     }
 
     /// Bytes that would be too much with so many more; at least one if it is a transaction too many.
@@ -74,6 +71,7 @@ impl Mempool {
         let waiting = self.change(account, Queue::remove_last)??;
         let transaction = waiting.transaction.clone();
         self.forget([waiting]);
+        self.dropped.remember(&transaction);
         self.displaced += 1;
         Some(transaction)
     }

@@ -2,8 +2,9 @@
 //!
 //! What comes in has been checked (form, authority, signatures). The pool is bounded in transactions and bytes, of all,
 //! of one account, and of those that wait for a nonce that is missing. Committed transactions leave at once, expired ones
-//! when their height passes, all others after [`Limits::age_max_ms`]. A waiting transaction is never replaced:
-//! there are no fees by which to choose, and another validator may hold the first one.
+//! when their height passes, all others after [`Limits::age_max_ms`]. The mempool never replaces a waiting transaction:
+//! there are no fees by which to choose, and another validator may hold the first one. Its owner can remove one that has
+//! become invalid.
 //!
 //! A full pool makes room for what is closer to a block. The first to go is what waits behind a gap, then what can't be in
 //! a block now and what follows it, then what follows others of its account; of each, the last one of whoever has most. So
@@ -27,12 +28,14 @@
 //! | `eviction_order.rs` | how much each has beside that |
 //! | `eviction.rs` | who gives way to whom |
 //! | `block_selection.rs` | what comes next, and what a block gets |
+//! | `dropped.rs` | the transactions that recently left without being committed |
 //! | `arrival_order.rs` | all of them in the order in which they came |
 
 mod account_queue;
 mod admission;
 mod arrival_order;
 mod block_selection;
+mod dropped;
 mod eviction;
 mod eviction_order;
 mod limits;
@@ -46,6 +49,7 @@ pub use limits::Limits;
 
 use account_queue::{Queue, Waiting};
 use arrival_order::Arrivals;
+use dropped::Dropped;
 use eviction_order::Shares;
 use hashbrown::{HashMap, HashSet};
 use quorate_types::ids::{AccountId, Height, Nonce, TimestampMs, TransactionId};
@@ -70,6 +74,7 @@ pub struct Mempool {
     sent: VecDeque<(TimestampMs, TransactionId)>,
     bytes: usize,
     displaced: u64,
+    dropped: Dropped,
 }
 
 /// What was passed on and has left is kept up to so many, beside as many as wait.
@@ -95,6 +100,7 @@ impl Mempool {
             sent: VecDeque::new(),
             bytes: 0,
             displaced: 0,
+            dropped: Dropped::default(),
         }
     }
 
@@ -148,6 +154,23 @@ impl Mempool {
         self.accounts.get(account)?.get(*nonce)
     }
 
+    /// Returns the waiting transaction of an account that has the given nonce.
+    #[must_use]
+    pub fn with_nonce(&self, account: AccountId, nonce: Nonce) -> Option<&Transaction> {
+        self.accounts.get(&account)?.get(nonce)
+    }
+
+    /// Returns the waiting transactions of an account, in ascending order of nonce.
+    pub fn of_account(&self, account: AccountId) -> impl Iterator<Item = &Transaction> {
+        self.accounts.get(&account).into_iter().flat_map(Queue::transactions)
+    }
+
+    /// Returns a transaction that recently left the mempool without being committed. It may have been submitted again.
+    #[must_use]
+    pub fn dropped(&self, id: TransactionId) -> Option<&Transaction> {
+        self.dropped.get(id)
+    }
+
     /// Changes an account's queue, and all that follows from it; one that becomes empty goes.
     fn change<T>(&mut self, account: AccountId, change: impl FnOnce(&mut Queue) -> T) -> Option<T> {
         let queue = self.accounts.get_mut(&account)?;
@@ -187,6 +210,7 @@ impl Mempool {
         let waiting = self.change(account, |queue| queue.remove(nonce))??;
         let transaction = waiting.transaction.clone();
         self.forget([waiting]);
+        self.dropped.remember(&transaction);
         Some(transaction)
     }
 
@@ -269,7 +293,11 @@ impl Mempool {
         for transaction in transactions {
             let body = transaction.body();
             let used = self.change(body.account, |queue| queue.advance(body.nonce.next()));
-            self.forget(used.unwrap_or_default());
+            let used = used.unwrap_or_default();
+            for lost in used.iter().filter(|waiting| waiting.transaction.id() != transaction.id()) {
+                self.dropped.remember(&lost.transaction);
+            }
+            self.forget(used);
         }
         while let Some((until, arrival)) = self.expiries.first().copied()
             && until <= height
