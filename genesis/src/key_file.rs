@@ -127,6 +127,10 @@ impl KeyFile {
             return Err(GenesisError::Key(KeyFileError::Readable { path: path.to_owned(), mode }));
         }
         let text = Zeroizing::new(files::read_text(&file, path, FileKind::KEY)?);
+        if ["\"encrypted\"", "\"pkcs11\"", "\"command\""].iter().any(|field| text.contains(field)) {
+            let cause = "this command needs a key file with an unencrypted secret key. Create a separate account for it";
+            return Err(GenesisError::Json(serde::de::Error::custom(cause)).in_file(path));
+        }
         let form: Form =
             json::parse_flat(&text, FileKind::KEY).map_err(|e| GenesisError::invalid(e).in_file(path))?;
         if form.kind != kind {

@@ -5,8 +5,8 @@
 
 use crate::errors::ApiError;
 use crate::handlers::blocks::find_block;
-use crate::handlers::query_language::Filter;
-use crate::handlers::{Api, stopped};
+use crate::handlers::bulk::OUTCOME_WAIT_MAX;
+use crate::handlers::{Api, SEARCH_TIME_MAX, stopped};
 use crate::permission::{Allowed, Scope};
 use axum::Extension;
 use axum::extract::rejection::QueryRejection;
@@ -18,7 +18,8 @@ use futures::stream::{self, Stream};
 use quorate_ledger::CommittedBlock;
 use quorate_rpc_types::At;
 use quorate_rpc_types::block::TransactionAnswer;
-use quorate_rpc_types::search::{Cursor, Notice};
+use quorate_rpc_types::query_language::Filter;
+use quorate_rpc_types::search::{Cursor, EventsView, Notice, PollEvents};
 use quorate_types::Height;
 use quorate_types::rejection::Rejection;
 use serde::Deserialize;
@@ -27,12 +28,14 @@ use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::{OwnedSemaphorePermit, watch};
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout, timeout_at};
 
 /// A subscriber that nothing happens for hears so often how far the chain is.
 const QUIET_MAX: Duration = Duration::from_secs(15);
 /// Blocks that are looked at in a row before others get their turn, and before the cursor is shown.
 const BLOCKS_AT_ONCE: u64 = 256;
+/// The maximum number of notifications in one response of `poll_events`.
+const POLLED_NOTICES_MAX: usize = 100;
 
 /// Follows the chain for one subscriber.
 #[derive(Debug)]
@@ -69,33 +72,34 @@ impl Follower {
     /// stops.
     pub(crate) async fn next(&mut self) -> Result<Option<Vec<Notice>>, ApiError> {
         for _ in 0..BLOCKS_AT_ONCE {
-            let height = if self.at.index.is_some() { self.at.height } else { self.at.height.next() };
-            if *self.committed.borrow_and_update() < height {
-                let wait = async { self.committed.wait_for(|tip| *tip >= height).await.is_ok() };
-                let came = tokio::select! {
-                    came = timeout(QUIET_MAX, wait) => came,
-                    () = stopped(&mut self.stopping) => return Ok(None),
-                };
-                match came {
-                    Ok(true) => {}
-                    Ok(false) => return Ok(None),
-                    Err(_) => return Ok(Some(Vec::new())),
-                }
-            }
-            if *self.stopping.borrow() {
-                return Ok(None);
-            }
-            let block = match self.api.view.reader.recent_block(height) {
-                Some(block) => block,
-                None => self.api.reads.run(move |reader| find_block(reader, At::Height(height))).await?,
-            };
-            let notices = self.notices(&block);
-            self.at = Cursor { height, index: None };
-            if !notices.is_empty() {
-                return Ok(Some(notices));
+            match timeout(QUIET_MAX, self.next_block()).await {
+                Ok(Ok(Some(notices))) if notices.is_empty() => {}
+                Ok(found) => return found,
+                Err(_) => break,
             }
         }
         Ok(Some(Vec::new()))
+    }
+
+    /// Waits for the next block and returns its notices, or `None` if the node stops. Cancelling it loses nothing.
+    async fn next_block(&mut self) -> Result<Option<Vec<Notice>>, ApiError> {
+        let height = if self.at.index.is_some() { self.at.height } else { self.at.height.next() };
+        let came = async { self.committed.wait_for(|tip| *tip >= height).await.is_ok() };
+        let is_committed = tokio::select! {
+            biased;
+            () = stopped(&mut self.stopping) => false,
+            came = came => came,
+        };
+        if !is_committed {
+            return Ok(None);
+        }
+        let block = match self.api.view.reader.recent_block(height) {
+            Some(block) => block,
+            None => self.api.reads.run(move |reader| find_block(reader, At::Height(height))).await?,
+        };
+        let notices = self.notices(&block);
+        self.at = Cursor { height, index: None };
+        Ok(Some(notices))
     }
 
     /// Those of a block that come after the cursor.
@@ -125,6 +129,38 @@ impl Follower {
                 transaction: Box::new(TransactionAnswer::new(header, index, transaction, receipt)),
             })
             .collect()
+    }
+}
+
+impl Api {
+    pub(crate) async fn poll_events(self, call: PollEvents) -> Result<EventsView, ApiError> {
+        let mut follower = Follower::new(self.clone(), call.query.parse()?, call.since)?;
+        let deadline = Instant::now() + Duration::from_millis(call.wait_ms).min(OUTCOME_WAIT_MAX);
+        // Blocks that are already committed are searched for some time even if the client does not want to wait.
+        let search_end = Instant::now() + SEARCH_TIME_MAX;
+        let mut notices = Vec::new();
+        while notices.len() < POLLED_NOTICES_MAX {
+            let is_behind = follower.at.index.is_some() || follower.at.height < self.height();
+            let end = match (is_behind, notices.is_empty()) {
+                (true, true) => search_end.max(deadline),
+                (true, false) => search_end,
+                (false, true) => deadline,
+                (false, false) => break,
+            };
+            if Instant::now() >= end {
+                break;
+            }
+            match timeout_at(end, follower.next_block()).await {
+                Ok(found) => notices.extend(found?.ok_or(ApiError::Stopping)?),
+                Err(_) => break,
+            }
+        }
+        let cut = notices
+            .get(POLLED_NOTICES_MAX - 1)
+            .filter(|_| notices.len() > POLLED_NOTICES_MAX)
+            .map(Notice::cursor);
+        notices.truncate(POLLED_NOTICES_MAX);
+        Ok(EventsView::new(notices, cut.unwrap_or(follower.at)))
     }
 }
 
@@ -200,7 +236,26 @@ mod tests {
     use super::*;
     use crate::test_chain::TestChain;
     use futures::StreamExt;
-    use tokio::time::Instant;
+
+    #[tokio::test]
+    async fn polling_returns_each_transaction_once_in_limited_pages() {
+        let mut chain = TestChain::new();
+        [POLLED_NOTICES_MAX + 5, 0, 2].into_iter().for_each(|count| chain.commit(count));
+        let (mut since, mut cursors) = ("0".parse().ok(), Vec::new());
+        while since != "3".parse().ok() {
+            let page = chain
+                .api
+                .clone()
+                .poll_events(PollEvents { query: String::new(), since, wait_ms: 0 })
+                .await
+                .unwrap();
+            assert!(page.notices.len() <= POLLED_NOTICES_MAX);
+            cursors.extend(page.notices.iter().map(|notice| notice.cursor().to_string()));
+            since = Some(page.cursor);
+        }
+        let first_block = (0..POLLED_NOTICES_MAX + 5).map(|index| format!("1.{index}"));
+        assert_eq!(cursors, first_block.chain(["3.0".into(), "3.1".into()]).collect::<Vec<_>>());
+    }
 
     #[tokio::test(start_paused = true)]
     async fn an_idle_stream_repeats_its_cursor_after_each_quiet_period() {

@@ -26,6 +26,7 @@ use quorate_rpc_types::node::{ConsensusView, Health, NetInfoView, Status, Unconf
 use quorate_rpc_types::recovery::RecoveryView;
 use quorate_rpc_types::search::{FoundTransactions, TxSearch};
 use quorate_rpc_types::state::{Account, Asset, ConsensusParams, Data, Organisation, Rules};
+use quorate_rpc_types::status::{TxStatus, TxStatusView};
 use quorate_rpc_types::submit::EvidenceView;
 use quorate_rpc_types::sync::SyncView;
 use quorate_rpc_types::{At, Call, SavedProof};
@@ -127,6 +128,10 @@ impl Backend for ApiBackend {
             let time = reader.block(record.height)?.map(|committed| committed.block.header.timestamp_ms);
             Ok((record, time))
         }))
+    }
+
+    fn transaction_status(&self, id: TransactionId) -> Pending<'_, Option<TxStatusView>> {
+        pending(async move { self.api.clone().tx_status(TxStatus { id, prove: false }).await.map(Some) })
     }
 
     fn search(&self, call: TxSearch, time: Duration) -> Pending<'_, FoundTransactions> {

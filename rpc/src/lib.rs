@@ -12,8 +12,10 @@
 //! | --- | --- |
 //! | `config.rs` | limits and their defaults |
 //! | `view.rs` | what the node shows, takes and answers |
+//! | `mempool_access.rs` | the interface to the node's mempool |
 //! | `errors/` | every error with its code, reason and HTTP status; the table of them |
 //! | `route_table.rs` | the table of calls: JSON-RPC, REST and `openapi.rs` follow from it |
+//! | `schemas.rs` | rewrites JSON Schemas into the forms that client generators support |
 //! | `handlers/` | one function a call |
 //! | `json_rpc_transport.rs` `websocket.rs` `rest_transport.rs` `events.rs` | JSON-RPC, WebSocket, REST and server-sent events |
 //! | `explorer_backend.rs` | supplies data to the explorer, whose pages are in the crate `quorate-explorer` |
@@ -41,6 +43,7 @@ mod handlers;
 mod json_rpc_transport;
 mod listener;
 mod live_tokens;
+mod mempool_access;
 mod metrics;
 mod middleware;
 mod openapi;
@@ -50,6 +53,7 @@ mod probes;
 mod rest_transport;
 mod route_table;
 mod saved_proof;
+mod schemas;
 mod server;
 #[cfg(test)]
 mod test_chain;
@@ -69,7 +73,8 @@ pub use handlers::bulk::{
 };
 pub use handlers::{QUERY_BYTES_MAX, SEARCH_TIME_MAX};
 pub use live_tokens::LiveTokens;
-pub use openapi::call_table;
+pub use mempool_access::{AccountQueue, MempoolAccess, MempoolAnswer};
+pub use openapi::{call_table, openapi_document};
 pub use previous_chain::Before;
 pub use quorate_rpc_types::node::{InFlightView, PeerSaid};
 pub use quorate_rpc_types::submit::EvidenceView;

@@ -3,6 +3,7 @@
 use crate::errors::ErrorKind;
 use crate::permission::Scope;
 use crate::route_table::{Calls, Entry};
+use crate::schemas::{for_generators, reference, simplify, type_name};
 use schemars::Schema;
 use serde_json::value::{RawValue, to_raw_value};
 use serde_json::{Map, Value, json};
@@ -43,27 +44,37 @@ fn description(schema: &Schema) -> String {
     text.replace('\n', " ")
 }
 
-fn error_schema() -> Value {
+/// Returns the schemas of errors and of the responses that the table of calls does not describe.
+fn other_schemas() -> Value {
     let reasons: Vec<_> = ErrorKind::ALL.iter().map(|kind| kind.reason()).collect();
+    let object = |description: &str, properties: Value| {
+        let required: Vec<_> = properties.as_object().into_iter().flat_map(Map::keys).collect();
+        json!({ "description": description, "type": "object", "required": required, "properties": properties })
+    };
+    let mut data = object(
+        "The error's stable name, and details that depend on it.",
+        json!({ "reason": reference("ErrorReason") }),
+    );
+    data["additionalProperties"] = json!(true);
+    let message = "A description for people. Do not match on it, because it may change.";
     json!({
-        "type": "object",
-        "required": ["error"],
-        "properties": { "error": {
-            "type": "object",
-            "required": ["code", "message", "data"],
-            "properties": {
-                "code": { "type": "integer" },
-                "message": {
-                    "type": "string",
-                    "description": "A description for people. Do not match on it, because it may change."
-                },
-                "data": {
-                    "type": "object",
-                    "required": ["reason"],
-                    "properties": { "reason": { "type": "string", "enum": reasons } }
-                }
-            }
-        } }
+        "ErrorBody": object("The body of an error response.", json!({ "error": reference("ErrorObject") })),
+        "ErrorObject": object("An error that the node reports.", json!({
+            "code": { "type": "integer", "format": "int32" },
+            "message": { "type": "string", "description": message },
+            "data": reference("ErrorData")
+        })),
+        "ErrorData": data,
+        "ErrorReason": { "description": "The stable name of an error.", "type": "string", "enum": reasons },
+        "BatchView": object("The result of submitting a batch of transactions.", json!({
+            "taken": { "type": "integer", "format": "int32" },
+            "refused": { "type": "array", "items": reference("RefusedView") }
+        })),
+        "RefusedView": object("A rejected transaction of a batch, with its index in the request.", json!({
+            "index": { "type": "integer", "format": "int32" },
+            "error": reference("ErrorObject")
+        })),
+        "GenesisDocument": { "description": "The chain's genesis document.", "type": "object", "additionalProperties": true }
     })
 }
 
@@ -95,24 +106,39 @@ fn responses(content: &Value) -> Value {
     json!({ "200": { "description": "The request succeeded.", "content": content }, "default": failed })
 }
 
-fn operation(entry: &Entry) -> Value {
+/// Describes a call. The schema of a request body is added to `schemas`.
+fn operation(entry: &Entry, schemas: &mut Map<String, Value>) -> Value {
     let in_path = |name: &str| entry.path.contains(&format!("{{{name}}}"));
+    let answer = if entry.method == "genesis" { reference("GenesisDocument") } else { json!(entry.answer) };
     let mut operation = json!({
         "operationId": entry.method,
         "summary": description(&entry.params),
         "tags": [if entry.scope == Scope::Submit { "submit" } else { "read" }],
-        "responses": responses(&json!({ "application/json": { "schema": entry.answer } }))
+        "responses": responses(&json!({ "application/json": { "schema": answer } }))
     });
     if entry.posted {
-        let bytes = json!({ "schema": { "type": "string", "format": "binary" } });
+        let name = type_name(entry.method) + "Request";
+        // Generators fail at a second media type, so the raw form is only mentioned.
         operation["requestBody"] = json!({
             "required": true,
-            "description": "The parameters as a JSON object. If the method has a single parameter, you can \
-                            send its raw bytes instead.",
-            "content": { "application/json": { "schema": entry.params }, "application/octet-stream": bytes }
+            "description": "The parameters as a JSON object. If only a hexadecimal first parameter is needed, you can \
+                            instead send its raw bytes as `application/octet-stream`.",
+            "content": { "application/json": { "schema": reference(&name) } }
         });
+        let mut request = json!(entry.params);
+        if let Some(signatures) = request.pointer_mut("/properties/signatures/items") {
+            schemas
+                .insert("KeySignature".to_owned(), std::mem::replace(signatures, reference("KeySignature")));
+        }
+        schemas.insert(name, request);
     } else {
         let parameter = |(name, schema): (&String, &Value)| {
+            let mut schema = schema.clone();
+            simplify(&mut schema);
+            // A URL has no null, so an optional parameter is simply left out.
+            if let Some(kind) = schema["type"].get(0).cloned() {
+                schema["type"] = kind;
+            }
             json!({
                 "name": name,
                 "in": if in_path(name) { "path" } else { "query" },
@@ -130,12 +156,8 @@ fn operation(entry: &Entry) -> Value {
 fn by_hand(paths: &mut Map<String, Value>) {
     let query = |name: &str, required: bool, schema: Value, what: &str| json!({ "name": name, "in": "query", "required": required, "schema": schema, "description": what });
     let bytes = json!({ "application/octet-stream": { "schema": { "type": "string", "format": "binary" } } });
-    let height = json!({ "type": "integer", "minimum": 1 });
-    let mut many = responses(&json!({ "application/json": { "schema": {
-        "type": "object",
-        "required": ["taken", "refused"],
-        "properties": { "taken": { "type": "integer" }, "refused": { "type": "array" } }
-    } } }));
+    let height = json!({ "type": "integer", "format": "int64", "minimum": 1 });
+    let mut many = responses(&json!({ "application/json": { "schema": reference("BatchView") } }));
     if let Some(many) = many.as_object_mut()
         && let Some(done) = many.remove("200")
     {
@@ -185,14 +207,14 @@ fn by_hand(paths: &mut Map<String, Value>) {
 }
 
 fn open_api(calls: &Calls, version: &str) -> Value {
-    let mut paths = Map::new();
+    let (mut paths, mut schemas) = (Map::new(), calls.schemas.clone());
     for entry in calls.entries.values() {
         let path = paths.entry(format!("/v1{}", entry.path)).or_insert_with(|| json!({}));
-        path[if entry.posted { "post" } else { "get" }] = operation(entry);
+        path[if entry.posted { "post" } else { "get" }] = operation(entry, &mut schemas);
     }
     by_hand(&mut paths);
-    let mut schemas = calls.schemas.clone();
-    schemas.insert("ErrorBody".to_owned(), error_schema());
+    schemas.extend(other_schemas().as_object().cloned().unwrap_or_default());
+    let schemas = for_generators(schemas);
     let required = "An API token. It is required only if the node's operator has enabled tokens.";
     let token = json!({ "type": "http", "scheme": "bearer", "description": required });
     json!({
@@ -203,6 +225,12 @@ fn open_api(calls: &Calls, version: &str) -> Value {
         "components": { "schemas": schemas, "securitySchemes": { "token": token } },
         "security": [{}, { "token": [] }]
     })
+}
+
+/// Returns the OpenAPI document that a node of the given version serves at `/v1/openapi.json`.
+#[must_use]
+pub fn openapi_document(version: &str) -> Value {
+    open_api(&Calls::new(), version)
 }
 
 /// The table of all calls in Markdown, as in `docs/reference/api.md`.

@@ -3,8 +3,10 @@
 use crate::errors::ApiError;
 use crate::handlers::Api;
 use crate::permission::Scope;
+use crate::schemas::step_input;
 use quorate_rpc_types::Call;
 use quorate_rpc_types::block::{Block, BlockByHash, BlockResults, Commit, HeaderAt, Light, SentTx, Tx};
+use quorate_rpc_types::building::{AssembleTx, DecodeTx, PrepareTx};
 use quorate_rpc_types::epochs::Epochs;
 use quorate_rpc_types::folder::FileAt;
 use quorate_rpc_types::node::{
@@ -12,11 +14,12 @@ use quorate_rpc_types::node::{
     UnconfirmedTxs,
 };
 use quorate_rpc_types::recovery::RecoveryOf;
-use quorate_rpc_types::search::{BlockSearch, Blockchain, TxSearch};
+use quorate_rpc_types::search::{BlockSearch, Blockchain, PollEvents, TxSearch};
 use quorate_rpc_types::state::{
     Account, Asset, ConsensusParams, Data, DataMany, Document, Organisation, QueryState, Rules, SeatOf,
     Validators,
 };
+use quorate_rpc_types::status::{PaymentStatus, PendingNonce, SignedTxStatus, TxStatus};
 use quorate_rpc_types::submit::{
     BroadcastEvidence, BroadcastTxAsync, BroadcastTxCommit, BroadcastTxSync, CheckTx, SimulateTx,
 };
@@ -198,19 +201,29 @@ impl Calls {
         calls.read("/transactions", Never, |api, call: Search<TxSearch>| api.clone().searched(api.tx_search(call.0)));
         calls.read("/transactions/{id}", Always, |api, call: Tx| api.transaction(call));
         calls.read("/accounts/{address}/sent/{nonce}", OnChain, |api, call: SentTx| api.sent(call));
+        calls.read("/transactions/{id}/status", Never, |api, call: TxStatus| api.tx_status(call));
+        calls.read("/accounts/{address}/payment", Never, |api, call: PaymentStatus| api.payment_status(call));
+        calls.read("/accounts/{address}/nonce", Never, |api, call: PendingNonce| api.pending_nonce(call));
+        calls.read("/events/poll", Never, |api, call: PollEvents| api.poll_events(call));
         calls.read("/light/{from}", Never, |api, call: Light| api.light(call));
         calls.read("/mempool", Never, |api, call: UnconfirmedTxs| api.unconfirmed(call));
         calls.read("/mempool/count", Never, |api, _: NumUnconfirmedTxs| async move { Ok(api.unconfirmed_count()) });
         calls.post("/attest", Scope::Read, |api, call: Attest| api.attest(call));
         calls.post("/attest/settled", Scope::Read, |api, call: AttestSettled| api.attest_settled(call));
         calls.post("/data", Scope::Read, |api, call: DataMany| api.data_many(call));
+        calls.post("/transactions/prepare", Scope::Read, |api, call: PrepareTx| api.prepare_tx(call));
+        calls.post("/transactions/assemble", Scope::Read, |api, call: AssembleTx| api.assemble_tx(call));
+        calls.post("/transactions/decode", Scope::Read, |api, call: DecodeTx| api.decode_tx(call));
+        calls.post("/transactions/status", Scope::Read, |api, call: SignedTxStatus| api.signed_tx_status(call));
         calls.post("/transactions/check", Scope::Read, |api, call: CheckTx| api.check_tx(call));
         calls.post("/transactions/simulate", Scope::Read, |api, call: SimulateTx| api.simulate_tx(call));
         calls.post("/transactions/async", Scope::Submit, |api, call: BroadcastTxAsync| api.submit_async(call));
         calls.post("/transactions", Scope::Submit, |api, call: BroadcastTxSync| api.submit_sync(call));
         calls.post("/transactions/commit", Scope::Submit, |api, call: BroadcastTxCommit| api.submit_commit(call));
         calls.post("/evidence", Scope::Submit, |api, call: BroadcastEvidence| api.evidence(call));
-        Self { schemas: calls.of_answers.take_definitions(true), entries: calls.entries }
+        let mut schemas = calls.of_answers.take_definitions(true);
+        schemas.insert("StepInput".to_owned(), step_input(&schemas["Step"]));
+        Self { schemas, entries: calls.entries }
     }
 }
 

@@ -9,6 +9,7 @@ use crate::handlers::recent_activity;
 use crate::json_rpc_transport::JsonRpc;
 use crate::listener::listen;
 use crate::live_tokens::LiveTokens;
+use crate::mempool_access::MempoolAccess;
 use crate::middleware::{self, Client, Guard};
 use crate::openapi::Documents;
 use crate::previous_chain::Before;
@@ -79,6 +80,7 @@ pub struct Server {
     guard: Arc<Guard>,
     stopping: watch::Sender<bool>,
     diagnosis: Arc<OnceLock<watch::Receiver<Diagnosis>>>,
+    mempool: Arc<OnceLock<Box<dyn MempoolAccess>>>,
 }
 
 /// Which server.
@@ -148,6 +150,7 @@ impl Server {
         };
         let api = Api::new(&config, view, recoveries, stops)?;
         let diagnosis = Arc::clone(&api.diagnosis);
+        let mempool = Arc::clone(&api.mempool);
         let routes = match kind {
             Kind::Clients(before, _) => {
                 tokio::spawn(recent_activity::follow(api.clone()));
@@ -167,13 +170,21 @@ impl Server {
         let bind = |source| ServeError::Bind { address: config.listen, source };
         let listener = listen(config.listen).map_err(bind)?;
         let address = listener.local_addr().map_err(bind)?;
-        Ok(Self { listener, address, router, config, tls, guard, stopping, diagnosis })
+        Ok(Self { listener, address, router, config, tls, guard, stopping, diagnosis, mempool })
     }
 
     /// Adds the node's findings to health reports and metrics. Only the first call has an effect.
     #[must_use]
     pub fn with_diagnosis(self, diagnosis: watch::Receiver<Diagnosis>) -> Self {
         let _ = self.diagnosis.set(diagnosis);
+        self
+    }
+
+    /// Lets the API report pending transactions and nonces. Without it, the mempool appears to be empty to `tx_status`,
+    /// `pending_nonce` and `check_tx`. Only the first call has an effect.
+    #[must_use]
+    pub fn with_mempool(self, mempool: impl MempoolAccess + 'static) -> Self {
+        let _ = self.mempool.set(Box::new(mempool));
         self
     }
 

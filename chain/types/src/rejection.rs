@@ -64,7 +64,7 @@ pub enum Rejection {
     )]
     Unauthorised(AccountId),
     /// The nonce has already been used or is too far ahead.
-    #[error("the transaction has nonce {found}, but the account's next nonce is {expected}")]
+    #[error("{}", wrong_nonce(*.expected, *.found))]
     WrongNonce {
         /// The account's next nonce after the latest committed block, or the first nonce that is missing from
         /// the mempool.
@@ -117,6 +117,17 @@ pub enum Rejection {
     /// client.
     #[error("the node could not check the transaction because of an internal error: {0}")]
     Internal(String),
+}
+
+fn wrong_nonce(expected: Nonce, found: Nonce) -> String {
+    if found < expected {
+        format!("the transaction has nonce {found}, which is used. The account's next nonce is {expected}")
+    } else {
+        format!(
+            "the transaction has nonce {found}, which is too far ahead while the account's nonce {expected} is \
+             not committed. Send it again after that"
+        )
+    }
 }
 
 fn retry(after: Option<u64>) -> String {

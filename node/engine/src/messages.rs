@@ -48,10 +48,19 @@ pub(crate) enum Job {
     SentBefore(Duration, usize, oneshot::Sender<Vec<Vec<Transaction>>>),
     /// The body of a block, committed or not.
     Body(BlockHash, oneshot::Sender<Option<Block>>),
+    /// Respond to a question of the API. The permit limits how many of these jobs are queued.
+    Query(MempoolQuery, tokio::sync::OwnedSemaphorePermit),
     /// No primary is suspected for this transaction any more (R40).
     Excuse(TransactionId),
     /// Stop: everything durable, then end; with what waits in this file, if that is to be kept.
     Stop(Option<PathBuf>),
+}
+
+/// A question of the API about the mempool. [`quorate_rpc::MempoolAccess`] describes the responses.
+pub(crate) enum MempoolQuery {
+    Find(TransactionId, oneshot::Sender<Option<Transaction>>),
+    Account(quorate_types::AccountId, oneshot::Sender<quorate_rpc::AccountQueue>),
+    Check(Transaction, oneshot::Sender<Result<(), Rejection>>),
 }
 
 /// The block for which a primary requests transactions.

@@ -119,9 +119,10 @@ impl ClientError {
                 ureq::Error::HostNotFound | ureq::Error::ConnectionFailed => false,
                 source => of_certificate(source).is_none(),
             },
-            Self::NotANode { status, .. } => matches!(status, 502..=504),
+            // A response that cannot be decoded may be that of a successful call.
+            Self::NotANode { status, .. } => matches!(status, 200..=299 | 500..=599),
             Self::Rpc(error) => match error.reason() {
-                "busy" | "timeout" | "stopping" => true,
+                "busy" | "timeout" | "stopping" | "response_too_large" => true,
                 "commit_timeout" => self.known() != Some("never"),
                 _ => false,
             },

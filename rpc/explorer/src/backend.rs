@@ -11,6 +11,7 @@ use quorate_rpc_types::node::{ConsensusView, Health, NetInfoView, Status, Unconf
 use quorate_rpc_types::recovery::RecoveryView;
 use quorate_rpc_types::search::{FoundTransactions, TxSearch};
 use quorate_rpc_types::state::{Account, Asset, ConsensusParams, Data, Organisation, Rules};
+use quorate_rpc_types::status::TxStatusView;
 use quorate_rpc_types::submit::EvidenceView;
 use quorate_rpc_types::sync::SyncView;
 use quorate_rpc_types::{At, Call, SavedProof};
@@ -55,6 +56,11 @@ pub trait Backend: Send + Sync + 'static {
 
     /// Returns a committed transaction, and the timestamp of its block if the node still stores that block.
     fn transaction(&self, id: TransactionId) -> Pending<'_, (TransactionRecord, Option<TimestampMs>)>;
+
+    /// Reports what became of a transaction. Returns `None` if the backend knows only committed transactions.
+    fn transaction_status(&self, _id: TransactionId) -> Pending<'_, Option<TxStatusView>> {
+        Box::pin(async { Ok(None) })
+    }
 
     /// Searches committed transactions, newest first. After `time` it returns the results so far and a cursor to resume.
     fn search(&self, call: TxSearch, time: Duration) -> Pending<'_, FoundTransactions>;

@@ -143,7 +143,7 @@ impl ErrorKind {
             Self::NotFound => row(1009, S::NOT_FOUND, "not_found", "height, proof", "The item does not exist at `height`, and `proof` proves this if a state query set `prove`."),
             Self::NotIndexed => row(1010, S::NOT_IMPLEMENTED, "not_indexed", "", "The node lacks the index that the request needs, and the message names the setting that enables it."),
             Self::Pruned => row(1011, S::GONE, "pruned", "first, last", "The node has the requested block or state only for heights `first` to `last` (an archive node has all blocks)."),
-            Self::Behind => row(1012, S::PRECONDITION_FAILED, "behind", "wanted, height", "The node did not reach the `wanted` height, such as `min_height`, in time."),
+            Self::Behind => row(1012, S::PRECONDITION_FAILED, "behind", "wanted, height", "The node has not reached the `wanted` height, which is the `height` or `min_height` of a query."),
             Self::Stale => row(1013, S::PRECONDITION_FAILED, "stale", "age_ms, max_age_ms", "The block that the query would read is older than `max_age_ms`."),
             Self::NotProvable => row(1014, S::CONFLICT, "not_provable", "", "No proof exists before the first block, so submit a transaction first or omit `prove`."),
             Self::NotAValidator => row(1015, S::CONFLICT, "not_a_validator", "", "The node is not a voting validator, so request the attestation from another node."),

@@ -80,8 +80,7 @@ pub enum ApiError {
     },
     /// A height that is not reached.
     #[error(
-        "this node did not reach height {wanted} in time, and is at height {height}. Retry later, or use \
-         another node"
+        "this node is at height {height}, and has not reached height {wanted}. Retry later, or use another node"
     )]
     Behind {
         /// What was asked for.
@@ -193,7 +192,7 @@ pub enum Fate {
 impl Fate {
     const fn advice(&self) -> &'static str {
         match self {
-            Self::Pending => "It is still in the mempool, so look it up by its id later",
+            Self::Pending => "It is still pending in the mempool, so check it with tx_status later",
             Self::Unseen => "This node no longer has it, so send the same signed transaction again",
             Self::Never(_) => "It never will be, because another transaction has used its nonce",
         }
@@ -344,6 +343,12 @@ fn rejection_data(rejection: &Rejection) -> Value {
         | Rejection::Duplicate
         | Rejection::Undecided(_)
         | Rejection::Internal(_) => Value::Null,
+    }
+}
+
+impl From<quorate_rpc_types::query_language::QueryError> for ApiError {
+    fn from(error: quorate_rpc_types::query_language::QueryError) -> Self {
+        Self::BadParameters(error.to_string())
     }
 }
 

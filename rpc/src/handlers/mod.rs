@@ -4,11 +4,12 @@
 //! the ledger outside the async threads.
 
 pub(crate) mod blocks;
+mod building;
 pub(crate) mod bulk;
 pub(crate) mod epochs;
 mod health;
+mod mempool;
 mod node;
-pub(crate) mod query_language;
 pub(crate) mod reads;
 pub(crate) mod recent_activity;
 pub(crate) mod recent_submissions;
@@ -18,16 +19,18 @@ mod state;
 pub(crate) mod submission;
 pub(crate) mod sync;
 mod transaction_search;
+mod transaction_status;
 mod transactions;
 
 pub(crate) use node::Ready;
-pub use query_language::QUERY_BYTES_MAX;
+pub use quorate_rpc_types::query_language::QUERY_BYTES_MAX;
 pub(crate) use transaction_search::PAGE_TIME_MAX;
 pub use transaction_search::SEARCH_TIME_MAX;
 
 use crate::config::ServerConfig;
 use crate::diagnosis::Diagnosis;
 use crate::errors::ApiError;
+use crate::mempool_access::MempoolAccess;
 use crate::view::{NodeStatus, NodeView, Recoveries};
 use quorate_ledger::Reader;
 use quorate_types::{Height, TimestampMs};
@@ -75,6 +78,8 @@ pub(crate) struct Shared {
     recoveries: watch::Receiver<Recoveries>,
     /// The source of the node's findings, if the node has set one.
     pub(crate) diagnosis: Arc<OnceLock<watch::Receiver<Diagnosis>>>,
+    /// The access to the mempool, if the node has set one.
+    pub(crate) mempool: Arc<OnceLock<Box<dyn MempoolAccess>>>,
     /// The clock that limits the duration of searches. Tests replace it.
     search_clock: fn() -> std::time::Instant,
 }
@@ -109,6 +114,7 @@ impl Api {
             began: serde_json::from_str(&view.genesis_json).ok().map(|began: Began| began.timestamp_ms),
             recoveries,
             diagnosis: Arc::default(),
+            mempool: Arc::default(),
             search_clock: std::time::Instant::now,
             view,
         })))

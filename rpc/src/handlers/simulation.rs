@@ -15,7 +15,21 @@ use quorate_types::{Header, TimestampMs, Transaction};
 impl Api {
     pub(crate) async fn check_tx(self, call: CheckTx) -> Result<CheckedView, ApiError> {
         let transaction = from_hex(&call.tx)?;
-        self.reads.run(move |reader| check(reader, &transaction)).await
+        match self.check_like_a_submission(&transaction).await {
+            Err(error) => Err(self.explain(&transaction, error).await),
+            checked => checked,
+        }
+    }
+
+    /// Runs the checks against the state, which can be expensive, before it takes up the mempool's time.
+    async fn check_like_a_submission(&self, transaction: &Transaction) -> Result<CheckedView, ApiError> {
+        let copy = transaction.clone();
+        let checked = self.reads.run(move |reader| check(reader, &copy)).await;
+        // Only the mempool knows from when on it accepts a transaction that waits for its quota.
+        if matches!(checked, Ok(_) | Err(ApiError::Rejected(Rejection::QuotaSpent { .. }))) {
+            self.ask_mempool(|mempool| mempool.check(transaction.clone())).await?.transpose()?;
+        }
+        checked
     }
 
     pub(crate) async fn simulate_tx(self, call: SimulateTx) -> Result<SimulatedView, ApiError> {
@@ -36,16 +50,16 @@ fn check(reader: &Reader, transaction: &Transaction) -> Result<CheckedView, ApiE
     let (state, body) = (reader.latest()?, transaction.body());
     let refuse = |error: InvalidTransaction| ApiError::from(Rejection::from(error));
     check_form(transaction, reader.chain(), state.height().next()).map_err(refuse)?;
-    if !transaction.verify_signatures(reader.chain()) {
-        return Err(refuse(InvalidTransaction::Signature));
-    }
     let parameters = state.parameters().map_err(LedgerError::from)?;
     let mut admission = Admission::new(&state, &parameters, now()).on(reader.chain());
     let expected = admission.check(transaction).map_err(refuse)?;
-    check_policy(transaction, &parameters).map_err(refuse)?;
     if body.nonce < expected {
         return Err(refuse(InvalidTransaction::Nonce { expected, found: body.nonce }));
     }
+    if !transaction.verify_signatures(reader.chain()) {
+        return Err(refuse(InvalidTransaction::Signature));
+    }
+    check_policy(transaction, &parameters).map_err(refuse)?;
     Ok(CheckedView {
         id: transaction.id(),
         next_nonce: expected,

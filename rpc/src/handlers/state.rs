@@ -58,6 +58,9 @@ pub(super) fn answer<C: StateCall>(
     let read = |state: &StateAt| read(reader, state, call, options.prove);
     let Read { after, value, proof } = match options.height {
         At::Latest => reader.at_tip(read)?,
+        At::Height(wanted) if wanted > reader.tip().height => {
+            return Err(ApiError::Behind { wanted, height: reader.tip().height });
+        }
         At::Height(height) => read(&reader.at(height)?)?,
     };
     if options.prove && proof.is_none() {

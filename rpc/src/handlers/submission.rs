@@ -5,14 +5,13 @@ use super::recent_submissions::find_form;
 use super::state::answer;
 use crate::errors::{ApiError, Fate};
 use crate::view::Submission;
-use quorate_ledger::{CommittedBlock, Reader, StateAt};
+use quorate_ledger::{CommittedBlock, Reader};
 use quorate_rpc_types::block::CommittedView;
 use quorate_rpc_types::state::{Account, StateCall};
 use quorate_rpc_types::submit::{BroadcastTxAsync, BroadcastTxCommit, BroadcastTxSync, SubmittedView};
 use quorate_types::rejection::Rejection;
-use quorate_types::state::{StateKey, StateValue};
 use quorate_types::transaction::TRANSACTION_BYTES_MAX;
-use quorate_types::{AccountId, Height, Nonce, Transaction};
+use quorate_types::{AccountId, Height, Transaction};
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::oneshot;
 use tokio::time::{Instant, timeout_at};
@@ -27,10 +26,15 @@ pub(crate) fn from_bytes(bytes: &[u8]) -> Result<Transaction, Rejection> {
 
 /// Decodes a transaction from hex digits of either case.
 pub(crate) fn from_hex(digits: &str) -> Result<Transaction, Rejection> {
+    from_bytes(&hex_bytes("tx", digits)?)
+}
+
+/// Decodes a hexadecimal parameter that is no longer than a transaction.
+pub(super) fn hex_bytes(parameter: &str, digits: &str) -> Result<Vec<u8>, Rejection> {
     check_size(digits.len() / 2)?;
-    let bytes = hex::decode(digits)
-        .map_err(|error| Rejection::Undecodable(format!("the parameter tx is not hexadecimal: {error}")))?;
-    from_bytes(&bytes)
+    hex::decode(digits).map_err(|error| {
+        Rejection::Undecodable(format!("the parameter {parameter} is not hexadecimal: {error}"))
+    })
 }
 
 const fn check_size(bytes: usize) -> Result<(), Rejection> {
@@ -73,12 +77,18 @@ impl Api {
         deadline: Instant,
     ) -> Result<(), ApiError> {
         let Err(error) = self.checked(checked, deadline).await else { return Ok(()) };
-        match self.committed_before(transaction, &error).await? {
+        Err(self.explain(transaction, error).await)
+    }
+
+    /// Replaces a rejection with `already_committed` if the transaction itself has used its nonce.
+    pub(super) async fn explain(&self, transaction: &Transaction, error: ApiError) -> ApiError {
+        match self.committed_before(transaction, &error).await {
             // Under the id that it has there.
-            Some(CommittedView { id, height, index, .. }) => {
-                Err(ApiError::AlreadyCommitted { id, height, index })
+            Ok(Some(CommittedView { id, height, index, .. })) => {
+                ApiError::AlreadyCommitted { id, height, index }
             }
-            None => Err(error),
+            Ok(None) => error,
+            Err(error) => error,
         }
     }
 
@@ -200,11 +210,7 @@ impl Api {
     async fn look(&self, awaited: &mut Awaited) -> Result<Option<CommittedView>, ApiError> {
         let Awaited { transaction, seen } = awaited;
         let (body, account) = (transaction.body(), transaction.body().account);
-        let next = |state: &StateAt| match state.get(&StateKey::Account(account))? {
-            Some(StateValue::Account(account)) => Ok((state.height(), account.nonce)),
-            _ => Ok((state.height(), Nonce::ZERO)),
-        };
-        let (height, next) = self.reads.now(|reader| Ok(reader.at_tip(next)?))?;
+        let (height, next) = self.committed_nonce(account)?;
         while *seen < height {
             *seen = seen.next();
             let at = *seen;
@@ -230,7 +236,7 @@ impl Api {
         if valid_until != Height::ZERO && valid_until <= height {
             return Err(Rejection::Expired { valid_until, height: height.next() }.into());
         }
-        if next > body.nonce {
+        if next > Some(body.nonce) {
             return Err(ApiError::CommitTimeout { id: transaction.id(), known: self.never(account).await });
         }
         Ok(None)

@@ -2,12 +2,12 @@
 
 use super::Api;
 use super::blocks::find_block;
-use super::query_language::Filter;
 use crate::errors::ApiError;
 use quorate_ledger::{CommittedBlock, Reader};
 use quorate_rpc_types::At;
 use quorate_rpc_types::block::{HeaderView, TransactionAnswer};
 use quorate_rpc_types::node::Trust;
+use quorate_rpc_types::query_language::Filter;
 use quorate_rpc_types::search::{BlockSearch, Cursor, FoundBlocks, FoundTransactions, TxSearch};
 use quorate_rpc_types::state::PER_PAGE_MAX;
 use quorate_types::receipt::Receipt;

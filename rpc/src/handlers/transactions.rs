@@ -7,19 +7,39 @@ use crate::errors::ApiError;
 use quorate_ledger::{Reader, TransactionRecord};
 use quorate_rpc_types::At;
 use quorate_rpc_types::block::{BlockAnswer, SentTx, TransactionAnswer, Tx};
+use quorate_rpc_types::status::{TxState, TxStatus};
+use quorate_types::TransactionId;
 use quorate_types::proof::Content;
 
 impl Api {
     pub(crate) async fn transaction(self, call: Tx) -> Result<BlockAnswer<TransactionAnswer>, ApiError> {
+        if let Some(answer) = self.find_committed(call.id, call.prove).await? {
+            return Ok(answer);
+        }
+        let status = self.clone().tx_status(TxStatus { id: call.id, prove: false }).await;
+        let note = match status.map(|status| status.status) {
+            Ok(TxState::Pending) => " (it is pending in the mempool, and tx_status gives the reason)",
+            Ok(TxState::Never) => " (it can never be committed, and tx_status gives the reason)",
+            _ => "",
+        };
+        // The error names the latest height, so it is created before the last lookup. It is then true at that height.
+        let missing = not_found(&self.view.reader, format!("committed transaction {}{note}", call.id));
+        self.find_committed(call.id, call.prove).await?.ok_or(missing)
+    }
+
+    async fn find_committed(
+        &self,
+        id: TransactionId,
+        prove: bool,
+    ) -> Result<Option<BlockAnswer<TransactionAnswer>>, ApiError> {
         // A proof is of one id, and of no other.
-        let handed_over = self.handed_over.get(call.id).filter(|_| !call.prove);
+        let handed_over = self.handed_over.get(id).filter(|_| !prove);
         let read = move |reader: &Reader| {
-            let found = match (reader.transaction(call.id)?, &handed_over) {
+            let found = match (reader.transaction(id)?, &handed_over) {
                 (None, Some(transaction)) => find_form(reader, transaction)?,
                 (found, _) => found,
             };
-            let what = || format!("committed transaction {}", call.id);
-            show_transaction(reader, &found.ok_or_else(|| not_found(reader, what()))?, call.prove)
+            found.map(|found| show_transaction(reader, &found, prove)).transpose()
         };
         self.reads.run(read).await
     }
@@ -35,7 +55,7 @@ impl Api {
     }
 }
 
-fn show_transaction(
+pub(super) fn show_transaction(
     reader: &Reader,
     found: &TransactionRecord,
     proven: bool,

@@ -22,3 +22,12 @@ fn the_documented_calls_are_those_of_the_code() {
     let table = documented("reference/api.md", "| Method");
     assert_eq!(table, quorate_rpc::call_table(), "cargo run -p quorate-rpc --example tables calls");
 }
+
+#[test]
+fn the_sdks_are_generated_from_the_current_api_description() {
+    let text =
+        std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("sdk/openapi.json")).unwrap();
+    let is_current = serde_json::from_str::<serde_json::Value>(&text).unwrap()
+        == quorate_rpc::openapi_document(env!("CARGO_PKG_VERSION"));
+    assert!(is_current, "the API has changed: run rpc/sdk/build.sh and commit the result");
+}

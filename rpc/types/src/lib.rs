@@ -12,11 +12,19 @@
 //! - [`state`] reads accounts, assets, data entries, chain parameters and validators.
 //! - [`block`] reads blocks, transactions and receipts.
 //! - [`submit`] submits, checks and simulates transactions.
+//! - [`status`] reports what became of a transaction, and an account's pending nonce.
+//! - [`building`] encodes and decodes transactions for clients that have no SDK.
 //! - [`search`] searches the chain, and defines the notifications of subscriptions.
 //! - [`node`], [`sync`], [`epochs`] and [`recovery`] report the status of a node and of the validators.
 //! - [`folder`] reads shared folders, which are file trees stored in an account's data entries.
 //!
 //! A failed request returns an [`RpcError`].
+//!
+//! # Transactions
+//!
+//! The node, the command line and the SDKs share these modules, so that they treat transactions alike. [`steps`] reads
+//! instructions from JSON, [`idempotency`] makes a payment execute at most once, [`description`] explains a transaction
+//! to its signers, and [`transaction_file`] carries it from one signer to the next.
 //!
 //! # Verification
 //!
@@ -37,21 +45,29 @@
 //! The feature `schema` derives the JSON Schemas from which a node generates its OpenAPI and OpenRPC documents.
 
 pub mod block;
+pub mod building;
 pub mod call;
+pub mod description;
 pub mod epochs;
 mod error;
+pub mod fetched_response;
 pub mod folder;
 mod fork;
+pub mod idempotency;
 pub mod json;
 mod known;
 pub mod node;
 pub mod proven;
+pub mod query_language;
 pub mod recovery;
 mod saved;
 pub mod search;
 pub mod state;
+pub mod status;
+pub mod steps;
 pub mod submit;
 pub mod sync;
+pub mod transaction_file;
 
 pub use call::{At, Call};
 pub use error::{RpcError, Unproven};

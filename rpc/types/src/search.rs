@@ -62,6 +62,43 @@ call! {
     }
 }
 
+call! {
+    /// Returns the next committed transactions or blocks that match a query, oldest first. If there are none yet, it
+    /// waits for them (long polling).
+    PollEvents = "poll_events" -> EventsView {
+        /// Conditions in the query syntax of `tx_search`. Use `type = block` to receive blocks instead of transactions.
+        #[serde(default)]
+        query: String,
+        /// The cursor from the previous response. Use 0 to start at the first block. The default is the latest block.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        since: Option<Cursor>,
+        /// The maximum time to wait for a match, in milliseconds and at most 10,000.
+        #[serde(default)]
+        wait_ms: u64,
+    }
+}
+
+/// A page of notifications, as returned by `poll_events`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct EventsView {
+    /// Up to 100 notifications in chain order.
+    pub notices: Vec<Notice>,
+    /// The position up to which the node has searched. Pass it as `since` to continue.
+    pub cursor: Cursor,
+    /// Always `node`, because nothing proves that the notifications are correct and complete.
+    pub trust: Trust,
+}
+
+impl EventsView {
+    /// Creates the response for the notifications up to `cursor`.
+    #[must_use]
+    pub const fn new(notices: Vec<Notice>, cursor: Cursor) -> Self {
+        Self { notices, cursor, trust: Trust::Node }
+    }
+}
+
 /// A position in the chain, from which a search or subscription continues.
 ///
 /// The text `12.3` means the transaction with index 3 in block 12, and `12` means the end of block 12. Cursors are the

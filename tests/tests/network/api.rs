@@ -87,8 +87,8 @@ fn cases(
         ("consensus_state", case(json!({}), no(), "bad_parameters")),
         ("num_unconfirmed_txs", case(json!({}), no(), "bad_parameters")),
         ("unconfirmed_txs", case(json!({ "page": 1 }), json!({ "page": "one" }), "bad_parameters")),
-        ("consensus_params", case(json!({ "prove": true }), json!({ "height": 9999 }), "pruned")),
-        ("rules", case(json!({ "prove": true }), json!({ "height": 9999 }), "pruned")),
+        ("consensus_params", case(json!({ "prove": true }), json!({ "height": 9999 }), "behind")),
+        ("rules", case(json!({ "prove": true }), json!({ "height": 9999 }), "behind")),
         ("account", case(json!({ "address": address }), json!({ "address": nothing }), "not_found")),
         ("asset", case(json!({ "id": asset }), json!({ "id": nothing }), "not_found")),
         (
@@ -130,7 +130,7 @@ fn cases(
         ("broadcast_tx_async", case(hex_of(&first), json!({ "tx": "zz" }), "undecodable")),
         ("broadcast_tx_sync", case(hex_of(&third), hex_of(sent), "already_committed")),
         ("broadcast_tx_commit", case(hex_of(&second), json!({ "tx": "00" }), "undecodable")),
-        ("check_tx", case(hex_of(&next), hex_of(sent), "wrong_nonce")),
+        ("check_tx", case(hex_of(&next), hex_of(sent), "already_committed")),
         ("simulate_tx", case(hex_of(&next), json!({ "tx": "" }), "undecodable")),
         (
             "broadcast_evidence",
@@ -138,8 +138,29 @@ fn cases(
         ),
     ]);
     all.extend(of_members(node));
-    all.extend(of_folders(address));
+    all.extend(of_folders(address).into_iter().chain(of_applications(sent)));
     all
+}
+
+/// Returns the cases of the methods that build transactions and report their status.
+fn of_applications(sent: &Transaction) -> [(&'static str, Case); 8] {
+    let (address, invalid) = (sent.body().account, || json!({ "tx": "00" }));
+    let payment = |key: &str| json!({ "address": address, "idempotency_key": key });
+    let prepare = |steps: Value| json!({ "account": address, "instructions": steps });
+    // The only signature is at the end of the encoding, and its key is the sender's address.
+    let signatures =
+        json!([{ "key": address, "signature": hex::encode(sent.bytes().last_chunk::<64>().unwrap()) }]);
+    let assemble = |body: &[u8]| json!({ "body": hex::encode(body), "signatures": signatures });
+    [
+        ("tx_status", case(json!({ "id": sent.id() }), json!({ "id": "ee" }), "bad_parameters")),
+        ("signed_tx_status", case(hex_of(sent), invalid(), "undecodable")),
+        ("payment_status", case(payment("INV-7"), payment(" INV-7"), "bad_parameters")),
+        ("pending_nonce", case(json!({ "address": address }), json!({ "address": "ee" }), "bad_parameters")),
+        ("poll_events", case(json!({ "since": "0" }), json!({ "query": "a = b" }), "bad_parameters")),
+        ("prepare_tx", case(prepare(json!(sent.body().instructions)), prepare(json!([])), "bad_parameters")),
+        ("assemble_tx", case(assemble(&encode(sent.body())), assemble(&[0]), "undecodable")),
+        ("decode_tx", case(hex_of(sent), invalid(), "undecodable")),
+    ]
 }
 
 /// Of the methods that a folder's relay calls.

@@ -53,6 +53,12 @@ impl SecretKey {
         Signature(self.0.sign(&signed_bytes(domain, chain, payload)).to_bytes())
     }
 
+    /// Signs a message that already contains its domain and chain, such as the result of [`signed_bytes`].
+    #[must_use]
+    pub fn sign_bytes(&self, message: &[u8]) -> Signature {
+        Signature(self.0.sign(message).to_bytes())
+    }
+
     /// Signs as [`Self::sign`] does, but adds randomness, so that each call returns a different valid
     /// signature. Use it to give two otherwise identical transactions different ids.
     #[cfg(feature = "random")]

@@ -244,8 +244,17 @@ impl Proof {
     /// Returns the errors of [`LightClient::verify`], or fails if any content does not match the block's
     /// Merkle roots.
     pub fn verify(&self, trusted: &LightClient) -> Result<(), ProofError> {
-        let (header, result) = (&self.block.header, &self.block.result);
         trusted.verify(&self.block)?;
+        self.verify_content()
+    }
+
+    /// Verifies only that the content matches the block's Merkle roots. This proves nothing unless the caller has
+    /// already passed the same block to [`LightClient::verify`].
+    ///
+    /// # Errors
+    /// Fails if any content does not match the block's Merkle roots.
+    pub fn verify_content(&self) -> Result<(), ProofError> {
+        let (header, result) = (&self.block.header, &self.block.result);
         match &self.content {
             Content::Header => Ok(()),
             Content::State(entries) => entries.iter().try_for_each(|entry| entry.verify(result.state_root)),

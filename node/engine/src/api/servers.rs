@@ -1,5 +1,6 @@
 //! Starts the servers for clients, health probes and the admin API.
 
+use super::mempool_access::MempoolQueries;
 use crate::error::EngineError;
 use crate::runtime::failure::Fatal;
 use quorate_config::NodeConfig;
@@ -32,7 +33,11 @@ impl Servers {
 pub(crate) async fn start(
     config: &NodeConfig,
     view: NodeView,
-    (recoveries, diagnosis): (watch::Receiver<Recoveries>, watch::Receiver<Diagnosis>),
+    (recoveries, diagnosis, mempool): (
+        watch::Receiver<Recoveries>,
+        watch::Receiver<Diagnosis>,
+        MempoolQueries,
+    ),
     clients: &Handle,
     fatal: &Fatal,
 ) -> Result<Servers, EngineError> {
@@ -43,7 +48,7 @@ pub(crate) async fn start(
         quorate_rpc::Before::new(old.name.to_string(), last_block(old), old.is_complete(), history)
     });
     let server = clients.spawn(RpcServer::bind_with(config.rpc.clone(), view.clone(), before, recoveries));
-    let server = server.await.map_err(ended)??.with_diagnosis(diagnosis);
+    let server = server.await.map_err(ended)??.with_diagnosis(diagnosis).with_mempool(mempool);
     let rpc_address = server.local_addr();
     tracing::info!(rpc = %rpc_address, "listening for clients");
     clients.spawn(super::token_reload::start(config.token_watcher.clone(), server.tokens(), stopped.clone()));

@@ -4,6 +4,7 @@
 mod block_selection;
 mod governance_queue;
 mod mempool_jobs;
+mod mempool_queries;
 mod write_throttle;
 
 use crate::error::EngineError;
@@ -47,6 +48,7 @@ impl Job {
             Self::Discard(_)
             | Self::Waiting(..)
             | Self::Page(..)
+            | Self::Query(..)
             | Self::SentBefore(..)
             | Self::Body(..)
             | Self::Excuse(_)
@@ -137,6 +139,13 @@ pub(crate) struct Executor {
     pending: bool,
     uncheckpointed: bool,
     last_commit: Instant,
+    checked_proposal: Option<CheckedProposal>,
+}
+
+/// The last check of a pending governance proposal. It is kept because verifying the approvals takes milliseconds.
+struct CheckedProposal {
+    at: (quorate_types::TransactionId, Height),
+    obstacle: Option<quorate_types::execution::InvalidTransaction>,
 }
 
 impl Executor {
@@ -151,6 +160,7 @@ impl Executor {
             pending: false,
             uncheckpointed: false,
             last_commit: Instant::now(),
+            checked_proposal: None,
             links,
         }
     }
@@ -166,11 +176,21 @@ impl Executor {
 
     /// Works until it is told to stop.
     pub(crate) fn run(mut self, jobs: &std::sync::mpsc::Receiver<Job>, fatal: &Fatal) {
+        let mut last_work = Instant::now();
         loop {
             let durable = self.ledger.reader().durable_height();
             self.links.durable.send_if_modified(|known| std::mem::replace(known, durable) != durable);
             let (stop, done) = match jobs.recv_timeout(self.patience()) {
-                Ok(job) => (matches!(job, Job::Stop(_)), self.work(job)),
+                // Clients that poll must not postpone the sync of the last commit.
+                Ok(job @ Job::Query(..)) => {
+                    let is_due = last_work.elapsed() >= SYNC_AFTER;
+                    (false, self.work(job).and_then(|()| if is_due { self.sync() } else { Ok(()) }))
+                }
+                Ok(job) => {
+                    let result = (matches!(job, Job::Stop(_)), self.work(job));
+                    last_work = Instant::now();
+                    result
+                }
                 Err(RecvTimeoutError::Timeout) => (false, self.sync()),
                 Err(RecvTimeoutError::Disconnected) => return,
             };
@@ -253,6 +273,7 @@ impl Executor {
             Job::Page(skip, take, answer) => {
                 let _ = answer.send(self.pool.page(skip, take).cloned().collect());
             }
+            Job::Query(query, _place) => self.respond(query),
             Job::Excuse(id) => {
                 tracing::warn!(
                     transaction = %id,
@@ -420,9 +441,8 @@ impl Executor {
     /// Returns the time as of which waiting transactions count as includable in a child of `parent`. It is a second in the
     /// past, so that a primary whose clock is slightly behind is not suspected of omitting them.
     fn quota_time(&self, parent: BlockHash) -> TimestampMs {
-        const MARGIN_MS: u64 = 1_000;
         let after = self.ledger.timestamp_at(parent).unwrap_or_default().next();
-        TimestampMs(now().0.saturating_sub(MARGIN_MS)).max(after)
+        TimestampMs(now().0.saturating_sub(crate::mempool::limits::QUOTA_MARGIN_MS)).max(after)
     }
 }
 

@@ -133,7 +133,7 @@ impl Run {
             tokio::spawn(tasks.core.votes.clone().ping());
         }
         let view = tasks.view(config, &self.options, fatal);
-        let sources = (tasks.recovery.heard.clone(), tasks.diagnosis.clone());
+        let sources = (tasks.recovery.heard.clone(), tasks.diagnosis.clone(), tasks.mempool.clone());
         let servers = servers::start(config, view.clone(), sources, &self.clients, fatal).await;
         let peers = config.genesis.members().len() + config.configured.len();
         let servers = servers.and_then(|servers| startup::check_files(peers).map(|()| servers));

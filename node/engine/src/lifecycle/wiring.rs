@@ -2,6 +2,7 @@
 
 use super::startup;
 use super::startup::Stored;
+use crate::api::mempool_access::MempoolQueries;
 use crate::api::queries::Questions;
 use crate::consensus::compact_proposals::{Filler, Sources};
 use crate::consensus::core_queue;
@@ -65,6 +66,7 @@ pub(crate) struct Tasks {
     /// Where the checks of addresses and of the configuration publish their results.
     checks: (watch::Sender<DialFailures>, watch::Sender<Findings>),
     submit: mpsc::Sender<Submission>,
+    pub(super) mempool: MempoolQueries,
     pub(super) core: RunningCore,
     pub(super) executor: std::sync::mpsc::Sender<Job>,
     /// Those that hold the ledger: the bases', and the executor's.
@@ -173,7 +175,7 @@ impl Tasks {
             batches: VecDeque::new(),
             gate: StartGate::new(check.start()),
             tracker: tracker.clone(),
-            disk_low,
+            disk_low: disk_low.clone(),
         };
         let core = core.start(first, answers, message_queue, looking);
         let checks = (watch::Sender::default(), watch::Sender::default());
@@ -204,6 +206,7 @@ impl Tasks {
             diagnosis,
             checks,
             submit,
+            mempool: MempoolQueries::new(executor.clone(), disk_low),
             core,
             executor,
             threads,

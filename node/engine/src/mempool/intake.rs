@@ -3,7 +3,7 @@
 //! Cheap checks come first, then signatures are verified in batches. The executor inserts the valid transactions.
 
 use super::forwarding::Courier;
-use super::limits::pool_limits;
+use super::limits::{pool_limits, with_true_retry_time};
 use super::transaction_cache::{Delivery, Verdict, VerifiedTransactions};
 use crate::error::EngineError;
 use crate::messages::DiskLow;
@@ -348,7 +348,8 @@ impl Ingest {
         let parameters = parameters.as_ref().map_err(StateError::clone)?;
         let rules = rules.as_ref().map_err(StateError::clone)?;
         let mut admission = Admission::new(&self.reader, parameters, now()).by(rules).on(self.reader.chain());
-        let expected = admission.check(transaction)?;
+        let true_time = |error| with_true_retry_time(error, now().max(self.reader.tip().timestamp_ms));
+        let expected = admission.check(transaction).map_err(true_time)?;
         let found = transaction.body().nonce;
         if found < expected { Err(InvalidTransaction::Nonce { expected, found }) } else { Ok(expected) }
     }

@@ -64,11 +64,12 @@ pub(crate) fn asset_link(asset: AssetId) -> Markup {
     }
 }
 
-/// An amount as people count it, and what it is of. What an asset is called never changes.
+/// Shows an amount with its asset's decimals, symbol and issuer. Different issuers can use the same symbol.
 pub(crate) fn amount(reader: &Reader, amount: Amount, asset: AssetId) -> Markup {
     match reader.get(&StateKey::Asset(asset)) {
         Ok(Some(StateValue::Asset(known))) => html! {
             strong { (amount.with_decimals(known.decimals)) } " " a href={ "/explorer/assets/" (asset) } { (shown(&known.symbol)) }
+            @if let Some(issuer) = known.issuer { " (issued by " (account_link(issuer)) ")" }
         },
         _ if asset == AssetId::NATIVE => html! { strong { (amount) } " " (NATIVE_SYMBOL) },
         // Nothing is there of it.

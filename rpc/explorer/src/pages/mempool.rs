@@ -4,7 +4,7 @@
 
 use crate::components::block_and_transaction_lists as lists;
 use crate::components::error_page::PageError;
-use crate::components::formatting::{account_link, count, short};
+use crate::components::formatting::{account_link, count, transaction_link};
 use crate::components::layout::{self, number, part, table, text};
 use crate::context::Explorer;
 use crate::error::ExplorerError;
@@ -38,7 +38,7 @@ pub(crate) async fn page(
 pub(crate) async fn parts(explorer: &Explorer, page: u32) -> Result<Markup, ExplorerError> {
     let waiting = explorer.backend.mempool(UnconfirmedTxs { page, per_page: PER_PAGE }).await?;
     let row = |one: &TransactionView| {
-        [short(&one.id.to_string()), lists::what(one), account_link(one.account), html! { (one.nonce) }]
+        [transaction_link(one.id), lists::what(one), account_link(one.account), html! { (one.nonce) }]
     };
     let columns = [text("Transaction"), text("Type"), text("Sender"), number("Nonce")];
     let more = waiting.total > page as usize * PER_PAGE as usize;

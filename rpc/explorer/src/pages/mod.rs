@@ -19,5 +19,6 @@ pub(crate) mod send_transfer;
 pub(crate) mod shared_folder;
 pub(crate) mod transaction;
 pub(crate) mod transaction_list;
+pub(crate) mod uncommitted_transaction;
 pub(crate) mod validators;
 pub(crate) mod verify;

@@ -9,7 +9,7 @@ use crate::components::layout;
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::UrlQuery;
-use crate::pages::{epochs, previous_chain};
+use crate::pages::{epochs, previous_chain, uncommitted_transaction};
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Redirect, Response};
@@ -38,14 +38,17 @@ pub(crate) async fn page(
     let mut found =
         explorer.read(move |reader| find(reader, &shared.names, &sought, shared.config.search_time)).await?;
     if let (None, Ok(Digest(hash))) = (&found, text.to_ascii_lowercase().parse()) {
-        found = previous_chain::place(&explorer, hash).await;
+        found = match uncommitted_transaction::status(&explorer, TransactionId(hash)).await {
+            Some(_) => Some(format!("transactions/{}", Digest(hash))),
+            None => previous_chain::place(&explorer, hash).await,
+        };
     }
     match found {
         Some(place) => Ok(Redirect::to(&format!("/explorer/{place}")).into_response()),
         None => {
             let shown: String = text.chars().take(SHOWN_MAX).collect();
             let mut message = format!(
-                "No block, committed transaction, account, asset, organisation or validator matches “{shown}”. \
+                "No block, transaction, account, asset, organisation or validator matches “{shown}”. \
                  You can search for a block height, or for a hash, id or address of 64 hex digits. You can \
                  also enter the name of a validator, a validator's organisation or a genesis account, or the \
                  symbol of an asset that a genesis account issued."

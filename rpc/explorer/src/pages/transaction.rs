@@ -8,10 +8,11 @@ use crate::components::instructions_and_events::{event, instruction};
 use crate::components::layout;
 use crate::context::Explorer;
 use crate::extractors::{Segment, parse_id};
-use crate::pages::verify;
+use crate::pages::{uncommitted_transaction, verify};
 use axum::extract::State;
 use maud::{Markup, html};
 use quorate_ledger::{Reader, TransactionRecord};
+use quorate_rpc_types::idempotency::IdempotencyKey;
 use quorate_types::receipt::ReceiptStatus;
 use quorate_types::{Height, TimestampMs, TransactionId};
 
@@ -20,7 +21,13 @@ pub(crate) async fn page(
     Segment(id): Segment,
 ) -> Result<Markup, PageError> {
     let id: TransactionId = parse_id("id", &id)?;
-    let (record, at) = explorer.backend.transaction(id).await?;
+    let (record, at) = match explorer.backend.transaction(id).await {
+        Ok(found) => found,
+        Err(error) => {
+            let status = uncommitted_transaction::status(&explorer, id).await.ok_or(error)?;
+            return Ok(uncommitted_transaction::page(&explorer, id, &status));
+        }
+    };
     let reader = explorer.reader();
     Ok(layout::page(
         "Transaction",
@@ -86,6 +93,9 @@ fn origin(record: &TransactionRecord, at: Option<TimestampMs>, link: fn(Height) 
     ];
     if let Some(at) = at {
         rows.insert(2, ("Timestamp", time(at)));
+    }
+    if let Some((key, _)) = IdempotencyKey::of(body) {
+        rows.push(("Idempotency key", html! { code { (key) } }));
     }
     if let Some(sponsor) = body.sponsor {
         rows.push(("Quota sponsor", account_link(sponsor)));

@@ -13,9 +13,7 @@ use crate::telemetry::transaction_trace;
 use quorate_consensus::{Input, Pending};
 use quorate_mempool::{Chance, Upcoming};
 use quorate_rpc::Rejection;
-use quorate_types::execution::{
-    Admission, InvalidTransaction, check_form, check_policy, earliest_block_time,
-};
+use quorate_types::execution::{Admission, InvalidTransaction, check_policy, earliest_block_time};
 use quorate_types::{AccountId, Block, TimestampMs, Transaction, TransactionId};
 use std::path::Path;
 use std::sync::LazyLock;
@@ -153,10 +151,10 @@ impl Executor {
         if makes(Mistake::PoolForgets) && transaction.id().0[0] < 32 {
             return Ok(());
         }
-        let reader = self.ledger.reader();
-        check_form(&transaction, reader.chain(), self.ledger.tip().height.next())?;
-        let next = self.admission(&reader).check(&transaction)?;
-        check_policy(&transaction, self.ledger.parameters())?;
+        let next = self.check_at_tip(&transaction)?;
+        if let Some(invalid) = self.replaced_by(&transaction).map(Transaction::id) {
+            self.pool.remove(invalid);
+        }
         let (id, before) = (transaction.id(), self.pool.displaced());
         self.drop_void_decisions(transaction.body().account);
         let subject =

@@ -1,4 +1,4 @@
-//! Queries: what searches find and subscribers hear of.
+//! Parses the queries of searches and event streams, and matches transactions against them.
 //!
 //! ```text
 //! query     = [ condition *( " AND " condition ) ]
@@ -12,28 +12,30 @@
 //! Values may stand in single quotes. Type, asset and data have to hold of one event, and where there are such
 //! conditions, so have accounts that did not act themselves. Only `account` and `height` may be there more than once.
 
-use crate::errors::ApiError;
 use quorate_types::receipt::{Event, ReceiptStatus};
 use quorate_types::{AccountId, AssetId, Height, Transaction};
 use std::str::FromStr;
 
-/// Longest query, bytes.
+/// The maximum length of a query, in bytes.
 pub const QUERY_BYTES_MAX: usize = 1_024;
 
 /// What a query asks for.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Filter {
-    /// Blocks and not transactions.
-    pub(crate) blocks: bool,
-    pub(crate) accounts: Vec<AccountId>,
+pub struct Filter {
+    /// Whether the query asks for blocks instead of transactions.
+    pub blocks: bool,
+    /// The accounts that must all be involved.
+    pub accounts: Vec<AccountId>,
     /// As in the query.
     kind: Option<String>,
     event: Option<String>,
     asset: Option<AssetId>,
     data: Option<Vec<u8>>,
     success: Option<bool>,
-    pub(crate) first: Height,
-    pub(crate) last: Height,
+    /// The lowest height that matches.
+    pub first: Height,
+    /// The highest height that matches.
+    pub last: Height,
 }
 
 impl Default for Filter {
@@ -54,16 +56,14 @@ impl Default for Filter {
 
 impl Filter {
     /// Whether a height may hold something that matches.
-    pub(crate) fn covers(&self, height: Height) -> bool {
+    #[must_use]
+    pub fn covers(&self, height: Height) -> bool {
         (self.first..=self.last).contains(&height)
     }
 
     /// Whether a transaction of a covered height matches.
-    pub(crate) fn matches(
-        &self,
-        transaction: &Transaction,
-        receipt: &quorate_types::receipt::Receipt,
-    ) -> bool {
+    #[must_use]
+    pub fn matches(&self, transaction: &Transaction, receipt: &quorate_types::receipt::Receipt) -> bool {
         if self.success.is_some_and(|success| success != (receipt.status == ReceiptStatus::Success)) {
             return false;
         }
@@ -146,18 +146,22 @@ fn once<T: PartialEq>(name: &str, known: &mut Option<T>, value: T) -> Result<(),
     Ok(())
 }
 
-impl FromStr for Filter {
-    type Err = ApiError;
+/// The reason why a text is not a query.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("invalid query: {0}")]
+pub struct QueryError(String);
 
-    fn from_str(text: &str) -> Result<Self, ApiError> {
-        let bad = |what: String| ApiError::BadParameters(format!("invalid query: {what}"));
+impl FromStr for Filter {
+    type Err = QueryError;
+
+    fn from_str(text: &str) -> Result<Self, QueryError> {
         if text.len() > QUERY_BYTES_MAX {
-            return Err(bad(format!("it is longer than {QUERY_BYTES_MAX} bytes")));
+            return Err(QueryError(format!("it is longer than {QUERY_BYTES_MAX} bytes")));
         }
         let mut filter = Self::default();
         for condition in text.split(" AND ").map(str::trim).filter(|condition| !condition.is_empty()) {
             let Some(at) = condition.find(['=', '<', '>']) else {
-                return Err(bad(format!(
+                return Err(QueryError(format!(
                     "{condition:?} is not a condition. Write a field, an operator and a value, such as \
                      type = 'transferred'"
                 )));
@@ -167,7 +171,7 @@ impl FromStr for Filter {
             let (operator, value) = rest.split_at(length);
             let value = value.trim();
             let quoted = value.strip_prefix('\'').and_then(|value| value.strip_suffix('\''));
-            filter.add(name.trim(), operator, quoted.unwrap_or(value)).map_err(bad)?;
+            filter.add(name.trim(), operator, quoted.unwrap_or(value)).map_err(QueryError)?;
         }
         Ok(filter)
     }

@@ -1,0 +1,85 @@
+//! Judges single transactions for the mempool, and responds to the API's questions about it.
+
+use super::{CheckedProposal, Executor};
+use crate::mempool::limits::with_true_retry_time;
+use crate::messages::MempoolQuery;
+use quorate_rpc::{AccountQueue, Rejection};
+use quorate_types::execution::{InvalidTransaction, check_form, check_policy};
+use quorate_types::{AccountId, Nonce, Transaction};
+
+/// A pending transaction that must wait longer than this many milliseconds for its quota can be replaced.
+const QUOTA_PATIENCE_MS: u64 = 60_000;
+
+/// Checks whether an error keeps a pending transaction out of blocks until somebody changes the state, or for long.
+const fn is_lasting(error: &InvalidTransaction) -> bool {
+    match error {
+        InvalidTransaction::Quota { retry_ms: Some(ms), .. } => *ms > QUOTA_PATIENCE_MS,
+        InvalidTransaction::State(_) => false,
+        _ => true,
+    }
+}
+
+impl Executor {
+    /// Runs the checks against the latest state, except that of the nonce. Returns the sender's next nonce.
+    pub(super) fn check_at_tip(&self, transaction: &Transaction) -> Result<Nonce, InvalidTransaction> {
+        let (reader, tip) = (self.ledger.reader(), self.ledger.tip());
+        check_form(transaction, reader.chain(), tip.height.next())?;
+        let next = self.admission(&reader).check(transaction);
+        let next = next.map_err(|error| with_true_retry_time(error, self.quota_time(tip.block)))?;
+        check_policy(transaction, self.ledger.parameters())?;
+        Ok(next)
+    }
+
+    /// Returns the pending transaction that a valid one replaces, because it has the same nonce and has become invalid.
+    /// Otherwise it would block its account until it expires, for example after the account's keys were replaced.
+    pub(super) fn replaced_by(&self, transaction: &Transaction) -> Option<&Transaction> {
+        let pending = self.pool.with_nonce(transaction.body().account, transaction.body().nonce)?;
+        (pending != transaction && self.check_at_tip(pending).is_err_and(|error| is_lasting(&error)))
+            .then_some(pending)
+    }
+
+    pub(super) fn respond(&mut self, query: MempoolQuery) {
+        match query {
+            MempoolQuery::Find(id, answer) => {
+                let _ = answer.send(self.pool.get(id).or_else(|| self.pool.dropped(id)).cloned());
+            }
+            MempoolQuery::Account(account, answer) => {
+                let _ = answer.send(self.queue_of(account));
+            }
+            MempoolQuery::Check(transaction, answer) => {
+                let _ = answer.send(self.would_accept(&transaction));
+            }
+        }
+    }
+
+    /// Returns the reason why a pending transaction cannot be in the next block.
+    fn obstacle(&mut self, pending: &Transaction) -> Option<InvalidTransaction> {
+        let at = (pending.id(), self.ledger.tip().height);
+        if let Some(checked) = self.checked_proposal.as_ref().filter(|checked| checked.at == at) {
+            return checked.obstacle.clone();
+        }
+        let obstacle = self.check_at_tip(pending).err();
+        // A quota refills without a new block.
+        if pending.is_decision() && !matches!(obstacle, Some(InvalidTransaction::Quota { .. })) {
+            self.checked_proposal = Some(CheckedProposal { at, obstacle: obstacle.clone() });
+        }
+        obstacle
+    }
+
+    fn queue_of(&mut self, account: AccountId) -> AccountQueue {
+        let mut queue = AccountQueue::default();
+        queue.transactions = self.pool.of_account(account).cloned().collect();
+        let obstacle = queue.transactions.first().and_then(|first| self.obstacle(first));
+        queue.is_replaceable = obstacle.as_ref().is_some_and(is_lasting);
+        queue.obstacle = obstacle.map(Rejection::from);
+        queue
+    }
+
+    fn would_accept(&self, transaction: &Transaction) -> Result<(), Rejection> {
+        let next = self.check_at_tip(transaction)?;
+        if self.replaced_by(transaction).is_none() {
+            self.pool.check(transaction, next)?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,92 @@
+//! Encodes, assembles and decodes transactions for clients that have no SDK.
+
+use super::Api;
+use super::submission::hex_bytes;
+use crate::errors::ApiError;
+use quorate_ledger::Reader;
+use quorate_rpc_types::building::{AssembleTx, AssembledView, DecodeTx, EncodedTxView, PrepareTx};
+use quorate_rpc_types::description::{AssetLabel, assets_of, describe};
+use quorate_rpc_types::idempotency::protect;
+use quorate_rpc_types::state::{Asset, StateCall};
+use quorate_rpc_types::status::PendingNonce;
+use quorate_types::codec::{List, decode};
+use quorate_types::execution::check_form;
+use quorate_types::instruction::INSTRUCTIONS_MAX;
+use quorate_types::rejection::Rejection;
+use quorate_types::{Height, PublicKey, Signature, Step, Transaction, TransactionBody};
+use std::hash::{BuildHasher, RandomState};
+
+impl Api {
+    pub(crate) async fn prepare_tx(self, call: PrepareTx) -> Result<EncodedTxView, ApiError> {
+        let steps: Vec<Step> = call.instructions.into_iter().map(|input| input.0).collect();
+        let given = steps.len();
+        let random = call.nonce.is_none().then(|| RandomState::new().hash_one(0));
+        let steps = protect(call.account, steps, call.idempotency_key.as_ref(), random)
+            .map_err(|error| ApiError::BadParameters(error.to_owned()))?;
+        let allowed = INSTRUCTIONS_MAX - (steps.len() - given);
+        let instructions = List::new(steps).ok().filter(|_| given > 0).ok_or_else(|| {
+            ApiError::BadParameters(format!(
+                "this transaction must have 1 to {allowed} instructions, not {given}"
+            ))
+        })?;
+        let nonce = match call.nonce {
+            Some(nonce) => nonce,
+            None => self.clone().pending_nonce(PendingNonce { address: call.account }).await?.pending_nonce,
+        };
+        let body = TransactionBody {
+            chain: self.view.reader.chain().into(),
+            account: call.account,
+            nonce,
+            valid_until: call.valid_until.unwrap_or_default(),
+            sponsor: call.sponsor,
+            instructions,
+        };
+        self.reads.run(move |reader| view(reader, &body, None)).await
+    }
+
+    pub(crate) async fn assemble_tx(self, call: AssembleTx) -> Result<AssembledView, ApiError> {
+        let body: TransactionBody = decode(&hex_bytes("body", &call.body)?).map_err(Rejection::from)?;
+        let signatures = call.signatures.iter().map(|one| (one.key, one.signature)).collect();
+        let transaction = Transaction::with_signatures(body, signatures).map_err(Rejection::from)?;
+        let check = move |reader: &Reader| {
+            check_form(&transaction, reader.chain(), Height::ZERO).map_err(Rejection::from)?;
+            if !transaction.verify_signatures(reader.chain()) {
+                return Err(Rejection::InvalidSignature.into());
+            }
+            Ok(AssembledView::from(&transaction))
+        };
+        self.reads.run(check).await
+    }
+
+    pub(crate) async fn decode_tx(self, call: DecodeTx) -> Result<EncodedTxView, ApiError> {
+        let bytes = hex_bytes("tx", &call.tx)?;
+        let read = move |reader: &Reader| match decode::<TransactionBody>(&bytes) {
+            Ok(body) => view(reader, &body, None),
+            Err(_) => {
+                let transaction = Transaction::from_bytes(&bytes).map_err(Rejection::from)?;
+                view(reader, transaction.body(), Some(&transaction))
+            }
+        };
+        self.reads.run(read).await
+    }
+}
+
+fn view(
+    reader: &Reader,
+    body: &TransactionBody,
+    signed: Option<&Transaction>,
+) -> Result<EncodedTxView, ApiError> {
+    // A placeholder signature shows whether the signed transaction would be too large or for another chain.
+    let placeholder = vec![(PublicKey(body.account.0), Signature([0; 64]))];
+    let smallest = Transaction::with_signatures(body.clone(), placeholder).map_err(Rejection::from)?;
+    check_form(&smallest, reader.chain(), Height::ZERO).map_err(Rejection::from)?;
+    let mut labels = Vec::new();
+    for call in assets_of(body).into_iter().map(Asset::new) {
+        match super::state::answer(reader, &call, call.options()) {
+            Ok(asset) => labels.extend(AssetLabel::of(&asset.value)),
+            Err(ApiError::NotFound { .. }) => {}
+            Err(error) => return Err(error),
+        }
+    }
+    Ok(EncodedTxView::new(reader.chain(), body, signed, describe(body, &labels)))
+}

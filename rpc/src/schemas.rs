@@ -1,0 +1,169 @@
+//! Rewrites the derived JSON Schemas into the forms that common client generators support.
+//!
+//! OpenAPI 3.1 allows all of JSON Schema, but generators need a name for each object, plain enumerations, a discriminator
+//! for each union, and the integer formats that they know.
+
+use quorate_rpc_types::steps::{BYTE_FIELDS, default_field};
+use serde_json::{Map, Value, json};
+
+/// Returns a reference to a named schema.
+pub(crate) fn reference(name: &str) -> Value {
+    json!({ "$ref": format!("#/components/schemas/{name}") })
+}
+
+/// Converts a name such as `put_data` into `PutData`.
+pub(crate) fn type_name(name: &str) -> String {
+    let capitalise =
+        |word: &str| word.get(..1).unwrap_or_default().to_uppercase() + word.get(1..).unwrap_or_default();
+    name.split('_').map(capitalise).collect()
+}
+
+/// Derives the schema of a step in a request from that of a step in a response.
+pub(crate) fn step_input(step: &Value) -> Value {
+    let mut input = step.clone();
+    input["description"] = json!(
+        "A step of a transaction in a request. Each byte field also has a text form, such as `memo_text`."
+    );
+    for variant in input["oneOf"].as_array_mut().into_iter().flatten() {
+        let kind = variant["properties"]["type"]["const"].as_str().unwrap_or_default();
+        let mut optional: Vec<String> =
+            default_field(kind).map(|(name, _)| name.to_owned()).into_iter().collect();
+        let Some(fields) = variant["properties"].as_object_mut() else { continue };
+        optional.extend(
+            fields.iter().filter(|(_, field)| field.get("anyOf").is_some()).map(|(name, _)| name.clone()),
+        );
+        for name in BYTE_FIELDS.into_iter().filter(|name| fields.contains_key(*name)).collect::<Vec<_>>() {
+            let description =
+                format!("The field `{name}` as UTF-8 text instead of hexadecimal. Give only one of the two.");
+            fields.insert(format!("{name}_text"), json!({ "type": "string", "description": description }));
+            optional.push(name.to_owned());
+        }
+        if let Some(required) = variant["required"].as_array_mut() {
+            required.retain(|name| !optional.iter().any(|one| name == one));
+        }
+    }
+    input
+}
+
+/// Rewrites all named schemas, and adds one for each variant of a union.
+pub(crate) fn for_generators(mut schemas: Map<String, Value>) -> Map<String, Value> {
+    // Only a verifier reads this union of a string and objects, and it needs the JSON unchanged.
+    let content = "The proven data: the string `header`, or an object with one of the fields `state`, `transaction`, \
+                   `transactions` and `receipts`. Pass it to a verifier unchanged.";
+    schemas.insert("Content".to_owned(), json!({ "description": content }));
+    schemas.retain(|name, _| !["EntryProof", "TransactionProof", "MerkleProof"].contains(&name.as_str()));
+    let mut variants = Map::new();
+    for (name, schema) in &mut schemas {
+        simplify(schema);
+        name_variants(name, schema, &mut variants);
+        if let Some(example) = example(name) {
+            schema["examples"] = json!([example]);
+        }
+    }
+    schemas.extend(variants);
+    schemas
+}
+
+/// Replaces the variants of a tagged union with references, and adds their schemas to `named`.
+fn name_variants(union: &str, schema: &mut Value, named: &mut Map<String, Value>) {
+    let Some(variants) = schema.get("oneOf").and_then(Value::as_array) else { return };
+    let (mut references, mut mapping) = (Vec::new(), Map::new());
+    for mut variant in variants.iter().cloned() {
+        let tag = variant["properties"]["type"]["enum"][0].as_str().unwrap_or_default().to_owned();
+        if let (Some(own), Some(shared)) =
+            (variant["properties"].as_object_mut(), schema["properties"].as_object())
+        {
+            own.extend(shared.clone());
+        }
+        let name = type_name(&tag) + union;
+        mapping.insert(tag, reference(&name)["$ref"].clone());
+        references.push(reference(&name));
+        named.insert(name, variant);
+    }
+    *schema = json!({
+        "description": schema["description"],
+        "oneOf": references,
+        "discriminator": { "propertyName": "type", "mapping": mapping }
+    });
+}
+
+/// Simplifies a schema and all schemas within it.
+pub(crate) fn simplify(schema: &mut Value) {
+    let Some(keywords) = schema.as_object_mut() else {
+        *schema = json!({ "type": "object", "additionalProperties": true });
+        return;
+    };
+    let alternatives = |name: &str| keywords.get(name).and_then(Value::as_array).cloned().unwrap_or_default();
+    let (one_of, any_of) = (alternatives("oneOf"), alternatives("anyOf"));
+    if !one_of.is_empty() && one_of.iter().all(|one| one["const"].is_string()) {
+        let line = |one: &Value| {
+            format!(
+                "\n- `{}`: {}",
+                one["const"].as_str().unwrap_or_default(),
+                one["description"].as_str().unwrap_or_default()
+            )
+        };
+        let description = keywords.get("description").and_then(Value::as_str).unwrap_or_default();
+        let description = format!("{description}\n{}", one_of.iter().map(line).collect::<String>());
+        let names: Vec<_> = one_of.iter().map(|one| &one["const"]).collect();
+        *schema = json!({ "description": description, "type": "string", "enum": names });
+        return;
+    }
+    // The node also accepts a height as a string, and in a URL everything is one.
+    if any_of.iter().any(|one| one["const"] == "latest") {
+        keywords.remove("anyOf");
+        keywords.insert("type".to_owned(), json!("string"));
+        keywords.insert("pattern".to_owned(), json!("^([0-9]{1,20}|latest)$"));
+    }
+    if let Some(only) = keywords.remove("const") {
+        keywords.insert("enum".to_owned(), json!([only]));
+    }
+    // Generators use 32 bits for a format that they do not know.
+    if let Some(format) = keywords
+        .get_mut("format")
+        .filter(|format| format.as_str().is_some_and(|name| name.starts_with("uint")))
+    {
+        *format = json!(if *format == "uint8" || *format == "uint16" { "int32" } else { "int64" });
+    }
+    for (keyword, inner) in keywords {
+        match (keyword.as_str(), inner) {
+            ("properties", Value::Object(fields)) => fields.values_mut().for_each(simplify),
+            ("oneOf" | "anyOf", Value::Array(variants)) => variants.iter_mut().for_each(simplify),
+            ("items", inner) => simplify(inner),
+            _ => {}
+        }
+    }
+}
+
+const ALICE: &str = "8a88e3dd7409f195fd52db2d3cba5d72ca6709bf1d94121bf3748801b40f6f5c";
+const BOB: &str = "8139770ea87d175f56a35466c34c7ecccb8d8a91b4ee37a25df60f5b8fc9b394";
+const EURO: &str = "3a21d84d704503a486015da6825e0f3eec800326698054b14fc410848d0380ba";
+
+fn example(name: &str) -> Option<Value> {
+    let transfer =
+        json!({ "type": "transfer", "to": BOB, "asset": EURO, "amount": "525", "memo_text": "INV-7" });
+    Some(match name {
+        "AccountId" | "PublicKey" => json!(ALICE),
+        "AssetId" => json!(EURO),
+        "Amount" => json!("525"),
+        "Height" | "Nonce" => json!(12),
+        "TimestampMs" => json!(1_798_331_796_310_u64),
+        "Cursor" => json!("12.3"),
+        "Roles" => json!(["member"]),
+        "StepInput" => transfer,
+        "PrepareTxRequest" => {
+            json!({ "account": ALICE, "instructions": [transfer], "idempotency_key": "INV-7" })
+        }
+        "DataManyRequest" => json!({ "namespace": ALICE, "keys": [hex::encode("greeting")] }),
+        "SubmittedView" => json!({ "id": "9d".repeat(32) }),
+        "PendingNonceView" => json!({
+            "nonce": 4, "pending_nonce": 5, "pending": 2, "missing": [5], "blocked": null, "height": 12, "trust": "node"
+        }),
+        "ErrorBody" => json!({ "error": {
+            "code": 2008,
+            "message": "the transaction has nonce 3, which is used. The account's next nonce is 4",
+            "data": { "reason": "wrong_nonce", "expected": 4, "found": 3 }
+        } }),
+        _ => return None,
+    })
+}

@@ -1,0 +1,137 @@
+//! Methods that encode and decode transactions, so that a client needs only HTTP and Ed25519.
+
+use crate::call::call;
+use crate::description::Description;
+use crate::idempotency::IdempotencyKey;
+use crate::steps::StepInput;
+use quorate_types::codec::encode;
+use quorate_types::crypto::{Domain, signed_bytes};
+use quorate_types::{
+    AccountId, ChainId, Height, Nonce, PublicKey, Signature, Step, Transaction, TransactionBody,
+    TransactionId,
+};
+use serde::{Deserialize, Serialize};
+
+call! {
+    /// Encodes a transaction that is given as JSON, and returns the bytes to sign. Nothing is submitted.
+    PrepareTx = "prepare_tx" -> EncodedTxView {
+        /// The address of the sending account.
+        account: AccountId,
+        /// The steps, which take effect together or not at all.
+        instructions: Vec<StepInput>,
+        /// The transaction's nonce. The default is the account's pending nonce. In that case, a transaction without an
+        /// idempotency key gets an extra step with a random number, so that equal payments never have the same id.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        nonce: Option<Nonce>,
+        /// The last height at which the transaction can be committed. By default, it never expires.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        valid_until: Option<Height>,
+        /// An account whose quota pays for the transaction. It must sign too.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        sponsor: Option<AccountId>,
+        /// A name for the payment, such as an invoice number. Of all transactions of the account with this key, at most
+        /// one succeeds.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        idempotency_key: Option<IdempotencyKey>,
+    }
+}
+
+call! {
+    /// Verifies signatures and attaches them to a transaction body. Nothing is submitted.
+    AssembleTx = "assemble_tx" -> AssembledView {
+        /// The encoded transaction body in hexadecimal, as returned by `prepare_tx`.
+        body: String,
+        /// The Ed25519 signatures on the body's `signing_bytes`, in any order.
+        signatures: Vec<KeySignature>,
+    }
+}
+
+call! {
+    /// Decodes a signed transaction or a transaction body into JSON, and describes it in sentences.
+    DecodeTx = "decode_tx" -> EncodedTxView {
+        /// The binary encoding of a signed transaction or of a transaction body, in hexadecimal.
+        tx: String,
+    }
+}
+
+/// A signature on a transaction, with the key that made it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub struct KeySignature {
+    /// The signer's public key.
+    pub key: PublicKey,
+    /// The Ed25519 signature on the transaction's `signing_bytes`.
+    pub signature: Signature,
+}
+
+/// A transaction as JSON and as bytes, as returned by `prepare_tx` and `decode_tx`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct EncodedTxView {
+    /// The chain for which `signing_bytes` are made.
+    pub chain_id: ChainId,
+    /// The account that sends the transaction.
+    pub account: AccountId,
+    /// The transaction's sequence number among those of the sending account.
+    pub nonce: Nonce,
+    /// The last height at which the transaction can be committed, or 0 if it does not expire.
+    pub valid_until: Height,
+    /// The account whose quota pays for the transaction instead of the sender's, if any.
+    pub sponsor: Option<AccountId>,
+    /// All steps in execution order, including those that enforce an idempotency key.
+    pub instructions: Vec<Step>,
+    /// The encoded transaction body in hexadecimal. Pass it to `assemble_tx`.
+    pub body: String,
+    /// The message to sign, in hexadecimal. Decode it, and sign the bytes with plain Ed25519 (RFC 8032).
+    pub signing_bytes: String,
+    /// The transaction's id, or `null` if it is not signed yet.
+    pub id: Option<TransactionId>,
+    /// The public keys of the attached signatures. The signatures are not verified.
+    pub signers: Vec<PublicKey>,
+    /// An explanation for the people who must sign.
+    pub description: Description,
+}
+
+impl EncodedTxView {
+    /// Creates the response for a body, and for the signed transaction if there is one.
+    #[must_use]
+    pub fn new(
+        chain: ChainId,
+        body: &TransactionBody,
+        signed: Option<&Transaction>,
+        description: Description,
+    ) -> Self {
+        Self {
+            chain_id: chain,
+            account: body.account,
+            nonce: body.nonce,
+            valid_until: body.valid_until,
+            sponsor: body.sponsor,
+            instructions: body.instructions.to_vec(),
+            body: hex::encode(encode(body)),
+            signing_bytes: hex::encode(signed_bytes(Domain::Transaction, chain, body)),
+            id: signed.map(Transaction::id),
+            signers: signed.into_iter().flat_map(Transaction::signers).collect(),
+            description,
+        }
+    }
+}
+
+/// A signed transaction, as returned by `assemble_tx`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct AssembledView {
+    /// The transaction's id.
+    pub id: TransactionId,
+    /// The binary encoding of the signed transaction in hexadecimal. Store it, and pass it to `broadcast_tx_commit`.
+    pub tx: String,
+}
+
+impl From<&Transaction> for AssembledView {
+    fn from(transaction: &Transaction) -> Self {
+        Self { id: transaction.id(), tx: hex::encode(transaction.bytes()) }
+    }
+}

@@ -1,0 +1,266 @@
+//! Explains a transaction in sentences, for the people who must sign it.
+
+use crate::idempotency::{GUARD_STEPS, IdempotencyKey, is_unique_marker};
+use crate::state::AssetView;
+use quorate_types::codec::Text;
+use quorate_types::genesis::NATIVE_SYMBOL;
+use quorate_types::instruction::{DECIMALS_MAX, SYMBOL_BYTES_MAX};
+use quorate_types::state::{Roles, asset_id};
+use quorate_types::text::shown;
+use quorate_types::{AccountId, Amount, AssetId, Height, Instruction, TransactionBody};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+/// The properties of an issued asset that are needed to display its amounts. They never change.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct AssetLabel {
+    /// The account that created the asset.
+    pub issuer: AccountId,
+    /// The asset's symbol, such as `EUR`. Different issuers can use the same symbol.
+    pub symbol: Text<SYMBOL_BYTES_MAX>,
+    /// The number of decimal places. Unlike the other fields, the asset's id does not depend on it.
+    pub decimals: u8,
+}
+
+impl AssetLabel {
+    /// Returns the label of an asset, or `None` for the native asset.
+    #[must_use]
+    pub fn of(asset: &AssetView) -> Option<Self> {
+        Some(Self { issuer: asset.issuer?, symbol: asset.symbol.clone(), decimals: asset.decimals })
+    }
+
+    /// Returns the id of the asset, which is derived from its issuer and symbol.
+    #[must_use]
+    pub fn id(&self) -> AssetId {
+        asset_id(self.issuer, &self.symbol)
+    }
+}
+
+/// An explanation of a transaction.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct Description {
+    /// Sentences that name the sender, the expiry and the effect of each step.
+    pub lines: Vec<String>,
+    /// Risks that a signer should consider, such as a missing expiry.
+    pub warnings: Vec<String>,
+}
+
+/// Returns the issued assets that a transaction names, without duplicates.
+#[must_use]
+pub fn assets_of(body: &TransactionBody) -> Vec<AssetId> {
+    let named = body.instructions.iter().filter_map(|step| match step.instruction {
+        Instruction::Transfer { asset, .. }
+        | Instruction::Mint { asset, .. }
+        | Instruction::Burn { asset, .. }
+        | Instruction::FreezeHolder { asset, .. }
+        | Instruction::RequireBalance { asset, .. } => Some(asset),
+        _ => None,
+    });
+    let mut assets: Vec<_> = named.filter(|asset| *asset != AssetId::NATIVE).collect();
+    assets.sort_unstable();
+    assets.dedup();
+    assets
+}
+
+/// Describes a transaction. `assets` should contain a label for each of [`assets_of`].
+#[must_use]
+pub fn describe(body: &TransactionBody, assets: &[AssetLabel]) -> Description {
+    let assets = Assets(assets);
+    let mut lines = vec![format!("The sender is {}, with nonce {}.", body.account.bech32m(), body.nonce)];
+    let mut warnings = Vec::new();
+    match body.valid_until {
+        Height::ZERO => warnings.push(format!(
+            "The transaction never expires. Whoever holds it can submit it at any time, until the sender uses nonce {}.",
+            body.nonce
+        )),
+        height => lines.push(format!("The transaction expires after block {height}.")),
+    }
+    lines.extend(body.sponsor.map(|sponsor| format!("The quota of {} pays for it.", sponsor.bech32m())));
+    let key = IdempotencyKey::of(body).map(|(key, _)| key);
+    lines.extend(key.as_ref().map(|key| {
+        format!("It executes at most once under the idempotency key {}.", quoted(key.to_string().as_bytes()))
+    }));
+    let steps = body.instructions.iter().skip(if key.is_some() { GUARD_STEPS } else { 0 });
+    let steps: Vec<_> = steps.filter(|step| !is_unique_marker(step)).collect();
+    if steps.is_empty() {
+        lines.push("It has no other effect than to use up the nonce.".to_owned());
+    }
+    for (step, number) in steps.into_iter().zip(1..) {
+        let actor = body.actor(step).bech32m();
+        lines.push(format!("Step {number}: {actor} {}.", action(&step.instruction, &assets)));
+        if let Instruction::SetAccountKeys { account, .. } = step.instruction {
+            warnings.push(format!("Step {number} changes who controls the account {}.", account.bech32m()));
+        }
+    }
+    for asset in assets_of(body).into_iter().filter(|asset| assets.label(*asset).is_none()) {
+        warnings.push(format!("The symbol and issuer of the asset {asset} are unknown."));
+    }
+    Description { lines, warnings }
+}
+
+struct Assets<'a>(&'a [AssetLabel]);
+
+impl Assets<'_> {
+    fn label(&self, asset: AssetId) -> Option<&AssetLabel> {
+        self.0.iter().find(|label| label.id() == asset && label.decimals <= DECIMALS_MAX)
+    }
+
+    fn name(&self, asset: AssetId) -> String {
+        match self.label(asset) {
+            Some(label) => format!("{} issued by {}", symbol(&label.symbol), label.issuer.bech32m()),
+            None if asset == AssetId::NATIVE => format!("{NATIVE_SYMBOL} (the native asset)"),
+            None => format!("the asset {asset}"),
+        }
+    }
+
+    fn amount(&self, amount: Amount, asset: AssetId) -> String {
+        let name = self.name(asset);
+        match self.label(asset) {
+            Some(label) => format!("{} {name} ({amount} units)", amount.with_decimals(label.decimals)),
+            None if asset == AssetId::NATIVE => format!("{amount} {name}"),
+            None => format!("{amount} units of {name}"),
+        }
+    }
+}
+
+/// Quotes a symbol unless it is a plain word, so that it cannot pass for a part of the number or the sentence.
+fn symbol(text: &str) -> String {
+    let is_word = text.starts_with(|c: char| c.is_ascii_alphabetic())
+        && text.chars().all(|c| c.is_ascii_alphanumeric());
+    if is_word { text.to_owned() } else { quoted(text.as_bytes()) }
+}
+
+/// Shows bytes as quoted text in which quotes and invisible characters are escaped, or else in hexadecimal.
+fn quoted(bytes: &[u8]) -> String {
+    match std::str::from_utf8(bytes) {
+        Ok(text) => shown(&json!(text).to_string()).into_owned(),
+        Err(_) => format!("0x{}", hex::encode(bytes)),
+    }
+}
+
+fn roles(roles: Roles) -> String {
+    format!("the roles [{}]", roles.names().collect::<Vec<_>>().join(", "))
+}
+
+fn entry(namespace: &AccountId, key: &[u8]) -> String {
+    format!("the data entry {} of {}", quoted(key), namespace.bech32m())
+}
+
+/// Returns the predicate of a sentence whose subject is the step's actor.
+#[allow(clippy::too_many_lines, reason = "one arm for each instruction")]
+fn action(instruction: &Instruction, assets: &Assets<'_>) -> String {
+    use Instruction as I;
+    match instruction {
+        I::Transfer { to, asset, amount, memo } => {
+            let memo =
+                if memo.is_empty() { String::new() } else { format!(", with the memo {}", quoted(memo)) };
+            format!("pays {} to {}{memo}", assets.amount(*amount, *asset), to.bech32m())
+        }
+        I::Mint { asset, to, amount } => {
+            format!("mints {} for {}", assets.amount(*amount, *asset), to.bech32m())
+        }
+        I::Burn { asset, amount } => format!("burns {}", assets.amount(*amount, *asset)),
+        I::CreateAsset { symbol: name, decimals, rules, supply_max, supply } => format!(
+            "creates the asset {} with {decimals} decimals, a supply of {supply} units, {} and the rules {}",
+            symbol(name),
+            supply_max.map_or_else(|| "no maximum".to_owned(), |most| format!("a maximum of {most} units")),
+            json!(rules)
+        ),
+        I::FreezeHolder { asset, holder, frozen } => {
+            let verb = if *frozen { "freezes" } else { "unfreezes" };
+            format!("{verb} the balance of {} in {}", holder.bech32m(), assets.name(*asset))
+        }
+        I::RegisterOrganisation { organisation, name } => {
+            format!("registers the organisation {organisation} as {}", quoted(name.as_bytes()))
+        }
+        I::SetOrganisationStatus { organisation, status } => {
+            format!("sets the status of the organisation {organisation} to {}", json!(status))
+        }
+        I::RegisterAccount { account, organisation, roles: granted } => {
+            let within = organisation.map_or_else(String::new, |id| format!(" in the organisation {id}"));
+            format!("registers the account {}{within} with {}", account.bech32m(), roles(*granted))
+        }
+        I::SetAccountKeys { account, keys, threshold } => format!(
+            "replaces the keys of {} with {} and the threshold {threshold}",
+            account.bech32m(),
+            json!(keys)
+        ),
+        I::SetAccountRoles { account, roles: granted } => {
+            format!("gives {} exactly {}", account.bech32m(), roles(*granted))
+        }
+        I::SetAccountStatus { account, status } => {
+            format!("sets the status of {} to {}", account.bech32m(), json!(status))
+        }
+        I::SetAccountOrganisation { account, organisation } => {
+            format!("permanently assigns {} to the organisation {organisation}", account.bech32m())
+        }
+        I::PutData { namespace, key, value } => {
+            format!("sets {} to {}", entry(namespace, key), quoted(value))
+        }
+        I::DeleteData { namespace, key } => format!("deletes {}", entry(namespace, key)),
+        I::TransferData { namespace, key, to } => {
+            format!("gives {} to {}", entry(namespace, key), to.bech32m())
+        }
+        I::AnchorDocument { digest, size, metadata } => {
+            format!("anchors the document {digest} of {size} bytes, with the metadata {}", quoted(metadata))
+        }
+        I::RequireBalance { account, asset, at_least } => {
+            format!("requires that {} holds at least {}", account.bech32m(), assets.amount(*at_least, *asset))
+        }
+        I::RequireData { namespace, key, digest: Some(digest) } => {
+            format!("requires that {} has a value with the hash {digest}", entry(namespace, key))
+        }
+        I::RequireData { namespace, key, digest: None } => {
+            format!("requires that {} does not exist", entry(namespace, key))
+        }
+        I::RequireHeightBelow { height } => format!("requires a block below height {height}"),
+        I::ChangeSeat { .. } | I::SetParameters { .. } | I::NameAdmin { .. } => {
+            format!("applies the governance proposal {}", shown(&json!(instruction).to_string()))
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_types::codec::Bytes;
+    use quorate_types::{ChainId, Nonce};
+
+    fn euro(issuer: u8) -> AssetLabel {
+        AssetLabel { issuer: AccountId([issuer; 32]), symbol: Text::new("EUR").unwrap(), decimals: 2 }
+    }
+
+    fn payment(asset: AssetId, memo: &str) -> TransactionBody {
+        let memo = Bytes::new(memo.into()).unwrap();
+        let pay = Instruction::Transfer { to: AccountId([8; 32]), asset, amount: Amount(525), memo };
+        TransactionBody::new(ChainId([1; 32]), AccountId([9; 32]), Nonce(3), vec![pay]).unwrap()
+    }
+
+    #[test]
+    fn an_amount_names_its_issuer_and_a_label_fits_only_its_own_asset() {
+        let body = payment(euro(1).id(), "");
+        let expected = format!("pays 5.25 EUR issued by {} (525 units)", euro(1).issuer.bech32m());
+        assert!(describe(&body, &[euro(2), euro(1)]).lines[1].contains(&expected));
+        let unlabelled = describe(&body, &[euro(2)]);
+        assert!(
+            !unlabelled.lines[1].contains("EUR") && unlabelled.warnings[1].contains("unknown"),
+            "{unlabelled:?}"
+        );
+    }
+
+    #[test]
+    fn a_missing_expiry_is_a_warning() {
+        let body = payment(AssetId::NATIVE, "");
+        assert!(describe(&body, &[]).warnings[0].contains("never expires"));
+        assert_eq!(describe(&TransactionBody { valid_until: Height(9), ..body }, &[]).warnings, [""; 0]);
+    }
+
+    #[test]
+    fn a_memo_cannot_imitate_another_step() {
+        let lines = describe(&payment(AssetId::NATIVE, "\".\nStep 2: \u{202e}x"), &[]).lines;
+        assert!(lines[1].ends_with(r#"with the memo "\".\nStep 2: \u{202e}x"."#), "{}", lines[1]);
+    }
+}

@@ -1,0 +1,122 @@
+//! Reads the steps of a transaction from JSON that a person or a program has written.
+//!
+//! Steps are written as the API returns them, so byte strings are hexadecimal. Each such field also has a text form, such
+//! as `memo_text`.
+
+use quorate_types::codec::List;
+use quorate_types::{Instruction, Step};
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value, json};
+
+/// The fields of instructions that hold bytes.
+pub const BYTE_FIELDS: [&str; 4] = ["memo", "key", "value", "metadata"];
+
+/// Returns the value of a field that a request may leave out of an instruction of the given type.
+#[must_use]
+pub fn default_field(instruction: &str) -> Option<(&'static str, Value)> {
+    match instruction {
+        "transfer" => Some(("memo", json!(""))),
+        "anchor_document" => Some(("metadata", json!(""))),
+        "create_asset" => Some(("rules", json!({}))),
+        _ => None,
+    }
+}
+
+/// Replaces the text form of each byte field with the hexadecimal form, and returns the names of these fields.
+///
+/// # Errors
+/// Fails if a field is given in both forms, or if a form has the wrong type or is not hexadecimal.
+pub fn encode_text_fields(fields: &mut Map<String, Value>) -> Result<Vec<&'static str>, String> {
+    let mut encoded = Vec::new();
+    for name in BYTE_FIELDS {
+        match (fields.remove(&format!("{name}_text")), fields.get(name)) {
+            (Some(_), Some(_)) => return Err(format!("give either `{name}` or `{name}_text`, not both")),
+            (Some(Value::String(text)), None) => {
+                fields.insert(name.to_owned(), hex::encode(text).into());
+                encoded.push(name);
+            }
+            (Some(_), None) => return Err(format!("`{name}_text` must be text in quotes")),
+            (None, Some(Value::String(digits))) => {
+                hex::decode(digits).map_err(|error| {
+                    format!("`{name}` must be hex ({error}). To give text, use `{name}_text` instead")
+                })?;
+            }
+            (None, _) => {}
+        }
+    }
+    Ok(encoded)
+}
+
+/// A step in a request. It accepts the text forms of byte fields, and rejects unknown fields.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(try_from = "Map<String, Value>")]
+pub struct StepInput(pub Step);
+
+impl TryFrom<Map<String, Value>> for StepInput {
+    type Error = String;
+
+    fn try_from(mut fields: Map<String, Value>) -> Result<Self, String> {
+        // Generated clients send optional fields as null.
+        fields.retain(|_, value| !value.is_null());
+        encode_text_fields(&mut fields)?;
+        let kind = fields.get("type").and_then(Value::as_str).unwrap_or("a").to_owned();
+        if let Some((name, value)) = default_field(&kind) {
+            fields.entry(name).or_insert(value);
+        }
+        let names: Vec<String> = fields.keys().cloned().collect();
+        let step = crate::json::read::<Step>(&Value::Object(fields));
+        let mut step = step.map_err(|error| format!("invalid {kind} step: {error}"))?;
+        let known = json!(step);
+        if let Some(unknown) = names.iter().find(|name| known.get(name).is_none()) {
+            return Err(format!("a {kind} step has no field {unknown:?}"));
+        }
+        if let Instruction::SetAccountKeys { keys, .. } = &mut step.instruction {
+            let mut sorted = keys.to_vec();
+            sorted.sort_unstable_by_key(|key| key.key);
+            *keys = List::new(sorted).map_err(|error| error.0)?;
+        }
+        Ok(Self(step))
+    }
+}
+
+/// The API's documents derive this schema from that of [`Step`].
+#[cfg(feature = "schema")]
+impl schemars::JsonSchema for StepInput {
+    fn schema_name() -> std::borrow::Cow<'static, str> {
+        "StepInput".into()
+    }
+
+    fn json_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {
+        schemars::json_schema!({ "$ref": "#/components/schemas/StepInput" })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn transfer(more: &Value) -> Result<Step, String> {
+        let id = "ab".repeat(32);
+        let mut step = json!({ "type": "transfer", "to": id, "asset": id, "amount": "1" });
+        step.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
+        StepInput::deserialize(step).map(|input| input.0).map_err(|error| error.to_string())
+    }
+
+    #[test]
+    fn a_memo_is_optional_and_has_a_text_form() {
+        assert_eq!(transfer(&json!({ "memo_text": "2027" })), transfer(&json!({ "memo": "32303237" })));
+        assert_eq!(transfer(&json!({ "memo_text": null, "actor": null })), transfer(&json!({ "memo": "" })));
+        assert!(transfer(&json!({})).is_ok());
+    }
+
+    #[test]
+    fn a_mistyped_field_is_rejected_and_not_ignored() {
+        for (more, expected) in [
+            (json!({ "actr": "ab".repeat(32) }), "has no field \"actr\""),
+            (json!({ "memo": "Invoice 5" }), "use `memo_text`"),
+            (json!({ "amount": 5 }), "invalid transfer step"),
+        ] {
+            assert!(transfer(&more).unwrap_err().contains(expected), "{more}");
+        }
+    }
+}

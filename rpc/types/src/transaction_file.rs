@@ -1,0 +1,226 @@
+//! The transaction file, which carries a transaction from one signer to the next.
+//!
+//! The file is JSON. Only its `body`, which is the encoded transaction body, is signed. The field `says` repeats the body
+//! for people, and adds the labels of its assets.
+
+use crate::description::{AssetLabel, Description, assets_of, describe};
+use crate::json;
+use quorate_types::codec::{decode, encode};
+use quorate_types::crypto::{Domain, SignedMessage, signed_bytes, verify_zip215};
+use quorate_types::transaction::{ChainTag, WITNESSES_MAX};
+use quorate_types::{ChainId, PublicKey, Signature, Transaction, TransactionBody};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+
+/// A transaction body with the signatures that it has collected so far.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct TransactionFile {
+    /// The chain for which the signatures are made.
+    pub chain: ChainId,
+    /// The content that is signed.
+    pub body: TransactionBody,
+    /// The signatures by key. They are not verified when the file is read.
+    pub signatures: BTreeMap<PublicKey, Signature>,
+    /// The labels of the issued assets in the body. Their decimals are only a claim of the file's author.
+    pub assets: Vec<AssetLabel>,
+    /// Whether the file's `says` field contradicted its body when it was read.
+    pub is_misleading: bool,
+}
+
+/// The JSON form of a [`TransactionFile`].
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct FileForm {
+    chain_id: ChainId,
+    body: String,
+    signatures: BTreeMap<String, Signature>,
+    says: Value,
+}
+
+impl TryFrom<FileForm> for TransactionFile {
+    type Error = String;
+
+    fn try_from(form: FileForm) -> Result<Self, String> {
+        let bytes = hex::decode(&form.body).map_err(|error| format!("body: {error}"))?;
+        let body: TransactionBody = decode(&bytes).map_err(|error| format!("body: {error}"))?;
+        if body.chain != ChainTag::from(form.chain_id) {
+            return Err(
+                "chain_id: the transaction in `body` is for another chain than this field names".to_owned()
+            );
+        }
+        let mut file = Self::new(form.chain_id, body);
+        for (key, signature) in form.signatures {
+            let key = key.parse().map_err(|error| format!("signatures: {error}"))?;
+            if file.signatures.insert(key, signature).is_some() {
+                return Err(format!("signatures: the key {key} is listed twice. Keep only one"));
+            }
+        }
+        let used = assets_of(&file.body);
+        file.assets = json::read(&form.says["assets"]).unwrap_or_default();
+        file.assets.retain(|label| used.contains(&label.id()));
+        file.is_misleading = file.says() != form.says;
+        Ok(file)
+    }
+}
+
+impl TransactionFile {
+    /// Creates a file without signatures or asset labels.
+    #[must_use]
+    pub const fn new(chain: ChainId, body: TransactionBody) -> Self {
+        Self { chain, body, signatures: BTreeMap::new(), assets: Vec::new(), is_misleading: false }
+    }
+
+    /// Parses the text of a transaction file.
+    ///
+    /// # Errors
+    /// Returns the reason why the text is not a transaction file.
+    pub fn from_json(text: &str) -> Result<Self, String> {
+        let form = json::parse(text).and_then(|value| json::read::<FileForm>(&value));
+        form.map_err(|error| error.to_string())?.try_into()
+    }
+
+    /// Returns the text of the file.
+    #[must_use]
+    pub fn to_json(&self) -> String {
+        let form = FileForm {
+            chain_id: self.chain,
+            body: hex::encode(encode(&self.body)),
+            signatures: self
+                .signatures
+                .iter()
+                .map(|(key, signature)| (key.to_string(), *signature))
+                .collect(),
+            says: self.says(),
+        };
+        format!("{:#}\n", json!(form))
+    }
+
+    /// Returns the body as JSON, with the labels of its assets.
+    #[must_use]
+    pub fn says(&self) -> Value {
+        let body = &self.body;
+        let mut says = json!({
+            "account": body.account,
+            "nonce": body.nonce,
+            "valid_until": body.valid_until,
+            "sponsor": body.sponsor,
+            "instructions": body.instructions.to_vec(),
+        });
+        if !self.assets.is_empty() {
+            says["assets"] = json!(self.assets);
+        }
+        says
+    }
+
+    /// Returns the bytes that each signer must sign with Ed25519.
+    #[must_use]
+    pub fn signing_bytes(&self) -> Vec<u8> {
+        signed_bytes(Domain::Transaction, self.chain, &self.body)
+    }
+
+    /// Returns the keys whose signatures are valid, and then those whose signatures are not.
+    #[must_use]
+    pub fn signers(&self) -> (Vec<PublicKey>, Vec<PublicKey>) {
+        let message = self.signing_bytes();
+        self.signatures.keys().partition(|key| {
+            verify_zip215(SignedMessage { key: **key, message: &message, signature: self.signatures[*key] })
+        })
+    }
+
+    /// Checks that all signatures are valid and that a transaction can hold them.
+    ///
+    /// # Errors
+    /// Names the first key whose signature is invalid.
+    pub fn check_signatures(&self) -> Result<(), String> {
+        if self.signatures.len() > WITNESSES_MAX {
+            return Err(format!("a transaction can have at most {WITNESSES_MAX} signatures"));
+        }
+        self.signers().1.first().map_or(Ok(()), |key| {
+            Err(format!(
+                "the signature of {key} is not valid: the transaction was changed after it was signed. Ask for a new signature"
+            ))
+        })
+    }
+
+    /// Returns the transaction with the signatures that the file has.
+    ///
+    /// # Errors
+    /// Fails if there are no signatures or too many, or if the transaction is too large.
+    pub fn transaction(&self) -> Result<Transaction, String> {
+        let signatures = self.signatures.iter().map(|(key, signature)| (*key, *signature)).collect();
+        Transaction::with_signatures(self.body.clone(), signatures).map_err(|error| error.0)
+    }
+
+    /// Describes the transaction. Pass the labels from a node as `confirmed`, or `None` to use the file's own.
+    #[must_use]
+    pub fn describe(&self, confirmed: Option<&[AssetLabel]>) -> Description {
+        let mut description = describe(&self.body, confirmed.unwrap_or(&self.assets));
+        let warnings = &mut description.warnings;
+        if confirmed.is_none() && !self.assets.is_empty() {
+            warnings.push(
+                "Symbols and issuers are verified, but the number of decimals comes from the file. Check the amounts in \
+                 units, or review the file with a node."
+                    .to_owned(),
+            );
+        }
+        let is_false = |label| confirmed.is_some_and(|confirmed| !confirmed.contains(label));
+        if self.is_misleading || self.assets.iter().any(is_false) {
+            warnings.push(
+                "The file's `says` field does not match the actual transaction, which is described here."
+                    .to_owned(),
+            );
+        }
+        description
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_types::codec::{Bytes, Text};
+    use quorate_types::crypto::SecretKey;
+    use quorate_types::{AccountId, Amount, Instruction, Nonce};
+
+    fn signed_file() -> TransactionFile {
+        let (chain, key) = (ChainId([1; 32]), SecretKey::from_seed(&[2; 32]));
+        let label = AssetLabel { issuer: AccountId([3; 32]), symbol: Text::new("EUR").unwrap(), decimals: 2 };
+        let pay = Instruction::Transfer {
+            to: label.issuer,
+            asset: label.id(),
+            amount: Amount(525),
+            memo: Bytes::default(),
+        };
+        let body = TransactionBody::new(chain, key.public().into(), Nonce(0), vec![pay]).unwrap();
+        let mut file = TransactionFile { assets: vec![label], ..TransactionFile::new(chain, body) };
+        file.signatures.insert(key.public(), key.sign(Domain::Transaction, chain, &file.body));
+        file
+    }
+
+    #[test]
+    fn a_file_is_read_back_and_a_changed_body_invalidates_its_signature() {
+        let mut file = signed_file();
+        assert_eq!(TransactionFile::from_json(&file.to_json()), Ok(file.clone()));
+        assert_eq!(file.check_signatures(), Ok(()));
+        file.body.nonce = Nonce(1);
+        assert!(file.check_signatures().unwrap_err().contains("not valid"));
+    }
+
+    #[test]
+    fn a_false_symbol_is_dropped_and_false_decimals_are_found_with_a_node() {
+        let file = signed_file();
+        let edited = |from, to| TransactionFile::from_json(&file.to_json().replace(from, to)).unwrap();
+        let is_exposed =
+            |description: Description| description.warnings.iter().any(|one| one.contains("does not match"));
+        let renamed = edited("EUR", "JPY");
+        assert!(renamed.assets.is_empty() && is_exposed(renamed.describe(None)));
+        let scaled = edited("\"decimals\": 2", "\"decimals\": 4");
+        assert!(
+            scaled.describe(None).warnings.iter().any(|one| one.contains("decimals comes from the file"))
+        );
+        assert!(
+            is_exposed(scaled.describe(Some(&file.assets))) && !is_exposed(file.describe(Some(&file.assets)))
+        );
+    }
+}
