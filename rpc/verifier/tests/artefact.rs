@@ -69,7 +69,18 @@ fn it_is_small_and_imports_nothing() {
 #[test]
 #[ignore = "needs the rustc that built the artefact, with the target wasm32-unknown-unknown"]
 fn it_is_what_this_source_gives_byte_for_byte() {
-    let made_by = std::fs::read_to_string(artefact().with_extension("wasm.txt")).unwrap();
+    check_reproduction(&artefact(), "rpc/verifier/build.sh");
+}
+
+#[test]
+#[ignore = "needs the rustc that built the artefact, with the target wasm32-unknown-unknown"]
+fn the_core_of_the_sdks_is_what_its_source_gives_byte_for_byte() {
+    check_reproduction(&folder().join("../sdk/python/src/quorate/core.wasm"), "rpc/sdk/wasm/build.sh");
+}
+
+/// Runs a build script in an empty target directory, and compares its output with the committed module.
+fn check_reproduction(artefact: &Path, script: &str) {
+    let made_by = std::fs::read_to_string(artefact.with_extension("wasm.txt")).unwrap();
     let installed = output(None, "rustup", &["toolchain", "list"]);
     let names = installed.lines().filter_map(|line| line.split_whitespace().next());
     let mut toolchains = std::iter::once(None).chain(names.map(Some));
@@ -79,8 +90,8 @@ fn it_is_what_this_source_gives_byte_for_byte() {
     let target = tempfile::tempdir().unwrap();
     let made = target.path().join("verifier.wasm");
     let mut build = command(toolchain, "sh");
-    build.arg(folder().join("build.sh")).arg(&made).env("CARGO_TARGET_DIR", target.path());
+    build.arg(folder().join("../..").join(script)).arg(&made).env("CARGO_TARGET_DIR", target.path());
     assert!(build.status().unwrap().success());
-    let same = std::fs::read(&made).unwrap() == std::fs::read(artefact()).unwrap();
-    assert!(same, "the source has changed: run rpc/verifier/build.sh and commit what it makes");
+    let same = std::fs::read(&made).unwrap() == std::fs::read(artefact).unwrap();
+    assert!(same, "the source has changed: run {script} and commit what it makes");
 }

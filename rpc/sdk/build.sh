@@ -1,0 +1,10 @@
+#!/bin/sh
+# Regenerates the files that the TypeScript and Python SDKs derive from the Rust code. Run it after a change to the API or
+# to a crate that the SDKs contain, and commit the result.
+set -eu
+cd "$(dirname "$0")"
+
+cargo run --quiet --locked --package quorate-rpc --example tables openapi > openapi.json.new
+mv openapi.json.new openapi.json
+python3 -B generator/main.py
+wasm/build.sh

@@ -1,0 +1,168 @@
+//! The JSON format of an account key file.
+
+use crate::KeyError;
+use crate::encryption::EncryptedKey;
+use quorate_input::{FileKind, json};
+use quorate_types::PublicKey;
+use quorate_types::crypto::SecretKey;
+use serde::{Deserialize, Serialize};
+use zeroize::{Zeroize, Zeroizing};
+
+/// The contents of an account key file.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct AccountKeyFile {
+    /// The public key. It is also the address of the account that was created with this key.
+    pub public: PublicKey,
+    /// The place of the secret key.
+    pub source: KeySource,
+}
+
+/// The place of a secret key.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub enum KeySource {
+    /// The file contains the secret key in plain text.
+    Plain(Box<SecretKey>),
+    /// The file contains the secret key, encrypted with a passphrase.
+    Encrypted(EncryptedKey),
+    /// The secret key is in a PKCS#11 token, such as an HSM.
+    Pkcs11(Pkcs11Key),
+    /// A program with these arguments reads a message from standard input and prints its signature.
+    Command(Vec<String>),
+}
+
+/// The location of an Ed25519 key in a PKCS#11 token.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Pkcs11Key {
+    /// The path of the token's PKCS#11 library.
+    pub module: String,
+    /// The label of the token.
+    pub token: String,
+    /// The label of the key pair.
+    pub label: String,
+}
+
+impl Pkcs11Key {
+    /// Creates the location from the library's path, the token's label and the key's label.
+    #[must_use]
+    pub const fn new(module: String, token: String, label: String) -> Self {
+        Self { module, token, label }
+    }
+}
+
+#[derive(Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Form {
+    kind: String,
+    public: PublicKey,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    secret: Option<SecretText>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    encrypted: Option<EncryptedKey>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pkcs11: Option<Pkcs11Key>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    command: Option<Vec<String>>,
+    /// Only consensus keys have this field. It is read so that they are rejected for their kind.
+    #[serde(default, skip_serializing)]
+    vote_record: Option<String>,
+}
+
+#[derive(Serialize, Deserialize)]
+#[serde(transparent)]
+struct SecretText(String);
+
+impl Drop for SecretText {
+    fn drop(&mut self) {
+        self.0.zeroize();
+    }
+}
+
+impl AccountKeyFile {
+    /// Creates the contents of a key file.
+    #[must_use]
+    pub const fn new(public: PublicKey, source: KeySource) -> Self {
+        Self { public, source }
+    }
+
+    /// Parses the text of a key file.
+    ///
+    /// # Errors
+    /// Fails if the text is not an account key file, or if a plain secret key does not match the public key.
+    pub fn from_json(text: &str) -> Result<Self, KeyError> {
+        if text.contains("-----BEGIN") {
+            return Err(KeyError(
+                "this is a PEM file. Convert it with `quorate keys import` first".to_owned(),
+            ));
+        }
+        let form: Form =
+            json::parse_flat(text, FileKind::KEY).map_err(|error| KeyError(error.to_string()))?;
+        if form.kind != "account" || form.vote_record.is_some() {
+            let kind = form.kind.escape_debug();
+            return Err(KeyError(format!(
+                "the file holds a key of kind {kind}, but a key of kind account is required"
+            )));
+        }
+        let source = match (&form.secret, form.encrypted, form.pkcs11, form.command) {
+            (Some(secret), None, None, None) => KeySource::Plain(Box::new(plain(&secret.0, form.public)?)),
+            (None, Some(encrypted), None, None) => KeySource::Encrypted(encrypted),
+            (None, None, Some(location), None) => KeySource::Pkcs11(location),
+            (None, None, None, Some(command)) if !command.is_empty() => KeySource::Command(command),
+            _ => {
+                let fields = "`secret`, `encrypted`, `pkcs11` and `command`";
+                return Err(KeyError(format!("a key file must have exactly one of the fields {fields}")));
+            }
+        };
+        Ok(Self { public: form.public, source })
+    }
+
+    /// Returns the text of the key file.
+    #[must_use]
+    pub fn to_json(&self) -> Zeroizing<String> {
+        let mut form = Form { kind: "account".to_owned(), public: self.public, ..Form::default() };
+        match &self.source {
+            KeySource::Plain(key) => form.secret = Some(SecretText(hex::encode(*key.seed()))),
+            KeySource::Encrypted(key) => form.encrypted = Some(key.clone()),
+            KeySource::Pkcs11(location) => form.pkcs11 = Some(location.clone()),
+            KeySource::Command(command) => form.command = Some(command.clone()),
+        }
+        // A struct of strings and numbers always has a JSON form.
+        let mut text = Zeroizing::new(serde_json::to_string_pretty(&form).unwrap_or_default());
+        text.push('\n');
+        text
+    }
+}
+
+fn plain(digits: &str, public: PublicKey) -> Result<SecretKey, KeyError> {
+    let mut seed = Zeroizing::new([0; 32]);
+    let key = hex::decode_to_slice(digits, &mut *seed).ok().map(|()| SecretKey::from_seed(&seed));
+    key.filter(|key| key.public() == public).ok_or_else(|| {
+        KeyError(format!("the key file is damaged: its secret key does not match its public key {public}"))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_file_needs_exactly_one_matching_source_and_errors_show_no_secret() {
+        let key = SecretKey::from_seed(&[0xab; 32]);
+        let text = AccountKeyFile::new(key.public(), KeySource::Plain(Box::new(key.clone()))).to_json();
+        assert!(
+            matches!(AccountKeyFile::from_json(&text).unwrap().source, KeySource::Plain(read) if read.public() == key.public())
+        );
+        for (from, to, expected) in [
+            ("abab\"", "abac\"", "damaged"),
+            ("\"account\"", "\"network\"", "of kind network"),
+            ("\"kind\"", "\"command\": [\"sign\"], \"kind\"", "exactly one"),
+            ("\"secret\"", "\"secrets\"", "secrets"),
+        ] {
+            let error = AccountKeyFile::from_json(&text.replace(from, to)).unwrap_err().0;
+            assert!(error.contains(expected) && !error.contains("abababab"), "{error}");
+        }
+    }
+}

@@ -1,0 +1,31 @@
+//! Account key files, as the command line and the SDKs read them.
+//!
+//! An [`AccountKeyFile`] names a public key and one [`KeySource`]. The secret key is in the file, either in plain text or
+//! encrypted with a passphrase, or it is in an HSM or behind an external command. With the feature `native`, `OpenKey`
+//! loads any such file and signs with it. `docs/building/signing-keys.md` describes the formats.
+
+#[cfg(feature = "native")]
+mod command;
+mod encryption;
+mod file;
+mod import;
+#[cfg(feature = "native")]
+mod open_key;
+#[cfg(feature = "native")]
+mod pkcs11;
+#[cfg(feature = "native")]
+mod secrets;
+
+pub use encryption::{ENCRYPTION_RANDOM_BYTES, EncryptedKey};
+pub use file::{AccountKeyFile, KeySource, Pkcs11Key};
+pub use import::import_pkcs8;
+#[cfg(feature = "native")]
+pub use open_key::OpenKey;
+#[cfg(feature = "native")]
+pub use secrets::SecretSource;
+
+/// The reason why a key cannot be read or used. The message never contains a secret.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{0}")]
+#[non_exhaustive]
+pub struct KeyError(pub String);

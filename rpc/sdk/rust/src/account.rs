@@ -1,0 +1,269 @@
+//! An account that signs and sends transactions, and that gets past stuck nonces.
+
+use crate::client::Client;
+use crate::error::{Error, ErrorKind};
+use crate::host::Signer;
+use crate::lock::lock;
+use crate::nonces::{Nonces, Reserved};
+use crate::receipt::Receipt;
+use crate::status::Status;
+use quorate_rpc_types::Call;
+use quorate_rpc_types::block::{Outcome as Executed, TransactionAnswer};
+use quorate_rpc_types::idempotency::{
+    GUARD_STEPS, IdempotencyKey, fingerprint, is_repetition, protect, unique_marker,
+};
+use quorate_rpc_types::status::{PendingNonce, PendingNonceView};
+use quorate_types::codec::List;
+use quorate_types::crypto::{Domain, signed_bytes};
+use quorate_types::instruction::INSTRUCTIONS_MAX;
+use quorate_types::{AccountId, Height, Nonce, Step, Transaction, TransactionBody};
+use serde_json::json;
+use std::sync::{Arc, Mutex};
+
+/// The options of one transaction.
+#[derive(Clone, Default)]
+#[non_exhaustive]
+pub struct SendOptions {
+    /// A name for the payment. Of all transactions of the account with this key, at most one succeeds.
+    pub idempotency_key: Option<IdempotencyKey>,
+    /// The last height at which the transaction can be committed. By default, it never expires.
+    pub valid_until: Option<Height>,
+    /// An account whose quota pays for the transaction. It must sign too.
+    pub sponsor: Option<AccountId>,
+    /// The keys of the sponsor and of other accounts that act in the transaction.
+    pub co_signers: Vec<Arc<dyn Signer>>,
+}
+
+impl SendOptions {
+    /// Creates options with an idempotency key, such as an invoice number.
+    ///
+    /// # Errors
+    /// Fails if the key is empty, is longer than 116 bytes, or has surrounding spaces or invisible characters.
+    pub fn idempotent(key: &str) -> Result<Self, Error> {
+        Ok(Self { idempotency_key: Some(key.parse().map_err(Error::invalid)?), ..Self::default() })
+    }
+}
+
+/// An account whose keys the application has. Any number of tasks can send through it at once.
+#[derive(Clone)]
+pub struct Account {
+    pub(crate) client: Client,
+    address: AccountId,
+    signers: Vec<Arc<dyn Signer>>,
+    pub(crate) nonces: Arc<Mutex<Nonces>>,
+}
+
+/// A transaction that lacks only its nonce and its signatures.
+pub(crate) struct Plan {
+    pub(crate) body: TransactionBody,
+    pub(crate) options: SendOptions,
+}
+
+impl Plan {
+    pub(crate) fn with_nonce(&self, nonce: Nonce) -> TransactionBody {
+        TransactionBody { nonce, ..self.body.clone() }
+    }
+}
+
+impl Client {
+    /// Returns the account whose address is the signer's public key.
+    pub fn account(&self, signer: Arc<dyn Signer>) -> Account {
+        self.account_at(signer.public_key().into(), vec![signer])
+    }
+
+    /// Returns an account with several keys, or one whose key has been replaced.
+    #[must_use]
+    pub fn account_at(&self, address: AccountId, signers: Vec<Arc<dyn Signer>>) -> Account {
+        Account { client: self.clone(), address, signers, nonces: self.nonces_of(address) }
+    }
+
+    /// Returns the receipt of the payment that was already made with the idempotency key of `body`, if there is one.
+    pub(crate) async fn earlier_payment(&self, body: &TransactionBody) -> Result<Option<Receipt>, Error> {
+        let Some((key, steps)) = IdempotencyKey::of(body) else { return Ok(None) };
+        let Ok(payment) = self.payment(body.account, &key).await? else { return Ok(None) };
+        if payment.fingerprint != fingerprint(body.account, steps) {
+            let message = format!(
+                "the idempotency key {:?} was already used for other steps. Use a new key for a new payment",
+                key.to_string()
+            );
+            return Err(Error::new(ErrorKind::IdempotencyConflict, message));
+        }
+        match payment.status {
+            Status::Committed(answer) => Ok(Some(Receipt { repeated: true, ..(*answer).into() })),
+            Status::Never(view) | Status::Open(view) => {
+                Err(Error::new(ErrorKind::AlreadyExecuted, view.message))
+            }
+        }
+    }
+
+    /// Turns a committed transaction into the result of the call that sent it.
+    pub(crate) async fn conclude(
+        &self,
+        body: &TransactionBody,
+        answer: TransactionAnswer,
+    ) -> Result<Receipt, Error> {
+        let receipt = &answer.committed.receipt;
+        if receipt.status == Executed::Success {
+            return Ok(answer.into());
+        }
+        if !is_repetition(receipt) || IdempotencyKey::of(body).is_none() {
+            return Err(Error::failed(answer.into()));
+        }
+        // This must not be reported as a failure, because the caller might then pay with a new key.
+        let hidden = || {
+            Error::new(
+                ErrorKind::AlreadyExecuted,
+                "the idempotency key was already used, but the node did not return that payment",
+            )
+        };
+        self.earlier_payment(body).await?.ok_or_else(hidden)
+    }
+}
+
+impl Account {
+    /// Returns the account's address.
+    #[must_use]
+    pub const fn address(&self) -> AccountId {
+        self.address
+    }
+
+    /// Sends a transaction, and returns its receipt once it has been committed and has succeeded.
+    ///
+    /// The call survives failed nodes, lost responses and nonces that other processes use. With an idempotency key, it
+    /// returns the original receipt if the payment was made before. If you drop the future, the outcome is unknown.
+    ///
+    /// # Errors
+    /// See [`ErrorKind`]. Check [`Error::is_retry_safe`] before you repeat the call.
+    pub async fn send(&self, steps: Vec<Step>, options: SendOptions) -> Result<Receipt, Error> {
+        let plan = self.plan(steps, options).await?;
+        self.send_plan(&plan).await
+    }
+
+    pub(crate) async fn send_plan(&self, plan: &Plan) -> Result<Receipt, Error> {
+        let deadline = self.client.deadline();
+        loop {
+            if let Some(receipt) = self.client.earlier_payment(&plan.body).await? {
+                return Ok(receipt);
+            }
+            if lock(&self.nonces).is_stale(self.client.0.host.elapsed()) {
+                self.sync_nonces().await?;
+            }
+            let reserved = Reserved::next(&self.nonces);
+            let transaction =
+                self.sign(vec![plan.with_nonce(reserved.nonce)], &plan.options.co_signers).await?.remove(0);
+            if let Some(receipt) = self.deliver(reserved, &transaction, false, deadline).await? {
+                return Ok(receipt);
+            }
+            if self.client.time_left(deadline).is_zero() {
+                return Err(Error::new(
+                    ErrorKind::Unavailable,
+                    "other processes used each nonce first, so nothing was executed",
+                ));
+            }
+        }
+    }
+
+    /// Adds the steps that enforce the idempotency key, or else the step that makes the transaction unique.
+    pub(crate) async fn plan(&self, steps: Vec<Step>, options: SendOptions) -> Result<Plan, Error> {
+        let allowed = INSTRUCTIONS_MAX - if options.idempotency_key.is_some() { GUARD_STEPS } else { 1 };
+        if !(1..=allowed).contains(&steps.len()) {
+            return Err(Error::invalid(format_args!(
+                "this transaction must have 1 to {allowed} steps, not {}",
+                steps.len()
+            )));
+        }
+        let (key, random) = (options.idempotency_key.as_ref(), self.client.0.host.random());
+        let steps = protect(self.address, steps, key, Some(random)).map_err(Error::invalid)?;
+        let body = TransactionBody {
+            valid_until: options.valid_until.unwrap_or_default(),
+            sponsor: options.sponsor,
+            ..self.body(Nonce::ZERO, steps).await?
+        };
+        Ok(Plan { body, options })
+    }
+
+    async fn body(&self, nonce: Nonce, steps: Vec<Step>) -> Result<TransactionBody, Error> {
+        let (chain, instructions) = (self.client.chain_id().await?.into(), List::new(steps)?);
+        Ok(TransactionBody {
+            chain,
+            account: self.address,
+            nonce,
+            valid_until: Height::ZERO,
+            sponsor: None,
+            instructions,
+        })
+    }
+
+    /// Asks a node for the account's nonces.
+    pub(crate) async fn sync_nonces(&self) -> Result<PendingNonceView, Error> {
+        let view = self.client.ask(&PendingNonce { address: self.address }).await?;
+        lock(&self.nonces).observe(&view, self.client.0.host.elapsed());
+        Ok(view)
+    }
+
+    /// Returns the account's own signers and the co-signers, each key once.
+    pub(crate) fn all_signers(&self, co_signers: &[Arc<dyn Signer>]) -> Vec<Arc<dyn Signer>> {
+        let mut signers: Vec<_> = self.signers.iter().chain(co_signers).cloned().collect();
+        signers.sort_by_key(|signer| signer.public_key());
+        signers.dedup_by_key(|signer| signer.public_key());
+        signers
+    }
+
+    /// Returns one signed transaction for each body.
+    pub(crate) async fn sign(
+        &self,
+        bodies: Vec<TransactionBody>,
+        co_signers: &[Arc<dyn Signer>],
+    ) -> Result<Vec<Transaction>, Error> {
+        let chain = self.client.chain_id().await?;
+        let messages: Vec<_> =
+            bodies.iter().map(|body| signed_bytes(Domain::Transaction, chain, body)).collect();
+        let mut witnesses = vec![Vec::new(); bodies.len()];
+        for signer in self.all_signers(co_signers) {
+            let signatures = signer.sign(messages.clone()).await?;
+            if signatures.len() != bodies.len() {
+                return Err(Error::new(
+                    ErrorKind::Signer,
+                    "the signer did not return one signature for each message",
+                ));
+            }
+            witnesses
+                .iter_mut()
+                .zip(signatures)
+                .for_each(|(all, signature)| all.push((signer.public_key(), signature)));
+        }
+        bodies
+            .into_iter()
+            .zip(witnesses)
+            .map(|(body, signatures)| Ok(Transaction::with_signatures(body, signatures)?))
+            .collect()
+    }
+
+    pub(crate) async fn empty_transaction(&self, nonce: Nonce) -> Result<Transaction, Error> {
+        let body = self.body(nonce, vec![unique_marker(self.client.0.host.random())]).await?;
+        Ok(self.sign(vec![body], &[]).await?.remove(0))
+    }
+
+    /// Submits empty transactions for the stuck nonces below `below` that no running call holds. Failures are ignored,
+    /// because the waiting call tries again.
+    pub(crate) async fn fill_gaps(&self, node: usize, below: Nonce) {
+        let call = json!(PendingNonce { address: self.address });
+        let Ok(view) = self.client.call_node::<PendingNonceView>(node, PendingNonce::METHOD, &call).await
+        else {
+            return;
+        };
+        for nonce in view
+            .stuck()
+            .into_iter()
+            .filter(|nonce| *nonce < below)
+            .take(quorate_rpc_types::status::MISSING_NONCES_MAX)
+        {
+            let Some(reserved) = Reserved::claim(&self.nonces, nonce) else { continue };
+            let Ok(transaction) = self.empty_transaction(nonce).await else { return };
+            if self.client.broadcast(node, &transaction).await.is_err() {
+                return;
+            }
+            reserved.submitted();
+        }
+    }
+}

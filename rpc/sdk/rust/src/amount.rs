@@ -1,0 +1,134 @@
+//! Assets and exact amounts of them.
+
+use crate::client::Client;
+use crate::error::{Error, ErrorKind};
+use quorate_rpc_types::state;
+use quorate_types::codec::Text;
+use quorate_types::genesis::NATIVE_SYMBOL;
+use quorate_types::state::asset_id;
+use quorate_types::text::shown;
+use quorate_types::{AccountId, Amount, AssetId};
+use serde::{Deserialize, Serialize};
+use std::fmt;
+
+/// An asset with the properties that are needed to read and display its amounts.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Asset {
+    /// The asset's id.
+    pub id: AssetId,
+    /// The asset's symbol, such as `EUR`. Different issuers can use the same symbol.
+    pub symbol: String,
+    /// The account that created the asset, or `None` for the native asset.
+    pub issuer: Option<AccountId>,
+    /// The number of decimal places.
+    pub decimals: u8,
+}
+
+/// An exact amount of one asset.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct AssetAmount {
+    /// The asset.
+    pub asset: Asset,
+    /// The amount in the asset's smallest unit.
+    pub units: Amount,
+}
+
+impl Asset {
+    /// Returns the chain's native asset.
+    #[must_use]
+    pub fn native() -> Self {
+        Self { id: AssetId::NATIVE, symbol: NATIVE_SYMBOL.to_owned(), issuer: None, decimals: 0 }
+    }
+
+    /// Reads a decimal amount such as `5.25`. It is never rounded.
+    ///
+    /// # Errors
+    /// Fails if the text is not a plain decimal number, has too many decimals, or is too large.
+    pub fn amount(&self, decimal: &str) -> Result<AssetAmount, Error> {
+        let Self { symbol, decimals, .. } = self;
+        Amount::from_decimal(decimal, *decimals).map(|units| self.units(units)).ok_or_else(|| {
+            Error::invalid(format_args!(
+                "{decimal:?} is not an amount of {symbol}. Write a number below 2^128 units with at most {decimals} \
+                 decimals, without a sign or separators"
+            ))
+        })
+    }
+
+    /// Returns an amount that is given in the asset's smallest unit.
+    #[must_use]
+    pub fn units(&self, units: Amount) -> AssetAmount {
+        AssetAmount { asset: self.clone(), units }
+    }
+}
+
+/// Shows the amount with its symbol and issuer.
+impl fmt::Display for AssetAmount {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} {}", self.units.with_decimals(self.asset.decimals), shown(&self.asset.symbol))?;
+        self.asset.issuer.map_or(Ok(()), |issuer| write!(f, " issued by {}", issuer.bech32m()))
+    }
+}
+
+impl Client {
+    /// Returns the chain's native asset.
+    #[must_use]
+    pub fn native(&self) -> Asset {
+        Asset::native()
+    }
+
+    /// Looks up the asset that `issuer` created with the given symbol.
+    ///
+    /// # Errors
+    /// Fails with [`ErrorKind::NotFound`] if there is no such asset, and otherwise as [`Self::state`] does.
+    pub async fn asset(&self, symbol: &str, issuer: AccountId) -> Result<Asset, Error> {
+        let text =
+            Text::new(symbol).map_err(|error| Error::invalid(format_args!("invalid symbol: {error}")))?;
+        self.asset_by_id(asset_id(issuer, &text)).await.map_err(|error| match error.kind() {
+            ErrorKind::NotFound => Error::new(
+                ErrorKind::NotFound,
+                format_args!("{} has issued no asset {symbol:?}", issuer.bech32m()),
+            ),
+            _ => error,
+        })
+    }
+
+    /// Looks up an asset by its id.
+    ///
+    /// # Errors
+    /// Fails as [`Self::asset`] does.
+    pub async fn asset_by_id(&self, id: AssetId) -> Result<Asset, Error> {
+        if id == AssetId::NATIVE {
+            return Ok(Asset::native());
+        }
+        let found = self.state(state::Asset::new(id)).await?.value;
+        let found =
+            found.ok_or_else(|| Error::new(ErrorKind::NotFound, format_args!("there is no asset {id}")))?;
+        Ok(Asset { id, symbol: found.symbol.to_string(), issuer: found.issuer, decimals: found.decimals })
+    }
+
+    /// Returns an account's balance of an asset.
+    ///
+    /// # Errors
+    /// Fails with [`ErrorKind::NotFound`] if the account does not exist, and otherwise as [`Self::state`] does.
+    pub async fn balance(&self, address: AccountId, asset: &Asset) -> Result<AssetAmount, Error> {
+        let account = self.state(state::Account::new(address)).await?.value;
+        let account = account.ok_or_else(|| {
+            Error::new(ErrorKind::NotFound, format_args!("there is no account {}", address.bech32m()))
+        })?;
+        if let Some(balance) = account.balances.iter().find(|balance| balance.asset == asset.id) {
+            return Ok(asset.units(balance.amount));
+        }
+        // The response lists only the first balances of an account with very many.
+        let mut units = Amount(0);
+        if asset.id != AssetId::NATIVE && account.holdings as usize >= account.balances.len() {
+            let key = quorate_types::proof::Hexed(quorate_types::state::StateKey::Balance(address, asset.id));
+            let entry = self.state(state::QueryState::new(key)).await?.value.and_then(|entry| entry.value);
+            if let Some(quorate_types::state::StateValue::Balance(holding)) = entry.map(|value| value.0) {
+                units = holding.amount;
+            }
+        }
+        Ok(asset.units(units))
+    }
+}

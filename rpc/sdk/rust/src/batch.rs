@@ -1,0 +1,226 @@
+//! Sends many transactions of one account with few requests.
+//!
+//! A batch is submitted at once, and its receipts are read block by block. Each transaction that does not take this path
+//! is finished as a single one, with the same signed bytes, so the guarantees are those of [`Account::send`].
+
+use crate::account::{Account, Plan, SendOptions};
+use crate::client::Client;
+use crate::error::{Error, ErrorKind};
+use crate::host::Request;
+use crate::nonces::Reserved;
+use crate::receipt::Receipt;
+use crate::status::Status;
+use quorate_rpc_types::block::{BlockResults, CommittedView, TransactionAnswer};
+use quorate_rpc_types::state::{DATA_KEYS_MAX, DataMany};
+use quorate_rpc_types::{At, RpcError};
+use quorate_types::codec::{List, encode};
+use quorate_types::{Height, Step, Transaction, TransactionId};
+use serde::Deserialize;
+use std::collections::HashMap;
+use std::time::Duration;
+
+/// The number of transactions in one request, which is the node's limit.
+const BATCH_TRANSACTIONS: usize = 1_000;
+/// The size of the bodies in one request. With their signatures, they stay below the node's default limit of 1 MiB.
+const BATCH_BYTES: usize = 512 * 1024;
+/// The time for which the node waits for the commit of a batch.
+const PATIENCE: Duration = Duration::from_secs(5);
+
+/// The result of each payment of a call, or `None` while it is open.
+type Results = Vec<Option<Result<Receipt, Error>>>;
+
+#[derive(Deserialize)]
+struct BatchView {
+    refused: Vec<Refused>,
+}
+
+#[derive(Deserialize)]
+struct Refused {
+    index: usize,
+    error: RpcError,
+}
+
+impl Account {
+    /// Sends many transactions, and returns the result of each in the same order. It is much faster than [`Self::send`].
+    ///
+    /// The transactions usually execute in the given order, but one that must be signed again comes later.
+    ///
+    /// # Errors
+    /// Fails as a whole only before anything is sent, for example if a transaction has too many steps.
+    pub async fn send_many(
+        &self,
+        transactions: Vec<(Vec<Step>, SendOptions)>,
+    ) -> Result<Vec<Result<Receipt, Error>>, Error> {
+        let mut plans = Vec::new();
+        for (steps, options) in transactions {
+            plans.push(self.plan(steps, options).await?);
+        }
+        let (mut results, mut stopped): (Results, _) = (plans.iter().map(|_| None).collect(), None);
+        for batch in batches(&plans, &self.recorded(&plans).await) {
+            stopped = self.send_batch(&plans, &batch, &mut results).await.err();
+            if stopped.is_some() {
+                break;
+            }
+        }
+        let mut all = Vec::new();
+        for (plan, result) in plans.iter().zip(results) {
+            let result = match (result, &stopped) {
+                (Some(result), _) => result,
+                (None, Some(cause)) => Err(not_sent(cause)),
+                (None, None) => self.send_plan(plan).await,
+            };
+            stopped = stopped.or_else(|| result.as_ref().err().filter(|error| error.is_temporary()).cloned());
+            all.push(result);
+        }
+        Ok(all)
+    }
+
+    /// Finds the payments whose idempotency keys are already recorded. This only avoids failed transactions, so it needs no
+    /// proof and ignores errors.
+    async fn recorded(&self, plans: &[Plan]) -> Vec<bool> {
+        let key_of =
+            |(index, plan): (usize, &Plan)| Some((index, plan.options.idempotency_key.as_ref()?.entry_key()));
+        let (keys, mut recorded): (Vec<_>, _) =
+            (plans.iter().enumerate().filter_map(key_of).collect(), vec![false; plans.len()]);
+        for chunk in keys.chunks(DATA_KEYS_MAX) {
+            let Ok(list) = List::new(chunk.iter().map(|(_, key)| key.clone()).collect()) else { break };
+            let Ok(found) = self.client.ask(&DataMany::new(self.address(), list)).await else { break };
+            chunk
+                .iter()
+                .zip(found.value.entries)
+                .for_each(|((index, _), entry)| recorded[*index] = entry.is_some());
+        }
+        recorded
+    }
+
+    /// Sends the plans at the given positions, and records their results. An error means that no further batch should be
+    /// tried. A plan without a result has not been executed and never will be.
+    async fn send_batch(&self, plans: &[Plan], batch: &[usize], results: &mut Results) -> Result<(), Error> {
+        let (client, before) = (&self.client, self.sync_nonces().await?.height);
+        let reserved: Vec<_> = batch.iter().map(|_| Reserved::next(&self.nonces)).collect();
+        let bodies =
+            batch.iter().zip(&reserved).map(|(index, one)| plans[*index].with_nonce(one.nonce)).collect();
+        let transactions = self.sign(bodies, &[]).await?;
+        let node = client.preferred_node();
+        let may_exist = client.submit_batch(node, &transactions).await;
+        let mut answers = HashMap::new();
+        if !may_exist.contains(&false) {
+            let _ = client.collect_receipts(node, before, &transactions, &mut answers).await;
+        }
+        let mut stopped = None;
+        for (((index, reserved), transaction), may_exist) in
+            batch.iter().zip(reserved).zip(&transactions).zip(may_exist)
+        {
+            let is_idempotent = plans[*index].options.idempotency_key.is_some();
+            results[*index] = match (answers.remove(&transaction.id()), &stopped) {
+                (Some(answer), _) => {
+                    reserved.committed(Some(client.0.host.elapsed()));
+                    Some(client.conclude(transaction.body(), answer).await)
+                }
+                // Even a refused transaction has left this process, so it must not be reported as unsent.
+                (None, Some(cause)) => Some(Err(Error::outcome_unknown(transaction, is_idempotent, cause))),
+                (None, None) => {
+                    self.deliver(reserved, transaction, may_exist, client.deadline()).await.transpose()
+                }
+            };
+            let error = results[*index].as_ref().and_then(|result| result.as_ref().err());
+            stopped = stopped.or_else(|| error.filter(|error| error.is_temporary()).cloned());
+        }
+        stopped.map_or(Ok(()), Err)
+    }
+}
+
+fn not_sent(cause: &Error) -> Error {
+    match cause.kind() {
+        ErrorKind::OutcomeUnknown | ErrorKind::Rejected => Error::new(
+            ErrorKind::Unavailable,
+            "this transaction was not sent, because an earlier one of the call did not get through",
+        ),
+        _ => cause.clone(),
+    }
+}
+
+/// Groups the positions of the plans that can be sent in batches.
+fn batches(plans: &[Plan], recorded: &[bool]) -> Vec<Vec<usize>> {
+    let (mut batches, mut bytes): (Vec<Vec<usize>>, _) = (Vec::new(), 0);
+    for (index, plan) in plans.iter().enumerate() {
+        let size = encode(&plan.body).len();
+        // A transaction that may be too large must fail alone.
+        if recorded[index]
+            || !plan.options.co_signers.is_empty()
+            || size > quorate_types::transaction::TRANSACTION_BYTES_MAX - 2_048
+        {
+            continue;
+        }
+        match batches
+            .last_mut()
+            .filter(|batch| batch.len() < BATCH_TRANSACTIONS && bytes + size <= BATCH_BYTES)
+        {
+            Some(batch) => {
+                batch.push(index);
+                bytes += size;
+            }
+            None => {
+                batches.push(vec![index]);
+                bytes = size;
+            }
+        }
+    }
+    batches
+}
+
+impl Client {
+    /// Submits transactions in one request, and returns for each whether the node may have accepted it.
+    async fn submit_batch(&self, node: usize, transactions: &[Transaction]) -> Vec<bool> {
+        let (path, content_type) = ("/v1/transactions/batch", "application/octet-stream");
+        let request = Request {
+            node,
+            path,
+            content_type,
+            body: encode(&transactions.to_vec()),
+            timeout: self.0.request_timeout,
+        };
+        let view = self.post(request).await.and_then(|response| self.decode::<BatchView>(node, &response));
+        let mut may_exist = vec![true; transactions.len()];
+        for Refused { index, error } in view.map(|view| view.refused).unwrap_or_default() {
+            if let Some(flag) = may_exist.get_mut(index) {
+                *flag = Error::from(error).may_have_arrived();
+            }
+        }
+        may_exist
+    }
+
+    /// Waits for the last transaction, and reads the receipts of all from the blocks after `before`.
+    async fn collect_receipts(
+        &self,
+        node: usize,
+        before: Height,
+        transactions: &[Transaction],
+        answers: &mut HashMap<TransactionId, TransactionAnswer>,
+    ) -> Result<(), Error> {
+        let Some(last) = transactions.iter().max_by_key(|one| one.body().nonce) else { return Ok(()) };
+        let Status::Committed(end) = self.status_at_node(node, last, PATIENCE).await? else { return Ok(()) };
+        let wanted: HashMap<_, _> = transactions.iter().map(|one| (one.id(), one)).collect();
+        // Reading more blocks than there are transactions would be slower than asking for each.
+        for height in (before.next().0..=end.committed.height.0).rev().take(transactions.len()).map(Height) {
+            if answers.len() == wanted.len() {
+                break;
+            }
+            let block =
+                self.block_at_node(node, &BlockResults { height: At::Height(height), prove: true }).await?;
+            for (result, index) in block.value.receipts.into_iter().zip(0..) {
+                let Some(transaction) = wanted.get(&result.id) else { continue };
+                let committed = CommittedView { id: result.id, height, index, receipt: result.receipt };
+                answers.insert(
+                    result.id,
+                    TransactionAnswer {
+                        committed,
+                        timestamp_ms: block.timestamp_ms,
+                        transaction: (*transaction).into(),
+                    },
+                );
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,165 @@
+//! The client, its settings, and the state that its clones share.
+
+use crate::error::{Error, ErrorKind};
+use crate::host::Host;
+use crate::lock::lock;
+use crate::nonces::Nonces;
+use crate::trust::Trust;
+use quorate_genesis::Genesis;
+use quorate_rpc_types::node::StatusOf;
+use quorate_types::proof::Pin;
+use quorate_types::{AccountId, ChainId, Height};
+use std::collections::HashMap;
+use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex, OnceLock};
+use std::time::Duration;
+
+/// When a client knows this many accounts, it forgets those that are not in use.
+const IDLE_ACCOUNTS: usize = 1_024;
+
+/// The settings of a [`Client`].
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Settings {
+    /// The URLs of the nodes, in order of preference.
+    pub urls: Vec<String>,
+    /// The text of the genesis document. With it, the client verifies responses. Without it, it trusts the nodes.
+    pub genesis: Option<String>,
+    /// A recent validator set from a source that you trust, which protects against stolen keys of earlier epochs.
+    pub trusted_checkpoint: Option<Pin>,
+    /// The time for which a call tries to learn the outcome of a transaction. The default is 60 seconds.
+    pub timeout: Duration,
+    /// The time limit of one request, apart from the time that the node is asked to wait. The default is 10 seconds.
+    pub request_timeout: Duration,
+}
+
+impl Settings {
+    /// Creates the default settings for the given nodes.
+    #[must_use]
+    pub const fn new(urls: Vec<String>) -> Self {
+        let (timeout, request_timeout) = (Duration::from_secs(60), Duration::from_secs(10));
+        Self { urls, genesis: None, trusted_checkpoint: None, timeout, request_timeout }
+    }
+}
+
+/// A client of one or more nodes of a chain. Clones share their connections, nonces and verified validator sets.
+#[derive(Clone)]
+pub struct Client(pub(crate) Arc<Shared>);
+
+pub(crate) struct Shared {
+    pub(crate) host: Box<dyn Host>,
+    pub(crate) urls: Vec<String>,
+    pub(crate) timeout: Duration,
+    pub(crate) request_timeout: Duration,
+    /// The position of the node that is tried first.
+    pub(crate) preferred: AtomicUsize,
+    /// The light client, if responses are verified.
+    pub(crate) trust: Option<Mutex<Trust>>,
+    pub(crate) nonces: Mutex<HashMap<AccountId, Arc<Mutex<Nonces>>>>,
+    chain: OnceLock<ChainId>,
+    /// The highest height that a response has shown. Later reads never return an older state.
+    seen: AtomicU64,
+}
+
+impl std::fmt::Debug for Client {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Client").field("urls", &self.0.urls).finish_non_exhaustive()
+    }
+}
+
+fn check_url(url: &str) -> Result<(), Error> {
+    let rest = url.strip_prefix("http://").or_else(|| url.strip_prefix("https://")).unwrap_or_default();
+    if rest.is_empty()
+        || rest.starts_with('/')
+        || rest.contains(|c: char| c.is_whitespace() || "@?#".contains(c))
+    {
+        return Err(Error::invalid("a node's URL must have the form http://HOST:PORT or https://HOST:PORT"));
+    }
+    Ok(())
+}
+
+impl Client {
+    /// Creates a client that does its I/O through `host`. It connects on the first request.
+    ///
+    /// # Errors
+    /// Fails if there is no URL, or if a URL, the genesis document or the trusted checkpoint is invalid.
+    pub fn with_host(settings: Settings, host: impl Host) -> Result<Self, Error> {
+        let Settings { urls, genesis, trusted_checkpoint, timeout, request_timeout } = settings;
+        if urls.is_empty() {
+            return Err(Error::invalid("a client needs the URL of at least one node"));
+        }
+        urls.iter().try_for_each(|url| check_url(url))?;
+        let genesis = genesis.map(|text| Genesis::from_json(&text)).transpose();
+        let genesis = genesis
+            .map_err(|error| Error::invalid(format_args!("the genesis document is invalid: {error}")))?;
+        let light = match (genesis.map(|genesis| genesis.to_light_client()), trusted_checkpoint) {
+            (Some(light), Some(checkpoint)) => Some(light.pinned(checkpoint).map_err(Error::invalid)?),
+            (None, Some(_)) => {
+                return Err(Error::invalid("a trusted checkpoint needs the genesis document too"));
+            }
+            (light, None) => light,
+        };
+        Ok(Self(Arc::new(Shared {
+            host: Box::new(host),
+            urls,
+            timeout,
+            request_timeout,
+            preferred: AtomicUsize::new(0),
+            chain: light.as_ref().map_or_else(OnceLock::new, |light| light.chain().into()),
+            trust: light.map(|light| Mutex::new(Trust::new(light))),
+            nonces: Mutex::default(),
+            seen: AtomicU64::new(0),
+        })))
+    }
+
+    /// Checks whether the client has a genesis document, and therefore verifies responses.
+    #[must_use]
+    pub fn is_verifying(&self) -> bool {
+        self.0.trust.is_some()
+    }
+
+    /// Returns the chain's id, from the genesis document or else from a node.
+    ///
+    /// # Errors
+    /// Fails if a node must be asked and none responds.
+    pub async fn chain_id(&self) -> Result<ChainId, Error> {
+        if let Some(chain) = self.0.chain.get() {
+            return Ok(*chain);
+        }
+        let chain = self.ask(&StatusOf {}).await?.chain_id;
+        Ok(*self.0.chain.get_or_init(|| chain))
+    }
+
+    /// Returns the nonces of an account, which all its [`Account`](crate::Account) values share.
+    pub(crate) fn nonces_of(&self, address: AccountId) -> Arc<Mutex<Nonces>> {
+        let mut accounts = lock(&self.0.nonces);
+        if !accounts.contains_key(&address) && accounts.len().is_multiple_of(IDLE_ACCOUNTS) {
+            accounts.retain(|_, nonces| Arc::strong_count(nonces) > 1);
+        }
+        Arc::clone(accounts.entry(address).or_default())
+    }
+
+    pub(crate) fn seen_height(&self) -> Height {
+        Height(self.0.seen.load(Ordering::Relaxed))
+    }
+
+    pub(crate) fn note_height(&self, height: Height) {
+        self.0.seen.fetch_max(height.0, Ordering::Relaxed);
+    }
+
+    /// Returns the reading of the host's clock at which a call that starts now runs out of time.
+    pub(crate) fn deadline(&self) -> Duration {
+        self.0.host.elapsed().saturating_add(self.0.timeout)
+    }
+
+    pub(crate) fn time_left(&self, deadline: Duration) -> Duration {
+        deadline.saturating_sub(self.0.host.elapsed())
+    }
+
+    pub(crate) fn unavailable(&self, node: usize, cause: impl std::fmt::Display) -> Error {
+        Error::new(
+            ErrorKind::Unavailable,
+            format_args!("no valid response from the node at {}: {cause}", self.0.urls[node]),
+        )
+    }
+}

@@ -1,0 +1,258 @@
+//! The SDK's error type, which states whether it is safe to repeat a call.
+
+use crate::receipt::Receipt;
+use quorate_rpc_types::RpcError;
+use quorate_types::Transaction;
+use quorate_types::codec::DecodeError;
+use quorate_types::ids::ParseIdError;
+use quorate_types::proof::ProofError;
+use quorate_types::text::shown;
+use serde::Serialize;
+use std::fmt::Display;
+use std::time::Duration;
+
+/// The kind of an [`Error`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum ErrorKind {
+    /// An argument or a file is invalid.
+    InvalidInput,
+    /// A signer failed, or a key could not be unlocked.
+    Signer,
+    /// No node gave a valid response.
+    Unavailable,
+    /// The requested item does not exist.
+    NotFound,
+    /// A node rejected the request. [`Error::reason`] gives the cause.
+    Rejected,
+    /// A response could not be verified against the genesis document.
+    Unverified,
+    /// The transaction was committed, but a step failed, so none took effect. [`Error::receipt`] gives the cause.
+    Failed,
+    /// The transaction can never be committed, because it has expired or another one has used its nonce.
+    NeverCommitted,
+    /// The transaction may have been committed, or may still be. [`Error::transaction`] identifies it.
+    OutcomeUnknown,
+    /// The idempotency key was already used for other steps.
+    IdempotencyConflict,
+    /// The payment was already made, but no node still has its receipt.
+    AlreadyExecuted,
+}
+
+/// The reason why a call failed.
+#[derive(Clone, Debug, thiserror::Error)]
+#[error("{}", .0.message)]
+pub struct Error(Box<Details>);
+
+#[derive(Clone, Debug)]
+struct Details {
+    kind: ErrorKind,
+    message: String,
+    rpc: Option<RpcError>,
+    transaction: Option<Transaction>,
+    receipt: Option<Receipt>,
+    is_retry_safe: bool,
+}
+
+/// Errors that describe one node, and that another node may therefore not have.
+const NODE_REASONS: [&str; 20] = [
+    "behind",
+    "busy",
+    "disk_low",
+    "forbidden",
+    "host_refused",
+    "internal",
+    "not_found",
+    "not_indexed",
+    "not_provable",
+    "origin_refused",
+    "pool_full",
+    "pruned",
+    "rate_limited",
+    "response_too_large",
+    "stale",
+    "stopping",
+    "timeout",
+    "unauthenticated",
+    "unknown_method",
+    "wrong_chain",
+];
+
+impl Error {
+    /// Creates an error after which nothing has been executed. A [`Signer`](crate::Signer) can use it to report a failure.
+    pub fn new(kind: ErrorKind, message: impl Display) -> Self {
+        let message = shown(&message.to_string()).into_owned();
+        Self(Box::new(Details {
+            kind,
+            message,
+            rpc: None,
+            transaction: None,
+            receipt: None,
+            is_retry_safe: true,
+        }))
+    }
+
+    /// Creates an error of the kind [`ErrorKind::InvalidInput`].
+    pub fn invalid(message: impl Display) -> Self {
+        Self::new(ErrorKind::InvalidInput, message)
+    }
+
+    pub(crate) fn unverified(cause: impl Display) -> Self {
+        Self::new(ErrorKind::Unverified, format_args!("cannot verify the node's response: {cause}"))
+    }
+
+    pub(crate) fn failed(receipt: Receipt) -> Self {
+        let committed = &receipt.committed;
+        let cause = committed.receipt.error.map_or_else(String::new, |error| error.to_string());
+        let (id, height) = (committed.id, committed.height);
+        let mut error = Self::new(
+            ErrorKind::Failed,
+            format_args!("transaction {id} was committed at height {height}, but failed: {cause}"),
+        );
+        error.0.receipt = Some(receipt);
+        error
+    }
+
+    /// Creates the error for a transaction without a final status. `is_idempotent` states whether the call can be repeated.
+    pub(crate) fn outcome_unknown(
+        transaction: &Transaction,
+        is_idempotent: bool,
+        cause: impl Display,
+    ) -> Self {
+        let advice = if is_idempotent {
+            "It is safe to repeat the same call"
+        } else {
+            "Do not repeat the call, because that could pay twice. Check the transaction's status instead"
+        };
+        let message = format!(
+            "cannot tell whether transaction {} will be committed. {advice}. Last result: {cause}",
+            transaction.id()
+        );
+        let mut error = Self::new(ErrorKind::OutcomeUnknown, message).about(transaction);
+        error.0.is_retry_safe = is_idempotent;
+        error
+    }
+
+    /// Marks a node's refusal of a submitted transaction. Nothing proves that the node has not relayed it anyway.
+    pub(crate) fn refusal_of(mut self, transaction: &Transaction, is_idempotent: bool) -> Self {
+        self.0.is_retry_safe = is_idempotent;
+        self.about(transaction)
+    }
+
+    pub(crate) fn about(mut self, transaction: &Transaction) -> Self {
+        self.0.transaction = Some(transaction.clone());
+        self
+    }
+
+    /// Returns the kind of the error.
+    #[must_use]
+    pub fn kind(&self) -> ErrorKind {
+        self.0.kind
+    }
+
+    /// Checks that repeating the same call cannot execute a payment twice.
+    #[must_use]
+    pub fn is_retry_safe(&self) -> bool {
+        self.0.is_retry_safe
+    }
+
+    /// Checks whether the cause may pass by itself. Repeat a call only if [`Self::is_retry_safe`] holds too.
+    #[must_use]
+    pub fn is_temporary(&self) -> bool {
+        matches!(self.kind(), ErrorKind::Unavailable | ErrorKind::OutcomeUnknown)
+            || self.retry_after().is_some()
+            || matches!(self.reason(), Some("behind" | "stale"))
+    }
+
+    /// Returns the time after which the node expects the same request to succeed.
+    #[must_use]
+    pub fn retry_after(&self) -> Option<Duration> {
+        self.0.rpc.as_ref()?.retry_after()
+    }
+
+    /// Returns the stable name of a node's error, such as `unknown_account`.
+    #[must_use]
+    pub fn reason(&self) -> Option<&str> {
+        self.0.rpc.as_ref().map(RpcError::reason)
+    }
+
+    /// Returns the error that the node sent, with its details.
+    #[must_use]
+    pub fn rpc(&self) -> Option<&RpcError> {
+        self.0.rpc.as_ref()
+    }
+
+    /// Returns the signed transaction, for [`Client::status_of`](crate::Client::status_of).
+    #[must_use]
+    pub fn transaction(&self) -> Option<&Transaction> {
+        self.0.transaction.as_ref()
+    }
+
+    /// Returns the receipt of a transaction that was committed but failed.
+    #[must_use]
+    pub fn receipt(&self) -> Option<&Receipt> {
+        self.0.receipt.as_ref()
+    }
+
+    /// Checks whether another node might give a different result.
+    pub(crate) fn is_of_node(&self) -> bool {
+        matches!(self.kind(), ErrorKind::Unavailable | ErrorKind::Unverified)
+            || self.reason().is_some_and(|reason| NODE_REASONS.contains(&reason))
+    }
+
+    /// Checks whether a submission was refused for a cause that an earlier copy of the same transaction would explain.
+    pub(crate) fn is_nonce_conflict(&self) -> bool {
+        matches!(
+            self.reason(),
+            Some("duplicate" | "already_committed" | "nonce_taken" | "wrong_nonce" | "expired")
+        )
+    }
+
+    /// Checks whether the node may have accepted a submitted transaction in spite of this error.
+    pub(crate) fn may_have_arrived(&self) -> bool {
+        self.kind() == ErrorKind::Unavailable
+            || self.is_nonce_conflict()
+            || matches!(
+                self.reason(),
+                Some("busy" | "timeout" | "stopping" | "internal" | "response_too_large")
+            )
+    }
+}
+
+impl From<RpcError> for Error {
+    fn from(rpc: RpcError) -> Self {
+        let kind = match rpc.reason() {
+            "not_found" => ErrorKind::NotFound,
+            "bad_parameters" => ErrorKind::InvalidInput,
+            _ => ErrorKind::Rejected,
+        };
+        let mut error = Self::new(kind, &rpc);
+        error.0.rpc = Some(rpc);
+        error
+    }
+}
+
+impl From<ProofError> for Error {
+    fn from(error: ProofError) -> Self {
+        Self::unverified(error)
+    }
+}
+
+impl From<DecodeError> for Error {
+    fn from(error: DecodeError) -> Self {
+        Self::invalid(error.0)
+    }
+}
+
+impl From<ParseIdError> for Error {
+    fn from(error: ParseIdError) -> Self {
+        Self::invalid(error)
+    }
+}
+
+impl From<quorate_keys::KeyError> for Error {
+    fn from(error: quorate_keys::KeyError) -> Self {
+        Self::new(ErrorKind::Signer, error)
+    }
+}

@@ -1,0 +1,146 @@
+//! Sends JSON-RPC requests, and moves on to the next node when one fails.
+
+use crate::client::Client;
+use crate::error::{Error, ErrorKind};
+use crate::host::{Request, Response};
+use quorate_rpc_types::{Call, RpcError, fits};
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+/// How often a read tries each node if the errors are temporary.
+const ROUNDS: usize = 3;
+/// The pause after all nodes have failed, unless one has named another.
+pub(crate) const PAUSE: Duration = Duration::from_millis(250);
+/// The longest pause between two rounds of a read.
+const LONGEST_PAUSE: Duration = Duration::from_secs(2);
+
+#[derive(Deserialize)]
+struct Envelope<T> {
+    result: Option<T>,
+    error: Option<RpcError>,
+}
+
+impl Client {
+    /// Calls a method and returns the node's response without verifying it. [`Self::state`] and [`Self::block`] verify.
+    ///
+    /// # Errors
+    /// Fails if the request is rejected, or if no node responds.
+    pub async fn ask<C: Call>(&self, call: &C) -> Result<C::Answer, Error> {
+        self.ask_json(C::METHOD, &json!(call)).await
+    }
+
+    /// Calls a method by name, as [`Self::ask`] does.
+    ///
+    /// # Errors
+    /// Fails in the same cases as [`Self::ask`].
+    pub async fn ask_json<T: DeserializeOwned>(&self, method: &str, params: &Value) -> Result<T, Error> {
+        let mut attempts = Attempts::new(self);
+        loop {
+            let error = match self.call_node(attempts.node, method, params).await {
+                Ok(answer) => return Ok(answer),
+                Err(error) => error,
+            };
+            attempts.failed(error).await?;
+        }
+    }
+
+    /// Calls a method on one node.
+    pub(crate) async fn call_node<T: DeserializeOwned>(
+        &self,
+        node: usize,
+        method: &str,
+        params: &Value,
+    ) -> Result<T, Error> {
+        let body = format!(r#"{{"jsonrpc":"2.0","id":1,"method":{},"params":{params}}}"#, json!(method))
+            .into_bytes();
+        let timeout = self
+            .0
+            .request_timeout
+            .saturating_add(Duration::from_millis(params["wait_ms"].as_u64().unwrap_or(0)));
+        let response =
+            self.post(Request { node, path: "/", content_type: "application/json", body, timeout }).await?;
+        match self.decode::<Envelope<T>>(node, &response)? {
+            Envelope { error: Some(error), .. } => Err(error.into()),
+            Envelope { result, .. } => {
+                result.ok_or_else(|| self.unavailable(node, "it sent neither a result nor an error"))
+            }
+        }
+    }
+
+    pub(crate) async fn post(&self, request: Request) -> Result<Response, Error> {
+        let node = request.node;
+        self.0.host.request(request).await.map_err(|cause| self.unavailable(node, cause))
+    }
+
+    pub(crate) fn decode<T: DeserializeOwned>(&self, node: usize, response: &Response) -> Result<T, Error> {
+        let status = response.status;
+        if !fits(&response.body) {
+            return Err(self.unavailable(node, "the response has too many JSON values"));
+        }
+        serde_json::from_slice(&response.body).map_err(|error| {
+            self.unavailable(node, format_args!("HTTP {status} without a valid API response ({error})"))
+        })
+    }
+
+    pub(crate) fn preferred_node(&self) -> usize {
+        self.0.preferred.load(Ordering::Relaxed)
+    }
+
+    pub(crate) fn node_after(&self, node: usize) -> usize {
+        (node + 1) % self.0.urls.len()
+    }
+
+    /// Stops preferring a node, and returns the next one. Concurrent failures of the same node advance only once.
+    pub(crate) fn leave(&self, node: usize) -> usize {
+        let next = self.node_after(node);
+        let _ = self.0.preferred.compare_exchange(node, next, Ordering::Relaxed, Ordering::Relaxed);
+        next
+    }
+}
+
+/// The attempts of one read, which visit the nodes in turn.
+pub(crate) struct Attempts<'a> {
+    client: &'a Client,
+    /// The node to try next.
+    pub(crate) node: usize,
+    failures: usize,
+    /// The most informative error of the current round.
+    error: Option<Error>,
+}
+
+impl<'a> Attempts<'a> {
+    pub(crate) fn new(client: &'a Client) -> Self {
+        Self { client, node: client.preferred_node(), failures: 0, error: None }
+    }
+
+    /// Records a failure and prepares the next attempt. Returns an error if there is to be none.
+    pub(crate) async fn failed(&mut self, error: Error) -> Result<(), Error> {
+        if !error.is_of_node() {
+            return Err(error);
+        }
+        let client = self.client;
+        self.node = if error.kind() == ErrorKind::NotFound {
+            client.node_after(self.node)
+        } else {
+            client.leave(self.node)
+        };
+        self.failures += 1;
+        let rank = |error: &Error| (error.kind() != ErrorKind::Unavailable, error.is_temporary());
+        let error = self.error.take().filter(|earlier| rank(earlier) >= rank(&error)).unwrap_or(error);
+        if !self.failures.is_multiple_of(client.0.urls.len()) {
+            self.error = Some(error);
+            return Ok(());
+        }
+        if !error.is_temporary()
+            || error.reason() == Some("behind")
+            || self.failures == ROUNDS * client.0.urls.len()
+        {
+            return Err(error);
+        }
+        client.0.host.sleep(error.retry_after().unwrap_or(PAUSE).min(LONGEST_PAUSE)).await;
+        Ok(())
+    }
+}

@@ -1,0 +1,62 @@
+//! The async Rust SDK for Quorate.
+//!
+//! A [`Client`] talks to one or more nodes, fails over between them, and verifies their responses if it has the genesis
+//! document. An [`Account`] sends transactions and manages its nonces.
+//!
+//! ```no_run
+//! use quorate_sdk::{Client, Error, SendOptions, signer_from_file, steps};
+//!
+//! async fn pay() -> Result<(), Error> {
+//!     let client = Client::builder(["http://127.0.0.1:26600"]).genesis_file("genesis.json").build()?;
+//!     let me = client.account(signer_from_file("treasury.json")?);
+//!     let transfer = steps::transfer("quorate1…".parse()?, &client.native().amount("5")?, "INV-7")?;
+//!     let receipt = me.send(vec![transfer], SendOptions::idempotent("INV-7")?).await?;
+//!     println!("paid at height {}", receipt.committed.height);
+//!     Ok(())
+//! }
+//! ```
+//!
+//! # Structure
+//!
+//! All I/O goes through the traits [`Host`] and [`Signer`]. The feature `native` implements them with Tokio. The
+//! TypeScript and Python SDKs run this same crate as WebAssembly, and implement them in their own languages.
+//!
+//! `account.rs` takes a nonce from `nonces.rs` and signs. `delivery.rs` then submits the same bytes until it has proof of
+//! the outcome, through `failover.rs` and `verification.rs`.
+
+mod account;
+mod amount;
+mod batch;
+mod client;
+mod delivery;
+mod error;
+mod events;
+mod failover;
+mod host;
+mod lock;
+mod multi_party;
+#[cfg(feature = "native")]
+mod native;
+mod nonces;
+mod reads;
+mod receipt;
+mod status;
+pub mod steps;
+mod trust;
+mod verification;
+
+pub use account::{Account, SendOptions};
+pub use amount::{Asset, AssetAmount};
+pub use client::{Client, Settings};
+pub use error::{Error, ErrorKind};
+pub use events::{Checkpoint, Events};
+pub use host::{BoxFuture, Host, RESPONSE_BYTES_MAX, Request, Response, Signer};
+pub use multi_party::sign_file;
+#[cfg(feature = "native")]
+pub use native::{ClientBuilder, FileCheckpoint, save_proof, signer_from_file, signer_from_key};
+pub use quorate_keys as keys;
+pub use quorate_rpc_types as api;
+pub use quorate_rpc_types::proven::Verified;
+pub use quorate_rpc_types::transaction_file::TransactionFile;
+pub use quorate_types as types;
+pub use receipt::Receipt;

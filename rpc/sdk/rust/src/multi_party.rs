@@ -1,0 +1,124 @@
+//! Prepares, reviews, signs and submits transactions that several parties sign. They use the file of `quorate tx sign`.
+
+use crate::account::{Account, SendOptions};
+use crate::client::Client;
+use crate::delivery::{Delivery, Outcome};
+use crate::error::{Error, ErrorKind};
+use crate::host::Signer;
+use crate::receipt::Receipt;
+use quorate_rpc_types::description::{AssetLabel, Description, assets_of};
+use quorate_rpc_types::state::Asset;
+use quorate_rpc_types::transaction_file::TransactionFile;
+use quorate_types::TransactionBody;
+
+/// Adds a signature to a transaction file. This needs no node.
+///
+/// # Errors
+/// Fails if the file has an invalid signature, if the signer fails, or if it signs with another key than it names.
+pub async fn sign_file(file: &mut TransactionFile, signer: &dyn Signer) -> Result<(), Error> {
+    file.check_signatures().map_err(Error::invalid)?;
+    let mut signed = file.clone();
+    signed.signatures.extend(
+        signer
+            .sign(vec![file.signing_bytes()])
+            .await?
+            .first()
+            .map(|signature| (signer.public_key(), *signature)),
+    );
+    if !signed.signers().0.contains(&signer.public_key()) {
+        return Err(Error::new(
+            ErrorKind::Signer,
+            format_args!("the signer did not return a valid signature by {}", signer.public_key()),
+        ));
+    }
+    *file = signed;
+    Ok(())
+}
+
+impl Account {
+    /// Creates a transaction file with this account as the sender and with its signatures. Nothing is submitted.
+    ///
+    /// The file contains the account's next nonce, so it becomes void if the account sends anything else first.
+    ///
+    /// # Errors
+    /// Fails if the steps are invalid, if no node responds, or if a signer fails.
+    pub async fn prepare(
+        &self,
+        steps: Vec<quorate_types::Step>,
+        options: SendOptions,
+    ) -> Result<TransactionFile, Error> {
+        let plan = self.plan(steps, options).await?;
+        let body = plan.with_nonce(self.sync_nonces().await?.pending_nonce);
+        let mut file = TransactionFile::new(self.client.chain_id().await?, body);
+        file.assets = self.client.labels(&file.body).await?;
+        for signer in self.all_signers(&plan.options.co_signers) {
+            sign_file(&mut file, &*signer).await?;
+        }
+        Ok(file)
+    }
+}
+
+impl Client {
+    async fn labels(&self, body: &TransactionBody) -> Result<Vec<AssetLabel>, Error> {
+        let mut labels = Vec::new();
+        for id in assets_of(body) {
+            labels.extend(self.state(Asset::new(id)).await?.value.as_ref().and_then(AssetLabel::of));
+        }
+        Ok(labels)
+    }
+
+    async fn check_file(&self, file: &TransactionFile) -> Result<(), Error> {
+        let chain = self.chain_id().await?;
+        if file.chain != chain {
+            return Err(Error::invalid(format_args!(
+                "the file is for chain {}, but this client is for chain {chain}",
+                file.chain
+            )));
+        }
+        file.check_signatures().map_err(Error::invalid)
+    }
+
+    /// Describes a transaction file for a signer, with the symbols, issuers and decimals that the chain has.
+    ///
+    /// # Errors
+    /// Fails if the file is for another chain or has an invalid signature, or if no node responds.
+    pub async fn review(&self, file: &TransactionFile) -> Result<Description, Error> {
+        self.check_file(file).await?;
+        Ok(file.describe(Some(&self.labels(&file.body).await?)))
+    }
+
+    /// Submits a transaction file, and returns its receipt once it has succeeded. Anyone can do this, any number of times.
+    ///
+    /// # Errors
+    /// Fails as [`Account::send`] does, and with [`ErrorKind::NeverCommitted`] if the file's nonce was used otherwise.
+    pub async fn submit(&self, file: &TransactionFile) -> Result<Receipt, Error> {
+        self.check_file(file).await?;
+        let transaction = &file.transaction().map_err(Error::invalid)?;
+        let delivery = Delivery {
+            client: self,
+            transaction,
+            account: None,
+            is_idempotent: true,
+            may_exist: false,
+            deadline: self.deadline(),
+        };
+        let outcome = match delivery.run().await {
+            // A committed transaction can be rejected the second time, for example if it replaced its own keys.
+            Err(error) if error.kind() == ErrorKind::Rejected => {
+                match self.status_at_node(self.preferred_node(), transaction, std::time::Duration::ZERO).await
+                {
+                    Ok(crate::status::Status::Committed(answer)) => Outcome::Committed(answer),
+                    _ => return Err(error),
+                }
+            }
+            outcome => outcome?,
+        };
+        match outcome {
+            Outcome::Committed(answer) => self.conclude(&file.body, *answer).await,
+            Outcome::Never(view) => {
+                Err(Error::new(ErrorKind::NeverCommitted, view.message).about(transaction))
+            }
+            Outcome::Untraceable(view) => Err(Error::outcome_unknown(transaction, true, view.message)),
+        }
+    }
+}

@@ -1,0 +1,104 @@
+//! Configures a client that runs on Tokio.
+
+use super::http::{Tls, TokioHost};
+use crate::client::{Client, Settings};
+use crate::error::Error;
+use quorate_input::FileKind;
+use quorate_types::proof::Pin;
+use std::fs::File;
+use std::path::PathBuf;
+use std::time::Duration;
+
+/// The builder of a [`Client`], from [`Client::builder`].
+#[must_use]
+pub struct ClientBuilder {
+    settings: Settings,
+    genesis_file: Option<PathBuf>,
+    tokens: Vec<Option<String>>,
+    tls: Tls,
+}
+
+impl Client {
+    /// Starts to configure a client for the nodes at these URLs, in order of preference.
+    pub fn builder(urls: impl IntoIterator<Item = impl Into<String>>) -> ClientBuilder {
+        let settings = Settings::new(urls.into_iter().map(Into::into).collect());
+        ClientBuilder {
+            tokens: vec![None; settings.urls.len()],
+            settings,
+            genesis_file: None,
+            tls: Tls::default(),
+        }
+    }
+}
+
+impl ClientBuilder {
+    /// Verifies all responses against the genesis document in this file.
+    pub fn genesis_file(self, path: impl Into<PathBuf>) -> Self {
+        Self { genesis_file: Some(path.into()), ..self }
+    }
+
+    /// Verifies all responses against the genesis document with this text.
+    pub fn genesis_json(mut self, text: impl Into<String>) -> Self {
+        self.settings.genesis = Some(text.into());
+        self
+    }
+
+    /// Rejects all blocks from before this validator set, and any other set for its epoch.
+    pub const fn trusted_checkpoint(mut self, checkpoint: Pin) -> Self {
+        self.settings.trusted_checkpoint = Some(checkpoint);
+        self
+    }
+
+    /// Sets the time for which a call tries to learn the outcome of a transaction.
+    pub const fn timeout(mut self, timeout: Duration) -> Self {
+        self.settings.timeout = timeout;
+        self
+    }
+
+    /// Sets the time limit of one request.
+    pub const fn request_timeout(mut self, timeout: Duration) -> Self {
+        self.settings.request_timeout = timeout;
+        self
+    }
+
+    /// Sets the API token for the nodes that have been added so far and have none.
+    pub fn token(mut self, token: &str) -> Self {
+        self.tokens.iter_mut().filter(|own| own.is_none()).for_each(|own| *own = Some(token.to_owned()));
+        self
+    }
+
+    /// Adds a node with an API token of its own.
+    pub fn node(mut self, url: impl Into<String>, token: Option<&str>) -> Self {
+        self.settings.urls.push(url.into());
+        self.tokens.push(token.map(str::to_owned));
+        self
+    }
+
+    /// Trusts the certificate authorities in this PEM text instead of the public ones.
+    pub fn tls_ca(mut self, pem: Vec<u8>) -> Self {
+        self.tls.authorities = Some(pem);
+        self
+    }
+
+    /// Presents the client certificate and private key in this PEM text.
+    pub fn tls_identity(mut self, pem: Vec<u8>) -> Self {
+        self.tls.identity = Some(pem);
+        self
+    }
+
+    /// Creates the client. It connects on the first request, which must run within a Tokio runtime.
+    ///
+    /// # Errors
+    /// Fails if a URL, a token, a certificate or the genesis document is invalid.
+    pub fn build(mut self) -> Result<Client, Error> {
+        if let Some(path) = &self.genesis_file {
+            let text = File::open(path).and_then(|file| FileKind::GENESIS.read_text(&file));
+            self.settings.genesis =
+                Some(text.map_err(|error| {
+                    Error::invalid(format_args!("cannot read {}: {error}", path.display()))
+                })?);
+        }
+        let host = TokioHost::new(&self.settings.urls, self.tokens, &self.tls)?;
+        Client::with_host(self.settings, host)
+    }
+}

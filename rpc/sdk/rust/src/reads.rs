@@ -1,0 +1,186 @@
+//! Reads the state and committed blocks. A verified value is derived from the proof alone.
+
+use crate::client::Client;
+use crate::error::{Error, ErrorKind};
+use crate::failover::Attempts;
+use quorate_rpc_types::block::{BlockCall, Light};
+use quorate_rpc_types::proven::Verified;
+use quorate_rpc_types::state::{StateAnswer, StateCall};
+use quorate_rpc_types::{At, SAVED_BYTES_MAX, SavedProof, Unproven};
+use quorate_types::TimestampMs;
+use quorate_types::proof::Proof;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+/// The only part of a response that a verifying client reads.
+#[derive(Deserialize)]
+struct Proven {
+    proof: Option<Box<Proof>>,
+}
+
+pub(crate) fn required(proof: Option<Box<Proof>>) -> Result<Box<Proof>, Error> {
+    proof.ok_or_else(|| Error::unverified("it contains no proof"))
+}
+
+impl Client {
+    /// Runs a state query. The value is `None` if the item does not exist.
+    ///
+    /// The response is verified if the client has a genesis document. It never reflects an older block than an earlier
+    /// response or receipt of this client, unless the query names a height.
+    ///
+    /// # Errors
+    /// Fails if no node gives a valid response. A verified query also fails, with the reason `not_provable`, before the
+    /// chain's first block.
+    pub async fn state<C: StateCall>(&self, call: C) -> Result<Verified<Option<C::Value>>, Error> {
+        let (options, mut params) = (call.options(), json!(call));
+        let mut min_height = options.min_height.unwrap_or_default();
+        if options.height == At::Latest {
+            min_height = min_height.max(self.seen_height());
+        }
+        (params["min_height"], params["prove"]) = (json!(min_height), json!(self.is_verifying()));
+        let mut attempts = Attempts::new(self);
+        loop {
+            let error = match self.state_at_node(attempts.node, &call, &params).await {
+                Ok(found) if found.height < min_height => {
+                    Error::unverified("it is older than a block that was seen before")
+                }
+                Ok(found) => return Ok(found),
+                Err(error) => error,
+            };
+            attempts.failed(error).await?;
+        }
+    }
+
+    async fn state_at_node<C: StateCall>(
+        &self,
+        node: usize,
+        call: &C,
+        params: &Value,
+    ) -> Result<Verified<Option<C::Value>>, Error> {
+        let Some(known) = self.light_client() else {
+            let found = match self.call_node::<StateAnswer<C::Value>>(node, C::METHOD, params).await {
+                Ok(StateAnswer { value, height, timestamp_ms, .. }) => {
+                    Verified { value: Some(value), height, timestamp_ms }
+                }
+                Err(error) if error.kind() == ErrorKind::NotFound => {
+                    let height =
+                        error.rpc().and_then(|rpc| Deserialize::deserialize(&rpc.data["height"]).ok());
+                    Verified {
+                        value: None,
+                        height: height.unwrap_or_default(),
+                        timestamp_ms: TimestampMs::ZERO,
+                    }
+                }
+                Err(error) => return Err(error),
+            };
+            self.note_height(found.height);
+            return Ok(found);
+        };
+        let proof = required(match self.call_node::<Proven>(node, C::METHOD, params).await {
+            Ok(answer) => answer.proof,
+            Err(error) if error.kind() == ErrorKind::NotFound => {
+                error.rpc().and_then(quorate_rpc_types::RpcError::proof)
+            }
+            Err(error) => return Err(error),
+        })?;
+        self.verify(node, &proof).await?;
+        if call.options().height == At::Latest {
+            known.check_latest(&proof.block)?;
+        }
+        let header = &proof.block.header;
+        let age = self.0.host.unix_ms().saturating_sub(header.timestamp_ms.0);
+        if let Some(max) = call.options().max_age_ms.filter(|max| age > *max) {
+            return Err(Error::unverified(format_args!(
+                "its block is {age} ms old, but max_age_ms allows only {max} ms"
+            )));
+        }
+        Ok(Verified { value: call.replay(&proof)?, height: header.height, timestamp_ms: header.timestamp_ms })
+    }
+
+    /// Reads a block, a header, a transaction or receipts. The response is verified if the client has a genesis document.
+    ///
+    /// # Errors
+    /// Fails with [`ErrorKind::NotFound`] if no node has the item, which cannot be proven.
+    pub async fn block<C: BlockCall>(&self, call: C) -> Result<Verified<C::Value>, Error> {
+        let call = call.proven();
+        let mut attempts = Attempts::new(self);
+        loop {
+            let error = match self.block_at_node(attempts.node, &call).await {
+                Ok(found) => return Ok(found),
+                Err(error) => error,
+            };
+            attempts.failed(error).await?;
+        }
+    }
+
+    /// Runs a call that has `prove` set on one node.
+    pub(crate) async fn block_at_node<C: BlockCall>(
+        &self,
+        node: usize,
+        call: &C,
+    ) -> Result<Verified<C::Value>, Error> {
+        let known = self.light_client().filter(|_| call.wants_latest());
+        let proof = self.verified_proof(node, call).await?;
+        known.map_or(Ok(()), |known| known.check_latest(&proof.block))?;
+        let header = &proof.block.header;
+        Ok(Verified { value: call.replay(&proof)?, height: header.height, timestamp_ms: header.timestamp_ms })
+    }
+
+    /// Returns the verified proof in one node's response. The caller must check what it is a proof of.
+    pub(crate) async fn verified_proof<C: BlockCall>(
+        &self,
+        node: usize,
+        call: &C,
+    ) -> Result<Box<Proof>, Error> {
+        let proof = required(self.call_node::<Proven>(node, C::METHOD, &json!(call)).await?.proof)?;
+        self.verify(node, &proof).await?;
+        Ok(proof)
+    }
+
+    /// Calls a method with a proof, and collects everything that `quorate proof verify` needs to check it offline.
+    ///
+    /// For a receipt, use the method `tx` with the parameter `id`. The proof is verified if the client has a genesis
+    /// document.
+    ///
+    /// # Errors
+    /// Fails if no node gives a valid response.
+    pub async fn proof(&self, method: &str, mut params: Value) -> Result<SavedProof, Error> {
+        params
+            .as_object_mut()
+            .ok_or_else(|| Error::invalid("the parameters must be an object"))?
+            .insert("prove".into(), true.into());
+        let mut attempts = Attempts::new(self);
+        loop {
+            let error = match self.proof_at_node(attempts.node, method, &params).await {
+                Ok(saved) => return Ok(saved),
+                Err(error) => error,
+            };
+            attempts.failed(error).await?;
+        }
+    }
+
+    async fn proof_at_node(&self, node: usize, method: &str, params: &Value) -> Result<SavedProof, Error> {
+        let answer = match self.call_node::<Value>(node, method, params).await {
+            Ok(result) => Ok(result),
+            Err(error) => Err(error.rpc().filter(|rpc| rpc.proof().is_some()).cloned().ok_or(error)?),
+        };
+        let (mut saved, mut bytes) = (SavedProof::new(method, params.clone(), answer), 0);
+        while let Some(from) = saved.lacks_end_of() {
+            let page: <Light as quorate_rpc_types::Call>::Answer =
+                self.call_node(node, "light", &json!(Light { from })).await?;
+            bytes += json!(page.ends).to_string().len();
+            if page.ends.is_empty() || bytes > SAVED_BYTES_MAX {
+                return Err(Error::unverified(
+                    "the validator set changes that it needs are missing or too large",
+                ));
+            }
+            saved.add_ends(page.ends);
+        }
+        match self.light_client().map(|light| saved.verify(quorate_types::proof::LightClient::clone(&light)))
+        {
+            Some(Err(Unproven::Proof(error))) => Err(error.into()),
+            Some(Err(error)) => Err(Error::unverified(error)),
+            _ => Ok(saved),
+        }
+    }
+}

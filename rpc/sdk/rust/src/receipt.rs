@@ -1,0 +1,26 @@
+//! The receipt that a successful call to send a transaction returns.
+
+use quorate_rpc_types::block::{CommittedView, TransactionAnswer, TransactionView};
+use quorate_types::TimestampMs;
+use serde::Serialize;
+
+/// A committed transaction with its outcome.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Receipt {
+    /// The transaction's id, position and outcome.
+    #[serde(flatten)]
+    pub committed: CommittedView,
+    /// The timestamp of the block, in Unix milliseconds.
+    pub timestamp_ms: TimestampMs,
+    /// The transaction as it was committed, including the steps that the SDK has added.
+    pub transaction: TransactionView,
+    /// Whether an earlier call with the same idempotency key had already made the payment.
+    pub repeated: bool,
+}
+
+impl From<TransactionAnswer> for Receipt {
+    fn from(TransactionAnswer { committed, timestamp_ms, transaction }: TransactionAnswer) -> Self {
+        Self { committed, timestamp_ms, transaction, repeated: false }
+    }
+}

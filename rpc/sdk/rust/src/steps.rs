@@ -1,0 +1,144 @@
+//! A builder for the step of each instruction. A step acts for the transaction's sender, unless you pass it to [`by`].
+//!
+//! The builders that take text or bytes fail if these exceed the instruction's limit. For the three governance
+//! instructions, convert an [`Instruction`] with `into()`.
+
+#![allow(clippy::missing_errors_doc, reason = "the module's documentation states the errors")]
+
+use crate::amount::{Asset, AssetAmount};
+use crate::error::Error;
+use quorate_types::codec::{Bytes, List, Text};
+use quorate_types::state::{AccountKey, AccountStatus, AssetRules, Roles};
+use quorate_types::{AccountId, Amount, Digest, Height, Instruction, OrganisationId, Step};
+
+fn bytes<const MAX: usize>(name: &str, value: impl AsRef<[u8]>) -> Result<Bytes<MAX>, Error> {
+    Bytes::new(value.as_ref().to_vec())
+        .map_err(|error| Error::invalid(format_args!("invalid {name}: {error}")))
+}
+
+/// Makes a step act for another account, which must then sign the transaction too.
+#[must_use]
+pub fn by(actor: AccountId, step: Step) -> Step {
+    step.instruction.by(actor)
+}
+
+/// Transfers an amount to an account, with a public memo that may be empty.
+pub fn transfer(to: AccountId, amount: &AssetAmount, memo: &str) -> Result<Step, Error> {
+    Ok(Instruction::Transfer { to, asset: amount.asset.id, amount: amount.units, memo: bytes("memo", memo)? }
+        .into())
+}
+
+/// Creates an asset. The supplies count its smallest unit.
+pub fn create_asset(
+    symbol: &str,
+    decimals: u8,
+    rules: AssetRules,
+    supply: Amount,
+    supply_max: Option<Amount>,
+) -> Result<Step, Error> {
+    Ok(Instruction::CreateAsset { symbol: Text::new(symbol)?, decimals, rules, supply_max, supply }.into())
+}
+
+/// Mints an amount for an account.
+#[must_use]
+pub fn mint(to: AccountId, amount: &AssetAmount) -> Step {
+    Instruction::Mint { asset: amount.asset.id, to, amount: amount.units }.into()
+}
+
+/// Burns an amount of the actor's balance.
+#[must_use]
+pub fn burn(amount: &AssetAmount) -> Step {
+    Instruction::Burn { asset: amount.asset.id, amount: amount.units }.into()
+}
+
+/// Freezes or unfreezes one holder of an asset.
+#[must_use]
+pub fn freeze_holder(asset: &Asset, holder: AccountId, frozen: bool) -> Step {
+    Instruction::FreezeHolder { asset: asset.id, holder, frozen }.into()
+}
+
+/// Creates an organisation.
+pub fn register_organisation(organisation: OrganisationId, name: &str) -> Result<Step, Error> {
+    Ok(Instruction::RegisterOrganisation { organisation, name: Text::new(name)? }.into())
+}
+
+/// Freezes, unfreezes, closes or reopens an organisation.
+#[must_use]
+pub fn set_organisation_status(organisation: OrganisationId, status: AccountStatus) -> Step {
+    Instruction::SetOrganisationStatus { organisation, status }.into()
+}
+
+/// Creates an account.
+#[must_use]
+pub fn register_account(account: AccountId, organisation: Option<OrganisationId>, roles: Roles) -> Step {
+    Instruction::RegisterAccount { account, organisation, roles }.into()
+}
+
+/// Replaces an account's keys, which can be in any order, and its threshold.
+pub fn set_account_keys(
+    account: AccountId,
+    mut keys: Vec<AccountKey>,
+    threshold: u16,
+) -> Result<Step, Error> {
+    keys.sort_unstable_by_key(|key| key.key);
+    Ok(Instruction::SetAccountKeys { account, keys: List::new(keys)?, threshold }.into())
+}
+
+/// Replaces an account's roles.
+#[must_use]
+pub fn set_account_roles(account: AccountId, roles: Roles) -> Step {
+    Instruction::SetAccountRoles { account, roles }.into()
+}
+
+/// Freezes, unfreezes or closes an account.
+#[must_use]
+pub fn set_account_status(account: AccountId, status: AccountStatus) -> Step {
+    Instruction::SetAccountStatus { account, status }.into()
+}
+
+/// Permanently assigns an account to an organisation.
+#[must_use]
+pub fn set_account_organisation(account: AccountId, organisation: OrganisationId) -> Step {
+    Instruction::SetAccountOrganisation { account, organisation }.into()
+}
+
+/// Writes a data entry.
+pub fn put_data(namespace: AccountId, key: impl AsRef<[u8]>, value: impl AsRef<[u8]>) -> Result<Step, Error> {
+    Ok(Instruction::PutData { namespace, key: bytes("key", key)?, value: bytes("value", value)? }.into())
+}
+
+/// Deletes a data entry.
+pub fn delete_data(namespace: AccountId, key: impl AsRef<[u8]>) -> Result<Step, Error> {
+    Ok(Instruction::DeleteData { namespace, key: bytes("key", key)? }.into())
+}
+
+/// Transfers a data entry to a new owner.
+pub fn transfer_data(namespace: AccountId, key: impl AsRef<[u8]>, to: AccountId) -> Result<Step, Error> {
+    Ok(Instruction::TransferData { namespace, key: bytes("key", key)?, to }.into())
+}
+
+/// Records the hash and the size in bytes of a document.
+pub fn anchor_document(digest: Digest, size: u64, metadata: impl AsRef<[u8]>) -> Result<Step, Error> {
+    Ok(Instruction::AnchorDocument { digest, size, metadata: bytes("metadata", metadata)? }.into())
+}
+
+/// Fails the transaction unless an account holds at least the given amount.
+#[must_use]
+pub fn require_balance(account: AccountId, at_least: &AssetAmount) -> Step {
+    Instruction::RequireBalance { account, asset: at_least.asset.id, at_least: at_least.units }.into()
+}
+
+/// Fails the transaction unless a data entry's value has the given BLAKE3 hash or, with `None`, the entry is absent.
+pub fn require_data(
+    namespace: AccountId,
+    key: impl AsRef<[u8]>,
+    digest: Option<Digest>,
+) -> Result<Step, Error> {
+    Ok(Instruction::RequireData { namespace, key: bytes("key", key)?, digest }.into())
+}
+
+/// Fails the transaction unless its block is below the given height.
+#[must_use]
+pub fn require_height_below(height: Height) -> Step {
+    Instruction::RequireHeightBelow { height }.into()
+}

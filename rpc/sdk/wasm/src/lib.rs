@@ -1,0 +1,26 @@
+//! The Rust SDK as a WebAssembly module, which is the core of the TypeScript and Python SDKs.
+//!
+//! The module imports nothing and does no I/O. The host language starts a *task* for each call. The task runs until it needs
+//! an HTTP request, a pause or a signature, and returns that *effect*. The host performs it and resumes the task with the
+//! result. A blocking, a threaded and an async host can therefore all use the same code.
+//!
+//! # Frames
+//!
+//! Each exchange passes one frame in and one out. A frame is a line of JSON, optionally followed by an HTTP body.
+//!
+//! An input frame has `task`, a number that the host chooses, and the host's clocks `elapsed_ms` and `unix_ms`. It also has
+//! one of these:
+//!
+//! - `operation`, `arguments` and a fresh `random` text start a task. `offline.rs` and `online.rs` list the operations.
+//! - `result` resumes a task. It is `{"status": N}`, `{"signatures": [...]}`, `{"failure": TEXT}` or `{}` after a pause.
+//! - Neither of them cancels the task.
+//!
+//! An output frame has one of the fields `done`, `error`, `http`, `sleep_ms` and `sign`.
+
+#[cfg(target_arch = "wasm32")]
+mod exports;
+mod offline;
+mod online;
+mod tasks;
+
+pub use tasks::exchange;

@@ -1,0 +1,177 @@
+//! The operations that use nodes or signers. Each instance of the module has one client, which `connect` creates.
+
+use crate::offline::{checkpoint, file_json, steps, transaction_file};
+use crate::tasks::{EffectHost, EffectSigner, Outcome, argument, bytes, error_json, text_file};
+use quorate_sdk::api::block::{
+    Block, BlockAnswer, BlockByHash, BlockCall, BlockResults, Commit, CommitView, HeaderAt, SentTx,
+    TransactionAnswer, Tx,
+};
+use quorate_sdk::api::folder::FileAt;
+use quorate_sdk::api::state::{self, StateCall};
+use quorate_sdk::api::status::{PaymentStatus, SignedTxStatus, TxStatus};
+use quorate_sdk::api::{At, Call};
+use quorate_sdk::types::{PublicKey, Transaction};
+use quorate_sdk::{Account, Asset, Client, Error, ErrorKind, Host, SendOptions, Settings, Signer, sign_file};
+use serde_json::{Value, json};
+use std::cell::RefCell;
+use std::sync::Arc;
+use std::time::Duration;
+
+thread_local!(static CLIENT: RefCell<Option<Client>> = const { RefCell::new(None) });
+
+pub(crate) async fn run(operation: &str, arguments: &Value) -> Outcome {
+    if operation == "connect" {
+        return connect(arguments);
+    }
+    if operation == "sign_transaction_file" {
+        let mut file = transaction_file(arguments)?;
+        sign_file(&mut file, &EffectSigner(argument(arguments, "signer")?)).await?;
+        return Ok(file_json(&file));
+    }
+    let client =
+        &CLIENT.with_borrow(Clone::clone).ok_or_else(|| Error::invalid("this instance has no client"))?;
+    let text = |name| argument::<String>(arguments, name);
+    Ok(match operation {
+        "chain_id" => json!(client.chain_id().await?),
+        "call" => call(client, &text("method")?, arguments).await?,
+        "proof" => json!(format!(
+            "{:#}\n",
+            json!(client.proof(&text("method")?, arguments["params"].clone()).await?)
+        )),
+        "asset" => json!(client.asset(&text("symbol")?, argument(arguments, "issuer")?).await?),
+        "asset_by_id" => json!(client.asset_by_id(argument(arguments, "id")?).await?),
+        "balance" => json!(
+            client
+                .balance(argument(arguments, "address")?, &argument::<Asset>(arguments, "asset")?)
+                .await?
+                .units
+        ),
+        "poll_events" => json!(client.poll_events(&text("query")?, argument(arguments, "since")?).await?),
+        "review" => json!(client.review(&transaction_file(arguments)?).await?),
+        "submit" => json!(client.submit(&transaction_file(arguments)?).await?),
+        "send" => json!(account(client, arguments)?.send(steps(arguments)?, options(arguments)?).await?),
+        "prepare" => {
+            file_json(&account(client, arguments)?.prepare(steps(arguments)?, options(arguments)?).await?)
+        }
+        "skip_nonce" => json!(account(client, arguments)?.skip_nonce(argument(arguments, "nonce")?).await?),
+        "send_many" => {
+            let each = arguments["transactions"].as_array().into_iter().flatten();
+            let transactions =
+                each.map(|one| Ok((steps(one)?, options(one)?))).collect::<Result<_, Error>>()?;
+            let results = account(client, arguments)?.send_many(transactions).await?;
+            results
+                .into_iter()
+                .map(|result| {
+                    result
+                        .map_or_else(|error| json!({ "error": error_json(&error) }), |receipt| json!(receipt))
+                })
+                .collect()
+        }
+        _ => return Err(Error::invalid(format_args!("there is no operation {operation:?}"))),
+    })
+}
+
+fn connect(arguments: &Value) -> Outcome {
+    let mut settings = Settings::new(argument(arguments, "urls")?);
+    settings.genesis =
+        (!arguments["genesis"].is_null()).then(|| text_file(arguments, "genesis")).transpose()?;
+    settings.trusted_checkpoint = checkpoint(arguments)?;
+    for (name, setting) in
+        [("timeout_ms", &mut settings.timeout), ("request_timeout_ms", &mut settings.request_timeout)]
+    {
+        *setting = argument::<Option<u64>>(arguments, name)?.map_or(*setting, Duration::from_millis);
+    }
+    CLIENT.set(Some(Client::with_host(settings, EffectHost)?));
+    Ok(Value::Null)
+}
+
+fn signers(arguments: &Value, name: &str) -> Result<Vec<Arc<dyn Signer>>, Error> {
+    let keys = argument::<Option<Vec<PublicKey>>>(arguments, name)?.unwrap_or_default();
+    Ok(keys.into_iter().map(|key| Arc::new(EffectSigner(key)) as Arc<dyn Signer>).collect())
+}
+
+fn account(client: &Client, arguments: &Value) -> Result<Account, Error> {
+    Ok(client.account_at(argument(arguments, "address")?, signers(arguments, "signers")?))
+}
+
+fn options(arguments: &Value) -> Result<SendOptions, Error> {
+    let mut options = SendOptions::default();
+    options.idempotency_key = argument(arguments, "idempotency_key")?;
+    options.valid_until = argument(arguments, "valid_until")?;
+    options.sponsor = argument(arguments, "sponsor")?;
+    options.co_signers = signers(arguments, "co_signers")?;
+    Ok(options)
+}
+
+/// Calls an API method, and verifies the response if the method has proofs. The result has the form of the API's response.
+async fn call(client: &Client, method: &str, arguments: &Value) -> Outcome {
+    let params = &arguments["params"];
+    match method {
+        state::Account::METHOD => state::<state::Account>(client, arguments).await,
+        state::Asset::METHOD => state::<state::Asset>(client, arguments).await,
+        state::ConsensusParams::METHOD => state::<state::ConsensusParams>(client, arguments).await,
+        state::Data::METHOD => state::<state::Data>(client, arguments).await,
+        state::DataMany::METHOD => state::<state::DataMany>(client, arguments).await,
+        state::Document::METHOD => state::<state::Document>(client, arguments).await,
+        state::Organisation::METHOD => state::<state::Organisation>(client, arguments).await,
+        state::QueryState::METHOD => state::<state::QueryState>(client, arguments).await,
+        state::Rules::METHOD => state::<state::Rules>(client, arguments).await,
+        state::SeatOf::METHOD => state::<state::SeatOf>(client, arguments).await,
+        state::Validators::METHOD => state::<state::Validators>(client, arguments).await,
+        FileAt::METHOD => state::<FileAt>(client, arguments).await,
+        Block::METHOD => block::<Block>(client, arguments).await,
+        BlockByHash::METHOD => block::<BlockByHash>(client, arguments).await,
+        BlockResults::METHOD => block::<BlockResults>(client, arguments).await,
+        HeaderAt::METHOD => block::<HeaderAt>(client, arguments).await,
+        Tx::METHOD => block::<Tx>(client, arguments).await,
+        Commit::METHOD => {
+            let height: At = argument::<Commit>(arguments, "params")?.height;
+            let saved = client.proof(HeaderAt::METHOD, json!({ "height": height })).await?;
+            Ok(json!(CommitView::from(saved.proof().map_err(Error::invalid)?.block)))
+        }
+        SentTx::METHOD => sent(client, argument(arguments, "params")?).await,
+        TxStatus::METHOD => Ok(json!(client.status(argument(params, "id")?).await?)),
+        SignedTxStatus::METHOD => {
+            Ok(json!(client.status_of(&Transaction::from_bytes(&bytes(params, "tx")?)?).await?))
+        }
+        PaymentStatus::METHOD => Ok(json!(
+            client
+                .payment_status(argument(params, "address")?, &argument(params, "idempotency_key")?)
+                .await?
+        )),
+        // These would report a lost response as an error after which nothing has happened.
+        "broadcast_tx_async" | "broadcast_tx_sync" | "broadcast_tx_commit" => {
+            Err(Error::invalid("use send or submit to submit a transaction"))
+        }
+        _ => client.ask_json(method, params).await,
+    }
+}
+
+async fn state<C: StateCall>(client: &Client, arguments: &Value) -> Outcome {
+    let call: C = argument(arguments, "params")?;
+    let name = call.name();
+    let found = client.state(call).await?;
+    let value = found.value.ok_or_else(|| {
+        Error::new(ErrorKind::NotFound, format_args!("there is no {name} at height {}", found.height))
+    })?;
+    let mut answer = json!(value);
+    (answer["height"], answer["timestamp_ms"]) = (json!(found.height), json!(found.timestamp_ms));
+    answer["age_ms"] = json!(EffectHost.unix_ms().saturating_sub(found.timestamp_ms.0));
+    Ok(answer)
+}
+
+async fn block<C: BlockCall>(client: &Client, arguments: &Value) -> Outcome {
+    Ok(json!(client.block(argument::<C>(arguments, "params")?).await?.value))
+}
+
+async fn sent(client: &Client, call: SentTx) -> Outcome {
+    let claimed: BlockAnswer<TransactionAnswer> = client.ask(&call).await?;
+    let found = client.block(Tx { id: claimed.value.committed.id, prove: true }).await?.value;
+    if (found.transaction.account, found.transaction.nonce) != (call.address, call.nonce) {
+        return Err(Error::new(
+            ErrorKind::Unverified,
+            "the node returned a transaction with another sender or nonce",
+        ));
+    }
+    Ok(json!(found))
+}

@@ -1,0 +1,207 @@
+//! Runs the SDK's futures step by step, and turns their I/O into effects for the host.
+
+use quorate_sdk::types::{PublicKey, Signature};
+use quorate_sdk::{BoxFuture, Error, ErrorKind, Host, Request, Response, Signer};
+use serde::Deserialize;
+use serde_json::{Value, json};
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
+use std::future::poll_fn;
+use std::pin::Pin;
+use std::task::{Context, Poll, Waker};
+use std::time::Duration;
+
+/// The result of an operation.
+pub(crate) type Outcome = Result<Value, Error>;
+
+type Task = Pin<Box<dyn Future<Output = Outcome>>>;
+
+#[derive(Deserialize)]
+struct Input {
+    task: u64,
+    elapsed_ms: u64,
+    unix_ms: u64,
+    operation: Option<String>,
+    #[serde(default)]
+    arguments: Value,
+    #[serde(default)]
+    random: String,
+    result: Option<EffectResult>,
+}
+
+#[derive(Deserialize)]
+struct EffectResult {
+    #[serde(default)]
+    status: u16,
+    #[serde(default)]
+    signatures: Vec<String>,
+    failure: Option<String>,
+    #[serde(skip)]
+    body: Vec<u8>,
+}
+
+thread_local! {
+    static TASKS: RefCell<BTreeMap<u64, Task>> = const { RefCell::new(BTreeMap::new()) };
+    /// The frame of the effect that the running task has requested.
+    static EFFECT: Cell<Vec<u8>> = const { Cell::new(Vec::new()) };
+    /// The result with which the running task is resumed.
+    static RESULT: Cell<Option<EffectResult>> = const { Cell::new(None) };
+    /// The host's monotonic clock and wall clock, in milliseconds.
+    static CLOCKS: Cell<(u64, u64)> = const { Cell::new((0, 0)) };
+    /// Each new task mixes in the host's randomness, so that forked processes do not continue alike.
+    static RANDOM: Cell<[u8; 32]> = const { Cell::new([0; 32]) };
+}
+
+/// Processes one input frame, and returns the output frame. See the [crate documentation](crate).
+#[must_use]
+pub fn exchange(frame: &[u8]) -> Vec<u8> {
+    let (header, body) = frame.split_at(frame.iter().position(|byte| *byte == b'\n').unwrap_or(frame.len()));
+    let input: Input = match serde_json::from_slice(header) {
+        Ok(input) => input,
+        Err(error) => {
+            return finished(Err(Error::invalid(format_args!(
+                "an argument is not valid text or JSON: {error}"
+            ))));
+        }
+    };
+    CLOCKS.set((input.elapsed_ms, input.unix_ms));
+    let mut task =
+        match (input.operation, TASKS.with_borrow_mut(|tasks| tasks.remove(&input.task)), input.result) {
+            (Some(operation), ..) => {
+                RANDOM.set(*blake3::keyed_hash(&RANDOM.get(), input.random.as_bytes()).as_bytes());
+                Box::pin(run(operation, input.arguments))
+            }
+            (None, Some(task), Some(result)) => {
+                RESULT.set(Some(EffectResult { body: body.get(1..).unwrap_or_default().to_vec(), ..result }));
+                task
+            }
+            _ => return finished(Ok(Value::Null)),
+        };
+    match task.as_mut().poll(&mut Context::from_waker(Waker::noop())) {
+        Poll::Ready(outcome) => finished(outcome),
+        Poll::Pending => {
+            TASKS.with_borrow_mut(|tasks| tasks.insert(input.task, task));
+            EFFECT.take()
+        }
+    }
+}
+
+async fn run(operation: String, arguments: Value) -> Outcome {
+    match crate::offline::run(&operation, &arguments) {
+        Some(outcome) => outcome,
+        None => crate::online::run(&operation, &arguments).await,
+    }
+}
+
+fn finished(outcome: Outcome) -> Vec<u8> {
+    let (name, value) = outcome.map_or_else(|error| ("error", error_json(&error)), |value| ("done", value));
+    format!("{{\"{name}\":{value}}}").into_bytes()
+}
+
+pub(crate) fn error_json(error: &Error) -> Value {
+    let transaction = error
+        .transaction()
+        .map(|one| json!({ "id": one.id(), "nonce": one.body().nonce, "tx": hex::encode(one.bytes()) }));
+    json!({
+        "kind": error.kind(),
+        "message": error.to_string(),
+        "retry_safe": error.is_retry_safe(),
+        "temporary": error.is_temporary(),
+        "retry_after_ms": error.retry_after().map(millis),
+        "reason": error.reason(),
+        "data": error.rpc().map(|rpc| &rpc.data),
+        "transaction": transaction,
+        "receipt": error.receipt(),
+    })
+}
+
+fn millis(time: Duration) -> u64 {
+    u64::try_from(time.as_millis()).unwrap_or(u64::MAX)
+}
+
+/// Hands an effect to the host, and completes when the host resumes the task.
+async fn perform(header: Value, body: Vec<u8>) -> EffectResult {
+    EFFECT.set([header.to_string().as_bytes(), b"\n", &body].concat());
+    poll_fn(|_| RESULT.take().map_or(Poll::Pending, Poll::Ready)).await
+}
+
+/// The [`Host`] whose I/O the host language performs.
+pub(crate) struct EffectHost;
+
+impl Host for EffectHost {
+    fn request(&self, request: Request) -> BoxFuture<'_, Result<Response, String>> {
+        Box::pin(async move {
+            let Request { node, path, content_type, body, timeout, .. } = request;
+            let http = json!({ "node": node, "path": path, "content_type": content_type, "timeout_ms": millis(timeout) });
+            let result = perform(json!({ "http": http }), body).await;
+            result.failure.map_or_else(|| Ok(Response::new(result.status, result.body)), Err)
+        })
+    }
+
+    fn sleep(&self, time: Duration) -> BoxFuture<'_, ()> {
+        Box::pin(async move { drop(perform(json!({ "sleep_ms": millis(time) }), Vec::new()).await) })
+    }
+
+    fn elapsed(&self) -> Duration {
+        Duration::from_millis(CLOCKS.get().0)
+    }
+
+    fn unix_ms(&self) -> u64 {
+        CLOCKS.get().1
+    }
+
+    fn random(&self) -> u64 {
+        RANDOM.set(*blake3::hash(&RANDOM.get()).as_bytes());
+        RANDOM.get().first_chunk().copied().map_or(0, u64::from_le_bytes)
+    }
+}
+
+/// A signer of the host language, which the host finds by its public key.
+pub(crate) struct EffectSigner(pub(crate) PublicKey);
+
+impl Signer for EffectSigner {
+    fn public_key(&self) -> PublicKey {
+        self.0
+    }
+
+    fn sign(&self, messages: Vec<Vec<u8>>) -> BoxFuture<'_, Result<Vec<Signature>, Error>> {
+        Box::pin(async move {
+            let messages: Vec<_> = messages.iter().map(hex::encode).collect();
+            let result =
+                perform(json!({ "sign": { "key": self.0, "messages": messages } }), Vec::new()).await;
+            let failed = |cause: &str| {
+                Error::new(
+                    ErrorKind::Signer,
+                    format_args!("the signer of the key {} failed: {cause}", self.0),
+                )
+            };
+            if let Some(cause) = &result.failure {
+                return Err(failed(cause));
+            }
+            let decode = |digits: &String| {
+                hex::decode_to_array(digits)
+                    .map(Signature)
+                    .map_err(|_| failed("a signature must have 64 bytes"))
+            };
+            result.signatures.iter().map(decode).collect()
+        })
+    }
+}
+
+/// Reads one argument of an operation. A missing one is read as `null`.
+pub(crate) fn argument<T: serde::de::DeserializeOwned>(arguments: &Value, name: &str) -> Result<T, Error> {
+    T::deserialize(quorate_sdk::api::json::reader(&arguments[name]))
+        .map_err(|error| Error::invalid(format_args!("invalid {name}: {error}")))
+}
+
+/// Reads an argument that holds bytes in hexadecimal.
+pub(crate) fn bytes(arguments: &Value, name: &str) -> Result<Vec<u8>, Error> {
+    hex::decode(argument::<String>(arguments, name)?)
+        .map_err(|error| Error::invalid(format_args!("invalid {name}: {error}")))
+}
+
+/// Reads an argument that holds the bytes of a text file in hexadecimal, in any encoding that the command line accepts.
+pub(crate) fn text_file(arguments: &Value, name: &str) -> Result<String, Error> {
+    quorate_sdk::types::text::read(bytes(arguments, name)?)
+        .map_err(|error| Error::invalid(format_args!("invalid {name}: {error}")))
+}
