@@ -29,6 +29,9 @@ pub(crate) enum CliError {
     /// Genesis document, key file or vote record.
     #[error(transparent)]
     Genesis(#[from] GenesisError),
+    /// An account key could not be read or used.
+    #[error(transparent)]
+    Key(#[from] quorate_keys::KeyError),
     /// A node's answer, or none.
     #[error(transparent)]
     Client(#[from] ClientError),
@@ -51,12 +54,14 @@ pub(crate) enum CliError {
     },
     /// A transaction was sent, and nobody could say what became of it.
     #[error(
-        "cannot tell whether transaction {id} was committed: {source}. Before you send it again, check \
-         with: quorate query tx {id}"
+        "cannot tell whether transaction {id} with nonce {nonce} will be committed: {source}. Repeating the command can \
+         pay twice, unless it has an --idempotency-key. To see what became of it, run: quorate tx status {id}"
     )]
     Unknown {
         /// Which.
         id: TransactionId,
+        /// The transaction's nonce.
+        nonce: quorate_types::Nonce,
         /// What happened.
         source: Box<ClientError>,
     },
@@ -83,6 +88,9 @@ pub(crate) enum CliError {
     /// The node's configuration is invalid or could not be read.
     #[error(transparent)]
     Config(#[from] ConfigError),
+    /// The log could not be set up.
+    #[error(transparent)]
+    Log(#[from] quorate_logging::LogError),
     /// A signer failed.
     #[error(transparent)]
     Signer(#[from] SignerError),

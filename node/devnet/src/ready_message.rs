@@ -24,7 +24,11 @@ pub(crate) fn ready(manifest: &Manifest, folder: &Folder) -> String {
         lines.push(format!("rpc        {}  ({})", seat.rpc, seat.name));
     }
     for account in &manifest.accounts {
-        lines.push(format!("account    {}  ({}, given {BALANCE} at genesis)", account.address, account.name));
+        lines.push(format!(
+            "account    {}  ({}, given {BALANCE} at genesis)",
+            account.address.bech32m(),
+            account.name
+        ));
     }
     if let Some(command) = transfer(manifest, folder) {
         let hint = "To send a first payment, run this command in another terminal:".to_owned();
@@ -46,7 +50,7 @@ fn transfer(manifest: &Manifest, folder: &Folder) -> Option<String> {
         "{} tx transfer --key {} --to {} --amount 5 --rpc {rpc} --wait",
         program(),
         quoted(&key),
-        to.address
+        to.address.bech32m()
     ))
 }
 

@@ -6,9 +6,10 @@ use super::node_address::NodeAddress;
 use super::trust::Trust;
 use crate::error::CliError;
 use quorate_ledger::NATIVE_SYMBOL;
+use quorate_rpc_client::types::description::{AssetLabel, assets_of};
 use quorate_rpc_client::types::state::{Account, AccountView, Asset, StateCall};
 use quorate_rpc_client::{Client, VerifyingClient};
-use quorate_types::{AccountId, Amount, AssetId, ChainId};
+use quorate_types::{AccountId, Amount, AssetId, ChainId, TransactionBody};
 use serde_json::{Map, Value};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -63,6 +64,10 @@ impl Unit {
     }
 }
 
+/// The fields of instructions, events and responses that hold an account's address.
+const ADDRESS_FIELDS: [&str; 9] =
+    ["account", "actor", "from", "holder", "issuer", "namespace", "owner", "sponsor", "to"];
+
 /// Who says what assets are.
 enum Source {
     /// Nobody is there to ask.
@@ -74,7 +79,7 @@ enum Source {
 /// The units of assets.
 pub(crate) struct Units {
     source: Source,
-    known: RefCell<BTreeMap<AssetId, Option<Unit>>>,
+    known: RefCell<BTreeMap<AssetId, Option<AssetLabel>>>,
 }
 
 impl Units {
@@ -117,32 +122,57 @@ impl Units {
         if asset == AssetId::NATIVE {
             return Ok(Some(Unit::native()));
         }
+        Ok(self
+            .label(asset)?
+            .map(|label| Unit { symbol: label.symbol.to_string(), decimals: label.decimals }))
+    }
+
+    fn label(&self, asset: AssetId) -> Result<Option<AssetLabel>, CliError> {
+        if asset == AssetId::NATIVE {
+            return Ok(None);
+        }
         if let Some(known) = self.known.borrow().get(&asset) {
             return Ok(known.clone());
         }
-        let unit = self
-            .ask(Asset::new(asset))?
-            .map(|asset| Unit { symbol: asset.symbol.to_string(), decimals: asset.decimals });
-        self.known.borrow_mut().insert(asset, unit.clone());
-        Ok(unit)
+        let label = self.ask(Asset::new(asset))?.as_ref().and_then(AssetLabel::of);
+        self.known.borrow_mut().insert(asset, label.clone());
+        Ok(label)
+    }
+
+    /// Returns the labels of the existing issued assets that a transaction names.
+    pub(crate) fn labels(&self, body: &TransactionBody) -> Result<Vec<AssetLabel>, CliError> {
+        assets_of(body).into_iter().filter_map(|asset| self.label(asset).transpose()).collect()
+    }
+
+    /// Returns the words that follow a symbol, because different issuers can use the same one.
+    fn issued_by(&self, asset: AssetId) -> String {
+        self.label(asset)
+            .ok()
+            .flatten()
+            .map_or_else(String::new, |label| format!(" issued by {}", label.issuer.bech32m()))
     }
 
     /// An amount in words. What cannot be looked up is counted in its smallest units, and said to be.
     pub(crate) fn words(&self, asset: AssetId, amount: Amount) -> String {
         match self.unit(asset) {
-            Ok(Some(unit)) => unit.count(amount),
+            Ok(Some(unit)) => unit.count(amount) + &self.issued_by(asset),
             _ => format!("{amount} units"),
         }
     }
 
-    /// The same, with the smallest units that are signed and the asset's id.
+    /// Formats an amount as [`Self::words`] does, and adds the smallest units that are signed and the asset's id.
     pub(crate) fn exactly(&self, asset: AssetId, amount: Amount) -> String {
-        let of = if asset == AssetId::NATIVE { String::new() } else { format!(" of the asset {asset}") };
         match self.unit(asset) {
-            Ok(Some(unit)) if unit.decimals > 0 => format!("{} ({amount} units{of})", unit.count(amount)),
             Ok(Some(unit)) if asset == AssetId::NATIVE => unit.count(amount),
-            Ok(Some(unit)) => format!("{} (the asset {asset})", unit.count(amount)),
-            _ => format!("{amount} units{of}"),
+            Ok(Some(unit)) if unit.decimals > 0 => {
+                format!(
+                    "{} ({amount} units of the asset {asset}){}",
+                    unit.count(amount),
+                    self.issued_by(asset)
+                )
+            }
+            Ok(Some(unit)) => format!("{} (the asset {asset}){}", unit.count(amount), self.issued_by(asset)),
+            _ => format!("{amount} units of the asset {asset}"),
         }
     }
 
@@ -165,6 +195,9 @@ impl Units {
                             Some(self.words(asset, amount))
                         }
                         ("supply" | "supply_max", Some(amount), _, Some(unit)) => Some(unit.count(amount)),
+                        _ if ADDRESS_FIELDS.contains(&name.as_str()) => {
+                            value.as_str().and_then(|text| text.parse().ok()).map(AccountId::bech32m)
+                        }
                         _ => None,
                     };
                     (name.clone(), word.map_or_else(|| self.in_words(value), Value::String))
@@ -199,7 +232,8 @@ impl Units {
                  asset with --asset ID"
             ))),
             _ => {
-                let ids: Vec<_> = found.iter().map(AssetId::to_string).collect();
+                let ids: Vec<_> =
+                    found.iter().map(|asset| format!("{asset}{}", self.issued_by(*asset))).collect();
                 Err(CliError::Usage(format!(
                     "the account holds several assets with the symbol {symbol:?}. Choose one with --asset {}",
                     ids.join(" or ")
@@ -228,7 +262,11 @@ impl FromStr for AmountArg {
         let like = "expected an amount such as \"5.25 EUR\", with a decimal point and no thousands \
                     separators, or a whole number of the asset's smallest units";
         let is_number = number.split('.').count() <= 2 && number.split('.').all(|part| !part.is_empty());
-        if !is_number || symbol.starts_with([',', '\'', '_', '+', '-', '.']) {
+        // A symbol may start with a digit, as 1INCH does. In `1 000 EUR`, the digits belong to the number.
+        let first_word = symbol.split_whitespace().next().unwrap_or_default();
+        let is_grouped =
+            first_word.starts_with(|c: char| c.is_ascii_digit()) && !first_word.contains(char::is_alphabetic);
+        if !is_number || is_grouped || symbol.starts_with([',', '\'', '_', '+', '-', '.']) {
             return Err(like.to_owned());
         }
         match (symbol, number.parse()) {
@@ -317,9 +355,20 @@ mod tests {
         ] {
             assert_eq!(text.parse::<AmountArg>(), read, "{text}");
         }
-        for bad in
-            ["", "EUR", "5,25", "5,25 EUR", "1,000", "1'000", "1_000", "-5", "5.2.5", "5. EUR", "5.25 units"]
-        {
+        for bad in [
+            "",
+            "EUR",
+            "5,25",
+            "5,25 EUR",
+            "1,000",
+            "1'000",
+            "1_000",
+            "1 000",
+            "-5",
+            "5.2.5",
+            "5. EUR",
+            "5.25 units",
+        ] {
             assert!(bad.parse::<AmountArg>().is_err(), "{bad}");
         }
     }

@@ -262,7 +262,7 @@ fn report(genesis: &Genesis, found: Option<&Found>, path: &Path, output: Output)
     for account in genesis.accounts() {
         rows.push((
             "",
-            format!("{} holds {}: {}", account.address, unit.count(account.balance), account.roles),
+            format!("{} holds {}: {}", account.address.bech32m(), unit.count(account.balance), account.roles),
         ));
     }
     let open = if genesis.parameters().open {

@@ -1,5 +1,6 @@
 //! `quorate keys`.
 
+use super::account_keys::{self, AccountKeyCommand};
 use crate::error::CliError;
 use clap::Subcommand;
 use quorate_genesis::{GenesisError, HotKeys, KeyFile, KeyFileError, KeyKind, member, vote_record};
@@ -10,7 +11,7 @@ use quorate_platform::interruption::all_or_nothing;
 use quorate_platform::output::Output;
 use quorate_platform::output::table;
 use quorate_supervisor::sign_renewal;
-use quorate_types::{AccountId, OrganisationId};
+use quorate_types::OrganisationId;
 use serde_json::{Map, Value, json};
 use std::path::{Path, PathBuf};
 
@@ -47,15 +48,8 @@ pub(crate) enum KeysCommand {
         #[arg(long, value_name = "DIR")]
         home: PathBuf,
     },
-    /// Create an account key and print its address.
-    ///
-    /// The address is the public key. The account exists on the chain once the genesis document or a
-    /// transaction creates it.
-    Account {
-        /// The key file to create. An existing file is never overwritten.
-        #[arg(long, value_name = "FILE")]
-        out: PathBuf,
-    },
+    #[command(flatten)]
+    AccountKey(AccountKeyCommand),
     /// Sign a key rotation for `quorate supervise --sign-with`.
     ///
     /// Run this on the machine that holds the identity key. It reads the request from standard input and
@@ -95,13 +89,7 @@ pub(crate) fn run(command: &KeysCommand, output: Output) -> Result<(), CliError>
             let signature = hex::encode(sign_renewal(key.secret(), std::io::stdin(), now())?.0);
             Ok(output.answer(&signature, &json!({ "signature": signature }))?)
         }
-        KeysCommand::Account { out } => {
-            let key = KeyFile::generate(KeyKind::Account);
-            create(std::slice::from_ref(out), || key.write_new(out))?;
-            let address = AccountId::from(key.public());
-            let text = table(&[("address", address.to_string()), ("key file", out.display().to_string())]);
-            Ok(output.answer(&text, &json!({ "address": address, "key_file": out }))?)
-        }
+        KeysCommand::AccountKey(command) => account_keys::run(command, output),
     }
 }
 

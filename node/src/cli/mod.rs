@@ -3,6 +3,7 @@
 //!
 //! Exit codes: 0 done, 1 failed (a transaction that was committed as failed, or a damaged ledger, too), 2 wrong arguments.
 
+mod account_keys;
 mod amounts;
 mod backup;
 mod bench;
@@ -13,10 +14,7 @@ mod genesis;
 mod help;
 mod keys;
 mod ledger;
-mod log;
 mod node_address;
-#[cfg(feature = "otel")]
-mod otel;
 mod parameter_checks;
 mod parsing;
 mod proof;

@@ -49,8 +49,12 @@ pub(crate) struct SaveArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct VerifyArgs {
-    /// The saved proof, or the evidence of a fork.
+    /// A saved proof, an API response that was fetched with prove=true, or the evidence of a fork.
     file: PathBuf,
+    /// The response of /v1/light/0, which an API response needs if the validator set has changed. Repeat the option for
+    /// each further page of 100 changes.
+    #[arg(long, value_name = "FILE")]
+    light: Vec<PathBuf>,
     /// The chain's genesis document, from a source that you trust.
     #[arg(long, value_name = "FILE")]
     genesis: PathBuf,
@@ -123,9 +127,12 @@ fn verify(args: &VerifyArgs, output: Output) -> Result<(), CliError> {
     let json = file::read(&args.file)?;
     args.anchors.check_kept()?;
     let (mut trusted, file) = args.anchors.load(&args.genesis)?;
-    let saved = match Saved::from_json(&json).map_err(|error| args.refusal(&args.file, error, &trusted))? {
-        Saved::Proof(saved) => saved,
-        Saved::Fork(fork) => return verify_fork(args, &fork, &trusted, output),
+    let saved = match file::as_response(&args.file, &json, &args.light, &trusted)? {
+        Some(saved) => saved,
+        None => match Saved::from_json(&json).map_err(|error| args.refusal(&args.file, error, &trusted))? {
+            Saved::Proof(saved) => *saved,
+            Saved::Fork(fork) => return verify_fork(args, &fork, &trusted, output),
+        },
     };
     let verified =
         saved.verify_learning(&mut trusted).map_err(|error| args.refusal(&args.file, error, &trusted))?;
@@ -154,7 +161,7 @@ fn verify(args: &VerifyArgs, output: Output) -> Result<(), CliError> {
         value => file_in_words(value).unwrap_or_else(|| format!("{:#}", Units::unknown().in_words(value))),
     };
     let mut text = format!("proven for height {height}, {} ago: {what}\n{value}", age(at));
-    let mut json = json!({ "height": height, "timestamp_ms": at, "value": verified.value });
+    let mut json = json!({ "height": height, "timestamp_ms": at, "value": verified.value, "method": saved.method, "params": saved.params });
     if let Some(copy) = &args.copy {
         text = format!("{}\n{} matches the proof", text.trim_end(), copy.display());
     }

@@ -21,6 +21,7 @@ use quorate_rpc_client::types::search::{Cursor, TxSearch};
 use quorate_rpc_client::types::state::{
     Account, Asset, ConsensusParams, Data, StateAnswer, StateCall, Validators,
 };
+use quorate_rpc_client::types::status::{PendingNonce, TxState, TxStatus};
 use quorate_rpc_client::types::sync::{Search, SyncOf};
 use quorate_rpc_client::types::{At, Call};
 use quorate_types::codec::Bytes;
@@ -77,6 +78,13 @@ pub(crate) enum QueryCommand {
         node: NodeAddress,
         #[command(flatten)]
         trust: Trust,
+    },
+    /// Show an account's pending nonce and any stuck nonces.
+    Nonce {
+        /// The account's address.
+        address: AccountId,
+        #[command(flatten)]
+        node: NodeAddress,
     },
     /// Show an asset's symbol, issuer and supply.
     Asset {
@@ -190,7 +198,14 @@ pub(crate) fn run(command: &QueryCommand, output: Output) -> Result<(), CliError
             let text = |tx: &TransactionAnswer, units: &Units, _: Option<&LightClient>| {
                 (tx.timestamp_ms, text_output::transaction(tx, units))
             };
-            block(node, trust, Tx { id: *id, prove: false }, text, output)
+            block(node, trust, Tx { id: *id, prove: false }, text, output).inspect_err(|error| {
+                if matches!(error, CliError::Client(_) | CliError::Refused(_)) && !output.is_json() {
+                    show_uncommitted(node, *id, output);
+                }
+            })
+        }
+        QueryCommand::Nonce { address, node } => {
+            ask(node, &PendingNonce { address: *address }, text_output::nonces, output)
         }
         QueryCommand::Account { address, node, trust } => {
             state(node, trust, Account::new(*address), text_output::account, output)
@@ -229,6 +244,16 @@ pub(crate) fn run(command: &QueryCommand, output: Output) -> Result<(), CliError
             let answer: Value = node.client()?.call(method, params)?;
             Ok(output.answer(&serde_json::to_string_pretty(&answer).unwrap_or_default(), &answer)?)
         }
+    }
+}
+
+/// Prints why a transaction is not in the ledger, so that nobody takes a pending payment for a lost one.
+fn show_uncommitted(node: &NodeAddress, id: TransactionId, output: Output) {
+    let node = node.client().ok().and_then(|node| node.within(std::time::Duration::from_secs(2)).ok());
+    if let Some(status) = node.and_then(|node| node.ask(&TxStatus { id, prove: false }).ok())
+        && status.status != TxState::Committed
+    {
+        output.progress(&format!("note: {}", status.message));
     }
 }
 

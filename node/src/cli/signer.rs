@@ -1,9 +1,9 @@
 //! `quorate signer`.
 
-use super::log::Log;
 use crate::error::CliError;
 use clap::Args;
 use quorate_config::{ConfigFile, load_genesis};
+use quorate_logging::Log;
 use quorate_platform::ErrorContext;
 use quorate_platform::certificate_expiry::{of_file, warn_if_near};
 use quorate_platform::clock::now;

@@ -1,12 +1,12 @@
 //! `quorate node`.
 
-use super::log::{self, Log};
 use crate::error::CliError;
 use crate::version::COMMIT;
 use clap::Args;
 use quorate_config::{ConfigFile, NodeConfig};
 use quorate_engine::Options;
 use quorate_engine::process::run_until;
+use quorate_logging::Log;
 use quorate_platform::ErrorContext;
 use quorate_platform::signals::{LEFT_OVER_TIMEOUT, stop_signals};
 use quorate_types::proof::Pin;
@@ -245,7 +245,7 @@ pub(crate) fn run(args: NodeArgs) -> Result<(), CliError> {
     let runtime = runtime.map_err(CliError::system("cannot start the async runtime"))?;
     let ended = runtime.block_on(async {
         let stop = stop_signals()?;
-        tokio::spawn(log.follow(log::signals()?, configured_in));
+        tokio::spawn(log.follow(quorate_logging::signals()?, configured_in));
         let end = stop_on_stdin_eof.then(stdin_end).transpose()?;
         let shutdown = async move {
             match end {
@@ -256,8 +256,7 @@ pub(crate) fn run(args: NodeArgs) -> Result<(), CliError> {
         };
         Ok(run_until(config, options, shutdown).await?)
     });
-    #[cfg(feature = "otel")]
-    super::otel::flush();
+    quorate_logging::flush_spans();
     runtime.shutdown_timeout(LEFT_OVER_TIMEOUT);
     ended
 }

@@ -1,6 +1,5 @@
 //! `quorate supervise`.
 
-use super::log::Log;
 use super::node_address::Credentials;
 use super::parsing::{gist, without_empty};
 use super::start_node::{NodeArgs, flags};
@@ -9,6 +8,7 @@ use clap::{ArgGroup, Args, FromArgMatches};
 use quorate_config::{ConfigFile, Notice};
 use quorate_genesis::{KeyFile, KeyKind};
 use quorate_input::duration::ambiguity_warning;
+use quorate_logging::Log;
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
 use quorate_platform::files::replace;

@@ -101,7 +101,7 @@ fn two_of_three_keys_sign_one_after_the_other() {
     let submit = ["tx", "submit", &file, "--rpc", &town.rpc, "--wait"];
     assert!(fail(&submit).contains("unauthorised"), "one of three");
     let shown = succeed(&["tx", "sign", &file]);
-    assert!(shown.contains(a) && !shown.contains(b) && shown.contains("\"amount\": \"5 UNIT\""), "{shown}");
+    assert!(shown.contains(a) && !shown.contains(b) && shown.contains("pays 5 UNIT"), "{shown}");
     succeed(&["tx", "sign", &file, "--key", &made[2].0]);
     succeed(&submit);
     assert_eq!(town.held(1), ["1000005"]);

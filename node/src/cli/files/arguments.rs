@@ -5,7 +5,6 @@ use crate::cli::trust::Trust;
 use crate::error::CliError;
 use clap::Args;
 use quorate_files::{Age, Chain, Folder, Node, Settings};
-use quorate_genesis::{KeyFile, KeyKind};
 use quorate_rpc_client::Client;
 use quorate_types::AccountId;
 use quorate_types::crypto::SecretKey;
@@ -101,5 +100,5 @@ impl FolderArgs {
 }
 
 pub(crate) fn load_key(path: &Path) -> Result<SecretKey, CliError> {
-    Ok(KeyFile::load(path, KeyKind::Account)?.into_secret())
+    crate::cli::account_keys::Unlocking::default().secret(path)
 }

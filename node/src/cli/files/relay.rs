@@ -1,12 +1,12 @@
 //! `quorate files mount` and `serve`: a relay, until it is told to stop.
 
 use super::arguments::FolderArgs;
-use crate::cli::log::Log;
 use crate::error::CliError;
 use clap::Args;
 use quorate_config::ConfigFile;
 use quorate_files::{Age, FileError, Relay, dav, fuse, nfs};
 use quorate_input::FileKind;
+use quorate_logging::Log;
 use quorate_platform::ErrorContext;
 use quorate_platform::files::read_as;
 use quorate_platform::output::{Output, quoted, table};

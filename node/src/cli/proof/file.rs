@@ -7,10 +7,13 @@ use quorate_input::{FileKind, Invalid, json};
 use quorate_platform::ErrorContext;
 use quorate_platform::files::read_as;
 use quorate_rpc_client::SavedProof;
-use quorate_types::proof::Proof;
+use quorate_rpc_client::types::block::LightView;
+use quorate_rpc_client::types::fetched_response as response;
+use quorate_rpc_client::types::json as strict;
+use quorate_types::proof::{LightClient, Proof};
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 /// The parts of a file that show whether it is a saved proof, and the proof inside its answer.
 #[derive(Serialize, Deserialize)]
@@ -30,6 +33,40 @@ pub(super) fn read(path: &Path) -> Result<String, CliError> {
     let text = read_as(path, FileKind::PROOF)?;
     check(&text).map_err(|error| CliError::in_file(path, format_args!("not a saved proof: {error}")))?;
     Ok(text)
+}
+
+/// Converts the file's text into a saved proof if it is an API response. `light` names responses of the method `light`.
+pub(super) fn as_response(
+    path: &Path,
+    text: &str,
+    light: &[PathBuf],
+    trusted: &LightClient,
+) -> Result<Option<SavedProof>, CliError> {
+    let is_own_format =
+        |json: &serde_json::Value| json.get("quorate_proof").or(json.get("quorate_fork")).is_some();
+    let Some(json) = strict::parse(text).ok().filter(|json| !is_own_format(json)) else { return Ok(None) };
+    let mut saved = response::to_saved(&json)
+        .map_err(|why| CliError::in_file(path, format_args!("not a saved proof: {why}")))?;
+    for path in light {
+        let page = strict::parse(&read_as(path, FileKind::PROOF)?)
+            .and_then(|page| LightView::deserialize(response::body(&page)));
+        saved.add_ends(
+            page.map_err(|error| {
+                CliError::in_file(path, format_args!("not a response of /v1/light: {error}"))
+            })?
+            .ends,
+        );
+    }
+    let epoch = saved.proof().map(|proof| proof.block.header.epoch).unwrap_or_default();
+    match saved.lacks_end_of() {
+        Some(from) if trusted.epoch() < epoch => Err(CliError::in_file(
+            path,
+            format_args!(
+                "the validator set has changed since genesis. Fetch /v1/light/{from} from a node, and pass it with --light"
+            ),
+        )),
+        _ => Ok(Some(saved)),
+    }
 }
 
 fn check(text: &str) -> Result<(), Invalid> {

@@ -8,6 +8,7 @@ use quorate_rpc_client::types::epochs::{EpochView, EpochsView};
 use quorate_rpc_client::types::node::{NetInfoView, Status, UnconfirmedView};
 use quorate_rpc_client::types::search::FoundTransactions;
 use quorate_rpc_client::types::state::{AccountView, AssetView, DataView, ValidatorsView};
+use quorate_rpc_client::types::status::PendingNonceView;
 use quorate_rpc_client::types::sync::{Searched, SyncView};
 use quorate_types::parameters::Parameters;
 use quorate_types::proof::Pin;
@@ -102,7 +103,7 @@ pub(super) fn transaction(answer: &TransactionAnswer, units: &Units) -> String {
         ("height", committed.height.to_string()),
         ("index", committed.index.to_string()),
         ("receipt", receipt(answer)),
-        ("account", said.account.to_string()),
+        ("account", said.account.bech32m()),
         ("nonce", said.nonce.to_string()),
     ];
     for instruction in &said.instructions {
@@ -113,8 +114,8 @@ pub(super) fn transaction(answer: &TransactionAnswer, units: &Units) -> String {
 
 pub(super) fn account(account: &AccountView, units: &Units) -> String {
     let mut rows = vec![
-        ("address", account.address.to_string()),
-        ("", account.bech32m.clone()),
+        ("address", account.address.bech32m()),
+        ("in hex", account.address.to_string()),
         ("nonce", account.nonce.to_string()),
         ("status", word(&account.status)),
         ("roles", account.roles.names().collect::<Vec<_>>().join(", ")),
@@ -137,9 +138,27 @@ pub(super) fn account(account: &AccountView, units: &Units) -> String {
     table(&rows)
 }
 
+pub(super) fn nonces(view: &PendingNonceView) -> String {
+    let mut rows = vec![
+        ("next committed", view.nonce.to_string()),
+        ("pending nonce", view.pending_nonce.to_string()),
+        ("in the mempool", view.pending.to_string()),
+    ];
+    if !view.missing.is_empty() {
+        rows.push(("missing", view.missing.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")));
+    }
+    rows.extend(view.blocked.as_ref().map(|why| ("blocked", format!("nonce {}, because {why}", view.nonce))));
+    let advice = if view.stuck().is_empty() {
+        ""
+    } else {
+        "To get past these nonces, run: quorate tx skip-nonce --key FILE"
+    };
+    table(&rows) + advice
+}
+
 pub(super) fn asset(asset: &AssetView, _: &Units) -> String {
     let unit = Unit { symbol: asset.symbol.to_string(), decimals: asset.decimals };
-    let issuer = asset.issuer.map_or_else(|| "the genesis document".to_owned(), |issuer| issuer.to_string());
+    let issuer = asset.issuer.map_or_else(|| "the genesis document".to_owned(), AccountId::bech32m);
     let most = asset
         .supply_max
         .map_or_else(|| "no maximum".to_owned(), |max| format!("at most {}", unit.count(max)));
@@ -162,10 +181,10 @@ fn readable(bytes: &[u8]) -> String {
 
 pub(super) fn data(data: &DataView, _: &Units) -> String {
     table(&[
-        ("namespace", data.namespace.to_string()),
+        ("namespace", data.namespace.bech32m()),
         ("key", readable(&data.key)),
         ("value", readable(&data.value)),
-        ("owner", data.owner.to_string()),
+        ("owner", data.owner.bech32m()),
         ("written at", data.written.to_string()),
     ])
 }
@@ -241,7 +260,7 @@ pub(super) fn mempool(view: &UnconfirmedView, next: impl Fn(AccountId) -> Option
         let gap = missing.get(&one.account).filter(|missing| one.nonce > **missing);
         let whose = if view.total > view.transactions.len() { "" } else { ", which is not in the mempool" };
         let gap = gap.map_or_else(String::new, |nonce| format!("; waits for nonce {nonce}{whose}"));
-        lines.push(format!("{}  nonce {} of {}{gap}", one.id, one.nonce, one.account));
+        lines.push(format!("{}  nonce {} of {}{gap}", one.id, one.nonce, one.account.bech32m()));
     }
     lines.join("\n")
 }

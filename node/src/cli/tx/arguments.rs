@@ -1,9 +1,11 @@
 //! The options for signing and sending that all `quorate tx` commands share.
 
+use crate::cli::account_keys::Unlocking;
 use crate::cli::node_address::NodeAddress;
 use crate::cli::trust::Trust;
 use crate::error::CliError;
 use clap::Args;
+use quorate_rpc_client::types::idempotency::IdempotencyKey;
 use quorate_types::codec::DecodeError;
 use quorate_types::{AccountId, ChainId};
 use std::path::PathBuf;
@@ -37,6 +39,10 @@ pub(crate) struct SigningArgs {
     /// The transaction's nonce (the account's sequence number) [default: the next nonce, from the node].
     #[arg(long, value_name = "N")]
     pub(super) nonce: Option<u64>,
+    /// A name for this payment, such as an invoice number, that makes it safe to repeat the command. Of all
+    /// transactions of the account with this key, at most one succeeds. The key is public. It implies --wait.
+    #[arg(long, value_name = "TEXT")]
+    pub(super) idempotency_key: Option<IdempotencyKey>,
     /// The expected chain id. The command fails if the node runs another chain [default: the node's chain].
     #[arg(long, value_name = "ID")]
     pub(super) chain_id: Option<ChainId>,
@@ -45,6 +51,8 @@ pub(crate) struct SigningArgs {
     /// `quorate tx sign`.
     #[arg(long, value_name = "FILE", conflicts_with = "wait")]
     pub(super) out: Option<PathBuf>,
+    #[command(flatten)]
+    pub(super) unlocking: Unlocking,
     #[command(flatten)]
     pub(super) trust: Trust,
     #[command(flatten)]

@@ -6,24 +6,34 @@
 mod arguments;
 mod commands;
 mod file;
+mod idempotent;
 mod send;
+mod sender;
+mod status;
 mod steps;
 
+use super::account_keys::Unlocking;
 use super::amounts::{Unit, Units};
+use super::node_address::NodeAddress;
+use super::trust::Trust;
 use crate::error::CliError;
 use arguments::{SendingArgs, SigningArgs, bad};
 use clap::Subcommand;
 use commands::InstructionCommand;
-use quorate_genesis::{KeyFile, KeyKind};
+use idempotent::Payment;
+use quorate_keys::OpenKey;
 use quorate_platform::files::check_out;
 use quorate_platform::output::Output;
 use quorate_rpc_client::Client;
+use quorate_rpc_client::types::idempotency::protect;
+use quorate_rpc_client::types::transaction_file::TransactionFile;
 use quorate_types::codec::List;
 use quorate_types::state::asset_id;
 use quorate_types::transaction::ChainTag;
-use quorate_types::{AccountId, Height, Instruction, Nonce, Step, Transaction, TransactionBody};
+use quorate_types::{AccountId, ChainId, Height, Instruction, Nonce, Step, Transaction, TransactionBody};
 use send::Signed;
 pub(super) use send::may_pass;
+use sender::{open_keys, random, sender};
 use std::path::PathBuf;
 
 #[derive(Debug, Subcommand)]
@@ -46,7 +56,8 @@ pub(crate) enum TxCommand {
     },
     /// Review a transaction file and add signatures to it, offline.
     ///
-    /// The command contacts no node, so it shows the amounts of issued assets in their smallest units.
+    /// The command describes each step, and warns if the transaction never expires. Unless you pass --online, it contacts
+    /// no node, so it cannot confirm the number of decimals that the file states for an asset.
     Sign {
         /// The transaction file, as written by the --out option of another `quorate tx` command.
         file: PathBuf,
@@ -54,6 +65,15 @@ pub(crate) enum TxCommand {
         /// displayed.
         #[arg(long = "key", value_name = "FILE")]
         keys: Vec<PathBuf>,
+        #[command(flatten)]
+        unlocking: Unlocking,
+        /// Ask the node at --rpc for the chain id and for the decimals of the assets.
+        #[arg(long)]
+        online: bool,
+        #[command(flatten)]
+        node: NodeAddress,
+        #[command(flatten)]
+        trust: Trust,
     },
     /// Submit a signed transaction from a file.
     #[command(visible_alias = "broadcast")]
@@ -63,6 +83,16 @@ pub(crate) enum TxCommand {
         #[command(flatten)]
         sending: SendingArgs,
     },
+    /// Show what became of a transaction or a payment.
+    ///
+    /// The status is committed, pending, never or unknown. Only after never, or after a committed transaction has failed,
+    /// is it safe to make the payment with a new transaction. The command reports what the node says, without a proof.
+    Status(status::StatusArgs),
+    /// Get past stuck nonces by using them for empty transactions.
+    ///
+    /// The command fills the gaps below the account's pending transactions, and replaces a pending transaction that has
+    /// become invalid. The transactions that were waiting then execute. `quorate query nonce` shows what is stuck.
+    SkipNonce(status::SkipArgs),
 }
 
 pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), CliError> {
@@ -72,16 +102,34 @@ pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), CliError> {
             make(&signing, output, |account, units| Ok(vec![instruction(account, units)?.into()]))
         }
         TxCommand::Steps { file, signing } => make(&signing, output, |_, _| steps::read(&file, output)),
-        TxCommand::Sign { file, keys } => file::sign(&file, &load_keys(&keys)?, output),
-        TxCommand::Submit { file, sending } => {
-            let (node, draft) = (sending.node.client()?, file::read(&file)?);
-            send::send(&node, &draft.needed(&node)?.signed()?, Signed::Before, sending.wait, output)
+        TxCommand::Sign { file, keys, unlocking, online, node, trust } => {
+            let units = online.then(|| Units::of(&node, &trust)).transpose()?;
+            if let Some(units) = &units {
+                chain_of(
+                    &node.client()?,
+                    [Some(file::read(&file)?.chain), units.proven_chain()],
+                    "the file or --genesis",
+                )?;
+            }
+            file::sign(&file, &open_keys(&keys, &unlocking)?, units.as_ref(), output)
         }
+        TxCommand::Submit { file, sending } => {
+            let (node, file) = (sending.node.client()?, file::read(&file)?);
+            send::send(&node, &file::to_transaction(file, &node)?, Signed::Before, sending.wait, output)
+        }
+        TxCommand::Status(args) => status::show(&args, output),
+        TxCommand::SkipNonce(args) => status::skip_nonces(&args, output),
     }
 }
 
-fn load_keys(files: &[PathBuf]) -> Result<Vec<KeyFile>, CliError> {
-    Ok(files.iter().map(|path| KeyFile::load(path, KeyKind::Account)).collect::<Result<_, _>>()?)
+/// Returns the node's chain id, after comparing it with those that `source` names.
+fn chain_of(node: &Client, expected: [Option<ChainId>; 2], source: &str) -> Result<ChainId, CliError> {
+    let chain = node.status()?.chain_id;
+    expected.into_iter().flatten().find(|expected| *expected != chain).map_or(Ok(chain), |expected| {
+        Err(CliError::Usage(format!(
+            "the node runs chain {chain}, but {source} names chain {expected}. Check --rpc"
+        )))
+    })
 }
 
 /// Makes and signs a transaction, then sends it or writes it to a file.
@@ -90,23 +138,20 @@ fn make(
     output: Output,
     steps: impl FnOnce(AccountId, &Units) -> Result<Vec<Step>, CliError>,
 ) -> Result<(), CliError> {
-    let keys = load_keys(&args.keys)?;
-    let first = keys.first().map(|key| AccountId::from(key.public()));
-    let Some(account) = args.account.or(first) else {
-        return Err(CliError::Usage("no signing key was given. Pass --key FILE".to_owned()));
-    };
+    let keys = open_keys(&args.keys, &args.unlocking)?;
+    let account = sender(args.account, &keys)?;
     args.out.as_deref().map_or(Ok(()), |path| check_out(path, |_| false))?;
     let (node, units) = (args.sending.node.client()?, Units::of(&args.sending.node, &args.trust)?);
-    let chain = node.status()?.chain_id;
-    let mut expected = [args.chain_id, units.proven_chain()].into_iter().flatten();
-    if let Some(expected) = expected.find(|expected| *expected != chain) {
-        return Err(CliError::Usage(format!(
-            "the node runs chain {chain}, but --chain-id or --genesis names chain {expected}. Check --rpc"
-        )));
-    }
-    let steps = steps(account, &units)?;
+    let chain = chain_of(&node, [args.chain_id, units.proven_chain()], "--chain-id or --genesis")?;
+    let mut steps = steps(account, &units)?;
     for moved in steps.iter().filter_map(|step| moves(step, account, &units)) {
         output.progress(&moved);
+    }
+    if !steps.is_empty() {
+        // External signers are deterministic, so two commands with equal steps would create the same transaction.
+        let random = keys.iter().any(|key| key.secret().is_none()).then(random).transpose()?;
+        steps = protect(account, steps, args.idempotency_key.as_ref(), random)
+            .map_err(|error| CliError::Usage(error.to_owned()))?;
     }
     let instructions = List::new(steps).map_err(bad("the steps"))?;
     let sign = || {
@@ -122,24 +167,25 @@ fn make(
             sponsor: args.sponsor,
             instructions: instructions.clone(),
         };
-        let mut draft = file::Draft::new(chain, body);
-        keys.iter().for_each(|key| draft.sign(key));
-        Ok::<_, CliError>(draft)
+        let mut file = TransactionFile::new(chain, body);
+        file::add_signatures(&mut file, &keys).map(|()| file)
     };
-    match &args.out {
-        Some(path) => file::write(path, &sign()?, &units, output),
+    let transaction = || file::to_transaction(sign()?, &node);
+    match (&args.out, &args.idempotency_key) {
+        (Some(path), _) => file::write(path, sign()?, &units, output),
+        (None, Some(key)) => Payment { account, key, steps: &instructions }.send(&node, transaction, output),
         // Its nonce is part of what was asked for.
-        None if args.nonce.is_some() => {
-            send::send(&node, &sign()?.needed(&node)?.signed()?, Signed::Now, args.sending.wait, output)
+        (None, None) if args.nonce.is_some() => {
+            send::send(&node, &transaction()?, Signed::Now, args.sending.wait, output)
         }
-        None => send::anew(&node, || sign()?.needed(&node)?.signed(), args.sending.wait, output),
+        (None, None) => send::anew(&node, transaction, args.sending.wait, output),
     }
 }
 
 /// Sends one instruction by itself and waits for its commit.
 pub(super) fn send_alone(
     node: &Client,
-    key: &KeyFile,
+    key: &OpenKey,
     instruction: &Instruction,
     output: Output,
 ) -> Result<(), CliError> {
@@ -149,19 +195,19 @@ pub(super) fn send_alone(
 /// The same, for who has more to say than what became of it.
 pub(super) fn commit_alone(
     node: &Client,
-    key: &KeyFile,
+    key: &OpenKey,
     instruction: &Instruction,
     output: Output,
 ) -> Result<(), CliError> {
     send::commit(node, || alone(node, key, instruction.clone()), output)
 }
 
-fn alone(node: &Client, key: &KeyFile, instruction: Instruction) -> Result<Transaction, CliError> {
+fn alone(node: &Client, key: &OpenKey, instruction: Instruction) -> Result<Transaction, CliError> {
     let (account, chain) = (AccountId::from(key.public()), node.status()?.chain_id);
     let body = TransactionBody::new(chain, account, node.account(account)?.nonce, vec![instruction]);
-    let mut draft = file::Draft::new(chain, body.map_err(bad("the step"))?);
-    draft.sign(key);
-    draft.signed()
+    let mut file = TransactionFile::new(chain, body.map_err(bad("the step"))?);
+    file::add_signatures(&mut file, std::slice::from_ref(key))?;
+    file::to_transaction(file, node)
 }
 
 /// What a step is about to move, if it moves something.
@@ -169,18 +215,27 @@ fn moves(step: &Step, account: AccountId, units: &Units) -> Option<String> {
     let actor = step.actor.unwrap_or(account);
     Some(match &step.instruction {
         Instruction::Transfer { to, asset, amount, .. } => {
-            format!("transferring {} from {actor} to {to}", units.exactly(*asset, *amount))
+            format!(
+                "transferring {} from {} to {}",
+                units.exactly(*asset, *amount),
+                actor.bech32m(),
+                to.bech32m()
+            )
         }
         Instruction::Mint { asset, to, amount } => {
-            format!("minting {} for {to}", units.exactly(*asset, *amount))
+            format!("minting {} for {}", units.exactly(*asset, *amount), to.bech32m())
         }
         Instruction::Burn { asset, amount } => {
-            format!("burning {} held by {actor}", units.exactly(*asset, *amount))
+            format!("burning {} held by {}", units.exactly(*asset, *amount), actor.bech32m())
         }
         Instruction::CreateAsset { symbol, decimals, supply, .. } => {
             let unit = Unit { symbol: symbol.to_string(), decimals: *decimals };
             let (id, supply) = (asset_id(actor, symbol), unit.count(*supply));
-            format!("creating the asset {} with the id {id}, and giving {supply} to {actor}", unit.symbol)
+            format!(
+                "creating the asset {} with the id {id}, and giving {supply} to {}",
+                unit.symbol,
+                actor.bech32m()
+            )
         }
         _ => return None,
     })

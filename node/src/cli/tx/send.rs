@@ -11,14 +11,14 @@ use quorate_platform::output::table;
 use quorate_rpc_client::types::block::{CommittedView, Outcome};
 use quorate_rpc_client::{Client, ClientError};
 use quorate_types::receipt::Event;
-use quorate_types::{Transaction, TransactionId};
+use quorate_types::{Nonce, Transaction, TransactionId};
 use serde_json::json;
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 /// How long a command tries to get a nonce, or to hear what became of a transaction.
-const TRY_FOR: Duration = Duration::from_secs(30);
+pub(super) const TRY_FOR: Duration = Duration::from_secs(30);
 /// Between two tries.
 const PAUSE: Duration = Duration::from_millis(20);
 
@@ -87,10 +87,7 @@ pub(super) fn send(
     let id = transaction.id();
     match deliver(node, transaction, signed, wait, output) {
         Ok(None) => Ok(output.answer(&id.to_string(), &json!({ "id": id }))?),
-        Ok(Some(committed)) => {
-            output.text(&id.to_string())?;
-            report(&committed, output)
-        }
+        Ok(Some(committed)) => report(&committed, output),
         Err(error) => {
             if matches!(error, CliError::Unknown { .. }) {
                 output.text(&id.to_string())?;
@@ -101,7 +98,7 @@ pub(super) fn send(
 }
 
 /// Hands it over; gives its place in the chain, if that is to be waited for.
-fn deliver(
+pub(super) fn deliver(
     node: &Client,
     transaction: &Transaction,
     signed: Signed,
@@ -117,9 +114,11 @@ fn deliver(
             ),
             output,
         )?;
-        until_known(id, nowhere, || node.broadcast_tx_commit(transaction).map(Some))
+        until_known((id, transaction.body().nonce), nowhere, || {
+            node.broadcast_tx_commit(transaction).map(Some)
+        })
     } else {
-        until_known(id, nowhere, || match node.broadcast_tx_sync(transaction) {
+        until_known((id, transaction.body().nonce), nowhere, || match node.broadcast_tx_sync(transaction) {
             Err(error) if signed == Signed::Now && is_there(&error) => Ok(None),
             sent => sent.map(|_| None),
         })
@@ -141,7 +140,7 @@ fn tell_later(text: String, output: Output) -> Result<mpsc::Sender<()>, CliError
 /// Calls again while nobody can say what became of the call before. From then on others may have the transaction, whatever
 /// this node says of it: only what shows that no block will have it is believed.
 fn until_known(
-    id: TransactionId,
+    (id, nonce): (TransactionId, Nonce),
     is_nowhere: impl Fn() -> bool,
     call: impl Fn() -> Result<Option<CommittedView>, ClientError>,
 ) -> Result<Option<CommittedView>, CliError> {
@@ -159,7 +158,7 @@ fn until_known(
             return Err(error.into());
         }
         if error.known() == Some("pending") || Instant::now() >= deadline {
-            return Err(CliError::Unknown { id, source: Box::new(error) });
+            return Err(CliError::Unknown { id, nonce, source: Box::new(error) });
         }
         sleep(PAUSE);
     }
@@ -186,11 +185,13 @@ fn is_nowhere(node: &Client, id: TransactionId) -> bool {
 }
 
 /// Whether another transaction of the account was first: this one can never be committed.
-fn is_of_nonce(error: &ClientError) -> bool {
+pub(super) fn is_of_nonce(error: &ClientError) -> bool {
     matches!(error.reason(), Some("nonce_taken" | "wrong_nonce")) || error.known() == Some("never")
 }
 
-fn report(committed: &CommittedView, output: Output) -> Result<(), CliError> {
+/// Prints the id and the receipt of a committed transaction, and fails if the transaction did.
+pub(super) fn report(committed: &CommittedView, output: Output) -> Result<(), CliError> {
+    output.text(&committed.id.to_string())?;
     let CommittedView { height, index, receipt, .. } = committed;
     let failed = (receipt.status == Outcome::Failed)
         .then(|| receipt.error.map_or_else(|| "no reason given".to_owned(), failure));
@@ -236,7 +237,7 @@ mod tests {
                 Some("ahead") => Err(said("wrong_nonce", 3)),
                 Some(reason) => Err(said(reason, 9)),
             };
-            let known = until_known(TransactionId([0; 32]), || true, call);
+            let known = until_known((TransactionId([0; 32]), Nonce(5)), || true, call);
             let known = known.map(drop).map_err(|error| match error {
                 CliError::Client(error) => error.reason().unwrap_or_default().to_owned(),
                 error => error.to_string(),

@@ -7,13 +7,11 @@ use quorate_input::{FileKind, json};
 use quorate_platform::ErrorContext;
 use quorate_platform::files::read_as;
 use quorate_platform::output::Output;
+use quorate_rpc_client::types::steps::{BYTE_FIELDS, encode_text_fields};
 use quorate_types::Step;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use std::path::Path;
-
-/// The fields of instructions that hold bytes.
-const BYTE_FIELDS: [&str; 4] = ["memo", "key", "value", "metadata"];
 
 /// A step as the file has it.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -30,24 +28,11 @@ impl TryFrom<Map<String, Value>> for WrittenStep {
     type Error = String;
 
     fn try_from(mut fields: Map<String, Value>) -> Result<Self, String> {
-        let (mut as_text, mut as_hex) = (Vec::new(), Vec::new());
-        for name in BYTE_FIELDS {
-            match (fields.remove(&format!("{name}_text")), fields.get(name)) {
-                (Some(_), Some(_)) => return Err(format!("give either `{name}` or `{name}_text`, not both")),
-                (Some(Value::String(text)), None) => {
-                    fields.insert(name.to_owned(), hex::encode(text).into());
-                    as_text.push(name);
-                }
-                (Some(_), None) => return Err(format!("`{name}_text` must be text in quotes")),
-                (None, Some(Value::String(digits))) if !digits.is_empty() => {
-                    let bytes = hex::decode(digits).map_err(|error| {
-                        format!("`{name}` must be hex ({error}). To give text, use `{name}_text` instead")
-                    })?;
-                    as_hex.push((name, bytes.len()));
-                }
-                (None, _) => {}
-            }
-        }
+        let as_text = encode_text_fields(&mut fields)?;
+        let length =
+            |name: &'static str| Some((name, fields.get(name)?.as_str()?.trim_start_matches("0x").len() / 2));
+        let as_hex = BYTE_FIELDS.into_iter().filter(|name| !as_text.contains(name)).filter_map(length);
+        let as_hex = as_hex.filter(|(_, bytes)| *bytes > 0).collect();
         let step = Step::deserialize(Value::Object(fields)).map_err(|error| error.to_string())?;
         Ok(Self { step, as_text, as_hex })
     }

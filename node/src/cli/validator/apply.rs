@@ -2,11 +2,11 @@
 
 use super::approval::{self, seat_change, sent_by};
 use super::decided::Decided;
+use crate::cli::account_keys::Unlocking;
 use crate::cli::node_address::NodeAddress;
 use crate::cli::tx;
 use crate::error::CliError;
 use clap::Args;
-use quorate_genesis::{KeyFile, KeyKind};
 use quorate_governance::ChainState;
 use quorate_platform::clock::now;
 use quorate_platform::output::{Output, table};
@@ -34,7 +34,7 @@ pub(super) fn run(args: &ApplyArgs, output: Output) -> Result<(), CliError> {
         // Seats have commands of their own, which look whether the next set will commit.
         (Ok(instruction), Some(key)) if seat_change(&instruction).is_err() => {
             output.progress(&shown);
-            return tx::send_alone(&chain.node, &KeyFile::load(key, KeyKind::Account)?, &instruction, output);
+            return tx::send_alone(&chain.node, &Unlocking::default().open(key)?, &instruction, output);
         }
         (Ok(instruction), _) => {
             format!("A quorum has approved. To submit the proposal, run:  {}", sent_by(&chain, &instruction))

@@ -1,13 +1,14 @@
 //! What `join`, `remove` and `renew` have in common: look, sign, send, and all of it again until the change has its epoch.
 
+use crate::cli::account_keys::Unlocking;
 use crate::cli::node_address::NodeAddress;
 use crate::cli::tx;
 use crate::error::CliError;
 use clap::Args;
 use quorate_consensus::roll_call::Reply;
-use quorate_genesis::{KeyFile, KeyKind};
 use quorate_governance::Reachability;
 use quorate_governance::{ChainState, describe_quorum};
+use quorate_keys::OpenKey;
 use quorate_platform::output::Output;
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::At;
@@ -42,8 +43,8 @@ pub(super) struct Sender {
 
 impl Sender {
     /// Reads the account's key and asks the node, once that has the chain's last blocks.
-    pub(super) fn begin(&self, output: Output) -> Result<(KeyFile, ChainState), CliError> {
-        let (key, node) = (KeyFile::load(&self.key, KeyKind::Account)?, self.node.client()?);
+    pub(super) fn begin(&self, output: Output) -> Result<(OpenKey, ChainState), CliError> {
+        let (key, node) = (Unlocking::default().open(&self.key)?, self.node.client()?);
         // A wrong address fails at once. Only a node that has responded is waited for.
         node.status()?;
         let mut began = Instant::now();
@@ -121,7 +122,7 @@ pub(super) trait Change {
 /// Gives the chain once the validators after the change have committed a block: from then on nobody needs those before (R46).
 pub(super) fn make(
     change: &mut impl Change,
-    key: &KeyFile,
+    key: &OpenKey,
     node: &Client,
     output: Output,
 ) -> Result<ChainState, CliError> {

@@ -1,13 +1,16 @@
-//! What a node logs, and how that changes while it runs: at SIGUSR1 it reads `log` of its config.toml again.
+//! Sets up the log of a Quorate process, and changes its filter while the process runs.
 //!
-//! A thread of its own writes the lines: where nobody reads them, as at a terminal that was stopped, lines are lost and the
-//! node goes on. `rate_limit.rs` bounds what others can make it log, `filter.rs` reads what is to be logged.
+//! A dedicated thread writes the lines. If nothing reads them, for example in a stopped terminal, lines are dropped and the
+//! node continues. `rate_limit.rs` bounds the lines that peers can cause, and `filter.rs` parses the filter.
 
+mod error;
 mod filter;
 mod old_targets;
+#[cfg(feature = "otel")]
+mod otel;
 mod rate_limit;
 
-use crate::error::CliError;
+pub use error::LogError;
 use filter::parse;
 use quorate_config::ConfigFile;
 use quorate_platform::ErrorContext;
@@ -29,7 +32,8 @@ const LINES_WAITING_MAX: usize = 8_192;
 const TELL_EVERY: Duration = Duration::from_secs(30);
 
 /// The log of this process.
-pub(super) struct Log {
+#[derive(Debug)]
+pub struct Log {
     filter: reload::Handle<EnvFilter, Registry>,
     /// What it is unless config.toml says something.
     first: String,
@@ -39,11 +43,11 @@ pub(super) struct Log {
 }
 
 impl Log {
-    /// Starts it. What waits is written when the guard is dropped, if somebody reads it.
+    /// Starts logging. Dropping the guard writes the queued lines, unless standard error is blocked.
     ///
     /// # Errors
-    /// When the filter is none, or this process logs already.
-    pub(super) fn start(settings: &ConfigFile) -> Result<(Self, WorkerGuard), CliError> {
+    /// Fails if the filter is invalid, or if the process already has a log.
+    pub fn start(settings: &ConfigFile) -> Result<(Self, WorkerGuard), LogError> {
         let first = settings.log().to_owned();
         let (filtered, filter) = reload::Layer::new(parse(&first)?);
         let (lines, written) = background_writer(std::io::stderr());
@@ -53,15 +57,15 @@ impl Log {
         let text = if json { text.json().boxed() } else { text.with_ansi(false).boxed() };
         let log = tracing_subscriber::registry().with(filtered).with(text.with_filter(budget.clone()));
         #[cfg(feature = "otel")]
-        let log = log.with(super::otel::layer(settings.name.as_deref())?);
+        let log = log.with(otel::layer(settings.name.as_deref())?);
         let started = log.try_init();
-        started.map_err(|error| CliError::Usage(format!("cannot set up logging: {error}")))?;
+        started.map_err(|error| LogError::Setting(format!("cannot set up logging: {error}")))?;
         std::panic::set_hook(Box::new(panicked));
         Ok((Self { filter, first, budget, lost }, written))
     }
 
-    /// Changes it, for the operator's door.
-    pub(super) fn setter(&self) -> impl Fn(&str) -> Result<(), String> + use<> {
+    /// Returns a function that replaces the filter, for the admin API.
+    pub fn setter(&self) -> impl Fn(&str) -> Result<(), String> + use<> {
         let filter = self.filter.clone();
         move |text| {
             let new = parse(text).map_err(|error| error.to_string())?;
@@ -71,8 +75,8 @@ impl Log {
         }
     }
 
-    /// Reads config.toml again at every signal, and tells now and then what was left out.
-    pub(super) async fn follow(self, mut signals: Signal, home: PathBuf) {
+    /// Reloads the filter from config.toml at each signal, and periodically reports suppressed and dropped lines.
+    pub async fn follow(self, mut signals: Signal, home: PathBuf) {
         let (mut tell, mut lost) = (tokio::time::interval(TELL_EVERY), 0);
         loop {
             tokio::select! {
@@ -99,7 +103,7 @@ impl Log {
         let read = tokio::task::spawn_blocking(move || ConfigFile::load(&home)).await;
         let Ok(read) = read else { return };
         let text = read.map(|file| file.log.unwrap_or_else(|| self.first.clone()));
-        let changed = text.map_err(CliError::from).and_then(|text| Ok((parse(&text)?, text)));
+        let changed = text.map_err(LogError::from).and_then(|text| Ok((parse(&text)?, text)));
         match changed {
             Ok((filter, text)) => match self.filter.reload(filter) {
                 Ok(()) => tracing::info!(log = text, "changed the log filter"),
@@ -131,12 +135,18 @@ fn panicked(panic: &PanicHookInfo<'_>) {
     }
 }
 
-/// Listens from now on.
+/// Installs the handler for SIGUSR1, which [`Log::follow`] needs.
 ///
 /// # Errors
-/// When the system refuses.
-pub(super) fn signals() -> Result<Signal, CliError> {
-    signal(SignalKind::user_defined1()).map_err(CliError::system("cannot install the handler for SIGUSR1"))
+/// Fails if the handler cannot be installed.
+pub fn signals() -> Result<Signal, LogError> {
+    signal(SignalKind::user_defined1()).map_err(LogError::system("cannot install the handler for SIGUSR1"))
+}
+
+/// Exports the remaining spans. It does nothing without the feature `otel`.
+pub fn flush_spans() {
+    #[cfg(feature = "otel")]
+    otel::flush();
 }
 
 #[cfg(test)]

@@ -1,7 +1,7 @@
 //! Spans by OpenTelemetry's protocol over HTTP, for builds with the feature `otel`, where the environment says where to:
 //! `OTEL_EXPORTER_OTLP_ENDPOINT`, as in `http://collector:4318`. The log's filter decides which there are.
 
-use crate::error::CliError;
+use crate::error::LogError;
 use opentelemetry::trace::TracerProvider;
 use opentelemetry_otlp::{OTEL_EXPORTER_OTLP_ENDPOINT, SpanExporter};
 use opentelemetry_sdk::Resource;
@@ -18,7 +18,7 @@ static PROVIDER: OnceLock<SdkTracerProvider> = OnceLock::new();
 ///
 /// # Errors
 /// When the environment's settings are none.
-pub(super) fn layer<S>(name: Option<&str>) -> Result<Option<impl Layer<S> + use<S>>, CliError>
+pub(super) fn layer<S>(name: Option<&str>) -> Result<Option<impl Layer<S> + use<S>>, LogError>
 where
     S: Subscriber + for<'a> LookupSpan<'a>,
 {
@@ -27,7 +27,7 @@ where
     }
     let exporter = SpanExporter::builder().with_http().build();
     let exporter = exporter.map_err(|error| {
-        CliError::Usage(format!(
+        LogError::Setting(format!(
             "cannot set up the OpenTelemetry exporter: {error}. Check the OTEL_EXPORTER_OTLP_* environment \
              variables"
         ))

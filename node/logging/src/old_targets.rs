@@ -1,7 +1,9 @@
 //! Translates the log targets of release 994d5b9, so that existing log filters keep selecting the same code.
 
 /// Old targets below `quorate::` and their current names.
-const MOVED: [(&str, &str); 25] = [
+const MOVED: [(&str, &str); 27] = [
+    ("cli::log", "quorate_logging"),
+    ("cli::otel", "quorate_logging::otel"),
     ("cli::node", "quorate::cli::start_node"),
     ("run::admission", "quorate_engine::network::allowlist"),
     ("run::again", "quorate_engine::lifecycle::restart"),

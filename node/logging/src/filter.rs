@@ -2,7 +2,7 @@
 //! in a level would silence the node.
 
 use super::old_targets;
-use crate::error::CliError;
+use crate::error::LogError;
 use tracing_subscriber::EnvFilter;
 
 const LEVELS: [&str; 6] = ["off", "error", "warn", "info", "debug", "trace"];
@@ -68,9 +68,9 @@ fn directive(text: &str) -> Result<String, String> {
 }
 
 /// Reads a filter, as in `info,quorate=debug`.
-pub(super) fn parse(text: &str) -> Result<EnvFilter, CliError> {
+pub(super) fn parse(text: &str) -> Result<EnvFilter, LogError> {
     let refused =
-        |error: &dyn std::fmt::Display| CliError::Usage(format!("invalid setting log = {text:?}: {error}"));
+        |error: &dyn std::fmt::Display| LogError::Setting(format!("invalid setting log = {text:?}: {error}"));
     // With spans and fields it is the library's own language, in which commas may mean something else.
     let filter = if text.contains('[') {
         text.to_owned()

@@ -1,0 +1,117 @@
+//! `quorate tx status` and `quorate tx skip-nonce`, which show what became of a transaction and get past a stuck one.
+
+use super::arguments::bad;
+use super::file;
+use super::send::{self, Signed};
+use super::sender::{open_keys, random, sender};
+use crate::cli::account_keys::Unlocking;
+use crate::cli::node_address::NodeAddress;
+use crate::error::CliError;
+use clap::{ArgGroup, Args};
+use quorate_platform::output::{Output, table};
+use quorate_rpc_client::types::Call;
+use quorate_rpc_client::types::idempotency::{IdempotencyKey, unique_marker};
+use quorate_rpc_client::types::status::{
+    PaymentStatus, PendingNonce, SignedTxStatus, TxStatus, TxStatusView,
+};
+use quorate_rpc_client::types::transaction_file::TransactionFile;
+use quorate_types::codec::List;
+use quorate_types::{AccountId, Height, Nonce, TransactionBody, TransactionId};
+use serde::Deserialize;
+use serde_json::{Value, json};
+use std::path::PathBuf;
+
+#[derive(Debug, Args)]
+#[command(group = ArgGroup::new("subject").required(true))]
+pub(crate) struct StatusArgs {
+    /// The transaction's id.
+    #[arg(group = "subject")]
+    id: Option<TransactionId>,
+    /// A transaction file. The node can judge it even if it has never received it.
+    #[arg(long, value_name = "FILE", group = "subject")]
+    file: Option<PathBuf>,
+    /// The idempotency key of a payment of --account.
+    #[arg(long, value_name = "TEXT", group = "subject", requires = "account")]
+    idempotency_key: Option<IdempotencyKey>,
+    /// The address of the account that made the payment.
+    #[arg(long, value_name = "ADDRESS", requires = "idempotency_key")]
+    account: Option<AccountId>,
+    #[command(flatten)]
+    node: NodeAddress,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct SkipArgs {
+    /// The key file of the account. Repeat the option for each key that a multisig account needs.
+    #[arg(long = "key", value_name = "FILE", required = true)]
+    keys: Vec<PathBuf>,
+    /// The address of the account [default: the address of the first --key].
+    #[arg(long, value_name = "ADDRESS")]
+    account: Option<AccountId>,
+    /// Use up only this nonce, to cancel a transaction that no mempool holds [default: all stuck nonces].
+    #[arg(long, value_name = "N")]
+    nonce: Option<u64>,
+    #[command(flatten)]
+    unlocking: Unlocking,
+    #[command(flatten)]
+    node: NodeAddress,
+}
+
+pub(super) fn show(args: &StatusArgs, output: Output) -> Result<(), CliError> {
+    let node = args.node.client()?;
+    let (method, params) = match (args.id, &args.file, args.account.zip(args.idempotency_key.clone())) {
+        (Some(id), ..) => (TxStatus::METHOD, json!(TxStatus { id, prove: false })),
+        (_, Some(path), _) => {
+            let tx = hex::encode(file::to_transaction(file::read(path)?, &node)?.bytes());
+            (SignedTxStatus::METHOD, json!(SignedTxStatus { tx, wait_ms: 0, prove: false }))
+        }
+        (.., Some((address, idempotency_key))) => (
+            PaymentStatus::METHOD,
+            json!(PaymentStatus { address, idempotency_key, min_height: None, prove: false }),
+        ),
+        _ => return Err(CliError::Usage("give a transaction id, --file or --idempotency-key".to_owned())),
+    };
+    let answer: Value = node.call(method, &params)?;
+    let status = TxStatusView::deserialize(&answer).map_err(|error| CliError::Other(error.into()))?;
+    let word = |name: &str| answer[name].as_str().unwrap_or_default().to_owned();
+    let mut rows = vec![("status", word("status")), ("reason", word("reason"))];
+    if let Some(transaction) = &status.transaction {
+        rows.push(("id", transaction.id.to_string()));
+        rows.extend([("account", transaction.account.bech32m()), ("nonce", transaction.nonce.to_string())]);
+    }
+    rows.push(("details", status.message));
+    Ok(output.answer(&table(&rows), &answer)?)
+}
+
+pub(super) fn skip_nonces(args: &SkipArgs, output: Output) -> Result<(), CliError> {
+    let keys = open_keys(&args.keys, &args.unlocking)?;
+    let address = sender(args.account, &keys)?;
+    let node = args.node.client()?;
+    let (chain, view) = (node.status()?.chain_id, node.ask(&PendingNonce { address })?);
+    let nonces = args.nonce.map_or_else(|| view.stuck(), |nonce| vec![Nonce(nonce)]);
+    let (mut lines, mut skipped) = (Vec::new(), Vec::new());
+    for nonce in nonces {
+        let instructions = List::new(vec![unique_marker(random()?)]).map_err(bad("the step"))?;
+        let body = TransactionBody {
+            chain: chain.into(),
+            account: address,
+            nonce,
+            valid_until: Height::ZERO,
+            sponsor: None,
+            instructions,
+        };
+        let mut file = TransactionFile::new(chain, body);
+        file::add_signatures(&mut file, &keys)?;
+        let transaction = file::to_transaction(file, &node)?;
+        send::deliver(&node, &transaction, Signed::Now, true, output)?;
+        lines.push(format!("used nonce {nonce} with the empty transaction {}", transaction.id()));
+        skipped.push(json!({ "nonce": nonce, "id": transaction.id() }));
+    }
+    if lines.is_empty() {
+        lines.push(format!(
+            "no nonce is stuck on this node. The account's pending nonce is {}",
+            view.pending_nonce
+        ));
+    }
+    Ok(output.answer(&lines.join("\n"), &json!({ "skipped": skipped }))?)
+}
