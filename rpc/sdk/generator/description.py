@@ -1,0 +1,115 @@
+"""Reads the OpenAPI document into the types, methods and instructions that both languages need."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any, Literal
+
+Schema = dict[str, Any]
+
+#: Routes that are no JSON-RPC methods, and methods that would bypass the SDKs' handling of lost responses.
+LEFT_OUT = {"broadcast_many", "broadcast_tx_async", "broadcast_tx_commit", "broadcast_tx_sync", "events", "outcomes"}
+#: The SDKs set this parameter themselves.
+PROVE = "prove"
+
+
+@dataclass(frozen=True)
+class Field:
+    """A property of an object, or a parameter of a method."""
+
+    name: str
+    schema: Schema
+    required: bool
+
+
+@dataclass(frozen=True)
+class Method:
+    """A JSON-RPC method."""
+
+    name: str
+    summary: str
+    parameters: list[Field]
+    result: Schema
+
+
+@dataclass(frozen=True)
+class Argument:
+    """An argument of a step builder. `kind` selects a richer type than the JSON one, or is `json`."""
+
+    field: Field
+    kind: Literal["address", "asset", "amount", "units", "bytes", "json"]
+
+
+@dataclass(frozen=True)
+class Instruction:
+    """One kind of step."""
+
+    name: str
+    summary: str
+    arguments: list[Argument]
+
+
+def summary(schema: Schema) -> str:
+    """Returns a schema's description on one line."""
+    return " ".join(schema.get("description", "").split())
+
+
+def referenced(schema: Schema) -> str | None:
+    """Returns the name of the type that a schema refers to, whether or not it allows null too."""
+    reference: str | None = schema.get("anyOf", [schema])[0].get("$ref")
+    return reference and reference.rsplit("/", 1)[1]
+
+
+def fields(schema: Schema) -> list[Field]:
+    """Returns the properties of an object's schema."""
+    return [Field(name, inner, name in schema.get("required", [])) for name, inner in schema.get("properties", {}).items()]
+
+
+def _arguments(variant: Schema) -> Iterator[Argument]:
+    names = set(variant["properties"])
+    is_amount_of_asset = "asset" in names and bool(names & {"amount", "at_least"})
+    for field in fields(variant):
+        target = referenced(field.schema)
+        if field.name == "type" or field.name.endswith("_text") or (field.name == "asset" and is_amount_of_asset):
+            continue
+        if f"{field.name}_text" in names:
+            yield Argument(Field(field.name, field.schema, field.name in ("key", "value")), "bytes")
+        elif target == "Amount":
+            yield Argument(field, "amount" if is_amount_of_asset else "units")
+        else:
+            yield Argument(field, "address" if target == "AccountId" else "asset" if target == "AssetId" else "json")
+
+
+@dataclass(frozen=True)
+class Api:
+    """The parts of the API description that the SDKs use."""
+
+    schemas: dict[str, Schema]
+    methods: list[Method]
+    instructions: list[Instruction]
+
+    @staticmethod
+    def read(path: Path) -> Api:
+        """Reads the document."""
+        document = json.loads(path.read_text("utf-8"))
+        schemas = document["components"]["schemas"]
+        methods = []
+        for operation in (operation for path in document["paths"].values() for operation in path.values()):
+            if operation["operationId"] in LEFT_OUT:
+                continue
+            if "requestBody" in operation:
+                parameters = fields(schemas[referenced(operation["requestBody"]["content"]["application/json"]["schema"])])
+            else:
+                parameters = [Field(one["name"], one["schema"], one["required"]) for one in operation["parameters"]]
+            result = operation["responses"]["200"]["content"]["application/json"]["schema"]
+            parameters = [one for one in parameters if one.name != PROVE]
+            methods.append(Method(operation["operationId"], operation["summary"], parameters, result))
+        instructions = []
+        for name, reference in schemas["StepInput"]["discriminator"]["mapping"].items():
+            variant = schemas[reference.rsplit("/", 1)[1]]
+            arguments = sorted(_arguments(variant), key=lambda argument: not argument.field.required)
+            instructions.append(Instruction(name, summary(variant), arguments))
+        return Api(schemas, sorted(methods, key=lambda method: method.name), instructions)

@@ -1,0 +1,44 @@
+"""The Python SDK for Quorate. Start with `Client` or `AsyncClient`."""
+
+from . import api, encoding, errors, steps
+from ._async_client import AsyncAccount, AsyncClient, AsyncReceipt
+from ._checkpoints import Checkpoint, FileCheckpoint
+from ._client import Account, Client, Receipt
+from ._http import Node
+from ._proofs import Proof
+from ._records import Event, Payment, Transfer
+from ._signers import CommandSigner, LocalSigner, Pkcs11Signer, Signer
+from ._transaction_file import Description, TransactionFile
+from ._values import Address, AddressLike, Amount, Asset
+from .errors import QuorateError
+
+__all__ = [
+    "Account",
+    "Address",
+    "AddressLike",
+    "Amount",
+    "Asset",
+    "AsyncAccount",
+    "AsyncClient",
+    "AsyncReceipt",
+    "Checkpoint",
+    "Client",
+    "CommandSigner",
+    "Description",
+    "Event",
+    "FileCheckpoint",
+    "LocalSigner",
+    "Node",
+    "Payment",
+    "Pkcs11Signer",
+    "Proof",
+    "QuorateError",
+    "Receipt",
+    "Signer",
+    "TransactionFile",
+    "Transfer",
+    "api",
+    "encoding",
+    "errors",
+    "steps",
+]

@@ -1,0 +1,76 @@
+"""Performs the core's effects with asyncio."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, Any
+
+from ._core import Core, failure
+from ._driver import signer_of
+from ._http import RESPONSE_BYTES, Node
+from ._signers import Signer
+from .errors import InvalidInput
+
+if TYPE_CHECKING:
+    import aiohttp
+
+
+class AsyncDriver:
+    """Runs operations on one instance of the core. Any number of tasks of one event loop can use it at once."""
+
+    def __init__(self, core: Core, nodes: Sequence[Node]) -> None:
+        self._is_closed = False
+        self._core, self._nodes = core, nodes
+        self._session: aiohttp.ClientSession | None = None
+
+    async def run(self, operation: str, arguments: dict[str, Any], signers: Sequence[Signer] = ()) -> Any:
+        """Runs an operation to its end, and returns its result."""
+        task = self._core.task(operation, arguments)
+        try:
+            while task.is_waiting:
+                task.resume(*await self._perform(task.effect, task.body, signers))
+                # Other operations have a deadline, and only the core can tell whether they are safe to repeat.
+                if self._is_closed and operation == "poll_events":
+                    raise InvalidInput("the client is closed")
+        finally:
+            task.cancel()
+        return task.result()
+
+    async def _perform(self, effect: dict[str, Any], body: bytes, signers: Sequence[Signer]) -> tuple[dict[str, Any], bytes]:
+        if "http" in effect:
+            return await self._post(effect["http"], body)
+        if "sign" in effect:
+            signer, messages = signer_of(effect["sign"], signers)
+            try:
+                return {"signatures": [signature.hex() for signature in await signer.sign_many_async(messages)]}, b""
+            except Exception as error:  # noqa: BLE001 (only the core knows whether earlier transactions are under way)
+                return failure(error), b""
+        await asyncio.sleep(effect["sleep_ms"] / 1000)
+        return {}, b""
+
+    async def _post(self, request: dict[str, Any], body: bytes) -> tuple[dict[str, Any], bytes]:
+        # The import takes a quarter of a second, which users of the blocking client are spared.
+        import aiohttp
+
+        self._session = self._session or aiohttp.ClientSession(cookie_jar=aiohttp.DummyCookieJar())
+        node, content = self._nodes[request["node"]], bytearray()
+        url, timeout = node.url.rstrip("/") + request["path"], aiohttp.ClientTimeout(total=request["timeout_ms"] / 1000)
+        try:
+            async with self._session.post(
+                url, data=body, headers=node.headers(request), timeout=timeout, allow_redirects=False, ssl=node.tls or True
+            ) as response:
+                async for chunk in response.content.iter_any():
+                    content += chunk
+                    if len(content) > RESPONSE_BYTES:
+                        return {"failure": "the response is too large"}, b""
+        except (aiohttp.ClientError, OSError, asyncio.TimeoutError) as error:
+            return failure(error), b""
+        return {"status": response.status}, bytes(content)
+
+    async def close(self) -> None:
+        """Closes the connections, and ends the event streams."""
+        self._is_closed = True
+        session, self._session = self._session, None
+        if session:
+            await session.close()

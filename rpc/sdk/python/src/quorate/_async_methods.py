@@ -1,0 +1,216 @@
+# Generated from openapi.json by rpc/sdk/build.sh. Do not edit.
+"""The methods of a node's API."""
+
+from __future__ import annotations
+
+from typing import Any, cast
+
+from . import api
+from ._async_driver import AsyncDriver
+from ._values import AddressLike
+
+
+class AsyncMethods:
+    """The methods of a node's API. Those that have proofs are verified if the client has a genesis document."""
+
+    def __init__(self, driver: AsyncDriver) -> None:
+        self._driver = driver
+
+    async def _call(self, method: str, params: dict[str, Any]) -> Any:
+        given = {name: value for name, value in params.items() if value is not None}
+        return await self._driver.run("call", {"method": method, "params": given})
+
+    async def account(self, address: AddressLike, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.AccountViewAnswer:
+        """Returns an account's balances, nonce, keys, roles and quota."""
+        return cast("api.AccountViewAnswer", await self._call("account", {"address": address, "height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
+
+    async def assemble_tx(self, body: str, signatures: list[api.KeySignature]) -> api.AssembledView:
+        """Verifies signatures and attaches them to a transaction body. Nothing is submitted."""
+        return cast("api.AssembledView", await self._call("assemble_tx", {"body": body, "signatures": signatures}))
+
+    async def asset(self, id: str, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.AssetViewAnswer:
+        """Returns an asset's issuer, symbol, rules and supply."""
+        return cast("api.AssetViewAnswer", await self._call("asset", {"id": id, "height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
+
+    async def attest(self, challenge: str) -> api.SignedAttestation:
+        """Returns this validator's signed statement of its latest committed block. Query several validators to detect a
+        node that serves outdated state."""
+        return cast("api.SignedAttestation", await self._call("attest", {"challenge": challenge}))
+
+    async def attest_settled(self, challenge: str) -> api.SignedAttestation:
+        """Waits until the blocks that this validator is voting on are committed, and then responds like `attest`. The
+        responses of a quorum cover every block that was committed before the request."""
+        return cast("api.SignedAttestation", await self._call("attest_settled", {"challenge": challenge}))
+
+    async def block(self, height: int | str) -> api.BlockViewAnswer:
+        """Returns the block at a height, with its transactions."""
+        return cast("api.BlockViewAnswer", await self._call("block", {"height": height}))
+
+    async def block_by_hash(self, hash: str) -> api.BlockViewAnswer:
+        """Returns the block with a given hash, with its transactions."""
+        return cast("api.BlockViewAnswer", await self._call("block_by_hash", {"hash": hash}))
+
+    async def block_results(self, height: int | str) -> api.ResultsViewAnswer:
+        """Returns the receipts of all transactions in a block."""
+        return cast("api.ResultsViewAnswer", await self._call("block_results", {"height": height}))
+
+    async def block_search(self, query: str | None = None, page: int | None = None, per_page: int | None = None, before: str | None = None) -> api.FoundBlocks:
+        """Searches for blocks that contain a transaction matching a query, newest first."""
+        return cast("api.FoundBlocks", await self._call("block_search", {"query": query, "page": page, "per_page": per_page, "before": before}))
+
+    async def blockchain(self, min_height: int | None = None, max_height: int | None = None) -> api.FoundBlocks:
+        """Returns the headers of up to 100 consecutive blocks, newest first."""
+        return cast("api.FoundBlocks", await self._call("blockchain", {"min_height": min_height, "max_height": max_height}))
+
+    async def broadcast_evidence(self, evidence: str) -> api.EvidenceView:
+        """Submits evidence that a validator signed two conflicting consensus messages."""
+        return cast("api.EvidenceView", await self._call("broadcast_evidence", {"evidence": evidence}))
+
+    async def check_tx(self, tx: str) -> api.CheckedView:
+        """Checks a transaction against the current state, including its signatures, without submitting it."""
+        return cast("api.CheckedView", await self._call("check_tx", {"tx": tx}))
+
+    async def commit(self, height: int | str) -> api.CommitView:
+        """Returns a block's header and execution result, with the commit certificate that proves them."""
+        return cast("api.CommitView", await self._call("commit", {"height": height}))
+
+    async def consensus_params(self, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.ParametersAnswer:
+        """Returns the chain parameters."""
+        return cast("api.ParametersAnswer", await self._call("consensus_params", {"height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
+
+    async def consensus_state(self) -> api.ConsensusView:
+        """Returns the current consensus view, the voting validators and the blocks that are being voted on."""
+        return cast("api.ConsensusView", await self._call("consensus_state", {}))
+
+    async def data(self, namespace: AddressLike, key: str, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.DataViewAnswer:
+        """Returns a data entry, which is a value stored under a key in an account's namespace."""
+        return cast("api.DataViewAnswer", await self._call("data", {"namespace": namespace, "key": key, "height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
+
+    async def data_many(self, namespace: AddressLike, keys: list[str], height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.DataManyViewAnswer:
+        """Returns up to 32 data entries of one namespace, read at the same height and covered by one proof."""
+        return cast("api.DataManyViewAnswer", await self._call("data_many", {"namespace": namespace, "keys": keys, "height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
+
+    async def decode_tx(self, tx: str) -> api.EncodedTxView:
+        """Decodes a signed transaction or a transaction body into JSON, and describes it in sentences."""
+        return cast("api.EncodedTxView", await self._call("decode_tx", {"tx": tx}))
+
+    async def document(self, account: AddressLike, digest: str, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.DocumentViewAnswer:
+        """Returns the record of a document hash that an account has anchored on the chain, including its time."""
+        return cast("api.DocumentViewAnswer", await self._call("document", {"account": account, "digest": digest, "height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
+
+    async def epochs(self, before: int | None = None, per_page: int | None = None) -> api.EpochsView:
+        """Lists the epochs, newest first, each with its validators and the validator set change that started it."""
+        return cast("api.EpochsView", await self._call("epochs", {"before": before, "per_page": per_page}))
+
+    async def file(self, folder: AddressLike, path: str | None = None, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.FileViewAnswer:
+        """Returns the type, size and digest of a file, directory or symbolic link in a shared folder."""
+        return cast("api.FileViewAnswer", await self._call("file", {"folder": folder, "path": path, "height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
+
+    async def genesis(self) -> api.GenesisDocument:
+        """Returns the chain's genesis document."""
+        return cast("api.GenesisDocument", await self._call("genesis", {}))
+
+    async def header(self, height: int | str) -> api.HeaderViewAnswer:
+        """Returns a block's header and execution result."""
+        return cast("api.HeaderViewAnswer", await self._call("header", {"height": height}))
+
+    async def health(self) -> api.Health:
+        """Reports whether the node is healthy and blocks can be committed, and gives the cause if not."""
+        return cast("api.Health", await self._call("health", {}))
+
+    async def light(self, from_: int) -> api.LightView:
+        """Returns the last block of each epoch with the next validator set, so that a light client can verify validator
+        set changes."""
+        return cast("api.LightView", await self._call("light", {"from": from_}))
+
+    async def net_info(self) -> api.NetInfoView:
+        """Lists the peers that the node is connected to."""
+        return cast("api.NetInfoView", await self._call("net_info", {}))
+
+    async def num_unconfirmed_txs(self) -> api.NumUnconfirmedView:
+        """Returns the number of transactions in the node's mempool."""
+        return cast("api.NumUnconfirmedView", await self._call("num_unconfirmed_txs", {}))
+
+    async def organisation(self, id: str, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.OrganisationViewAnswer:
+        """Returns an organisation's name, status and state usage."""
+        return cast("api.OrganisationViewAnswer", await self._call("organisation", {"id": id, "height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
+
+    async def payment_status(self, address: AddressLike, idempotency_key: str, min_height: int | None = None) -> api.TxStatusView:
+        """Reports the status of the payment that an account made with an idempotency key. Only a successful transaction
+        counts as committed, because a failed one leaves the key unused."""
+        return cast("api.TxStatusView", await self._call("payment_status", {"address": address, "idempotency_key": idempotency_key, "min_height": min_height}))
+
+    async def pending_nonce(self, address: AddressLike) -> api.PendingNonceView:
+        """Returns the nonce for an account's next transaction, counting those in this node's mempool, and the nonces
+        that hold up its pending transactions."""
+        return cast("api.PendingNonceView", await self._call("pending_nonce", {"address": address}))
+
+    async def poll_events(self, query: str | None = None, since: str | None = None, wait_ms: int | None = None) -> api.EventsView:
+        """Returns the next committed transactions or blocks that match a query, oldest first. If there are none yet, it
+        waits for them (long polling)."""
+        return cast("api.EventsView", await self._call("poll_events", {"query": query, "since": since, "wait_ms": wait_ms}))
+
+    async def prepare_tx(self, account: AddressLike, instructions: list[api.StepInput], nonce: int | None = None, valid_until: int | None = None, sponsor: AddressLike | None = None, idempotency_key: str | None = None) -> api.EncodedTxView:
+        """Encodes a transaction that is given as JSON, and returns the bytes to sign. Nothing is submitted."""
+        return cast("api.EncodedTxView", await self._call("prepare_tx", {"account": account, "instructions": instructions, "nonce": nonce, "valid_until": valid_until, "sponsor": sponsor, "idempotency_key": idempotency_key}))
+
+    async def query_state(self, key: str, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.EntryViewAnswer:
+        """Returns any raw state entry by its encoded key, with the value `null` if the entry does not exist."""
+        return cast("api.EntryViewAnswer", await self._call("query_state", {"key": key, "height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
+
+    async def recovery(self) -> api.RecoveryView:
+        """Returns each validator's key age and proactive recovery status, and the resulting window of vulnerability."""
+        return cast("api.RecoveryView", await self._call("recovery", {}))
+
+    async def rules(self, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.RulesViewAnswer:
+        """Returns the protocol version of the next block, and the time at which the last governance proposal took
+        effect."""
+        return cast("api.RulesViewAnswer", await self._call("rules", {"height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
+
+    async def seat(self, identity: str, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.SeatViewAnswer:
+        """Looks up a current validator by its identity key, and returns its index, keys, address and joining time."""
+        return cast("api.SeatViewAnswer", await self._call("seat", {"identity": identity, "height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
+
+    async def sent_tx(self, address: AddressLike, nonce: int) -> api.TransactionAnswerAnswer:
+        """Returns the committed transaction that an account sent with a given nonce. Unlike `tx`, this method still
+        finds a transaction whose id changed because a surplus signature was removed."""
+        return cast("api.TransactionAnswerAnswer", await self._call("sent_tx", {"address": address, "nonce": nonce}))
+
+    async def signed_tx_status(self, tx: str, wait_ms: int | None = None) -> api.TxStatusView:
+        """Reports the status of a signed transaction without submitting it. Unlike `tx_status`, this method can tell
+        that a transaction that the node has never seen can never be committed."""
+        return cast("api.TxStatusView", await self._call("signed_tx_status", {"tx": tx, "wait_ms": wait_ms}))
+
+    async def simulate_tx(self, tx: str) -> api.SimulatedView:
+        """Simulates a transaction on the current state and returns its receipt, without checking its signatures or
+        nonce."""
+        return cast("api.SimulatedView", await self._call("simulate_tx", {"tx": tx}))
+
+    async def status(self) -> api.Status:
+        """Returns the node's identity, latest block and consensus status."""
+        return cast("api.Status", await self._call("status", {}))
+
+    async def sync(self) -> api.SyncView:
+        """Returns the range of blocks and the state snapshots that the node stores, and its sync progress."""
+        return cast("api.SyncView", await self._call("sync", {}))
+
+    async def tx(self, id: str) -> api.TransactionAnswerAnswer:
+        """Returns a committed transaction and its receipt."""
+        return cast("api.TransactionAnswerAnswer", await self._call("tx", {"id": id}))
+
+    async def tx_search(self, query: str | None = None, page: int | None = None, per_page: int | None = None, before: str | None = None) -> api.FoundTransactions:
+        """Searches for committed transactions that match a query, newest first."""
+        return cast("api.FoundTransactions", await self._call("tx_search", {"query": query, "page": page, "per_page": per_page, "before": before}))
+
+    async def tx_status(self, id: str) -> api.TxStatusView:
+        """Reports whether a transaction is committed, is pending, can never be committed, or is unknown to this
+        node."""
+        return cast("api.TxStatusView", await self._call("tx_status", {"id": id}))
+
+    async def unconfirmed_txs(self, page: int | None = None, per_page: int | None = None) -> api.UnconfirmedView:
+        """Lists the transactions in the node's mempool, oldest first."""
+        return cast("api.UnconfirmedView", await self._call("unconfirmed_txs", {"page": page, "per_page": per_page}))
+
+    async def validators(self, page: int | None = None, per_page: int | None = None, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.ValidatorsViewAnswer:
+        """Returns a page of the validator set that signs the next block."""
+        return cast("api.ValidatorsViewAnswer", await self._call("validators", {"page": page, "per_page": per_page, "height": height, "min_height": min_height, "max_age_ms": max_age_ms}))

@@ -1,0 +1,242 @@
+# Generated from _async_client.py by rpc/sdk/build.sh. Do not edit.
+"""The client, its accounts and their receipts."""
+
+from __future__ import annotations
+
+import os
+import ssl
+from collections.abc import Iterator, Iterable, Sequence
+from typing import Any, cast
+
+from typing_extensions import Self
+
+from . import api
+from . import steps as builders
+from ._driver import Driver
+from ._methods import Methods
+from ._checkpoints import Checkpoint, FileCheckpoint
+from ._core import Core
+from ._files import PathLike
+from ._http import Node
+from ._proofs import Proof, genesis_hex
+from ._records import Committed, Event, Payment
+from ._signers import Signer
+from ._transaction_file import Description, TransactionFile
+from ._values import Address, AddressLike, Amount, Asset
+from .errors import InvalidInput, QuorateError, from_core
+
+
+class Client:
+    """A client of one or more nodes of a chain. It fails over between them, and is safe for concurrent use."""
+
+    def __init__(
+        self,
+        nodes: str | Node | Sequence[str | Node],
+        *,
+        genesis: PathLike | bytes | None = None,
+        trusted_checkpoint: str | None = None,
+        token: str | None = None,
+        tls: ssl.SSLContext | None = None,
+        timeout: float = 60,
+        request_timeout: float = 10,
+    ) -> None:
+        """Creates a client, which connects on its first request.
+
+        With `genesis`, which is the path or the bytes of the genesis document, the client verifies responses. Without it, it
+        trusts the nodes. `timeout` is the time in seconds for which a call tries to learn the outcome of a transaction.
+        """
+        listed = [nodes] if isinstance(nodes, (str, Node)) else nodes
+        known = [node if isinstance(node, Node) else Node(node, token, tls) for node in listed]
+        if not all((node.token or "").strip().isprintable() and (node.token or "").isascii() for node in known):
+            raise InvalidInput("an API token contains characters that HTTP does not allow")
+        core = Core()
+        core.run(
+            "connect",
+            urls=[node.url for node in known],
+            genesis=None if genesis is None else genesis_hex(genesis),
+            trusted_checkpoint=trusted_checkpoint,
+            timeout_ms=round(timeout * 1000),
+            request_timeout_ms=round(request_timeout * 1000),
+        )
+        self._driver = Driver(core, known)
+        #: The typed methods of the node's API.
+        self.api = Methods(self._driver)
+        #: The chain's native asset.
+        self.native = Asset.from_json(core.run("native"))
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def close(self) -> None:
+        """Closes the connections. A waiting event stream raises `InvalidInput` within a few seconds."""
+        self._driver.close()
+
+    def chain_id(self) -> str:
+        """Returns the chain's id, from the genesis document or else from a node."""
+        return cast("str", self._driver.run("chain_id", {}))
+
+    def account(self, signer: Signer, *more_signers: Signer, address: AddressLike | None = None) -> Account:
+        """Returns the account that the signers act for. By default, it is the one that was created with the first key."""
+        if not all(isinstance(one, Signer) for one in (signer, *more_signers)):
+            raise InvalidInput("an account needs a signer, such as Signer.from_file(PATH). To read one, use client.api.account")
+        return Account(self, Address(signer if address is None else address), [signer, *more_signers])
+
+    def asset(self, symbol: str, *, issuer: AddressLike) -> Asset:
+        """Looks up the asset that `issuer` created with this symbol."""
+        return Asset.from_json(self._driver.run("asset", {"symbol": symbol, "issuer": issuer}))
+
+    def asset_by_id(self, asset_id: str) -> Asset:
+        """Looks up an asset by its id."""
+        return Asset.from_json(self._driver.run("asset_by_id", {"id": asset_id}))
+
+    def balance(self, address: AddressLike, asset: Asset) -> Amount:
+        """Returns an account's balance of an asset."""
+        if not isinstance(asset, Asset):
+            raise InvalidInput(f"{asset!r} is not an asset. Look it up with client.asset(SYMBOL, issuer=ADDRESS)")
+        return Amount(asset, int(self._driver.run("balance", {"address": address, "asset": vars(asset)})))
+
+    def status(self, transaction: str | bytes) -> api.TxStatusView:
+        """Reports what became of a transaction, which is given by its id or, more conclusively, by its signed bytes."""
+        if isinstance(transaction, bytes):
+            return self.api.signed_tx_status(transaction.hex())
+        return self.api.tx_status(transaction)
+
+    def proof(self, method: str, **params: Any) -> Proof:
+        """Calls a method such as `account`, and returns the response with everything that is needed to verify it offline."""
+        return Proof((self._driver.run("proof", {"method": method, "params": params})).encode())
+
+    def review(self, file: TransactionFile) -> Description:
+        """Describes a transaction file for a signer, with the symbols, issuers and decimals that the chain has."""
+        return Description(**self._driver.run("review", {"file": file.data.hex()}))
+
+    def submit(self, file: TransactionFile) -> Receipt:
+        """Submits a transaction file, and returns its receipt once it has succeeded. It is safe to repeat this."""
+        return Receipt(self, self._driver.run("submit", {"file": file.data.hex()}))
+
+    def events(
+        self,
+        *,
+        account: AddressLike | None = None,
+        query: str = "",
+        since: str | None = None,
+        checkpoint: PathLike | Checkpoint | None = None,
+    ) -> Iterator[Event]:
+        """Yields the committed transactions that involve `account` and match `query`, in chain order and without end.
+
+        The stream starts after the checkpoint's cursor, or else after `since`. Without either, it starts at the first block
+        if there is a checkpoint, and otherwise at the block that is the latest when you ask for the first event. An event's
+        cursor is stored when you ask for the next event, so the last event can come again after a crash or a `break`.
+        """
+        conditions = ["type = transaction", query, "" if account is None else f"account = {Address(account)}"]
+        for notice in self._notices(" AND ".join(filter(None, conditions)), since, checkpoint):
+            if notice["type"] != "transaction":
+                raise InvalidInput("use client.blocks() to follow blocks")
+            yield Event(notice)
+
+    def blocks(self, *, since: str | None = None, checkpoint: PathLike | Checkpoint | None = None) -> Iterator[api.BlockNotice]:
+        """Yields the committed blocks, and resumes as `events` does."""
+        for notice in self._notices("type = block", since, checkpoint):
+            yield cast("api.BlockNotice", notice)
+
+    def _notices(self, query: str, since: str | None, checkpoint: PathLike | Checkpoint | None) -> Iterator[dict[str, Any]]:
+        store = FileCheckpoint(checkpoint) if isinstance(checkpoint, (str, os.PathLike)) else checkpoint
+        saved = None if store is None else store.load()
+        cursor = next((one for one in (saved, since, None if store is None else "0") if one is not None), None)
+        while True:
+            page = self._driver.run("poll_events", {"query": query, "since": cursor})
+            for notice in [*page["notices"], None]:
+                if notice:
+                    yield notice
+                cursor = (notice or page)["cursor"]
+                if store is not None and cursor != saved:
+                    store.save(cursor)
+                    saved = cursor
+
+
+class Receipt(Committed):
+    """A transaction that was committed and has succeeded."""
+
+    def __init__(self, client: Client, answer: dict[str, Any]) -> None:
+        super().__init__(answer)
+        self._client = client
+        #: Whether an earlier call with the same idempotency key had already made the payment.
+        self.repeated: bool = answer["repeated"]
+
+    def proof(self) -> Proof:
+        """Fetches a proof of the transaction and its outcome, which anyone can verify offline."""
+        return self._client.proof("tx", id=self.id)
+
+
+class Account:
+    """An account whose keys the application has. It manages the nonces, and is safe for concurrent use."""
+
+    def __init__(self, client: Client, address: Address, signers: list[Signer]) -> None:
+        self._client, self._signers = client, signers
+        self.address = address
+
+    def _run(self, operation: str, arguments: dict[str, Any], co_signers: Sequence[Signer] = ()) -> Any:
+        keys = {"signers": [one.public_key for one in self._signers], "co_signers": [one.public_key for one in co_signers]}
+        return self._client._driver.run(operation, {"address": self.address, **keys, **arguments}, [*self._signers, *co_signers])
+
+    def balance(self, asset: Asset) -> Amount:
+        """Returns the account's balance of an asset."""
+        return self._client.balance(self, asset)
+
+    def transfer(
+        self,
+        to: AddressLike,
+        amount: Amount,
+        *,
+        memo: str | bytes | None = None,
+        idempotency_key: str | None = None,
+        valid_until: int | None = None,
+    ) -> Receipt:
+        """Transfers an amount, as `send` does."""
+        return self.send([builders.transfer(to, amount, memo=memo)], idempotency_key=idempotency_key, valid_until=valid_until)
+
+    def send(
+        self,
+        steps: Sequence[api.StepInput],
+        *,
+        idempotency_key: str | None = None,
+        valid_until: int | None = None,
+        sponsor: AddressLike | None = None,
+        co_signers: Sequence[Signer] = (),
+    ) -> Receipt:
+        """Sends a transaction, and returns its receipt once it has been committed and has succeeded.
+
+        Of all transactions of the account with one `idempotency_key`, at most one succeeds. A repeated call returns the
+        original receipt, even in another process. `valid_until` is the last height at which the transaction can be
+        committed. `co_signers` are the keys of the sponsor and of other accounts that act in the transaction.
+        """
+        payment = Payment(steps, idempotency_key=idempotency_key, valid_until=valid_until, sponsor=sponsor)
+        return Receipt(self._client, self._run("send", vars(payment), co_signers))
+
+    def send_many(self, payments: Iterable[Payment], *, co_signers: Sequence[Signer] = ()) -> list[Receipt | QuorateError]:
+        """Sends many transactions much faster than `send`, and returns the receipt or the error of each, in the same order."""
+        keys = [one.public_key for one in co_signers]
+        results = self._run("send_many", {"transactions": [{**vars(one), "co_signers": keys} for one in payments]}, co_signers)
+        return [from_core(result["error"]) if "error" in result else Receipt(self._client, result) for result in results]
+
+    def prepare(
+        self,
+        steps: Sequence[api.StepInput],
+        *,
+        idempotency_key: str | None = None,
+        valid_until: int | None = None,
+        sponsor: AddressLike | None = None,
+    ) -> TransactionFile:
+        """Signs a transaction for others to sign too. It becomes void if the account sends anything else before it."""
+        payment = Payment(steps, idempotency_key=idempotency_key, valid_until=valid_until, sponsor=sponsor)
+        return TransactionFile((self._run("prepare", vars(payment)))["text"])
+
+    def payment_status(self, idempotency_key: str) -> api.TxStatusView:
+        """Reports what became of the account's payment with this idempotency key."""
+        return self._client.api.payment_status(self, idempotency_key)
+
+    def skip_nonce(self, nonce: int) -> bool:
+        """Uses up a nonce with an empty transaction. Returns `False` if another transaction used it first."""
+        return cast("bool", self._run("skip_nonce", {"nonce": nonce}))

@@ -1,0 +1,124 @@
+"""Runs the Rust SDK's WebAssembly module. `rpc/sdk/wasm` describes the frames that pass in and out."""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import itertools
+import json
+import os
+import threading
+import time
+from importlib import resources
+from typing import Any, cast
+
+import wasmtime
+
+from .errors import InvalidInput, from_core
+
+_compiling = threading.Lock()
+
+
+@functools.cache
+def _module() -> tuple[wasmtime.Engine, wasmtime.Module]:
+    config = wasmtime.Config()
+    # Without the cache, each process compiles the module again, which takes about a second.
+    with contextlib.suppress(wasmtime.WasmtimeError):
+        config.cache = True
+    engine = wasmtime.Engine(config)
+    return engine, wasmtime.Module(engine, resources.files("quorate").joinpath("core.wasm").read_bytes())
+
+
+def _as_json(value: object) -> str:
+    """Converts addresses, and everything that has one, for the JSON encoder."""
+    digits = getattr(getattr(value, "address", None), "hex", None)
+    if not isinstance(digits, str):
+        raise InvalidInput(f"a value of type {type(value).__name__} is not allowed here")
+    return digits
+
+
+_encode = json.JSONEncoder(separators=(",", ":"), default=_as_json).encode
+
+
+class Core:
+    """One instance of the module. Any thread can use it."""
+
+    def __init__(self) -> None:
+        with _compiling:
+            engine, module = _module()
+        self._store = wasmtime.Store(engine)
+        exports = wasmtime.Instance(self._store, module, []).exports(self._store)
+        self._memory = cast("wasmtime.Memory", exports["memory"])
+        self._reserve = cast("wasmtime.Func", exports["reserve"])
+        self._exchange = cast("wasmtime.Func", exports["exchange"])
+        self._lock = threading.Lock()
+        self._tasks = itertools.count()
+        self._capacity = self._input = 0
+
+    def exchange(self, task: int, fields: dict[str, Any], body: bytes = b"") -> tuple[dict[str, Any], bytes]:
+        """Starts, resumes or cancels a task, and returns its next effect or its result."""
+        clocks = {"task": task, "elapsed_ms": time.monotonic_ns() // 1_000_000, "unix_ms": time.time_ns() // 1_000_000}
+        frame = bytearray(_encode(clocks | fields).encode() + b"\n" + body)
+        with self._lock:
+            if len(frame) > self._capacity:
+                capacity = max(2 * len(frame), 64 * 1024)
+                self._input, self._capacity = cast("int", self._reserve(self._store, capacity)) & 0xFFFFFFFF, capacity
+            self._memory.write(self._store, frame, self._input)
+            start = (cast("int", self._exchange(self._store, len(frame))) & 0xFFFFFFFF) + 4
+            length = int.from_bytes(self._memory.read(self._store, start - 4, start), "little")
+            output = self._memory.read(self._store, start, start + length)
+        header, _, rest = output.partition(b"\n")
+        return json.loads(header), bytes(rest)
+
+    def task(self, operation: str, arguments: dict[str, Any]) -> Task:
+        """Starts an operation."""
+        number = next(self._tasks)
+        return Task(self, number, {"operation": operation, "arguments": arguments, "random": os.urandom(16).hex()})
+
+    def run(self, operation: str, **arguments: Any) -> Any:
+        """Runs an operation that needs no I/O."""
+        return self.task(operation, arguments).result()
+
+
+class Task:
+    """A running operation. Whoever stops performing its effects must cancel it, so that it frees its nonces."""
+
+    def __init__(self, core: Core, number: int, start: dict[str, Any]) -> None:
+        self._core, self._number = core, number
+        self.effect, self.body = core.exchange(number, start)
+
+    @property
+    def is_waiting(self) -> bool:
+        """Whether the task waits for the result of `effect`."""
+        return "done" not in self.effect and "error" not in self.effect
+
+    def resume(self, result: dict[str, Any], body: bytes = b"") -> None:
+        """Continues the task with the result of its effect."""
+        self.effect, self.body = self._core.exchange(self._number, {"result": result}, body)
+
+    def result(self) -> Any:
+        """Returns the result of the finished task, or raises its error."""
+        if "error" in self.effect:
+            raise from_core(self.effect["error"])
+        return self.effect["done"]
+
+    def cancel(self) -> None:
+        """Ends the task if it is still waiting."""
+        if self.is_waiting:
+            self._core.exchange(self._number, {})
+
+
+@functools.cache
+def shared() -> Core:
+    """Returns the instance for operations that keep no state."""
+    return Core()
+
+
+def failure(error: BaseException) -> dict[str, Any]:
+    """Returns the result of an effect that raised an exception."""
+    return {"failure": f"{type(error).__name__}: {error}".encode(errors="replace").decode().removesuffix(": ")}
+
+
+if hasattr(os, "register_at_fork"):
+    # Another thread may have held the instance's lock at the time of the fork.
+    os.register_at_fork(after_in_child=shared.cache_clear)

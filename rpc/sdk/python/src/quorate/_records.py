@@ -1,0 +1,78 @@
+"""The payments that go into a batch, and the events that come out of a stream."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import KW_ONLY, dataclass
+from typing import Any
+
+from . import api
+from ._values import Address, AddressLike
+
+
+@dataclass(frozen=True)
+class Payment:
+    """One transaction of `Account.send_many`. The options are those of `Account.send`."""
+
+    steps: Sequence[api.StepInput]
+    _: KW_ONLY
+    idempotency_key: str | None = None
+    valid_until: int | None = None
+    sponsor: AddressLike | None = None
+
+
+@dataclass(frozen=True)
+class Transfer:
+    """A transfer that has taken effect."""
+
+    sender: Address
+    to: Address
+    #: The asset's id. Compare it with `Asset.id`.
+    asset: str
+    #: The amount in the asset's smallest unit.
+    units: int
+    #: The memo as text. Bytes that are not UTF-8 are replaced.
+    memo: str
+
+
+class Committed:
+    """A committed transaction with its outcome."""
+
+    def __init__(self, answer: dict[str, Any]) -> None:
+        self.id: str = answer["id"]
+        self.height: int = answer["height"]
+        #: The transaction's position in its block.
+        self.index: int = answer["index"]
+        #: The timestamp of the block, in Unix milliseconds.
+        self.timestamp_ms: int = answer["timestamp_ms"]
+        self.succeeded: bool = answer["receipt"]["status"] == "success"
+        self.events: list[api.Event] = answer["receipt"]["events"]
+        #: The transaction as it was committed, including the steps that an SDK has added.
+        self.transaction: api.TransactionView = answer["transaction"]
+
+    @property
+    def transfers(self) -> list[Transfer]:
+        """The transfers that took effect. The list is empty if the transaction failed."""
+        return [
+            Transfer(
+                Address(step.get("actor") or self.transaction["account"]),
+                Address(step["to"]),
+                step["asset"],
+                int(step["amount"]),
+                bytes.fromhex(step["memo"]).decode(errors="replace"),
+            )
+            for step in self.transaction["instructions"]
+            if step["type"] == "transfer" and self.succeeded
+        ]
+
+    def __repr__(self) -> str:
+        return f"{type(self).__name__}(id={self.id!r}, height={self.height}, succeeded={self.succeeded})"
+
+
+class Event(Committed):
+    """A committed transaction from an event stream. It may have failed."""
+
+    def __init__(self, notice: dict[str, Any]) -> None:
+        super().__init__(notice)
+        #: The position in the chain, which is the same on all nodes.
+        self.cursor: str = notice["cursor"]

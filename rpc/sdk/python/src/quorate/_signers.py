@@ -1,0 +1,168 @@
+"""Signers: keys in memory, in an HSM or behind an external command."""
+
+from __future__ import annotations
+
+import asyncio
+import getpass
+import importlib
+import os
+import subprocess
+import sys
+import threading
+from abc import ABC, abstractmethod
+from collections.abc import Sequence
+from typing import Any
+
+from . import _files
+from ._core import Core, shared
+from ._values import Address
+from .errors import InvalidInput, SignerFailed
+
+KEY_FILE_BYTES = 4096
+COMMAND_SECONDS = 120
+
+
+class Signer(ABC):
+    """An Ed25519 key that signs transactions. To keep the key in a service of your own, implement `sign`."""
+
+    def __init__(self, public_key: str) -> None:
+        #: The address of the account that was created with this key.
+        self.address = Address(public_key)
+        #: The public key, as 64 hexadecimal digits.
+        self.public_key = self.address.hex
+
+    @abstractmethod
+    def sign(self, message: bytes) -> bytes:
+        """Returns the plain Ed25519 signature (RFC 8032) of a message. Several threads may call it at once."""
+
+    def sign_many(self, messages: Sequence[bytes]) -> list[bytes]:
+        """Signs several messages."""
+        return [self.sign(message) for message in messages]
+
+    async def sign_many_async(self, messages: Sequence[bytes]) -> list[bytes]:
+        """Signs for the async client. By default, it runs `sign_many` on another thread."""
+        return await asyncio.to_thread(self.sign_many, messages)
+
+    def __repr__(self) -> str:
+        return f"{type(self).__name__}({self.address})"
+
+    @staticmethod
+    def generate() -> LocalSigner:
+        """Creates a new key in memory."""
+        return LocalSigner(os.urandom(32))
+
+    @staticmethod
+    def from_pkcs8(content: str | bytes) -> LocalSigner:
+        """Reads an unencrypted Ed25519 key from the content of a PKCS#8 file in PEM or DER form."""
+        content = content.encode() if isinstance(content, str) else content
+        return LocalSigner(bytes.fromhex(Core().run("import_pkcs8", file=content.hex())))
+
+    @staticmethod
+    def from_file(path: _files.PathLike, *, passphrase: str | None = None, pin: str | None = None) -> Signer:
+        """Opens a key file of `quorate keys`. Such a file can name a library or a command to run, so you must trust it.
+
+        A missing passphrase comes from `QUORATE_PASSPHRASE_FILE`, `QUORATE_PASSPHRASE` or the terminal. The same holds for
+        the PIN of an HSM, with `QUORATE_PIN_FILE` and `QUORATE_PIN`.
+        """
+        content, name = _files.read(path, KEY_FILE_BYTES).hex(), os.fspath(path)
+        if os.name == "posix" and os.stat(path).st_mode & 0o077:
+            raise SignerFailed(f"the key file {name} can be read by others. If nobody else has read it, run: chmod 600 {name}")
+        # The key derivation needs 64 MiB, which only a separate instance gives back.
+        core = Core()
+        key = core.run("read_key_file", file=content, passphrase=passphrase)
+        if "encrypted" in key:
+            key = core.run("read_key_file", file=content, passphrase=_secret(f"Passphrase of {name}", "QUORATE_PASSPHRASE"))
+        if "command" in key:
+            return CommandSigner(key["public"], key["command"])
+        if "pkcs11" in key:
+            return Pkcs11Signer(key["public"], **key["pkcs11"], pin=pin)
+        return LocalSigner(bytes.fromhex(key["seed"]))
+
+
+def _secret(question: str, variable: str) -> str:
+    if path := os.environ.get(f"{variable}_FILE"):
+        content = _files.read(path, 16 * 1024)
+        text = content.decode("utf-16" if content[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig")
+        return text.split("\n")[0].removesuffix("\r")
+    if secret := os.environ.get(variable):
+        return secret
+    if sys.stdin is None or not sys.stdin.isatty():
+        raise SignerFailed(f"{question} is needed, but there is no terminal. Set {variable} or {variable}_FILE")
+    return getpass.getpass(f"{question}: ")
+
+
+class LocalSigner(Signer):
+    """A key in this process's memory."""
+
+    def __init__(self, seed: bytes) -> None:
+        self._seed = seed.hex()
+        super().__init__(shared().run("public_key", seed=self._seed))
+
+    def sign(self, message: bytes) -> bytes:
+        """Signs one message."""
+        return self.sign_many([message])[0]
+
+    def sign_many(self, messages: Sequence[bytes]) -> list[bytes]:
+        """Signs several messages."""
+        return list(map(bytes.fromhex, shared().run("sign", seed=self._seed, messages=[message.hex() for message in messages])))
+
+    async def sign_many_async(self, messages: Sequence[bytes]) -> list[bytes]:
+        """Signs on the event loop, because one signature takes less time than a switch to another thread."""
+        return self.sign_many(messages)
+
+    def save(self, path: _files.PathLike, *, passphrase: str | None = None) -> None:
+        """Creates a key file that only its owner can read, and encrypts it if there is a passphrase. It never overwrites."""
+        text = Core().run("write_key_file", seed=self._seed, passphrase=passphrase, random=os.urandom(40).hex())
+        try:
+            with open(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as file:
+                file.write(text.encode())
+                file.flush()
+                os.fsync(file.fileno())
+        except OSError as error:
+            raise InvalidInput(f"cannot create {os.fspath(path)}: {error.strerror}") from error
+
+
+class CommandSigner(Signer):
+    """A program that reads a message from standard input, and prints its signature as 64 bytes or 128 hex digits."""
+
+    def __init__(self, public_key: str, command: Sequence[str]) -> None:
+        super().__init__(public_key)
+        self._command = list(command)
+
+    def sign(self, message: bytes) -> bytes:
+        """Runs the program once."""
+        # These variables unlock other keys.
+        env = {name: value for name, value in os.environ.items() if not name.startswith(("QUORATE_PASSPHRASE", "QUORATE_PIN"))}
+        printed = subprocess.run(
+            self._command, input=message, stdout=subprocess.PIPE, env=env, timeout=COMMAND_SECONDS, check=True
+        ).stdout
+        return printed if len(printed) == 64 else bytes.fromhex(printed.decode())
+
+
+class Pkcs11Signer(Signer):
+    """An Ed25519 key that stays in a PKCS#11 token. It needs the extra `quorate[pkcs11]`."""
+
+    def __init__(self, public_key: str, *, module: str, token: str, label: str, pin: str | None = None) -> None:
+        super().__init__(public_key)
+        try:
+            pkcs11: Any = importlib.import_module("pkcs11")
+        except ImportError as error:
+            raise SignerFailed("signing through PKCS#11 needs the package python-pkcs11, which is the extra `pkcs11`") from error
+        self._lock = threading.Lock()
+        self._mechanism = pkcs11.Mechanism.EDDSA
+        try:
+            found = pkcs11.lib(module).get_token(token_label=token)
+            try:
+                self._session = found.open(user_pin=pin or _secret(f"PIN of the token {token!r}", "QUORATE_PIN"))
+            except pkcs11.UserAlreadyLoggedIn:
+                # All sessions of a process share one login.
+                self._session = found.open()
+            self._key = self._session.get_key(pkcs11.ObjectClass.PRIVATE_KEY, pkcs11.KeyType.EC_EDWARDS, label=label)
+        except (pkcs11.PKCS11Error, RuntimeError) as error:
+            cause = f"{type(error).__name__} {error}".strip()
+            raise SignerFailed(f"cannot use the key {label!r} in the PKCS#11 token {token!r} of {module}: {cause}") from error
+
+    def sign(self, message: bytes) -> bytes:
+        """Signs within the token."""
+        with self._lock:
+            return bytes(self._key.sign(message, mechanism=self._mechanism))

@@ -1,0 +1,2563 @@
+# Generated from openapi.json by rpc/sdk/build.sh. Do not edit.
+"""The types of the API's requests and responses."""
+
+from typing import Any, Literal, TypeAlias
+
+from typing_extensions import NotRequired, TypedDict
+
+HealthStatus: TypeAlias = Literal["ok", "degraded", "no_quorum", "catching_up", "record_lost", "halted"]
+
+
+Height: TypeAlias = int
+
+
+TimestampMs: TypeAlias = int
+
+
+ValidatorIndex: TypeAlias = int
+
+
+ChainId: TypeAlias = str
+
+
+class AbsentView(TypedDict):
+    """A validator that is unreachable or does not vote."""
+
+    validator: ValidatorIndex
+    """The validator's index in the current validator set."""
+    name: str
+    """The name of the validator."""
+    last_heard_ms: TimestampMs | None
+    """The time of the last contact with the validator in Unix milliseconds, or `null` if there has been none since this
+    node started."""
+    chain_id: ChainId | None
+    """The validator's chain id if it runs with a different genesis document, and otherwise `null`."""
+
+
+class Health(TypedDict):
+    """A node's health report, as returned by `health`."""
+
+    status: HealthStatus
+    """The overall health of the node."""
+    reason: str | None
+    """A description of the problem and its remedy, or `null` if the status is `ok`."""
+    height: Height
+    """The height of the node's latest committed block."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the node's latest committed block, in Unix milliseconds."""
+    quorum: int
+    """The number of validators that must vote to commit a block."""
+    present: int
+    """The number of validators that are reachable and vote, including this node if it is one."""
+    absent: list[AbsentView]
+    """The validators that are unreachable or do not vote."""
+    notes: list[str]
+    """Further warnings and suggested next steps, written for people."""
+
+
+BlockHash: TypeAlias = str
+
+
+ResultHash: TypeAlias = str
+
+
+StateRoot: TypeAlias = str
+
+
+Epoch: TypeAlias = int
+
+
+View: TypeAlias = int
+
+
+class Status(TypedDict):
+    """A node's identity, latest block and consensus status, as returned by `status`."""
+
+    chain_id: ChainId
+    """The chain id, which is the hash of the genesis document."""
+    name: str
+    """The name of the node."""
+    version: str
+    """The version of the node's software."""
+    build: str
+    """The source code revision from which the node's software was built."""
+    height: Height
+    """The height of the node's latest committed block."""
+    block_hash: BlockHash
+    """The hash of the latest committed block. At height 0, it is the chain id."""
+    result_hash: ResultHash
+    """The hash of the latest committed block's execution result."""
+    state_root: StateRoot
+    """The Merkle root of the state after the latest committed block."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the latest committed block, in Unix milliseconds."""
+    epoch: Epoch
+    """The epoch of the next block."""
+    view: View
+    """The node's current consensus view."""
+    primary: ValidatorIndex
+    """The index of the primary, which is the validator that proposes blocks in the current view."""
+    validator: ValidatorIndex | None
+    """The node's own index in the validator set, or `null` if it is an observer."""
+    voting: bool
+    """Whether the node votes in consensus."""
+    catching_up: bool
+    """Whether the node knows of committed blocks that it does not have yet."""
+    halted: str | None
+    """The reason why the node has stopped participating in consensus, or `null` if it has not."""
+    record_lost: str | None
+    """The reason why the node's vote log is incomplete, or `null` if it is complete. A validator with an incomplete
+    vote log must not use its consensus key again."""
+    peers: int
+    """The number of connected peers."""
+    mempool_transactions: int
+    """The number of transactions in the node's mempool."""
+
+
+PublicKey: TypeAlias = str
+
+
+class PeerSaid(TypedDict):
+    """The status that a peer reported about itself, with the measured latency and clock offset."""
+
+    at_ms: TimestampMs
+    """The time at which the report arrived, in Unix milliseconds."""
+    height: Height
+    """The height of the peer's latest committed block."""
+    version: str
+    """The version of the peer's software."""
+    round_trip_us: int
+    """The round-trip time to the peer, in microseconds."""
+    clock_ahead_ms: int
+    """The offset of the peer's clock from this node's in milliseconds, positive if the peer is ahead. The measurement
+    error is at most half the round-trip time."""
+
+
+class PeerView(TypedDict):
+    """A connected peer."""
+
+    network: PublicKey
+    """The peer's public network key."""
+    validator: ValidatorIndex | None
+    """The peer's index in the validator set, or `null` if it is not a validator."""
+    said: PeerSaid | None
+    """The peer's latest status report, or `null` if it has not sent one yet."""
+
+
+Trust: TypeAlias = Literal["node"]
+
+
+class NetInfoView(TypedDict):
+    """A node's peer connections, as returned by `net_info`."""
+
+    peers: list[PeerView]
+    """The connected peers."""
+    trust: Trust
+    """Always `node`, because this response has no proof and you must trust the node."""
+
+
+class BaseView(TypedDict):
+    """A state snapshot that the node stores."""
+
+    height: Height
+    """The height of the block whose resulting state the snapshot contains."""
+    bytes: int
+    """The total size of the snapshot's entries, in bytes."""
+    damaged: bool
+    """Whether the snapshot is damaged and awaits repair."""
+
+
+class WorkView(TypedDict):
+    """The progress of creating, downloading or verifying a state snapshot."""
+
+    task: str
+    """The operation on the snapshot, which is `making` (creating), `fetching` (downloading) or `checking`
+    (verifying)."""
+    height: Height
+    """The height of the snapshot."""
+    done_bytes: int
+    """The number of bytes processed so far."""
+    total_bytes: int
+    """The total number of bytes to process."""
+    bytes_per_s: int
+    """The average rate so far, in bytes per second."""
+    seconds_left: int | None
+    """The estimated number of seconds left, or `null` until the first bytes have been processed."""
+
+
+class SyncView(TypedDict):
+    """A node's stored blocks, state snapshots and sync progress, as returned by `sync`."""
+
+    first_block: Height
+    """The height of the oldest stored block. It is 1 on an archive node."""
+    height: Height
+    """The height of the node's latest committed block."""
+    highest: Height
+    """The highest committed height known to the node, including its peers' heights."""
+    blocks_per_s: int
+    """The number of blocks per second that the node has committed over the last five seconds."""
+    seconds_left: int | None
+    """The estimated number of seconds until block sync finishes, or `null` if the node is not catching up or has no
+    estimate."""
+    bases: list[BaseView]
+    """The stored state snapshots, oldest first."""
+    work: WorkView | None
+    """The progress of the state snapshot that is being created, downloaded or verified, or `null` if there is none."""
+    waits: str | None
+    """The reason why a state snapshot that is due can be neither created nor downloaded, or `null` if nothing is
+    blocked."""
+    blamed: dict[str, Any]
+    """The peers that failed during the last snapshot download since the node started, as a map from network key to
+    cause."""
+    trust: Trust
+    """Always `node`, because this response has no proof and you must trust the node."""
+
+
+class Recovered(TypedDict):
+    """A completed proactive recovery, with the duration of each stage."""
+
+    ended_ms: TimestampMs
+    """The time at which the recovery ended, in Unix milliseconds. A recovery ends when a commit certificate contains a
+    signature by the new key."""
+    shut_down_ms: int
+    """The time taken to stop all of the node's processes, in milliseconds."""
+    restart_ms: int
+    """The time taken to restart the node from clean copies until it responded, in milliseconds."""
+    check_ms: int
+    """The time taken to verify the ledger or to set a damaged one aside, in milliseconds."""
+    fetch_ms: int
+    """The time taken to catch up with the chain, in milliseconds."""
+    new_keys_ms: int
+    """The time taken to rotate the validator's keys, in milliseconds."""
+    mended: list[str]
+    """Descriptions of the problems that the recovery found, and of the repairs."""
+
+
+class Supervised(TypedDict):
+    """The schedule and status of a validator's supervisor (`quorate supervise`), which performs proactive recovery."""
+
+    every_ms: int
+    """The interval between proactive recoveries, in milliseconds."""
+    due_ms: TimestampMs
+    """The time at which the next recovery is due, in Unix milliseconds."""
+    stage: str | None
+    """The current stage of the recovery in progress, or `null` if none is in progress."""
+    unprotected: str | None
+    """The reason why the supervisor's setup gives no protection against an intruder, or `null` if it does protect."""
+    last: Recovered | None
+    """The last completed recovery, or `null` if there has been none."""
+
+
+class SeatRecovery(TypedDict):
+    """The key age and proactive recovery status of one validator."""
+
+    validator: ValidatorIndex
+    """The validator's index in the current validator set."""
+    name: str
+    """The name of the validator."""
+    identity: PublicKey
+    """The validator's public identity key."""
+    network: PublicKey
+    """The validator's public network key."""
+    address: str | None
+    """The address at which the validator accepts peer connections, or `null` if the address in the genesis document
+    applies."""
+    present: bool
+    """Whether the validator is reachable and votes."""
+    keys_made_ms: TimestampMs
+    """The time at which the validator's current keys took effect, in Unix milliseconds."""
+    supervised: Supervised | None
+    """The validator's latest report on its proactive recovery, or `null` if it has no supervisor or has not
+    reported."""
+
+
+class Check(TypedDict):
+    """The progress of verifying a node's ledger against the genesis document and the commit certificates."""
+
+    percent: int
+    """The progress of the verification, in percent."""
+    whole: bool | None
+    """Whether the ledger is intact, or `null` while the verification is running."""
+    mended: list[str]
+    """Descriptions of the problems that the node repairs automatically."""
+
+
+class RecoveryView(TypedDict):
+    """The proactive recovery status of all validators, as returned by `recovery`."""
+
+    time_ms: TimestampMs
+    """The current time by the node's clock, in Unix milliseconds."""
+    window_ms: int
+    """The window of vulnerability in milliseconds, which is twice the age of the oldest validator keys. The chain is
+    safe if at most `faulty` validators are compromised within any period of this length."""
+    bound_ms: int | None
+    """The upper bound of `window_ms` if all validators use this node's recovery period, or `null` if this node has no
+    supervisor."""
+    faulty: int
+    """The number of Byzantine validators that the chain tolerates (f)."""
+    seats: list[SeatRecovery]
+    """The status of each validator, ordered by index."""
+    own: PublicKey | None
+    """The identity key of the validator that this node's supervisor manages, or `null` without a supervisor."""
+    check: Check | None
+    """The progress of this node's ledger verification, or `null` if the node was not started for a proactive
+    recovery."""
+    trust: Trust
+    """Always `node`, because this response has no proof and you must trust the node."""
+
+
+class InFlightView(TypedDict):
+    """A proposed block that is not yet committed, with the votes that the node has received for it."""
+
+    height: Height
+    """The height of the proposed block."""
+    block: BlockHash
+    """The hash of the proposed block that the node accepted at this height."""
+    prepared: list[ValidatorIndex]
+    """The indexes of the validators whose Prepare votes for the block the node has received."""
+    committed: list[ValidatorIndex]
+    """The indexes of the validators whose Commit votes for the block the node has received."""
+
+
+class EnteredView(TypedDict):
+    """A consensus view and the time at which the node entered it."""
+
+    since_ms: TimestampMs
+    """The time at which the node entered the view, in Unix milliseconds by the node's clock."""
+    epoch: Epoch
+    """The epoch to which the view belongs."""
+    view: View
+    """The number of the view."""
+    primary: ValidatorIndex
+    """The index of the primary, which is the validator that proposes blocks in the view."""
+
+
+class ConsensusView(TypedDict):
+    """A node's consensus state, as returned by `consensus_state`."""
+
+    height: Height
+    """The height of the next block to be committed."""
+    epoch: Epoch
+    """The epoch of the next block."""
+    view: View
+    """The node's current consensus view."""
+    primary: ValidatorIndex
+    """The index of the primary, which is the validator that proposes blocks in the current view."""
+    voting: bool
+    """Whether the node votes in consensus."""
+    quorum: int
+    """The number of validators that must vote to commit a block."""
+    present: list[ValidatorIndex]
+    """The indexes of the validators that are reachable and vote, including this node if it is one."""
+    in_flight: list[InFlightView]
+    """The proposed blocks that are not yet committed, lowest height first."""
+    views: list[EnteredView]
+    """The last 50 views that the node has entered since it started, newest first."""
+    trust: Trust
+    """Always `node`, because this response has no proof and you must trust the node."""
+
+
+MerkleRoot: TypeAlias = str
+
+
+class Header(TypedDict):
+    """A block header. The hash of the header is the block's hash."""
+
+    version: int
+    """The protocol version under which the block is validated and executed."""
+    height: Height
+    """The block's position in the chain, starting at 1."""
+    epoch: Epoch
+    """The epoch whose validator set certifies the block."""
+    parent: BlockHash
+    """The hash of the previous block, or the chain id if this is the first block."""
+    timestamp_ms: TimestampMs
+    """The time at which the block was first proposed, in Unix milliseconds. It is later than the previous block's
+    time."""
+    transactions_root: MerkleRoot
+    """The Merkle root of the ids of the block's transactions."""
+    transaction_count: int
+    """The number of transactions in the block."""
+    parent_result: ResultHash
+    """The hash of the previous block's execution result."""
+    proposer: ValidatorIndex
+    """The index of the validator that first proposed the block."""
+
+
+ValidatorSetHash: TypeAlias = str
+
+
+class BlockResult(TypedDict):
+    """The execution result of a block. Every Commit vote for the block and the next block's header contain its hash."""
+
+    state_root: StateRoot
+    """The Merkle root of the state after the block."""
+    receipts_root: MerkleRoot
+    """The Merkle root of the hashes of the block's receipts."""
+    next_set_hash: ValidatorSetHash
+    """The hash of the validator set that certifies the next block."""
+
+
+Signature: TypeAlias = str
+
+
+class ValidatorSignature(TypedDict):
+    """One validator's signature in a certificate."""
+
+    validator: ValidatorIndex
+    """The signer's index in the validator set of the certificate's epoch."""
+    signature: Signature
+    """The signature on the vote, made with the validator's consensus key."""
+
+
+class CommitCertificate(TypedDict):
+    """A commit certificate, which is a quorum of Commit votes for the same epoch, view, block and execution result. It
+    proves that the block and the state after it are final."""
+
+    epoch: Epoch
+    """The epoch in which the votes were cast."""
+    view: View
+    """The view in which the votes were cast."""
+    height: Height
+    """The height of the certified block."""
+    block_hash: BlockHash
+    """The hash of the certified block."""
+    result_hash: ResultHash
+    """The hash of the certified block's execution result."""
+    signatures: list[ValidatorSignature]
+    """The validators' signatures, in ascending order of validator index."""
+
+
+class CertifiedHeader(TypedDict):
+    """A block header and its execution result, with the commit certificate that proves both. The certificate is either
+    for the block itself, or for a descendant that is linked to it by a path of headers."""
+
+    header: Header
+    """The header of the block that is proven."""
+    result: BlockResult
+    """The execution result of the block that is proven."""
+    path: list[Header]
+    """The following headers in ascending order, up to and including the certified one. The list is empty if the block
+    has its own certificate."""
+    commit: CommitCertificate
+    """The commit certificate of the last header in `path`, or of `header` if `path` is empty."""
+
+
+Content: TypeAlias = Any
+
+
+class Proof(TypedDict):
+    """A proof of an answer, which anyone who knows the validator set of the block's epoch can verify."""
+
+    block: CertifiedHeader
+    """The block's header and execution result, with the commit certificate that proves them."""
+    content: Content
+    """The data that is proven against the block's Merkle roots."""
+
+
+class ParametersAnswer(TypedDict):
+    """The response to a state query."""
+
+    open: bool
+    """Whether accounts can be created without an admin. If true, a transfer to an unknown address creates that account,
+    and any member can register other members. If false, only admins can create accounts."""
+    block_transactions_max: int
+    """Maximum number of transactions in a block."""
+    block_bytes_max: int
+    """Maximum total size of a block's transactions, in bytes."""
+    max_ahead_ms: int
+    """Maximum time in milliseconds by which a block's timestamp can be ahead of a validator's clock."""
+    timeout_base_ms: int
+    """Initial time in milliseconds that validators wait for progress before they request a view change. The timeout
+    doubles when views keep failing."""
+    timeout_max_ms: int
+    """Upper limit in milliseconds for the view change timeout. It must be at least `timeout_base_ms`, and should cover
+    the slowest recovery of a validator."""
+    status_ms: int
+    """Interval in milliseconds at which a validator resends unanswered consensus requests."""
+    max_idle_ms: int
+    """Idle time in milliseconds after which the primary proposes an empty block. Set it to 0 to disable these
+    blocks."""
+    batch_wait_ms: int
+    """Minimum time in milliseconds that the primary waits for more transactions while an earlier block is still
+    uncommitted."""
+    window: int
+    """Maximum number of blocks above the last committed block that can be in progress at once."""
+    block_work_max: int
+    """Maximum total cost of a block's transactions, in work units. A unit takes at most about four microseconds of one
+    CPU core. Keep the value at or below 250 times `timeout_base_ms`, or slow validators will cause view changes."""
+    account_work_max: int
+    """Maximum number of work units that an account can spend in a burst."""
+    account_work_per_second: int
+    """Rate at which an account's work quota refills, in work units per second of block time."""
+    account_state_bytes_max: int
+    """Maximum size of the state entries that are charged to one account, in bytes."""
+    organisation_work_max: int
+    """Maximum number of work units that all accounts of an organisation together can spend in a burst."""
+    organisation_work_per_second: int
+    """Rate at which an organisation's work quota refills, in work units per second of block time."""
+    organisation_state_bytes_max: int
+    """Maximum total size of the state entries that are charged to the accounts of one organisation, in bytes."""
+    height: Height
+    """The height of the block whose resulting state was read."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the block whose resulting state was read, in Unix milliseconds."""
+    age_ms: int
+    """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
+    `timestamp_ms` with your own clock if you do not trust the node."""
+    proof: NotRequired[Proof | None]
+    """The proof of the data. It is present only if the request set `prove`."""
+
+
+class RulesViewAnswer(TypedDict):
+    """The response to a state query."""
+
+    version: int
+    """The protocol version that the next block uses."""
+    decided_ms: TimestampMs
+    """The timestamp of the block in which the last governance proposal took effect, in Unix milliseconds, or 0 if there
+    has been none. Approvals from before this time are no longer valid."""
+    height: Height
+    """The height of the block whose resulting state was read."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the block whose resulting state was read, in Unix milliseconds."""
+    age_ms: int
+    """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
+    `timestamp_ms` with your own clock if you do not trust the node."""
+    proof: NotRequired[Proof | None]
+    """The proof of the data. It is present only if the request set `prove`."""
+
+
+OrganisationId: TypeAlias = str
+
+
+class Seat(TypedDict):
+    """A validator together with its index in the validator set."""
+
+    index: ValidatorIndex
+    """The validator's index in the set. It is valid for one epoch only."""
+    name: str
+    """The validator's display name."""
+    organisation: OrganisationId
+    """The organisation that runs the validator."""
+    identity: PublicKey
+    """The public identity key, which permanently identifies the validator and signs its descriptors and approvals."""
+    consensus: PublicKey
+    """The public consensus key, which signs proposals and votes."""
+    network: PublicKey
+    """The public network key, which authenticates peer connections."""
+    recovering: bool
+    """A reserved flag that is always false. A validator with this flag would come last in the order of primaries."""
+
+
+class ValidatorsViewAnswer(TypedDict):
+    """The response to a state query."""
+
+    epoch: Epoch
+    """The epoch of the validator set."""
+    set_hash: ValidatorSetHash
+    """The hash of the validator set, to which the previous block's execution result commits."""
+    quorum: int
+    """The number of signatures that a commit certificate needs."""
+    faulty_max: int
+    """The number of Byzantine validators that the set tolerates (f)."""
+    total: int
+    """The total number of validators in the set."""
+    validators: list[Seat]
+    """The validators on this page, ordered by index."""
+    height: Height
+    """The height of the block whose resulting state was read."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the block whose resulting state was read, in Unix milliseconds."""
+    age_ms: int
+    """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
+    `timestamp_ms` with your own clock if you do not trust the node."""
+    proof: NotRequired[Proof | None]
+    """The proof of the data. It is present only if the request set `prove`."""
+
+
+class SeatViewAnswer(TypedDict):
+    """The response to a state query."""
+
+    index: ValidatorIndex
+    """The validator's index in the set. It is valid for one epoch only."""
+    name: str
+    """The validator's display name."""
+    organisation: OrganisationId
+    """The organisation that runs the validator."""
+    identity: PublicKey
+    """The public identity key, which permanently identifies the validator and signs its descriptors and approvals."""
+    consensus: PublicKey
+    """The public consensus key, which signs proposals and votes."""
+    network: PublicKey
+    """The public network key, which authenticates peer connections."""
+    recovering: bool
+    """A reserved flag that is always false. A validator with this flag would come last in the order of primaries."""
+    address: str | None
+    """The address at which the validator accepts peer connections, or `null` if the address in the genesis document
+    applies."""
+    taken_ms: TimestampMs
+    """The timestamp of the block in which the validator joined the set, in Unix milliseconds, or 0 if it is a genesis
+    validator."""
+    changed_ms: TimestampMs
+    """The timestamp of the block in which the validator's current keys took effect, in Unix milliseconds, or 0 if it
+    has had them since genesis."""
+    height: Height
+    """The height of the block whose resulting state was read."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the block whose resulting state was read, in Unix milliseconds."""
+    age_ms: int
+    """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
+    `timestamp_ms` with your own clock if you do not trust the node."""
+    proof: NotRequired[Proof | None]
+    """The proof of the data. It is present only if the request set `prove`."""
+
+
+class Validator(TypedDict):
+    """A member of a validator set, with its public keys."""
+
+    name: str
+    """The validator's display name."""
+    organisation: OrganisationId
+    """The organisation that runs the validator."""
+    identity: PublicKey
+    """The public identity key, which permanently identifies the validator and signs its descriptors and approvals."""
+    consensus: PublicKey
+    """The public consensus key, which signs proposals and votes."""
+    network: PublicKey
+    """The public network key, which authenticates peer connections."""
+    recovering: bool
+    """A reserved flag that is always false. A validator with this flag would come last in the order of primaries."""
+
+
+class ChangeView(TypedDict):
+    """A validator set change, in which one validator joins, leaves or is replaced. In a key rotation, `left` and
+    `joined` have the same identity key."""
+
+    height: Height
+    """The height of the block that made the change, which is the last block of the previous epoch."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the block that made the change, in Unix milliseconds."""
+    left: Validator | None
+    """The validator that left the set, or `null` if the change only added one."""
+    joined: Validator | None
+    """The validator that joined the set, or `null` if the change only removed one."""
+
+
+class EpochView(TypedDict):
+    """An epoch, which is a range of blocks with one validator set."""
+
+    epoch: Epoch
+    """The number of the epoch."""
+    set_hash: ValidatorSetHash
+    """The hash of the epoch's validator set."""
+    quorum: int
+    """The number of signatures that a commit certificate needs in this epoch."""
+    names: list[str]
+    """The names of the validators, ordered by index. Use this list to resolve the validator indexes in the epoch's
+    headers, certificates and evidence."""
+    change: ChangeView | None
+    """The validator set change that started the epoch, or `null` for the epoch that started at genesis."""
+
+
+class EpochsView(TypedDict):
+    """A page of epochs, as returned by `epochs`."""
+
+    epochs: list[EpochView]
+    """The epochs on this page, newest first."""
+    next: Epoch | None
+    """The value to pass as `before` to get the next page, or `null` if this is the last page."""
+    trust: Trust
+    """Always `node`, because this response has no proof and you must trust the node."""
+
+
+AccountId: TypeAlias = str
+
+
+Nonce: TypeAlias = int
+
+
+AssetId: TypeAlias = str
+
+
+Amount: TypeAlias = str
+
+
+class BalanceView(TypedDict):
+    """An account's balance of one asset."""
+
+    asset: AssetId
+    """The id of the asset. The id of the native asset is all zeros."""
+    amount: Amount
+    """The balance, in the asset's smallest unit."""
+    frozen: NotRequired[bool]
+    """Whether the asset's issuer has frozen this balance."""
+
+
+AccountStatus: TypeAlias = Literal["active", "frozen", "closed"]
+
+
+Roles: TypeAlias = list[Literal["admin", "issuer", "member", "auditor"]]
+
+
+class AccountKey(TypedDict):
+    """A public key that can sign for an account, with its weight."""
+
+    key: PublicKey
+    """The Ed25519 public key."""
+    weight: int
+    """The weight that the key's signature contributes to the account's threshold. It must not be zero."""
+
+
+class QuotaView(TypedDict):
+    """An account's remaining work quota and its state usage."""
+
+    work_left: int
+    """The number of work units that the account could spend at the time of the block that the response refers to."""
+    state_bytes: int
+    """The number of bytes of state that are charged to the account."""
+
+
+class AccountViewAnswer(TypedDict):
+    """The response to a state query."""
+
+    address: AccountId
+    """The address of the account, in hexadecimal."""
+    bech32m: str
+    """The address of the account in bech32m, whose checksum detects typing errors."""
+    nonce: Nonce
+    """The nonce that the account's next transaction must use."""
+    balances: list[BalanceView]
+    """The account's first 1,000 balances, sorted by asset id."""
+    holdings: int
+    """The number of assets that the account holds, not counting the native asset."""
+    organisation: OrganisationId | None
+    """The organisation to which the account belongs, or `null` if it has none."""
+    status: AccountStatus
+    """The status of the account, which determines whether it may send transactions."""
+    roles: Roles
+    """The roles that the account has been granted."""
+    keys: list[AccountKey]
+    """The keys that may sign for the account, with their weights. If the list is empty, the account's address is its
+    only key."""
+    threshold: int
+    """The total weight of signatures that a transaction of the account needs."""
+    quota: QuotaView
+    """The account's remaining work quota and its state usage."""
+    height: Height
+    """The height of the block whose resulting state was read."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the block whose resulting state was read, in Unix milliseconds."""
+    age_ms: int
+    """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
+    `timestamp_ms` with your own clock if you do not trust the node."""
+    proof: NotRequired[Proof | None]
+    """The proof of the data. It is present only if the request set `prove`."""
+
+
+class AssetRules(TypedDict):
+    """The operations that an asset permits, which are fixed when it is created."""
+
+    mint: bool
+    """Whether the issuer can mint more of the asset."""
+    burn: bool
+    """Whether holders can burn their own balance."""
+    freeze: bool
+    """Whether the issuer can freeze individual holders."""
+
+
+class AssetViewAnswer(TypedDict):
+    """The response to a state query."""
+
+    id: AssetId
+    """The id of the asset."""
+    issuer: AccountId | None
+    """The account that created the asset and may mint it, or `null` for the native asset."""
+    symbol: str
+    """The asset's ticker symbol, such as `EUR`."""
+    decimals: int
+    """The number of decimal places with which amounts of the asset are displayed."""
+    rules: AssetRules
+    """The rules that determine which operations are allowed on the asset."""
+    supply_max: Amount | None
+    """The maximum supply in the asset's smallest unit, or `null` if there is no limit."""
+    supply: Amount
+    """The current total supply, in the asset's smallest unit."""
+    height: Height
+    """The height of the block whose resulting state was read."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the block whose resulting state was read, in Unix milliseconds."""
+    age_ms: int
+    """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
+    `timestamp_ms` with your own clock if you do not trust the node."""
+    proof: NotRequired[Proof | None]
+    """The proof of the data. It is present only if the request set `prove`."""
+
+
+class OrganisationViewAnswer(TypedDict):
+    """The response to a state query."""
+
+    id: OrganisationId
+    """The id of the organisation, which is its identity key."""
+    name: str
+    """The name of the organisation."""
+    status: AccountStatus
+    """The status of the organisation, which determines whether its accounts may send transactions."""
+    state_bytes: int
+    """The total number of bytes of state that are charged to the organisation's accounts."""
+    height: Height
+    """The height of the block whose resulting state was read."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the block whose resulting state was read, in Unix milliseconds."""
+    age_ms: int
+    """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
+    `timestamp_ms` with your own clock if you do not trust the node."""
+    proof: NotRequired[Proof | None]
+    """The proof of the data. It is present only if the request set `prove`."""
+
+
+class DataViewAnswer(TypedDict):
+    """The response to a state query."""
+
+    namespace: AccountId
+    """The account whose namespace contains the entry."""
+    key: str
+    """The entry's key within the namespace."""
+    value: str
+    """The value of the entry."""
+    owner: AccountId
+    """The account that owns the entry and may change it."""
+    written: Height
+    """The height of the block that last wrote the entry."""
+    height: Height
+    """The height of the block whose resulting state was read."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the block whose resulting state was read, in Unix milliseconds."""
+    age_ms: int
+    """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
+    `timestamp_ms` with your own clock if you do not trust the node."""
+    proof: NotRequired[Proof | None]
+    """The proof of the data. It is present only if the request set `prove`."""
+
+
+FileKind: TypeAlias = Literal["file", "directory", "link"]
+
+
+Digest: TypeAlias = str
+
+
+class FileViewAnswer(TypedDict):
+    """The response to a state query."""
+
+    kind: FileKind
+    """Whether the path refers to a file, a directory or a symbolic link."""
+    size: int
+    """The size of the stored contents in bytes, including any encryption overhead."""
+    digest: Digest
+    """The BLAKE3 hash of the stored contents, as `b3sum` prints it."""
+    encrypted: bool
+    """Whether the stored contents are encrypted."""
+    written: Height
+    """The height of the block that wrote the contents."""
+    key: str
+    """The key of the data entry that holds the file's inode, in hexadecimal."""
+    height: Height
+    """The height of the block whose resulting state was read."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the block whose resulting state was read, in Unix milliseconds."""
+    age_ms: int
+    """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
+    `timestamp_ms` with your own clock if you do not trust the node."""
+    proof: NotRequired[Proof | None]
+    """The proof of the data. It is present only if the request set `prove`."""
+
+
+class DocumentViewAnswer(TypedDict):
+    """The response to a state query."""
+
+    account: AccountId
+    """The account that anchored the document."""
+    digest: Digest
+    """The hash of the document."""
+    size: int
+    """The size of the document in bytes, as declared by the account."""
+    metadata: str
+    """The metadata that the account attached to the document."""
+    anchored: Height
+    """The height of the block in which the document was anchored."""
+    anchored_ms: TimestampMs
+    """The timestamp of the block in which the document was anchored, in Unix milliseconds."""
+    height: Height
+    """The height of the block whose resulting state was read."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the block whose resulting state was read, in Unix milliseconds."""
+    age_ms: int
+    """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
+    `timestamp_ms` with your own clock if you do not trust the node."""
+    proof: NotRequired[Proof | None]
+    """The proof of the data. It is present only if the request set `prove`."""
+
+
+class EntryViewAnswer(TypedDict):
+    """The response to a state query."""
+
+    key: str
+    """The binary encoding of the state key, in hexadecimal."""
+    value: str | None
+    """The binary encoding of the value in hexadecimal, or `null` if the entry does not exist."""
+    height: Height
+    """The height of the block whose resulting state was read."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the block whose resulting state was read, in Unix milliseconds."""
+    age_ms: int
+    """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
+    `timestamp_ms` with your own clock if you do not trust the node."""
+    proof: NotRequired[Proof | None]
+    """The proof of the data. It is present only if the request set `prove`."""
+
+
+class ResultView(TypedDict):
+    """The result of executing a block."""
+
+    hash: ResultHash
+    """The hash of the execution result. The commit certificate and the next block's header both commit to it."""
+    state_root: StateRoot
+    """The Merkle root of the state after the block."""
+    receipts_root: MerkleRoot
+    """The Merkle root of the block's receipts."""
+    next_set_hash: ValidatorSetHash
+    """The hash of the validator set that signs the next block."""
+
+
+TransactionId: TypeAlias = str
+
+
+class RegisterOrganisationStep(TypedDict):
+    """Creates an organisation. The actor must be a chain admin."""
+
+    type: Literal["register_organisation"]
+    organisation: OrganisationId
+    """The new organisation's id, which is its public identity key."""
+    name: str
+    """The organisation's display name."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class SetOrganisationStatusStep(TypedDict):
+    """Freezes, unfreezes, closes or reopens an organisation. The accounts of a frozen or closed organisation cannot
+    send transactions. The actor must be a chain admin."""
+
+    type: Literal["set_organisation_status"]
+    organisation: OrganisationId
+    """The organisation to change."""
+    status: AccountStatus
+    """The new status. From protocol version 2, a closed organisation can be reopened. In version 1, it stays closed."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class RegisterAccountStep(TypedDict):
+    """Creates an account. The actor must be a chain admin or an admin of the new account's organisation. On an open
+    chain, any account can create a `member` account without an organisation."""
+
+    type: Literal["register_account"]
+    account: AccountId
+    """The new account's address, which is its first public key."""
+    organisation: OrganisationId | None
+    """The organisation to which the new account belongs, if any."""
+    roles: Roles
+    """The new account's roles. Only a chain admin can grant `issuer`."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class SetAccountKeysStep(TypedDict):
+    """Replaces an account's keys and threshold. The actor must be the account itself or an admin that manages it. From
+    protocol version 2, an organisation admin cannot replace an issuer's keys."""
+
+    type: Literal["set_account_keys"]
+    account: AccountId
+    """The account whose keys are replaced."""
+    keys: list[AccountKey]
+    """The complete list of new keys with their weights, in ascending order of key. An empty list restores the key in
+    the account's address."""
+    threshold: int
+    """The total weight that the signatures of a transaction must reach."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class SetAccountRolesStep(TypedDict):
+    """Replaces an account's roles. The actor must be an admin that manages the account. Only a chain admin can grant or
+    revoke `issuer`."""
+
+    type: Literal["set_account_roles"]
+    account: AccountId
+    """The account whose roles are replaced."""
+    roles: Roles
+    """The complete set of new roles."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class SetAccountStatusStep(TypedDict):
+    """Freezes, unfreezes or closes an account. The actor must be an admin that manages the account, but an account can
+    also close itself. Closing is permanent and requires that the account holds no assets."""
+
+    type: Literal["set_account_status"]
+    account: AccountId
+    """The account to change."""
+    status: AccountStatus
+    """The account's new status."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class SetAccountOrganisationStep(TypedDict):
+    """Assigns an account without an organisation to one. The actor must be a chain admin. If the account has already
+    sent a transaction, it must sign too. This instruction requires protocol version 2."""
+
+    type: Literal["set_account_organisation"]
+    account: AccountId
+    """The account to assign."""
+    organisation: OrganisationId
+    """The organisation to which the account will belong permanently."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class TransferStep(TypedDict):
+    """Transfers an amount of an asset from the actor to another account."""
+
+    type: Literal["transfer"]
+    to: AccountId
+    """The recipient. On an open chain, the transfer creates this account if it does not exist."""
+    asset: AssetId
+    """The asset to transfer."""
+    amount: Amount
+    """The amount in the asset's smallest unit. It must not be zero."""
+    memo: str
+    """Arbitrary data for the recipient, of at most 256 bytes."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class CreateAssetStep(TypedDict):
+    """Creates an asset with the actor as its issuer. The asset's id is derived from the issuer and the symbol. The
+    actor must have the `issuer` role."""
+
+    type: Literal["create_asset"]
+    symbol: str
+    """The asset's symbol, such as `EUR`. It must be unique among the issuer's assets."""
+    decimals: int
+    """The number of decimals with which amounts are displayed, at most 38."""
+    rules: AssetRules
+    """Whether the asset is mintable, burnable and freezable."""
+    supply_max: Amount | None
+    """The maximum supply in the asset's smallest unit, if there is a limit."""
+    supply: Amount
+    """The initial supply in the asset's smallest unit, which the issuer receives. It can be zero."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class MintStep(TypedDict):
+    """Increases the supply of a mintable asset. The actor must be the asset's issuer."""
+
+    type: Literal["mint"]
+    asset: AssetId
+    """The asset to mint."""
+    to: AccountId
+    """The account that receives the minted amount."""
+    amount: Amount
+    """The amount in the asset's smallest unit. It must not be zero."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class BurnStep(TypedDict):
+    """Destroys an amount of a burnable asset from the actor's balance."""
+
+    type: Literal["burn"]
+    asset: AssetId
+    """The asset to burn."""
+    amount: Amount
+    """The amount in the asset's smallest unit. It must not be zero."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class FreezeHolderStep(TypedDict):
+    """Freezes or unfreezes one holder of a freezable asset. A frozen holder can neither send nor receive that asset.
+    The actor must be the asset's issuer. From protocol version 2, a chain admin can also unfreeze a holder."""
+
+    type: Literal["freeze_holder"]
+    asset: AssetId
+    """The asset to which the freeze applies."""
+    holder: AccountId
+    """The account to freeze or unfreeze."""
+    frozen: bool
+    """`true` to freeze the holder, or `false` to unfreeze it."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class PutDataStep(TypedDict):
+    """Writes a data entry. The actor must be the entry's owner, or the namespace's account if the entry is new. From
+    protocol version 2, the namespace's account can also overwrite an entry whose owner is closed."""
+
+    type: Literal["put_data"]
+    namespace: AccountId
+    """The account whose namespace contains the entry."""
+    key: str
+    """The entry's key within the namespace, of at most 128 bytes."""
+    value: str
+    """The new value, of at most 16 KiB."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class DeleteDataStep(TypedDict):
+    """Deletes a data entry. The actor must be the entry's owner. From protocol version 2, the namespace's account or
+    the owner's admins can also delete an entry whose owner is closed."""
+
+    type: Literal["delete_data"]
+    namespace: AccountId
+    """The account whose namespace contains the entry."""
+    key: str
+    """The entry's key within the namespace."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class TransferDataStep(TypedDict):
+    """Transfers a data entry to a new owner. The entry stays in its namespace. The actor must be the current owner."""
+
+    type: Literal["transfer_data"]
+    namespace: AccountId
+    """The account whose namespace contains the entry."""
+    key: str
+    """The entry's key within the namespace."""
+    to: AccountId
+    """The entry's new owner."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class AnchorDocumentStep(TypedDict):
+    """Permanently records a document's hash, to prove that the actor knew the document at the time of the block."""
+
+    type: Literal["anchor_document"]
+    digest: Digest
+    """The document's 32-byte hash. The application chooses the hash function."""
+    size: int
+    """The document's length in bytes."""
+    metadata: str
+    """Arbitrary data of at most 1 KiB, such as the document's name, type or hash function."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class RequireBalanceStep(TypedDict):
+    """Fails the transaction unless an account holds at least the given amount of an asset."""
+
+    type: Literal["require_balance"]
+    account: AccountId
+    """The account whose balance is checked."""
+    asset: AssetId
+    """The asset whose balance is checked."""
+    at_least: Amount
+    """The minimum balance, in the asset's smallest unit."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class RequireDataStep(TypedDict):
+    """Fails the transaction unless a data entry has the expected value, or is absent as expected."""
+
+    type: Literal["require_data"]
+    namespace: AccountId
+    """The account whose namespace contains the entry."""
+    key: str
+    """The entry's key within the namespace."""
+    digest: Digest | None
+    """The BLAKE3 hash of the expected value. If no hash is given, the entry must not exist."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class RequireHeightBelowStep(TypedDict):
+    """Fails the transaction unless its block is below the given height."""
+
+    type: Literal["require_height_below"]
+    height: Height
+    """The lowest height at which the transaction fails."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class Card(TypedDict):
+    """A validator descriptor, which contains a validator's name, public keys and address. The identity key signs it,
+    and the consensus and network keys sign it to prove their possession."""
+
+    validator: Validator
+    """The validator's name, organisation and public keys."""
+    address: str
+    """The address at which the validator's node accepts peers, as `host:port`."""
+    identity_signature: Signature
+    """The identity key's signature on `validator` and `address`."""
+    consensus_signature: Signature
+    """The consensus key's signature on `validator` and `address`, which proves possession of that key."""
+    network_signature: Signature
+    """The network key's signature on `validator` and `address`, which proves possession of that key."""
+
+
+class Approval(TypedDict):
+    """One validator's signature on a governance proposal."""
+
+    seat: ValidatorIndex
+    """The index of the validator whose identity key signed."""
+    time_ms: TimestampMs
+    """The time of signing, in Unix milliseconds."""
+    signature: Signature
+    """The signature on the proposal and the time."""
+
+
+class Presence(TypedDict):
+    """The new consensus key's signature on a validator set change. It proves that someone holds the key at the time of
+    the change."""
+
+    time_ms: TimestampMs
+    """The time of signing, in Unix milliseconds. It must be within one minute of the block's time."""
+    signature: Signature
+    """The signature on the change and the time."""
+
+
+class ChangeSeatStep(TypedDict):
+    """Adds, removes or replaces a validator, or rotates its keys, with effect from the next block. A key rotation needs
+    the approval of that validator, and any other change needs a quorum. The instruction must be alone in its block."""
+
+    type: Literal["change_seat"]
+    leaves: PublicKey | None
+    """The identity key of the validator to remove or replace, if any. In a key rotation, it equals the identity key in
+    `card`."""
+    card: Card | None
+    """The validator descriptor of the validator to add, or with the new keys, if any."""
+    approvals: list[Approval]
+    """The validators' approvals, in ascending order of validator index."""
+    presence: Presence | None
+    """A recent signature on the change by the new consensus key. It is required if `card` is given, and must be absent
+    otherwise."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class Parameters(TypedDict):
+    """The chain parameters, which control block size, consensus timeouts and quotas. Times are in milliseconds and
+    sizes in bytes."""
+
+    open: bool
+    """Whether accounts can be created without an admin. If true, a transfer to an unknown address creates that account,
+    and any member can register other members. If false, only admins can create accounts."""
+    block_transactions_max: int
+    """Maximum number of transactions in a block."""
+    block_bytes_max: int
+    """Maximum total size of a block's transactions, in bytes."""
+    max_ahead_ms: int
+    """Maximum time in milliseconds by which a block's timestamp can be ahead of a validator's clock."""
+    timeout_base_ms: int
+    """Initial time in milliseconds that validators wait for progress before they request a view change. The timeout
+    doubles when views keep failing."""
+    timeout_max_ms: int
+    """Upper limit in milliseconds for the view change timeout. It must be at least `timeout_base_ms`, and should cover
+    the slowest recovery of a validator."""
+    status_ms: int
+    """Interval in milliseconds at which a validator resends unanswered consensus requests."""
+    max_idle_ms: int
+    """Idle time in milliseconds after which the primary proposes an empty block. Set it to 0 to disable these
+    blocks."""
+    batch_wait_ms: int
+    """Minimum time in milliseconds that the primary waits for more transactions while an earlier block is still
+    uncommitted."""
+    window: int
+    """Maximum number of blocks above the last committed block that can be in progress at once."""
+    block_work_max: int
+    """Maximum total cost of a block's transactions, in work units. A unit takes at most about four microseconds of one
+    CPU core. Keep the value at or below 250 times `timeout_base_ms`, or slow validators will cause view changes."""
+    account_work_max: int
+    """Maximum number of work units that an account can spend in a burst."""
+    account_work_per_second: int
+    """Rate at which an account's work quota refills, in work units per second of block time."""
+    account_state_bytes_max: int
+    """Maximum size of the state entries that are charged to one account, in bytes."""
+    organisation_work_max: int
+    """Maximum number of work units that all accounts of an organisation together can spend in a burst."""
+    organisation_work_per_second: int
+    """Rate at which an organisation's work quota refills, in work units per second of block time."""
+    organisation_state_bytes_max: int
+    """Maximum total size of the state entries that are charged to the accounts of one organisation, in bytes."""
+
+
+class SetParametersStep(TypedDict):
+    """Sets the chain parameters and the protocol version, with effect from the next block. The instruction needs
+    approvals from a quorum of the validators and must be alone in its block."""
+
+    type: Literal["set_parameters"]
+    parameters: Parameters
+    """The complete set of new chain parameters."""
+    rules: int
+    """The protocol version, which must not be lower than the current one."""
+    approvals: list[Approval]
+    """The validators' approvals, in ascending order of validator index."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class NameAdminStep(TypedDict):
+    """Makes an account a chain admin. The instruction needs approvals from a quorum of the validators and must be alone
+    in its block."""
+
+    type: Literal["name_admin"]
+    account: AccountId
+    """The account to appoint, which must not belong to an organisation. It is created if it does not exist, and
+    unfrozen if it is frozen."""
+    approvals: list[Approval]
+    """The validators' approvals, in ascending order of validator index."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+Step: TypeAlias = RegisterOrganisationStep | SetOrganisationStatusStep | RegisterAccountStep | SetAccountKeysStep | SetAccountRolesStep | SetAccountStatusStep | SetAccountOrganisationStep | TransferStep | CreateAssetStep | MintStep | BurnStep | FreezeHolderStep | PutDataStep | DeleteDataStep | TransferDataStep | AnchorDocumentStep | RequireBalanceStep | RequireDataStep | RequireHeightBelowStep | ChangeSeatStep | SetParametersStep | NameAdminStep
+
+
+class TransactionView(TypedDict):
+    """A decoded transaction."""
+
+    id: TransactionId
+    """The transaction's id, which is the hash of its encoded bytes."""
+    account: AccountId
+    """The account that sent the transaction."""
+    nonce: Nonce
+    """The transaction's sequence number among those of the sending account."""
+    valid_until: Height
+    """The last height at which the transaction can be committed, or 0 if it does not expire."""
+    sponsor: AccountId | None
+    """The account whose quota pays for the transaction instead of the sender's, if any."""
+    instructions: list[Step]
+    """The transaction's instructions, in execution order."""
+    signers: list[PublicKey]
+    """The public keys that signed the transaction."""
+
+
+class BlockViewAnswer(TypedDict):
+    """The response to a request for a committed block, transaction or receipt."""
+
+    hash: BlockHash
+    """The hash of the block."""
+    header: Header
+    """The header of the block."""
+    result: ResultView
+    """The result of executing the block."""
+    commit: CommitCertificate
+    """The commit certificate of this block or, if `path` is not empty, of the last header in `path`."""
+    path: NotRequired[list[Header]]
+    """The headers from the next block up to the block that `commit` signs. The list is empty or omitted if this block
+    has its own commit certificate."""
+    transactions: list[TransactionView]
+    """The block's transactions, in execution order."""
+    proof: NotRequired[Proof | None]
+    """The proof of the data. It is present only if the request set `prove`."""
+
+
+Outcome: TypeAlias = Literal["success", "failed"]
+
+
+ExecutionError: TypeAlias = Literal["insufficient_balance", "zero_amount", "balance_overflow", "not_data_owner", "unknown_receiver", "unauthorised", "not_permitted", "unknown_account", "account_exists", "account_closed", "unknown_organisation", "organisation_exists", "organisation_closed", "weak_key", "bad_keys", "holds_assets", "unknown_asset", "asset_exists", "too_many_decimals", "supply_exceeded", "against_rules", "holder_frozen", "unknown_data", "document_exists", "state_quota", "condition_balance", "condition_data", "condition_height", "last_admin"]
+
+
+class OrganisationRegisteredEvent(TypedDict):
+    """An organisation was created."""
+
+    type: Literal["organisation_registered"]
+    organisation: OrganisationId
+    """The new organisation."""
+
+
+class OrganisationStatusSetEvent(TypedDict):
+    """An organisation was frozen, unfrozen, closed or reopened."""
+
+    type: Literal["organisation_status_set"]
+    organisation: OrganisationId
+    """The organisation whose status was set."""
+    status: AccountStatus
+    """The organisation's new status."""
+
+
+class AccountRegisteredEvent(TypedDict):
+    """An account was created."""
+
+    type: Literal["account_registered"]
+    account: AccountId
+    """The new account."""
+    organisation: OrganisationId | None
+    """The organisation to which the account belongs, if any."""
+    roles: Roles
+    """The account's roles."""
+
+
+class AccountKeysSetEvent(TypedDict):
+    """An account's keys and threshold were replaced."""
+
+    type: Literal["account_keys_set"]
+    account: AccountId
+    """The account whose keys were replaced."""
+
+
+class AccountRolesSetEvent(TypedDict):
+    """An account's roles were replaced."""
+
+    type: Literal["account_roles_set"]
+    account: AccountId
+    """The account whose roles were replaced."""
+    roles: Roles
+    """The account's new roles."""
+
+
+class AccountStatusSetEvent(TypedDict):
+    """An account was frozen, unfrozen or closed."""
+
+    type: Literal["account_status_set"]
+    account: AccountId
+    """The account whose status was set."""
+    status: AccountStatus
+    """The account's new status."""
+
+
+class AccountOrganisationSetEvent(TypedDict):
+    """An account was assigned to an organisation."""
+
+    type: Literal["account_organisation_set"]
+    account: AccountId
+    """The account that was assigned."""
+    organisation: OrganisationId
+    """The organisation to which the account now belongs."""
+
+
+TransferredEvent = TypedDict("TransferredEvent", {
+    "type": Literal["transferred"],
+    "from": AccountId,
+    "to": AccountId,
+    "asset": AssetId,
+    "amount": Amount,
+})
+
+
+class AssetCreatedEvent(TypedDict):
+    """An asset was created."""
+
+    type: Literal["asset_created"]
+    asset: AssetId
+    """The new asset's id."""
+    issuer: AccountId
+    """The account that issues the asset."""
+
+
+class MintedEvent(TypedDict):
+    """An amount of an asset was minted."""
+
+    type: Literal["minted"]
+    asset: AssetId
+    """The asset that was minted."""
+    to: AccountId
+    """The account that received the amount."""
+    amount: Amount
+    """The amount in the asset's smallest unit."""
+
+
+BurnedEvent = TypedDict("BurnedEvent", {
+    "type": Literal["burned"],
+    "asset": AssetId,
+    "from": AccountId,
+    "amount": Amount,
+})
+
+
+class HolderFrozenEvent(TypedDict):
+    """A holder of an asset was frozen or unfrozen."""
+
+    type: Literal["holder_frozen"]
+    asset: AssetId
+    """The asset to which the freeze applies."""
+    holder: AccountId
+    """The account that was frozen or unfrozen."""
+    frozen: bool
+    """Whether the holder is now frozen."""
+
+
+class DataPutEvent(TypedDict):
+    """A data entry was written."""
+
+    type: Literal["data_put"]
+    namespace: AccountId
+    """The account whose namespace contains the entry."""
+    key: str
+    """The entry's key within the namespace."""
+
+
+class DataDeletedEvent(TypedDict):
+    """A data entry was deleted."""
+
+    type: Literal["data_deleted"]
+    namespace: AccountId
+    """The account whose namespace contained the entry."""
+    key: str
+    """The entry's key within the namespace."""
+
+
+DataTransferredEvent = TypedDict("DataTransferredEvent", {
+    "type": Literal["data_transferred"],
+    "namespace": AccountId,
+    "key": str,
+    "from": AccountId,
+    "to": AccountId,
+})
+
+
+class DocumentAnchoredEvent(TypedDict):
+    """A document's hash was recorded on the ledger."""
+
+    type: Literal["document_anchored"]
+    account: AccountId
+    """The account that anchored the document."""
+    digest: Digest
+    """The document's hash."""
+
+
+class SeatChangedEvent(TypedDict):
+    """A validator was added, removed or replaced, or its keys were rotated, with effect from the next block."""
+
+    type: Literal["seat_changed"]
+    left: PublicKey | None
+    """The identity key of the validator that was removed or replaced, if any."""
+    joined: PublicKey | None
+    """The identity key of the validator that was added, if any. It equals `left` in a key rotation."""
+
+
+class ParametersSetEvent(TypedDict):
+    """The chain parameters and the protocol version were set, with effect from the next block."""
+
+    type: Literal["parameters_set"]
+    rules: int
+    """The protocol version from the next block on."""
+
+
+class AdminNamedEvent(TypedDict):
+    """A governance proposal appointed a chain admin."""
+
+    type: Literal["admin_named"]
+    account: AccountId
+    """The account that became a chain admin."""
+
+
+Event: TypeAlias = OrganisationRegisteredEvent | OrganisationStatusSetEvent | AccountRegisteredEvent | AccountKeysSetEvent | AccountRolesSetEvent | AccountStatusSetEvent | AccountOrganisationSetEvent | TransferredEvent | AssetCreatedEvent | MintedEvent | BurnedEvent | HolderFrozenEvent | DataPutEvent | DataDeletedEvent | DataTransferredEvent | DocumentAnchoredEvent | SeatChangedEvent | ParametersSetEvent | AdminNamedEvent
+
+
+class ResultOf(TypedDict):
+    """A receipt together with the id of its transaction."""
+
+    id: TransactionId
+    """The id of the transaction."""
+    status: Outcome
+    """Whether the transaction succeeded or failed."""
+    error: ExecutionError | None
+    """The reason why the transaction failed, or `null` if it succeeded."""
+    instruction: int | None
+    """The index of the instruction that failed, counted from 0, or `null` if the transaction succeeded."""
+    events: list[Event]
+    """The events that the transaction emitted."""
+
+
+class ResultsViewAnswer(TypedDict):
+    """The response to a request for a committed block, transaction or receipt."""
+
+    height: Height
+    """The height of the block."""
+    hash: BlockHash
+    """The hash of the block."""
+    receipts: list[ResultOf]
+    """One receipt for each transaction in the block, in execution order."""
+    proof: NotRequired[Proof | None]
+    """The proof of the data. It is present only if the request set `prove`."""
+
+
+class HeaderViewAnswer(TypedDict):
+    """The response to a request for a committed block, transaction or receipt."""
+
+    hash: BlockHash
+    """The hash of the block."""
+    header: Header
+    """The header of the block."""
+    result: ResultView
+    """The result of executing the block."""
+    proof: NotRequired[Proof | None]
+    """The proof of the data. It is present only if the request set `prove`."""
+
+
+class CommitView(TypedDict):
+    """A block's header and execution result with the signatures that prove them, as returned by `commit`."""
+
+    hash: BlockHash
+    """The hash of the block."""
+    header: Header
+    """The header of the block."""
+    result: ResultView
+    """The result of executing the block."""
+    commit: CommitCertificate
+    """The commit certificate of this block or, if `path` is not empty, of the last header in `path`."""
+    path: NotRequired[list[Header]]
+    """The headers from the next block up to the block that `commit` signs. The list is empty or omitted if this block
+    has its own commit certificate."""
+
+
+class HeaderView(TypedDict):
+    """A block's header and execution result, as returned by `header`."""
+
+    hash: BlockHash
+    """The hash of the block."""
+    header: Header
+    """The header of the block."""
+    result: ResultView
+    """The result of executing the block."""
+
+
+Cursor: TypeAlias = str
+
+
+class FoundBlocks(TypedDict):
+    """A page of search results, with the lowest height that the node could search."""
+
+    blocks: list[HeaderView]
+    """The blocks on this page, newest first."""
+    next: Cursor | None
+    """The cursor at which the results continue, or `null` if there are no more. Pass it as `before` to `block_search`,
+    or its height as `max_height` to `blockchain`."""
+    trust: Trust
+    """Always `node`, because nothing proves that the results are correct and complete."""
+    first_block: NotRequired[Height | None]
+    """The height of the oldest stored block. Older blocks are pruned and were not searched. A node that has all blocks
+    omits this field."""
+
+
+class ReceiptView(TypedDict):
+    """A receipt, which records the outcome and the events of a transaction."""
+
+    status: Outcome
+    """Whether the transaction succeeded or failed."""
+    error: ExecutionError | None
+    """The reason why the transaction failed, or `null` if it succeeded."""
+    instruction: int | None
+    """The index of the instruction that failed, counted from 0, or `null` if the transaction succeeded."""
+    events: list[Event]
+    """The events that the transaction emitted."""
+
+
+class TransactionAnswer(TypedDict):
+    """A committed transaction with its position and receipt, as returned by `tx` and `sent_tx`."""
+
+    id: TransactionId
+    """The id under which the transaction was committed."""
+    height: Height
+    """The height of the block that contains the transaction."""
+    index: int
+    """The transaction's index in its block, counted from 0."""
+    receipt: ReceiptView
+    """The receipt of the transaction. Check its `status`, because a committed transaction may have failed."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the block that contains the transaction, in Unix milliseconds."""
+    transaction: TransactionView
+    """The decoded transaction."""
+
+
+class FoundTransactions(TypedDict):
+    """A page of search results, with the lowest height that the node could search."""
+
+    transactions: list[TransactionAnswer]
+    """The transactions on this page, newest first."""
+    next: Cursor | None
+    """The cursor to pass as `before` to continue, or `null` if the search is complete. A page can be short or empty and
+    still have a cursor, because each request has a time limit."""
+    trust: Trust
+    """Always `node`, because nothing proves that the results are correct and complete."""
+    first_block: NotRequired[Height | None]
+    """The height of the oldest stored block. Older blocks are pruned and were not searched. A node that has all blocks
+    omits this field."""
+
+
+class TransactionAnswerAnswer(TypedDict):
+    """The response to a request for a committed block, transaction or receipt."""
+
+    id: TransactionId
+    """The id under which the transaction was committed."""
+    height: Height
+    """The height of the block that contains the transaction."""
+    index: int
+    """The transaction's index in its block, counted from 0."""
+    receipt: ReceiptView
+    """The receipt of the transaction. Check its `status`, because a committed transaction may have failed."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the block that contains the transaction, in Unix milliseconds."""
+    transaction: TransactionView
+    """The decoded transaction."""
+    proof: NotRequired[Proof | None]
+    """The proof of the data. It is present only if the request set `prove`."""
+
+
+TxState: TypeAlias = Literal["committed", "pending", "never", "unknown"]
+
+
+StatusReason: TypeAlias = Literal["success", "failed", "queued", "missing_nonce", "quota", "blocked", "no_progress", "expired", "nonce_used", "not_seen", "no_history", "same_content", "other"]
+
+
+class CommittedView(TypedDict):
+    """The position and receipt of a committed transaction, as returned by `broadcast_tx_commit`."""
+
+    id: TransactionId
+    """The id under which the transaction was committed."""
+    height: Height
+    """The height of the block that contains the transaction."""
+    index: int
+    """The transaction's index in its block, counted from 0."""
+    receipt: ReceiptView
+    """The receipt of the transaction. Check its `status`, because a committed transaction may have failed."""
+
+
+class TxStatusView(TypedDict):
+    """The status of a transaction, as returned by `tx_status`, `signed_tx_status` and `payment_status`."""
+
+    status: TxState
+    """Whether the transaction is committed, is pending, can never be committed, or is unknown."""
+    reason: StatusReason
+    """The cause of the status."""
+    message: str
+    """An explanation with the next step, for people. Do not match on it, because it may change."""
+    height: Height
+    """The height of the latest block that the response takes into account."""
+    transaction: TransactionView | None
+    """The decoded transaction, if the node has it."""
+    committed: CommittedView | None
+    """The position and receipt of a committed transaction. For `payment_status`, it is `null` if the block is
+    pruned."""
+    stuck_nonce: Nonce | None
+    """The missing or blocked nonce that must be used before this transaction can be committed."""
+    replaced_by: TransactionId | None
+    """The id of the transaction that used the nonce instead."""
+    tx: NotRequired[str | None]
+    """The binary encoding of the transaction in hexadecimal, if `proof` is about another transaction or the account."""
+    proof: NotRequired[Proof | None]
+    """The proof of the transaction that used the nonce or, after an expiry, of the sender's account. It is present only
+    if the request set `prove`."""
+
+
+class PendingNonceView(TypedDict):
+    """An account's nonces, as returned by `pending_nonce`."""
+
+    nonce: Nonce
+    """The account's next nonce after the latest committed block."""
+    pending_nonce: Nonce
+    """The lowest nonce that is neither committed nor in this node's mempool. Use it for the next transaction."""
+    pending: int
+    """The number of the account's transactions in this node's mempool."""
+    missing: list[Nonce]
+    """The first 100 unused nonces below the account's highest pending one. Later transactions wait for them."""
+    blocked: str | None
+    """The reason why the pending transaction with `nonce` is not valid in the current state, or `null`. Another
+    transaction with that nonce can replace it."""
+    height: Height
+    """The height of the latest committed block."""
+    trust: Trust
+    """Always `node`, because nothing proves the contents of a mempool."""
+
+
+class TransactionNotice(TypedDict):
+    """A transaction that matches the query was committed."""
+
+    type: Literal["transaction"]
+    cursor: Cursor
+    """The transaction's position in the chain. Pass it as `since` to resume after this notification."""
+    id: TransactionId
+    """The id under which the transaction was committed."""
+    height: Height
+    """The height of the block that contains the transaction."""
+    index: int
+    """The transaction's index in its block, counted from 0."""
+    receipt: ReceiptView
+    """The receipt of the transaction. Check its `status`, because a committed transaction may have failed."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the block that contains the transaction, in Unix milliseconds."""
+    transaction: TransactionView
+    """The decoded transaction."""
+
+
+class BlockNotice(TypedDict):
+    """A block was committed. Subscribe with the query `type = block` to receive these notifications."""
+
+    type: Literal["block"]
+    cursor: Cursor
+    """The position of the block's end. Pass it as `since` to resume after this notification."""
+    height: Height
+    """The height of the block."""
+    hash: BlockHash
+    """The hash of the block."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the block, in Unix milliseconds."""
+    transactions: int
+    """The number of transactions in the block."""
+
+
+Notice: TypeAlias = TransactionNotice | BlockNotice
+
+
+class EventsView(TypedDict):
+    """A page of notifications, as returned by `poll_events`."""
+
+    notices: list[Notice]
+    """Up to 100 notifications in chain order."""
+    cursor: Cursor
+    """The position up to which the node has searched. Pass it as `since` to continue."""
+    trust: Trust
+    """Always `node`, because nothing proves that the notifications are correct and complete."""
+
+
+ValidatorSet: TypeAlias = list[Validator]
+
+
+class EpochEnd(TypedDict):
+    """A proof of a validator set change. It consists of an epoch's last block and the next validator set, whose hash is
+    in that block's execution result."""
+
+    last: CertifiedHeader
+    """The last block of the epoch, certified by the outgoing validator set."""
+    validators: ValidatorSet
+    """The validator set that certifies blocks from the next height on."""
+
+
+class LightView(TypedDict):
+    """The validator set changes that a light client needs, as returned by `light`."""
+
+    ends: list[EpochEnd]
+    """The last block of each completed epoch together with the next validator set, oldest first and at most 100. The
+    list is empty if the requested epoch has not ended."""
+
+
+class UnconfirmedView(TypedDict):
+    """A page of a node's mempool, as returned by `unconfirmed_txs`."""
+
+    total: int
+    """The total number of transactions in the mempool."""
+    transactions: list[TransactionView]
+    """The transactions on this page, oldest first."""
+    trust: Trust
+    """Always `node`, because this response has no proof and you must trust the node."""
+
+
+class NumUnconfirmedView(TypedDict):
+    """The size of a node's mempool, as returned by `num_unconfirmed_txs`."""
+
+    total: int
+    """The number of transactions in the mempool."""
+    trust: Trust
+    """Always `node`, because this response has no proof and you must trust the node."""
+
+
+class Attestation(TypedDict):
+    """A validator's statement of its latest committed block, made in response to a client's challenge. It shows that
+    the validator knew of no later block after the challenge was created. It does not prove that the block is final,
+    which requires a commit certificate."""
+
+    challenge: Digest
+    """The value that the client chose, which prevents an old attestation from being replayed."""
+    timestamp_ms: TimestampMs
+    """The time on the validator's clock, in Unix milliseconds."""
+    epoch: Epoch
+    """The epoch of the next block."""
+    height: Height
+    """The height of the validator's latest committed block."""
+    block_hash: BlockHash
+    """The hash of the latest committed block, or the chain id at height 0."""
+    result_hash: ResultHash
+    """The hash of the latest committed block's execution result."""
+
+
+class SignedAttestation(TypedDict):
+    """An attestation with the signature of the validator that made it."""
+
+    attestation: Attestation
+    """The signed statement."""
+    validator: ValidatorIndex
+    """The signer's index in the validator set of the attestation's epoch."""
+    signature: Signature
+    """The signature on the attestation, made with the validator's consensus key."""
+
+
+class Written(TypedDict):
+    """The value of a data entry, with the height at which it was written."""
+
+    value: str
+    """The value of the entry."""
+    written: Height
+    """The height of the block that last wrote the entry."""
+
+
+class DataManyViewAnswer(TypedDict):
+    """The response to a state query."""
+
+    entries: list[Written | None]
+    """One item for each requested key, in the order of the request. An item is `null` if its entry does not exist."""
+    height: Height
+    """The height of the block whose resulting state was read."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the block whose resulting state was read, in Unix milliseconds."""
+    age_ms: int
+    """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
+    `timestamp_ms` with your own clock if you do not trust the node."""
+    proof: NotRequired[Proof | None]
+    """The proof of the data. It is present only if the request set `prove`."""
+
+
+class Description(TypedDict):
+    """An explanation of a transaction."""
+
+    lines: list[str]
+    """Sentences that name the sender, the expiry and the effect of each step."""
+    warnings: list[str]
+    """Risks that a signer should consider, such as a missing expiry."""
+
+
+class EncodedTxView(TypedDict):
+    """A transaction as JSON and as bytes, as returned by `prepare_tx` and `decode_tx`."""
+
+    chain_id: ChainId
+    """The chain for which `signing_bytes` are made."""
+    account: AccountId
+    """The account that sends the transaction."""
+    nonce: Nonce
+    """The transaction's sequence number among those of the sending account."""
+    valid_until: Height
+    """The last height at which the transaction can be committed, or 0 if it does not expire."""
+    sponsor: AccountId | None
+    """The account whose quota pays for the transaction instead of the sender's, if any."""
+    instructions: list[Step]
+    """All steps in execution order, including those that enforce an idempotency key."""
+    body: str
+    """The encoded transaction body in hexadecimal. Pass it to `assemble_tx`."""
+    signing_bytes: str
+    """The message to sign, in hexadecimal. Decode it, and sign the bytes with plain Ed25519 (RFC 8032)."""
+    id: TransactionId | None
+    """The transaction's id, or `null` if it is not signed yet."""
+    signers: list[PublicKey]
+    """The public keys of the attached signatures. The signatures are not verified."""
+    description: Description
+    """An explanation for the people who must sign."""
+
+
+class AssembledView(TypedDict):
+    """A signed transaction, as returned by `assemble_tx`."""
+
+    id: TransactionId
+    """The transaction's id."""
+    tx: str
+    """The binary encoding of the signed transaction in hexadecimal. Store it, and pass it to `broadcast_tx_commit`."""
+
+
+class CheckedView(TypedDict):
+    """The details of a transaction that passed its checks, as returned by `check_tx`."""
+
+    id: TransactionId
+    """The id of the checked transaction."""
+    next_nonce: Nonce
+    """The sending account's next nonce. A transaction with a higher nonce waits in the mempool until the gap is
+    filled."""
+    work: int
+    """The number of work units that the transaction would be charged."""
+    payer: AccountId
+    """The account whose quota would pay, which is the sponsor if there is one and otherwise the sender."""
+
+
+class SimulatedView(TypedDict):
+    """The outcome of a simulated transaction, as returned by `simulate_tx`."""
+
+    id: TransactionId
+    """The id of the simulated transaction."""
+    height: Height
+    """The height of the state on which the simulation ran."""
+    receipt: ReceiptView
+    """The receipt that the transaction would produce."""
+    work: int
+    """The number of work units that the transaction would be charged."""
+
+
+class SubmittedView(TypedDict):
+    """The acknowledgement of a submitted transaction, as returned by `broadcast_tx_async` and `broadcast_tx_sync`."""
+
+    id: TransactionId
+    """The id of the submitted transaction."""
+
+
+class EvidenceView(TypedDict):
+    """A summary of verified evidence of double signing, as returned by `broadcast_evidence`."""
+
+    validator: ValidatorIndex
+    """The index of the validator that signed both messages, in the validator set of `epoch`."""
+    epoch: Epoch
+    """The epoch in which the messages were signed."""
+    kind: str
+    """The type of the conflicting messages, such as `prepare`."""
+
+
+class RegisterOrganisationStepInput(TypedDict):
+    """Creates an organisation. The actor must be a chain admin."""
+
+    type: Literal["register_organisation"]
+    organisation: OrganisationId
+    """The new organisation's id, which is its public identity key."""
+    name: str
+    """The organisation's display name."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class SetOrganisationStatusStepInput(TypedDict):
+    """Freezes, unfreezes, closes or reopens an organisation. The accounts of a frozen or closed organisation cannot
+    send transactions. The actor must be a chain admin."""
+
+    type: Literal["set_organisation_status"]
+    organisation: OrganisationId
+    """The organisation to change."""
+    status: AccountStatus
+    """The new status. From protocol version 2, a closed organisation can be reopened. In version 1, it stays closed."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class RegisterAccountStepInput(TypedDict):
+    """Creates an account. The actor must be a chain admin or an admin of the new account's organisation. On an open
+    chain, any account can create a `member` account without an organisation."""
+
+    type: Literal["register_account"]
+    account: AccountId
+    """The new account's address, which is its first public key."""
+    organisation: NotRequired[OrganisationId | None]
+    """The organisation to which the new account belongs, if any."""
+    roles: Roles
+    """The new account's roles. Only a chain admin can grant `issuer`."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class SetAccountKeysStepInput(TypedDict):
+    """Replaces an account's keys and threshold. The actor must be the account itself or an admin that manages it. From
+    protocol version 2, an organisation admin cannot replace an issuer's keys."""
+
+    type: Literal["set_account_keys"]
+    account: AccountId
+    """The account whose keys are replaced."""
+    keys: list[AccountKey]
+    """The complete list of new keys with their weights, in ascending order of key. An empty list restores the key in
+    the account's address."""
+    threshold: int
+    """The total weight that the signatures of a transaction must reach."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class SetAccountRolesStepInput(TypedDict):
+    """Replaces an account's roles. The actor must be an admin that manages the account. Only a chain admin can grant or
+    revoke `issuer`."""
+
+    type: Literal["set_account_roles"]
+    account: AccountId
+    """The account whose roles are replaced."""
+    roles: Roles
+    """The complete set of new roles."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class SetAccountStatusStepInput(TypedDict):
+    """Freezes, unfreezes or closes an account. The actor must be an admin that manages the account, but an account can
+    also close itself. Closing is permanent and requires that the account holds no assets."""
+
+    type: Literal["set_account_status"]
+    account: AccountId
+    """The account to change."""
+    status: AccountStatus
+    """The account's new status."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class SetAccountOrganisationStepInput(TypedDict):
+    """Assigns an account without an organisation to one. The actor must be a chain admin. If the account has already
+    sent a transaction, it must sign too. This instruction requires protocol version 2."""
+
+    type: Literal["set_account_organisation"]
+    account: AccountId
+    """The account to assign."""
+    organisation: OrganisationId
+    """The organisation to which the account will belong permanently."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class TransferStepInput(TypedDict):
+    """Transfers an amount of an asset from the actor to another account."""
+
+    type: Literal["transfer"]
+    to: AccountId
+    """The recipient. On an open chain, the transfer creates this account if it does not exist."""
+    asset: AssetId
+    """The asset to transfer."""
+    amount: Amount
+    """The amount in the asset's smallest unit. It must not be zero."""
+    memo: NotRequired[str]
+    """Arbitrary data for the recipient, of at most 256 bytes."""
+    memo_text: NotRequired[str]
+    """The field `memo` as UTF-8 text instead of hexadecimal. Give only one of the two."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class CreateAssetStepInput(TypedDict):
+    """Creates an asset with the actor as its issuer. The asset's id is derived from the issuer and the symbol. The
+    actor must have the `issuer` role."""
+
+    type: Literal["create_asset"]
+    symbol: str
+    """The asset's symbol, such as `EUR`. It must be unique among the issuer's assets."""
+    decimals: int
+    """The number of decimals with which amounts are displayed, at most 38."""
+    rules: NotRequired[AssetRules]
+    """Whether the asset is mintable, burnable and freezable."""
+    supply_max: NotRequired[Amount | None]
+    """The maximum supply in the asset's smallest unit, if there is a limit."""
+    supply: Amount
+    """The initial supply in the asset's smallest unit, which the issuer receives. It can be zero."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class MintStepInput(TypedDict):
+    """Increases the supply of a mintable asset. The actor must be the asset's issuer."""
+
+    type: Literal["mint"]
+    asset: AssetId
+    """The asset to mint."""
+    to: AccountId
+    """The account that receives the minted amount."""
+    amount: Amount
+    """The amount in the asset's smallest unit. It must not be zero."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class BurnStepInput(TypedDict):
+    """Destroys an amount of a burnable asset from the actor's balance."""
+
+    type: Literal["burn"]
+    asset: AssetId
+    """The asset to burn."""
+    amount: Amount
+    """The amount in the asset's smallest unit. It must not be zero."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class FreezeHolderStepInput(TypedDict):
+    """Freezes or unfreezes one holder of a freezable asset. A frozen holder can neither send nor receive that asset.
+    The actor must be the asset's issuer. From protocol version 2, a chain admin can also unfreeze a holder."""
+
+    type: Literal["freeze_holder"]
+    asset: AssetId
+    """The asset to which the freeze applies."""
+    holder: AccountId
+    """The account to freeze or unfreeze."""
+    frozen: bool
+    """`true` to freeze the holder, or `false` to unfreeze it."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class PutDataStepInput(TypedDict):
+    """Writes a data entry. The actor must be the entry's owner, or the namespace's account if the entry is new. From
+    protocol version 2, the namespace's account can also overwrite an entry whose owner is closed."""
+
+    type: Literal["put_data"]
+    namespace: AccountId
+    """The account whose namespace contains the entry."""
+    key: NotRequired[str]
+    """The entry's key within the namespace, of at most 128 bytes."""
+    value: NotRequired[str]
+    """The new value, of at most 16 KiB."""
+    key_text: NotRequired[str]
+    """The field `key` as UTF-8 text instead of hexadecimal. Give only one of the two."""
+    value_text: NotRequired[str]
+    """The field `value` as UTF-8 text instead of hexadecimal. Give only one of the two."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class DeleteDataStepInput(TypedDict):
+    """Deletes a data entry. The actor must be the entry's owner. From protocol version 2, the namespace's account or
+    the owner's admins can also delete an entry whose owner is closed."""
+
+    type: Literal["delete_data"]
+    namespace: AccountId
+    """The account whose namespace contains the entry."""
+    key: NotRequired[str]
+    """The entry's key within the namespace."""
+    key_text: NotRequired[str]
+    """The field `key` as UTF-8 text instead of hexadecimal. Give only one of the two."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class TransferDataStepInput(TypedDict):
+    """Transfers a data entry to a new owner. The entry stays in its namespace. The actor must be the current owner."""
+
+    type: Literal["transfer_data"]
+    namespace: AccountId
+    """The account whose namespace contains the entry."""
+    key: NotRequired[str]
+    """The entry's key within the namespace."""
+    to: AccountId
+    """The entry's new owner."""
+    key_text: NotRequired[str]
+    """The field `key` as UTF-8 text instead of hexadecimal. Give only one of the two."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class AnchorDocumentStepInput(TypedDict):
+    """Permanently records a document's hash, to prove that the actor knew the document at the time of the block."""
+
+    type: Literal["anchor_document"]
+    digest: Digest
+    """The document's 32-byte hash. The application chooses the hash function."""
+    size: int
+    """The document's length in bytes."""
+    metadata: NotRequired[str]
+    """Arbitrary data of at most 1 KiB, such as the document's name, type or hash function."""
+    metadata_text: NotRequired[str]
+    """The field `metadata` as UTF-8 text instead of hexadecimal. Give only one of the two."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class RequireBalanceStepInput(TypedDict):
+    """Fails the transaction unless an account holds at least the given amount of an asset."""
+
+    type: Literal["require_balance"]
+    account: AccountId
+    """The account whose balance is checked."""
+    asset: AssetId
+    """The asset whose balance is checked."""
+    at_least: Amount
+    """The minimum balance, in the asset's smallest unit."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class RequireDataStepInput(TypedDict):
+    """Fails the transaction unless a data entry has the expected value, or is absent as expected."""
+
+    type: Literal["require_data"]
+    namespace: AccountId
+    """The account whose namespace contains the entry."""
+    key: NotRequired[str]
+    """The entry's key within the namespace."""
+    digest: NotRequired[Digest | None]
+    """The BLAKE3 hash of the expected value. If no hash is given, the entry must not exist."""
+    key_text: NotRequired[str]
+    """The field `key` as UTF-8 text instead of hexadecimal. Give only one of the two."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class RequireHeightBelowStepInput(TypedDict):
+    """Fails the transaction unless its block is below the given height."""
+
+    type: Literal["require_height_below"]
+    height: Height
+    """The lowest height at which the transaction fails."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class ChangeSeatStepInput(TypedDict):
+    """Adds, removes or replaces a validator, or rotates its keys, with effect from the next block. A key rotation needs
+    the approval of that validator, and any other change needs a quorum. The instruction must be alone in its block."""
+
+    type: Literal["change_seat"]
+    leaves: NotRequired[PublicKey | None]
+    """The identity key of the validator to remove or replace, if any. In a key rotation, it equals the identity key in
+    `card`."""
+    card: NotRequired[Card | None]
+    """The validator descriptor of the validator to add, or with the new keys, if any."""
+    approvals: list[Approval]
+    """The validators' approvals, in ascending order of validator index."""
+    presence: NotRequired[Presence | None]
+    """A recent signature on the change by the new consensus key. It is required if `card` is given, and must be absent
+    otherwise."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class SetParametersStepInput(TypedDict):
+    """Sets the chain parameters and the protocol version, with effect from the next block. The instruction needs
+    approvals from a quorum of the validators and must be alone in its block."""
+
+    type: Literal["set_parameters"]
+    parameters: Parameters
+    """The complete set of new chain parameters."""
+    rules: int
+    """The protocol version, which must not be lower than the current one."""
+    approvals: list[Approval]
+    """The validators' approvals, in ascending order of validator index."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class NameAdminStepInput(TypedDict):
+    """Makes an account a chain admin. The instruction needs approvals from a quorum of the validators and must be alone
+    in its block."""
+
+    type: Literal["name_admin"]
+    account: AccountId
+    """The account to appoint, which must not belong to an organisation. It is created if it does not exist, and
+    unfrozen if it is frozen."""
+    approvals: list[Approval]
+    """The validators' approvals, in ascending order of validator index."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+StepInput: TypeAlias = RegisterOrganisationStepInput | SetOrganisationStatusStepInput | RegisterAccountStepInput | SetAccountKeysStepInput | SetAccountRolesStepInput | SetAccountStatusStepInput | SetAccountOrganisationStepInput | TransferStepInput | CreateAssetStepInput | MintStepInput | BurnStepInput | FreezeHolderStepInput | PutDataStepInput | DeleteDataStepInput | TransferDataStepInput | AnchorDocumentStepInput | RequireBalanceStepInput | RequireDataStepInput | RequireHeightBelowStepInput | ChangeSeatStepInput | SetParametersStepInput | NameAdminStepInput
+
+
+class KeySignature(TypedDict):
+    """A signature on a transaction, with the key that made it."""
+
+    key: str
+    """The signer's public key."""
+    signature: str
+    """The Ed25519 signature on the transaction's `signing_bytes`."""
+
+
+class AssembleTxRequest(TypedDict):
+    """Verifies signatures and attaches them to a transaction body. Nothing is submitted."""
+
+    body: str
+    """The encoded transaction body in hexadecimal, as returned by `prepare_tx`."""
+    signatures: list[KeySignature]
+    """The Ed25519 signatures on the body's `signing_bytes`, in any order."""
+
+
+class AttestRequest(TypedDict):
+    """Returns this validator's signed statement of its latest committed block. Query several validators to detect a
+    node that serves outdated state."""
+
+    challenge: str
+    """32 random bytes in hexadecimal, chosen by the client. The validator signs them too, so an old response cannot be
+    replayed."""
+
+
+class AttestSettledRequest(TypedDict):
+    """Waits until the blocks that this validator is voting on are committed, and then responds like `attest`. The
+    responses of a quorum cover every block that was committed before the request."""
+
+    challenge: str
+    """32 random bytes in hexadecimal, chosen by the client. The validator signs them too, so an old response cannot be
+    replayed."""
+
+
+class BroadcastEvidenceRequest(TypedDict):
+    """Submits evidence that a validator signed two conflicting consensus messages."""
+
+    evidence: str
+    """The binary encoding of the evidence, in hexadecimal."""
+
+
+class BroadcastTxAsyncRequest(TypedDict):
+    """Submits a transaction and returns immediately, without reporting whether it enters the mempool."""
+
+    tx: str
+    """The binary encoding of the signed transaction, in hexadecimal."""
+
+
+class BroadcastTxCommitRequest(TypedDict):
+    """Submits a transaction and returns its receipt once it is committed."""
+
+    tx: str
+    """The binary encoding of the signed transaction, in hexadecimal."""
+
+
+class BroadcastTxSyncRequest(TypedDict):
+    """Submits a transaction and returns once it has passed its checks and is in the mempool."""
+
+    tx: str
+    """The binary encoding of the signed transaction, in hexadecimal."""
+
+
+class CheckTxRequest(TypedDict):
+    """Checks a transaction against the current state, including its signatures, without submitting it."""
+
+    tx: str
+    """The binary encoding of the signed transaction, in hexadecimal."""
+
+
+class DataManyRequest(TypedDict):
+    """Returns up to 32 data entries of one namespace, read at the same height and covered by one proof."""
+
+    namespace: str
+    """The address of the account whose namespace contains the entries."""
+    keys: list[str]
+    """The entries' keys within the namespace, in hexadecimal."""
+    height: NotRequired[int | str]
+    """The height of the block whose resulting state is read. The default is the latest block. A node keeps only the
+    most recent states."""
+    prove: NotRequired[bool]
+    """Whether to include a proof in the response."""
+    min_height: NotRequired[int | None]
+    """The height that the node must have committed before it responds. If it does not get there in time, the query
+    fails with `behind`."""
+    max_age_ms: NotRequired[int | None]
+    """The maximum age of the block in milliseconds. If the block is older, the query fails with `stale`."""
+
+
+class DecodeTxRequest(TypedDict):
+    """Decodes a signed transaction or a transaction body into JSON, and describes it in sentences."""
+
+    tx: str
+    """The binary encoding of a signed transaction or of a transaction body, in hexadecimal."""
+
+
+class PrepareTxRequest(TypedDict):
+    """Encodes a transaction that is given as JSON, and returns the bytes to sign. Nothing is submitted."""
+
+    account: str
+    """The address of the sending account."""
+    instructions: list[StepInput]
+    """The steps, which take effect together or not at all."""
+    nonce: NotRequired[int | None]
+    """The transaction's nonce. The default is the account's pending nonce. In that case, a transaction without an
+    idempotency key gets an extra step with a random number, so that equal payments never have the same id."""
+    valid_until: NotRequired[int | None]
+    """The last height at which the transaction can be committed. By default, it never expires."""
+    sponsor: NotRequired[str | None]
+    """An account whose quota pays for the transaction. It must sign too."""
+    idempotency_key: NotRequired[str | None]
+    """A name for the payment, such as an invoice number. Of all transactions of the account with this key, at most one
+    succeeds."""
+
+
+class SignedTxStatusRequest(TypedDict):
+    """Reports the status of a signed transaction without submitting it. Unlike `tx_status`, this method can tell that a
+    transaction that the node has never seen can never be committed."""
+
+    tx: str
+    """The binary encoding of the signed transaction, in hexadecimal."""
+    wait_ms: NotRequired[int]
+    """The maximum time to wait for the status `committed` or `never`, in milliseconds and at most 10,000."""
+    prove: NotRequired[bool]
+    """Whether to include a proof if the status is `committed` or `never`."""
+
+
+class SimulateTxRequest(TypedDict):
+    """Simulates a transaction on the current state and returns its receipt, without checking its signatures or
+    nonce."""
+
+    tx: str
+    """The binary encoding of the transaction, in hexadecimal."""
+
+
+ErrorReason: TypeAlias = Literal["parse_error", "invalid_request", "unknown_method", "bad_parameters", "internal", "method_not_allowed", "unsupported_media_type", "body_too_large", "batch_too_large", "response_too_large", "timeout", "busy", "stopping", "not_found", "not_indexed", "pruned", "behind", "stale", "not_provable", "not_a_validator", "unauthenticated", "forbidden", "host_refused", "origin_refused", "rate_limited", "too_many_subscriptions", "undecodable", "transaction_too_large", "wrong_chain", "invalid_signature", "unknown_account", "account_frozen", "unauthorised", "wrong_nonce", "nonce_taken", "expired", "duplicate", "already_committed", "pool_full", "commit_timeout", "no_role", "quota_spent", "disk_low", "not_yet", "undecided"]
+
+
+ErrorData: TypeAlias = dict[str, Any]
+
+
+class ErrorObject(TypedDict):
+    """An error that the node reports."""
+
+    code: int
+    message: str
+    """A description for people. Do not match on it, because it may change."""
+    data: ErrorData
+
+
+class ErrorBody(TypedDict):
+    """The body of an error response."""
+
+    error: ErrorObject
+
+
+class RefusedView(TypedDict):
+    """A rejected transaction of a batch, with its index in the request."""
+
+    index: int
+    error: ErrorObject
+
+
+class BatchView(TypedDict):
+    """The result of submitting a batch of transactions."""
+
+    taken: int
+    refused: list[RefusedView]
+
+
+GenesisDocument: TypeAlias = dict[str, Any]

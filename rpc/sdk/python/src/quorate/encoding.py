@@ -1,0 +1,39 @@
+"""Encodes and decodes transactions without a node. Most applications need only `Account.send`."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import cast
+
+from . import api
+from ._core import shared
+from ._values import AddressLike
+
+
+def encode_step(step: api.StepInput) -> bytes:
+    """Returns the binary encoding of one step."""
+    return bytes.fromhex(shared().run("encode_step", step=step))
+
+
+def encode(
+    chain_id: str, account: AddressLike, nonce: int, steps: Sequence[api.StepInput], *, valid_until: int = 0, sponsor: AddressLike | None = None
+) -> api.EncodedTxView:
+    """Encodes exactly these steps. The result has the `body` and the `signing_bytes`."""
+    arguments = {"account": account, "nonce": nonce, "steps": list(steps), "valid_until": valid_until, "sponsor": sponsor}
+    return cast("api.EncodedTxView", shared().run("encode", chain_id=chain_id, **arguments))
+
+
+def assemble(body: str, signatures: Mapping[str, bytes]) -> api.AssembledView:
+    """Attaches signatures, which are given by public key, to an encoded body."""
+    pairs = [{"key": key, "signature": signature.hex()} for key, signature in signatures.items()]
+    return cast("api.AssembledView", shared().run("assemble", body=body, signatures=pairs))
+
+
+def decode(chain_id: str, transaction: bytes) -> api.EncodedTxView:
+    """Decodes a signed transaction, and verifies its signatures for the given chain."""
+    return cast("api.EncodedTxView", shared().run("decode", chain_id=chain_id, tx=transaction.hex()))
+
+
+def asset_id(symbol: str, issuer: AddressLike) -> str:
+    """Returns the id that an issuer's asset with this symbol has."""
+    return cast("str", shared().run("asset_id", symbol=symbol, issuer=issuer))

@@ -1,0 +1,130 @@
+# Generated from openapi.json by rpc/sdk/build.sh. Do not edit.
+"""A builder for the step of each instruction. A step acts for the sender, unless `actor` names another account."""
+
+from __future__ import annotations
+
+from . import api
+from ._values import AddressLike, Amount, Asset, amount_fields, asset_id, bytes_fields, make_step, units_text
+
+
+def register_organisation(organisation: api.OrganisationId, name: str, *, actor: AddressLike | None = None) -> api.StepInput:
+    """Creates an organisation. The actor must be a chain admin."""
+    return make_step({"type": "register_organisation", "organisation": organisation, "name": name, "actor": actor})
+
+
+def set_organisation_status(organisation: api.OrganisationId, status: api.AccountStatus, *, actor: AddressLike | None = None) -> api.StepInput:
+    """Freezes, unfreezes, closes or reopens an organisation. The accounts of a frozen or closed organisation cannot
+    send transactions. The actor must be a chain admin."""
+    return make_step({"type": "set_organisation_status", "organisation": organisation, "status": status, "actor": actor})
+
+
+def register_account(account: AddressLike, roles: api.Roles, *, organisation: api.OrganisationId | None = None, actor: AddressLike | None = None) -> api.StepInput:
+    """Creates an account. The actor must be a chain admin or an admin of the new account's organisation. On an open
+    chain, any account can create a `member` account without an organisation."""
+    return make_step({"type": "register_account", "account": account, "roles": roles, "organisation": organisation, "actor": actor})
+
+
+def set_account_keys(account: AddressLike, keys: list[api.AccountKey], threshold: int, *, actor: AddressLike | None = None) -> api.StepInput:
+    """Replaces an account's keys and threshold. The actor must be the account itself or an admin that manages it. From
+    protocol version 2, an organisation admin cannot replace an issuer's keys."""
+    return make_step({"type": "set_account_keys", "account": account, "keys": keys, "threshold": threshold, "actor": actor})
+
+
+def set_account_roles(account: AddressLike, roles: api.Roles, *, actor: AddressLike | None = None) -> api.StepInput:
+    """Replaces an account's roles. The actor must be an admin that manages the account. Only a chain admin can grant or
+    revoke `issuer`."""
+    return make_step({"type": "set_account_roles", "account": account, "roles": roles, "actor": actor})
+
+
+def set_account_status(account: AddressLike, status: api.AccountStatus, *, actor: AddressLike | None = None) -> api.StepInput:
+    """Freezes, unfreezes or closes an account. The actor must be an admin that manages the account, but an account can
+    also close itself. Closing is permanent and requires that the account holds no assets."""
+    return make_step({"type": "set_account_status", "account": account, "status": status, "actor": actor})
+
+
+def set_account_organisation(account: AddressLike, organisation: api.OrganisationId, *, actor: AddressLike | None = None) -> api.StepInput:
+    """Assigns an account without an organisation to one. The actor must be a chain admin. If the account has already
+    sent a transaction, it must sign too. This instruction requires protocol version 2."""
+    return make_step({"type": "set_account_organisation", "account": account, "organisation": organisation, "actor": actor})
+
+
+def transfer(to: AddressLike, amount: Amount, *, memo: str | bytes | None = None, actor: AddressLike | None = None) -> api.StepInput:
+    """Transfers an amount of an asset from the actor to another account."""
+    return make_step({"type": "transfer", "to": to, **amount_fields("amount", amount), **bytes_fields("memo", memo), "actor": actor})
+
+
+def create_asset(symbol: str, decimals: int, supply: int, *, rules: api.AssetRules | None = None, supply_max: int | None = None, actor: AddressLike | None = None) -> api.StepInput:
+    """Creates an asset with the actor as its issuer. The asset's id is derived from the issuer and the symbol. The
+    actor must have the `issuer` role."""
+    return make_step({"type": "create_asset", "symbol": symbol, "decimals": decimals, "supply": units_text(supply), "rules": rules, "supply_max": units_text(supply_max), "actor": actor})
+
+
+def mint(to: AddressLike, amount: Amount, *, actor: AddressLike | None = None) -> api.StepInput:
+    """Increases the supply of a mintable asset. The actor must be the asset's issuer."""
+    return make_step({"type": "mint", "to": to, **amount_fields("amount", amount), "actor": actor})
+
+
+def burn(amount: Amount, *, actor: AddressLike | None = None) -> api.StepInput:
+    """Destroys an amount of a burnable asset from the actor's balance."""
+    return make_step({"type": "burn", **amount_fields("amount", amount), "actor": actor})
+
+
+def freeze_holder(asset: Asset | str, holder: AddressLike, frozen: bool, *, actor: AddressLike | None = None) -> api.StepInput:
+    """Freezes or unfreezes one holder of a freezable asset. A frozen holder can neither send nor receive that asset.
+    The actor must be the asset's issuer. From protocol version 2, a chain admin can also unfreeze a holder."""
+    return make_step({"type": "freeze_holder", "asset": asset_id(asset), "holder": holder, "frozen": frozen, "actor": actor})
+
+
+def put_data(namespace: AddressLike, key: str | bytes, value: str | bytes, *, actor: AddressLike | None = None) -> api.StepInput:
+    """Writes a data entry. The actor must be the entry's owner, or the namespace's account if the entry is new. From
+    protocol version 2, the namespace's account can also overwrite an entry whose owner is closed."""
+    return make_step({"type": "put_data", "namespace": namespace, **bytes_fields("key", key), **bytes_fields("value", value), "actor": actor})
+
+
+def delete_data(namespace: AddressLike, key: str | bytes, *, actor: AddressLike | None = None) -> api.StepInput:
+    """Deletes a data entry. The actor must be the entry's owner. From protocol version 2, the namespace's account or
+    the owner's admins can also delete an entry whose owner is closed."""
+    return make_step({"type": "delete_data", "namespace": namespace, **bytes_fields("key", key), "actor": actor})
+
+
+def transfer_data(namespace: AddressLike, key: str | bytes, to: AddressLike, *, actor: AddressLike | None = None) -> api.StepInput:
+    """Transfers a data entry to a new owner. The entry stays in its namespace. The actor must be the current owner."""
+    return make_step({"type": "transfer_data", "namespace": namespace, **bytes_fields("key", key), "to": to, "actor": actor})
+
+
+def anchor_document(digest: api.Digest, size: int, *, metadata: str | bytes | None = None, actor: AddressLike | None = None) -> api.StepInput:
+    """Permanently records a document's hash, to prove that the actor knew the document at the time of the block."""
+    return make_step({"type": "anchor_document", "digest": digest, "size": size, **bytes_fields("metadata", metadata), "actor": actor})
+
+
+def require_balance(account: AddressLike, at_least: Amount, *, actor: AddressLike | None = None) -> api.StepInput:
+    """Fails the transaction unless an account holds at least the given amount of an asset."""
+    return make_step({"type": "require_balance", "account": account, **amount_fields("at_least", at_least), "actor": actor})
+
+
+def require_data(namespace: AddressLike, key: str | bytes, *, digest: api.Digest | None = None, actor: AddressLike | None = None) -> api.StepInput:
+    """Fails the transaction unless a data entry has the expected value, or is absent as expected."""
+    return make_step({"type": "require_data", "namespace": namespace, **bytes_fields("key", key), "digest": digest, "actor": actor})
+
+
+def require_height_below(height: api.Height, *, actor: AddressLike | None = None) -> api.StepInput:
+    """Fails the transaction unless its block is below the given height."""
+    return make_step({"type": "require_height_below", "height": height, "actor": actor})
+
+
+def change_seat(approvals: list[api.Approval], *, leaves: api.PublicKey | None = None, card: api.Card | None = None, presence: api.Presence | None = None, actor: AddressLike | None = None) -> api.StepInput:
+    """Adds, removes or replaces a validator, or rotates its keys, with effect from the next block. A key rotation needs
+    the approval of that validator, and any other change needs a quorum. The instruction must be alone in its block."""
+    return make_step({"type": "change_seat", "approvals": approvals, "leaves": leaves, "card": card, "presence": presence, "actor": actor})
+
+
+def set_parameters(parameters: api.Parameters, rules: int, approvals: list[api.Approval], *, actor: AddressLike | None = None) -> api.StepInput:
+    """Sets the chain parameters and the protocol version, with effect from the next block. The instruction needs
+    approvals from a quorum of the validators and must be alone in its block."""
+    return make_step({"type": "set_parameters", "parameters": parameters, "rules": rules, "approvals": approvals, "actor": actor})
+
+
+def name_admin(account: AddressLike, approvals: list[api.Approval], *, actor: AddressLike | None = None) -> api.StepInput:
+    """Makes an account a chain admin. The instruction needs approvals from a quorum of the validators and must be alone
+    in its block."""
+    return make_step({"type": "name_admin", "account": account, "approvals": approvals, "actor": actor})
