@@ -1,0 +1,101 @@
+/** An account that signs and sends transactions. */
+import type * as api from "./api.js";
+import type { Client } from "./client.js";
+import { checkNames } from "./core.js";
+import type { Driver } from "./driver.js";
+import { type ErrorDetails, QuorateError } from "./errors.js";
+import { Receipt } from "./records.js";
+import type { Signer } from "./signers.js";
+import { transfer } from "./steps.js";
+import { TransactionFile } from "./transaction-file.js";
+import type { Address, AddressLike, Amount, Asset } from "./values.js";
+
+/** The options of one transaction. */
+export interface SendOptions {
+  /** A name for the payment. Of all transactions of the account with this key, at most one succeeds. */
+  idempotencyKey?: string;
+  /** The last height at which the transaction can be committed. By default, it never expires. */
+  validUntil?: number;
+  /** An account whose quota pays for the transaction. It must sign too. */
+  sponsor?: AddressLike;
+  /** The keys of the sponsor and of other accounts that act in the transaction. */
+  coSigners?: Signer[];
+}
+
+/** One transaction of {@link Account.sendMany}. */
+export interface Payment extends SendOptions {
+  steps: api.StepInput[];
+}
+
+function argumentsOf(steps: api.StepInput[], options: SendOptions): object {
+  checkNames(options, ["idempotencyKey", "validUntil", "sponsor", "coSigners"]);
+  const { idempotencyKey, validUntil, sponsor, coSigners } = options;
+  return { steps, idempotency_key: idempotencyKey, valid_until: validUntil, sponsor, co_signers: coSigners?.map((one) => one.publicKey) };
+}
+
+/** An account whose keys the application has. It manages the nonces, and any number of calls can be under way at once. */
+export class Account {
+  readonly #client: Client;
+  readonly #driver: Driver;
+  readonly #signers: Signer[];
+
+  /** Use {@link Client.account} instead. */
+  constructor(
+    client: Client,
+    driver: Driver,
+    signers: Signer[],
+    readonly address: Address,
+  ) {
+    this.#client = client;
+    this.#driver = driver;
+    this.#signers = signers;
+  }
+
+  #run(operation: string, args: object, coSigners: Signer[] = []): Promise<unknown> {
+    const own = { address: this.address.hex, signers: this.#signers.map((one) => one.publicKey) };
+    return this.#driver.run(operation, { ...own, ...args }, [...this.#signers, ...coSigners]);
+  }
+
+  /** Returns the account's balance of an asset. */
+  balance(asset: Asset): Promise<Amount> {
+    return this.#client.balance(this, asset);
+  }
+
+  /** Transfers an amount, as {@link send} does. */
+  async transfer(to: AddressLike, amount: Amount, options: SendOptions & { memo?: string | Uint8Array } = {}): Promise<Receipt> {
+    checkNames(options, ["memo", "idempotencyKey", "validUntil", "sponsor", "coSigners"]);
+    const { memo, ...rest } = options;
+    return this.send([transfer({ to, amount, memo })], rest);
+  }
+
+  /**
+   * Sends a transaction, and returns its receipt once it has been committed and has succeeded.
+   *
+   * With an idempotency key, a repeated call returns the original receipt, even in another process.
+   */
+  async send(steps: api.StepInput[], options: SendOptions = {}): Promise<Receipt> {
+    return new Receipt(this.#client, await this.#run("send", argumentsOf(steps, options), options.coSigners));
+  }
+
+  /** Sends many transactions much faster than {@link send}, and returns the receipt or the error of each, in the same order. */
+  async sendMany(payments: Payment[]): Promise<(Receipt | QuorateError)[]> {
+    const transactions = payments.map(({ steps, ...options }) => argumentsOf(steps, options));
+    const results = await this.#run("send_many", { transactions }, payments.flatMap((one) => one.coSigners ?? []));
+    return (results as { error?: ErrorDetails }[]).map((one) => (one.error ? QuorateError.fromCore(one.error) : new Receipt(this.#client, one)));
+  }
+
+  /** Signs a transaction for others to sign too. It becomes void if the account sends anything else before it. */
+  async prepare(steps: api.StepInput[], options: SendOptions = {}): Promise<TransactionFile> {
+    return new TransactionFile(((await this.#run("prepare", argumentsOf(steps, options), options.coSigners)) as { text: string }).text);
+  }
+
+  /** Reports what became of the account's payment with this idempotency key. */
+  paymentStatus(idempotencyKey: string): Promise<api.TxStatusView> {
+    return this.#client.call("payment_status", { address: this, idempotency_key: idempotencyKey });
+  }
+
+  /** Uses up a nonce with an empty transaction. Returns `false` if another transaction used it first. */
+  async skipNonce(nonce: number): Promise<boolean> {
+    return (await this.#run("skip_nonce", { nonce })) as boolean;
+  }
+}

@@ -1,0 +1,2354 @@
+// Generated from openapi.json by rpc/sdk/build.sh. Do not edit.
+import type { AddressLike } from "./values.js";
+
+/** A node's health report, as returned by `health`. */
+export interface Health {
+  /** The overall health of the node. */
+  status: HealthStatus;
+  /** A description of the problem and its remedy, or `null` if the status is `ok`. */
+  reason: string | null;
+  /** The height of the node's latest committed block. */
+  height: Height;
+  /** The timestamp of the node's latest committed block, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The number of validators that must vote to commit a block. */
+  quorum: number;
+  /** The number of validators that are reachable and vote, including this node if it is one. */
+  present: number;
+  /** The validators that are unreachable or do not vote. */
+  absent: Array<AbsentView>;
+  /** Further warnings and suggested next steps, written for people. */
+  notes: Array<string>;
+}
+
+/** The overall health of a node. - `ok`: The node is healthy, and all validators are voting. - `degraded`: Something needs attention, such as an unreachable validator, but the node has not detected a loss of quorum. - `no_quorum`: Too few validators are reachable and voting, so this node sees no way to commit a block. - `catching_up`: The node is behind the chain and is fetching blocks, or is still connecting to the validators. - `record_lost`: The validator's vote log is incomplete, so it follows the chain without voting until its keys are rotated. - `halted`: The node has stopped participating in consensus. */
+export type HealthStatus = "ok" | "degraded" | "no_quorum" | "catching_up" | "record_lost" | "halted";
+
+/** The position of a block in the chain. The genesis state has height 0, and the first block has height 1. */
+export type Height = number;
+
+/** A time in milliseconds since 1970-01-01 00:00:00 UTC. */
+export type TimestampMs = number;
+
+/** A validator that is unreachable or does not vote. */
+export interface AbsentView {
+  /** The validator's index in the current validator set. */
+  validator: ValidatorIndex;
+  /** The name of the validator. */
+  name: string;
+  /** The time of the last contact with the validator in Unix milliseconds, or `null` if there has been none since this node started. */
+  last_heard_ms: TimestampMs | null;
+  /** The validator's chain id if it runs with a different genesis document, and otherwise `null`. */
+  chain_id: ChainId | null;
+}
+
+/** The position of a validator in its epoch's validator set, starting at 0. */
+export type ValidatorIndex = number;
+
+/** The id of a chain, which is the hash of its genesis document, in hexadecimal. */
+export type ChainId = string;
+
+/** A node's identity, latest block and consensus status, as returned by `status`. */
+export interface Status {
+  /** The chain id, which is the hash of the genesis document. */
+  chain_id: ChainId;
+  /** The name of the node. */
+  name: string;
+  /** The version of the node's software. */
+  version: string;
+  /** The source code revision from which the node's software was built. */
+  build: string;
+  /** The height of the node's latest committed block. */
+  height: Height;
+  /** The hash of the latest committed block. At height 0, it is the chain id. */
+  block_hash: BlockHash;
+  /** The hash of the latest committed block's execution result. */
+  result_hash: ResultHash;
+  /** The Merkle root of the state after the latest committed block. */
+  state_root: StateRoot;
+  /** The timestamp of the latest committed block, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The epoch of the next block. */
+  epoch: Epoch;
+  /** The node's current consensus view. */
+  view: View;
+  /** The index of the primary, which is the validator that proposes blocks in the current view. */
+  primary: ValidatorIndex;
+  /** The node's own index in the validator set, or `null` if it is an observer. */
+  validator: ValidatorIndex | null;
+  /** Whether the node votes in consensus. */
+  voting: boolean;
+  /** Whether the node knows of committed blocks that it does not have yet. */
+  catching_up: boolean;
+  /** The reason why the node has stopped participating in consensus, or `null` if it has not. */
+  halted: string | null;
+  /** The reason why the node's vote log is incomplete, or `null` if it is complete. A validator with an incomplete vote log must not use its consensus key again. */
+  record_lost: string | null;
+  /** The number of connected peers. */
+  peers: number;
+  /** The number of transactions in the node's mempool. */
+  mempool_transactions: number;
+}
+
+/** The hash of a block's header, in hexadecimal. At height 0, it is the chain id. */
+export type BlockHash = string;
+
+/** The hash of a block's execution result, in hexadecimal. */
+export type ResultHash = string;
+
+/** The Merkle root of the entire state, in hexadecimal. */
+export type StateRoot = string;
+
+/** The number of an epoch, which is a range of blocks with one validator set. The first epoch is 0. */
+export type Epoch = number;
+
+/** The number of a view, which is a period within an epoch during which one validator is the primary (leader). */
+export type View = number;
+
+/** A node's peer connections, as returned by `net_info`. */
+export interface NetInfoView {
+  /** The connected peers. */
+  peers: Array<PeerView>;
+  /** Always `node`, because this response has no proof and you must trust the node. */
+  trust: Trust;
+}
+
+/** A connected peer. */
+export interface PeerView {
+  /** The peer's public network key. */
+  network: PublicKey;
+  /** The peer's index in the validator set, or `null` if it is not a validator. */
+  validator: ValidatorIndex | null;
+  /** The peer's latest status report, or `null` if it has not sent one yet. */
+  said: PeerSaid | null;
+}
+
+/** An Ed25519 public key, in hexadecimal. */
+export type PublicKey = string;
+
+/** The status that a peer reported about itself, with the measured latency and clock offset. */
+export interface PeerSaid {
+  /** The time at which the report arrived, in Unix milliseconds. */
+  at_ms: TimestampMs;
+  /** The height of the peer's latest committed block. */
+  height: Height;
+  /** The version of the peer's software. */
+  version: string;
+  /** The round-trip time to the peer, in microseconds. */
+  round_trip_us: number;
+  /** The offset of the peer's clock from this node's in milliseconds, positive if the peer is ahead. The measurement error is at most half the round-trip time. */
+  clock_ahead_ms: number;
+}
+
+/** The party that you must trust for a response that has no proof. - `node`: The node that sent the response. */
+export type Trust = "node";
+
+/** A node's stored blocks, state snapshots and sync progress, as returned by `sync`. */
+export interface SyncView {
+  /** The height of the oldest stored block. It is 1 on an archive node. */
+  first_block: Height;
+  /** The height of the node's latest committed block. */
+  height: Height;
+  /** The highest committed height known to the node, including its peers' heights. */
+  highest: Height;
+  /** The number of blocks per second that the node has committed over the last five seconds. */
+  blocks_per_s: number;
+  /** The estimated number of seconds until block sync finishes, or `null` if the node is not catching up or has no estimate. */
+  seconds_left: number | null;
+  /** The stored state snapshots, oldest first. */
+  bases: Array<BaseView>;
+  /** The progress of the state snapshot that is being created, downloaded or verified, or `null` if there is none. */
+  work: WorkView | null;
+  /** The reason why a state snapshot that is due can be neither created nor downloaded, or `null` if nothing is blocked. */
+  waits: string | null;
+  /** The peers that failed during the last snapshot download since the node started, as a map from network key to cause. */
+  blamed: Record<string, unknown>;
+  /** Always `node`, because this response has no proof and you must trust the node. */
+  trust: Trust;
+}
+
+/** A state snapshot that the node stores. */
+export interface BaseView {
+  /** The height of the block whose resulting state the snapshot contains. */
+  height: Height;
+  /** The total size of the snapshot's entries, in bytes. */
+  bytes: number;
+  /** Whether the snapshot is damaged and awaits repair. */
+  damaged: boolean;
+}
+
+/** The progress of creating, downloading or verifying a state snapshot. */
+export interface WorkView {
+  /** The operation on the snapshot, which is `making` (creating), `fetching` (downloading) or `checking` (verifying). */
+  task: string;
+  /** The height of the snapshot. */
+  height: Height;
+  /** The number of bytes processed so far. */
+  done_bytes: number;
+  /** The total number of bytes to process. */
+  total_bytes: number;
+  /** The average rate so far, in bytes per second. */
+  bytes_per_s: number;
+  /** The estimated number of seconds left, or `null` until the first bytes have been processed. */
+  seconds_left: number | null;
+}
+
+/** The proactive recovery status of all validators, as returned by `recovery`. */
+export interface RecoveryView {
+  /** The current time by the node's clock, in Unix milliseconds. */
+  time_ms: TimestampMs;
+  /** The window of vulnerability in milliseconds, which is twice the age of the oldest validator keys. The chain is safe if at most `faulty` validators are compromised within any period of this length. */
+  window_ms: number;
+  /** The upper bound of `window_ms` if all validators use this node's recovery period, or `null` if this node has no supervisor. */
+  bound_ms: number | null;
+  /** The number of Byzantine validators that the chain tolerates (f). */
+  faulty: number;
+  /** The status of each validator, ordered by index. */
+  seats: Array<SeatRecovery>;
+  /** The identity key of the validator that this node's supervisor manages, or `null` without a supervisor. */
+  own: PublicKey | null;
+  /** The progress of this node's ledger verification, or `null` if the node was not started for a proactive recovery. */
+  check: Check | null;
+  /** Always `node`, because this response has no proof and you must trust the node. */
+  trust: Trust;
+}
+
+/** The key age and proactive recovery status of one validator. */
+export interface SeatRecovery {
+  /** The validator's index in the current validator set. */
+  validator: ValidatorIndex;
+  /** The name of the validator. */
+  name: string;
+  /** The validator's public identity key. */
+  identity: PublicKey;
+  /** The validator's public network key. */
+  network: PublicKey;
+  /** The address at which the validator accepts peer connections, or `null` if the address in the genesis document applies. */
+  address: string | null;
+  /** Whether the validator is reachable and votes. */
+  present: boolean;
+  /** The time at which the validator's current keys took effect, in Unix milliseconds. */
+  keys_made_ms: TimestampMs;
+  /** The validator's latest report on its proactive recovery, or `null` if it has no supervisor or has not reported. */
+  supervised: Supervised | null;
+}
+
+/** The schedule and status of a validator's supervisor (`quorate supervise`), which performs proactive recovery. */
+export interface Supervised {
+  /** The interval between proactive recoveries, in milliseconds. */
+  every_ms: number;
+  /** The time at which the next recovery is due, in Unix milliseconds. */
+  due_ms: TimestampMs;
+  /** The current stage of the recovery in progress, or `null` if none is in progress. */
+  stage: string | null;
+  /** The reason why the supervisor's setup gives no protection against an intruder, or `null` if it does protect. */
+  unprotected: string | null;
+  /** The last completed recovery, or `null` if there has been none. */
+  last: Recovered | null;
+}
+
+/** A completed proactive recovery, with the duration of each stage. */
+export interface Recovered {
+  /** The time at which the recovery ended, in Unix milliseconds. A recovery ends when a commit certificate contains a signature by the new key. */
+  ended_ms: TimestampMs;
+  /** The time taken to stop all of the node's processes, in milliseconds. */
+  shut_down_ms: number;
+  /** The time taken to restart the node from clean copies until it responded, in milliseconds. */
+  restart_ms: number;
+  /** The time taken to verify the ledger or to set a damaged one aside, in milliseconds. */
+  check_ms: number;
+  /** The time taken to catch up with the chain, in milliseconds. */
+  fetch_ms: number;
+  /** The time taken to rotate the validator's keys, in milliseconds. */
+  new_keys_ms: number;
+  /** Descriptions of the problems that the recovery found, and of the repairs. */
+  mended: Array<string>;
+}
+
+/** The progress of verifying a node's ledger against the genesis document and the commit certificates. */
+export interface Check {
+  /** The progress of the verification, in percent. */
+  percent: number;
+  /** Whether the ledger is intact, or `null` while the verification is running. */
+  whole: boolean | null;
+  /** Descriptions of the problems that the node repairs automatically. */
+  mended: Array<string>;
+}
+
+/** A node's consensus state, as returned by `consensus_state`. */
+export interface ConsensusView {
+  /** The height of the next block to be committed. */
+  height: Height;
+  /** The epoch of the next block. */
+  epoch: Epoch;
+  /** The node's current consensus view. */
+  view: View;
+  /** The index of the primary, which is the validator that proposes blocks in the current view. */
+  primary: ValidatorIndex;
+  /** Whether the node votes in consensus. */
+  voting: boolean;
+  /** The number of validators that must vote to commit a block. */
+  quorum: number;
+  /** The indexes of the validators that are reachable and vote, including this node if it is one. */
+  present: Array<ValidatorIndex>;
+  /** The proposed blocks that are not yet committed, lowest height first. */
+  in_flight: Array<InFlightView>;
+  /** The last 50 views that the node has entered since it started, newest first. */
+  views: Array<EnteredView>;
+  /** Always `node`, because this response has no proof and you must trust the node. */
+  trust: Trust;
+}
+
+/** A proposed block that is not yet committed, with the votes that the node has received for it. */
+export interface InFlightView {
+  /** The height of the proposed block. */
+  height: Height;
+  /** The hash of the proposed block that the node accepted at this height. */
+  block: BlockHash;
+  /** The indexes of the validators whose Prepare votes for the block the node has received. */
+  prepared: Array<ValidatorIndex>;
+  /** The indexes of the validators whose Commit votes for the block the node has received. */
+  committed: Array<ValidatorIndex>;
+}
+
+/** A consensus view and the time at which the node entered it. */
+export interface EnteredView {
+  /** The time at which the node entered the view, in Unix milliseconds by the node's clock. */
+  since_ms: TimestampMs;
+  /** The epoch to which the view belongs. */
+  epoch: Epoch;
+  /** The number of the view. */
+  view: View;
+  /** The index of the primary, which is the validator that proposes blocks in the view. */
+  primary: ValidatorIndex;
+}
+
+/** The response to a state query. */
+export interface ParametersAnswer {
+  /** Whether accounts can be created without an admin. If true, a transfer to an unknown address creates that account, and any member can register other members. If false, only admins can create accounts. */
+  open: boolean;
+  /** Maximum number of transactions in a block. */
+  block_transactions_max: number;
+  /** Maximum total size of a block's transactions, in bytes. */
+  block_bytes_max: number;
+  /** Maximum time in milliseconds by which a block's timestamp can be ahead of a validator's clock. */
+  max_ahead_ms: number;
+  /** Initial time in milliseconds that validators wait for progress before they request a view change. The timeout doubles when views keep failing. */
+  timeout_base_ms: number;
+  /** Upper limit in milliseconds for the view change timeout. It must be at least `timeout_base_ms`, and should cover the slowest recovery of a validator. */
+  timeout_max_ms: number;
+  /** Interval in milliseconds at which a validator resends unanswered consensus requests. */
+  status_ms: number;
+  /** Idle time in milliseconds after which the primary proposes an empty block. Set it to 0 to disable these blocks. */
+  max_idle_ms: number;
+  /** Minimum time in milliseconds that the primary waits for more transactions while an earlier block is still uncommitted. */
+  batch_wait_ms: number;
+  /** Maximum number of blocks above the last committed block that can be in progress at once. */
+  window: number;
+  /** Maximum total cost of a block's transactions, in work units. A unit takes at most about four microseconds of one CPU core. Keep the value at or below 250 times `timeout_base_ms`, or slow validators will cause view changes. */
+  block_work_max: number;
+  /** Maximum number of work units that an account can spend in a burst. */
+  account_work_max: number;
+  /** Rate at which an account's work quota refills, in work units per second of block time. */
+  account_work_per_second: number;
+  /** Maximum size of the state entries that are charged to one account, in bytes. */
+  account_state_bytes_max: number;
+  /** Maximum number of work units that all accounts of an organisation together can spend in a burst. */
+  organisation_work_max: number;
+  /** Rate at which an organisation's work quota refills, in work units per second of block time. */
+  organisation_work_per_second: number;
+  /** Maximum total size of the state entries that are charged to the accounts of one organisation, in bytes. */
+  organisation_state_bytes_max: number;
+  /** The height of the block whose resulting state was read. */
+  height: Height;
+  /** The timestamp of the block whose resulting state was read, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
+  age_ms: number;
+  /** The proof of the data. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+}
+
+/** A proof of an answer, which anyone who knows the validator set of the block's epoch can verify. */
+export interface Proof {
+  /** The block's header and execution result, with the commit certificate that proves them. */
+  block: CertifiedHeader;
+  /** The data that is proven against the block's Merkle roots. */
+  content: Content;
+}
+
+/** A block header and its execution result, with the commit certificate that proves both. The certificate is either for the block itself, or for a descendant that is linked to it by a path of headers. */
+export interface CertifiedHeader {
+  /** The header of the block that is proven. */
+  header: Header;
+  /** The execution result of the block that is proven. */
+  result: BlockResult;
+  /** The following headers in ascending order, up to and including the certified one. The list is empty if the block has its own certificate. */
+  path: Array<Header>;
+  /** The commit certificate of the last header in `path`, or of `header` if `path` is empty. */
+  commit: CommitCertificate;
+}
+
+/** A block header. The hash of the header is the block's hash. */
+export interface Header {
+  /** The protocol version under which the block is validated and executed. */
+  version: number;
+  /** The block's position in the chain, starting at 1. */
+  height: Height;
+  /** The epoch whose validator set certifies the block. */
+  epoch: Epoch;
+  /** The hash of the previous block, or the chain id if this is the first block. */
+  parent: BlockHash;
+  /** The time at which the block was first proposed, in Unix milliseconds. It is later than the previous block's time. */
+  timestamp_ms: TimestampMs;
+  /** The Merkle root of the ids of the block's transactions. */
+  transactions_root: MerkleRoot;
+  /** The number of transactions in the block. */
+  transaction_count: number;
+  /** The hash of the previous block's execution result. */
+  parent_result: ResultHash;
+  /** The index of the validator that first proposed the block. */
+  proposer: ValidatorIndex;
+}
+
+/** The root of the Merkle tree of a block's transactions or receipts, or a node of that tree, in hexadecimal. */
+export type MerkleRoot = string;
+
+/** The execution result of a block. Every Commit vote for the block and the next block's header contain its hash. */
+export interface BlockResult {
+  /** The Merkle root of the state after the block. */
+  state_root: StateRoot;
+  /** The Merkle root of the hashes of the block's receipts. */
+  receipts_root: MerkleRoot;
+  /** The hash of the validator set that certifies the next block. */
+  next_set_hash: ValidatorSetHash;
+}
+
+/** The hash of a validator set, in hexadecimal. */
+export type ValidatorSetHash = string;
+
+/** A commit certificate, which is a quorum of Commit votes for the same epoch, view, block and execution result. It proves that the block and the state after it are final. */
+export interface CommitCertificate {
+  /** The epoch in which the votes were cast. */
+  epoch: Epoch;
+  /** The view in which the votes were cast. */
+  view: View;
+  /** The height of the certified block. */
+  height: Height;
+  /** The hash of the certified block. */
+  block_hash: BlockHash;
+  /** The hash of the certified block's execution result. */
+  result_hash: ResultHash;
+  /** The validators' signatures, in ascending order of validator index. */
+  signatures: Array<ValidatorSignature>;
+}
+
+/** One validator's signature in a certificate. */
+export interface ValidatorSignature {
+  /** The signer's index in the validator set of the certificate's epoch. */
+  validator: ValidatorIndex;
+  /** The signature on the vote, made with the validator's consensus key. */
+  signature: Signature;
+}
+
+/** An Ed25519 signature, in hexadecimal. */
+export type Signature = string;
+
+/** The proven data: the string `header`, or an object with one of the fields `state`, `transaction`, `transactions` and `receipts`. Pass it to a verifier unchanged. */
+export type Content = unknown;
+
+/** The response to a state query. */
+export interface RulesViewAnswer {
+  /** The protocol version that the next block uses. */
+  version: number;
+  /** The timestamp of the block in which the last governance proposal took effect, in Unix milliseconds, or 0 if there has been none. Approvals from before this time are no longer valid. */
+  decided_ms: TimestampMs;
+  /** The height of the block whose resulting state was read. */
+  height: Height;
+  /** The timestamp of the block whose resulting state was read, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
+  age_ms: number;
+  /** The proof of the data. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+}
+
+/** The response to a state query. */
+export interface ValidatorsViewAnswer {
+  /** The epoch of the validator set. */
+  epoch: Epoch;
+  /** The hash of the validator set, to which the previous block's execution result commits. */
+  set_hash: ValidatorSetHash;
+  /** The number of signatures that a commit certificate needs. */
+  quorum: number;
+  /** The number of Byzantine validators that the set tolerates (f). */
+  faulty_max: number;
+  /** The total number of validators in the set. */
+  total: number;
+  /** The validators on this page, ordered by index. */
+  validators: Array<Seat>;
+  /** The height of the block whose resulting state was read. */
+  height: Height;
+  /** The timestamp of the block whose resulting state was read, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
+  age_ms: number;
+  /** The proof of the data. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+}
+
+/** A validator together with its index in the validator set. */
+export interface Seat {
+  /** The validator's index in the set. It is valid for one epoch only. */
+  index: ValidatorIndex;
+  /** The validator's display name. */
+  name: string;
+  /** The organisation that runs the validator. */
+  organisation: OrganisationId;
+  /** The public identity key, which permanently identifies the validator and signs its descriptors and approvals. */
+  identity: PublicKey;
+  /** The public consensus key, which signs proposals and votes. */
+  consensus: PublicKey;
+  /** The public network key, which authenticates peer connections. */
+  network: PublicKey;
+  /** A reserved flag that is always false. A validator with this flag would come last in the order of primaries. */
+  recovering: boolean;
+}
+
+/** The id of an organisation, which is its public identity key, in hexadecimal. */
+export type OrganisationId = string;
+
+/** The response to a state query. */
+export interface SeatViewAnswer {
+  /** The validator's index in the set. It is valid for one epoch only. */
+  index: ValidatorIndex;
+  /** The validator's display name. */
+  name: string;
+  /** The organisation that runs the validator. */
+  organisation: OrganisationId;
+  /** The public identity key, which permanently identifies the validator and signs its descriptors and approvals. */
+  identity: PublicKey;
+  /** The public consensus key, which signs proposals and votes. */
+  consensus: PublicKey;
+  /** The public network key, which authenticates peer connections. */
+  network: PublicKey;
+  /** A reserved flag that is always false. A validator with this flag would come last in the order of primaries. */
+  recovering: boolean;
+  /** The address at which the validator accepts peer connections, or `null` if the address in the genesis document applies. */
+  address: string | null;
+  /** The timestamp of the block in which the validator joined the set, in Unix milliseconds, or 0 if it is a genesis validator. */
+  taken_ms: TimestampMs;
+  /** The timestamp of the block in which the validator's current keys took effect, in Unix milliseconds, or 0 if it has had them since genesis. */
+  changed_ms: TimestampMs;
+  /** The height of the block whose resulting state was read. */
+  height: Height;
+  /** The timestamp of the block whose resulting state was read, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
+  age_ms: number;
+  /** The proof of the data. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+}
+
+/** A page of epochs, as returned by `epochs`. */
+export interface EpochsView {
+  /** The epochs on this page, newest first. */
+  epochs: Array<EpochView>;
+  /** The value to pass as `before` to get the next page, or `null` if this is the last page. */
+  next: Epoch | null;
+  /** Always `node`, because this response has no proof and you must trust the node. */
+  trust: Trust;
+}
+
+/** An epoch, which is a range of blocks with one validator set. */
+export interface EpochView {
+  /** The number of the epoch. */
+  epoch: Epoch;
+  /** The hash of the epoch's validator set. */
+  set_hash: ValidatorSetHash;
+  /** The number of signatures that a commit certificate needs in this epoch. */
+  quorum: number;
+  /** The names of the validators, ordered by index. Use this list to resolve the validator indexes in the epoch's headers, certificates and evidence. */
+  names: Array<string>;
+  /** The validator set change that started the epoch, or `null` for the epoch that started at genesis. */
+  change: ChangeView | null;
+}
+
+/** A validator set change, in which one validator joins, leaves or is replaced. In a key rotation, `left` and `joined` have the same identity key. */
+export interface ChangeView {
+  /** The height of the block that made the change, which is the last block of the previous epoch. */
+  height: Height;
+  /** The timestamp of the block that made the change, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The validator that left the set, or `null` if the change only added one. */
+  left: Validator | null;
+  /** The validator that joined the set, or `null` if the change only removed one. */
+  joined: Validator | null;
+}
+
+/** A member of a validator set, with its public keys. */
+export interface Validator {
+  /** The validator's display name. */
+  name: string;
+  /** The organisation that runs the validator. */
+  organisation: OrganisationId;
+  /** The public identity key, which permanently identifies the validator and signs its descriptors and approvals. */
+  identity: PublicKey;
+  /** The public consensus key, which signs proposals and votes. */
+  consensus: PublicKey;
+  /** The public network key, which authenticates peer connections. */
+  network: PublicKey;
+  /** A reserved flag that is always false. A validator with this flag would come last in the order of primaries. */
+  recovering: boolean;
+}
+
+/** The response to a state query. */
+export interface AccountViewAnswer {
+  /** The address of the account, in hexadecimal. */
+  address: AccountId;
+  /** The address of the account in bech32m, whose checksum detects typing errors. */
+  bech32m: string;
+  /** The nonce that the account's next transaction must use. */
+  nonce: Nonce;
+  /** The account's first 1,000 balances, sorted by asset id. */
+  balances: Array<BalanceView>;
+  /** The number of assets that the account holds, not counting the native asset. */
+  holdings: number;
+  /** The organisation to which the account belongs, or `null` if it has none. */
+  organisation: OrganisationId | null;
+  /** The status of the account, which determines whether it may send transactions. */
+  status: AccountStatus;
+  /** The roles that the account has been granted. */
+  roles: Roles;
+  /** The keys that may sign for the account, with their weights. If the list is empty, the account's address is its only key. */
+  keys: Array<AccountKey>;
+  /** The total weight of signatures that a transaction of the account needs. */
+  threshold: number;
+  /** The account's remaining work quota and its state usage. */
+  quota: QuotaView;
+  /** The height of the block whose resulting state was read. */
+  height: Height;
+  /** The timestamp of the block whose resulting state was read, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
+  age_ms: number;
+  /** The proof of the data. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+}
+
+/** The address of an account, which is its first public key, in hexadecimal. Requests can also use the bech32m form (quorate1…). */
+export type AccountId = string;
+
+/** The sequence number of a transaction among those of its account, starting at 0. */
+export type Nonce = number;
+
+/** An account's balance of one asset. */
+export interface BalanceView {
+  /** The id of the asset. The id of the native asset is all zeros. */
+  asset: AssetId;
+  /** The balance, in the asset's smallest unit. */
+  amount: Amount;
+  /** Whether the asset's issuer has frozen this balance. */
+  frozen?: boolean;
+}
+
+/** The id of an asset, in hexadecimal. The native asset has the all-zero id. */
+export type AssetId = string;
+
+/** An amount of an asset in its smallest unit, as a decimal string. */
+export type Amount = string;
+
+/** The status of an account or organisation, which determines whether it can send transactions. - `active`: The account, or the organisation's accounts, can send the transactions that their roles permit. - `frozen`: The account, or the organisation's accounts, can receive assets but cannot send transactions. - `closed`: A closed account can never send or receive again. The accounts of a closed organisation cannot send transactions, but from protocol version 2 the organisation can be reopened. */
+export type AccountStatus = "active" | "frozen" | "closed";
+
+export type Roles = Array<"admin" | "issuer" | "member" | "auditor">;
+
+/** A public key that can sign for an account, with its weight. */
+export interface AccountKey {
+  /** The Ed25519 public key. */
+  key: PublicKey;
+  /** The weight that the key's signature contributes to the account's threshold. It must not be zero. */
+  weight: number;
+}
+
+/** An account's remaining work quota and its state usage. */
+export interface QuotaView {
+  /** The number of work units that the account could spend at the time of the block that the response refers to. */
+  work_left: number;
+  /** The number of bytes of state that are charged to the account. */
+  state_bytes: number;
+}
+
+/** The response to a state query. */
+export interface AssetViewAnswer {
+  /** The id of the asset. */
+  id: AssetId;
+  /** The account that created the asset and may mint it, or `null` for the native asset. */
+  issuer: AccountId | null;
+  /** The asset's ticker symbol, such as `EUR`. */
+  symbol: string;
+  /** The number of decimal places with which amounts of the asset are displayed. */
+  decimals: number;
+  /** The rules that determine which operations are allowed on the asset. */
+  rules: AssetRules;
+  /** The maximum supply in the asset's smallest unit, or `null` if there is no limit. */
+  supply_max: Amount | null;
+  /** The current total supply, in the asset's smallest unit. */
+  supply: Amount;
+  /** The height of the block whose resulting state was read. */
+  height: Height;
+  /** The timestamp of the block whose resulting state was read, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
+  age_ms: number;
+  /** The proof of the data. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+}
+
+/** The operations that an asset permits, which are fixed when it is created. */
+export interface AssetRules {
+  /** Whether the issuer can mint more of the asset. */
+  mint: boolean;
+  /** Whether holders can burn their own balance. */
+  burn: boolean;
+  /** Whether the issuer can freeze individual holders. */
+  freeze: boolean;
+}
+
+/** The response to a state query. */
+export interface OrganisationViewAnswer {
+  /** The id of the organisation, which is its identity key. */
+  id: OrganisationId;
+  /** The name of the organisation. */
+  name: string;
+  /** The status of the organisation, which determines whether its accounts may send transactions. */
+  status: AccountStatus;
+  /** The total number of bytes of state that are charged to the organisation's accounts. */
+  state_bytes: number;
+  /** The height of the block whose resulting state was read. */
+  height: Height;
+  /** The timestamp of the block whose resulting state was read, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
+  age_ms: number;
+  /** The proof of the data. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+}
+
+/** The response to a state query. */
+export interface DataViewAnswer {
+  /** The account whose namespace contains the entry. */
+  namespace: AccountId;
+  /** The entry's key within the namespace. */
+  key: string;
+  /** The value of the entry. */
+  value: string;
+  /** The account that owns the entry and may change it. */
+  owner: AccountId;
+  /** The height of the block that last wrote the entry. */
+  written: Height;
+  /** The height of the block whose resulting state was read. */
+  height: Height;
+  /** The timestamp of the block whose resulting state was read, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
+  age_ms: number;
+  /** The proof of the data. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+}
+
+/** The response to a state query. */
+export interface FileViewAnswer {
+  /** Whether the path refers to a file, a directory or a symbolic link. */
+  kind: FileKind;
+  /** The size of the stored contents in bytes, including any encryption overhead. */
+  size: number;
+  /** The BLAKE3 hash of the stored contents, as `b3sum` prints it. */
+  digest: Digest;
+  /** Whether the stored contents are encrypted. */
+  encrypted: boolean;
+  /** The height of the block that wrote the contents. */
+  written: Height;
+  /** The key of the data entry that holds the file's inode, in hexadecimal. */
+  key: string;
+  /** The height of the block whose resulting state was read. */
+  height: Height;
+  /** The timestamp of the block whose resulting state was read, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
+  age_ms: number;
+  /** The proof of the data. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+}
+
+/** The type of an item in a shared folder. - `file`: A regular file. - `directory`: A directory. - `link`: A symbolic link, whose contents are the target path. */
+export type FileKind = "file" | "directory" | "link";
+
+/** A 32-byte hash, in hexadecimal. */
+export type Digest = string;
+
+/** The response to a state query. */
+export interface DocumentViewAnswer {
+  /** The account that anchored the document. */
+  account: AccountId;
+  /** The hash of the document. */
+  digest: Digest;
+  /** The size of the document in bytes, as declared by the account. */
+  size: number;
+  /** The metadata that the account attached to the document. */
+  metadata: string;
+  /** The height of the block in which the document was anchored. */
+  anchored: Height;
+  /** The timestamp of the block in which the document was anchored, in Unix milliseconds. */
+  anchored_ms: TimestampMs;
+  /** The height of the block whose resulting state was read. */
+  height: Height;
+  /** The timestamp of the block whose resulting state was read, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
+  age_ms: number;
+  /** The proof of the data. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+}
+
+/** The response to a state query. */
+export interface EntryViewAnswer {
+  /** The binary encoding of the state key, in hexadecimal. */
+  key: string;
+  /** The binary encoding of the value in hexadecimal, or `null` if the entry does not exist. */
+  value: string | null;
+  /** The height of the block whose resulting state was read. */
+  height: Height;
+  /** The timestamp of the block whose resulting state was read, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
+  age_ms: number;
+  /** The proof of the data. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+}
+
+/** The response to a request for a committed block, transaction or receipt. */
+export interface BlockViewAnswer {
+  /** The hash of the block. */
+  hash: BlockHash;
+  /** The header of the block. */
+  header: Header;
+  /** The result of executing the block. */
+  result: ResultView;
+  /** The commit certificate of this block or, if `path` is not empty, of the last header in `path`. */
+  commit: CommitCertificate;
+  /** The headers from the next block up to the block that `commit` signs. The list is empty or omitted if this block has its own commit certificate. */
+  path?: Array<Header>;
+  /** The block's transactions, in execution order. */
+  transactions: Array<TransactionView>;
+  /** The proof of the data. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+}
+
+/** The result of executing a block. */
+export interface ResultView {
+  /** The hash of the execution result. The commit certificate and the next block's header both commit to it. */
+  hash: ResultHash;
+  /** The Merkle root of the state after the block. */
+  state_root: StateRoot;
+  /** The Merkle root of the block's receipts. */
+  receipts_root: MerkleRoot;
+  /** The hash of the validator set that signs the next block. */
+  next_set_hash: ValidatorSetHash;
+}
+
+/** A decoded transaction. */
+export interface TransactionView {
+  /** The transaction's id, which is the hash of its encoded bytes. */
+  id: TransactionId;
+  /** The account that sent the transaction. */
+  account: AccountId;
+  /** The transaction's sequence number among those of the sending account. */
+  nonce: Nonce;
+  /** The last height at which the transaction can be committed, or 0 if it does not expire. */
+  valid_until: Height;
+  /** The account whose quota pays for the transaction instead of the sender's, if any. */
+  sponsor: AccountId | null;
+  /** The transaction's instructions, in execution order. */
+  instructions: Array<Step>;
+  /** The public keys that signed the transaction. */
+  signers: Array<PublicKey>;
+}
+
+/** The id of a transaction, which is the BLAKE3 hash of all its bytes, in hexadecimal. */
+export type TransactionId = string;
+
+/** A step of a transaction, which is an instruction and the account for which it acts. */
+export type Step = RegisterOrganisationStep | SetOrganisationStatusStep | RegisterAccountStep | SetAccountKeysStep | SetAccountRolesStep | SetAccountStatusStep | SetAccountOrganisationStep | TransferStep | CreateAssetStep | MintStep | BurnStep | FreezeHolderStep | PutDataStep | DeleteDataStep | TransferDataStep | AnchorDocumentStep | RequireBalanceStep | RequireDataStep | RequireHeightBelowStep | ChangeSeatStep | SetParametersStep | NameAdminStep;
+
+/** A validator descriptor, which contains a validator's name, public keys and address. The identity key signs it, and the consensus and network keys sign it to prove their possession. */
+export interface Card {
+  /** The validator's name, organisation and public keys. */
+  validator: Validator;
+  /** The address at which the validator's node accepts peers, as `host:port`. */
+  address: string;
+  /** The identity key's signature on `validator` and `address`. */
+  identity_signature: Signature;
+  /** The consensus key's signature on `validator` and `address`, which proves possession of that key. */
+  consensus_signature: Signature;
+  /** The network key's signature on `validator` and `address`, which proves possession of that key. */
+  network_signature: Signature;
+}
+
+/** One validator's signature on a governance proposal. */
+export interface Approval {
+  /** The index of the validator whose identity key signed. */
+  seat: ValidatorIndex;
+  /** The time of signing, in Unix milliseconds. */
+  time_ms: TimestampMs;
+  /** The signature on the proposal and the time. */
+  signature: Signature;
+}
+
+/** The new consensus key's signature on a validator set change. It proves that someone holds the key at the time of the change. */
+export interface Presence {
+  /** The time of signing, in Unix milliseconds. It must be within one minute of the block's time. */
+  time_ms: TimestampMs;
+  /** The signature on the change and the time. */
+  signature: Signature;
+}
+
+/** The chain parameters, which control block size, consensus timeouts and quotas. Times are in milliseconds and sizes in bytes. */
+export interface Parameters {
+  /** Whether accounts can be created without an admin. If true, a transfer to an unknown address creates that account, and any member can register other members. If false, only admins can create accounts. */
+  open: boolean;
+  /** Maximum number of transactions in a block. */
+  block_transactions_max: number;
+  /** Maximum total size of a block's transactions, in bytes. */
+  block_bytes_max: number;
+  /** Maximum time in milliseconds by which a block's timestamp can be ahead of a validator's clock. */
+  max_ahead_ms: number;
+  /** Initial time in milliseconds that validators wait for progress before they request a view change. The timeout doubles when views keep failing. */
+  timeout_base_ms: number;
+  /** Upper limit in milliseconds for the view change timeout. It must be at least `timeout_base_ms`, and should cover the slowest recovery of a validator. */
+  timeout_max_ms: number;
+  /** Interval in milliseconds at which a validator resends unanswered consensus requests. */
+  status_ms: number;
+  /** Idle time in milliseconds after which the primary proposes an empty block. Set it to 0 to disable these blocks. */
+  max_idle_ms: number;
+  /** Minimum time in milliseconds that the primary waits for more transactions while an earlier block is still uncommitted. */
+  batch_wait_ms: number;
+  /** Maximum number of blocks above the last committed block that can be in progress at once. */
+  window: number;
+  /** Maximum total cost of a block's transactions, in work units. A unit takes at most about four microseconds of one CPU core. Keep the value at or below 250 times `timeout_base_ms`, or slow validators will cause view changes. */
+  block_work_max: number;
+  /** Maximum number of work units that an account can spend in a burst. */
+  account_work_max: number;
+  /** Rate at which an account's work quota refills, in work units per second of block time. */
+  account_work_per_second: number;
+  /** Maximum size of the state entries that are charged to one account, in bytes. */
+  account_state_bytes_max: number;
+  /** Maximum number of work units that all accounts of an organisation together can spend in a burst. */
+  organisation_work_max: number;
+  /** Rate at which an organisation's work quota refills, in work units per second of block time. */
+  organisation_work_per_second: number;
+  /** Maximum total size of the state entries that are charged to the accounts of one organisation, in bytes. */
+  organisation_state_bytes_max: number;
+}
+
+/** The response to a request for a committed block, transaction or receipt. */
+export interface ResultsViewAnswer {
+  /** The height of the block. */
+  height: Height;
+  /** The hash of the block. */
+  hash: BlockHash;
+  /** One receipt for each transaction in the block, in execution order. */
+  receipts: Array<ResultOf>;
+  /** The proof of the data. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+}
+
+/** A receipt together with the id of its transaction. */
+export interface ResultOf {
+  /** The id of the transaction. */
+  id: TransactionId;
+  /** Whether the transaction succeeded or failed. */
+  status: Outcome;
+  /** The reason why the transaction failed, or `null` if it succeeded. */
+  error: ExecutionError | null;
+  /** The index of the instruction that failed, counted from 0, or `null` if the transaction succeeded. */
+  instruction: number | null;
+  /** The events that the transaction emitted. */
+  events: Array<Event>;
+}
+
+/** The outcome of a committed transaction. - `success`: All instructions of the transaction took effect. - `failed`: An instruction failed, so none took effect. The transaction still used up its nonce. */
+export type Outcome = "success" | "failed";
+
+/** The reason why an instruction failed. - `insufficient_balance`: The account's balance is less than the amount to transfer or burn. - `zero_amount`: The amount is zero, which is not allowed. - `balance_overflow`: The recipient's balance would exceed 2^128 − 1. - `not_data_owner`: The actor does not own the data entry, or tried to create an entry in another account's namespace. - `unknown_receiver`: The recipient does not exist, and transfers do not create accounts on this chain. - `unauthorised`: An account lost its authorisation earlier in the block, or an account whose consent is required did not sign. - `not_permitted`: The actor lacks the required role, or does not manage the account or asset. - `unknown_account`: An account that the instruction names does not exist. - `account_exists`: The account to be created already exists. - `account_closed`: An account that the instruction names is closed. - `unknown_organisation`: The organisation does not exist. - `organisation_exists`: The organisation to be created already exists. - `organisation_closed`: The organisation is closed. - `weak_key`: A public key is not a canonical Ed25519 key, or has small order. - `bad_keys`: The account keys are unsorted or repeated, a weight or the threshold is zero, or the weights add up to less than the threshold. - `holds_assets`: The account cannot be closed, because it still holds assets. - `unknown_asset`: The asset does not exist. - `asset_exists`: The issuer already has an asset with this symbol. - `too_many_decimals`: The asset would have more than 38 decimals. - `supply_exceeded`: The asset's supply would exceed its maximum. - `against_rules`: The asset is not mintable, burnable or freezable as the instruction requires. - `holder_frozen`: The asset's issuer has frozen the account that would send or receive the asset. - `unknown_data`: The data entry does not exist. - `document_exists`: The account has already anchored this document. - `state_quota`: The storage quota of the account or its organisation would be exceeded. - `condition_balance`: A `require_balance` condition is not met. - `condition_data`: A `require_data` condition is not met. - `condition_height`: A `require_height_below` condition is not met. - `last_admin`: The last known active chain admin tried to give up that position, or to freeze or close itself. */
+export type ExecutionError = "insufficient_balance" | "zero_amount" | "balance_overflow" | "not_data_owner" | "unknown_receiver" | "unauthorised" | "not_permitted" | "unknown_account" | "account_exists" | "account_closed" | "unknown_organisation" | "organisation_exists" | "organisation_closed" | "weak_key" | "bad_keys" | "holds_assets" | "unknown_asset" | "asset_exists" | "too_many_decimals" | "supply_exceeded" | "against_rules" | "holder_frozen" | "unknown_data" | "document_exists" | "state_quota" | "condition_balance" | "condition_data" | "condition_height" | "last_admin";
+
+/** An effect of a successful instruction, as listed in the transaction's receipt. */
+export type Event = OrganisationRegisteredEvent | OrganisationStatusSetEvent | AccountRegisteredEvent | AccountKeysSetEvent | AccountRolesSetEvent | AccountStatusSetEvent | AccountOrganisationSetEvent | TransferredEvent | AssetCreatedEvent | MintedEvent | BurnedEvent | HolderFrozenEvent | DataPutEvent | DataDeletedEvent | DataTransferredEvent | DocumentAnchoredEvent | SeatChangedEvent | ParametersSetEvent | AdminNamedEvent;
+
+/** The response to a request for a committed block, transaction or receipt. */
+export interface HeaderViewAnswer {
+  /** The hash of the block. */
+  hash: BlockHash;
+  /** The header of the block. */
+  header: Header;
+  /** The result of executing the block. */
+  result: ResultView;
+  /** The proof of the data. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+}
+
+/** A block's header and execution result with the signatures that prove them, as returned by `commit`. */
+export interface CommitView {
+  /** The hash of the block. */
+  hash: BlockHash;
+  /** The header of the block. */
+  header: Header;
+  /** The result of executing the block. */
+  result: ResultView;
+  /** The commit certificate of this block or, if `path` is not empty, of the last header in `path`. */
+  commit: CommitCertificate;
+  /** The headers from the next block up to the block that `commit` signs. The list is empty or omitted if this block has its own commit certificate. */
+  path?: Array<Header>;
+}
+
+/** A page of search results, with the lowest height that the node could search. */
+export interface FoundBlocks {
+  /** The blocks on this page, newest first. */
+  blocks: Array<HeaderView>;
+  /** The cursor at which the results continue, or `null` if there are no more. Pass it as `before` to `block_search`, or its height as `max_height` to `blockchain`. */
+  next: Cursor | null;
+  /** Always `node`, because nothing proves that the results are correct and complete. */
+  trust: Trust;
+  /** The height of the oldest stored block. Older blocks are pruned and were not searched. A node that has all blocks omits this field. */
+  first_block?: Height | null;
+}
+
+/** A block's header and execution result, as returned by `header`. */
+export interface HeaderView {
+  /** The hash of the block. */
+  hash: BlockHash;
+  /** The header of the block. */
+  header: Header;
+  /** The result of executing the block. */
+  result: ResultView;
+}
+
+/** A position in the chain. HEIGHT.INDEX is a transaction within a block, and HEIGHT is the end of a block. In a request, HEIGHT may also be a JSON number. */
+export type Cursor = string;
+
+/** A page of search results, with the lowest height that the node could search. */
+export interface FoundTransactions {
+  /** The transactions on this page, newest first. */
+  transactions: Array<TransactionAnswer>;
+  /** The cursor to pass as `before` to continue, or `null` if the search is complete. A page can be short or empty and still have a cursor, because each request has a time limit. */
+  next: Cursor | null;
+  /** Always `node`, because nothing proves that the results are correct and complete. */
+  trust: Trust;
+  /** The height of the oldest stored block. Older blocks are pruned and were not searched. A node that has all blocks omits this field. */
+  first_block?: Height | null;
+}
+
+/** A committed transaction with its position and receipt, as returned by `tx` and `sent_tx`. */
+export interface TransactionAnswer {
+  /** The id under which the transaction was committed. */
+  id: TransactionId;
+  /** The height of the block that contains the transaction. */
+  height: Height;
+  /** The transaction's index in its block, counted from 0. */
+  index: number;
+  /** The receipt of the transaction. Check its `status`, because a committed transaction may have failed. */
+  receipt: ReceiptView;
+  /** The timestamp of the block that contains the transaction, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The decoded transaction. */
+  transaction: TransactionView;
+}
+
+/** A receipt, which records the outcome and the events of a transaction. */
+export interface ReceiptView {
+  /** Whether the transaction succeeded or failed. */
+  status: Outcome;
+  /** The reason why the transaction failed, or `null` if it succeeded. */
+  error: ExecutionError | null;
+  /** The index of the instruction that failed, counted from 0, or `null` if the transaction succeeded. */
+  instruction: number | null;
+  /** The events that the transaction emitted. */
+  events: Array<Event>;
+}
+
+/** The response to a request for a committed block, transaction or receipt. */
+export interface TransactionAnswerAnswer {
+  /** The id under which the transaction was committed. */
+  id: TransactionId;
+  /** The height of the block that contains the transaction. */
+  height: Height;
+  /** The transaction's index in its block, counted from 0. */
+  index: number;
+  /** The receipt of the transaction. Check its `status`, because a committed transaction may have failed. */
+  receipt: ReceiptView;
+  /** The timestamp of the block that contains the transaction, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The decoded transaction. */
+  transaction: TransactionView;
+  /** The proof of the data. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+}
+
+/** The status of a transaction, as returned by `tx_status`, `signed_tx_status` and `payment_status`. */
+export interface TxStatusView {
+  /** Whether the transaction is committed, is pending, can never be committed, or is unknown. */
+  status: TxState;
+  /** The cause of the status. */
+  reason: StatusReason;
+  /** An explanation with the next step, for people. Do not match on it, because it may change. */
+  message: string;
+  /** The height of the latest block that the response takes into account. */
+  height: Height;
+  /** The decoded transaction, if the node has it. */
+  transaction: TransactionView | null;
+  /** The position and receipt of a committed transaction. For `payment_status`, it is `null` if the block is pruned. */
+  committed: CommittedView | null;
+  /** The missing or blocked nonce that must be used before this transaction can be committed. */
+  stuck_nonce: Nonce | null;
+  /** The id of the transaction that used the nonce instead. */
+  replaced_by: TransactionId | null;
+  /** The binary encoding of the transaction in hexadecimal, if `proof` is about another transaction or the account. */
+  tx?: string | null;
+  /** The proof of the transaction that used the nonce or, after an expiry, of the sender's account. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+}
+
+/** The status of a transaction. Only `committed` and `never` are final. - `committed`: The transaction is in a block. Its receipt states whether it succeeded. - `pending`: The transaction is in this node's mempool. - `never`: The transaction can never be committed, so it is safe to make the payment with a new one. - `unknown`: This node cannot tell. Another node may have the transaction, and it may still be committed. */
+export type TxState = "committed" | "pending" | "never" | "unknown";
+
+/** The cause of a transaction's status. Later releases may add causes. - `success`: Committed: all steps took effect. - `failed`: Committed: a step failed, so none took effect. - `queued`: Pending: nothing is known to hold the transaction up. - `missing_nonce`: Pending: an earlier nonce of the account has not been submitted. - `quota`: Pending: the account's next transaction waits for its work quota. - `blocked`: Pending: the account's next transaction is not valid in the current state. - `no_progress`: Pending: the node has no quorum or is not up to date. - `expired`: Never: the chain has passed the transaction's `valid_until` height. - `nonce_used`: Never: another transaction has used the nonce. - `not_seen`: Unknown: the transaction is neither in this node's ledger nor in its mempool. - `no_history`: Unknown: the nonce is used, but this node lacks the block or the index to tell by which transaction. - `same_content`: Unknown: a transaction with the same content and other signatures has used the nonce. It may be the same payment. - `other`: A cause that this release does not know. */
+export type StatusReason = "success" | "failed" | "queued" | "missing_nonce" | "quota" | "blocked" | "no_progress" | "expired" | "nonce_used" | "not_seen" | "no_history" | "same_content" | "other";
+
+/** The position and receipt of a committed transaction, as returned by `broadcast_tx_commit`. */
+export interface CommittedView {
+  /** The id under which the transaction was committed. */
+  id: TransactionId;
+  /** The height of the block that contains the transaction. */
+  height: Height;
+  /** The transaction's index in its block, counted from 0. */
+  index: number;
+  /** The receipt of the transaction. Check its `status`, because a committed transaction may have failed. */
+  receipt: ReceiptView;
+}
+
+/** An account's nonces, as returned by `pending_nonce`. */
+export interface PendingNonceView {
+  /** The account's next nonce after the latest committed block. */
+  nonce: Nonce;
+  /** The lowest nonce that is neither committed nor in this node's mempool. Use it for the next transaction. */
+  pending_nonce: Nonce;
+  /** The number of the account's transactions in this node's mempool. */
+  pending: number;
+  /** The first 100 unused nonces below the account's highest pending one. Later transactions wait for them. */
+  missing: Array<Nonce>;
+  /** The reason why the pending transaction with `nonce` is not valid in the current state, or `null`. Another transaction with that nonce can replace it. */
+  blocked: string | null;
+  /** The height of the latest committed block. */
+  height: Height;
+  /** Always `node`, because nothing proves the contents of a mempool. */
+  trust: Trust;
+}
+
+/** A page of notifications, as returned by `poll_events`. */
+export interface EventsView {
+  /** Up to 100 notifications in chain order. */
+  notices: Array<Notice>;
+  /** The position up to which the node has searched. Pass it as `since` to continue. */
+  cursor: Cursor;
+  /** Always `node`, because nothing proves that the notifications are correct and complete. */
+  trust: Trust;
+}
+
+/** A notification to a subscriber about a committed transaction or block. */
+export type Notice = TransactionNotice | BlockNotice;
+
+/** The validator set changes that a light client needs, as returned by `light`. */
+export interface LightView {
+  /** The last block of each completed epoch together with the next validator set, oldest first and at most 100. The list is empty if the requested epoch has not ended. */
+  ends: Array<EpochEnd>;
+}
+
+/** A proof of a validator set change. It consists of an epoch's last block and the next validator set, whose hash is in that block's execution result. */
+export interface EpochEnd {
+  /** The last block of the epoch, certified by the outgoing validator set. */
+  last: CertifiedHeader;
+  /** The validator set that certifies blocks from the next height on. */
+  validators: ValidatorSet;
+}
+
+/** The validators of one epoch. A validator's position in this list is its index. */
+export type ValidatorSet = Array<Validator>;
+
+/** A page of a node's mempool, as returned by `unconfirmed_txs`. */
+export interface UnconfirmedView {
+  /** The total number of transactions in the mempool. */
+  total: number;
+  /** The transactions on this page, oldest first. */
+  transactions: Array<TransactionView>;
+  /** Always `node`, because this response has no proof and you must trust the node. */
+  trust: Trust;
+}
+
+/** The size of a node's mempool, as returned by `num_unconfirmed_txs`. */
+export interface NumUnconfirmedView {
+  /** The number of transactions in the mempool. */
+  total: number;
+  /** Always `node`, because this response has no proof and you must trust the node. */
+  trust: Trust;
+}
+
+/** An attestation with the signature of the validator that made it. */
+export interface SignedAttestation {
+  /** The signed statement. */
+  attestation: Attestation;
+  /** The signer's index in the validator set of the attestation's epoch. */
+  validator: ValidatorIndex;
+  /** The signature on the attestation, made with the validator's consensus key. */
+  signature: Signature;
+}
+
+/** A validator's statement of its latest committed block, made in response to a client's challenge. It shows that the validator knew of no later block after the challenge was created. It does not prove that the block is final, which requires a commit certificate. */
+export interface Attestation {
+  /** The value that the client chose, which prevents an old attestation from being replayed. */
+  challenge: Digest;
+  /** The time on the validator's clock, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The epoch of the next block. */
+  epoch: Epoch;
+  /** The height of the validator's latest committed block. */
+  height: Height;
+  /** The hash of the latest committed block, or the chain id at height 0. */
+  block_hash: BlockHash;
+  /** The hash of the latest committed block's execution result. */
+  result_hash: ResultHash;
+}
+
+/** The response to a state query. */
+export interface DataManyViewAnswer {
+  /** One item for each requested key, in the order of the request. An item is `null` if its entry does not exist. */
+  entries: Array<Written | null>;
+  /** The height of the block whose resulting state was read. */
+  height: Height;
+  /** The timestamp of the block whose resulting state was read, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
+  age_ms: number;
+  /** The proof of the data. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+}
+
+/** The value of a data entry, with the height at which it was written. */
+export interface Written {
+  /** The value of the entry. */
+  value: string;
+  /** The height of the block that last wrote the entry. */
+  written: Height;
+}
+
+/** A transaction as JSON and as bytes, as returned by `prepare_tx` and `decode_tx`. */
+export interface EncodedTxView {
+  /** The chain for which `signing_bytes` are made. */
+  chain_id: ChainId;
+  /** The account that sends the transaction. */
+  account: AccountId;
+  /** The transaction's sequence number among those of the sending account. */
+  nonce: Nonce;
+  /** The last height at which the transaction can be committed, or 0 if it does not expire. */
+  valid_until: Height;
+  /** The account whose quota pays for the transaction instead of the sender's, if any. */
+  sponsor: AccountId | null;
+  /** All steps in execution order, including those that enforce an idempotency key. */
+  instructions: Array<Step>;
+  /** The encoded transaction body in hexadecimal. Pass it to `assemble_tx`. */
+  body: string;
+  /** The message to sign, in hexadecimal. Decode it, and sign the bytes with plain Ed25519 (RFC 8032). */
+  signing_bytes: string;
+  /** The transaction's id, or `null` if it is not signed yet. */
+  id: TransactionId | null;
+  /** The public keys of the attached signatures. The signatures are not verified. */
+  signers: Array<PublicKey>;
+  /** An explanation for the people who must sign. */
+  description: Description;
+}
+
+/** An explanation of a transaction. */
+export interface Description {
+  /** Sentences that name the sender, the expiry and the effect of each step. */
+  lines: Array<string>;
+  /** Risks that a signer should consider, such as a missing expiry. */
+  warnings: Array<string>;
+}
+
+/** A signed transaction, as returned by `assemble_tx`. */
+export interface AssembledView {
+  /** The transaction's id. */
+  id: TransactionId;
+  /** The binary encoding of the signed transaction in hexadecimal. Store it, and pass it to `broadcast_tx_commit`. */
+  tx: string;
+}
+
+/** The details of a transaction that passed its checks, as returned by `check_tx`. */
+export interface CheckedView {
+  /** The id of the checked transaction. */
+  id: TransactionId;
+  /** The sending account's next nonce. A transaction with a higher nonce waits in the mempool until the gap is filled. */
+  next_nonce: Nonce;
+  /** The number of work units that the transaction would be charged. */
+  work: number;
+  /** The account whose quota would pay, which is the sponsor if there is one and otherwise the sender. */
+  payer: AccountId;
+}
+
+/** The outcome of a simulated transaction, as returned by `simulate_tx`. */
+export interface SimulatedView {
+  /** The id of the simulated transaction. */
+  id: TransactionId;
+  /** The height of the state on which the simulation ran. */
+  height: Height;
+  /** The receipt that the transaction would produce. */
+  receipt: ReceiptView;
+  /** The number of work units that the transaction would be charged. */
+  work: number;
+}
+
+/** The acknowledgement of a submitted transaction, as returned by `broadcast_tx_async` and `broadcast_tx_sync`. */
+export interface SubmittedView {
+  /** The id of the submitted transaction. */
+  id: TransactionId;
+}
+
+/** A summary of verified evidence of double signing, as returned by `broadcast_evidence`. */
+export interface EvidenceView {
+  /** The index of the validator that signed both messages, in the validator set of `epoch`. */
+  validator: ValidatorIndex;
+  /** The epoch in which the messages were signed. */
+  epoch: Epoch;
+  /** The type of the conflicting messages, such as `prepare`. */
+  kind: string;
+}
+
+/** A step of a transaction in a request. Each byte field also has a text form, such as `memo_text`. */
+export type StepInput = RegisterOrganisationStepInput | SetOrganisationStatusStepInput | RegisterAccountStepInput | SetAccountKeysStepInput | SetAccountRolesStepInput | SetAccountStatusStepInput | SetAccountOrganisationStepInput | TransferStepInput | CreateAssetStepInput | MintStepInput | BurnStepInput | FreezeHolderStepInput | PutDataStepInput | DeleteDataStepInput | TransferDataStepInput | AnchorDocumentStepInput | RequireBalanceStepInput | RequireDataStepInput | RequireHeightBelowStepInput | ChangeSeatStepInput | SetParametersStepInput | NameAdminStepInput;
+
+/** A signature on a transaction, with the key that made it. */
+export interface KeySignature {
+  /** The signer's public key. */
+  key: string;
+  /** The Ed25519 signature on the transaction's `signing_bytes`. */
+  signature: string;
+}
+
+/** Verifies signatures and attaches them to a transaction body. Nothing is submitted. */
+export interface AssembleTxRequest {
+  /** The encoded transaction body in hexadecimal, as returned by `prepare_tx`. */
+  body: string;
+  /** The Ed25519 signatures on the body's `signing_bytes`, in any order. */
+  signatures: Array<KeySignature>;
+}
+
+/** Returns this validator's signed statement of its latest committed block. Query several validators to detect a node that serves outdated state. */
+export interface AttestRequest {
+  /** 32 random bytes in hexadecimal, chosen by the client. The validator signs them too, so an old response cannot be replayed. */
+  challenge: string;
+}
+
+/** Waits until the blocks that this validator is voting on are committed, and then responds like `attest`. The responses of a quorum cover every block that was committed before the request. */
+export interface AttestSettledRequest {
+  /** 32 random bytes in hexadecimal, chosen by the client. The validator signs them too, so an old response cannot be replayed. */
+  challenge: string;
+}
+
+/** Submits evidence that a validator signed two conflicting consensus messages. */
+export interface BroadcastEvidenceRequest {
+  /** The binary encoding of the evidence, in hexadecimal. */
+  evidence: string;
+}
+
+/** Submits a transaction and returns immediately, without reporting whether it enters the mempool. */
+export interface BroadcastTxAsyncRequest {
+  /** The binary encoding of the signed transaction, in hexadecimal. */
+  tx: string;
+}
+
+/** Submits a transaction and returns its receipt once it is committed. */
+export interface BroadcastTxCommitRequest {
+  /** The binary encoding of the signed transaction, in hexadecimal. */
+  tx: string;
+}
+
+/** Submits a transaction and returns once it has passed its checks and is in the mempool. */
+export interface BroadcastTxSyncRequest {
+  /** The binary encoding of the signed transaction, in hexadecimal. */
+  tx: string;
+}
+
+/** Checks a transaction against the current state, including its signatures, without submitting it. */
+export interface CheckTxRequest {
+  /** The binary encoding of the signed transaction, in hexadecimal. */
+  tx: string;
+}
+
+/** Returns up to 32 data entries of one namespace, read at the same height and covered by one proof. */
+export interface DataManyRequest {
+  /** The address of the account whose namespace contains the entries. */
+  namespace: string;
+  /** The entries' keys within the namespace, in hexadecimal. */
+  keys: Array<string>;
+  /** The height of the block whose resulting state is read. The default is the latest block. A node keeps only the most recent states. */
+  height?: number | "latest";
+  /** Whether to include a proof in the response. */
+  prove?: boolean;
+  /** The height that the node must have committed before it responds. If it does not get there in time, the query fails with `behind`. */
+  min_height?: number | null;
+  /** The maximum age of the block in milliseconds. If the block is older, the query fails with `stale`. */
+  max_age_ms?: number | null;
+}
+
+/** Decodes a signed transaction or a transaction body into JSON, and describes it in sentences. */
+export interface DecodeTxRequest {
+  /** The binary encoding of a signed transaction or of a transaction body, in hexadecimal. */
+  tx: string;
+}
+
+/** Encodes a transaction that is given as JSON, and returns the bytes to sign. Nothing is submitted. */
+export interface PrepareTxRequest {
+  /** The address of the sending account. */
+  account: string;
+  /** The steps, which take effect together or not at all. */
+  instructions: Array<StepInput>;
+  /** The transaction's nonce. The default is the account's pending nonce. In that case, a transaction without an idempotency key gets an extra step with a random number, so that equal payments never have the same id. */
+  nonce?: number | null;
+  /** The last height at which the transaction can be committed. By default, it never expires. */
+  valid_until?: number | null;
+  /** An account whose quota pays for the transaction. It must sign too. */
+  sponsor?: string | null;
+  /** A name for the payment, such as an invoice number. Of all transactions of the account with this key, at most one succeeds. */
+  idempotency_key?: string | null;
+}
+
+/** Reports the status of a signed transaction without submitting it. Unlike `tx_status`, this method can tell that a transaction that the node has never seen can never be committed. */
+export interface SignedTxStatusRequest {
+  /** The binary encoding of the signed transaction, in hexadecimal. */
+  tx: string;
+  /** The maximum time to wait for the status `committed` or `never`, in milliseconds and at most 10,000. */
+  wait_ms?: number;
+  /** Whether to include a proof if the status is `committed` or `never`. */
+  prove?: boolean;
+}
+
+/** Simulates a transaction on the current state and returns its receipt, without checking its signatures or nonce. */
+export interface SimulateTxRequest {
+  /** The binary encoding of the transaction, in hexadecimal. */
+  tx: string;
+}
+
+/** The body of an error response. */
+export interface ErrorBody {
+  error: ErrorObject;
+}
+
+/** An error that the node reports. */
+export interface ErrorObject {
+  code: number;
+  /** A description for people. Do not match on it, because it may change. */
+  message: string;
+  data: ErrorData;
+}
+
+/** The error's stable name, and details that depend on it. */
+export type ErrorData = Record<string, unknown>;
+
+/** The stable name of an error. */
+export type ErrorReason = "parse_error" | "invalid_request" | "unknown_method" | "bad_parameters" | "internal" | "method_not_allowed" | "unsupported_media_type" | "body_too_large" | "batch_too_large" | "response_too_large" | "timeout" | "busy" | "stopping" | "not_found" | "not_indexed" | "pruned" | "behind" | "stale" | "not_provable" | "not_a_validator" | "unauthenticated" | "forbidden" | "host_refused" | "origin_refused" | "rate_limited" | "too_many_subscriptions" | "undecodable" | "transaction_too_large" | "wrong_chain" | "invalid_signature" | "unknown_account" | "account_frozen" | "unauthorised" | "wrong_nonce" | "nonce_taken" | "expired" | "duplicate" | "already_committed" | "pool_full" | "commit_timeout" | "no_role" | "quota_spent" | "disk_low" | "not_yet" | "undecided";
+
+/** The result of submitting a batch of transactions. */
+export interface BatchView {
+  taken: number;
+  refused: Array<RefusedView>;
+}
+
+/** A rejected transaction of a batch, with its index in the request. */
+export interface RefusedView {
+  index: number;
+  error: ErrorObject;
+}
+
+/** The chain's genesis document. */
+export type GenesisDocument = Record<string, unknown>;
+
+/** Creates an organisation. The actor must be a chain admin. */
+export interface RegisterOrganisationStep {
+  type: "register_organisation";
+  /** The new organisation's id, which is its public identity key. */
+  organisation: OrganisationId;
+  /** The organisation's display name. */
+  name: string;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Freezes, unfreezes, closes or reopens an organisation. The accounts of a frozen or closed organisation cannot send transactions. The actor must be a chain admin. */
+export interface SetOrganisationStatusStep {
+  type: "set_organisation_status";
+  /** The organisation to change. */
+  organisation: OrganisationId;
+  /** The new status. From protocol version 2, a closed organisation can be reopened. In version 1, it stays closed. */
+  status: AccountStatus;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Creates an account. The actor must be a chain admin or an admin of the new account's organisation. On an open chain, any account can create a `member` account without an organisation. */
+export interface RegisterAccountStep {
+  type: "register_account";
+  /** The new account's address, which is its first public key. */
+  account: AccountId;
+  /** The organisation to which the new account belongs, if any. */
+  organisation: OrganisationId | null;
+  /** The new account's roles. Only a chain admin can grant `issuer`. */
+  roles: Roles;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Replaces an account's keys and threshold. The actor must be the account itself or an admin that manages it. From protocol version 2, an organisation admin cannot replace an issuer's keys. */
+export interface SetAccountKeysStep {
+  type: "set_account_keys";
+  /** The account whose keys are replaced. */
+  account: AccountId;
+  /** The complete list of new keys with their weights, in ascending order of key. An empty list restores the key in the account's address. */
+  keys: Array<AccountKey>;
+  /** The total weight that the signatures of a transaction must reach. */
+  threshold: number;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Replaces an account's roles. The actor must be an admin that manages the account. Only a chain admin can grant or revoke `issuer`. */
+export interface SetAccountRolesStep {
+  type: "set_account_roles";
+  /** The account whose roles are replaced. */
+  account: AccountId;
+  /** The complete set of new roles. */
+  roles: Roles;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Freezes, unfreezes or closes an account. The actor must be an admin that manages the account, but an account can also close itself. Closing is permanent and requires that the account holds no assets. */
+export interface SetAccountStatusStep {
+  type: "set_account_status";
+  /** The account to change. */
+  account: AccountId;
+  /** The account's new status. */
+  status: AccountStatus;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Assigns an account without an organisation to one. The actor must be a chain admin. If the account has already sent a transaction, it must sign too. This instruction requires protocol version 2. */
+export interface SetAccountOrganisationStep {
+  type: "set_account_organisation";
+  /** The account to assign. */
+  account: AccountId;
+  /** The organisation to which the account will belong permanently. */
+  organisation: OrganisationId;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Transfers an amount of an asset from the actor to another account. */
+export interface TransferStep {
+  type: "transfer";
+  /** The recipient. On an open chain, the transfer creates this account if it does not exist. */
+  to: AccountId;
+  /** The asset to transfer. */
+  asset: AssetId;
+  /** The amount in the asset's smallest unit. It must not be zero. */
+  amount: Amount;
+  /** Arbitrary data for the recipient, of at most 256 bytes. */
+  memo: string;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Creates an asset with the actor as its issuer. The asset's id is derived from the issuer and the symbol. The actor must have the `issuer` role. */
+export interface CreateAssetStep {
+  type: "create_asset";
+  /** The asset's symbol, such as `EUR`. It must be unique among the issuer's assets. */
+  symbol: string;
+  /** The number of decimals with which amounts are displayed, at most 38. */
+  decimals: number;
+  /** Whether the asset is mintable, burnable and freezable. */
+  rules: AssetRules;
+  /** The maximum supply in the asset's smallest unit, if there is a limit. */
+  supply_max: Amount | null;
+  /** The initial supply in the asset's smallest unit, which the issuer receives. It can be zero. */
+  supply: Amount;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Increases the supply of a mintable asset. The actor must be the asset's issuer. */
+export interface MintStep {
+  type: "mint";
+  /** The asset to mint. */
+  asset: AssetId;
+  /** The account that receives the minted amount. */
+  to: AccountId;
+  /** The amount in the asset's smallest unit. It must not be zero. */
+  amount: Amount;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Destroys an amount of a burnable asset from the actor's balance. */
+export interface BurnStep {
+  type: "burn";
+  /** The asset to burn. */
+  asset: AssetId;
+  /** The amount in the asset's smallest unit. It must not be zero. */
+  amount: Amount;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Freezes or unfreezes one holder of a freezable asset. A frozen holder can neither send nor receive that asset. The actor must be the asset's issuer. From protocol version 2, a chain admin can also unfreeze a holder. */
+export interface FreezeHolderStep {
+  type: "freeze_holder";
+  /** The asset to which the freeze applies. */
+  asset: AssetId;
+  /** The account to freeze or unfreeze. */
+  holder: AccountId;
+  /** `true` to freeze the holder, or `false` to unfreeze it. */
+  frozen: boolean;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Writes a data entry. The actor must be the entry's owner, or the namespace's account if the entry is new. From protocol version 2, the namespace's account can also overwrite an entry whose owner is closed. */
+export interface PutDataStep {
+  type: "put_data";
+  /** The account whose namespace contains the entry. */
+  namespace: AccountId;
+  /** The entry's key within the namespace, of at most 128 bytes. */
+  key: string;
+  /** The new value, of at most 16 KiB. */
+  value: string;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Deletes a data entry. The actor must be the entry's owner. From protocol version 2, the namespace's account or the owner's admins can also delete an entry whose owner is closed. */
+export interface DeleteDataStep {
+  type: "delete_data";
+  /** The account whose namespace contains the entry. */
+  namespace: AccountId;
+  /** The entry's key within the namespace. */
+  key: string;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Transfers a data entry to a new owner. The entry stays in its namespace. The actor must be the current owner. */
+export interface TransferDataStep {
+  type: "transfer_data";
+  /** The account whose namespace contains the entry. */
+  namespace: AccountId;
+  /** The entry's key within the namespace. */
+  key: string;
+  /** The entry's new owner. */
+  to: AccountId;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Permanently records a document's hash, to prove that the actor knew the document at the time of the block. */
+export interface AnchorDocumentStep {
+  type: "anchor_document";
+  /** The document's 32-byte hash. The application chooses the hash function. */
+  digest: Digest;
+  /** The document's length in bytes. */
+  size: number;
+  /** Arbitrary data of at most 1 KiB, such as the document's name, type or hash function. */
+  metadata: string;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Fails the transaction unless an account holds at least the given amount of an asset. */
+export interface RequireBalanceStep {
+  type: "require_balance";
+  /** The account whose balance is checked. */
+  account: AccountId;
+  /** The asset whose balance is checked. */
+  asset: AssetId;
+  /** The minimum balance, in the asset's smallest unit. */
+  at_least: Amount;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Fails the transaction unless a data entry has the expected value, or is absent as expected. */
+export interface RequireDataStep {
+  type: "require_data";
+  /** The account whose namespace contains the entry. */
+  namespace: AccountId;
+  /** The entry's key within the namespace. */
+  key: string;
+  /** The BLAKE3 hash of the expected value. If no hash is given, the entry must not exist. */
+  digest: Digest | null;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Fails the transaction unless its block is below the given height. */
+export interface RequireHeightBelowStep {
+  type: "require_height_below";
+  /** The lowest height at which the transaction fails. */
+  height: Height;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Adds, removes or replaces a validator, or rotates its keys, with effect from the next block. A key rotation needs the approval of that validator, and any other change needs a quorum. The instruction must be alone in its block. */
+export interface ChangeSeatStep {
+  type: "change_seat";
+  /** The identity key of the validator to remove or replace, if any. In a key rotation, it equals the identity key in `card`. */
+  leaves: PublicKey | null;
+  /** The validator descriptor of the validator to add, or with the new keys, if any. */
+  card: Card | null;
+  /** The validators' approvals, in ascending order of validator index. */
+  approvals: Array<Approval>;
+  /** A recent signature on the change by the new consensus key. It is required if `card` is given, and must be absent otherwise. */
+  presence: Presence | null;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Sets the chain parameters and the protocol version, with effect from the next block. The instruction needs approvals from a quorum of the validators and must be alone in its block. */
+export interface SetParametersStep {
+  type: "set_parameters";
+  /** The complete set of new chain parameters. */
+  parameters: Parameters;
+  /** The protocol version, which must not be lower than the current one. */
+  rules: number;
+  /** The validators' approvals, in ascending order of validator index. */
+  approvals: Array<Approval>;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Makes an account a chain admin. The instruction needs approvals from a quorum of the validators and must be alone in its block. */
+export interface NameAdminStep {
+  type: "name_admin";
+  /** The account to appoint, which must not belong to an organisation. It is created if it does not exist, and unfrozen if it is frozen. */
+  account: AccountId;
+  /** The validators' approvals, in ascending order of validator index. */
+  approvals: Array<Approval>;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** An organisation was created. */
+export interface OrganisationRegisteredEvent {
+  type: "organisation_registered";
+  /** The new organisation. */
+  organisation: OrganisationId;
+}
+
+/** An organisation was frozen, unfrozen, closed or reopened. */
+export interface OrganisationStatusSetEvent {
+  type: "organisation_status_set";
+  /** The organisation whose status was set. */
+  organisation: OrganisationId;
+  /** The organisation's new status. */
+  status: AccountStatus;
+}
+
+/** An account was created. */
+export interface AccountRegisteredEvent {
+  type: "account_registered";
+  /** The new account. */
+  account: AccountId;
+  /** The organisation to which the account belongs, if any. */
+  organisation: OrganisationId | null;
+  /** The account's roles. */
+  roles: Roles;
+}
+
+/** An account's keys and threshold were replaced. */
+export interface AccountKeysSetEvent {
+  type: "account_keys_set";
+  /** The account whose keys were replaced. */
+  account: AccountId;
+}
+
+/** An account's roles were replaced. */
+export interface AccountRolesSetEvent {
+  type: "account_roles_set";
+  /** The account whose roles were replaced. */
+  account: AccountId;
+  /** The account's new roles. */
+  roles: Roles;
+}
+
+/** An account was frozen, unfrozen or closed. */
+export interface AccountStatusSetEvent {
+  type: "account_status_set";
+  /** The account whose status was set. */
+  account: AccountId;
+  /** The account's new status. */
+  status: AccountStatus;
+}
+
+/** An account was assigned to an organisation. */
+export interface AccountOrganisationSetEvent {
+  type: "account_organisation_set";
+  /** The account that was assigned. */
+  account: AccountId;
+  /** The organisation to which the account now belongs. */
+  organisation: OrganisationId;
+}
+
+/** An amount of an asset was transferred. */
+export interface TransferredEvent {
+  type: "transferred";
+  /** The account that sent the amount. */
+  from: AccountId;
+  /** The account that received the amount. */
+  to: AccountId;
+  /** The asset that was transferred. */
+  asset: AssetId;
+  /** The amount in the asset's smallest unit. */
+  amount: Amount;
+}
+
+/** An asset was created. */
+export interface AssetCreatedEvent {
+  type: "asset_created";
+  /** The new asset's id. */
+  asset: AssetId;
+  /** The account that issues the asset. */
+  issuer: AccountId;
+}
+
+/** An amount of an asset was minted. */
+export interface MintedEvent {
+  type: "minted";
+  /** The asset that was minted. */
+  asset: AssetId;
+  /** The account that received the amount. */
+  to: AccountId;
+  /** The amount in the asset's smallest unit. */
+  amount: Amount;
+}
+
+/** An amount of an asset was burned. */
+export interface BurnedEvent {
+  type: "burned";
+  /** The asset that was burned. */
+  asset: AssetId;
+  /** The account that held the amount. */
+  from: AccountId;
+  /** The amount in the asset's smallest unit. */
+  amount: Amount;
+}
+
+/** A holder of an asset was frozen or unfrozen. */
+export interface HolderFrozenEvent {
+  type: "holder_frozen";
+  /** The asset to which the freeze applies. */
+  asset: AssetId;
+  /** The account that was frozen or unfrozen. */
+  holder: AccountId;
+  /** Whether the holder is now frozen. */
+  frozen: boolean;
+}
+
+/** A data entry was written. */
+export interface DataPutEvent {
+  type: "data_put";
+  /** The account whose namespace contains the entry. */
+  namespace: AccountId;
+  /** The entry's key within the namespace. */
+  key: string;
+}
+
+/** A data entry was deleted. */
+export interface DataDeletedEvent {
+  type: "data_deleted";
+  /** The account whose namespace contained the entry. */
+  namespace: AccountId;
+  /** The entry's key within the namespace. */
+  key: string;
+}
+
+/** A data entry was transferred to a new owner. */
+export interface DataTransferredEvent {
+  type: "data_transferred";
+  /** The account whose namespace contains the entry. */
+  namespace: AccountId;
+  /** The entry's key within the namespace. */
+  key: string;
+  /** The entry's previous owner. */
+  from: AccountId;
+  /** The entry's new owner. */
+  to: AccountId;
+}
+
+/** A document's hash was recorded on the ledger. */
+export interface DocumentAnchoredEvent {
+  type: "document_anchored";
+  /** The account that anchored the document. */
+  account: AccountId;
+  /** The document's hash. */
+  digest: Digest;
+}
+
+/** A validator was added, removed or replaced, or its keys were rotated, with effect from the next block. */
+export interface SeatChangedEvent {
+  type: "seat_changed";
+  /** The identity key of the validator that was removed or replaced, if any. */
+  left: PublicKey | null;
+  /** The identity key of the validator that was added, if any. It equals `left` in a key rotation. */
+  joined: PublicKey | null;
+}
+
+/** The chain parameters and the protocol version were set, with effect from the next block. */
+export interface ParametersSetEvent {
+  type: "parameters_set";
+  /** The protocol version from the next block on. */
+  rules: number;
+}
+
+/** A governance proposal appointed a chain admin. */
+export interface AdminNamedEvent {
+  type: "admin_named";
+  /** The account that became a chain admin. */
+  account: AccountId;
+}
+
+/** A transaction that matches the query was committed. */
+export interface TransactionNotice {
+  type: "transaction";
+  /** The transaction's position in the chain. Pass it as `since` to resume after this notification. */
+  cursor: Cursor;
+  /** The id under which the transaction was committed. */
+  id: TransactionId;
+  /** The height of the block that contains the transaction. */
+  height: Height;
+  /** The transaction's index in its block, counted from 0. */
+  index: number;
+  /** The receipt of the transaction. Check its `status`, because a committed transaction may have failed. */
+  receipt: ReceiptView;
+  /** The timestamp of the block that contains the transaction, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The decoded transaction. */
+  transaction: TransactionView;
+}
+
+/** A block was committed. Subscribe with the query `type = block` to receive these notifications. */
+export interface BlockNotice {
+  type: "block";
+  /** The position of the block's end. Pass it as `since` to resume after this notification. */
+  cursor: Cursor;
+  /** The height of the block. */
+  height: Height;
+  /** The hash of the block. */
+  hash: BlockHash;
+  /** The timestamp of the block, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The number of transactions in the block. */
+  transactions: number;
+}
+
+/** Creates an organisation. The actor must be a chain admin. */
+export interface RegisterOrganisationStepInput {
+  type: "register_organisation";
+  /** The new organisation's id, which is its public identity key. */
+  organisation: OrganisationId;
+  /** The organisation's display name. */
+  name: string;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Freezes, unfreezes, closes or reopens an organisation. The accounts of a frozen or closed organisation cannot send transactions. The actor must be a chain admin. */
+export interface SetOrganisationStatusStepInput {
+  type: "set_organisation_status";
+  /** The organisation to change. */
+  organisation: OrganisationId;
+  /** The new status. From protocol version 2, a closed organisation can be reopened. In version 1, it stays closed. */
+  status: AccountStatus;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Creates an account. The actor must be a chain admin or an admin of the new account's organisation. On an open chain, any account can create a `member` account without an organisation. */
+export interface RegisterAccountStepInput {
+  type: "register_account";
+  /** The new account's address, which is its first public key. */
+  account: AccountId;
+  /** The organisation to which the new account belongs, if any. */
+  organisation?: OrganisationId | null;
+  /** The new account's roles. Only a chain admin can grant `issuer`. */
+  roles: Roles;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Replaces an account's keys and threshold. The actor must be the account itself or an admin that manages it. From protocol version 2, an organisation admin cannot replace an issuer's keys. */
+export interface SetAccountKeysStepInput {
+  type: "set_account_keys";
+  /** The account whose keys are replaced. */
+  account: AccountId;
+  /** The complete list of new keys with their weights, in ascending order of key. An empty list restores the key in the account's address. */
+  keys: Array<AccountKey>;
+  /** The total weight that the signatures of a transaction must reach. */
+  threshold: number;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Replaces an account's roles. The actor must be an admin that manages the account. Only a chain admin can grant or revoke `issuer`. */
+export interface SetAccountRolesStepInput {
+  type: "set_account_roles";
+  /** The account whose roles are replaced. */
+  account: AccountId;
+  /** The complete set of new roles. */
+  roles: Roles;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Freezes, unfreezes or closes an account. The actor must be an admin that manages the account, but an account can also close itself. Closing is permanent and requires that the account holds no assets. */
+export interface SetAccountStatusStepInput {
+  type: "set_account_status";
+  /** The account to change. */
+  account: AccountId;
+  /** The account's new status. */
+  status: AccountStatus;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Assigns an account without an organisation to one. The actor must be a chain admin. If the account has already sent a transaction, it must sign too. This instruction requires protocol version 2. */
+export interface SetAccountOrganisationStepInput {
+  type: "set_account_organisation";
+  /** The account to assign. */
+  account: AccountId;
+  /** The organisation to which the account will belong permanently. */
+  organisation: OrganisationId;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Transfers an amount of an asset from the actor to another account. */
+export interface TransferStepInput {
+  type: "transfer";
+  /** The recipient. On an open chain, the transfer creates this account if it does not exist. */
+  to: AccountId;
+  /** The asset to transfer. */
+  asset: AssetId;
+  /** The amount in the asset's smallest unit. It must not be zero. */
+  amount: Amount;
+  /** Arbitrary data for the recipient, of at most 256 bytes. */
+  memo?: string;
+  /** The field `memo` as UTF-8 text instead of hexadecimal. Give only one of the two. */
+  memo_text?: string;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Creates an asset with the actor as its issuer. The asset's id is derived from the issuer and the symbol. The actor must have the `issuer` role. */
+export interface CreateAssetStepInput {
+  type: "create_asset";
+  /** The asset's symbol, such as `EUR`. It must be unique among the issuer's assets. */
+  symbol: string;
+  /** The number of decimals with which amounts are displayed, at most 38. */
+  decimals: number;
+  /** Whether the asset is mintable, burnable and freezable. */
+  rules?: AssetRules;
+  /** The maximum supply in the asset's smallest unit, if there is a limit. */
+  supply_max?: Amount | null;
+  /** The initial supply in the asset's smallest unit, which the issuer receives. It can be zero. */
+  supply: Amount;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Increases the supply of a mintable asset. The actor must be the asset's issuer. */
+export interface MintStepInput {
+  type: "mint";
+  /** The asset to mint. */
+  asset: AssetId;
+  /** The account that receives the minted amount. */
+  to: AccountId;
+  /** The amount in the asset's smallest unit. It must not be zero. */
+  amount: Amount;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Destroys an amount of a burnable asset from the actor's balance. */
+export interface BurnStepInput {
+  type: "burn";
+  /** The asset to burn. */
+  asset: AssetId;
+  /** The amount in the asset's smallest unit. It must not be zero. */
+  amount: Amount;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Freezes or unfreezes one holder of a freezable asset. A frozen holder can neither send nor receive that asset. The actor must be the asset's issuer. From protocol version 2, a chain admin can also unfreeze a holder. */
+export interface FreezeHolderStepInput {
+  type: "freeze_holder";
+  /** The asset to which the freeze applies. */
+  asset: AssetId;
+  /** The account to freeze or unfreeze. */
+  holder: AccountId;
+  /** `true` to freeze the holder, or `false` to unfreeze it. */
+  frozen: boolean;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Writes a data entry. The actor must be the entry's owner, or the namespace's account if the entry is new. From protocol version 2, the namespace's account can also overwrite an entry whose owner is closed. */
+export interface PutDataStepInput {
+  type: "put_data";
+  /** The account whose namespace contains the entry. */
+  namespace: AccountId;
+  /** The entry's key within the namespace, of at most 128 bytes. */
+  key?: string;
+  /** The new value, of at most 16 KiB. */
+  value?: string;
+  /** The field `key` as UTF-8 text instead of hexadecimal. Give only one of the two. */
+  key_text?: string;
+  /** The field `value` as UTF-8 text instead of hexadecimal. Give only one of the two. */
+  value_text?: string;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Deletes a data entry. The actor must be the entry's owner. From protocol version 2, the namespace's account or the owner's admins can also delete an entry whose owner is closed. */
+export interface DeleteDataStepInput {
+  type: "delete_data";
+  /** The account whose namespace contains the entry. */
+  namespace: AccountId;
+  /** The entry's key within the namespace. */
+  key?: string;
+  /** The field `key` as UTF-8 text instead of hexadecimal. Give only one of the two. */
+  key_text?: string;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Transfers a data entry to a new owner. The entry stays in its namespace. The actor must be the current owner. */
+export interface TransferDataStepInput {
+  type: "transfer_data";
+  /** The account whose namespace contains the entry. */
+  namespace: AccountId;
+  /** The entry's key within the namespace. */
+  key?: string;
+  /** The entry's new owner. */
+  to: AccountId;
+  /** The field `key` as UTF-8 text instead of hexadecimal. Give only one of the two. */
+  key_text?: string;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Permanently records a document's hash, to prove that the actor knew the document at the time of the block. */
+export interface AnchorDocumentStepInput {
+  type: "anchor_document";
+  /** The document's 32-byte hash. The application chooses the hash function. */
+  digest: Digest;
+  /** The document's length in bytes. */
+  size: number;
+  /** Arbitrary data of at most 1 KiB, such as the document's name, type or hash function. */
+  metadata?: string;
+  /** The field `metadata` as UTF-8 text instead of hexadecimal. Give only one of the two. */
+  metadata_text?: string;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Fails the transaction unless an account holds at least the given amount of an asset. */
+export interface RequireBalanceStepInput {
+  type: "require_balance";
+  /** The account whose balance is checked. */
+  account: AccountId;
+  /** The asset whose balance is checked. */
+  asset: AssetId;
+  /** The minimum balance, in the asset's smallest unit. */
+  at_least: Amount;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Fails the transaction unless a data entry has the expected value, or is absent as expected. */
+export interface RequireDataStepInput {
+  type: "require_data";
+  /** The account whose namespace contains the entry. */
+  namespace: AccountId;
+  /** The entry's key within the namespace. */
+  key?: string;
+  /** The BLAKE3 hash of the expected value. If no hash is given, the entry must not exist. */
+  digest?: Digest | null;
+  /** The field `key` as UTF-8 text instead of hexadecimal. Give only one of the two. */
+  key_text?: string;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Fails the transaction unless its block is below the given height. */
+export interface RequireHeightBelowStepInput {
+  type: "require_height_below";
+  /** The lowest height at which the transaction fails. */
+  height: Height;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Adds, removes or replaces a validator, or rotates its keys, with effect from the next block. A key rotation needs the approval of that validator, and any other change needs a quorum. The instruction must be alone in its block. */
+export interface ChangeSeatStepInput {
+  type: "change_seat";
+  /** The identity key of the validator to remove or replace, if any. In a key rotation, it equals the identity key in `card`. */
+  leaves?: PublicKey | null;
+  /** The validator descriptor of the validator to add, or with the new keys, if any. */
+  card?: Card | null;
+  /** The validators' approvals, in ascending order of validator index. */
+  approvals: Array<Approval>;
+  /** A recent signature on the change by the new consensus key. It is required if `card` is given, and must be absent otherwise. */
+  presence?: Presence | null;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Sets the chain parameters and the protocol version, with effect from the next block. The instruction needs approvals from a quorum of the validators and must be alone in its block. */
+export interface SetParametersStepInput {
+  type: "set_parameters";
+  /** The complete set of new chain parameters. */
+  parameters: Parameters;
+  /** The protocol version, which must not be lower than the current one. */
+  rules: number;
+  /** The validators' approvals, in ascending order of validator index. */
+  approvals: Array<Approval>;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Makes an account a chain admin. The instruction needs approvals from a quorum of the validators and must be alone in its block. */
+export interface NameAdminStepInput {
+  type: "name_admin";
+  /** The account to appoint, which must not belong to an organisation. It is created if it does not exist, and unfrozen if it is frozen. */
+  account: AccountId;
+  /** The validators' approvals, in ascending order of validator index. */
+  approvals: Array<Approval>;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** The parameters and the result of each method. */
+export interface Methods {
+  /** Returns an account's balances, nonce, keys, roles and quota. */
+  account: { params: { address: AddressLike; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: AccountViewAnswer };
+  /** Verifies signatures and attaches them to a transaction body. Nothing is submitted. */
+  assemble_tx: { params: { body: string; signatures: Array<KeySignature> }; result: AssembledView };
+  /** Returns an asset's issuer, symbol, rules and supply. */
+  asset: { params: { id: string; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: AssetViewAnswer };
+  /** Returns this validator's signed statement of its latest committed block. Query several validators to detect a node that serves outdated state. */
+  attest: { params: { challenge: string }; result: SignedAttestation };
+  /** Waits until the blocks that this validator is voting on are committed, and then responds like `attest`. The responses of a quorum cover every block that was committed before the request. */
+  attest_settled: { params: { challenge: string }; result: SignedAttestation };
+  /** Returns the block at a height, with its transactions. */
+  block: { params: { height: number | "latest" }; result: BlockViewAnswer };
+  /** Returns the block with a given hash, with its transactions. */
+  block_by_hash: { params: { hash: string }; result: BlockViewAnswer };
+  /** Returns the receipts of all transactions in a block. */
+  block_results: { params: { height: number | "latest" }; result: ResultsViewAnswer };
+  /** Searches for blocks that contain a transaction matching a query, newest first. */
+  block_search: { params: { query?: string; page?: number; per_page?: number; before?: string }; result: FoundBlocks };
+  /** Returns the headers of up to 100 consecutive blocks, newest first. */
+  blockchain: { params: { min_height?: number; max_height?: number }; result: FoundBlocks };
+  /** Submits evidence that a validator signed two conflicting consensus messages. */
+  broadcast_evidence: { params: { evidence: string }; result: EvidenceView };
+  /** Checks a transaction against the current state, including its signatures, without submitting it. */
+  check_tx: { params: { tx: string }; result: CheckedView };
+  /** Returns a block's header and execution result, with the commit certificate that proves them. */
+  commit: { params: { height: number | "latest" }; result: CommitView };
+  /** Returns the chain parameters. */
+  consensus_params: { params: { height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: ParametersAnswer };
+  /** Returns the current consensus view, the voting validators and the blocks that are being voted on. */
+  consensus_state: { params: Record<string, never>; result: ConsensusView };
+  /** Returns a data entry, which is a value stored under a key in an account's namespace. */
+  data: { params: { namespace: AddressLike; key: string; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: DataViewAnswer };
+  /** Returns up to 32 data entries of one namespace, read at the same height and covered by one proof. */
+  data_many: { params: { namespace: AddressLike; keys: Array<string>; height?: number | "latest"; min_height?: number | null; max_age_ms?: number | null }; result: DataManyViewAnswer };
+  /** Decodes a signed transaction or a transaction body into JSON, and describes it in sentences. */
+  decode_tx: { params: { tx: string }; result: EncodedTxView };
+  /** Returns the record of a document hash that an account has anchored on the chain, including its time. */
+  document: { params: { account: AddressLike; digest: string; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: DocumentViewAnswer };
+  /** Lists the epochs, newest first, each with its validators and the validator set change that started it. */
+  epochs: { params: { before?: number; per_page?: number }; result: EpochsView };
+  /** Returns the type, size and digest of a file, directory or symbolic link in a shared folder. */
+  file: { params: { folder: AddressLike; path?: string; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: FileViewAnswer };
+  /** Returns the chain's genesis document. */
+  genesis: { params: Record<string, never>; result: GenesisDocument };
+  /** Returns a block's header and execution result. */
+  header: { params: { height: number | "latest" }; result: HeaderViewAnswer };
+  /** Reports whether the node is healthy and blocks can be committed, and gives the cause if not. */
+  health: { params: Record<string, never>; result: Health };
+  /** Returns the last block of each epoch with the next validator set, so that a light client can verify validator set changes. */
+  light: { params: { from: number }; result: LightView };
+  /** Lists the peers that the node is connected to. */
+  net_info: { params: Record<string, never>; result: NetInfoView };
+  /** Returns the number of transactions in the node's mempool. */
+  num_unconfirmed_txs: { params: Record<string, never>; result: NumUnconfirmedView };
+  /** Returns an organisation's name, status and state usage. */
+  organisation: { params: { id: string; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: OrganisationViewAnswer };
+  /** Reports the status of the payment that an account made with an idempotency key. Only a successful transaction counts as committed, because a failed one leaves the key unused. */
+  payment_status: { params: { address: AddressLike; idempotency_key: string; min_height?: number }; result: TxStatusView };
+  /** Returns the nonce for an account's next transaction, counting those in this node's mempool, and the nonces that hold up its pending transactions. */
+  pending_nonce: { params: { address: AddressLike }; result: PendingNonceView };
+  /** Returns the next committed transactions or blocks that match a query, oldest first. If there are none yet, it waits for them (long polling). */
+  poll_events: { params: { query?: string; since?: string; wait_ms?: number }; result: EventsView };
+  /** Encodes a transaction that is given as JSON, and returns the bytes to sign. Nothing is submitted. */
+  prepare_tx: { params: { account: AddressLike; instructions: Array<StepInput>; nonce?: number | null; valid_until?: number | null; sponsor?: AddressLike; idempotency_key?: string | null }; result: EncodedTxView };
+  /** Returns any raw state entry by its encoded key, with the value `null` if the entry does not exist. */
+  query_state: { params: { key: string; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: EntryViewAnswer };
+  /** Returns each validator's key age and proactive recovery status, and the resulting window of vulnerability. */
+  recovery: { params: Record<string, never>; result: RecoveryView };
+  /** Returns the protocol version of the next block, and the time at which the last governance proposal took effect. */
+  rules: { params: { height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: RulesViewAnswer };
+  /** Looks up a current validator by its identity key, and returns its index, keys, address and joining time. */
+  seat: { params: { identity: string; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: SeatViewAnswer };
+  /** Returns the committed transaction that an account sent with a given nonce. Unlike `tx`, this method still finds a transaction whose id changed because a surplus signature was removed. */
+  sent_tx: { params: { address: AddressLike; nonce: number }; result: TransactionAnswerAnswer };
+  /** Reports the status of a signed transaction without submitting it. Unlike `tx_status`, this method can tell that a transaction that the node has never seen can never be committed. */
+  signed_tx_status: { params: { tx: string; wait_ms?: number }; result: TxStatusView };
+  /** Simulates a transaction on the current state and returns its receipt, without checking its signatures or nonce. */
+  simulate_tx: { params: { tx: string }; result: SimulatedView };
+  /** Returns the node's identity, latest block and consensus status. */
+  status: { params: Record<string, never>; result: Status };
+  /** Returns the range of blocks and the state snapshots that the node stores, and its sync progress. */
+  sync: { params: Record<string, never>; result: SyncView };
+  /** Returns a committed transaction and its receipt. */
+  tx: { params: { id: string }; result: TransactionAnswerAnswer };
+  /** Searches for committed transactions that match a query, newest first. */
+  tx_search: { params: { query?: string; page?: number; per_page?: number; before?: string }; result: FoundTransactions };
+  /** Reports whether a transaction is committed, is pending, can never be committed, or is unknown to this node. */
+  tx_status: { params: { id: string }; result: TxStatusView };
+  /** Lists the transactions in the node's mempool, oldest first. */
+  unconfirmed_txs: { params: { page?: number; per_page?: number }; result: UnconfirmedView };
+  /** Returns a page of the validator set that signs the next block. */
+  validators: { params: { page?: number; per_page?: number; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: ValidatorsViewAnswer };
+}

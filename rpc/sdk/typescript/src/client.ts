@@ -1,0 +1,159 @@
+/** The client, which reads from nodes, verifies their responses and streams events. */
+import { Account } from "./account.js";
+import type * as api from "./api.js";
+import { toHex } from "./bytes.js";
+import { type Checkpoint, FileCheckpoint } from "./checkpoints.js";
+import { Core, checkNames } from "./core.js";
+import { Driver } from "./driver.js";
+import { InvalidInput } from "./errors.js";
+import type { NodeOptions, TlsOptions } from "./platform.js";
+import { type GenesisSource, Proof, genesisHex } from "./proof.js";
+import { Receipt, TransactionEvent } from "./records.js";
+import { Signer } from "./signers.js";
+import { Description, type TransactionFile } from "./transaction-file.js";
+import { Address, type AddressLike, Amount, Asset, type AssetJson } from "./values.js";
+
+export interface ClientOptions {
+  /** With the genesis document, the client verifies responses. Without it, it trusts the nodes. */
+  genesis?: GenesisSource;
+  /** A recent validator set (`EPOCH:HASH`) from a source that you trust, which protects against stolen keys of earlier epochs. */
+  trustedCheckpoint?: string;
+  /** The API token for the nodes that are given only by their URL. */
+  token?: string;
+  /** The TLS settings for the nodes that are given only by their URL. */
+  tls?: TlsOptions;
+  /** The time for which a call tries to learn the outcome of a transaction. The default is 60,000. */
+  timeoutMs?: number;
+  /** The time limit of one request. The default is 10,000. */
+  requestTimeoutMs?: number;
+}
+
+export interface StreamOptions {
+  /** The cursor after which the stream starts if the checkpoint has none. */
+  since?: string;
+  /** The storage for the stream's position or, in Node.js, the path of a file for it. */
+  checkpoint?: string | Checkpoint;
+  /** Ends the stream with the signal's reason. */
+  signal?: AbortSignal;
+}
+
+export interface EventOptions extends StreamOptions {
+  /** Only the transactions that involve this account. */
+  account?: AddressLike;
+  /** Further conditions, in the query syntax of `tx_search`. */
+  query?: string;
+}
+
+/** A client of one or more nodes of a chain. It fails over between them, and connects on its first request. */
+export class Client {
+  /** The chain's native asset. */
+  readonly native: Asset;
+  readonly #driver: Driver;
+
+  constructor(nodes: string | (string | NodeOptions)[], options: ClientOptions = {}) {
+    checkNames(options, ["genesis", "trustedCheckpoint", "token", "tls", "timeoutMs", "requestTimeoutMs"]);
+    const known = [nodes].flat().map((node) => (typeof node === "string" ? { url: node, token: options.token, tls: options.tls } : node));
+    const core = new Core();
+    core.run("connect", {
+      urls: known.map((node) => node?.url),
+      genesis: options.genesis === undefined ? undefined : genesisHex(options.genesis),
+      trusted_checkpoint: options.trustedCheckpoint,
+      timeout_ms: options.timeoutMs,
+      request_timeout_ms: options.requestTimeoutMs,
+    });
+    this.native = new Asset(core.run("native") as AssetJson);
+    this.#driver = new Driver(core, known);
+  }
+
+  /** Calls a method of the API. Those that have proofs are verified if the client has a genesis document. */
+  async call<M extends keyof api.Methods>(method: M, params?: api.Methods[M]["params"]): Promise<api.Methods[M]["result"]> {
+    return (await this.#driver.run("call", { method, params: params ?? {} })) as api.Methods[M]["result"];
+  }
+
+  /** Returns the chain's id, from the genesis document or else from a node. */
+  async chainId(): Promise<string> {
+    return (await this.#driver.run("chain_id", {})) as string;
+  }
+
+  /** Returns the account that the signers act for. By default, it is the one that was created with the first key. */
+  account(signers: Signer | Signer[], address?: AddressLike): Account {
+    const all = [signers].flat();
+    if (all.length === 0 || !all.every((signer) => signer instanceof Signer)) {
+      throw new InvalidInput("an account needs a signer, such as `await Signer.fromFile(PATH)`");
+    }
+    return new Account(this, this.#driver, all, new Address(address ?? all[0]));
+  }
+
+  /** Looks up the asset that `issuer` created with this symbol. */
+  async asset(symbol: string, issuer: AddressLike): Promise<Asset> {
+    return new Asset((await this.#driver.run("asset", { symbol, issuer })) as AssetJson);
+  }
+
+  /** Looks up an asset by its id. */
+  async assetById(id: string): Promise<Asset> {
+    return new Asset((await this.#driver.run("asset_by_id", { id })) as AssetJson);
+  }
+
+  /** Returns an account's balance of an asset. */
+  async balance(address: AddressLike, asset: Asset): Promise<Amount> {
+    return new Amount(asset, BigInt((await this.#driver.run("balance", { address, asset })) as string));
+  }
+
+  /** Reports what became of a transaction, which is given by its id or, more conclusively, by its signed bytes. */
+  status(transaction: string | Uint8Array): Promise<api.TxStatusView> {
+    return typeof transaction === "string" ? this.call("tx_status", { id: transaction }) : this.call("signed_tx_status", { tx: toHex(transaction) });
+  }
+
+  /** Calls a method such as `account`, and returns the response with everything that is needed to verify it offline. */
+  async proof<M extends keyof api.Methods>(method: M, params: api.Methods[M]["params"]): Promise<Proof> {
+    return new Proof((await this.#driver.run("proof", { method, params })) as string);
+  }
+
+  /** Describes a transaction file for a signer, with the symbols, issuers and decimals that the chain has. */
+  async review(file: TransactionFile): Promise<Description> {
+    return new Description((await this.#driver.run("review", { file: toHex(file.data) })) as api.Description);
+  }
+
+  /** Submits a transaction file, and returns its receipt once it has succeeded. It is safe to repeat this. */
+  async submit(file: TransactionFile): Promise<Receipt> {
+    return new Receipt(this, await this.#driver.run("submit", { file: toHex(file.data) }));
+  }
+
+  /**
+   * Yields the matching committed transactions, in chain order and without end.
+   *
+   * The stream starts after the checkpoint's cursor, or else after `since`. Without either, it starts at the first block if
+   * there is a checkpoint, and otherwise at the block that is the latest when you ask for the first event. An event's cursor
+   * is stored when you ask for the next event, so the last event can come again after a crash or a `break`.
+   */
+  async *events({ account, query, ...options }: EventOptions = {}): AsyncGenerator<TransactionEvent, never> {
+    const conditions = ["type = transaction", query, account === undefined ? "" : `account = ${new Address(account)}`];
+    const notices = this.#notices(conditions.filter(Boolean).join(" AND "), options);
+    for (;;) {
+      const notice = (await notices.next()).value;
+      if (notice.type !== "transaction") throw new InvalidInput("use client.blocks() to follow blocks");
+      yield new TransactionEvent(notice);
+    }
+  }
+
+  /** Yields the committed blocks, and resumes as {@link events} does. */
+  blocks(options: StreamOptions = {}): AsyncGenerator<api.BlockNotice, never> {
+    return this.#notices("type = block", options) as AsyncGenerator<api.BlockNotice, never>;
+  }
+
+  async *#notices(query: string, options: StreamOptions): AsyncGenerator<api.Notice, never> {
+    checkNames(options, ["since", "checkpoint", "signal"]);
+    const store = typeof options.checkpoint === "string" ? new FileCheckpoint(options.checkpoint) : options.checkpoint;
+    let saved = await store?.load();
+    let cursor = saved ?? options.since ?? (store && "0");
+    for (;;) {
+      const page = (await this.#driver.run("poll_events", { query, since: cursor }, [], options.signal)) as api.EventsView;
+      for (const notice of [...page.notices, undefined]) {
+        options.signal?.throwIfAborted();
+        if (notice) yield notice;
+        cursor = (notice ?? page).cursor;
+        if (cursor !== saved) await store?.save((saved = cursor));
+      }
+    }
+  }
+}

@@ -1,0 +1,108 @@
+/** Runs the Rust SDK's WebAssembly module. `rpc/sdk/wasm` describes the frames that pass in and out. */
+import { decoder, encoder, randomBytes, toHex } from "./bytes.js";
+import { type ErrorDetails, InvalidInput, QuorateError } from "./errors.js";
+import base64 from "./wasm.js";
+
+export interface HttpRequest {
+  node: number;
+  path: string;
+  content_type: string;
+  timeout_ms: number;
+}
+
+/** The next effect of a task, or its result. */
+export interface Frame {
+  done?: unknown;
+  error?: ErrorDetails;
+  http?: HttpRequest;
+  sleep_ms?: number;
+  sign?: { key: string; messages: string[] };
+  body: Uint8Array;
+}
+
+interface Exports {
+  memory: WebAssembly.Memory;
+  reserve(capacity: number): number;
+  exchange(length: number): number;
+}
+
+const NO_BYTES = new Uint8Array();
+const NEWLINE = 10;
+let compiled: WebAssembly.Module | undefined;
+let sharedCore: Core | undefined;
+
+function compile(): WebAssembly.Module {
+  const text = atob(base64);
+  const bytes = new Uint8Array(text.length);
+  for (let index = 0; index < text.length; index++) bytes[index] = text.charCodeAt(index);
+  return new WebAssembly.Module(bytes);
+}
+
+/** Writes JSON in which a bigint is exact, an inexact number is an error, and everything that has an address is that. */
+function stringify(value: unknown): string {
+  if (typeof value === "bigint") return value.toString();
+  if (typeof value === "number" && !Number.isSafeInteger(value)) throw new InvalidInput(`${value} is not an exact whole number`);
+  if (typeof value !== "object" || value === null) return JSON.stringify(value) ?? "null";
+  if (Array.isArray(value)) return `[${value.map(stringify).join(",")}]`;
+  if (value instanceof Promise) throw new InvalidInput("an argument is a promise. Put `await` before it");
+  const digits = (value as { address?: { hex?: string } }).address?.hex;
+  if (digits !== undefined && Object.getPrototypeOf(value) !== Object.prototype) return JSON.stringify(digits);
+  const members = Object.entries(value).filter(([, member]) => member !== undefined);
+  return `{${members.map(([name, member]) => `${JSON.stringify(name)}:${stringify(member)}`).join(",")}}`;
+}
+
+/** One instance of the module. */
+export class Core {
+  readonly #exports = new WebAssembly.Instance((compiled ??= compile())).exports as unknown as Exports;
+  #tasks = 0;
+  #capacity = 0;
+  #input = 0;
+
+  /** Starts an operation, and returns its task's number and first frame. */
+  start(operation: string, args: object): [number, Frame] {
+    const task = this.#tasks++;
+    return [task, this.exchange(task, { operation, arguments: args, random: toHex(randomBytes(16)) })];
+  }
+
+  /** Starts, resumes or cancels a task. */
+  exchange(task: number, fields: object, body: Uint8Array = NO_BYTES): Frame {
+    const { memory, reserve, exchange } = this.#exports;
+    const header = encoder.encode(`${stringify({ task, elapsed_ms: Math.floor(performance.now()), unix_ms: Date.now(), ...fields })}\n`);
+    const length = header.length + body.length;
+    if (length > this.#capacity) {
+      this.#capacity = Math.max(2 * length, 64 * 1024);
+      this.#input = reserve(this.#capacity) >>> 0;
+    }
+    const input = new Uint8Array(memory.buffer, this.#input, length);
+    input.set(header);
+    input.set(body, header.length);
+    // The call can grow the memory, which replaces its buffer.
+    const start = exchange(length) >>> 0;
+    const output = new Uint8Array(memory.buffer, start + 4, new DataView(memory.buffer).getUint32(start, true));
+    const end = output.includes(NEWLINE) ? output.indexOf(NEWLINE) : output.length;
+    return { ...(JSON.parse(decoder.decode(output.subarray(0, end))) as object), body: output.slice(end + 1) };
+  }
+
+  /** Runs an operation that needs no I/O. */
+  run(operation: string, args: object = {}): unknown {
+    return resultOf(this.start(operation, args)[1]);
+  }
+}
+
+/** Returns the result of a finished task, or throws its error. */
+export function resultOf(frame: Frame): unknown {
+  if (frame.error) throw QuorateError.fromCore(frame.error);
+  return frame.done;
+}
+
+/** Returns the instance for operations that keep no state. */
+export function shared(): Core {
+  return (sharedCore ??= new Core());
+}
+
+/** Rejects a misspelt option, because an idempotency key that is silently ignored could lead to a second payment. */
+export function checkNames(options: object, known: readonly string[]): void {
+  if (typeof options !== "object") throw new InvalidInput(`expected an object with the fields ${known.join(", ")}`);
+  const unknown = Object.keys(options).find((name) => !known.includes(name));
+  if (unknown !== undefined) throw new InvalidInput(`there is no option ${JSON.stringify(unknown)}. The options are ${known.join(", ")}`);
+}

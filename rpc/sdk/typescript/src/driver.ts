@@ -1,0 +1,48 @@
+/** Performs the core's effects: HTTP requests, pauses and signatures. */
+import { fromHex, toHex } from "./bytes.js";
+import { type Core, type Frame, resultOf } from "./core.js";
+import { type NodeOptions, platform } from "./platform.js";
+import type { Signer } from "./signers.js";
+
+function describe(error: unknown): string {
+  const text = error instanceof Error ? error.message || String((error as { code?: string }).code) : String(error);
+  return text.replace(/\p{Surrogate}/gu, "?");
+}
+
+/** Runs operations on one instance of the core. Any number of them can be under way at once. */
+export class Driver {
+  constructor(
+    private readonly core: Core,
+    private readonly nodes: NodeOptions[],
+  ) {}
+
+  /** Runs an operation to its end, and returns its result. */
+  async run(operation: string, args: object, signers: Signer[] = [], signal?: AbortSignal): Promise<unknown> {
+    const [task, first] = this.core.start(operation, args);
+    let frame = first;
+    while (!("done" in frame || frame.error)) {
+      const [result, body] = await this.perform(frame, signers, signal).catch((error: unknown) => [{ failure: describe(error) }] as const);
+      if (signal?.aborted) {
+        this.core.exchange(task, {});
+        signal.throwIfAborted();
+      }
+      frame = this.core.exchange(task, { result }, body);
+    }
+    return resultOf(frame);
+  }
+
+  private async perform({ http, sign, sleep_ms, body }: Frame, signers: Signer[], signal?: AbortSignal): Promise<[object, Uint8Array?]> {
+    if (http) {
+      const { url, token, tls } = this.nodes[http.node];
+      const headers = { "content-type": http.content_type, ...(token ? { authorization: `Bearer ${token.trim()}` } : {}) };
+      const [status, response] = await platform.post({ url: url.replace(/\/+$/, "") + http.path, headers, body, timeoutMs: http.timeout_ms, tls, signal });
+      return [{ status }, response];
+    }
+    if (sign) {
+      const signatures = await signers.find((signer) => signer.publicKey === sign.key)?.signMany(sign.messages.map(fromHex));
+      return [{ signatures: signatures?.map((signature) => toHex(new Uint8Array(signature))) }];
+    }
+    await new Promise((resolve) => setTimeout(resolve, sleep_ms));
+    return [{}];
+  }
+}

@@ -1,0 +1,14 @@
+/** The TypeScript SDK for Quorate. Start with {@link Client}. */
+export { Account, type Payment, type SendOptions } from "./account.js";
+export type * as api from "./api.js";
+export { Client, type ClientOptions, type EventOptions, type StreamOptions } from "./client.js";
+export * as encoding from "./encoding.js";
+export * from "./errors.js";
+export { type Checkpoint, FileCheckpoint } from "./checkpoints.js";
+export type { NodeOptions, TlsOptions } from "./platform.js";
+export { Proof, type ProvenResponse } from "./proof.js";
+export { Committed, Receipt, TransactionEvent, type Transfer } from "./records.js";
+export { LocalSigner, Signer } from "./signers.js";
+export * as steps from "./steps.js";
+export { Description, TransactionFile } from "./transaction-file.js";
+export { Address, type AddressLike, Amount, Asset } from "./values.js";

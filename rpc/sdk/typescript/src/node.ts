@@ -1,0 +1,9 @@
+/** The entry point for Node.js, which adds files, external signers and faster HTTP to the portable SDK. */
+import { nodeFiles } from "./node/files.js";
+import { post } from "./node/http.js";
+import { nodeKeys } from "./node/keys.js";
+import { platform } from "./platform.js";
+
+Object.assign(platform, { post, files: nodeFiles, keys: nodeKeys });
+
+export * from "./index.js";

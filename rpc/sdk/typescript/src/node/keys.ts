@@ -1,0 +1,119 @@
+/** Passphrases, external signing commands and PKCS#11 tokens in Node.js. */
+import { spawn } from "node:child_process";
+import { createRequire } from "node:module";
+import { createInterface } from "node:readline/promises";
+import { Writable } from "node:stream";
+import { SignerFailed } from "../errors.js";
+import type { Keys, Pkcs11Key, Sign } from "../platform.js";
+import { nodeFiles } from "./files.js";
+
+const COMMAND_MS = 120_000;
+
+async function secret(question: string, variable: string): Promise<string> {
+  const path = process.env[`${variable}_FILE`];
+  if (path) {
+    const content = nodeFiles.read(path, 16 * 1024);
+    return new TextDecoder(content[0] === 0xff ? "utf-16le" : content[0] === 0xfe ? "utf-16be" : "utf-8").decode(content).split(/\r?\n/)[0];
+  }
+  const stored = process.env[variable];
+  if (stored) return stored;
+  if (!process.stdin.isTTY) throw new SignerFailed(`${question} is needed, but there is no terminal. Set ${variable} or ${variable}_FILE`);
+  process.stderr.write(`${question}: `);
+  // The terminal's echo goes to an output that discards it.
+  const terminal = createInterface({ input: process.stdin, output: new Writable({ write: (_chunk, _encoding, done) => done() }), terminal: true });
+  try {
+    return await terminal.question("");
+  } finally {
+    terminal.close();
+    process.stderr.write("\n");
+  }
+}
+
+function command([program, ...args]: string[]): Sign {
+  return (message) =>
+    new Promise((resolve, reject) => {
+      // These variables unlock other keys.
+      const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^QUORATE_(PASSPHRASE|PIN)/.test(name)));
+      const child = spawn(program, args, { env, stdio: ["pipe", "pipe", "inherit"] });
+      const fail = (cause: string): void => {
+        clearTimeout(timer);
+        child.kill("SIGKILL");
+        reject(new Error(`the command ${JSON.stringify(program)} ${cause}`));
+      };
+      const timer = setTimeout(() => fail("did not finish in time"), COMMAND_MS);
+      let printed = Buffer.alloc(0);
+      child.stdout.on("data", (chunk: Buffer) => {
+        if ((printed = Buffer.concat([printed, chunk])).length > 1024) fail("printed too much");
+      });
+      child.on("error", (error) => fail(`cannot be run: ${error.message}`));
+      child.on("close", (status) => {
+        clearTimeout(timer);
+        if (status === 0) resolve(printed.length === 64 ? printed : Buffer.from(printed.toString().trim(), "hex"));
+        else fail(`exited with status ${status}`);
+      });
+      // A program that exits without reading is reported by its exit status.
+      child.stdin.on("error", () => undefined).end(message);
+    });
+}
+
+/** The part of the package `pkcs11js` that is used. */
+interface Library {
+  load(path: string): void;
+  C_Initialize(): void;
+  C_GetSlotList(withToken: boolean): Buffer[];
+  C_GetTokenInfo(slot: Buffer): { label: string };
+  C_OpenSession(slot: Buffer, flags: number): Buffer;
+  C_Login(session: Buffer, user: number, pin: string): void;
+  C_FindObjectsInit(session: Buffer, template: { type: number; value: number | string }[]): void;
+  C_FindObjects(session: Buffer, count: number): Buffer[];
+  C_FindObjectsFinal(session: Buffer): void;
+  C_SignInit(session: Buffer, mechanism: { mechanism: number }, key: Buffer): void;
+  C_Sign(session: Buffer, message: Buffer, output: Buffer): Buffer;
+}
+
+// The constants of PKCS#11 3.0.
+const [CKF_SERIAL_SESSION, CKU_USER, CKA_CLASS, CKA_LABEL, CKA_KEY_TYPE] = [4, 1, 0, 3, 0x100];
+const [CKO_PRIVATE_KEY, CKK_EC_EDWARDS, CKM_EDDSA] = [3, 0x40, 0x1057];
+
+/** Ignores an error that only reports an earlier success, because several keys can share a token. */
+function once(call: () => void): void {
+  try {
+    call();
+  } catch (error) {
+    if (!/ALREADY_(INITIALIZED|LOGGED_IN)/.test(String(error))) throw error;
+  }
+}
+
+async function pkcs11({ module, token, label }: Pkcs11Key, pin?: string): Promise<Sign> {
+  let library: Library;
+  try {
+    library = new (createRequire(import.meta.url)("pkcs11js") as { PKCS11: new () => Library }).PKCS11();
+  } catch {
+    throw new SignerFailed("signing through PKCS#11 needs the package pkcs11js. Install it beside this one");
+  }
+  try {
+    library.load(module);
+    once(() => library.C_Initialize());
+    const slot = library.C_GetSlotList(true).find((one) => library.C_GetTokenInfo(one).label.trimEnd() === token);
+    if (!slot) throw new Error("there is no token with this label");
+    const session = library.C_OpenSession(slot, CKF_SERIAL_SESSION);
+    const given = pin ?? (await secret(`PIN of the token ${JSON.stringify(token)}`, "QUORATE_PIN"));
+    once(() => library.C_Login(session, CKU_USER, given));
+    library.C_FindObjectsInit(session, [
+      { type: CKA_CLASS, value: CKO_PRIVATE_KEY },
+      { type: CKA_KEY_TYPE, value: CKK_EC_EDWARDS },
+      { type: CKA_LABEL, value: label },
+    ]);
+    const found = library.C_FindObjects(session, 2);
+    library.C_FindObjectsFinal(session);
+    if (found.length !== 1) throw new Error(`it has ${found.length} Ed25519 keys with this label`);
+    return async (message) => {
+      library.C_SignInit(session, { mechanism: CKM_EDDSA }, found[0]);
+      return library.C_Sign(session, Buffer.from(message), Buffer.alloc(64));
+    };
+  } catch (error) {
+    throw new SignerFailed(`cannot use the key ${JSON.stringify(label)} in the PKCS#11 token ${JSON.stringify(token)} of ${module}: ${(error as Error).message}`);
+  }
+}
+
+export const nodeKeys: Keys = { secret, command, pkcs11 };

@@ -1,0 +1,88 @@
+/** The services of the environment. These defaults suit browsers, and `node.ts` replaces them in Node.js. */
+import { InvalidInput } from "./errors.js";
+
+export const RESPONSE_BYTES = 64 * 1024 * 1024;
+export const MIB = 1024 * 1024;
+
+/** TLS settings in PEM form. They apply only in Node.js. */
+export interface TlsOptions {
+  /** The certificate authorities to trust instead of the public ones. */
+  ca?: string | Uint8Array;
+  /** The client certificate, for a node that requires one. */
+  cert?: string | Uint8Array;
+  /** The private key of the client certificate. */
+  key?: string | Uint8Array;
+}
+
+/** A node with credentials of its own. */
+export interface NodeOptions {
+  url: string;
+  token?: string;
+  tls?: TlsOptions;
+}
+
+export interface Post {
+  url: string;
+  headers: Record<string, string>;
+  body: Uint8Array;
+  timeoutMs: number;
+  tls?: TlsOptions;
+  signal?: AbortSignal;
+}
+
+export interface Files {
+  exists(path: string): boolean;
+  read(path: string, limit: number): Uint8Array;
+  /** Reads a file to which only its owner has access. */
+  readPrivate(path: string, limit: number): Uint8Array;
+  /** Writes a file atomically. */
+  replace(path: string, text: string): void;
+  /** Creates a file that only its owner can read. */
+  createPrivate(path: string, text: string): void;
+}
+
+export interface Pkcs11Key {
+  module: string;
+  token: string;
+  label: string;
+}
+
+export type Sign = (message: Uint8Array) => Promise<Uint8Array>;
+
+export interface Keys {
+  /** Returns a passphrase or PIN from the environment or the terminal. */
+  secret(question: string, variable: string): Promise<string>;
+  command(command: string[]): Sign;
+  pkcs11(key: Pkcs11Key, pin?: string): Promise<Sign>;
+}
+
+async function fetchPost({ url, headers, body, timeoutMs, signal }: Post): Promise<[number, Uint8Array]> {
+  const timeout = AbortSignal.timeout(timeoutMs);
+  const response = await fetch(url, {
+    method: "POST",
+    headers,
+    body: body as BodyInit,
+    redirect: "error",
+    signal: signal ? AbortSignal.any([signal, timeout]) : timeout,
+  });
+  let length = 0;
+  const limit = new TransformStream<Uint8Array, Uint8Array>({
+    transform(chunk, controller) {
+      if ((length += chunk.length) > RESPONSE_BYTES) throw new Error("the response is too large");
+      controller.enqueue(chunk);
+    },
+  });
+  return [response.status, new Uint8Array(await new Response(response.body?.pipeThrough(limit)).arrayBuffer())];
+}
+
+export const platform: { post: typeof fetchPost; files?: Files; keys?: Keys } = { post: fetchPost };
+
+export function files(): Files {
+  if (!platform.files) throw new InvalidInput("files need Node.js. In a browser, pass the content instead of a path");
+  return platform.files;
+}
+
+export function keys(): Keys {
+  if (!platform.keys) throw new InvalidInput("this kind of key needs Node.js");
+  return platform.keys;
+}

@@ -1,0 +1,84 @@
+/** Committed transactions, as receipts and as events. */
+import type * as api from "./api.js";
+import { decoder, fromHex } from "./bytes.js";
+import type { Proof } from "./proof.js";
+import { Address } from "./values.js";
+
+/** A transfer that has taken effect. */
+export interface Transfer {
+  sender: Address;
+  to: Address;
+  /** The asset's id. Compare it with `Asset.id`. */
+  asset: string;
+  /** The amount in the asset's smallest unit. */
+  units: bigint;
+  /** The memo as text. Bytes that are not UTF-8 are replaced. */
+  memo: string;
+}
+
+/** A committed transaction with its outcome. */
+export class Committed {
+  readonly id: string;
+  readonly height: number;
+  /** The transaction's position in its block. */
+  readonly index: number;
+  /** The timestamp of the block, in Unix milliseconds. */
+  readonly timestampMs: number;
+  readonly succeeded: boolean;
+  readonly events: api.Event[];
+  /** The transaction as it was committed, including the steps that an SDK has added. */
+  readonly transaction: api.TransactionView;
+
+  constructor(answer: api.TransactionAnswer) {
+    this.id = answer.id;
+    this.height = answer.height;
+    this.index = answer.index;
+    this.timestampMs = answer.timestamp_ms;
+    this.succeeded = answer.receipt.status === "success";
+    this.events = answer.receipt.events;
+    this.transaction = answer.transaction;
+  }
+
+  /** The transfers that took effect. The list is empty if the transaction failed. */
+  get transfers(): Transfer[] {
+    return this.transaction.instructions.flatMap((step) => {
+      if (step.type !== "transfer" || !this.succeeded) return [];
+      const sender = new Address(step.actor ?? this.transaction.account);
+      return [{ sender, to: new Address(step.to), asset: step.asset, units: BigInt(step.amount), memo: decoder.decode(fromHex(step.memo)) }];
+    });
+  }
+}
+
+/** A committed transaction from an event stream. It may have failed. */
+export class TransactionEvent extends Committed {
+  /** The position in the chain, which is the same on all nodes. */
+  readonly cursor: string;
+
+  constructor(notice: api.TransactionNotice) {
+    super(notice);
+    this.cursor = notice.cursor;
+  }
+}
+
+interface ProofSource {
+  proof(method: "tx", params: { id: string }): Promise<Proof>;
+}
+
+/** A transaction that was committed and has succeeded. */
+export class Receipt extends Committed {
+  /** Whether an earlier call with the same idempotency key had already made the payment. */
+  readonly repeated: boolean;
+  readonly #client: ProofSource;
+
+  constructor(client: ProofSource, result: unknown) {
+    const answer = result as api.TransactionAnswer & { repeated: boolean };
+    super(answer);
+    this.repeated = answer.repeated;
+    this.#client = client;
+  }
+
+  /** Fetches a proof of the transaction and its outcome, which anyone can verify offline. */
+  proof(): Promise<Proof> {
+    return this.#client.proof("tx", { id: this.id });
+  }
+}

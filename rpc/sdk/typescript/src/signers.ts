@@ -1,0 +1,108 @@
+/** Signers: keys in memory, in WebCrypto, in an HSM or behind an external command. */
+import { fromHex, randomBytes, toBytes, toHex } from "./bytes.js";
+import { Core, checkNames, shared } from "./core.js";
+import { SignerFailed } from "./errors.js";
+import { type Pkcs11Key, type Sign, files, keys } from "./platform.js";
+import { Address } from "./values.js";
+
+const KEY_FILE_BYTES = 4096;
+
+interface KeyFile {
+  public: string;
+  seed?: string;
+  encrypted?: true;
+  pkcs11?: Pkcs11Key;
+  command?: string[];
+}
+
+/** Reads a key file in a separate instance, because only that gives back the 64 MiB of the key derivation. */
+function readKeyFile(content: Uint8Array, passphrase?: string): KeyFile {
+  return new Core().run("read_key_file", { file: toHex(content), passphrase }) as KeyFile;
+}
+
+/** An Ed25519 key that signs transactions. */
+export class Signer {
+  /** The address of the account that was created with this key. */
+  readonly address: Address;
+  /** The public key, as 64 hexadecimal digits. */
+  readonly publicKey: string;
+
+  /** Creates a signer of your own. `sign` must return the plain Ed25519 signature (RFC 8032) of a message. */
+  constructor(
+    publicKey: string,
+    readonly sign: Sign,
+  ) {
+    this.address = new Address(publicKey);
+    this.publicKey = this.address.hex;
+  }
+
+  /** Signs several messages, one after the other. */
+  async signMany(messages: Uint8Array[]): Promise<Uint8Array[]> {
+    const signatures = [];
+    for (const message of messages) signatures.push(await this.sign(message));
+    return signatures;
+  }
+
+  /** Creates a new key in memory. */
+  static generate(): LocalSigner {
+    return new LocalSigner(randomBytes(32));
+  }
+
+  /** Reads an unencrypted Ed25519 key from the content of a PKCS#8 file in PEM or DER form. */
+  static fromPkcs8(content: string | Uint8Array): LocalSigner {
+    return new LocalSigner(fromHex(new Core().run("import_pkcs8", { file: toHex(toBytes(content)) }) as string));
+  }
+
+  /** Uses an Ed25519 key pair of WebCrypto, whose private key need not be extractable. */
+  static async fromCryptoKeyPair({ publicKey, privateKey }: CryptoKeyPair): Promise<Signer> {
+    const sign: Sign = async (message) => new Uint8Array(await crypto.subtle.sign("Ed25519", privateKey, message as BufferSource));
+    return new Signer(toHex(new Uint8Array(await crypto.subtle.exportKey("raw", publicKey))), sign);
+  }
+
+  /** Reads the content of a plain or encrypted key file. It never runs a command or loads a library. */
+  static fromJson(content: string | Uint8Array, passphrase?: string): LocalSigner {
+    const { seed, encrypted } = readKeyFile(toBytes(content), passphrase);
+    if (!seed) throw new SignerFailed(encrypted ? "the key is encrypted, so it needs a passphrase" : "the key file has no secret key");
+    return new LocalSigner(fromHex(seed));
+  }
+
+  /**
+   * Opens a key file of `quorate keys` in Node.js. Such a file can name a library or a command to run, so you must trust it.
+   *
+   * A missing passphrase comes from `QUORATE_PASSPHRASE_FILE`, `QUORATE_PASSPHRASE` or the terminal. The same holds for the
+   * PIN of an HSM, with `QUORATE_PIN_FILE` and `QUORATE_PIN`.
+   */
+  static async fromFile(path: string, options: { passphrase?: string; pin?: string } = {}): Promise<Signer> {
+    checkNames(options, ["passphrase", "pin"]);
+    const content = files().readPrivate(path, KEY_FILE_BYTES);
+    const key = readKeyFile(content, options.passphrase);
+    if (key.seed) return new LocalSigner(fromHex(key.seed));
+    if (key.command) return new Signer(key.public, keys().command(key.command));
+    if (key.pkcs11) return new Signer(key.public, await keys().pkcs11(key.pkcs11, options.pin));
+    return Signer.fromJson(content, await keys().secret(`Passphrase of ${path}`, "QUORATE_PASSPHRASE"));
+  }
+}
+
+/** A key in this process's memory. */
+export class LocalSigner extends Signer {
+  readonly #seed: string;
+
+  constructor(seed: Uint8Array) {
+    super(shared().run("public_key", { seed: toHex(seed) }) as string, async (message) => (await this.signMany([message]))[0]);
+    this.#seed = toHex(seed);
+  }
+
+  override async signMany(messages: Uint8Array[]): Promise<Uint8Array[]> {
+    return (shared().run("sign", { seed: this.#seed, messages: messages.map(toHex) }) as string[]).map(fromHex);
+  }
+
+  /** Returns the text of a key file, which is encrypted if there is a passphrase. */
+  toKeyFile(passphrase?: string): string {
+    return new Core().run("write_key_file", { seed: this.#seed, passphrase, random: toHex(randomBytes(40)) }) as string;
+  }
+
+  /** Creates a key file that only its owner can read, in Node.js. It never overwrites a file. */
+  save(path: string, passphrase?: string): void {
+    files().createPrivate(path, this.toKeyFile(passphrase));
+  }
+}

@@ -1,0 +1,213 @@
+// Generated from openapi.json by rpc/sdk/build.sh. Do not edit.
+import type * as api from "./api.js";
+import { type AddressLike, type Amount, type Asset, amountFields, assetId, bytesFields, makeStep } from "./values.js";
+
+/** Creates an organisation. The actor must be a chain admin. */
+export function registerOrganisation(step: {
+  organisation: api.OrganisationId;
+  name: string;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["organisation", "name", "actor"], { type: "register_organisation", organisation: step.organisation, name: step.name, actor: step.actor });
+}
+
+/** Freezes, unfreezes, closes or reopens an organisation. The accounts of a frozen or closed organisation cannot send transactions. The actor must be a chain admin. */
+export function setOrganisationStatus(step: {
+  organisation: api.OrganisationId;
+  status: api.AccountStatus;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["organisation", "status", "actor"], { type: "set_organisation_status", organisation: step.organisation, status: step.status, actor: step.actor });
+}
+
+/** Creates an account. The actor must be a chain admin or an admin of the new account's organisation. On an open chain, any account can create a `member` account without an organisation. */
+export function registerAccount(step: {
+  account: AddressLike;
+  roles: api.Roles;
+  organisation?: api.OrganisationId | null;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["account", "roles", "organisation", "actor"], { type: "register_account", account: step.account, roles: step.roles, organisation: step.organisation, actor: step.actor });
+}
+
+/** Replaces an account's keys and threshold. The actor must be the account itself or an admin that manages it. From protocol version 2, an organisation admin cannot replace an issuer's keys. */
+export function setAccountKeys(step: {
+  account: AddressLike;
+  keys: Array<api.AccountKey>;
+  threshold: number;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["account", "keys", "threshold", "actor"], { type: "set_account_keys", account: step.account, keys: step.keys, threshold: step.threshold, actor: step.actor });
+}
+
+/** Replaces an account's roles. The actor must be an admin that manages the account. Only a chain admin can grant or revoke `issuer`. */
+export function setAccountRoles(step: {
+  account: AddressLike;
+  roles: api.Roles;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["account", "roles", "actor"], { type: "set_account_roles", account: step.account, roles: step.roles, actor: step.actor });
+}
+
+/** Freezes, unfreezes or closes an account. The actor must be an admin that manages the account, but an account can also close itself. Closing is permanent and requires that the account holds no assets. */
+export function setAccountStatus(step: {
+  account: AddressLike;
+  status: api.AccountStatus;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["account", "status", "actor"], { type: "set_account_status", account: step.account, status: step.status, actor: step.actor });
+}
+
+/** Assigns an account without an organisation to one. The actor must be a chain admin. If the account has already sent a transaction, it must sign too. This instruction requires protocol version 2. */
+export function setAccountOrganisation(step: {
+  account: AddressLike;
+  organisation: api.OrganisationId;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["account", "organisation", "actor"], { type: "set_account_organisation", account: step.account, organisation: step.organisation, actor: step.actor });
+}
+
+/** Transfers an amount of an asset from the actor to another account. */
+export function transfer(step: {
+  to: AddressLike;
+  amount: Amount;
+  memo?: string | Uint8Array;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["to", "amount", "memo", "actor"], { type: "transfer", to: step.to, ...amountFields("amount", step.amount), ...bytesFields("memo", step.memo), actor: step.actor });
+}
+
+/** Creates an asset with the actor as its issuer. The asset's id is derived from the issuer and the symbol. The actor must have the `issuer` role. */
+export function createAsset(step: {
+  symbol: string;
+  decimals: number;
+  supply: bigint;
+  rules?: api.AssetRules;
+  supplyMax?: bigint;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["symbol", "decimals", "supply", "rules", "supplyMax", "actor"], { type: "create_asset", symbol: step.symbol, decimals: step.decimals, supply: step.supply?.toString(), rules: step.rules, supply_max: step.supplyMax?.toString(), actor: step.actor });
+}
+
+/** Increases the supply of a mintable asset. The actor must be the asset's issuer. */
+export function mint(step: {
+  to: AddressLike;
+  amount: Amount;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["to", "amount", "actor"], { type: "mint", to: step.to, ...amountFields("amount", step.amount), actor: step.actor });
+}
+
+/** Destroys an amount of a burnable asset from the actor's balance. */
+export function burn(step: {
+  amount: Amount;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["amount", "actor"], { type: "burn", ...amountFields("amount", step.amount), actor: step.actor });
+}
+
+/** Freezes or unfreezes one holder of a freezable asset. A frozen holder can neither send nor receive that asset. The actor must be the asset's issuer. From protocol version 2, a chain admin can also unfreeze a holder. */
+export function freezeHolder(step: {
+  asset: Asset | string;
+  holder: AddressLike;
+  frozen: boolean;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["asset", "holder", "frozen", "actor"], { type: "freeze_holder", asset: assetId(step.asset), holder: step.holder, frozen: step.frozen, actor: step.actor });
+}
+
+/** Writes a data entry. The actor must be the entry's owner, or the namespace's account if the entry is new. From protocol version 2, the namespace's account can also overwrite an entry whose owner is closed. */
+export function putData(step: {
+  namespace: AddressLike;
+  key: string | Uint8Array;
+  value: string | Uint8Array;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["namespace", "key", "value", "actor"], { type: "put_data", namespace: step.namespace, ...bytesFields("key", step.key), ...bytesFields("value", step.value), actor: step.actor });
+}
+
+/** Deletes a data entry. The actor must be the entry's owner. From protocol version 2, the namespace's account or the owner's admins can also delete an entry whose owner is closed. */
+export function deleteData(step: {
+  namespace: AddressLike;
+  key: string | Uint8Array;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["namespace", "key", "actor"], { type: "delete_data", namespace: step.namespace, ...bytesFields("key", step.key), actor: step.actor });
+}
+
+/** Transfers a data entry to a new owner. The entry stays in its namespace. The actor must be the current owner. */
+export function transferData(step: {
+  namespace: AddressLike;
+  key: string | Uint8Array;
+  to: AddressLike;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["namespace", "key", "to", "actor"], { type: "transfer_data", namespace: step.namespace, ...bytesFields("key", step.key), to: step.to, actor: step.actor });
+}
+
+/** Permanently records a document's hash, to prove that the actor knew the document at the time of the block. */
+export function anchorDocument(step: {
+  digest: api.Digest;
+  size: number;
+  metadata?: string | Uint8Array;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["digest", "size", "metadata", "actor"], { type: "anchor_document", digest: step.digest, size: step.size, ...bytesFields("metadata", step.metadata), actor: step.actor });
+}
+
+/** Fails the transaction unless an account holds at least the given amount of an asset. */
+export function requireBalance(step: {
+  account: AddressLike;
+  atLeast: Amount;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["account", "atLeast", "actor"], { type: "require_balance", account: step.account, ...amountFields("at_least", step.atLeast), actor: step.actor });
+}
+
+/** Fails the transaction unless a data entry has the expected value, or is absent as expected. */
+export function requireData(step: {
+  namespace: AddressLike;
+  key: string | Uint8Array;
+  digest?: api.Digest | null;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["namespace", "key", "digest", "actor"], { type: "require_data", namespace: step.namespace, ...bytesFields("key", step.key), digest: step.digest, actor: step.actor });
+}
+
+/** Fails the transaction unless its block is below the given height. */
+export function requireHeightBelow(step: {
+  height: api.Height;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["height", "actor"], { type: "require_height_below", height: step.height, actor: step.actor });
+}
+
+/** Adds, removes or replaces a validator, or rotates its keys, with effect from the next block. A key rotation needs the approval of that validator, and any other change needs a quorum. The instruction must be alone in its block. */
+export function changeSeat(step: {
+  approvals: Array<api.Approval>;
+  leaves?: api.PublicKey | null;
+  card?: api.Card | null;
+  presence?: api.Presence | null;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["approvals", "leaves", "card", "presence", "actor"], { type: "change_seat", approvals: step.approvals, leaves: step.leaves, card: step.card, presence: step.presence, actor: step.actor });
+}
+
+/** Sets the chain parameters and the protocol version, with effect from the next block. The instruction needs approvals from a quorum of the validators and must be alone in its block. */
+export function setParameters(step: {
+  parameters: api.Parameters;
+  rules: number;
+  approvals: Array<api.Approval>;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["parameters", "rules", "approvals", "actor"], { type: "set_parameters", parameters: step.parameters, rules: step.rules, approvals: step.approvals, actor: step.actor });
+}
+
+/** Makes an account a chain admin. The instruction needs approvals from a quorum of the validators and must be alone in its block. */
+export function nameAdmin(step: {
+  account: AddressLike;
+  approvals: Array<api.Approval>;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["account", "approvals", "actor"], { type: "name_admin", account: step.account, approvals: step.approvals, actor: step.actor });
+}

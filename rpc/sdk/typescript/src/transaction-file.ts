@@ -1,0 +1,64 @@
+/** The file that carries a transaction from one signer to the next. `quorate tx sign` uses the same format. */
+import type * as api from "./api.js";
+import { toBytes, toHex } from "./bytes.js";
+import { shared } from "./core.js";
+import { Driver } from "./driver.js";
+import { MIB, files } from "./platform.js";
+import type { Signer } from "./signers.js";
+
+/** An explanation of a transaction for a signer. Convert it to a string to show both the lines and the warnings. */
+export class Description {
+  readonly lines: string[];
+  readonly warnings: string[];
+
+  constructor({ lines, warnings }: api.Description) {
+    this.lines = lines;
+    this.warnings = warnings;
+  }
+
+  toString(): string {
+    return [...this.lines, ...this.warnings.map((warning) => `Warning: ${warning}`)].join("\n");
+  }
+}
+
+/** A transaction with the signatures that it has collected so far. */
+export class TransactionFile {
+  /** The content of the file. */
+  readonly data: Uint8Array;
+  /** The transaction as it is signed. Its `signers` are the keys whose signatures are valid. */
+  readonly content: api.EncodedTxView;
+  readonly #text: string;
+
+  /** Parses the content of a transaction file. */
+  constructor(text: string | Uint8Array) {
+    this.data = toBytes(text);
+    const parsed = shared().run("read_transaction_file", { file: toHex(this.data) }) as { text: string; content: api.EncodedTxView };
+    this.content = parsed.content;
+    this.#text = parsed.text;
+  }
+
+  /** Reads a transaction file. */
+  static load(path: string): TransactionFile {
+    return new TransactionFile(files().read(path, MIB));
+  }
+
+  /** Writes the file. An existing file is replaced. */
+  save(path: string): void {
+    files().replace(path, this.#text);
+  }
+
+  /** Describes the transaction without a node. `Client.review` also confirms the decimals of its assets. */
+  describe(): Description {
+    return new Description(this.content.description);
+  }
+
+  /** Returns a copy with one more signature. This needs no node. */
+  async sign(signer: Signer): Promise<TransactionFile> {
+    const args = { file: toHex(this.data), signer: signer.publicKey };
+    return new TransactionFile(((await new Driver(shared(), []).run("sign_transaction_file", args, [signer])) as { text: string }).text);
+  }
+
+  toString(): string {
+    return this.#text;
+  }
+}

@@ -1,0 +1,129 @@
+/** Addresses, assets and exact amounts, and their conversion into the fields of steps. */
+import type { StepInput } from "./api.js";
+import { toHex } from "./bytes.js";
+import { checkNames, shared } from "./core.js";
+import { InvalidInput } from "./errors.js";
+
+/** An address in either form, or an account or a signer that has one. */
+export type AddressLike = string | { readonly address: Address };
+
+/** An account's address. It is parsed from either form, and displayed in the one with a checksum (`quorate1…`). */
+export class Address {
+  /** The form in which the API returns addresses. */
+  readonly hex: string;
+  readonly bech32m: string;
+
+  constructor(address: AddressLike) {
+    const forms = shared().run("address", { address: addressText(address) }) as { hex: string; bech32m: string };
+    this.hex = forms.hex;
+    this.bech32m = forms.bech32m;
+  }
+
+  get address(): this {
+    return this;
+  }
+
+  equals(other: AddressLike): boolean {
+    return this.hex === new Address(other).hex;
+  }
+
+  toString(): string {
+    return this.bech32m;
+  }
+
+  toJSON(): string {
+    return this.bech32m;
+  }
+}
+
+/** Returns the address of a value that has one, and any other value unchanged. */
+function addressText(value: unknown): unknown {
+  const address = (value as { address?: unknown } | null | undefined)?.address;
+  return address instanceof Address ? address.hex : value;
+}
+
+/** An asset as the API returns it. */
+export interface AssetJson {
+  id: string;
+  symbol: string;
+  issuer: string | null;
+  decimals: number;
+}
+
+/** An asset, which makes exact amounts of itself. */
+export class Asset {
+  readonly id: string;
+  /** Different issuers can use the same symbol, so compare ids and not symbols. */
+  readonly symbol: string;
+  /** The account that created the asset, or `null` for the native asset. */
+  readonly issuer: Address | null;
+  readonly decimals: number;
+
+  constructor(asset: AssetJson) {
+    this.id = asset.id;
+    this.symbol = asset.symbol;
+    this.issuer = asset.issuer === null ? null : new Address(asset.issuer);
+    this.decimals = asset.decimals;
+  }
+
+  /** Reads a decimal amount such as `"5.25"`. It is never rounded, and a JavaScript number is rejected. */
+  amount(decimal: string): Amount {
+    if (typeof decimal !== "string") throw new InvalidInput(`an amount must be a string such as "5.25", not a ${typeof decimal}`);
+    return new Amount(this, BigInt(shared().run("amount", { asset: this, decimal }) as string));
+  }
+
+  /** Returns an amount that is given in the asset's smallest unit. */
+  units(units: bigint): Amount {
+    if (typeof units !== "bigint") throw new InvalidInput(`units must be a bigint such as 525n, not a ${typeof units}`);
+    return new Amount(this, units);
+  }
+}
+
+/** An exact amount of one asset. */
+export class Amount {
+  constructor(
+    readonly asset: Asset,
+    /** The amount in the asset's smallest unit. */
+    readonly units: bigint,
+  ) {}
+
+  /** The amount as people count it, such as `"5.25"`. */
+  get decimal(): string {
+    return this.toString().split(" ")[0];
+  }
+
+  /** Shows the amount with its symbol and issuer. */
+  toString(): string {
+    return shared().run("show_amount", { asset: this.asset, units: this.units.toString() }) as string;
+  }
+
+  /** Without this, JavaScript would compare two amounts as strings, so that 9 would exceed 10. */
+  [Symbol.toPrimitive](hint: string): string {
+    if (hint === "number") throw new InvalidInput("amounts are not numbers. Compare and calculate with their `units`");
+    return this.toString();
+  }
+
+  toJSON(): { asset: string; units: string } {
+    return { asset: this.asset.id, units: this.units.toString() };
+  }
+}
+
+export function amountFields(name: string, amount: Amount): Record<string, string> {
+  if (!(amount instanceof Amount)) throw new InvalidInput(`${name} must be an amount of an asset, such as eur.amount("5.25")`);
+  return { asset: amount.asset.id, [name]: amount.units.toString() };
+}
+
+export function bytesFields(name: string, value: string | Uint8Array | undefined): Record<string, string | undefined> {
+  return value instanceof Uint8Array ? { [name]: toHex(value) } : { [`${name}_text`]: value };
+}
+
+export function assetId(asset: Asset | string): string {
+  return asset instanceof Asset ? asset.id : asset;
+}
+
+/** Returns a step without its absent fields, and with addresses as text. */
+export function makeStep(given: object, known: string[], fields: Record<string, unknown>): StepInput {
+  checkNames(given, known);
+  const present = Object.entries(fields).filter(([, value]) => value !== undefined);
+  return Object.fromEntries(present.map(([name, value]) => [name, addressText(value)])) as unknown as StepInput;
+}

@@ -1,0 +1,3 @@
+/** The WebAssembly core in Base64. `embed-core.js` writes this module. */
+declare const base64: string;
+export default base64;

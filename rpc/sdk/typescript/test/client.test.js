@@ -1,0 +1,66 @@
+// The TypeScript layer against a devnet. tests/sdk/check.sh starts it and runs these tests.
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { after, test } from "node:test";
+import { Client, InvalidInput, NotFound, Signer, SignerFailed, TransactionFailed, steps } from "quorate";
+
+const home = process.env.QUORATE_DEVNET;
+const client = new Client(process.env.QUORATE_RPC, { genesis: `${home}/genesis.json` });
+const admin = client.account(await Signer.fromFile(`${home}/accounts/demo-1.json`));
+const unit = (amount) => client.native.amount(amount);
+const directory = mkdtempSync(`${tmpdir()}/quorate-`);
+after(() => rmSync(directory, { recursive: true }));
+
+async function funded(signer = Signer.generate()) {
+  await admin.transfer(signer, unit("100"));
+  return client.account(signer);
+}
+
+test("a key that WebCrypto does not export pays once for each idempotency key", async () => {
+  const me = await funded(await Signer.fromCryptoKeyPair(await crypto.subtle.generateKey("Ed25519", false, ["sign", "verify"])));
+  const pay = () => me.transfer(admin, unit("5"), { memo: "Zürich", idempotencyKey: "INV-7" });
+  const [first, again] = [await pay(), await pay()];
+  assert.deepEqual([again.id, again.repeated, first.transfers[0].memo], [first.id, true, "Zürich"]);
+  assert.equal((await me.balance(client.native)).decimal, "95");
+  assert.equal((await first.proof()).verify(`${home}/genesis.json`).value.id, first.id);
+  assert.equal((await me.paymentStatus("INV-7")).status, "committed");
+});
+
+test("errors have their class, reason and retry flags", async () => {
+  const me = await funded();
+  const [paid, failed] = await me.sendMany(["1", "1000"].map((amount) => ({ steps: [steps.transfer({ to: admin, amount: unit(amount) })] })));
+  assert.ok(paid.succeeded && failed instanceof TransactionFailed && failed.retrySafe && !failed.temporary);
+  assert.equal(failed.reason, "insufficient_balance");
+  await assert.rejects(client.call("account", { address: Signer.generate() }), NotFound);
+  const broken = new Signer(me.address.hex, () => Promise.reject(new Error("the HSM is away")));
+  await assert.rejects(client.account(broken).transfer(admin, unit("1")), (error) => error instanceof SignerFailed && /away/.test(error.message));
+});
+
+test("mistakes of JavaScript are rejected and not ignored", async () => {
+  assert.throws(() => client.native.amount(5), InvalidInput);
+  assert.throws(() => client.account(Signer.fromFile(`${home}/accounts/demo-1.json`)), InvalidInput);
+  assert.throws(() => steps.transfer({ to: admin, amount: unit("1"), acter: admin }), InvalidInput);
+  await assert.rejects(admin.transfer(admin, unit("1"), { idempotency_key: "INV-7" }), InvalidInput);
+  await assert.rejects(admin.transfer(admin, unit("1"), { validUntil: 2 ** 60 }), InvalidInput);
+});
+
+test("events resume from a file and end at a signal", async () => {
+  const me = await funded();
+  for (const memo of ["a", "b"]) await me.transfer(admin, unit("1"), { memo });
+  const stop = new AbortController();
+  const follow = () => client.events({ account: me, checkpoint: `${directory}/cursor`, signal: stop.signal });
+  const take = async (stream) => [(await stream.next()).value, (await stream.next()).value].map((event) => event.transfers[0].memo);
+  assert.deepEqual(await take(follow()), ["", "a"]);
+  const resumed = follow();
+  assert.deepEqual(await take(resumed), ["a", "b"]);
+  setTimeout(() => stop.abort(), 50);
+  await assert.rejects(resumed.next(), { name: "AbortError" });
+});
+
+test("an encrypted key file needs its passphrase", async () => {
+  const signer = Signer.generate();
+  signer.save(`${directory}/key.json`, "secret");
+  assert.ok((await Signer.fromFile(`${directory}/key.json`, { passphrase: "secret" })).address.equals(signer));
+  await assert.rejects(Signer.fromFile(`${directory}/key.json`, { passphrase: "wrong" }), SignerFailed);
+});
