@@ -17,6 +17,8 @@ from verdicts import SKIPPED_STATUS
 
 HERE = Path(__file__).resolve().parent
 VENV = TARGET / "tools" / "linters"
+#: `tests/sdk/check.sh` checks the Python files in these directories, because it has the packages that they import.
+CHECKED_WITH_THE_SDKS = ("rpc/sdk/python/", "tests/sdk/")
 
 
 def succeeds(*command: str | Path) -> bool:
@@ -30,6 +32,7 @@ def candidates() -> list[Path]:
     command = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]
     names = set(subprocess.check_output(command, text=True).split("\0"))
     names -= set((HERE / "unlinted.txt").read_text().splitlines())
+    names = {name for name in names if not (name.endswith(".py") and name.startswith(CHECKED_WITH_THE_SDKS))}
     return [Path(name) for name in sorted(names) if Path(name).is_file()]
 
 

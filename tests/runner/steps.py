@@ -117,6 +117,12 @@ STEPS = {
         deadline_seconds=4500,
     ),
     "api": Step("full", "a devnet against its OpenAPI document", "tests/api/check.sh {quorate}", needs_build=True),
+    "sdk": Step(
+        "full",
+        "the SDKs: packages, linters, guides, keys and payments under faults",
+        "tests/sdk/check.sh {quorate} -m 'not outside'",
+        needs_build=True,
+    ),
     "examples": Step(
         "full",
         "the console examples of the README and the tutorials",
@@ -147,6 +153,13 @@ STEPS = {
         deadline_seconds=900,
     ),
     "package": Step("full", "the Debian package", "tests/package/check.sh {quorate}", needs_build=True),
+    "outside": Step(
+        "named",
+        "the SDKs installed from git, and clients generated from the OpenAPI document",
+        "tests/sdk/check.sh {quorate} -m outside",
+        needs_build=True,
+        deadline_seconds=3600,
+    ),
     "otel": Step(
         "named",
         "lints of the node alone, with OpenTelemetry",

@@ -1,0 +1,39 @@
+"""The fixtures that the SDK tests share."""
+
+import pytest
+
+from network import WORK, Devnet, run
+
+
+@pytest.fixture(scope="session")
+def devnet(tmp_path_factory):
+    """Four validators, for the tests that stop none. Each test uses accounts of its own."""
+    with Devnet(tmp_path_factory.mktemp("devnet"), 4) as devnet:
+        yield devnet
+
+
+@pytest.fixture
+def client(devnet):
+    with devnet.client() as client:
+        yield client
+
+
+@pytest.fixture
+def me(devnet, client):
+    """A new account with 1,000 UNIT."""
+    return client.account(devnet.fund())
+
+
+@pytest.fixture(scope="session")
+def node_project(tmp_path_factory):
+    """A project outside the checkout that has installed the packed TypeScript SDK."""
+    directory = tmp_path_factory.mktemp("node")
+    (directory / "package.json").write_text('{"type": "module"}')
+    run("npm", "install", "--no-audit", "--no-fund", next(WORK.glob("packages/*.tgz")), cwd=directory)
+    return directory
+
+
+def pytest_terminal_summary(terminalreporter):
+    """Prints the skipped tests in the form that `tests/run` reports."""
+    for report in terminalreporter.stats.get("skipped", []):
+        terminalreporter.write_line(f"{report.nodeid.split('::')[-1].split('[')[0]} is skipped: {report.longrepr[2]}")

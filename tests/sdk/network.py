@@ -1,0 +1,195 @@
+"""A devnet for the tests, and a proxy that loses or alters a node's responses."""
+
+import contextlib
+import http.client
+import json
+import os
+import shutil
+import signal
+import socket
+import subprocess
+import threading
+import time
+import urllib.error
+import urllib.request
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+
+import pytest
+from quorate import Client, Signer
+
+ROOT = Path(__file__).resolve().parents[2]
+PROGRAM = Path(os.environ["QUORATE_PROGRAM"])
+WORK = Path(os.environ["QUORATE_SDK_WORK"])
+TYPESCRIPT = ROOT / "rpc/sdk/typescript"
+#: The other tests use ports from 11,000 upwards.
+_ports = iter(range(9_000, 11_000, 20))
+
+
+def needs(*programs):
+    for program in programs:
+        if not shutil.which(program):
+            pytest.skip(f"{program} is not installed")
+
+
+def free_ports():
+    """Returns the first of 20 ports on which nobody listens."""
+    for first in _ports:
+        with contextlib.suppress(OSError):
+            for port in range(first, first + 20):
+                socket.create_server(("127.0.0.1", port)).close()
+            return first
+    raise RuntimeError("no ports are free")
+
+
+def until(condition, seconds=60):
+    """Returns the first true result of a condition."""
+    deadline = time.monotonic() + seconds
+    while not (result := condition()):
+        assert time.monotonic() < deadline, "the condition did not come true in time"
+        time.sleep(0.05)
+    return result
+
+
+def run(*command, check=True, timeout=300, **options):
+    """Runs a command without a terminal, and returns it with its output as text."""
+    options.setdefault("input", "")
+    done = subprocess.run(list(map(str, command)), capture_output=True, text=True, timeout=timeout, start_new_session=True, check=False, **options)
+    assert not check or done.returncode == 0, f"{command}\n{done.stdout[-4000:]}\n{done.stderr[-4000:]}"
+    return done
+
+
+class Devnet:
+    """A devnet in `.quorate/devnet` of a directory. It stops at the end of a `with` block."""
+
+    def __init__(self, directory, validators):
+        self.directory, self.port = directory, free_ports()
+        self.home, log = directory / ".quorate/devnet", directory / "devnet.log"
+        self.urls = [f"http://127.0.0.1:{self.port + 2 * index}" for index in range(validators)]
+        self.genesis = self.home / "genesis.json"
+        self.keys = [self.home / f"accounts/demo-{number}.json" for number in (1, 2)]
+        with log.open("w") as output:
+            command = [PROGRAM, "devnet", "--validators", str(validators), "--base-port", str(self.port)]
+            self.process = subprocess.Popen(command, cwd=directory, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
+        try:
+            until(lambda: "\nready" in log.read_text() or self.process.poll() is not None, 120)
+            assert self.process.poll() is None, log.read_text()
+        except BaseException:
+            self.__exit__()
+            raise
+        self.admin, self.other = map(Signer.from_file, self.keys)
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        self.process.terminate()
+        self.process.wait(60)
+
+    def pid(self, validator):
+        return json.loads((self.home / "devnet.json").read_text())["validators"][validator]["pid"]
+
+    @contextlib.contextmanager
+    def paused(self, *validators):
+        pids = [self.pid(validator) for validator in validators]
+        try:
+            for pid in pids:
+                os.kill(pid, signal.SIGSTOP)
+            yield
+        finally:
+            for pid in pids:
+                os.kill(pid, signal.SIGCONT)
+
+    def client(self, urls=None, **options):
+        return Client(urls or self.urls, genesis=self.genesis, **options)
+
+    def environment(self, **more):
+        inherited = {name: value for name, value in os.environ.items() if not name.startswith("QUORATE_")}
+        path = f"{PROGRAM.parent}{os.pathsep}{os.environ['PATH']}"
+        return {**inherited, "PATH": path, "QUORATE_RPC": self.urls[0], "no_proxy": "127.0.0.1", **more}
+
+    def cli(self, *arguments, check=True, **variables):
+        return run(PROGRAM, *arguments, check=check, cwd=self.directory, env=self.environment(**variables))
+
+    def rest(self, path, body=None):
+        """Returns the JSON of a REST response, which may be an error, or the text of a page."""
+        request = urllib.request.Request(self.urls[0] + path, body and json.dumps(body).encode(), {"content-type": "application/json"})
+        try:
+            response = urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=60)
+        except urllib.error.HTTPError as error:
+            response = error
+        with response:
+            return json.load(response) if path.startswith("/v1") else response.read().decode()
+
+    def fund(self, signer=None, units=1000):
+        """Creates an account for a key, and waits until it can send."""
+        signer = signer or Signer.generate()
+        with self.client() as client:
+            client.account(self.admin).transfer(signer, client.native(units))
+        # A new account's quota starts empty.
+        probe = self.signed(signer, 0, [{"type": "require_height_below", "height": 1}])
+        until(lambda: "error" not in self.rest("/v1/transactions/check", {"tx": probe["tx"]}))
+        return signer
+
+    def signed(self, signer, nonce, steps, **options):
+        """Returns the `id` and the `tx` of a transaction with exactly these steps."""
+        prepared = self.rest("/v1/transactions/prepare", {"account": signer.public_key, "nonce": nonce, "instructions": steps, **options})
+        signature = {"key": signer.public_key, "signature": signer.sign(bytes.fromhex(prepared["signing_bytes"])).hex()}
+        return self.rest("/v1/transactions/assemble", {"body": prepared["body"], "signatures": [signature]})
+
+
+class Proxy(ThreadingHTTPServer):
+    """Stands before a node. `hook(request, forward)` returns the JSON-RPC response, or `None` to close the connection.
+
+    Requests that are not JSON reach the hook with the method `batch`.
+    """
+
+    daemon_threads = True
+    request_queue_size = 128
+
+    def __init__(self, node, hook):
+        self.node, self.hook = node, hook
+        super().__init__(("127.0.0.1", free_ports()), _Handler)
+        self.url = f"http://127.0.0.1:{self.server_port}"
+        threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
+
+    def __exit__(self, *_):
+        self.shutdown()
+        self.server_close()
+
+    def handle_error(self, *_):
+        """Clients and nodes are killed on purpose."""
+
+
+class _Handler(BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+    disable_nagle_algorithm = True
+    wbufsize = -1
+
+    def setup(self):
+        super().setup()
+        self.upstream = http.client.HTTPConnection(self.server.node.removeprefix("http://"), timeout=60)
+
+    def finish(self):
+        self.upstream.close()
+        super().finish()
+
+    def log_message(self, *_):
+        pass
+
+    def do_POST(self):
+        body = self.rfile.read(int(self.headers["content-length"]))
+
+        def forward(other=None):
+            self.upstream.request("POST", self.path, json.dumps(other) if other else body, {"content-type": self.headers["content-type"]})
+            return json.load(self.upstream.getresponse())
+
+        response = self.server.hook(json.loads(body) if self.path == "/" else {"method": "batch"}, forward)
+        if response is None:
+            self.close_connection = True
+            return
+        content = json.dumps(response).encode()
+        self.send_response(200)
+        self.send_header("content-length", str(len(content)))
+        self.end_headers()
+        self.wfile.write(content)

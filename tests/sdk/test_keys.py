@@ -1,0 +1,77 @@
+"""Encrypted keys, imported keys, HSMs and external commands, in the command line and in the SDKs."""
+
+import json
+import os
+import shutil
+
+import pytest
+from quorate import Signer, errors
+
+from network import TYPESCRIPT, needs, run
+
+SOFTHSM = "/usr/lib/softhsm/libsofthsm2.so"
+
+
+def pay_from_everywhere(devnet, node_project, path, **variables):
+    """Funds the account of a key file, and pays from it with the command line, Python and Node.js."""
+    address = json.loads(devnet.cli("keys", "address", path, "--json").stdout)["bech32m"]
+    with devnet.client() as client:
+        client.account(devnet.admin).transfer(address, client.native(100))
+        with pytest.MonkeyPatch.context() as patch:
+            for name, value in variables.items():
+                patch.setenv(name, value)
+            client.account(Signer.from_file(path)).transfer(devnet.other, client.native(1))
+        for _ in range(2):
+            devnet.cli("tx", "transfer", "--key", path, "--to", devnet.other.address, "--amount", 2, "--wait", **variables)
+        worker = shutil.copy(TYPESCRIPT / "test/pay.js", node_project)
+        run("node", worker, devnet.genesis, path, devnet.other.address, devnet.urls[0], input="1\n", env=devnet.environment(**variables))
+        height = devnet.rest("/v1/status")["height"]
+        assert client.api.account(address, min_height=height)["balances"][0]["amount"] == "94"
+
+
+def test_an_imported_and_encrypted_key_signs_everywhere(devnet, node_project, tmp_path):
+    needs("openssl")
+    run("openssl", "genpkey", "-algorithm", "ed25519", "-out", pem := tmp_path / "key.pem")
+    (secret := tmp_path / "secret").write_text("Grüße \r\n", newline="")
+    devnet.cli("keys", "import", pem, "--out", path := tmp_path / "key.json", "--encrypt", "--passphrase-file", secret)
+    assert Signer.from_pkcs8(pem.read_text()).public_key == json.loads(path.read_text())["public"]
+    assert "secret" not in json.loads(path.read_text())
+    pay_from_everywhere(devnet, node_project, path, QUORATE_PASSPHRASE_FILE=str(secret))
+
+    command = ["tx", "skip-nonce", "--key", path]
+    assert "passphrase is wrong" in devnet.cli(*command, check=False, QUORATE_PASSPHRASE="Grüße").stderr
+    assert "QUORATE_PASSPHRASE" in devnet.cli(*command, check=False).stderr
+    with pytest.raises(errors.SignerFailed, match="passphrase is wrong"):
+        Signer.from_file(path, passphrase="Grüße")
+    Signer.generate().save(own := tmp_path / "own.json", passphrase="a")
+    decrypt = ["keys", "import", own, "--out", tmp_path / "plain.json"]
+    assert "--decrypt" in devnet.cli(*decrypt, check=False, QUORATE_PASSPHRASE="a").stderr
+    devnet.cli(*decrypt, "--decrypt", QUORATE_PASSPHRASE="a")
+    assert "already exists" in devnet.cli("keys", "import", pem, "--out", own, check=False).stderr
+
+
+def test_an_external_command_signs_everywhere(devnet, node_project, tmp_path):
+    needs("openssl")
+    run("openssl", "genpkey", "-algorithm", "ed25519", "-out", pem := tmp_path / "key.pem")
+    script = '[ -z "$QUORATE_PASSPHRASE" ] && cat > "$0.$$" && openssl pkeyutl -sign -rawin -inkey "$0" -in "$0.$$"'
+    for name, public in {"key.json": Signer.from_pkcs8(pem.read_bytes()).public_key, "wrong.json": devnet.other.public_key}.items():
+        devnet.cli("keys", "external", "--public", public, "--out", tmp_path / name, "--", "sh", "-c", script, pem)
+    pay_from_everywhere(devnet, node_project, tmp_path / "key.json", QUORATE_PASSPHRASE="of another key")
+    wrong = devnet.cli("tx", "transfer", "--key", tmp_path / "wrong.json", "--to", devnet.admin.address, "--amount", 1, check=False)
+    assert "did not return an Ed25519 signature" in wrong.stderr
+
+
+def test_a_key_that_cannot_leave_softhsm_signs_everywhere(devnet, node_project, tmp_path, monkeypatch):
+    needs("softhsm2-util", "pkcs11-tool", "make", "g++")
+    (configuration := tmp_path / "softhsm.conf").write_text(f"directories.tokendir = {tmp_path}\n")
+    monkeypatch.setenv("SOFTHSM2_CONF", str(configuration))
+    run("softhsm2-util", "--init-token", "--free", "--label", "bank", "--pin", "1234", "--so-pin", "5678")
+    tool = ["pkcs11-tool", "--module", SOFTHSM, "--token-label", "bank", "--login", "--pin", "1234"]
+    assert "never extractable" in run(*tool, "--keypairgen", "--key-type", "EC:edwards25519", "--label", "treasury").stdout
+    link = ["keys", "pkcs11", "--module", SOFTHSM, "--token-label", "bank", "--key-label", "treasury", "--out", path := tmp_path / "hsm.json"]
+    assert "PIN is wrong" in devnet.cli(*link, check=False, QUORATE_PIN="0000").stderr
+    devnet.cli(*link, QUORATE_PIN="1234")
+    # The add-on is compiled against the headers of the installed Node.js, so that nothing else is downloaded.
+    node_home = os.path.dirname(os.path.dirname(os.path.realpath(shutil.which("node"))))
+    run("npm", "install", "--no-audit", "--no-fund", "pkcs11js@2.1.7", cwd=node_project, env={**os.environ, "npm_config_nodedir": node_home})
+    pay_from_everywhere(devnet, node_project, path, QUORATE_PIN="1234")

@@ -1,0 +1,192 @@
+"""The Python SDK against a devnet. The other SDKs run the same Rust core, so its behaviour is tested here in depth."""
+
+import asyncio
+import itertools
+import json
+import os
+import shutil
+import signal
+from concurrent.futures import ThreadPoolExecutor
+from decimal import Decimal
+
+import pytest
+from quorate import Address, AsyncClient, Client, Payment, Proof, Signer, TransactionFile, errors, steps
+
+from network import Devnet, free_ports, until
+
+
+def test_a_repeated_payment_returns_the_first_receipt_and_other_steps_conflict(devnet, client, me):
+    first = me.transfer(devnet.other, client.native(5), memo="Zürich", idempotency_key="INV-7")
+    with devnet.client(devnet.urls[::-1]) as restarted:
+        again = restarted.account(*me._signers).transfer(devnet.other, client.native(5), memo="Zürich", idempotency_key="INV-7")
+    assert (again.id, again.repeated, first.repeated, first.transfers[0].memo) == (first.id, True, False, "Zürich")
+    with pytest.raises(errors.IdempotencyConflict):
+        me.transfer(devnet.other, client.native(6), memo="Zürich", idempotency_key="INV-7")
+    assert me.payment_status("INV-7")["committed"]["id"] == first.id
+    assert me.balance(client.native).units == 995
+
+
+def test_a_failed_payment_leaves_its_key_unused(devnet, client, me):
+    with pytest.raises(errors.TransactionFailed) as failed:
+        me.transfer(devnet.other, client.native(1500), idempotency_key="rent")
+    assert (failed.value.reason, failed.value.retry_safe) == ("insufficient_balance", True)
+    client.account(devnet.admin).transfer(me, client.native(500))
+    assert not me.transfer(devnet.other, client.native(1500), idempotency_key="rent").repeated
+
+
+@pytest.mark.parametrize(("key", "payments"), [(None, 12), ("same", 1)])
+def test_clients_that_share_an_account_make_each_intended_payment_once(devnet, client, me, key, payments):
+    def pay(number):
+        with devnet.client([devnet.urls[number % 4]]) as own:
+            return own.account(*me._signers).transfer(devnet.other, own.native(1), idempotency_key=key)
+
+    with ThreadPoolExecutor(4) as threads:
+        receipts = list(threads.map(pay, range(12)))
+    assert len({receipt.id for receipt in receipts}) == payments
+    assert client.api.account(me, min_height=max(one.height for one in receipts))["balances"][0]["amount"] == str(1000 - payments)
+
+
+def test_a_gap_that_a_failed_signer_leaves_is_filled(devnet, client):
+    async def scenario():
+        key, second_is_signed = devnet.fund(), asyncio.Event()
+
+        class FailsFirst(Signer):
+            calls = itertools.count()
+
+            def sign(self, message):
+                return key.sign(message)
+
+            async def sign_many_async(self, messages):
+                if next(self.calls) == 0:
+                    await second_is_signed.wait()
+                    raise OSError("the HSM is away")
+                second_is_signed.set()
+                return self.sign_many(messages)
+
+        async with AsyncClient(devnet.urls, genesis=devnet.genesis) as q:
+            me = q.account(FailsFirst(key.public_key))
+            return await asyncio.gather(*(me.transfer(devnet.other, q.native(1)) for _ in range(2)), return_exceptions=True)
+
+    failed, paid = sorted(asyncio.run(scenario()), key=lambda result: not isinstance(result, Exception))
+    assert isinstance(failed, errors.SignerFailed) and "the HSM is away" in str(failed)
+    assert paid.transaction["nonce"] == 1
+
+
+def test_a_batch_reports_each_payment_and_can_be_repeated(devnet, client, me):
+    amounts = [1] * 40 + [10**6] + [1] * 9
+    payments = [Payment([steps.transfer(devnet.other, client.native(amount))], idempotency_key=f"P{n}") for n, amount in enumerate(amounts)]
+    payments.insert(20, Payment([steps.burn(client.native(1), actor=devnet.other)]))
+    payments.append(payments[0])
+    first, second = me.send_many(payments), me.send_many(payments)
+    for results in (first, second):
+        assert {index: result.reason for index, result in enumerate(results) if isinstance(result, Exception)} == {
+            20: "unauthorised",
+            41: "insufficient_balance",
+        }
+    assert [getattr(one, "id", None) for one in first] == [getattr(one, "id", None) for one in second]
+    assert first[-1].id == first[0].id and me.balance(client.native).units == 951
+
+
+def test_amounts_are_exact_and_mistakes_are_rejected_before_anything_is_sent(devnet, client, me):
+    admin = client.account(devnet.admin)
+    admin.send([steps.create_asset("WEI", 18, 2**128 - 1)])
+    wei = client.asset("WEI", issuer=admin)
+    admin.transfer(me, wei(Decimal("12345678901234567890.123456789012345678")))
+    assert str(me.balance(wei)) == f"12345678901234567890.123456789012345678 WEI issued by {admin.address}"
+    assert me.balance(wei).decimal == Decimal("12345678901234567890.123456789012345678")
+    mistyped = str(devnet.other.address)[:-1] + ("q" if str(devnet.other.address)[-1] != "q" else "p")
+    for mistake in [
+        lambda: wei(0.1),
+        lambda: wei("1,000"),
+        lambda: wei("-1"),
+        lambda: client.native("0.5"),
+        lambda: Address(mistyped),
+        lambda: me.transfer(mistyped, client.native(1)),
+        lambda: me.transfer(devnet.other, 5),
+        lambda: me.transfer(devnet.other, client.native(1), memo="x" * 257),
+        lambda: me.transfer(devnet.other, client.native(1), idempotency_key=""),
+        lambda: me.send([]),
+        lambda: Client("127.0.0.1:26600"),
+    ]:
+        with pytest.raises(errors.InvalidInput):
+            mistake()
+    with pytest.raises(errors.NotFound):
+        client.asset("WEI", issuer=me)
+    assert client.api.account(me)["nonce"] == 0
+
+
+def test_a_file_passes_between_the_sdk_and_the_command_line(devnet, client, me, tmp_path):
+    swap = [steps.transfer(devnet.other, client.native(3)), steps.transfer(me, client.native(4), actor=devnet.other)]
+    file = me.prepare(swap, valid_until=10**6)
+    assert client.review(file).warnings == [] and "pays 4 UNIT" in str(file.describe())
+    with pytest.raises(errors.Rejected, match="a required key is missing"):
+        client.submit(file)
+    file.save(path := tmp_path / "swap.tx")
+    devnet.cli("tx", "sign", path, "--key", devnet.keys[1])
+    assert client.submit(TransactionFile.load(path)).id == client.submit(file.sign(devnet.other)).id
+
+    devnet.cli("tx", "transfer", "--key", devnet.keys[1], "--sponsor", me.address, "--to", me.address, "--amount", 1, "--out", tmp_path / "cli.tx")
+    TransactionFile.load(tmp_path / "cli.tx").sign(*me._signers).save(path)
+    assert "success" in devnet.cli("tx", "submit", path, "--wait").stdout
+
+
+def test_events_resume_from_a_checkpoint_on_another_node(devnet, client, me, tmp_path):
+    for number in range(4):
+        me.transfer(devnet.other, client.native(1), memo=f"{number}")
+
+    def take(url, count):
+        with devnet.client([url]) as follower:
+            events = itertools.islice(follower.events(account=me, checkpoint=tmp_path / "cursor"), count)
+            return [event.transfers[0].memo for event in events]
+
+    # The first event funds the account. The last event that was taken comes again.
+    assert (take(devnet.urls[0], 3), take(devnet.urls[3], 3)) == (["", "0", "1"], ["1", "2", "3"])
+    assert next(client.blocks(since="0"))["height"] == 1
+
+
+def test_closing_the_client_ends_a_waiting_stream(devnet, client, me):
+    with ThreadPoolExecutor(1) as thread:
+        with devnet.client() as closing:
+            waiting = thread.submit(next, closing.events(account=me))
+        assert isinstance(waiting.exception(60), errors.InvalidInput)
+
+
+def test_an_unreachable_node_is_skipped_or_reported(devnet, me):
+    nobody = f"http://127.0.0.1:{free_ports()}"
+    with devnet.client([nobody, devnet.urls[1]]) as client:
+        assert client.account(*me._signers).transfer(devnet.other, client.native(1)).succeeded
+    with devnet.client([nobody]) as client, pytest.raises(errors.Unavailable) as error:
+        client.account(*me._signers).transfer(devnet.other, client.native(1))
+    assert error.value.retry_safe and error.value.temporary and nobody in str(error.value)
+
+
+def test_a_time_out_is_unsafe_without_a_key_and_verification_follows_a_key_rotation(tmp_path):
+    with Devnet(tmp_path, 4) as devnet, devnet.client(devnet.urls[:1], timeout=1) as hasty, devnet.client(devnet.urls[:3]) as client:
+        with devnet.paused(2, 3), pytest.raises(errors.OutcomeUnknown) as unknown:
+            hasty.account(devnet.other).transfer(devnet.admin, client.native(1))
+        assert not unknown.value.retry_safe
+        until(lambda: client.status(unknown.value.transaction)["status"] == "committed")
+        assert not client.account(devnet.other).skip_nonce(unknown.value.nonce)
+        client.account(devnet.admin).transfer(devnet.admin, client.native(1), idempotency_key="before the checkpoint")
+
+        os.kill(devnet.pid(3), signal.SIGKILL)
+        shutil.rmtree(devnet.home / "validator-3", ignore_errors=True)
+        devnet.cli("devnet", "--restart", 3)
+        until(lambda: client.api.status()["epoch"] == 1)
+        receipt = client.account(devnet.other).transfer(devnet.admin, client.native(1))
+        receipt.proof().save(path := tmp_path / "receipt.proof")
+        assert Proof.load(path).verify(devnet.genesis)["value"]["id"] == receipt.id
+        assert "proven" in devnet.cli("proof", "verify", path, "--genesis", devnet.genesis).stdout
+        set_hash = client.api.validators()["set_hash"]
+        with devnet.client(trusted_checkpoint=f"1:{set_hash}") as pinned:
+            assert pinned.balance(devnet.other, client.native).units == 999_998
+            with pytest.raises(errors.AlreadyExecuted):
+                pinned.account(devnet.admin).transfer(devnet.admin, client.native(1), idempotency_key="before the checkpoint")
+        with devnet.client(trusted_checkpoint=f"1:{'ab' * 32}") as pinned, pytest.raises(errors.Unverified):
+            pinned.balance(devnet.other, client.native)
+
+        until(lambda: devnet.rest("/v1/status")["height"] >= receipt.height)
+        for name, route in {"response": f"transactions/{receipt.id}?prove=true", "light": "light/0"}.items():
+            (tmp_path / name).write_text(json.dumps(devnet.rest(f"/v1/{route}")))
+        assert "--light" in devnet.cli("proof", "verify", "response", "--genesis", devnet.genesis, check=False).stderr
+        assert "proven" in devnet.cli("proof", "verify", "response", "--genesis", devnet.genesis, "--light", "light").stdout
