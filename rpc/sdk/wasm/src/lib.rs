@@ -23,4 +23,15 @@ mod offline;
 mod online;
 mod tasks;
 
-pub use tasks::exchange;
+/// Processes one input frame, and returns the output frame. See the [crate documentation](crate).
+#[must_use]
+pub fn exchange(frame: &[u8]) -> Vec<u8> {
+    tasks::advance(frame, |operation, arguments| {
+        Box::pin(async move {
+            match offline::run(&operation, &arguments) {
+                Some(outcome) => outcome,
+                None => online::run(&operation, &arguments).await,
+            }
+        })
+    })
+}

@@ -14,7 +14,7 @@ use std::time::Duration;
 /// The result of an operation.
 pub(crate) type Outcome = Result<Value, Error>;
 
-type Task = Pin<Box<dyn Future<Output = Outcome>>>;
+pub(crate) type Task = Pin<Box<dyn Future<Output = Outcome>>>;
 
 #[derive(Deserialize)]
 struct Input {
@@ -52,9 +52,8 @@ thread_local! {
     static RANDOM: Cell<[u8; 32]> = const { Cell::new([0; 32]) };
 }
 
-/// Processes one input frame, and returns the output frame. See the [crate documentation](crate).
-#[must_use]
-pub fn exchange(frame: &[u8]) -> Vec<u8> {
+/// Starts, resumes or cancels a task, and returns the output frame. `start` creates the task of an operation.
+pub(crate) fn advance(frame: &[u8], start: fn(String, Value) -> Task) -> Vec<u8> {
     let (header, body) = frame.split_at(frame.iter().position(|byte| *byte == b'\n').unwrap_or(frame.len()));
     let input: Input = match serde_json::from_slice(header) {
         Ok(input) => input,
@@ -69,7 +68,7 @@ pub fn exchange(frame: &[u8]) -> Vec<u8> {
         match (input.operation, TASKS.with_borrow_mut(|tasks| tasks.remove(&input.task)), input.result) {
             (Some(operation), ..) => {
                 RANDOM.set(*blake3::keyed_hash(&RANDOM.get(), input.random.as_bytes()).as_bytes());
-                Box::pin(run(operation, input.arguments))
+                start(operation, input.arguments)
             }
             (None, Some(task), Some(result)) => {
                 RESULT.set(Some(EffectResult { body: body.get(1..).unwrap_or_default().to_vec(), ..result }));
@@ -83,13 +82,6 @@ pub fn exchange(frame: &[u8]) -> Vec<u8> {
             TASKS.with_borrow_mut(|tasks| tasks.insert(input.task, task));
             EFFECT.take()
         }
-    }
-}
-
-async fn run(operation: String, arguments: Value) -> Outcome {
-    match crate::offline::run(&operation, &arguments) {
-        Some(outcome) => outcome,
-        None => crate::online::run(&operation, &arguments).await,
     }
 }
 
