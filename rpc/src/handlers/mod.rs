@@ -23,7 +23,6 @@ mod transaction_status;
 mod transactions;
 
 pub(crate) use node::Ready;
-pub use quorate_rpc_types::query_language::QUERY_BYTES_MAX;
 pub(crate) use transaction_search::PAGE_TIME_MAX;
 pub use transaction_search::SEARCH_TIME_MAX;
 
@@ -43,6 +42,9 @@ use std::sync::{Arc, OnceLock};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use tokio::sync::{Semaphore, watch};
 use tokio::time::{Instant, timeout_at};
+
+/// The maximum length of a query, in bytes.
+pub const QUERY_BYTES_MAX: usize = quorate_rpc_types::query_language::QUERY_BYTES_MAX;
 
 /// What the doors share.
 #[derive(Clone, Debug)]
