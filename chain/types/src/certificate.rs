@@ -258,11 +258,22 @@ impl CertifiedHeader {
     /// Fails if the header is from another epoch, if the path does not lead to the certified block, or if the
     /// certificate is invalid.
     pub fn verify(&self, epoch: Epoch, set: &ValidatorSet, chain: ChainId) -> Result<(), CertificateError> {
+        self.verify_by(epoch, set, chain, strict)
+    }
+
+    /// Verifies the header as [`Self::verify`] does, but checks each signature with `holds`.
+    pub(crate) fn verify_by(
+        &self,
+        epoch: Epoch,
+        set: &ValidatorSet,
+        chain: ChainId,
+        holds: SignatureCheck,
+    ) -> Result<(), CertificateError> {
         if self.header.epoch != epoch {
             return Err(CertificateError::Other("epoch"));
         }
         check_path(&self.header, self.result.hash(), &self.path, &self.commit)?;
-        self.commit.verify(set, chain)
+        self.commit.verify_by(set, chain, holds)
     }
 }
 

@@ -5,6 +5,7 @@ use super::epoch_end::EpochEnd;
 use super::fork::{Fork, Forked};
 use super::trusted_checkpoint::Pin;
 use crate::certificate::CertifiedHeader;
+use crate::crypto::{SignatureCheck, strict};
 use crate::ids::{ChainId, Epoch, Height};
 use crate::validator::ValidatorSet;
 use serde::{Deserialize, Serialize};
@@ -137,18 +138,26 @@ impl LightClient {
     /// that epoch, or if its certificate is invalid. Returns [`ProofError::Fork`] if the block is certified
     /// but conflicts with the known end of its epoch.
     pub fn verify(&self, block: &CertifiedHeader) -> Result<(), ProofError> {
+        self.verify_by(block, strict)
+    }
+
+    /// Verifies a block as [`Self::verify`] does, but checks each signature with `holds`, which must agree with [`strict`].
+    ///
+    /// # Errors
+    /// Returns the same errors as [`Self::verify`].
+    pub fn verify_by(&self, block: &CertifiedHeader, holds: SignatureCheck) -> Result<(), ProofError> {
         let epoch = block.header.epoch;
         let pinned = self.pin.map_or(self.first, |pin| pin.epoch.max(self.first));
-        match self.verify_in_epoch(block) {
+        match self.verify_in_epoch(block, holds) {
             fork @ Err(ProofError::Fork(_)) => fork,
             _ if epoch < pinned => Err(ProofError::BeforePin { epoch, pinned }),
             verdict => verdict,
         }
     }
 
-    fn verify_in_epoch(&self, block: &CertifiedHeader) -> Result<(), ProofError> {
+    fn verify_in_epoch(&self, block: &CertifiedHeader, holds: SignatureCheck) -> Result<(), ProofError> {
         let epoch = block.header.epoch;
-        block.verify(epoch, self.validators(epoch)?, self.chain)?;
+        block.verify_by(epoch, self.validators(epoch)?, self.chain, holds)?;
         if let Some(last) = self.last_of(epoch) {
             self.compare(last, block)?;
         }
@@ -213,7 +222,7 @@ impl LightClient {
         if end.last.header.epoch != self.epoch() {
             return Err(refuse("does not end the last known epoch"));
         }
-        self.verify_in_epoch(&end.last)?;
+        self.verify_in_epoch(&end.last, strict)?;
         let next = end.last.result.next_set_hash;
         if next == self.validators(self.epoch())?.hash() {
             return Err(refuse("leaves the validator set unchanged"));
@@ -246,7 +255,7 @@ impl LightClient {
         } else if epoch < self.first || self.is_last(&end.last) {
             Ok(())
         } else {
-            self.verify_in_epoch(&end.last)
+            self.verify_in_epoch(&end.last, strict)
         }
     }
 

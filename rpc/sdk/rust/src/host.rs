@@ -1,7 +1,7 @@
 //! The traits through which the SDK reaches the network, the clock and keys.
 
 use crate::error::Error;
-use quorate_types::crypto::SecretKey;
+use quorate_types::crypto::{SecretKey, SignatureCheck, strict};
 use quorate_types::{PublicKey, Signature};
 use std::pin::Pin;
 use std::time::Duration;
@@ -62,6 +62,11 @@ pub trait Host: Send + Sync + 'static {
 
     /// Returns a number that differs between calls and between processes.
     fn random(&self) -> u64;
+
+    /// Returns the function that checks validators' signatures. It must agree with [`strict`] on every input.
+    fn signature_check(&self) -> SignatureCheck {
+        strict
+    }
 }
 
 /// An Ed25519 key that signs transactions. Implement it to keep the key in a service of your own.

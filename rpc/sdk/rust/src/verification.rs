@@ -22,7 +22,7 @@ impl Client {
         if let Some(trust) = &self.0.trust {
             if lock(trust).verified.as_ref() != Some(&proof.block) {
                 let light = self.learn(trust, node, proof.block.header.epoch).await?;
-                light.verify(&proof.block).map_err(|error| {
+                light.verify_by(&proof.block, self.0.host.signature_check()).map_err(|error| {
                     Error::unverified(format_args!(
                         "{error}. If all nodes fail, check that the genesis document is this chain's"
                     ))
