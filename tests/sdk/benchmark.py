@@ -5,7 +5,8 @@ Run it after `tests/run sdk`, with the Python of `target/sdk/venv`:
     QUORATE_PROGRAM=target/release/quorate QUORATE_SDK_WORK=target/sdk python tests/sdk/benchmark.py [VALIDATORS]
 
 The example `benchmark` of `quorate-sdk` must be built beside the program. Each worker prints its transfers per second, and
-the microseconds of a verified read of an unchanged block and of a block that differs from the one before.
+the microseconds of a verified read of an unchanged block and of a block that differs from the one before. The reads are
+measured after 3,000 others, which Node.js needs to compile its code.
 """
 
 import json
@@ -39,7 +40,8 @@ def python_worker(genesis, key, receiver, url):
         me, began = client.account(Signer.from_file(key)), time.perf_counter()
         list(threads.map(send, range(BATCHES)))
         rate, height = BATCHES * BATCH / (time.perf_counter() - began), client.api.status()["height"]
-        read([height])
+        for _ in range(3):
+            read([height, height - 1])
         print(json.dumps([rate, read([height]), read([height, height - 1])]))
 
 

@@ -147,9 +147,11 @@ class Proxy(ThreadingHTTPServer):
     daemon_threads = True
     request_queue_size = 128
 
-    def __init__(self, node, hook):
+    def __init__(self, node, hook, tls=None):
         self.node, self.hook = node, hook
         super().__init__(("127.0.0.1", free_ports()), _Handler)
+        if tls:
+            self.socket = tls.wrap_socket(self.socket, server_side=True)
         self.url = f"http://127.0.0.1:{self.server_port}"
         threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
 

@@ -1,11 +1,12 @@
-"""The golden vectors of transactions and keys, and altered proofs, through the Python SDK."""
+"""The golden vectors and altered proofs, through the Python SDK."""
 
 import json
 import os
 import random
 
 import pytest
-from quorate import Asset, LocalSigner, Proof, encoding, errors, steps
+from quorate import Asset, Client, LocalSigner, Proof, encoding, errors, steps
+from quorate._core import shared
 
 from network import ROOT
 
@@ -44,6 +45,26 @@ def test_transactions_and_keys_have_their_golden_bytes():
     for vector in VECTORS["refused"]:
         with pytest.raises(errors.InvalidInput):
             encoding.decode(VECTORS["chain"], bytes.fromhex(vector["bytes"]))
+
+
+@pytest.mark.parametrize(("file", "paths"), json.loads((ROOT / "tests/sdk/vector_lists.json").read_text()).items())
+def test_the_core_computes_the_vectors_of_everything_that_a_proof_contains(file, paths):
+    document = json.loads((ROOT / f"tests/vectors/{file}.json").read_text())
+    sets = {one["n"]: one["bytes"] for one in document.get("sets", [])}
+    for path in paths:
+        vectors = [document]
+        for kind in path.split("."):
+            vectors = [one for parent in vectors for one in (parent[kind] if isinstance(parent[kind], list) else [parent[kind]])]
+        assert vectors
+        for vector in vectors:
+            computed = shared().run("check_vectors", kind=kind, vector=vector, chain=document.get("chain"), set=sets.get(vector.get("validators")))
+            assert computed and computed == {name: vector[name] for name in computed}
+
+
+def test_a_genesis_document_has_its_golden_chain_id():
+    first = json.loads((ROOT / "tests/vectors/genesis.json").read_text())
+    for vector in [first, first["by_rules_2"]]:
+        assert Client("http://127.0.0.1:1", genesis=json.dumps(vector["document"]).encode()).chain_id() == vector["chain"]
 
 
 @pytest.mark.parametrize("name", ["account.proof", "tx.proof"])

@@ -12,7 +12,7 @@ commit=$(rustc --version --verbose | sed -n 's/^commit-hash: //p')
 cd "$root"
 
 separator=$(printf '\037')
-flags="-Clink-arg=--compress-relocations$separator--remap-path-prefix=$cargo_home=/cargo"
+flags="-Ctarget-feature=+simd128$separator-Clink-arg=--compress-relocations$separator--remap-path-prefix=$cargo_home=/cargo"
 # This unpacks the sources, whose directories the loop needs.
 cargo tree --locked --quiet --package quorate-sdk-wasm --target wasm32-unknown-unknown >/dev/null
 for sources in "$cargo_home"/registry/src/*; do

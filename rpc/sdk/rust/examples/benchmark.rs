@@ -40,7 +40,9 @@ async fn main() -> Result<(), Box<dyn std::error::Error>> {
     tokio::try_join!(send(&me, &transfer), send(&me, &transfer), send(&me, &transfer))?;
     let rate = f64::from(BATCHES * BATCH) / began.elapsed().as_secs_f64();
     let (address, height) = (me.address(), client.ask(&StatusOf {}).await?.height);
-    read(&client, address, &[height]).await?;
+    for _ in 0..3 {
+        read(&client, address, &[height, height.previous()]).await?;
+    }
     let same = read(&client, address, &[height]).await?;
     let new = read(&client, address, &[height, height.previous()]).await?;
     println!("[{rate}, {same}, {new}]");

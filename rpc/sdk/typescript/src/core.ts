@@ -23,7 +23,7 @@ export interface Frame {
 interface Exports {
   memory: WebAssembly.Memory;
   reserve(capacity: number): number;
-  exchange(length: number): number;
+  exchange(): void;
 }
 
 const NO_BYTES = new Uint8Array();
@@ -54,6 +54,7 @@ function stringify(value: unknown): string {
 /** One instance of the module. */
 export class Core {
   readonly #exports = new WebAssembly.Instance((compiled ??= compile())).exports as unknown as Exports;
+  readonly #random = toHex(randomBytes(16));
   #tasks = 0;
   #capacity = 0;
   #input = 0;
@@ -61,7 +62,7 @@ export class Core {
   /** Starts an operation, and returns its task's number and first frame. */
   start(operation: string, args: object): [number, Frame] {
     const task = this.#tasks++;
-    return [task, this.exchange(task, { operation, arguments: args, random: toHex(randomBytes(16)) })];
+    return [task, this.exchange(task, { operation, arguments: args, random: `${this.#random}${task}` })];
   }
 
   /** Starts, resumes or cancels a task. */
@@ -69,18 +70,22 @@ export class Core {
     const { memory, reserve, exchange } = this.#exports;
     const header = encoder.encode(`${stringify({ task, elapsed_ms: Math.floor(performance.now()), unix_ms: Date.now(), ...fields })}\n`);
     const length = header.length + body.length;
-    if (length > this.#capacity) {
+    if (4 + length > this.#capacity) {
       this.#capacity = Math.max(2 * length, 64 * 1024);
       this.#input = reserve(this.#capacity) >>> 0;
     }
-    const input = new Uint8Array(memory.buffer, this.#input, length);
+    new DataView(memory.buffer).setUint32(this.#input, length, true);
+    const input = new Uint8Array(memory.buffer, this.#input + 4, length);
     input.set(header);
     input.set(body, header.length);
+    exchange();
     // The call can grow the memory, which replaces its buffer.
-    const start = exchange(length) >>> 0;
-    const output = new Uint8Array(memory.buffer, start + 4, new DataView(memory.buffer).getUint32(start, true));
-    const end = output.includes(NEWLINE) ? output.indexOf(NEWLINE) : output.length;
-    return { ...(JSON.parse(decoder.decode(output.subarray(0, end))) as object), body: output.slice(end + 1) };
+    const place = new DataView(memory.buffer, this.#input);
+    const output = new Uint8Array(memory.buffer, place.getUint32(0, true), place.getUint32(4, true));
+    const newline = output.indexOf(NEWLINE);
+    const frame = JSON.parse(decoder.decode(newline < 0 ? output : output.subarray(0, newline))) as Frame;
+    frame.body = newline < 0 ? NO_BYTES : output.slice(newline + 1);
+    return frame;
   }
 
   /** Runs an operation that needs no I/O. */

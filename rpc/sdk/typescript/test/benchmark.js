@@ -24,5 +24,5 @@ const began = performance.now();
 await Promise.all([send(), send(), send()]);
 const rate = ((BATCHES * BATCH) / (performance.now() - began)) * 1000;
 const { height } = await client.call("status");
-await read([height]);
+for (let round = 0; round < 3; round++) await read([height, height - 1]);
 console.log(JSON.stringify([rate, await read([height]), await read([height, height - 1])]));

@@ -1,8 +1,10 @@
-// The golden vectors of transactions and keys, and altered proofs. tests/sdk/check.sh runs these tests.
+// The golden vectors and altered proofs. tests/sdk/check.sh runs these tests.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { Asset, InvalidInput, LocalSigner, Proof, Unverified, encoding, steps } from "quorate";
+import { Asset, Client, InvalidInput, LocalSigner, Proof, Unverified, encoding, steps } from "quorate";
+
+const { shared } = await import(new URL("core.js", import.meta.resolve("quorate")));
 
 const read = (path) => readFileSync(`${process.env.QUORATE_ROOT}/${path}`);
 const bytes = (digits) => new Uint8Array(Buffer.from(digits, "hex"));
@@ -44,6 +46,29 @@ test("transactions and keys have their golden bytes", async () => {
     assert.equal(encoding.decode(vectors.chain, bytes(vector.bytes)).body, vector.body_bytes);
   }
   for (const vector of vectors.refused) assert.throws(() => encoding.decode(vectors.chain, bytes(vector.bytes)), InvalidInput);
+});
+
+for (const [file, paths] of Object.entries(JSON.parse(read("tests/sdk/vector_lists.json")))) {
+  test(`the core computes the vectors of ${file}.json`, () => {
+    const document = JSON.parse(read(`tests/vectors/${file}.json`), (name, value) => (["fields", "value"].includes(name) ? undefined : value));
+    for (const names of paths.map((path) => path.split("."))) {
+      const listed = names.reduce((parents, name) => parents.flatMap((parent) => parent[name]), [document]);
+      assert.ok(listed.length > 0);
+      for (const vector of listed) {
+        const set = document.sets?.find(({ n }) => n === vector.validators)?.bytes;
+        const computed = shared().run("check_vectors", { kind: names.at(-1), vector, chain: document.chain, set });
+        assert.ok(Object.keys(computed).length > 0);
+        assert.deepEqual({ ...vector, ...computed }, vector);
+      }
+    }
+  });
+}
+
+test("a genesis document has its golden chain id", async () => {
+  const first = JSON.parse(read("tests/vectors/genesis.json"));
+  for (const { document, chain } of [first, first.by_rules_2]) {
+    assert.equal(await new Client("http://127.0.0.1:1", { genesis: Buffer.from(JSON.stringify(document)) }).chainId(), chain);
+  }
 });
 
 for (const name of ["account.proof", "tx.proof"]) {

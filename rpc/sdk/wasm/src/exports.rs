@@ -18,18 +18,19 @@ extern "C" fn reserve(capacity: usize) -> *mut u8 {
     })
 }
 
-/// Processes and then erases the frame in the input buffer. Returns the address of the output frame, which is preceded by
-/// its length as a little-endian `u32`.
+/// Processes and then erases the frame in the input buffer, which follows its length there. Afterwards the buffer starts with
+/// the address and the length of the output frame. All three are little-endian `u32`s.
+///
+/// There are no parameters and no result, because Python takes 13 µs to convert them.
 #[unsafe(no_mangle)]
-extern "C" fn exchange(length: usize) -> *const u8 {
-    let frame = INPUT.with_borrow_mut(|input| {
-        let input = input.get_mut(..length).unwrap_or_default();
-        let frame = crate::exchange(input);
-        input.fill(0);
-        frame
+extern "C" fn exchange() {
+    INPUT.with_borrow_mut(|input| {
+        let Some((length, rest)) = input.split_first_chunk_mut() else { return };
+        let frame = rest.get_mut(..usize::from_le_bytes(*length)).unwrap_or_default();
+        let output = crate::exchange(frame);
+        frame.fill(0);
+        let place = [output.as_ptr().expose_provenance(), output.len()].map(usize::to_le_bytes);
+        input.iter_mut().zip(place.as_flattened()).for_each(|(byte, value)| *byte = *value);
+        OUTPUT.set(output);
     });
-    OUTPUT.with_borrow_mut(|output| {
-        *output = [&(frame.len() as u32).to_le_bytes()[..], &frame].concat();
-        output.as_ptr()
-    })
 }

@@ -54,6 +54,7 @@ pub(crate) fn run(operation: &str, arguments: &Value) -> Option<Outcome> {
         "read_key_file" => read_key_file,
         "write_key_file" => write_key_file,
         "read_transaction_file" => |arguments| Ok(file_json(&transaction_file(arguments)?)),
+        "check_vectors" => crate::vectors::check,
         _ => return None,
     };
     Some(operation(arguments))

@@ -1,5 +1,6 @@
 //! Runs the SDK's futures step by step, and turns their I/O into effects for the host.
 
+use quorate_sdk::types::crypto::SignatureCheck;
 use quorate_sdk::types::{PublicKey, Signature};
 use quorate_sdk::{BoxFuture, Error, ErrorKind, Host, Request, Response, Signer};
 use serde::Deserialize;
@@ -145,6 +146,10 @@ impl Host for EffectHost {
     fn random(&self) -> u64 {
         RANDOM.set(*blake3::hash(&RANDOM.get()).as_bytes());
         RANDOM.get().first_chunk().copied().map_or(0, u64::from_le_bytes)
+    }
+
+    fn signature_check(&self) -> SignatureCheck {
+        crate::key_tables::strict
     }
 }
 

@@ -7,6 +7,7 @@ import functools
 import itertools
 import json
 import os
+import struct
 import threading
 import time
 from importlib import resources
@@ -54,21 +55,35 @@ class Core:
         self._lock = threading.Lock()
         self._tasks = itertools.count()
         self._capacity = self._input = 0
+        self._view = self._map()
+
+    def _map(self) -> memoryview:
+        """Returns the instance's memory. The view is valid until the memory grows."""
+        return memoryview(self._memory.get_buffer_ptr(self._store)).cast("B")
+
+    def _call(self, function: wasmtime.Func, *arguments: int) -> Any:
+        """Calls a function, and renews the view if the memory has grown."""
+        try:
+            return function(self._store, *arguments)
+        finally:
+            if self._memory.data_len(self._store) != len(self._view):
+                self._view = self._map()
 
     def exchange(self, task: int, fields: dict[str, Any], body: bytes = b"") -> tuple[dict[str, Any], bytes]:
         """Starts, resumes or cancels a task, and returns its next effect or its result."""
         clocks = {"task": task, "elapsed_ms": time.monotonic_ns() // 1_000_000, "unix_ms": time.time_ns() // 1_000_000}
-        frame = bytearray(_encode(clocks | fields).encode() + b"\n" + body)
+        header = _encode(clocks | fields).encode()
+        frame = b"".join(((len(header) + 1 + len(body)).to_bytes(4, "little"), header, b"\n", body))
         with self._lock:
             if len(frame) > self._capacity:
                 capacity = max(2 * len(frame), 64 * 1024)
-                self._input, self._capacity = cast("int", self._reserve(self._store, capacity)) & 0xFFFFFFFF, capacity
-            self._memory.write(self._store, frame, self._input)
-            start = (cast("int", self._exchange(self._store, len(frame))) & 0xFFFFFFFF) + 4
-            length = int.from_bytes(self._memory.read(self._store, start - 4, start), "little")
-            output = self._memory.read(self._store, start, start + length)
+                self._input, self._capacity = self._call(self._reserve, capacity) & 0xFFFFFFFF, capacity
+            self._view[self._input : self._input + len(frame)] = frame
+            self._call(self._exchange)
+            start, length = struct.unpack_from("<II", self._view, self._input)
+            output = bytes(self._view[start : start + length])
         header, _, rest = output.partition(b"\n")
-        return json.loads(header), bytes(rest)
+        return json.loads(header.decode()), rest
 
     def task(self, operation: str, arguments: dict[str, Any]) -> Task:
         """Starts an operation."""

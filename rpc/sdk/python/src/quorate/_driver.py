@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import http.client
 import time
 from collections.abc import Sequence
 from typing import Any
@@ -43,7 +42,7 @@ class Driver:
         if "http" in effect:
             try:
                 status, response = self._connections[effect["http"]["node"]].post(effect["http"], body)
-            except (OSError, http.client.HTTPException, UnicodeError) as error:
+            except (OSError, UnicodeError) as error:
                 return failure(error), b""
             return {"status": status}, response
         if "sign" in effect:
