@@ -71,6 +71,7 @@ pub(crate) struct Behaviour {
 pub(crate) struct Names {
     pub(crate) topic: IdentTopic,
     pub(crate) direct: StreamProtocol,
+    pub(crate) link: StreamProtocol,
     requests: StreamProtocol,
     pub(crate) identify: String,
 }
@@ -84,6 +85,7 @@ impl Names {
         Ok(Self {
             topic: IdentTopic::new(format!("/quorate/{chain}/transactions/1")),
             direct: protocol("direct")?,
+            link: protocol("link")?,
             requests: protocol("request")?,
             identify: format!("/quorate/{chain}/1"),
         })
@@ -154,10 +156,14 @@ fn gossip(names: &Names) -> Result<Gossip, Error> {
     Ok(gossip)
 }
 
-/// Nobody's score is ever anything but 0. But only where peers are scored does gossipsub forget what it has asked for in vain.
+/// The score of a peer that still receives published batches, but with which no advertisements are exchanged. It lies between
+/// gossipsub's default thresholds for the two.
+pub(crate) const NO_LAZY_GOSSIP_SCORE: f64 = -20.0;
+
+/// A peer's behaviour never changes its score. But only where peers are scored does gossipsub forget what it has asked for in vain.
 fn no_scores() -> PeerScoreParams {
     PeerScoreParams {
-        app_specific_weight: 0.0,
+        app_specific_weight: 1.0,
         ip_colocation_factor_weight: 0.0,
         behaviour_penalty_weight: 0.0,
         slow_peer_weight: 0.0,

@@ -1,5 +1,5 @@
-//! Ordered streams of frames: each side opens the stream that it writes to. The one file that knows
-//! libp2p-stream, which is an alpha.
+//! Ordered streams of frames: each side opens the stream that it writes to. Their bytes never wait for
+//! bulk data (see `link/`).
 //!
 //! A frame is its length (u32, little endian) and its bytes. The acceptor of a stream first writes one byte:
 //! libp2p-stream may lose a stream after its opener was told that it is open, so the opener waits a second
@@ -9,6 +9,8 @@ use crate::codec::{prefix, read_body, read_length};
 use crate::command::Command;
 use crate::event::Event;
 use crate::key::NetworkKey;
+use crate::link::acknowledgements::Receiver;
+use crate::link::transport::urgently;
 use crate::peer_memory_limits::Budget;
 use crate::peers::{Member, Peers};
 use crate::send_queue::{FRAME_BYTES_MAX, Queue, Queued};
@@ -28,7 +30,7 @@ use tokio::time::timeout;
 
 /// Written by whoever accepts a stream.
 pub(crate) const ACCEPTED: u8 = 0x51;
-/// How long the opener waits for that.
+/// How long the opener waits for that at first. It waits longer after each failure, because the link may be slow.
 const ACCEPT_TIMEOUT: Duration = Duration::from_secs(1);
 /// First pause before a stream is opened again.
 const REOPEN_PAUSE_MIN: Duration = Duration::from_millis(20);
@@ -60,23 +62,29 @@ pub(crate) struct Sender {
 
 impl Sender {
     /// Starts sending; ends when the queue is dropped. Says [`Command::Ready`] when the peer has accepted the
-    /// first stream.
-    pub(crate) fn start(self) -> Queue {
+    /// first stream. The peer's acknowledgements are received for as long.
+    pub(crate) fn start(self, acknowledgements: Receiver) -> Queue {
         let (queue, frames) = Queue::new();
-        tokio::spawn(self.run(frames));
+        tokio::spawn(async move {
+            let receiving = tokio::spawn(acknowledgements.run());
+            urgently(self.run(frames)).await;
+            receiving.abort();
+        });
         queue
     }
 
     async fn run(mut self, mut queue: mpsc::UnboundedReceiver<Queued>) {
         let mut pauses = reopen_pauses();
         let mut ready = Some(Command::Ready { key: self.key, session: self.session });
+        let mut failures = 0;
         while !queue.is_closed() {
-            match self.open().await {
+            failures = (failures + 1).min(5);
+            match self.open(ACCEPT_TIMEOUT * failures).await {
                 Ok(stream) => {
                     if let Some(ready) = ready.take() {
                         drop(self.commands.send(ready).await);
                     }
-                    pauses = reopen_pauses();
+                    (pauses, failures) = (reopen_pauses(), 0);
                     match self.send(stream, &mut queue).await {
                         Ok(()) => return,
                         Err(error) => {
@@ -100,7 +108,7 @@ impl Sender {
         }
     }
 
-    async fn open(&mut self) -> io::Result<Stream> {
+    async fn open(&mut self, patience: Duration) -> io::Result<Stream> {
         let opening = async {
             let mut stream = self
                 .control
@@ -115,7 +123,7 @@ impl Sender {
                 Err(io::Error::other("the peer acknowledged the new stream with an unexpected byte"))
             }
         };
-        timeout(ACCEPT_TIMEOUT, opening)
+        timeout(patience, opening)
             .await
             .map_err(|_| io::Error::other("timed out waiting for the peer to accept the new stream"))?
     }

@@ -18,7 +18,8 @@
 //! | `bans.rs` | who is refused for a while |
 //! | `backlog.rs` | events that wait for room, so that this task does not |
 //! | `behaviour.rs` | which libp2p protocols, with which limits |
-//! | `direct_messages.rs` | ordered streams of frames between two peers; the one file that knows libp2p-stream |
+//! | `direct_messages.rs` | ordered streams of frames between two peers |
+//! | `link/` | measuring each connection, and pacing bulk data so that votes do not wait behind it |
 //! | `send_queue.rs` | frames that wait for a peer |
 //! | `closing.rs` | a dead connection does not take a quarter of an hour to close |
 //! | `codec.rs` | requests and responses on the wire |
@@ -52,6 +53,7 @@ mod error;
 mod event;
 mod gossip_scoring;
 mod key;
+mod link;
 mod network;
 mod peer_memory_limits;
 mod peers;
@@ -70,6 +72,7 @@ pub use dial::OTHER_KEY;
 pub use error::Error;
 pub use event::{Event, GossipVerdict, Responder};
 pub use key::{NetworkKey, PeerAddress};
+pub use link::Link;
 pub use network::{Config, Network, start, start_on, start_on_each};
 pub use peer_memory_limits::{KEPT_OVERHEAD_BYTES, PEER_BYTES_MAX};
 pub use probe::probe;

@@ -10,6 +10,7 @@ use crate::error::Error;
 use crate::event::Event;
 use crate::gossip_scoring::Standing;
 use crate::key::{NetworkKey, PeerAddress};
+use crate::link::Link;
 use crate::peers::Peers;
 use crate::session::Sessions;
 use crate::setup::{MakeSwarm, keypair, listen, swarm, tcp};
@@ -220,6 +221,12 @@ impl Network {
         }
     }
 
+    /// Returns the bytes of the frames that wait to be sent to a peer.
+    #[must_use]
+    pub fn queued_bytes(&self, peer: NetworkKey) -> usize {
+        self.peers.waiting(peer).unwrap_or(0)
+    }
+
     /// Queues a frame for every connected peer, as [`Network::send`] does.
     pub fn broadcast(&self, frame: Bytes) {
         add(&self.counters.frames_dropped, self.peers.push_all(&frame));
@@ -236,6 +243,7 @@ impl Network {
         if bytes > max {
             return Err(Error::TooLarge { bytes, max });
         }
+        self.peers.promise(bytes);
         self.commands.try_send(Command::Publish(batch)).map_err(|error| match error {
             TrySendError::Full(_) => Error::Busy,
             TrySendError::Closed(_) => Error::Stopped,
@@ -267,6 +275,21 @@ impl Network {
     #[must_use]
     pub fn connected(&self) -> Vec<NetworkKey> {
         self.connected.borrow().clone()
+    }
+
+    /// Returns the measurements of the connection to a peer.
+    ///
+    /// Returns `None` if the peer is not connected, or runs a release that does not acknowledge data. A new connection is
+    /// measured after one round trip.
+    #[must_use]
+    pub fn link(&self, peer: NetworkKey) -> Option<Link> {
+        self.peers.link(peer)
+    }
+
+    /// Returns [`Self::link`] for all peers that have one.
+    #[must_use]
+    pub fn links(&self) -> BTreeMap<NetworkKey, Link> {
+        self.peers.links()
     }
 
     /// Returns a receiver that is notified whenever [`Self::connected`] changes.

@@ -1,12 +1,13 @@
 //! The allow-list and the queues to those connected, shared by all tasks.
 
 use crate::key::NetworkKey;
+use crate::link::{Link, Meter};
 use crate::peer_memory_limits::Budget;
 use crate::send_queue::Queue;
 use bytes::Bytes;
 use libp2p::PeerId;
 use std::collections::{BTreeMap, HashMap};
-use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard};
+use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard, Weak};
 
 /// A peer on the list.
 #[derive(Clone, Debug)]
@@ -26,6 +27,8 @@ struct Table {
     refused: HashMap<PeerId, (NetworkKey, &'static str)>,
     /// At most one of each that is allowed.
     queues: BTreeMap<NetworkKey, Queue>,
+    /// The connections on which peers acknowledge data.
+    meters: BTreeMap<NetworkKey, Weak<Meter>>,
 }
 
 impl Table {
@@ -34,7 +37,7 @@ impl Table {
     }
 }
 
-/// Who is admitted, and who can be sent to. Written by the swarm task alone.
+/// Who is admitted, and who can be sent to.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Peers(Arc<RwLock<Table>>);
 
@@ -55,6 +58,11 @@ impl Peers {
     /// A peer that is admitted.
     pub(crate) fn member(&self, peer: &PeerId) -> Option<Member> {
         self.read().admitted(peer).cloned()
+    }
+
+    /// Returns all peers on the allow-list.
+    pub(crate) fn ids(&self) -> Vec<PeerId> {
+        self.read().allowed.keys().copied().collect()
     }
 
     /// Who is refused now, and why.
@@ -108,6 +116,29 @@ impl Peers {
         self.change(|table| table.queues.insert(key, queue));
     }
 
+    /// Records the connection on which a peer acknowledges data.
+    pub(crate) fn measure(&self, key: NetworkKey, meter: &Arc<Meter>) {
+        self.change(|table| {
+            table.meters.retain(|_, meter| meter.strong_count() > 0);
+            table.meters.insert(key, Arc::downgrade(meter))
+        });
+    }
+
+    /// Returns the measurements of a peer's connection.
+    pub(crate) fn link(&self, key: NetworkKey) -> Option<Link> {
+        self.read().meters.get(&key)?.upgrade()?.link()
+    }
+
+    /// Returns the measurements of all connections.
+    pub(crate) fn links(&self) -> BTreeMap<NetworkKey, Link> {
+        self.read().meters.iter().filter_map(|(key, meter)| Some((*key, meter.upgrade()?.link()?))).collect()
+    }
+
+    /// Counts a gossip batch against every connection's window.
+    pub(crate) fn promise(&self, bytes: usize) {
+        self.read().meters.values().filter_map(Weak::upgrade).for_each(|meter| meter.promise(bytes));
+    }
+
     /// Drops a peer's queue and what waits in it.
     pub(crate) fn disconnect(&self, key: NetworkKey) {
         self.change(|table| table.queues.remove(&key));
@@ -124,7 +155,6 @@ impl Peers {
     }
 
     /// Bytes that wait for a peer, with what keeping them costs.
-    #[cfg(test)]
     pub(crate) fn waiting(&self, key: NetworkKey) -> Option<usize> {
         self.read().queues.get(&key).map(Queue::waiting)
     }

@@ -53,7 +53,6 @@ impl Queue {
         before + bytes <= DIRECT_QUEUE_BYTES_MAX && self.frames.send(queued).is_ok()
     }
 
-    #[cfg(test)]
     pub(crate) fn waiting(&self) -> usize {
         self.waiting.load(Ordering::Relaxed)
     }

@@ -91,6 +91,19 @@ impl Sessions {
         before > 0 && session.connections.is_empty()
     }
 
+    /// A connection has just answered a ping. If it is the one to keep, returns the others, which are to be closed.
+    ///
+    /// Gossip and requests would use all connections, but only one is measured and paced.
+    pub(crate) fn superfluous(&self, key: NetworkKey, alive: ConnectionId) -> Vec<ConnectionId> {
+        let connections = self.by_key.get(&key).map_or(&[][..], |session| &session.connections);
+        let is_kept = connections.iter().any(|connection| connection.id == alive && connection.by_smaller);
+        connections
+            .iter()
+            .filter(|connection| is_kept && !connection.by_smaller)
+            .map(|connection| connection.id)
+            .collect()
+    }
+
     pub(crate) fn remove(&mut self, key: NetworkKey) -> Option<Session> {
         self.by_key.remove(&key)
     }
@@ -122,6 +135,17 @@ mod tests {
             sessions.start(PEER, new, Queue::detached());
         }
         arrival
+    }
+
+    #[test]
+    fn of_two_crossed_connections_one_is_closed_once_the_other_has_answered() {
+        let (mut sessions, kept, other) = (Sessions::default(), connection(1, true), connection(2, false));
+        arrive(&mut sessions, kept);
+        assert_eq!(arrive(&mut sessions, other), Arrival::Another);
+        assert_eq!(
+            [kept.id, other.id].map(|alive| sessions.superfluous(PEER, alive)),
+            [vec![other.id], vec![]]
+        );
     }
 
     #[test]

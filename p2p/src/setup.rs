@@ -5,6 +5,7 @@ use crate::closing::Closing;
 use crate::dial::multiaddr;
 use crate::error::Error;
 use crate::key::NetworkKey;
+use crate::link::transport::PacedYamux;
 use futures::{AsyncRead, AsyncWrite, StreamExt};
 use libp2p::core::upgrade::Version;
 use libp2p::identity::Keypair;
@@ -57,8 +58,10 @@ where
 {
     let setup = |error: &dyn std::fmt::Display| Error::Setup(error.to_string());
     let transport = |key: &Keypair| {
-        let transport =
-            raw.upgrade(Version::V1Lazy).authenticate(noise::Config::new(key)?).multiplex(multiplexer());
+        let transport = raw
+            .upgrade(Version::V1Lazy)
+            .authenticate(noise::Config::new(key)?)
+            .multiplex(PacedYamux(multiplexer()));
         Ok(transport.map(|(peer, muxer), _| (peer, Closing::new(muxer))))
     };
     let builder = SwarmBuilder::with_existing_identity(key)
@@ -67,7 +70,12 @@ where
         .map_err(|error| setup(&error))?
         .with_behaviour(|key| Behaviour::new(key, names).map_err(Into::into))
         .map_err(|error| setup(&error))?;
-    let builder = builder.with_swarm_config(|config| config.with_idle_connection_timeout(IDLE_TIMEOUT));
+    // A stream's first bytes follow its protocol name at once, which saves each request a round trip.
+    let builder = builder.with_swarm_config(|config| {
+        config
+            .with_idle_connection_timeout(IDLE_TIMEOUT)
+            .with_substream_upgrade_protocol_override(Version::V1Lazy)
+    });
     Ok(builder.with_connection_timeout(DIAL_TIMEOUT).build())
 }
 

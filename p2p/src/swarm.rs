@@ -2,7 +2,7 @@
 
 use crate::backlog::Backlog;
 use crate::bans::Refusals;
-use crate::behaviour::{Behaviour, BehaviourEvent, Names};
+use crate::behaviour::{Behaviour, BehaviourEvent, NO_LAZY_GOSSIP_SCORE, Names};
 use crate::command::Command;
 use crate::dial::{Dialer, LOOK_EVERY, reason};
 use crate::direct_messages::{Acceptor, Sender};
@@ -10,6 +10,7 @@ use crate::error::Error;
 use crate::event::{Event, GossipVerdict, Responder};
 use crate::gossip_scoring::Standing;
 use crate::key::{NetworkKey, PeerAddress};
+use crate::link::acknowledgements;
 use crate::peer_memory_limits::{KEPT_OVERHEAD_BYTES, WITH_GOSSIP_BYTES_MAX, WITH_REQUEST_BYTES_MAX};
 use crate::peers::{Member, Peers};
 use crate::session::{Arrival, Connection, Sessions};
@@ -33,7 +34,7 @@ use zeroize::Zeroizing;
 /// Commands that wait for the task.
 pub(crate) const COMMANDS_WAITING_MAX: usize = 512;
 /// Own requests under way.
-pub(crate) const REQUESTS_MAX: usize = 64;
+pub(crate) const REQUESTS_MAX: usize = 128;
 /// With so many waiting bytes a peer's gossip is no longer heard. What is not heard does not count as seen, so an
 /// honest peer's copy still comes; one more message of gossipsub, full of empty batches, finds room before that.
 const HEARD_BYTES_MAX: usize = WITH_GOSSIP_BYTES_MAX - 1_400 * (KEPT_OVERHEAD_BYTES + 100);
@@ -114,6 +115,7 @@ impl Task {
                     self.dial();
                     self.hear_again();
                     self.readmit();
+                    self.suspend_lazy_gossip();
                 }
             }
         }
@@ -130,6 +132,8 @@ impl Task {
             counters: Arc::clone(&self.counters),
         };
         tokio::spawn(acceptor.run(incoming));
+        let incoming = self.control.accept(self.names.link.clone());
+        tokio::spawn(acknowledgements::serve(incoming.map_err(|error| Error::Setup(error.to_string()))?));
         Ok(())
     }
 
@@ -298,6 +302,16 @@ impl Task {
             BehaviourEvent::Identify(identify::Event::Received { peer_id, connection_id, info }) => {
                 self.on_chain(peer_id, connection_id, &info.protocol_version);
             }
+            BehaviourEvent::Ping(ping::Event { peer, connection, result: Ok(_) }) => {
+                for other in self
+                    .peers
+                    .key(&peer)
+                    .map(|key| self.sessions.superfluous(key, connection))
+                    .unwrap_or_default()
+                {
+                    self.swarm.close_connection(other);
+                }
+            }
             BehaviourEvent::Ping(ping::Event { peer, connection, result: Err(error) }) => {
                 tracing::debug!(
                     %peer,
@@ -354,7 +368,9 @@ impl Task {
             commands: self.commands.clone(),
             counters: Arc::clone(&self.counters),
         };
-        self.sessions.start(key, connection, sender.start());
+        let (control, protocol, peers) = (self.control.clone(), self.names.link.clone(), self.peers.clone());
+        let acknowledgements = acknowledgements::Receiver { peer, key, control, protocol, peers };
+        self.sessions.start(key, connection, sender.start(acknowledgements));
     }
 
     /// The peer has accepted our stream.
@@ -433,6 +449,16 @@ impl Task {
             }
         }
         gossip.report_message_validation_result(message, &source, acceptance);
+    }
+
+    /// While a link is saturated, an advertised batch is usually still on its way, and requesting it would only add a copy.
+    fn suspend_lazy_gossip(&mut self) {
+        let is_saturated = self.peers.links().values().any(|link| link.is_saturated && !link.is_stalled);
+        // gossipsub remembers a score for an hour after its peer has left, so it is also reset when nothing has changed.
+        let score = if is_saturated { NO_LAZY_GOSSIP_SCORE } else { 0.0 };
+        for peer in self.peers.ids() {
+            self.swarm.behaviour_mut().gossip.set_application_score(&peer, score);
+        }
     }
 
     /// Hears those again whose time is over, or who have room again.

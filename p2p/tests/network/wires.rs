@@ -76,3 +76,23 @@ async fn what_was_sent_over_a_slow_wire_arrives_after_a_cut_too() {
     memory.set(ends.0, ends.1, slow);
     assert_eq!(second.frame().await, (first.key(), Bytes::from(vec![7; 100_000])));
 }
+
+#[tokio::test]
+async fn a_long_thin_wire_is_measured_and_a_paced_response_arrives_whole() {
+    let (memory, delay) = (Memory::default(), Duration::from_millis(20));
+    let [one, other] = seeds(2)[..] else { panic!("two") };
+    memory.set(address(one), address(other), Link { delay, bytes_per_second: Some(1_000_000), cut: false });
+    let [first, mut second] = pair(&memory).await;
+    let (network, to, from) = (first.network.clone(), second.key(), first.key());
+    until("the wire is measured", || {
+        second.network.link(from).is_some_and(|link| link.base_round_trip >= 2 * delay)
+    })
+    .await;
+    let asking = tokio::spawn(async move { network.request(to, Bytes::from_static(b"all")).await });
+    let request = |event| if let Event::Request { responder, .. } = event { Some(responder) } else { None };
+    second.next("a request", request).await.respond(vec![7; 600_000].into());
+    until("it is saturated", || second.network.link(from).is_some_and(|link| link.is_saturated)).await;
+    assert_eq!(asking.await.unwrap().unwrap(), vec![7; 600_000]);
+    memory.set(address(one), address(other), Link { cut: true, ..Link::default() });
+    until("it is stalled", || second.network.link(from).is_some_and(|link| link.is_stalled)).await;
+}
