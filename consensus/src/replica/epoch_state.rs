@@ -8,6 +8,7 @@ use super::retransmission::Sent;
 use super::slow_primary::Rates;
 use super::startup_vote_check::{Recalling, Recorded, Seen};
 use super::timers::{Timeout, Timers};
+use super::turnaround::Suspicions;
 use super::view_change_requests::Asks;
 use super::votes::Votes;
 use super::{CommittedTip, Settings};
@@ -71,6 +72,8 @@ pub(super) struct EpochState {
     pub(super) passed_over: PassedOver,
     /// R41: what the views have committed.
     pub(super) rates: Rates,
+    /// R60: how often primaries were suspected for their turnaround.
+    pub(super) suspicions: Suspicions,
     /// R31: how long a view may take.
     pub(super) timeout: Timeout,
     /// The timers that go on from view to view.
@@ -117,6 +120,7 @@ impl EpochState {
             asks: Asks::default(),
             passed_over: PassedOver::default(),
             rates: Rates::new(settings.timeout_base_ms, quorum.n()),
+            suspicions: Suspicions::default(),
             timeout: Timeout::new(settings.timeout_base_ms, settings.timeout_max_ms, quorum.f()),
             timers: Timers::default(),
             proposed_at: now,

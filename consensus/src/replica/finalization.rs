@@ -148,7 +148,7 @@ impl Replica {
         self.drop_overridden();
         let accepted = self.view.accepted_at.get(&height).copied();
         let latency_ms = accepted.map(|accepted| self.now.time.0.saturating_sub(accepted.0));
-        self.epoch.timeout.committed(latency_ms);
+        self.epoch.timeout.committed(latency_ms, self.round_trip_ms);
         if let Some(latency_ms) = latency_ms {
             self.epoch.overlap.committed(latency_ms, self.view.accepted_up_to() > height);
         }

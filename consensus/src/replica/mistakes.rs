@@ -107,6 +107,10 @@ pub enum Mistake {
     GivesBackTooMuch,
     /// The vote that would complete a quorum is set aside as unnecessary (R59).
     SetsNeededVoteAside,
+    /// The replica does not suspect a primary that proposes its probes late (R60).
+    TurnaroundUnnoticed,
+    /// One slow probe makes the replica suspect the primary (R60).
+    SuspectsAfterOneProbe,
 }
 
 /// Whether a test build makes this mistake; `false` in every other build.

@@ -22,7 +22,8 @@
 //! | `new_view.rs` | NewView messages, entering a view, and its anchor | R12, R16, R17, R19–R25, R29 |
 //! | `primary_suspicion.rs` | Detecting a primary that delays transactions or is silent | R39, R41 |
 //! | `censorship_detection.rs` | Detecting censorship | R38, R40 |
-//! | `slow_primary.rs` | Detecting a slow primary | R41 |
+//! | `slow_primary.rs` | Detecting a primary with low throughput | R41 |
+//! | `turnaround.rs` | Detecting a primary that proposes late | R60 |
 //! | `hand_over.rs` | Giving up a view voluntarily | R58 |
 //! | `pipelining.rs` | Deciding whether to pipeline blocks | |
 //! | `late_votes.rs` | Deferred verification of surplus votes | R59 |
@@ -61,6 +62,7 @@ mod retransmission;
 mod slow_primary;
 mod startup_vote_check;
 mod timers;
+mod turnaround;
 mod view_change;
 mod view_change_requests;
 mod view_state;
@@ -226,6 +228,11 @@ pub struct Replica {
     /// The block for whose child nothing was left in the pool; what waits may be in the blocks in flight.
     nothing_on: Option<BlockHash>,
 
+    /// The network's round trip to a quorum in milliseconds, as far as the driver has measured it.
+    round_trip_ms: u64,
+    /// The primary from which the driver's transport receives nothing.
+    unreachable: Option<ValidatorIndex>,
+
     /// R36: why nothing is signed any more.
     halted: Option<Halt>,
     /// R47: whether others have shown that the vote record is not whole.
@@ -283,6 +290,22 @@ impl Replica {
         }
         self.advance();
         std::mem::take(&mut self.out)
+    }
+
+    /// Tells the replica the network's round trip to the nearest validators that form a quorum with it, in milliseconds.
+    ///
+    /// This is optional, and safety does not depend on the value. With it, a primary keeps as many blocks in flight as the
+    /// delay calls for, and the view timeout has a smaller margin for the part of a commit that is spent on the wire (R31).
+    pub const fn set_round_trip_ms(&mut self, round_trip_ms: u64) {
+        self.round_trip_ms = round_trip_ms;
+    }
+
+    /// Tells the replica whether the transport has lost contact with the current primary. Call it before an [`Input::Tick`].
+    ///
+    /// This is optional, and safety does not depend on it. If transactions time out under an unreachable primary, the replica
+    /// asks for the next view at once, which saves one message delay (R39).
+    pub fn set_primary_unreachable(&mut self, is_unreachable: bool) {
+        self.unreachable = is_unreachable.then(|| self.primary());
     }
 
     fn on_message(&mut self, message: Verified<Message>) {

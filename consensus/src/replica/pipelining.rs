@@ -1,7 +1,21 @@
 //! Whether blocks that are not full should be in flight together.
 //!
 //! Where a commit waits for the wire, a second block costs the first nothing, and its transactions wait less. Where it waits for the
-//! processor, both take twice as long. So the primary tries it, and looks at what its commits take.
+//! processor, both take twice as long. Between distant validators, the measured round trip tells the two apart. Otherwise the
+//! primary tries it, and looks at what its commits take.
+
+/// From this round trip on, validators count as distant, in milliseconds.
+const DISTANT_MS: u64 = 4;
+
+/// Returns the time between two proposals if the validators are distant.
+///
+/// The proposals are spread over the window, with one height to spare. A commit takes three one-way delays, and the rest of its
+/// latency is processing. At most two blocks are in that part at once, so busy processors get fewer and larger blocks.
+pub(super) fn distant_wait_ms(latency_ms: u64, round_trip_ms: u64, window: u64) -> Option<u64> {
+    let wire_ms = round_trip_ms.saturating_add(round_trip_ms / 2);
+    let spread_ms = latency_ms.max(wire_ms).div_ceil(window.saturating_sub(1).max(2));
+    (round_trip_ms >= DISTANT_MS).then(|| spread_ms.max(latency_ms.saturating_sub(wire_ms) / 2))
+}
 
 /// Commits for which blocks go one by one, once overlapping has cost more than it saves; then it is tried again.
 const ONE_BY_ONE_FOR: u32 = 64;
@@ -41,6 +55,15 @@ impl Overlap {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn distant_validators_fill_the_window_unless_processing_is_slow() {
+        assert_eq!(distant_wait_ms(100, DISTANT_MS - 1, 8), None);
+        assert_eq!(distant_wait_ms(238, 150, 8), Some(34));
+        assert_eq!(distant_wait_ms(0, 140, 8), Some(30), "before the first commit");
+        assert_eq!(distant_wait_ms(425, 150, 8), Some(100));
+        assert_eq!(distant_wait_ms(230, 150, 1), Some(115));
+    }
 
     #[test]
     fn blocks_overlap_while_that_slows_no_commit_and_it_is_tried_again() {

@@ -174,6 +174,7 @@ impl Replica {
         self.view.chain.insert(height, hash);
         self.view.accepted_at.insert(height, self.now.time);
         self.view.primary_heard_at = self.now.time;
+        self.time_probes(block);
         self.store_and_execute(hash);
         self.cast_prepare(height, hash);
     }

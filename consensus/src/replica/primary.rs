@@ -2,6 +2,7 @@
 
 use super::blocks::Asked;
 use super::effect::Effect;
+use super::pipelining::distant_wait_ms;
 use super::retransmission::IDLE_STATUS_FACTOR;
 use super::{Pending, Replica, prepare_and_commit::Parent};
 use crate::message::{SealedBlock, Unsigned};
@@ -97,8 +98,10 @@ impl Replica {
     /// How long a batch that is not full waits behind a block in flight: never more than a quarter of the time-out, which a
     /// timer of the others runs for.
     fn batch_wait_ms(&self) -> u64 {
-        let paced = self.epoch.overlap.wait_ms(self.commit_ms()).min(self.settings.timeout_base_ms / 4);
-        self.settings.batch_wait_ms.max(paced)
+        let latency_ms = self.commit_ms();
+        let paced = distant_wait_ms(latency_ms, self.round_trip_ms, self.settings.window)
+            .unwrap_or_else(|| self.epoch.overlap.wait_ms(latency_ms));
+        self.settings.batch_wait_ms.max(paced.min(self.settings.timeout_base_ms / 4))
     }
 
     /// When an empty block is due: at once where an epoch has none (R46), if the chain asks for heartbeats, and once for a view

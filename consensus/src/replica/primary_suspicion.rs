@@ -3,6 +3,7 @@
 use super::retransmission::IDLE_STATUS_FACTOR;
 use super::{Phase, Replica};
 use crate::message::{Signed, Suspect, Unsigned};
+use quorate_types::TransactionId;
 
 /// Statuses that a primary may miss before an idle network replaces it.
 const STATUSES_MISSED: u64 = 3;
@@ -11,9 +12,14 @@ impl Replica {
     /// R39: the timer ran for nothing but pending transactions: the primary is suspected, and the replica
     /// goes on voting. R41: once a view; whether it was now.
     pub(super) fn suspect(&mut self) -> bool {
-        let Some(transaction) = self.pending.oldest().filter(|_| self.view.own_suspect.is_none()) else {
+        self.pending.oldest().is_some_and(|transaction| self.suspect_naming(transaction))
+    }
+
+    /// Sends a Suspect for this transaction, unless one was already sent in this view. Returns whether it was sent now.
+    pub(super) fn suspect_naming(&mut self, transaction: TransactionId) -> bool {
+        if self.view.own_suspect.is_some() {
             return false;
-        };
+        }
         let suspect = Suspect { epoch: self.epoch.context.epoch, view: self.view.number, transaction };
         self.view.own_suspect = Some(suspect);
         self.broadcast(Unsigned::Suspect(suspect));

@@ -71,6 +71,8 @@ impl Replica {
             recent,
             pending: Pending::Nothing,
             nothing_on: None,
+            round_trip_ms: 0,
+            unreachable: None,
             halted: None,
             has_lost_record: false,
             later: None,

@@ -70,8 +70,9 @@ impl Replica {
             self.on_half_time();
         }
         if take_due(&mut self.view.timer.progress, now) {
-            // R39: what ran for transactions only suspects, everything else asks.
-            if self.view.phase == Phase::Normal && !self.view.timer.waited_for_block {
+            // R39: what ran for transactions only suspects a primary that can be reached, everything else asks.
+            let is_unreachable = self.unreachable == Some(self.primary());
+            if self.view.phase == Phase::Normal && !self.view.timer.waited_for_block && !is_unreachable {
                 let _ = self.suspect();
             } else {
                 self.on_timeout();

@@ -3,7 +3,7 @@
 use crate::time::Time;
 use std::collections::VecDeque;
 
-/// The time-out is never below so many times the largest of the last commit latencies (R31).
+/// The time-out is never below so many times the largest of the last commit latencies, less one round trip (R31).
 const LATENCY_FACTOR: u64 = 4;
 /// Commits whose latencies count. The time-out halves with each commit (R31 with K = 1): a primary that dies
 /// after one block then costs its successor no doubled time-out, and a slow network is kept by the latencies.
@@ -98,6 +98,11 @@ impl Timeout {
         self.latencies_ms.back().copied().unwrap_or(0)
     }
 
+    /// Returns the largest of the last commit latencies.
+    pub(super) fn slowest_ms(&self) -> u64 {
+        self.latencies_ms.iter().max().copied().unwrap_or(0)
+    }
+
     /// A view has failed: twice the time, up to the cap, unless so far the primaries alone may be to blame.
     pub(super) fn failed(&mut self) {
         #[cfg(feature = "mistakes")]
@@ -112,15 +117,17 @@ impl Timeout {
 
     /// A height was committed, and if it was accepted in this view, so long after that: half the time, down to what
     /// the latencies ask.
-    pub(super) fn committed(&mut self, latency_ms: Option<u64>) {
+    pub(super) fn committed(&mut self, latency_ms: Option<u64>, round_trip_ms: u64) {
         self.failures = 0;
         let Some(latency_ms) = latency_ms else { return };
         if self.latencies_ms.len() == LATENCIES_MAX {
             self.latencies_ms.pop_front();
         }
         self.latencies_ms.push_back(latency_ms);
-        let slowest_ms = self.latencies_ms.iter().max().copied().unwrap_or(0);
-        let floor = self.base_ms.max(slowest_ms.saturating_mul(LATENCY_FACTOR)).min(self.max_ms);
+        // The time on the wire varies less than the time for processing, so it needs less margin.
+        let slowest_ms = self.slowest_ms();
+        let needed_ms = slowest_ms.saturating_mul(LATENCY_FACTOR) - round_trip_ms.min(slowest_ms);
+        let floor = self.base_ms.max(needed_ms).min(self.max_ms);
         self.current_ms = (self.current_ms / 2).max(floor);
     }
 }
@@ -137,13 +144,13 @@ mod tests {
             timeout.ms()
         };
         assert_eq!([(); 5].map(|()| fail(&mut timeout)), [1000, 1000, 2000, 4000, 8000]);
-        timeout.committed(Some(1));
+        timeout.committed(Some(1), 0);
         assert_eq!(
             [(); 4].map(|()| fail(&mut timeout)),
             [4000, 4000, 8000, 16_000],
             "the count begins again"
         );
-        timeout.committed(None);
+        timeout.committed(None, 0);
         assert_eq!(
             [(); 2].map(|()| fail(&mut timeout)),
             [16_000; 2],
@@ -161,10 +168,14 @@ mod tests {
             })
             .collect();
         assert_eq!(series, [2000, 4000, 5000, 5000]);
-        timeout.committed(Some(700));
+        timeout.committed(Some(700), 0);
         assert_eq!(timeout.ms(), 2800, "never below 4 × the largest latency");
+        timeout.committed(Some(700), 600);
+        assert_eq!(timeout.ms(), 2200, "less one round trip");
+        timeout.committed(Some(700), u64::MAX);
+        assert_eq!(timeout.ms(), 2100, "but no round trip takes it below 3 ×");
         for _ in 0..=LATENCIES_MAX {
-            timeout.committed(Some(1));
+            timeout.committed(Some(1), 0);
         }
         assert_eq!(timeout.ms(), 1000);
     }

@@ -6,6 +6,7 @@ use super::outbox::{Cast, Withheld};
 use super::primary::Proposing;
 use super::slow_primary::Rate;
 use super::timers::ViewTimer;
+use super::turnaround::Probes;
 use super::view_change::OwnAsk;
 use crate::message::{Anchor, NewView, Proposal, Suspect};
 use crate::record::{PersistId, ViewChangeRecord};
@@ -67,6 +68,8 @@ pub(super) struct ViewState {
     pub(super) watching: Watching,
     /// R41: how much is committed.
     pub(super) rate: Rate,
+    /// R60: how long the primary takes to propose transactions.
+    pub(super) probes: Probes,
     /// R28, R32: how long there may be no progress.
     pub(super) timer: ViewTimer,
 }
@@ -98,6 +101,7 @@ impl ViewState {
             new_view_signed: None,
             watching: Watching::default(),
             rate: Rate::new(now, full),
+            probes: Probes::default(),
             timer: ViewTimer::default(),
         }
     }

@@ -19,4 +19,5 @@ mod rules;
 mod seal;
 mod suspect;
 mod sync;
+mod turnaround;
 mod view_change;

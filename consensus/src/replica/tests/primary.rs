@@ -43,7 +43,7 @@ fn with_a_block_in_flight_a_batch_waits_half_of_what_a_commit_takes() {
     for (took_ms, waits_ms) in
         [(10 * BATCH_WAIT_MS, 5 * BATCH_WAIT_MS), (8 * bound, bound), (0, BATCH_WAIT_MS)]
     {
-        rig.replica.epoch.timeout.committed(Some(took_ms));
+        rig.replica.epoch.timeout.committed(Some(took_ms), 0);
         rig.replica.epoch.proposed_at = rig.now.time;
         assert_eq!(rig.step(pending()), []);
         assert_eq!(rig.replica.deadline(), Some(rig.now.time + waits_ms));

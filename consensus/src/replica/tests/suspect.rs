@@ -139,3 +139,12 @@ fn r58_only_its_primary_gives_a_view_up_and_a_late_commit_does_not_undo_that() {
     rig.commit(&block, &c(0, &block));
     assert!(rig.wait(STATUS_MS).contains(&sent(ask(1, 1, 0))));
 }
+
+#[test]
+fn r39_a_timer_for_transactions_asks_if_the_primary_is_unreachable() {
+    let mut rig = Rig::new(1, 1);
+    rig.step(pending());
+    rig.replica.set_primary_unreachable(true);
+    assert!(!rig.wait(TIMEOUT_MS / 2).contains(&sent(ask(1, 1, 0))), "not before its time");
+    assert_eq!(rig.wait(TIMEOUT_MS / 2), [sent(ask(1, 1, 0))]);
+}

@@ -1,0 +1,111 @@
+//! Detects a primary that takes far longer to propose a transaction than the backups take to vote (R60).
+//!
+//! The rule follows Prime (Amir et al., IEEE TDSC 8(4), 2011). A backup times only *probes*, which are transactions that it
+//! has itself announced to the primary. Nobody can therefore make a primary look slow by withholding a transaction from it.
+
+use super::Replica;
+use crate::message::SealedBlock;
+use crate::time::{Now, Time};
+use quorate_types::TransactionId;
+use std::collections::VecDeque;
+
+/// The number of probes that may wait at once. The oldest gives way.
+pub(super) const PROBES_MAX: usize = 128;
+/// The number of probes that may start within one base timeout.
+const PROBES_PER_TIMEOUT: u64 = 10;
+/// The primary is suspected if more than half of this many latest probes were slow.
+pub(super) const SAMPLES: u32 = 40;
+/// A probe is slow if it takes more than this many times as long as voting does.
+const VOTING_FACTOR: u64 = 3;
+/// A replica forgets its suspicions after this many base timeouts without one.
+const FORGOTTEN_AFTER_TIMEOUTS: u64 = 600;
+
+/// The probes of one view.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Probes {
+    /// The probes that no accepted block contains, with their start times.
+    pub(super) waiting: VecDeque<(TransactionId, Time)>,
+    next_at: Time,
+    /// One bit for each finished probe, which is set if it was slow. The latest is the lowest.
+    slow: u64,
+}
+
+/// How often a replica has recently suspected a primary for its turnaround.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Suspicions {
+    count: usize,
+    last_at: Time,
+}
+
+impl Replica {
+    /// Offers a transaction as a probe of the primary's speed. If the result is `true`, send it to the primary now.
+    ///
+    /// Offer only a transaction that has just become ready for the next block, and only while recent blocks have had ample
+    /// room. Call [`Self::withdraw_probe`] if it stops being ready. Probes are optional. Without them, this replica does not
+    /// suspect a primary that is slow but within the timeout (R60).
+    pub fn probe(&mut self, now: Now, transaction: TransactionId) -> bool {
+        let is_useful = self.votes_now()
+            && !self.is_primary()
+            && !self.pending.is_full()
+            && self.view.own_suspect.is_none();
+        let probes = &mut self.view.probes;
+        if !is_useful || now.time < probes.next_at {
+            return false;
+        }
+        if probes.waiting.len() == PROBES_MAX {
+            probes.waiting.pop_front();
+        }
+        probes.waiting.push_back((transaction, now.time));
+        probes.next_at = now.time + self.settings.timeout_base_ms / PROBES_PER_TIMEOUT;
+        true
+    }
+
+    /// Stops timing a probe, because a correct primary could no longer include it (R60).
+    pub fn withdraw_probe(&mut self, transaction: TransactionId) {
+        self.view.probes.waiting.retain(|(probe, _)| *probe != transaction);
+    }
+
+    /// R60: finishes the probes that an accepted block contains, and suspects the primary if most probes were slow.
+    pub(super) fn time_probes(&mut self, block: &SealedBlock) {
+        if self.pending.is_full() {
+            return self.view.probes.waiting.clear();
+        }
+        if self.view.probes.waiting.is_empty() {
+            return;
+        }
+        let (now, allowed_ms, mut last) = (self.now.time, self.allowed_turnaround_ms(), None);
+        let Probes { waiting, slow, .. } = &mut self.view.probes;
+        for transaction in block.block().transactions.iter() {
+            let place = waiting.iter().position(|(probe, _)| *probe == transaction.id());
+            if let Some((probe, since)) = place.and_then(|place| waiting.remove(place)) {
+                *slow = (*slow << 1 | u64::from(now > since + allowed_ms)) % (1 << SAMPLES);
+                last = Some(probe);
+            }
+        }
+        let slow = slow.count_ones();
+        let needed = if mistaken!(self, SuspectsAfterOneProbe) { 1 } else { SAMPLES / 2 + 1 };
+        if let Some(probe) = last.filter(|_| slow >= needed && !mistaken!(self, TurnaroundUnnoticed))
+            && self.suspect_naming(probe)
+        {
+            self.epoch.suspicions = Suspicions { count: self.recent_suspicions() + 1, last_at: now };
+        }
+    }
+
+    fn recent_suspicions(&self) -> usize {
+        let Suspicions { count, last_at } = self.epoch.suspicions;
+        if self.now.time < last_at + FORGOTTEN_AFTER_TIMEOUTS * self.settings.timeout_base_ms {
+            count
+        } else {
+            0
+        }
+    }
+
+    /// The Prepare and Commit phases take one round trip within a quorum, plus the time to execute and to sync. The allowance
+    /// doubles after every f + 1 suspicions, because one of those primaries was correct.
+    fn allowed_turnaround_ms(&self) -> u64 {
+        let usual_ms =
+            (VOTING_FACTOR * self.epoch.timeout.slowest_ms()).max(3 * self.settings.timeout_base_ms / 8);
+        let doublings = self.recent_suspicions() / self.epoch.quorum().one_honest();
+        usual_ms.saturating_mul(1 << doublings.min(16))
+    }
+}
