@@ -90,6 +90,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The 99th percentile of vote log writes on {{ $labels.instance }} is {{ $value | humanizeDuration }}. Use a faster disk."
+      - alert: LinkSaturated
+        expr: avg_over_time(quorate_link_saturated[5m]) > 0.5
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The link from {{ $labels.instance }} to validator {{ $labels.validator }} is saturated. Add bandwidth or spread the clients."
       - alert: CertificateExpires
         expr: quorate_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         labels: { severity: warning }

@@ -127,6 +127,18 @@ tests:
           - exp_labels: { severity: warning, instance: a, stage: Persist }
             exp_annotations: { summary: "The 99th percentile of vote log writes on a is 198ms. Use a faster disk." }
 
+  - name: one link is saturated, and another had a burst
+    interval: 10s
+    input_series:
+      - { series: 'quorate_link_saturated{instance="a",validator="1",name="bank"}', values: "1x200" }
+      - { series: 'quorate_link_saturated{instance="a",validator="2",name="port"}', values: "1x20 0x180" }
+    alert_rule_test:
+      - eval_time: 11m
+        alertname: LinkSaturated
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a, validator: "1", name: bank }
+            exp_annotations: { summary: "The link from a to validator 1 is saturated. Add bandwidth or spread the clients." }
+
   - name: a validator runs and signs nothing
     interval: 10s
     input_series:

@@ -1,5 +1,6 @@
 //! The node's findings about the validators and about its own configuration, from which health reports are written.
 
+use quorate_rpc_types::links::LinkView;
 use quorate_types::{Epoch, PublicKey, TimestampMs, ValidatorIndex};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -27,6 +28,8 @@ pub struct Diagnosis {
     pub unreached_trust: Option<Epoch>,
     /// The configured peers whose key or address is out of date, with the reason.
     pub stale_peers: BTreeMap<PublicKey, String>,
+    /// The measurements of the connections to peers, the validators first.
+    pub links: Vec<LinkView>,
 }
 
 /// The reason why a reachable validator does not vote.

@@ -22,6 +22,7 @@ use quorate_explorer::{
 };
 use quorate_ledger::{CommittedBlock, Reader, Tip, TransactionRecord};
 use quorate_rpc_types::epochs::{Epochs, EpochsView};
+use quorate_rpc_types::links::LinksView;
 use quorate_rpc_types::node::{ConsensusView, Health, NetInfoView, Status, UnconfirmedTxs, UnconfirmedView};
 use quorate_rpc_types::recovery::RecoveryView;
 use quorate_rpc_types::search::{FoundTransactions, TxSearch};
@@ -186,6 +187,10 @@ impl Backend for ApiBackend {
         let (node, tip) = self.api.view.seated();
         let reachable = node.validators.iter().map(|validator| validator.present).collect();
         ValidatorStatus::new(tip, reachable, node.primary, node.me)
+    }
+
+    fn links(&self) -> LinksView {
+        self.api.links()
     }
 
     fn net_info(&self) -> NetInfoView {

@@ -10,6 +10,7 @@ use axum::http::header::CONTENT_TYPE;
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use quorate_ledger::Tip;
+use quorate_rpc_types::links::LinkView;
 use quorate_rpc_types::recovery::RecoveryView;
 use quorate_rpc_types::sync::SyncView;
 use quorate_types::ValidatorIndex;
@@ -28,7 +29,9 @@ async fn metrics(State(api): State<Api>) -> Response {
     of_node(&mut text, &node, &tip);
     of_bases(&mut text, &api.sync());
     of_validators(&mut text, &node, &tip, &api.recent.blocks(tip.epoch, SIGNED_MAX));
-    of_diagnosis(&mut text, &api.diagnosis(), &tip);
+    let diagnosis = api.diagnosis();
+    of_diagnosis(&mut text, &diagnosis, &tip);
+    of_links(&mut text, &diagnosis.links, &tip);
     if let Ok(recovery) = api.recovery() {
         of_recovery(&mut text, &recovery, &tip);
     }
@@ -196,6 +199,30 @@ fn of_diagnosis(text: &mut Text, diagnosis: &Diagnosis, tip: &Tip) {
         "Number of configured peers whose key or address is out of date.",
         diagnosis.stale_peers.len() as u64,
     );
+}
+
+fn of_links(text: &mut Text, links: &[LinkView], tip: &Tip) {
+    let mut gauge = |name, help, value: fn(&LinkView) -> f64| {
+        text.of_each(name, help, tip, |index| {
+            links.iter().find(|link| link.validator == Some(index)).map(value)
+        });
+    };
+    let help = "Smoothed round trip to the validator, including the time in queues.";
+    gauge("link_round_trip_seconds", help, |link| link.round_trip_us as f64 / 1e6);
+    let help = "Time that bytes wait in queues on their way to the validator.";
+    gauge("link_queue_seconds", help, |link| link.queue_us as f64 / 1e6);
+    let help = "Bytes that are on their way to the validator, or wait to be sent.";
+    gauge("link_outstanding_bytes", help, |link| link.outstanding_bytes as f64);
+    gauge("link_sent_bytes_per_second", "Throughput to the validator.", |link| {
+        link.sent_bytes_per_second as f64
+    });
+    gauge("link_received_bytes_per_second", "Throughput from the validator.", |link| {
+        link.received_bytes_per_second as f64
+    });
+    let help = "1 if data for the validator has recently had to wait for room on the link.";
+    gauge("link_saturated", help, |link| u8::from(link.saturated).into());
+    let help = "1 if the validator is connected, but has stopped acknowledging data.";
+    gauge("link_stalled", help, |link| u8::from(link.stalled).into());
 }
 
 fn of_recovery(text: &mut Text, view: &RecoveryView, tip: &Tip) {

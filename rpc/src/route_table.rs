@@ -9,6 +9,7 @@ use quorate_rpc_types::block::{Block, BlockByHash, BlockResults, Commit, HeaderA
 use quorate_rpc_types::building::{AssembleTx, DecodeTx, PrepareTx};
 use quorate_rpc_types::epochs::Epochs;
 use quorate_rpc_types::folder::FileAt;
+use quorate_rpc_types::links::Links;
 use quorate_rpc_types::node::{
     Attest, AttestSettled, ConsensusState, Genesis, HealthOf, NetInfo, NumUnconfirmedTxs, StatusOf,
     UnconfirmedTxs,
@@ -175,6 +176,7 @@ impl Calls {
         calls.read("/health", Never, |api, _: HealthOf| async move { Ok(api.health()) });
         calls.read("/status", Never, |api, _: StatusOf| async move { Ok(api.status()) });
         calls.read("/net_info", Never, |api, _: NetInfo| async move { Ok(api.net_info()) });
+        calls.read("/links", Never, |api, _: Links| async move { Ok(api.links()) });
         calls.read("/sync", Never, |api, _: SyncOf| async move { Ok(api.sync()) });
         calls.read("/recovery", Never, |api, _: RecoveryOf| async move { api.recovery() });
         calls.read("/genesis", OnChain, |api, _: Genesis| async move { Ok(api.genesis()) });

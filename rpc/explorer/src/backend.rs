@@ -7,6 +7,7 @@ use futures::future::BoxFuture;
 use quorate_ledger::tools::{History, HistoryError};
 use quorate_ledger::{CommittedBlock, Reader, Tip, TransactionRecord};
 use quorate_rpc_types::epochs::{Epochs, EpochsView};
+use quorate_rpc_types::links::LinksView;
 use quorate_rpc_types::node::{ConsensusView, Health, NetInfoView, Status, UnconfirmedTxs, UnconfirmedView};
 use quorate_rpc_types::recovery::RecoveryView;
 use quorate_rpc_types::search::{FoundTransactions, TxSearch};
@@ -103,6 +104,11 @@ pub trait Backend: Send + Sync + 'static {
 
     /// Returns the connected peers.
     fn net_info(&self) -> NetInfoView;
+
+    /// Returns the measurements of the connections to peers.
+    fn links(&self) -> LinksView {
+        LinksView::default()
+    }
 
     /// Returns the blocks and state snapshots that the node stores, and its sync progress.
     fn sync(&self) -> SyncView;

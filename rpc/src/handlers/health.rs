@@ -99,6 +99,7 @@ impl<'a> Facts<'a> {
             node.record_lost.as_deref().filter(|_| status != HealthStatus::RecordLost).map(lost_vote_log);
         let mut notes: Vec<_> = urgent.into_iter().chain(trust).chain(lost).collect();
         notes.extend(clocks::single_clocks(node, tip, now));
+        notes.extend(warnings::links(diagnosis, tip));
         notes.extend(warnings::advisory(node, diagnosis, tip).into_iter().chain(steps));
         // A validator set has at most 128 members.
         let count = |n: usize| u32::try_from(n).unwrap_or(u32::MAX);

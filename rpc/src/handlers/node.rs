@@ -5,6 +5,7 @@ use crate::errors::ApiError;
 use crate::view::Question;
 use quorate_ledger::Tip;
 use quorate_rpc_types::block::TransactionView;
+use quorate_rpc_types::links::LinksView;
 use quorate_rpc_types::node::{
     Attest, AttestSettled, ConsensusView, Health, NetInfoView, NumUnconfirmedView, PeerView, Status, Trust,
     UnconfirmedTxs, UnconfirmedView,
@@ -109,6 +110,12 @@ impl Api {
             said: peer.said,
         };
         NetInfoView { peers: peers.map(peer).collect(), trust: Trust::Node }
+    }
+
+    pub(crate) fn links(&self) -> LinksView {
+        let mut view = LinksView::default();
+        view.links = self.diagnosis().links;
+        view
     }
 
     pub(crate) async fn consensus_state(self) -> Result<ConsensusView, ApiError> {

@@ -56,6 +56,7 @@ mod fork;
 pub mod idempotency;
 pub mod json;
 mod known;
+pub mod links;
 pub mod node;
 pub mod proven;
 pub mod query_language;

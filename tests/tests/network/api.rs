@@ -78,12 +78,6 @@ fn cases(
     let mut pay = || wallet.transfer(SecretKey::from_seed(&[9; 32]).public().into(), 1);
     let (first, second, third, next) = (pay(), pay(), pay(), pay());
     let mut all = BTreeMap::from([
-        ("health", case(json!({}), no(), "bad_parameters")),
-        ("status", case(json!({}), no(), "bad_parameters")),
-        ("net_info", case(json!({}), no(), "bad_parameters")),
-        ("recovery", case(json!({}), no(), "bad_parameters")),
-        ("sync", case(json!({}), no(), "bad_parameters")),
-        ("genesis", case(json!({}), no(), "bad_parameters")),
         ("consensus_state", case(json!({}), no(), "bad_parameters")),
         ("num_unconfirmed_txs", case(json!({}), no(), "bad_parameters")),
         ("unconfirmed_txs", case(json!({ "page": 1 }), json!({ "page": "one" }), "bad_parameters")),
@@ -137,6 +131,8 @@ fn cases(
             case(json!({ "evidence": evidence }), json!({ "evidence": "01" }), "bad_parameters"),
         ),
     ]);
+    let plain = ["health", "status", "links", "net_info", "recovery", "sync", "genesis"];
+    all.extend(plain.map(|method| (method, case(json!({}), no(), "bad_parameters"))));
     all.extend(of_members(node));
     all.extend(of_folders(address).into_iter().chain(of_applications(sent)));
     all

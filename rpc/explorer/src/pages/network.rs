@@ -1,6 +1,6 @@
 //! The network page, `/explorer/network`.
 //!
-//! This live page shows the connected peers, the blocks and state snapshots that the node stores, and its sync progress.
+//! This live page shows the connected peers and their links, the blocks and state snapshots that the node stores, and its sync progress.
 
 use crate::components::formatting::{count, short, validator};
 use crate::components::layout::{self, number, part, table, text};
@@ -8,7 +8,9 @@ use crate::context::Explorer;
 use crate::live_pages::Live;
 use axum::extract::State;
 use maud::{Markup, html};
+use quorate_rpc_types::links::LinkView;
 use quorate_rpc_types::node::PeerView;
+use quorate_types::ValidatorSet;
 
 pub(crate) async fn page(State(explorer): State<Explorer>) -> Markup {
     layout::live_page("Network", Live::Network, &parts(&explorer))
@@ -50,7 +52,37 @@ pub(crate) fn parts(explorer: &Explorer) -> Markup {
     let rows: Vec<_> =
         explorer.backend.sync().rows().into_iter().map(|(name, text)| (name, html! { (text) })).collect();
     let kept = html! { (layout::facts(&rows)) p.neighbours { a href="/v1/sync" { "JSON" } } };
-    html! { (part("peers", "Peers", &body)) (part("sync", "Sync status and stored data", &kept)) }
+    let links = links(&explorer.backend.links().links, &tip.validators);
+    html! { (part("peers", "Peers", &body)) (part("links", "Links", &links)) (part("sync", "Sync status and stored data", &kept)) }
+}
+
+fn links(links: &[LinkView], validators: &ValidatorSet) -> Markup {
+    let row = |link: &LinkView| {
+        let peer = link
+            .validator
+            .map_or_else(|| short(&link.network.to_string()), |index| validator(index, Some(validators)));
+        let [round_trip, queue, in_flight, sent, received, state] = link.cells().map(|cell| html! { (cell) });
+        [peer, round_trip, queue, in_flight, sent, received, state]
+    };
+    let [round_trip, queue, in_flight, sent, received, state] = LinkView::HEADINGS;
+    let columns = [
+        text("Peer"),
+        number(round_trip),
+        number(queue),
+        number(in_flight),
+        number(sent),
+        number(received),
+        text(state),
+    ];
+    html! {
+        @if links.is_empty() {
+            p { "No link is measured. Links to peers of older releases never are." }
+        } @else {
+            (table("Measurements of the connection to each peer", columns, links.iter().map(row)))
+            p.note { "A saturated link has more to send than it can carry. On a stalled link, the peer has stopped acknowledging data." }
+        }
+        p.neighbours { a href="/v1/links" { "JSON" } }
+    }
 }
 
 /// Microseconds as milliseconds, to a tenth.

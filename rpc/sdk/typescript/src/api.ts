@@ -143,6 +143,38 @@ export interface PeerSaid {
 /** The party that you must trust for a response that has no proof. - `node`: The node that sent the response. */
 export type Trust = "node";
 
+/** The measurements of a node's connections, as returned by `links`. */
+export interface LinksView {
+  /** The measured connections. */
+  links: Array<LinkView>;
+  /** Always `node`, because this response has no proof and you must trust the node. */
+  trust: Trust;
+}
+
+/** The measurements of the connection to one peer. */
+export interface LinkView {
+  /** The peer's public network key. */
+  network: PublicKey;
+  /** The peer's index in the validator set, or `null` if it is not a validator. */
+  validator: ValidatorIndex | null;
+  /** The smoothed round trip in microseconds, including the time in queues. */
+  round_trip_us: number;
+  /** The shortest round trip of the last ten to twenty seconds, in microseconds. */
+  base_round_trip_us: number;
+  /** The time that bytes wait in queues on their way to the peer, in microseconds. */
+  queue_us: number;
+  /** The bytes that are on their way to the peer, or wait to be sent. */
+  outstanding_bytes: number;
+  /** The bytes sent to the peer per second. */
+  sent_bytes_per_second: number;
+  /** The bytes received from the peer per second. */
+  received_bytes_per_second: number;
+  /** Whether transactions or blocks for the peer have recently had to wait for room on the link. */
+  saturated: boolean;
+  /** Whether the peer has stopped acknowledging data, although the connection is still open. */
+  stalled: boolean;
+}
+
 /** A node's stored blocks, state snapshots and sync progress, as returned by `sync`. */
 export interface SyncView {
   /** The height of the oldest stored block. It is 1 on an archive node. */
@@ -2309,6 +2341,8 @@ export interface Methods {
   health: { params: Record<string, never>; result: Health };
   /** Returns the last block of each epoch with the next validator set, so that a light client can verify validator set changes. */
   light: { params: { from: number }; result: LightView };
+  /** Lists the round trip, queue and throughput of the connection to each peer. Peers of older releases are not measured. */
+  links: { params: Record<string, never>; result: LinksView };
   /** Lists the peers that the node is connected to. */
   net_info: { params: Record<string, never>; result: NetInfoView };
   /** Returns the number of transactions in the node's mempool. */

@@ -232,3 +232,26 @@ fn faults_that_will_stop_the_chain_later_get_a_note() {
     let (_, text) = diagnosed(&waiting, &Diagnosis { unreached_trust: Some(Epoch(3)), ..none() });
     assert!(text.starts_with("The `trust` setting names epoch 3") && !text.contains("fetching"), "{text}");
 }
+
+#[test]
+fn saturated_and_stalled_links_are_named_without_degrading_health() {
+    let link = |index: u8, saturated, stalled| {
+        let mut link = quorate_rpc_types::links::LinkView::new(
+            PublicKey([index; 32]),
+            Some(ValidatorIndex(index.into())),
+        );
+        (link.saturated, link.stalled, link.sent_bytes_per_second) = (saturated, stalled, 800_000);
+        link
+    };
+    let diagnosis = Diagnosis {
+        links: vec![link(1, false, false), link(2, true, false), link(3, true, true)],
+        ..Diagnosis::default()
+    };
+    let (status, text) = diagnosed(&hearing([true; 4]), &diagnosis);
+    assert!(text.contains("link to validator 2 (validator-2) at 6.4 Mbit/s is saturated"), "{text}");
+    assert!(
+        text.contains("link to validator 3 (validator-3) is stalled") && !text.contains("validator 1"),
+        "{text}"
+    );
+    assert_eq!(status, HealthStatus::Ok);
+}

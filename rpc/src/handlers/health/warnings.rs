@@ -4,6 +4,7 @@ use super::words::{named, span};
 use crate::diagnosis::Diagnosis;
 use crate::view::NodeStatus;
 use quorate_ledger::Tip;
+use quorate_rpc_types::links::LinkView;
 use quorate_types::text::shown;
 use quorate_types::{Epoch, TimestampMs};
 
@@ -62,6 +63,24 @@ pub(super) fn advisory(node: &NodeStatus, diagnosis: &Diagnosis, tip: &Tip) -> V
         )
     });
     addresses.chain(peers).chain(indirect).collect()
+}
+
+/// Returns the notes about saturated and stalled links to validators.
+pub(super) fn links(diagnosis: &Diagnosis, tip: &Tip) -> impl Iterator<Item = String> {
+    let those = |is_meant: fn(&LinkView) -> bool, detail: fn(&LinkView) -> String| {
+        let meant = diagnosis.links.iter().filter(|link| is_meant(link));
+        let names: Vec<_> =
+            meant.filter_map(|link| Some(named(tip, link.validator?) + &detail(link))).collect();
+        (!names.is_empty()).then(|| names.join(", "))
+    };
+    let stalled = those(|link| link.stalled, |_| String::new()).map(|names| {
+        format!("The link to {names} is stalled: it is open, but no data is acknowledged. Either the network drops all packets, or that node is paused.")
+    });
+    let sent = |link: &LinkView| format!(" at {:.1} Mbit/s", link.sent_bytes_per_second as f64 / 125e3);
+    let saturated = those(|link| link.saturated && !link.stalled, sent).map(|names| {
+        format!("The link to {names} is saturated, so transactions or blocks wait for it. If this lasts, add bandwidth or spread the clients over more validators. `quorate why --links` shows the details.")
+    });
+    stalled.into_iter().chain(saturated)
 }
 
 /// Explains a trusted checkpoint that no reachable validator has reached.

@@ -123,6 +123,11 @@ class AsyncMethods:
         set changes."""
         return cast("api.LightView", await self._call("light", {"from": from_}))
 
+    async def links(self) -> api.LinksView:
+        """Lists the round trip, queue and throughput of the connection to each peer. Peers of older releases are not
+        measured."""
+        return cast("api.LinksView", await self._call("links", {}))
+
     async def net_info(self) -> api.NetInfoView:
         """Lists the peers that the node is connected to."""
         return cast("api.NetInfoView", await self._call("net_info", {}))

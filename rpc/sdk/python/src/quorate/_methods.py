@@ -123,6 +123,11 @@ class Methods:
         set changes."""
         return cast("api.LightView", self._call("light", {"from": from_}))
 
+    def links(self) -> api.LinksView:
+        """Lists the round trip, queue and throughput of the connection to each peer. Peers of older releases are not
+        measured."""
+        return cast("api.LinksView", self._call("links", {}))
+
     def net_info(self) -> api.NetInfoView:
         """Lists the peers that the node is connected to."""
         return cast("api.NetInfoView", self._call("net_info", {}))

@@ -156,6 +156,40 @@ class NetInfoView(TypedDict):
     """Always `node`, because this response has no proof and you must trust the node."""
 
 
+class LinkView(TypedDict):
+    """The measurements of the connection to one peer."""
+
+    network: PublicKey
+    """The peer's public network key."""
+    validator: ValidatorIndex | None
+    """The peer's index in the validator set, or `null` if it is not a validator."""
+    round_trip_us: int
+    """The smoothed round trip in microseconds, including the time in queues."""
+    base_round_trip_us: int
+    """The shortest round trip of the last ten to twenty seconds, in microseconds."""
+    queue_us: int
+    """The time that bytes wait in queues on their way to the peer, in microseconds."""
+    outstanding_bytes: int
+    """The bytes that are on their way to the peer, or wait to be sent."""
+    sent_bytes_per_second: int
+    """The bytes sent to the peer per second."""
+    received_bytes_per_second: int
+    """The bytes received from the peer per second."""
+    saturated: bool
+    """Whether transactions or blocks for the peer have recently had to wait for room on the link."""
+    stalled: bool
+    """Whether the peer has stopped acknowledging data, although the connection is still open."""
+
+
+class LinksView(TypedDict):
+    """The measurements of a node's connections, as returned by `links`."""
+
+    links: list[LinkView]
+    """The measured connections."""
+    trust: Trust
+    """Always `node`, because this response has no proof and you must trust the node."""
+
+
 class BaseView(TypedDict):
     """A state snapshot that the node stores."""
 
