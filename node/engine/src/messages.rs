@@ -41,6 +41,8 @@ pub(crate) enum Job {
     /// The oldest transactions that have waited for so long, as many as a batch takes: for the other validators
     /// (R33), and to be gossiped again; this one before them, if it waits.
     Waiting(Option<TransactionId>, Duration, oneshot::Sender<Vec<Transaction>>),
+    /// The transactions with these ids that are in the mempool.
+    Pooled(Vec<TransactionId>, oneshot::Sender<Vec<Transaction>>),
     /// So many transactions that wait, after so many that have waited longer.
     Page(usize, usize, oneshot::Sender<Vec<Transaction>>),
     /// Transactions of this node's clients that were sent so long ago, as many as these batches take: some may not
@@ -71,6 +73,17 @@ pub(crate) struct BatchRequest {
     pub(crate) proposer: ValidatorIndex,
     /// The clock reading by which the block will be dated. Validity depends on a block's time, so it is fixed first.
     pub(crate) clock: TimestampMs,
+    /// The size that the primary's links allow. The chain's parameters limit it further.
+    pub(crate) bytes: usize,
+}
+
+/// The executor's news of a transaction by which the consensus core may time the primary (R60).
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Probe {
+    /// It has just arrived, and the next block could hold it after these earlier transactions of its account.
+    Ready(TransactionId, Vec<TransactionId>),
+    /// The next block could no longer hold it.
+    Blocked(TransactionId),
 }
 
 /// An authentic transaction for the pool.

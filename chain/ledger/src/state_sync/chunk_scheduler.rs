@@ -15,7 +15,7 @@ use std::fmt::Display;
 use std::time::{Duration, Instant};
 
 /// Ranges that one source is asked for at once, while it answers quickly.
-const WINDOW: usize = 4;
+const WINDOW: usize = 8;
 /// Asks under way, of all sources together.
 const ASKED_MAX: usize = 32;
 /// After so long the same is asked of one more source.
@@ -52,6 +52,8 @@ pub struct Transfer<'a, P> {
     taking: Option<Taking<'a>>,
     blamed: BTreeMap<String, String>,
     received_bytes: u64,
+    /// The time that the last quickly answered range took.
+    range_time: Duration,
 }
 
 impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
@@ -73,6 +75,7 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
             taking: None,
             blamed: BTreeMap::new(),
             received_bytes: 0,
+            range_time: Duration::ZERO,
         }
     }
 
@@ -112,7 +115,9 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
             let asks = missing.iter().map(|index| Ask::Range(self.choice.id.height, *index));
             let mut asks = asks.filter(|ask| !source.lacks.contains(ask) && !source.asked.contains_key(ask));
             let new = asks.clone().find(|ask| last_asked(ask).is_none());
-            let late = || asks.find(|ask| last_asked(ask).is_some_and(|at| now >= at + PATIENCE));
+            // On a long or full link, a second request would only compete with the first.
+            let patience = PATIENCE.max(self.range_time * 3 / 2);
+            let late = || asks.find(|ask| last_asked(ask).is_some_and(|at| now >= at + patience));
             Some((*peer, new.or_else(late)?))
         })
     }
@@ -131,7 +136,10 @@ impl<'a, P: Copy + Ord + Display> Transfer<'a, P> {
         let Some(source) = self.sources.get_mut(&peer) else { return Ok(()) };
         let Some(asked) = source.asked.remove(&ask) else { return Ok(()) };
         let is_quick = matches!(ask, Ask::Range(..)) && answer.is_some() && now < asked + SLOW;
-        source.credit = if is_quick { (source.credit + 1).min(WINDOW - 1) } else { 0 };
+        source.credit = if is_quick { (2 * source.credit + 3).min(WINDOW - 1) } else { 0 };
+        if is_quick {
+            self.range_time = now - asked;
+        }
         source.silences = if answer.is_some() { 0 } else { source.silences + 1 };
         let verdict = match (answer, ask, &mut self.taking) {
             (None, ..) if source.silences >= SILENCES => Err("the peer does not answer".to_owned()),

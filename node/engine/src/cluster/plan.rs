@@ -56,6 +56,8 @@ pub(super) struct Plan {
     pub(super) mishaps: Vec<Mishap>,
     /// Whether the nodes have folders on the real disk, as in production, or disks that can lose power.
     pub(super) in_folders: bool,
+    /// The delay in milliseconds and the bytes per second of all links, for the whole run.
+    pub(super) distance: Option<(u64, u32)>,
     /// Honest clients, and how often each pays.
     pub(super) payers: u8,
     pub(super) payments: u64,
@@ -97,7 +99,9 @@ impl Plan {
             }));
         }
         let (payers, payments) = (random.random_range(1..=4), random.random_range(2..=12));
-        Self { seed, traitor, greedy, mishaps, in_folders, payers, payments }
+        let distance =
+            (seed % 4 == 2).then(|| (random.random_range(3..25), random.random_range(200_000..2_000_000)));
+        Self { seed, traitor, greedy, mishaps, in_folders, distance, payers, payments }
     }
 }
 

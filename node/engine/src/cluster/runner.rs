@@ -23,6 +23,8 @@ use tokio::time::{sleep, timeout};
 #[derive(Clone)]
 pub(super) struct World {
     wires: Wires,
+    /// The links while no fault affects them.
+    usual: Link,
     pub(super) doors: Doors,
     machines: Arc<Vec<Mutex<Machine>>>,
 }
@@ -33,6 +35,12 @@ pub(super) async fn play(plan: &Plan) -> u64 {
     let accounts = (1..=plan.payers).chain(greedy_client::accounts());
     let (chain, machines) =
         members::found(accounts, members::parameters(), &wires, (plan.in_folders, plan.seed));
+    let usual = plan.distance.map_or_else(Link::default, |(ms, rate)| Link {
+        delay: Duration::from_millis(ms),
+        bytes_per_second: Some(rate),
+        cut: false,
+    });
+    (0..machines.len()).for_each(|node| wires.set(node, &Vec::from_iter(0..node), usual));
     let doors = Doors::new(machines.len());
     let traitor = plan.traitor.as_ref().map(|(seat, ..)| *seat);
     let at_work = match &plan.traitor {
@@ -42,7 +50,8 @@ pub(super) async fn play(plan: &Plan) -> u64 {
         }
         None => None,
     };
-    let world = World { wires, doors, machines: Arc::new(machines.into_iter().map(Mutex::new).collect()) };
+    let world =
+        World { wires, usual, doors, machines: Arc::new(machines.into_iter().map(Mutex::new).collect()) };
     let honest: Vec<_> = (0..world.machines.len()).filter(|node| Some(*node) != traitor).collect();
     join_all(honest.iter().map(|node| world.start(*node))).await;
     let mut others = JoinSet::new();
@@ -123,7 +132,7 @@ impl World {
         };
         self.wires.set(node, &others, link);
         sleep(lasts).await;
-        self.wires.set(node, &others, Link::default());
+        self.wires.set(node, &others, self.usual);
     }
 }
 

@@ -7,13 +7,15 @@
 //!                                                         └──some missing──► ask the sender, then others ──┘
 //! ```
 //!
-//! A proposal that cannot be reconstructed is dropped. The core requests any block that others vote for, and a
-//! retransmitted proposal (R30, R33) is sent in full.
+//! A proposal that cannot be reconstructed is dropped. The core requests any block that others vote for, and
+//! retransmits proposals (R33, R34). Those are compact too, except for peers of older releases.
 
 use super::core_queue::hand_over;
 use crate::mempool::transaction_cache::{Named, Verdict, VerifiedTransactions};
 use crate::messages::PeerNews;
+use crate::network::link_limits::grace;
 use crate::network::wire_format::{Found, Frame, Places, Request};
+use crate::runtime::claims::{Claim, Claims};
 use crate::sync::block_sync;
 use crate::telemetry::commit_latency::Tempo;
 use crate::telemetry::metrics::{Arrived, Metrics};
@@ -44,19 +46,29 @@ const REACH: u64 = WINDOW_MAX as u64 + AHEAD_MAX;
 const VERIFIED_HERE_MAX: usize = 256;
 /// How long a proposal that can't be made whole takes up its peer's place.
 const GIVEN_UP_FOR: Duration = Duration::from_secs(1);
+/// The time that an earlier sender of a proposal gets to complete it, before a validator that has relayed it is asked.
+const RELAY_PATIENCE: Duration = Duration::from_secs(1);
+/// The interval at which missing transactions are looked up again while they are probably on their way.
+const LOOK_EVERY: Duration = Duration::from_millis(2);
 /// What no honest primary does.
 const FORGED: &str = "it sent a block proposal that contains transactions with invalid signatures";
 
 /// What goes to all validators for an own message that is sent for the first time.
 pub(crate) fn first(message: Message, known: &VerifiedTransactions, tempo: &Tempo) -> Frame {
-    let has_untold = || tempo.alone_for().is_some_and(|alone_for| known.has_untold(alone_for));
     if let Message::Proposal(proposal) = &message
-        && let Some(compact) = compact_of(proposal, has_untold())
+        && let Some(compact) = compact_of(proposal, known.has_untold(tempo.untold_for()))
     {
         known.proposed(proposal.block.hash(), proposal.block.block());
         return Frame::Proposal(compact);
     }
     Frame::Consensus(message)
+}
+
+/// Returns the compact form of a proposal that is sent again, unless it is better sent whole.
+pub(crate) fn again(proposal: &Proposal, known: &VerifiedTransactions) -> Option<Frame> {
+    let compact = compact_of(proposal, false)?;
+    known.proposed(proposal.block.hash(), proposal.block.block());
+    Some(Frame::Proposal(compact))
 }
 
 /// `None` for what is better sent whole.
@@ -74,6 +86,8 @@ pub(crate) struct Filler {
     core: mpsc::Sender<PeerNews>,
     /// Of each peer; only peers on the allow-list get through, so these are few.
     shares: HashMap<NetworkKey, Share>,
+    /// The blocks that are being completed, and the same for each sender.
+    claims: (Claims<BlockHash>, Claims<(NetworkKey, BlockHash)>),
 }
 
 /// What one peer's proposals may take up.
@@ -101,8 +115,14 @@ enum Lacking {
 
 impl Filler {
     /// On the async runtime that asks others.
-    pub(crate) fn new(sources: Sources, tempo: Tempo, core: mpsc::Sender<PeerNews>) -> Self {
-        Self { runtime: Handle::current(), sources, tempo, core, shares: HashMap::new() }
+    pub(crate) fn new(
+        sources: Sources,
+        tempo: Tempo,
+        core: mpsc::Sender<PeerNews>,
+        blocks: Claims<BlockHash>,
+    ) -> Self {
+        let claims = (blocks, Claims::default());
+        Self { runtime: Handle::current(), sources, tempo, core, shares: HashMap::new(), claims }
     }
 
     pub(crate) const fn network(&self) -> &Network {
@@ -114,6 +134,7 @@ impl Filler {
         &mut self,
         from: NetworkKey,
         proposal: Verified<CompactProposal>,
+        is_relayed: bool,
     ) -> Option<Verified<Message>> {
         let Sources { known, metrics, .. } = &self.sources;
         // A node that catches up would fetch and verify all that is committed meanwhile, for nothing. The votes tell it how far it is.
@@ -135,15 +156,26 @@ impl Filler {
                 Err(Lacking::Others) => {}
             }
         }
-        metrics.missing.inc_by(missing as u64);
+        let (block, height) = (proposal.get().header.hash(), proposal.get().header.height);
+        if height <= self.tempo.tip() || self.claims.1.is_claimed((from, block)) {
+            return None;
+        }
         let share = self.shares.entry(from).or_default().clone();
         let Ok(place) = share.asked.try_acquire_owned() else {
             metrics.proposal(Arrived::Dropped);
             return None;
         };
-        let (sources, core) = (self.sources.clone(), self.core.clone());
+        let claims = (self.claims.0.claim(vec![block]), self.claims.1.claim(vec![(from, block)]));
+        let (sources, core, tempo) = (self.sources.clone(), self.core.clone(), self.tempo.clone());
         self.runtime.spawn(async move {
+            let found = sources.wait(from, proposal.get(), found, is_relayed.then_some(&claims.0)).await;
+            let missing = found.iter().filter(|transaction| transaction.is_none()).count();
+            if missing > 0 && height <= tempo.tip() {
+                return;
+            }
+            sources.metrics.missing.inc_by(missing as u64);
             let whole = sources.complete(from, Arc::new(proposal), found, &share.verified).await;
+            drop(claims);
             let outcome = if missing == 0 { Arrived::Filled } else { Arrived::Fetched };
             sources.metrics.proposal(if whole.is_some() { outcome } else { Arrived::Dropped });
             if let Some(message) = whole {
@@ -183,6 +215,29 @@ impl Sources {
         let brought: Vec<_> = transactions.iter().map(|transaction| (transaction, Some(from))).collect();
         let verdicts = self.known.verify_brought(self.chain, &brought, &self.metrics);
         if verdicts.contains(&Verdict::Forged) { Err(Lacking::Signatures) } else { Ok(whole) }
+    }
+
+    /// Waits for missing transactions that are probably on their way: by gossip, or from an earlier sender of a relayed proposal.
+    async fn wait(
+        &self,
+        from: NetworkKey,
+        proposal: &CompactProposal,
+        mut found: Vec<Option<Transaction>>,
+        relayed: Option<&Claim<BlockHash>>,
+    ) -> Vec<Option<Transaction>> {
+        let deadline = tokio::time::Instant::now() + grace(&self.network, from);
+        if let Some(claim) = relayed {
+            claim.turn(RELAY_PATIENCE).await;
+        }
+        loop {
+            let gaps = proposal.transactions.iter().zip(&mut found).filter(|(_, found)| found.is_none());
+            let (ids, gaps): (Vec<_>, Vec<_>) = gaps.map(|(id, gap)| (*id, gap)).unzip();
+            gaps.into_iter().zip(self.known.find(&ids).transactions).for_each(|(gap, new)| *gap = new);
+            if found.iter().all(Option::is_some) || tokio::time::Instant::now() >= deadline {
+                return found;
+            }
+            tokio::time::sleep(LOOK_EVERY * (1 + ids.len() as u32 / 1_024)).await;
+        }
     }
 
     /// A proposal with what was found of its transactions, and what others have of the rest.
@@ -294,12 +349,12 @@ mod tests {
                 metrics: Metrics::new(),
             };
             sources.known.verify(CHAIN, &known.iter().collect::<Vec<_>>(), &sources.metrics);
-            let filler = Filler::new(sources, Tempo::default(), core);
+            let filler = Filler::new(sources, Tempo::default(), core, Claims::default());
             Self { filler, heard, peer, _own: own }
         }
 
         fn fill(&mut self, message: &Message) -> Option<Message> {
-            self.filler.fill(self.peer.0.local_key(), compact(message)).map(Verified::into_inner)
+            self.filler.fill(self.peer.0.local_key(), compact(message), false).map(Verified::into_inner)
         }
 
         /// The next request to the peer, answered so.
@@ -438,6 +493,10 @@ mod tests {
             if arrives {
                 assert_eq!(bench.heard().await, message);
             }
+            until("it is over", || {
+                !bench.filler.claims.1.is_claimed((bench.peer.0.local_key(), block.hash()))
+            })
+            .await;
         }
         until("both were given up", || bench.counted("Dropped") == 2).await;
         assert!(bench.heard.try_recv().is_err());
@@ -447,13 +506,17 @@ mod tests {
     async fn of_so_many_proposals_of_a_peer_the_rest_is_asked_for_at_once() {
         let all = transactions(0..20, 200);
         let mut bench = Bench::start(&all[1..]).await;
-        let (message, _) = proposal(all.clone());
-        let mut asked = Vec::new();
-        for _ in 0..ASKED_MAX {
-            assert_eq!(bench.fill(&message), None);
+        let at = |height: usize| proposal_at(Height(height as u64), all.clone()).0;
+        let (message, mut asked) = (at(ASKED_MAX), Vec::new());
+        for height in 1..=ASKED_MAX {
+            assert_eq!(
+                [bench.fill(&at(height)), bench.fill(&at(height))],
+                [None, None],
+                "a repetition takes no place"
+            );
             asked.push(request(&mut bench.peer.1).await.2);
         }
-        assert_eq!(bench.fill(&message), None);
+        assert_eq!(bench.fill(&at(ASKED_MAX + 1)), None);
         assert_eq!(bench.counted("Dropped"), 1);
         asked.pop().unwrap().respond(encode(&found(&all[..1])).into());
         assert_eq!(bench.heard().await, message);

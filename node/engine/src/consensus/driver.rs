@@ -3,6 +3,7 @@
 mod batch_requests;
 mod consensus_key_rotation;
 mod fetched_blocks;
+mod link_measurements;
 mod peer_messages;
 mod primary_handover;
 mod start_gate;
@@ -19,6 +20,7 @@ use crate::messages::BatchRequest;
 use crate::messages::DiskLow;
 use crate::messages::Job;
 use crate::messages::PeerNews;
+use crate::messages::Probe;
 use crate::messages::Seats;
 use crate::messages::SyncJob;
 use crate::messages::{CoreStatus, Look};
@@ -29,7 +31,7 @@ use crate::runtime::failure::Fatal;
 use crate::telemetry::commit_latency::Tempo;
 use crate::telemetry::transaction_trace;
 use bytes::Bytes;
-use quorate_consensus::message::EpochContext;
+use quorate_consensus::message::{EpochContext, Proposal};
 use quorate_consensus::{
     Effect, Input, Message, Now, Outgoing, Peer, Phase, Replica, Time, Unsigned, Verified,
 };
@@ -39,6 +41,7 @@ use quorate_p2p::NetworkKey;
 use quorate_types::codec::encode;
 use quorate_types::proof::Pin;
 use quorate_types::{Epoch, TransactionId, ValidatorIndex};
+use std::cell::LazyCell;
 use std::collections::VecDeque;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -122,6 +125,9 @@ pub(crate) struct Core {
     pub(crate) status: watch::Sender<CoreStatus>,
     /// Who wants to see what the replica does.
     pub(crate) looks: mpsc::Receiver<Look>,
+    pub(crate) probes: mpsc::Receiver<Probe>,
+    /// When the links were last measured.
+    pub(crate) measured_at: Option<Instant>,
     /// Own messages, signed, on their way back in.
     pub(crate) own: VecDeque<Input>,
     pub(crate) fetched: fetched_blocks::Fetched,
@@ -213,6 +219,7 @@ impl Core {
                 Some(answer) = answers.recv() => self.step(answer).await,
                 Ok(()) = self.disk_low.changed() => continue,
                 held = self.gate.opened() => self.own.extend(held),
+                Some(probe) = self.probes.recv() => self.probe(probe),
                 Some(heard) = messages.recv() => self.hear(heard).await,
                 Some(look) = self.looks.recv() => {
                     let effects = match look {
@@ -223,11 +230,12 @@ impl Core {
                     self.carry_out(effects).await;
                     look.answer(&self.replica);
                 }
-                () = sleep_until(deadline) => self.step(Input::Tick).await,
+                () = sleep_until(deadline) => self.tick().await,
             }
             while let Some(own) = self.own.pop_front() {
                 self.step(own).await;
             }
+            self.measure_links();
             self.show();
         }
     }
@@ -285,13 +293,18 @@ impl Core {
                     drop(self.executor.send(commit(block, certificate, path)));
                 }
                 Effect::RequestBatch { parent, height } => self.request_batch(parent, height),
+                Effect::Broadcast(Outgoing::Signed(Message::Proposal(proposal))) => {
+                    self.resend_proposal(self.seats.keys(), proposal);
+                }
+                Effect::Send(to, Outgoing::Signed(Message::Proposal(proposal))) => {
+                    self.resend_proposal(self.seats.key(to).as_slice(), proposal);
+                }
                 Effect::Broadcast(outgoing) => {
                     let frame = match outgoing {
                         Outgoing::Own(unsigned) => self
                             .sign(unsigned)
                             .await
                             .map(|message| compact_proposals::first(message, &self.known, &self.tempo)),
-                        // Sent again, as not all may have had it: whole.
                         Outgoing::Signed(message) => Some(Frame::Consensus(message)),
                     };
                     if let Some(frame) = frame {
@@ -370,6 +383,18 @@ impl Core {
         let Some(message) = message else { return };
         if let Some(key) = self.seats.key(to) {
             self.outlet.network.send(key, encode(&Frame::Consensus(message)).into());
+        }
+    }
+
+    /// Sends a proposal again (R33, R34). A peer of an older release gets it whole, because it ignores a relayed compact one.
+    fn resend_proposal(&self, peers: &[NetworkKey], proposal: Arc<Proposal>) {
+        let network = &self.outlet.network;
+        let compact =
+            compact_proposals::again(&proposal, &self.known).map(|frame| Bytes::from(encode(&frame)));
+        let whole = LazyCell::new(|| Bytes::from(encode(&Frame::Consensus(Message::Proposal(proposal)))));
+        for peer in peers.iter().copied().filter(|peer| *peer != network.present_key()) {
+            let frame = compact.as_ref().filter(|_| network.link(peer).is_some()).unwrap_or_else(|| &whole);
+            self.outlet.send_unless_queued(peer, frame.clone());
         }
     }
 

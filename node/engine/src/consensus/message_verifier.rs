@@ -8,6 +8,7 @@ use super::core_queue::hand_over;
 use crate::error::EngineError;
 #[cfg(test)]
 use crate::injected_bugs::{Mistake, makes};
+use crate::mempool::announcements::Puller;
 use crate::mempool::intake::Inlet;
 use crate::messages::Incoming;
 use crate::messages::PeerNews;
@@ -131,6 +132,7 @@ pub(crate) struct Verifier {
     pub(crate) core: mpsc::Sender<PeerNews>,
     pub(crate) ingest: mpsc::Sender<Incoming>,
     pub(crate) filler: Filler,
+    pub(crate) puller: Puller,
 }
 
 impl Verifier {
@@ -195,6 +197,10 @@ impl Verifier {
                 inlet.bring_untold(from, batch, frame.clone());
                 Err(Dismissal::Useless)
             }
+            Ok(Frame::Announcement(ids)) => {
+                self.puller.announced(from, ids);
+                Err(Dismissal::Useless)
+            }
             Err(error) => Err(Dismissal::Odd(error.to_string())),
         }
     }
@@ -213,11 +219,11 @@ impl Verifier {
         };
         let CompactProposal { epoch, view, .. } = verified.get();
         let primary = context.set.get(context.set.primary(*epoch, *view));
-        // Nobody passes one on, so nobody makes others look for what is in an old one.
-        if primary.is_none_or(|seat| seat.network.0 != from.0) {
+        let is_relayed = primary.is_none_or(|seat| seat.network.0 != from.0);
+        if !context.set.validators().iter().any(|seat| seat.network.0 == from.0) {
             return Err(Dismissal::Useless);
         }
-        let whole = self.filler.fill(from, verified).ok_or(Dismissal::Useless)?;
+        let whole = self.filler.fill(from, verified, is_relayed).ok_or(Dismissal::Useless)?;
         self.judge.metrics.stage(Stage::Frame, began);
         Ok(PeerNews::Message(whole))
     }

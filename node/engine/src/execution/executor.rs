@@ -5,18 +5,20 @@ mod block_selection;
 mod governance_queue;
 mod mempool_jobs;
 mod mempool_queries;
+mod probes;
 mod write_throttle;
 
 use crate::error::EngineError;
 use crate::mempool::limits::pool_limits;
 use crate::mempool::transaction_cache::{Verdict, VerifiedTransactions};
-use crate::messages::{Job, Progress};
+use crate::messages::{Job, Probe, Progress};
 use crate::network::transaction_broadcast::Readers;
 use crate::runtime::clock::now;
 use crate::runtime::failure::Fatal;
 use crate::telemetry::metrics::{Metrics, Stage};
 use crate::telemetry::transaction_trace;
 use governance_queue::GovernanceQueue;
+use probes::{PROBES_MAX, Probes};
 use quorate_consensus::message::EpochContext;
 use quorate_consensus::{Input, SealedBlock};
 use quorate_ledger::{CommittedBlock, Ledger, LedgerError};
@@ -48,6 +50,7 @@ impl Job {
             Self::Discard(_)
             | Self::Waiting(..)
             | Self::Page(..)
+            | Self::Pooled(..)
             | Self::Query(..)
             | Self::SentBefore(..)
             | Self::Body(..)
@@ -88,6 +91,7 @@ pub(crate) struct Links {
     /// The height of the last block that survives a power loss, for block streams.
     pub(crate) durable: watch::Sender<Height>,
     pub(crate) progress: watch::Sender<Progress>,
+    pub(crate) probes: mpsc::Sender<Probe>,
     /// For each batch of insertions that ingest has sent.
     pub(crate) inserted: std::sync::mpsc::Receiver<()>,
     /// Nothing in it is verified again.
@@ -102,6 +106,7 @@ pub(crate) struct Ends {
     pub(crate) committed: watch::Receiver<Height>,
     pub(crate) durable: watch::Receiver<Height>,
     pub(crate) progress: watch::Receiver<Progress>,
+    pub(crate) probes: mpsc::Receiver<Probe>,
     pub(crate) inserting: SyncSender<()>,
 }
 
@@ -118,9 +123,15 @@ impl Links {
         let (durable, sees_durable) = watch::channel(Height::ZERO);
         let (progress, sees_progress) = watch::channel(Progress::default());
         let (inserting, inserted) = sync_channel(INSERTS_WAITING_MAX);
-        let ends =
-            Ends { committed: sees_committed, durable: sees_durable, progress: sees_progress, inserting };
-        (Self { core, committed, durable, progress, inserted, known, readers, metrics }, ends)
+        let (probes, sees_probes) = mpsc::channel(2 * PROBES_MAX);
+        let ends = Ends {
+            committed: sees_committed,
+            durable: sees_durable,
+            progress: sees_progress,
+            probes: sees_probes,
+            inserting,
+        };
+        (Self { core, committed, durable, progress, probes, inserted, known, readers, metrics }, ends)
     }
 }
 
@@ -134,6 +145,7 @@ pub(crate) struct Executor {
     /// When the mempool was last examined, if a governance proposal in it was not due yet.
     early_since: Option<Instant>,
     pace: Pace,
+    probes: Probes,
     links: Links,
     /// What the core was told last.
     pending: bool,
@@ -157,6 +169,7 @@ impl Executor {
             decision_block: None,
             early_since: None,
             pace: Pace::new(),
+            probes: Probes::default(),
             pending: false,
             uncheckpointed: false,
             last_commit: Instant::now(),
@@ -182,7 +195,7 @@ impl Executor {
             self.links.durable.send_if_modified(|known| std::mem::replace(known, durable) != durable);
             let (stop, done) = match jobs.recv_timeout(self.patience()) {
                 // Clients that poll must not postpone the sync of the last commit.
-                Ok(job @ Job::Query(..)) => {
+                Ok(job @ (Job::Query(..) | Job::Pooled(..))) => {
                     let is_due = last_work.elapsed() >= SYNC_AFTER;
                     (false, self.work(job).and_then(|()| if is_due { self.sync() } else { Ok(()) }))
                 }
@@ -269,6 +282,9 @@ impl Executor {
             Job::Waiting(first, age, answer) => {
                 self.expire();
                 let _ = answer.send(self.oldest(first, age));
+            }
+            Job::Pooled(ids, answer) => {
+                let _ = answer.send(ids.into_iter().filter_map(|id| self.pool.get(id)).cloned().collect());
             }
             Job::Page(skip, take, answer) => {
                 let _ = answer.send(self.pool.page(skip, take).cloned().collect());
@@ -407,6 +423,7 @@ impl Executor {
             self.checkpoint()?;
             return Err(error.into());
         }
+        self.review_probes(&committed.block);
         let waiting = self.waiting();
         if self.had_room(&committed.block, &waiting) {
             self.answer(Input::Room(height));

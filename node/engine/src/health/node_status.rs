@@ -10,8 +10,9 @@ use crate::network::peer_status::{self, Neighbours};
 use crate::network::wire_format::{Report, Role};
 use crate::runtime::clock::now;
 use crate::runtime::failure::Fatal;
-use quorate_p2p::{Network, NetworkKey, OTHER_KEY};
+use quorate_p2p::{Link, Network, NetworkKey, OTHER_KEY};
 use quorate_rpc::{Diagnosis, NodeStatus, NotVoting, PeerInfo, PeerSaid, Presence};
+use quorate_rpc_client::types::links::LinkView;
 use quorate_types::codec::List;
 use quorate_types::quorum::Quorum;
 use quorate_types::{Epoch, Height, PublicKey, TimestampMs, ValidatorIndex};
@@ -309,8 +310,26 @@ impl StatusTask {
             self.trusted.filter(|epoch| *epoch > status.epoch && is_level && !is_any_later);
         Findings { certificates: diagnosis.certificates, stale_peers: diagnosis.stale_peers } =
             self.findings.borrow().clone();
+        diagnosis.links = self
+            .network
+            .links()
+            .into_iter()
+            .map(|(key, link)| link_view(key, seats.seat_of(key), link))
+            .collect();
+        diagnosis.links.sort_by_key(|link| (link.validator.is_none(), link.validator));
         diagnosis
     }
+}
+
+fn link_view(key: NetworkKey, validator: Option<ValidatorIndex>, link: Link) -> LinkView {
+    let mut view = LinkView::new(PublicKey(key.0), validator);
+    [view.round_trip_us, view.base_round_trip_us, view.queue_us] =
+        [link.round_trip, link.base_round_trip, link.queue_delay].map(|time| time.as_micros() as u64);
+    (view.sent_bytes_per_second, view.received_bytes_per_second) =
+        (link.sent_per_second, link.received_per_second);
+    (view.outstanding_bytes, view.saturated, view.stalled) =
+        (link.outstanding_bytes, link.is_saturated, link.is_stalled);
+    view
 }
 
 /// Logs each finding when it first appears.

@@ -59,7 +59,7 @@ impl Dispatcher {
         tempo: Tempo,
         fatal: &Fatal,
     ) -> Result<(), EngineError> {
-        let Verifier { judge, core, ingest, filler } = &verifier;
+        let Verifier { judge, core, ingest, filler, .. } = &verifier;
         let inlet = Inlet { known, ingest: ingest.clone(), metrics: judge.metrics.clone() };
         let (judge, core, network) = (judge.clone(), core.clone(), filler.network().clone());
         let frames = verifier.start(inlet.clone(), fatal)?;

@@ -5,7 +5,8 @@ use super::request_server::Server;
 use crate::consensus::compact_proposals::{self, Filler, Sources};
 use crate::consensus::core_queue::{LONG_WAITING_MAX, MESSAGES_WAITING_MAX};
 use crate::consensus::message_verifier::{Judge, Verifier};
-use crate::mempool::intake::WAITING_MAX;
+use crate::mempool::announcements::{self, Puller};
+use crate::mempool::intake::{Inlet, WAITING_MAX};
 use crate::mempool::transaction_cache::{Delivery, VerifiedTransactions};
 use crate::messages::Incoming;
 use crate::messages::PeerNews;
@@ -71,9 +72,14 @@ impl Between {
         let metrics = Metrics::new();
         let network = wire.0.clone();
         let sources = Sources { chain: CHAIN, known: known.clone(), network, metrics: metrics.clone() };
-        let (filler, to_core) = (Filler::new(sources, Default::default(), core.clone()), core.clone());
+        let filler = Filler::new(sources, Default::default(), core.clone(), Default::default());
+        let inlet = Inlet { known: known.clone(), ingest: to_ingest.clone(), metrics: metrics.clone() };
+        let (network, executor, reader) =
+            (wire.0.clone(), std::sync::mpsc::channel().0, chain.reader.clone());
+        let puller = Puller::new(announcements::Sources { network, inlet, executor, reader });
+        let to_core = core.clone();
         let judge = Judge { context, metrics: metrics.clone() };
-        let verifier = Verifier { judge, core, ingest: to_ingest, filler };
+        let verifier = Verifier { judge, core, ingest: to_ingest, filler, puller };
         Dispatcher::start(
             verifier,
             incoming,

@@ -10,7 +10,9 @@ use crate::injected_bugs::{Mistake, makes};
 use crate::mempool::transaction_cache::VerifiedTransactions;
 use crate::messages::Job;
 use crate::network::peer_reports::OwnReport;
-use crate::network::wire_format::{ANSWER_BLOCKS_MAX, ANSWER_BYTES_MAX, Body, Found, Places, Request};
+use crate::network::wire_format::{
+    ANSWER_BLOCKS_MAX, ANSWER_BYTES_MAX, BATCH_BYTES_MAX, Batch, Body, Found, Ids, Places, Request,
+};
 use bytes::Bytes;
 use quorate_config::TRANSFER_BYTES_PER_SECOND;
 use quorate_ledger::Reader;
@@ -30,8 +32,8 @@ const REQUESTS_MAX: usize = 8;
 const REQUESTS_OF_PEER_MAX: usize = 12;
 /// Ranges of blocks read at once.
 const RANGES_MAX: usize = 4;
-/// Requests for them that one peer may have waiting. An honest one has one.
-const RANGES_OF_PEER_MAX: usize = 2;
+/// Requests for them that one peer may have waiting. An honest one has at most eight.
+const RANGES_OF_PEER_MAX: usize = 10;
 
 /// Of bodies and transactions.
 const URGENT: Share = Share {
@@ -163,7 +165,7 @@ impl Server {
                 &self.past
             }
             Request::Base(_) => &self.bases,
-            Request::Body(_) | Request::Transactions(..) => &self.urgent,
+            Request::Body(_) | Request::Transactions(..) | Request::Pending(_) => &self.urgent,
         };
         let Some(waiting) = turns.enter(from) else { return };
         let this = self.clone();
@@ -193,6 +195,7 @@ impl Server {
             }
             Request::Body(hash) => self.body(hash).await,
             Request::Transactions(block, places) => self.transactions(block, places).await,
+            Request::Pending(ids) => self.pending(ids).await,
             Request::Base(ask) => {
                 let reader = self.reader.clone();
                 tokio::task::spawn_blocking(move || reader.answer(ask).into()).await.ok()
@@ -217,6 +220,17 @@ impl Server {
         self.executor.send(Job::Body(hash, answer)).ok()?;
         let body: Body = body.await.ok()?;
         Some(encode(&body).into())
+    }
+
+    async fn pending(&self, ids: Ids) -> Option<Bytes> {
+        let (answer, pooled) = oneshot::channel();
+        self.executor.send(Job::Pooled(ids.into_inner(), answer)).ok()?;
+        let mut bytes = 0;
+        let fitting = pooled.await.ok()?.into_iter().take_while(|transaction| {
+            bytes += transaction.bytes().len() + 4;
+            bytes <= BATCH_BYTES_MAX
+        });
+        Some(encode(&Batch::new(fitting.collect()).ok()).into())
     }
 
     async fn transactions(&self, block: BlockHash, places: Places) -> Option<Bytes> {

@@ -19,8 +19,9 @@ use crate::health::node_status::StatusTask;
 use crate::health::proactive_recovery::Recovery;
 use crate::inbound::dispatcher::Dispatcher;
 use crate::inbound::request_server::Server;
+use crate::mempool::announcements::{self, Puller};
 use crate::mempool::forwarding::Courier;
-use crate::mempool::intake::Ingest;
+use crate::mempool::intake::{Ingest, Inlet};
 use crate::mempool::transaction_cache::VerifiedTransactions;
 use crate::mempool::{intake, mempool_store, regossip};
 use crate::messages::CoreStatus;
@@ -102,7 +103,7 @@ impl Tasks {
         let readers = Readers::new(neighbours.clone());
         let outlet = Outlet::new(network.clone(), readers.clone());
         let (links, ends) = Links::new(answer.clone(), height, known.clone(), readers, metrics.clone());
-        let Ends { committed, durable, progress, inserting } = ends;
+        let Ends { committed, durable, progress, probes, inserting } = ends;
         let (executor, executor_thread) = Executor::new(opened.ledger, links).start(fatal)?;
         let votes = VoteThread { signer, core: answer.clone(), metrics: metrics.clone() };
         let votes = Votes::start(votes, chain, voter, fatal)?;
@@ -153,6 +154,8 @@ impl Tasks {
         };
         let core = Core {
             looks,
+            probes,
+            measured_at: None,
             replica,
             clock,
             trust: config.trust,
@@ -305,12 +308,16 @@ fn start_intake(
         network: outlet.network.clone(),
         metrics: metrics.clone(),
     };
-    let filler = Filler::new(sources, tempo.clone(), core.clone());
+    let filler = Filler::new(sources, tempo.clone(), core.clone(), fetcher.completing.clone());
+    let (reader, executor) = (reader.clone(), executor.clone());
     tokio::spawn(fatal.task("regossip", regossip::run(executor.clone(), outlet.clone())));
     let ingest = ingest.start(submitted, fatal)?;
     tokio::spawn(mempool_store::bring(kept, ingest.clone()));
     let context = fetcher.context.clone();
-    let verifier = Verifier { judge: Judge { context, metrics }, core, ingest, filler };
+    let inlet = Inlet { known: known.clone(), ingest: ingest.clone(), metrics: metrics.clone() };
+    let puller =
+        Puller::new(announcements::Sources { network: outlet.network.clone(), inlet, executor, reader });
+    let verifier = Verifier { judge: Judge { context, metrics }, core, ingest, filler, puller };
     Dispatcher::start(verifier, events, server, known, Box::new(fetcher.wants_gossip()), tempo, fatal)?;
     Ok((submit, messages))
 }

@@ -1,7 +1,7 @@
 //! Forwards transactions from local clients to the other nodes.
 //!
 //! ```text
-//!   low load and quick commits ──► the primary, which proposes them in full ──┐
+//!   low load, nearby primary ────► the primary, which proposes them in full ──┐
 //!                │                                                            ├─ not committed soon ──► gossip
 //!                │                 (the primary itself sends nothing) ────────┘
 //!                └─ otherwise ──► gossip at once, so that proposals carry only their ids
@@ -13,6 +13,7 @@
 use super::transaction_cache::VerifiedTransactions;
 use crate::messages::CoreStatus;
 use crate::messages::Forward;
+use crate::network::link_limits::ValidatorLinks;
 use crate::network::transaction_broadcast::Outlet;
 use crate::network::wire_format::{Batch, Frame};
 use crate::runtime::failure::Fatal;
@@ -20,6 +21,7 @@ use crate::telemetry::commit_latency::Tempo;
 use quorate_p2p::Network;
 use quorate_types::Transaction;
 use quorate_types::codec::encode;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 use tokio::sync::{mpsc, watch};
@@ -66,6 +68,20 @@ pub(crate) struct Courier {
     tempo: Tempo,
     load: Arc<Mutex<Load>>,
     alone: mpsc::Sender<Alone>,
+    /// The bytes of clients' transactions that are on their way to the mempool, and will be sent from there.
+    reserved: Arc<AtomicUsize>,
+}
+
+/// Room on the links for transactions that are on their way to the mempool. It is released when this is dropped.
+pub(crate) struct Reservation {
+    courier: Arc<Courier>,
+    bytes: usize,
+}
+
+impl Drop for Reservation {
+    fn drop(&mut self) {
+        self.courier.reserved.fetch_sub(self.bytes, Ordering::Relaxed);
+    }
 }
 
 impl Courier {
@@ -78,8 +94,8 @@ impl Courier {
         fatal: &Fatal,
     ) -> Self {
         let (alone, mut sent) = mpsc::channel::<Alone>(ALONE_MAX);
-        let this =
-            Self { outlet: outlet.clone(), core, known: known.clone(), tempo, load: Arc::default(), alone };
+        let (load, reserved) = Default::default();
+        let this = Self { outlet: outlet.clone(), core, known: known.clone(), tempo, load, alone, reserved };
         tokio::spawn(fatal.task("courier", async move {
             while let Some((until, transactions)) = sent.recv().await {
                 sleep_until(until).await;
@@ -91,6 +107,17 @@ impl Courier {
 
     pub(crate) const fn network(&self) -> &Network {
         &self.outlet.network
+    }
+
+    /// Returns how many more bytes of clients' transactions the links to the validators can take now.
+    pub(crate) fn room(&self) -> usize {
+        let reserved = self.reserved.load(Ordering::Relaxed);
+        ValidatorLinks::of(self.network(), &self.core.borrow().seats).room().saturating_sub(reserved)
+    }
+
+    pub(crate) fn reserve(self: &Arc<Self>, bytes: usize) -> Reservation {
+        self.reserved.fetch_add(bytes, Ordering::Relaxed);
+        Reservation { courier: Arc::clone(self), bytes }
     }
 
     /// Sends transactions that this node's clients brought and its pool has taken.
@@ -131,9 +158,9 @@ impl Courier {
     }
 }
 
-impl Forward for Courier {
+impl Forward for Reservation {
     fn forward(&self, transactions: Vec<Transaction>) {
-        self.send(transactions);
+        self.courier.send(transactions);
     }
 }
 
@@ -189,8 +216,8 @@ mod tests {
     /// One of the primary itself, for which nobody looks at what was sent alone.
     fn unwatched(own: &Wire) -> (Courier, mpsc::Receiver<Alone>) {
         let (core, (alone, sent)) = (watch::channel(primary(own.0.local_key())).1, mpsc::channel(ALONE_MAX));
-        let (known, tempo, load) = Default::default();
-        (Courier { outlet: outlet(&own.0), core, known, tempo, load, alone }, sent)
+        let (known, tempo, load, reserved) = Default::default();
+        (Courier { outlet: outlet(&own.0), core, known, tempo, load, alone, reserved }, sent)
     }
 
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

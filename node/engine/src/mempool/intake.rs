@@ -3,6 +3,7 @@
 //! Cheap checks come first, then signatures are verified in batches. The executor inserts the valid transactions.
 
 use super::forwarding::Courier;
+use super::held_submissions::Held;
 use super::limits::{pool_limits, with_true_retry_time};
 use super::transaction_cache::{Delivery, Verdict, VerifiedTransactions};
 use crate::error::EngineError;
@@ -24,7 +25,7 @@ use quorate_types::parameters::Parameters;
 use quorate_types::state::{StateError, StateReader};
 use quorate_types::{Nonce, Transaction};
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 use tokio::runtime::Handle;
 use tokio::sync::{mpsc, oneshot, watch};
 
@@ -38,6 +39,9 @@ pub(crate) const SUBMISSIONS_WAITING_MAX: usize = 1_024;
 /// Of those that are checked together, so many are of clients if they have brought as many. The others may all be of
 /// other nodes: what they have taken, a client was told is taken, and a block of theirs waits for those who lack it.
 const CLIENTS_SHARE: usize = TOGETHER_MAX / 8;
+
+/// The interval at which the links are checked for room while submissions are held.
+const LOOK_EVERY: Duration = Duration::from_millis(2);
 
 /// Where peers' transactions come in.
 #[derive(Clone)]
@@ -97,7 +101,9 @@ struct Doors {
     /// Taken from the first already.
     kept: Vec<Transaction>,
     /// Taken from the second already.
-    submitted: Option<Submission>,
+    held: Held,
+    /// The bytes of submissions that the links can still take. The last submission may exceed it.
+    room: usize,
 }
 
 impl Doors {
@@ -105,7 +111,10 @@ impl Doors {
     async fn wait(&mut self) -> bool {
         tokio::select! {
             Some(incoming) = self.incoming.recv() => self.open(incoming),
-            Some(submission) = self.clients.recv() => self.submitted = Some(submission),
+            Some(submission) = self.clients.recv(), if self.held.len() == 0 => {
+                self.held.add(std::iter::once(submission), Instant::now());
+            }
+            () = tokio::time::sleep(LOOK_EVERY), if self.held.len() > 0 => {}
             else => return false,
         }
         true
@@ -126,13 +135,24 @@ impl Doors {
         std::mem::take(&mut self.kept)
     }
 
-    /// Submissions that wait.
+    /// Submissions that wait and may be taken now.
     fn submissions(&self) -> usize {
-        usize::from(self.submitted.is_some()) + self.clients.len()
+        if self.room > 0 { self.held.len() + self.clients.len() } else { 0 }
     }
 
     fn submission(&mut self) -> Option<Submission> {
-        self.submitted.take().or_else(|| self.clients.try_recv().ok())
+        if self.room == 0 {
+            return None;
+        }
+        let submission = self.held.pop().or_else(|| self.clients.try_recv().ok())?;
+        self.room = self.room.saturating_sub(submission.transaction.bytes().len());
+        Some(submission)
+    }
+
+    /// If the links have no room left, holds all submissions that wait. Returns how many were rejected instead.
+    fn hold(&mut self) -> usize {
+        let count = if self.room == 0 { self.clients.len() } else { 0 };
+        self.held.add(std::iter::from_fn(|| self.clients.try_recv().ok()).take(count), Instant::now())
     }
 }
 
@@ -212,9 +232,12 @@ impl Ingest {
 
     /// Works until every sender is gone.
     fn run(mut self, incoming: mpsc::Receiver<Incoming>, clients: mpsc::Receiver<Submission>) {
-        let mut doors = Doors { incoming, clients, kept: Vec::new(), submitted: None };
+        let mut doors = Doors { incoming, clients, kept: Vec::new(), held: Held::default(), room: 0 };
         let (runtime, mut last) = (self.runtime.clone(), None::<Instant>);
         loop {
+            self.metrics.busy.inc_by(doors.hold() as u64);
+            self.metrics.held.set(doors.held.len() as i64);
+            doors.room = self.courier.room();
             let nothing = self.known.unchecked().0 + doors.submissions() == 0;
             if nothing && !runtime.block_on(doors.wait()) {
                 return;
@@ -223,6 +246,7 @@ impl Ingest {
             if last.is_some_and(|last| last.elapsed() < wait) && self.is_worth_waiting(&doors) {
                 std::thread::sleep(wait);
             }
+            doors.room = self.courier.room();
             let together = self.gather(&mut doors);
             if together.candidates.is_empty() {
                 continue;
@@ -333,8 +357,10 @@ impl Ingest {
             let Candidate { transaction, client, .. } = candidate;
             insert.push(Insertion { transaction, client });
         }
+        let of_clients =
+            insert.iter().filter(|one| one.client.is_some()).map(|one| one.transaction.bytes().len()).sum();
         if !insert.is_empty() && self.inserting.send(()).is_ok() {
-            let _ = self.executor.send(Job::Insert(insert, self.courier.clone()));
+            let _ = self.executor.send(Job::Insert(insert, Arc::new(self.courier.reserve(of_clients))));
         }
     }
 

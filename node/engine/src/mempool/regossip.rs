@@ -1,4 +1,4 @@
-//! Gossips uncommitted transactions again.
+//! Announces uncommitted transactions again.
 //!
 //! A node repeats its own clients' transactions until they are committed, because a peer may have had no room for one, and
 //! the account's later transactions wait behind it. Every node repeats transactions that have waited for long, because the
@@ -42,7 +42,6 @@ pub(crate) async fn run(executor: std::sync::mpsc::Sender<Job>, outlet: Outlet) 
                 vec![waiting.await.unwrap_or_default()]
             }
         };
-        // The same batch may have been gossiped a little ago: then nobody lacks it.
-        batches.into_iter().for_each(|batch| outlet.publish(batch));
+        batches.into_iter().for_each(|batch| outlet.repeat(batch));
     }
 }

@@ -186,6 +186,21 @@ impl VerifiedTransactions {
         Named { transactions, unverified }
     }
 
+    /// Returns the verified transactions with these ids, and the ids of those that wait for verification.
+    pub(crate) fn lookup(&self, ids: &[TransactionId]) -> (Vec<Transaction>, Vec<TransactionId>) {
+        let unverified = {
+            let waiting = self.waiting();
+            ids.iter()
+                .copied()
+                .filter(|id| waiting.get(id.short()).is_some_and(|one| one.id() == *id))
+                .collect()
+        };
+        let inner = self.inner();
+        let verified =
+            ids.iter().filter_map(|id| inner.verified.get(id.short()).filter(|one| one.id() == *id));
+        (verified.cloned().collect(), unverified)
+    }
+
     /// These are of no use any more: their nonces are used.
     pub(crate) fn committed(&self, transactions: &[Transaction]) {
         let mut inner = self.inner();
@@ -208,9 +223,10 @@ impl VerifiedTransactions {
         self.inner().untold_at.is_some_and(|at| at.elapsed() < within)
     }
 
-    /// Keeps an own proposal.
+    /// Keeps a proposal that this node sends in compact form.
     pub(crate) fn proposed(&self, hash: BlockHash, block: &Arc<Block>) {
         let mut inner = self.inner();
+        inner.proposed.retain(|(other, _)| *other != hash);
         if inner.proposed.len() >= PROPOSED_MAX {
             inner.proposed.pop_front();
         }

@@ -4,14 +4,19 @@
 //! transaction is therefore sent only to peers that report a recent enough version.
 
 use super::peer_status::Neighbours;
-use super::wire_format::{BATCH_BYTES_MAX, BATCH_TRANSACTIONS_MAX, Batch, Frame};
+use super::wire_format::{BATCH_BYTES_MAX, BATCH_TRANSACTIONS_MAX, Batch, Frame, Ids};
 use crate::messages::Seats;
 use bytes::Bytes;
 use quorate_governance::can_decode;
 use quorate_p2p::{Network, NetworkKey};
 use quorate_types::codec::encode;
-use quorate_types::{Transaction, ValidatorSet};
+use quorate_types::{Transaction, TransactionId, ValidatorSet};
 use tokio::sync::watch;
+
+/// Repeated transactions up to this size are sent in full, because a request for them would cost more.
+const WHOLE_BYTES: usize = 1_024;
+/// Nothing is repeated to a peer for which more than this waits to be sent.
+const BACKLOG_BYTES: usize = 256 * 1024;
 
 /// What the programs of the peers can read, by what they say themselves.
 #[derive(Clone)]
@@ -59,11 +64,52 @@ impl Outlet {
         }
     }
 
-    /// Sends them to each validator by itself (R33).
+    /// Makes sure that every peer has these transactions, which were gossiped before.
+    ///
+    /// Only older releases need them gossiped again. That is skipped while a link is saturated.
+    pub(crate) fn repeat(&self, transactions: Vec<Transaction>) {
+        let (peers, links) = (self.network.connected(), self.network.links());
+        if peers.iter().any(|peer| !links.contains_key(peer)) && !links.values().any(|link| link.is_saturated)
+        {
+            self.publish(transactions);
+        } else {
+            let common = self.send_late(transactions, &peers);
+            batches(common)
+                .iter()
+                .for_each(|batch| self.announce(links.keys().copied(), batch.iter().map(Transaction::id)));
+        }
+    }
+
+    /// Tells each validator of these transactions directly (R33).
     pub(crate) fn relay(&self, seats: &Seats, transactions: Vec<Transaction>) {
-        let common = self.send_late(transactions, seats.keys());
-        if let Ok(batch) = Batch::new(common) {
-            self.to_all(seats, &encode(&Frame::Transactions(batch)).into());
+        let Ok(batch) = Batch::new(self.send_late(transactions, seats.keys())) else { return };
+        let (ids, own): (Vec<_>, _) =
+            (batch.iter().map(Transaction::id).collect(), self.network.present_key());
+        let whole: Bytes = encode(&Frame::Transactions(batch)).into();
+        for peer in seats.keys().iter().copied().filter(|key| *key != own) {
+            if whole.len() > WHOLE_BYTES && self.network.link(peer).is_some() {
+                self.announce([peer], ids.iter().copied());
+            } else {
+                self.send_unless_queued(peer, whole.clone());
+            }
+        }
+    }
+
+    /// Announces transactions to peers whose links are measured.
+    pub(crate) fn announce(
+        &self,
+        peers: impl IntoIterator<Item = NetworkKey>,
+        ids: impl Iterator<Item = TransactionId>,
+    ) {
+        let Ok(ids) = Ids::new(ids.collect()) else { return };
+        let frame: Bytes = encode(&Frame::Announcement(ids)).into();
+        peers.into_iter().for_each(|peer| self.send_unless_queued(peer, frame.clone()));
+    }
+
+    /// Sends a frame that repeats earlier data, unless the peer has a backlog. The earlier data is then probably still in it.
+    pub(crate) fn send_unless_queued(&self, peer: NetworkKey, frame: Bytes) {
+        if self.network.queued_bytes(peer) <= BACKLOG_BYTES {
+            self.network.send(peer, frame);
         }
     }
 

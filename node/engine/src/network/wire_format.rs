@@ -9,7 +9,8 @@ use quorate_types::certificate::PATH_HEADERS_MAX;
 use quorate_types::codec::{List, Text};
 use quorate_types::validator::VALIDATORS_MAX;
 use quorate_types::{
-    Block, BlockHash, CommitCertificate, Epoch, Header, Height, TimestampMs, Transaction, ValidatorIndex,
+    Block, BlockHash, CommitCertificate, Epoch, Header, Height, TimestampMs, Transaction, TransactionId,
+    ValidatorIndex,
 };
 
 /// Most transactions of a gossip batch or relay frame; their bytes bound it long before.
@@ -24,6 +25,9 @@ pub(crate) const ANSWER_BYTES_MAX: usize = 4 * 1024 * 1024;
 /// Transactions on their way from pool to pool.
 pub(crate) type Batch = List<Transaction, 1, BATCH_TRANSACTIONS_MAX>;
 
+/// The ids of at most one batch of transactions.
+pub(crate) type Ids = List<TransactionId, 1, BATCH_TRANSACTIONS_MAX>;
+
 /// What goes over a direct stream.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 #[borsh(use_discriminant = true)]
@@ -35,6 +39,9 @@ pub(crate) enum Frame {
     Transactions(Batch) = 2,
     /// For the consensus core, once its transactions are found.
     Proposal(CompactProposal) = 3,
+    /// Transactions in the sender's mempool, which the receiver requests if it lacks them. It is sent only on a measured link,
+    /// because the releases that do not acknowledge data cannot decode it either.
+    Announcement(Ids) = 4,
 }
 
 /// Longest frame that is verified by the task that reads it.
@@ -43,6 +50,8 @@ const SHORT_BYTES_MAX: usize = 4 * 1024;
 impl Frame {
     /// The first byte of [`Self::Transactions`].
     pub(crate) const TRANSACTIONS: u8 = 2;
+    /// The first byte of [`Self::Announcement`].
+    pub(crate) const ANNOUNCEMENT: u8 = 4;
 
     /// Whether this frame is a message for the core that takes no longer than a few signatures.
     pub(crate) fn is_short_message(frame: &[u8]) -> bool {
@@ -85,6 +94,8 @@ pub(crate) enum Request {
     Recovery = 7,
     /// The response to [`Request::Hello`], followed by a [`Report`]. Programs up to 0.4.0 refuse this.
     Report = 8,
+    /// Transactions that the other node has announced. The response is an optional [`Batch`] of those that it still has.
+    Pending(Ids) = 9,
 }
 
 /// A node's account of its own state and of the validators that it sees.
@@ -177,6 +188,9 @@ mod tests {
         assert_eq!(encode(&Request::Blocks(Height(5))), [1, 5, 0, 0, 0, 0, 0, 0, 0]);
         assert_eq!(encode(&Request::Body(BlockHash([9; 32]))), [&[2][..], &[9; 32]].concat());
         assert_eq!(encode(&Request::Hello), [4]);
+        let ids = Ids::new(vec![TransactionId([9; 32])]).unwrap();
+        assert_eq!(encode(&Request::Pending(ids.clone())), [&[9, 1, 0, 0, 0][..], &[9; 32]].concat());
+        assert_eq!(encode(&Frame::Announcement(ids)), [&[4, 1, 0, 0, 0][..], &[9; 32]].concat());
         let range = Request::Range { from: Height(5), to: Height(6), bytes: 7 };
         assert_eq!(encode(&range), [5, 5, 0, 0, 0, 0, 0, 0, 0, 6, 0, 0, 0, 0, 0, 0, 0, 7, 0, 0, 0]);
         assert_eq!(

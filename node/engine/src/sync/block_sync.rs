@@ -15,7 +15,9 @@ use crate::messages::CoreStatus;
 use crate::messages::Job;
 use crate::messages::Seats;
 use crate::messages::SyncJob;
+use crate::network::link_limits::DISTANT;
 use crate::network::peer_status::{self, Neighbours};
+use crate::runtime::claims::Claims;
 use crate::runtime::failure::Fatal;
 use quorate_config::NodeConfig;
 use quorate_consensus::fetched::Certified;
@@ -62,12 +64,16 @@ pub(crate) struct Fetcher {
     pub(crate) verify_all: bool,
     /// Such a node may be recovering from a thief, who has its network key and gets what validators tell it.
     pub(crate) is_supervised: bool,
+    /// The blocks whose compact proposals are being completed.
+    pub(crate) completing: Claims<BlockHash>,
 }
 
 /// Bodies that are fetched.
 #[derive(Default)]
 struct Bodies {
     wanted: BTreeSet<BlockHash>,
+    /// The last body that was left to a compact proposal. It is fetched if the core requests it again.
+    deferred: Option<BlockHash>,
     asking: JoinSet<(BlockHash, Option<SealedBlock>)>,
 }
 
@@ -75,6 +81,11 @@ impl Bodies {
     /// Reads a body from the own journal, or else fetches it from peers. Without a free place the core requests it again.
     fn fetch(&mut self, fetcher: &Fetcher, hash: BlockHash) {
         if self.wanted.len() < BODIES_MAX && self.wanted.insert(hash) {
+            // A compact proposal that is being completed needs fewer bytes than the whole body.
+            if fetcher.completing.is_claimed(hash) && self.deferred.replace(hash) != Some(hash) {
+                self.wanted.remove(&hash);
+                return;
+            }
             let (network, (answer, stored)) = (fetcher.network.clone(), oneshot::channel());
             drop(fetcher.executor.send(Job::Body(hash, answer)));
             self.asking.spawn(async move {
@@ -113,6 +124,7 @@ impl Fetcher {
             leaping,
             verify_all,
             is_supervised,
+            completing: Claims::default(),
         }
     }
 
@@ -188,6 +200,8 @@ impl Fetcher {
     fn go_on(&self, plan: &mut Plan<Certified>, asking: &mut JoinSet<scheduler::Answer<Certified>>) {
         let now = Instant::now();
         plan.connected(&self.network.connected(), now);
+        let links = self.network.links();
+        plan.distant(|peer| links.get(&peer).is_some_and(|link| link.base_round_trip >= DISTANT));
         while !*self.leaping.borrow()
             && let Some(ask) = plan.next(now)
         {
@@ -244,6 +258,7 @@ mod tests {
                 leaping: watch::Sender::new(false),
                 verify_all: false,
                 is_supervised: false,
+                completing: Claims::default(),
             };
             // No validator by its key, but nobody is asked where it is while it has not been told of any.
             Self { jobs: sync.start(&Fatal::new().0), core, committed, catching_up, peers, _own: own }
@@ -414,7 +429,7 @@ mod tests {
         let (peer, from, to) = (peers[0].0.local_key(), Height(1), Height(3));
         let _serving = serve(&chain(3), peers.remove(0));
         let next = EpochContext { epoch: Epoch(1), start_height: to, ..context() };
-        let asked = scheduler::Ask { peer, from, to, bytes: 1 << 20, first_release: false };
+        let asked = scheduler::Ask { peer, from, to, bytes: 1 << 20, first_release: false, stripes: 1 };
         let answer = requests::range(own, watch::channel(Arc::new(next)).1, asked, false).await;
         assert_eq!(answer.blocks.err(), Some(scheduler::Fault::None));
     }
@@ -434,6 +449,7 @@ mod tests {
                 to: Height(to),
                 bytes: 1 << 20,
                 first_release: false,
+                stripes: 1,
             };
             let answer =
                 requests::range(own.clone(), watch::channel(Arc::new(context())).1, asked, verify_all).await;

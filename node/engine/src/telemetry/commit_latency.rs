@@ -1,4 +1,4 @@
-//! The current commit latency, from which other tasks derive their batching delays.
+//! The current commit latency and round trip, from which other tasks derive their batching delays.
 //!
 //! The consensus driver updates it. Readers poll it, so an update wakes no task.
 
@@ -23,6 +23,8 @@ pub(crate) struct Tempo(Arc<Said>);
 struct Said {
     tip: AtomicU64,
     commit_ms: AtomicU64,
+    /// The round trip to a quorum if the validators are distant, and otherwise zero.
+    distance_ms: AtomicU64,
 }
 
 impl Tempo {
@@ -37,6 +39,18 @@ impl Tempo {
         self.0.commit_ms.store(commit_ms.unwrap_or(UNKNOWN), Ordering::Relaxed);
     }
 
+    pub(crate) fn set_distance(&self, round_trip: Option<Duration>) {
+        self.0.distance_ms.store(round_trip.map_or(0, |time| time.as_millis() as u64), Ordering::Relaxed);
+    }
+
+    fn distance(&self) -> Duration {
+        Duration::from_millis(self.0.distance_ms.load(Ordering::Relaxed))
+    }
+
+    pub(crate) fn is_distant(&self) -> bool {
+        !self.distance().is_zero()
+    }
+
     pub(crate) fn tip(&self) -> Height {
         Height(self.0.tip.load(Ordering::Relaxed))
     }
@@ -48,16 +62,23 @@ impl Tempo {
 
     /// How long transactions are gathered to be checked, while one group follows the other. They would wait for the block in flight
     /// anyway, half a commit on average; a quarter adds little to that. And where commits are slow because the processor is busy,
-    /// groups grow, and each transaction in them costs less.
+    /// groups grow, and each transaction in them costs less. The time on the wire does not count, because blocks are pipelined over it.
     pub(crate) fn gather_for(&self) -> Duration {
-        self.commit().map_or(GATHER_MAX, |commit| (commit / 4).min(GATHER_MAX))
+        self.commit()
+            .map_or(GATHER_MAX, |commit| (commit.saturating_sub(self.distance() * 3 / 2) / 4).min(GATHER_MAX))
     }
 
     /// How long the primary alone may know of a transaction, which waits for the block in flight and then for its own. `None` where
-    /// that would delay the others' timers too much.
+    /// that would delay the others' timers too much, or where the validators are distant and the primary's link would carry everything.
     pub(crate) fn alone_for(&self) -> Option<Duration> {
-        let commit = self.commit().filter(|commit| *commit <= ALONE_FOR_MAX / 2)?;
+        let commit = self.commit().filter(|commit| *commit <= ALONE_FOR_MAX / 2 && !self.is_distant())?;
         Some((4 * commit).clamp(ALONE_FOR_MIN, ALONE_FOR_MAX))
+    }
+
+    /// How long another node may have left a transaction to the primary alone. That node need not agree with this one on
+    /// whether to do so.
+    pub(crate) fn untold_for(&self) -> Duration {
+        self.alone_for().unwrap_or(ALONE_FOR_MAX)
     }
 }
 
@@ -78,5 +99,12 @@ mod tests {
         assert_eq!(waits(Some(200)), (GATHER_MAX, Some(ALONE_FOR_MAX)));
         assert_eq!(waits(Some(201)), (GATHER_MAX, None));
         assert_eq!(waits(None), (GATHER_MAX, None));
+        let distant = Tempo::default();
+        distant.set(Height(1), Some(237));
+        distant.set_distance(Some(ms(150)));
+        assert_eq!(
+            (distant.gather_for(), distant.alone_for(), distant.untold_for()),
+            (ms(3), None, ALONE_FOR_MAX)
+        );
     }
 }

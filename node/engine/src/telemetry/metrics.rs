@@ -94,6 +94,12 @@ pub(crate) struct Metrics {
     proposals: Family<Proposals, Counter>,
     /// Transactions that proposals named and this node did not know.
     pub(crate) missing: Counter,
+    /// Transactions that this node requested after their announcement.
+    pub(crate) pulled: Counter,
+    /// Submissions that wait for room on the links.
+    pub(crate) held: Gauge,
+    /// Submissions that were rejected because the links had no room.
+    pub(crate) busy: Counter,
     verify_batch: Histogram,
     block: Histogram,
     /// Transactions in committed blocks.
@@ -139,6 +145,9 @@ impl Metrics {
             unseen: Counter::default(),
             proposals: Family::default(),
             missing: Counter::default(),
+            pulled: Counter::default(),
+            held: Gauge::default(),
+            busy: Counter::default(),
             verify_batch: counts(),
             block: counts(),
             committed: Counter::default(),
@@ -211,7 +220,17 @@ impl Metrics {
         registry.register_with_unit("disk_reserve", reserve, Unit::Bytes, self.disk_reserve.clone());
         let lag = "Committed blocks that a registered consumer of an embedded node has not acknowledged.";
         registry.register("consumer_lag_blocks", lag, self.consumer_lag.clone());
+        self.register_congestion(&mut registry);
         registry
+    }
+
+    fn register_congestion(&self, registry: &mut Registry) {
+        let pulled = "Transactions that this node lacked, and fetched from a peer that had announced them.";
+        registry.register("pulled_transactions", pulled, self.pulled.clone());
+        let held = "Clients' transactions that wait for room on the links to the validators.";
+        registry.register("held_submissions", held, self.held.clone());
+        let busy = "Clients' transactions that were rejected as busy because the links had no room for them.";
+        registry.register("congestion_rejections", busy, self.busy.clone());
     }
 
     /// Notes how long a stage took that began at an instant.

@@ -42,7 +42,7 @@ impl Means {
                 let found = reader.block_by_hash(hash).ok().flatten();
                 encode::<Body>(&found.map(|found| found.block.clone())).into()
             }
-            (_, Request::Transactions(..)) => encode::<Found>(&None).into(),
+            (_, Request::Transactions(..) | Request::Pending(_)) => encode::<Found>(&None).into(),
             (_, Request::Base(ask)) => reader.answer(ask).into(),
             (Manner::Boast, Request::Hello) => hello(Height(u64::MAX)),
             (_, Request::Hello) => hello(reader.tip().height),
@@ -67,7 +67,7 @@ fn nonsense(reader: &Reader, asked: &Request) -> Bytes {
         }
         Request::Blocks(from) | Request::Range { from, .. } => forged_block(reader, *from),
         Request::Body(_) => encode::<Body>(&tip()).into(),
-        Request::Transactions(..) => {
+        Request::Transactions(..) | Request::Pending(_) => {
             let all = tip().map(|block| block.transactions.into_inner()).unwrap_or_default();
             encode::<Found>(&List::new(all).ok()).into()
         }

@@ -5,6 +5,7 @@
 
 use super::Core;
 use crate::messages::{BatchRequest, Job};
+use crate::network::link_limits::ValidatorLinks;
 use crate::runtime::clock;
 use quorate_consensus::Input;
 use quorate_types::{BlockHash, Height, TimestampMs};
@@ -15,7 +16,9 @@ const STALE_AFTER_MS: u64 = 10_000;
 
 impl Core {
     pub(super) fn request_batch(&mut self, parent: BlockHash, height: Height) {
-        let request = BatchRequest { parent, height, proposer: self.replica.primary(), clock: clock::now() };
+        let bytes = ValidatorLinks::of(&self.outlet.network, &self.seats).block_bytes();
+        let request =
+            BatchRequest { parent, height, proposer: self.replica.primary(), clock: clock::now(), bytes };
         self.batches.push_back(request);
         drop(self.executor.send(Job::Batch(request)));
     }

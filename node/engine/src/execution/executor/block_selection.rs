@@ -12,6 +12,7 @@ use quorate_consensus::Input;
 use quorate_types::block::transactions_root;
 use quorate_types::codec::List;
 use quorate_types::execution::{Admission, BlockError, check_form, check_policy, earliest_block_time};
+use quorate_types::transaction::TRANSACTION_BYTES_MAX;
 use quorate_types::{Block, Header, TimestampMs, Transaction};
 
 impl Executor {
@@ -27,7 +28,8 @@ impl Executor {
         let mut transactions = self.select(request, at);
         let selected = transactions.len();
         self.cut_invalid(&mut transactions, request, at);
-        let was_cut = transactions.len() < selected;
+        let bytes: usize = transactions.iter().map(|transaction| transaction.bytes().len()).sum();
+        let was_cut = transactions.len() < selected || bytes + TRANSACTION_BYTES_MAX > request.bytes;
         transaction_trace::tell(&transactions, "proposed", Some(height));
         self.answer(Input::Batch { parent, transactions });
         if was_cut {
@@ -65,8 +67,10 @@ impl Executor {
             allowance = after;
             true
         };
-        let (count, bytes) =
-            (parameters.block_transactions_max as usize, parameters.block_bytes_max as usize);
+        let (count, bytes) = (
+            parameters.block_transactions_max as usize,
+            request.bytes.min(parameters.block_bytes_max as usize),
+        );
         let batch = self.pool.batch(request.height, count, bytes, |id| next_nonce(&state, id), admit);
         self.pace.proposed(request.height, &before, &allowance);
         batch

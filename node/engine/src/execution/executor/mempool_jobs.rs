@@ -117,12 +117,14 @@ impl Executor {
     /// Gives what clients brought and the pool has taken.
     pub(super) fn insert(&mut self, insertions: Vec<Insertion>) -> Vec<Transaction> {
         let count = insertions.len();
-        let (mut taken, mut clients) = (0, Vec::new());
+        let (mut taken, mut newest, mut clients) = (0, None, Vec::new());
         for Insertion { transaction, client } in insertions {
             let id = transaction.id();
             let brought = client.is_some().then(|| transaction.clone());
             let verdict = self.insert_one(transaction);
-            taken += usize::from(verdict.is_ok());
+            if verdict.is_ok() {
+                (taken, newest) = (taken + 1, Some(id));
+            }
             transaction_trace::tell_one(id, if verdict.is_ok() { "waiting" } else { "refused" }, None);
             if let Some(client) = client {
                 if verdict.is_ok() {
@@ -131,6 +133,9 @@ impl Executor {
                 }
                 let _ = client.send(verdict);
             }
+        }
+        if let Some(id) = newest {
+            self.offer_probe(id);
         }
         self.links.metrics.incoming(Outcome::Taken, taken);
         self.links.metrics.incoming(Outcome::Refused, count - taken);

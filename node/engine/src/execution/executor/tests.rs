@@ -58,3 +58,20 @@ fn what_the_pool_refuses_goes_to_nobody() {
         assert_eq!((passed_on.len(), verdict.try_recv().unwrap().is_ok()), (usize::from(is_taken), is_taken));
     }
 }
+
+#[test]
+fn a_block_is_cut_to_what_the_links_allow() {
+    let ((inputs, mut core), chain) = (mpsc::unbounded_channel(), Chain::open());
+    let mut executor = Executor::new(chain.ledger, links(inputs));
+    transactions(0..10, 1_000).into_iter().for_each(|transaction| executor.insert_one(transaction).unwrap());
+    let (parent, proposer) = (executor.ledger.tip().block, quorate_types::ValidatorIndex(0));
+    executor.batch(crate::messages::BatchRequest {
+        parent,
+        height: Height(1),
+        proposer,
+        clock: now(),
+        bytes: 3_500,
+    });
+    assert!(matches!(core.try_recv(), Ok(Input::Batch { transactions, .. }) if transactions.len() == 3));
+    assert!(matches!(core.try_recv(), Ok(Input::Pending(_))), "the core learns that more is waiting");
+}

@@ -4,6 +4,7 @@ use super::*;
 use crate::consensus::compact_proposals::{Filler, Sources};
 use crate::consensus::core_queue::MESSAGES_WAITING_MAX;
 use crate::execution::executor::INSERTS_WAITING_MAX;
+use crate::mempool::announcements::{self, Puller};
 use crate::mempool::forwarding::Courier;
 use crate::mempool::intake::{Ingest, SUBMISSIONS_WAITING_MAX};
 use crate::messages::DiskLow;
@@ -61,11 +62,19 @@ impl Node {
         let (core, messages) = mpsc::channel(MESSAGES_WAITING_MAX);
         let (of, sources) = (metrics.clone(), (known.clone(), network.clone()));
         let sources = Sources { chain: CHAIN, known: sources.0, network: sources.1, metrics: of.clone() };
-        let filler = Filler::new(sources, Tempo::default(), core.clone());
+        let filler = Filler::new(sources, Tempo::default(), core.clone(), Default::default());
+        let inlet = Inlet { known: known.clone(), ingest: ingest.clone(), metrics: metrics.clone() };
+        let (to_executor, reader) = (executor.clone(), chain.reader.clone());
+        let puller = Puller::new(announcements::Sources {
+            network: network.clone(),
+            inlet,
+            executor: to_executor,
+            reader,
+        });
         let judge = Judge { context: watch::channel(Arc::new(context())).1, metrics: of };
         let server = Server::new(chain.reader.clone(), executor, known.clone());
         Dispatcher::start(
-            Verifier { judge, core, ingest, filler },
+            Verifier { judge, core, ingest, filler, puller },
             events,
             server,
             known,

@@ -6,7 +6,9 @@ use std::time::{Duration, Instant};
 
 /// Bytes that a peer is asked for first. Four peers together bring as much over a megabit a second in a second.
 pub(super) const START_BYTES: usize = 32 * 1024;
-/// An answer that came within this time is followed by an ask for twice as much.
+/// The same for the very first request to a distant peer, where a small one would cost a whole round trip.
+const DISTANT_START_BYTES: usize = 256 * 1024;
+/// An answer that came within this time, not counting the round trip, is followed by an ask for at least twice as much.
 const FAST: Duration = Duration::from_millis(500);
 /// One that took longer than this, by an ask for half.
 const SLOW: Duration = Duration::from_secs(2);
@@ -27,6 +29,8 @@ const FIRST_RELEASE_FOR: Duration = Duration::from_secs(60);
 #[derive(Debug)]
 pub(super) struct Peer {
     pub(super) connected: bool,
+    /// Whether it is distant, and runs a release that accepts several requests for ranges at once.
+    pub(super) is_distant: bool,
     /// Up to where it says to have blocks.
     pub(super) says: Option<Height>,
     /// It is not asked for this height and those above until then.
@@ -44,6 +48,7 @@ impl Peer {
     pub(super) const fn new(now: Instant) -> Self {
         Self {
             connected: true,
+            is_distant: false,
             says: None,
             lacks: (Height(u64::MAX), now),
             strikes: 0,
@@ -102,7 +107,9 @@ impl Peer {
 
     /// It is asked: for how many bytes, and whether in the way of the first release, where nobody could say so.
     pub(super) fn ask(&mut self, now: Instant) -> (usize, bool) {
-        self.asked = Some(now);
+        if self.asked.replace(now).is_none() && self.is_distant {
+            self.bytes = DISTANT_START_BYTES;
+        }
         let first_release = self.first_release.is_some_and(|until| until > now);
         (if first_release { ANSWER_BYTES_MAX } else { self.bytes }, first_release)
     }
@@ -115,7 +122,12 @@ impl Peer {
                 self.strike(now, 1);
             }
         } else if took < FAST && filled {
-            self.bytes = (self.bytes * 2).min(ANSWER_BYTES_MAX);
+            // Every step costs a round trip, so a distant peer's size goes straight to what its speed suggests.
+            let factor =
+                if self.is_distant { (2 * FAST).div_duration_f64(took).clamp(2.0, 16.0) as usize } else { 2 };
+            // An answer that was limited by its number of blocks says nothing about larger ones.
+            let shown = if self.is_distant { bytes } else { self.bytes };
+            self.bytes = self.bytes.max(shown.saturating_mul(factor)).min(ANSWER_BYTES_MAX);
         }
     }
 

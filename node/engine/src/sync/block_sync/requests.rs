@@ -9,8 +9,8 @@ use quorate_consensus::SealedBlock;
 use quorate_consensus::fetched::{self, Certified, certified};
 use quorate_consensus::message::EpochContext;
 use quorate_p2p::{Error, Network, NetworkKey};
-use quorate_types::BlockHash;
 use quorate_types::codec::{decode, encode};
+use quorate_types::{BlockHash, Height};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio::sync::watch;
@@ -21,8 +21,77 @@ const NEXT_AFTER: Duration = Duration::from_millis(500);
 /// The longest time until the next peer is asked, too.
 const NEXT_AFTER_AT_MOST: Duration = Duration::from_secs(4);
 
-/// Asks a peer for a range and verifies what it sends.
+/// The size after which a stripe is cut short. It is generous, because filling the gap costs another round trip.
+const STRIPE_CUT_BYTES: usize = 1024 * 1024;
+
+/// Asks a peer for a range, in as many concurrent requests as `ask` says, and verifies what it sends.
 pub(super) async fn range(
+    network: Network,
+    context: watch::Receiver<Arc<EpochContext>>,
+    ask: Ask,
+    verify_all: bool,
+) -> Answer<Certified> {
+    let heights = (ask.to.0 - ask.from.0 + 1).div_ceil(ask.stripes as u64);
+    let bytes = if ask.stripes == 1 { ask.bytes } else { STRIPE_CUT_BYTES };
+    let part =
+        |from: u64| Ask { from: Height(from), to: ask.to.min(Height(from + heights - 1)), bytes, ..ask };
+    let request = |from| stripe(network.clone(), context.clone(), part(from), verify_all);
+    let stripes =
+        futures::future::join_all((ask.from.0..=ask.to.0).step_by(heights as usize).map(request)).await;
+    let round_trip = network.link(ask.peer).unwrap_or_default().base_round_trip;
+    let answer = join(ask, stripes);
+    tracing::debug!(
+        peer = %ask.peer,
+        from = ask.from.0,
+        to = ask.to.0,
+        stripes = ask.stripes,
+        blocks = answer.blocks.as_ref().map_or(0, Vec::len),
+        bytes = answer.bytes,
+        took = ?answer.took,
+        "a request for blocks has ended"
+    );
+    Answer { took: answer.took.saturating_sub(round_trip), ..answer }
+}
+
+/// Joins the answers for consecutive stripes.
+pub(super) fn join<B>(ask: Ask, stripes: Vec<Answer<B>>) -> Answer<B> {
+    let took = stripes.iter().map(|stripe| stripe.took).max().unwrap_or_default();
+    let first_release = stripes.iter().any(|stripe| stripe.first_release);
+    let mut joined = Answer {
+        ask,
+        blocks: Ok(Vec::new()),
+        beyond: Vec::new(),
+        bytes: 0,
+        later_epoch: false,
+        first_release,
+        took,
+    };
+    for stripe in stripes {
+        let Ok(first) = &mut joined.blocks else { break };
+        match stripe.blocks {
+            Err(fault) if first.is_empty() || fault == Fault::Wrong => joined.blocks = Err(fault),
+            Err(_) => {}
+            Ok(blocks) if stripe.ask.from.0 == ask.from.0 + first.len() as u64 => {
+                let last = Height(stripe.ask.from.0 + blocks.len() as u64).previous();
+                if stripe.bytes >= stripe.ask.bytes
+                    && last < stripe.ask.to
+                    && !blocks.is_empty()
+                    && !stripe.later_epoch
+                {
+                    // It was cut short, so the peer has more and the answer counts as complete.
+                    joined.ask.to = last;
+                }
+                first.extend(blocks);
+                joined.later_epoch |= stripe.later_epoch;
+            }
+            Ok(blocks) => joined.beyond.extend((stripe.ask.from.0..=stripe.ask.to.0).map(Height).zip(blocks)),
+        }
+        joined.bytes += stripe.bytes;
+    }
+    joined
+}
+
+async fn stripe(
     network: Network,
     context: watch::Receiver<Arc<EpochContext>>,
     ask: Ask,
@@ -35,15 +104,23 @@ pub(super) async fn range(
         let bytes = u32::try_from(ask.bytes).unwrap_or(u32::MAX);
         answer = request(Request::Range { from: ask.from, to: ask.to, bytes }).await;
         // Who does not know this request drops it at once.
-        first_release = matches!(answer, Err(Error::NoAnswer { .. })) && began.elapsed() < LATE_AFTER;
+        first_release =
+            ask.stripes == 1 && matches!(answer, Err(Error::NoAnswer { .. })) && began.elapsed() < LATE_AFTER;
     }
     if first_release {
         began = Instant::now();
         answer = request(Request::Blocks(ask.from)).await;
     }
     let took = began.elapsed();
-    let failed =
-        |fault| Answer { ask, blocks: Err(fault), bytes: 0, later_epoch: false, first_release, took };
+    let failed = |fault| Answer {
+        ask,
+        blocks: Err(fault),
+        beyond: Vec::new(),
+        bytes: 0,
+        later_epoch: false,
+        first_release,
+        took,
+    };
     let answer = match answer {
         Ok(answer) => answer,
         Err(error @ Error::NoAnswer { .. }) => {

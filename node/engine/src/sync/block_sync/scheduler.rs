@@ -37,6 +37,12 @@ const BEHIND_FROM: u64 = 256;
 /// So is one that lacks any for so long.
 const BEHIND_AFTER: Duration = Duration::from_secs(2);
 
+/// The number of requests into which the range of a distant peer is split at most.
+pub(super) const STRIPES_MAX: usize = 8;
+/// The size at which a range is split. Yamux lets a new stream send 256 KiB and needs a round trip for each doubling, and a
+/// stripe can turn out much larger than expected.
+const STRIPE_BYTES: usize = 32 * 1024;
+
 /// A range of heights that a peer is asked for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Ask {
@@ -48,6 +54,8 @@ pub(super) struct Ask {
     pub(super) bytes: usize,
     /// Whether the peer is known to take the first release's requests only.
     pub(super) first_release: bool,
+    /// The number of concurrent requests into which the range is split.
+    pub(super) stripes: usize,
 }
 
 /// Why an ask brought nothing.
@@ -67,6 +75,8 @@ pub(super) struct Answer<B> {
     pub(super) ask: Ask,
     /// The first ones of the range, verified, each a height above the one before.
     pub(super) blocks: Result<Vec<B>, Fault>,
+    /// Verified blocks of the range that follow a gap, because an earlier stripe was cut short.
+    pub(super) beyond: Vec<(Height, B)>,
     pub(super) bytes: usize,
     /// The rest is of a later epoch, whose validators this node does not know yet.
     pub(super) later_epoch: bool,
@@ -136,6 +146,11 @@ impl<B: Clone> Plan<B> {
         for key in peers {
             self.peers.entry(*key).or_insert_with(|| Peer::new(now));
         }
+    }
+
+    /// Records which peers are distant.
+    pub(super) fn distant(&mut self, is_distant: impl Fn(NetworkKey) -> bool) {
+        self.peers.iter_mut().for_each(|(key, peer)| peer.is_distant = is_distant(*key));
     }
 
     /// A peer says that it has blocks up to a height; or somebody does.
@@ -209,8 +224,10 @@ impl<B: Clone> Plan<B> {
         let peer = self.peers.get_mut(&key)?;
         let (bytes, first_release) = peer.ask(now);
         let heights = if first_release { ANSWER_BLOCKS_MAX } else { bytes / self.block_bytes.max(1) };
-        let more = heights.clamp(1, ANSWER_BLOCKS_MAX) as u64 - 1;
-        let ask = Ask { peer: key, from, to: last.min(Height(from.0 + more)), bytes, first_release };
+        let wanted = bytes.div_ceil(STRIPE_BYTES).max(heights.div_ceil(ANSWER_BLOCKS_MAX));
+        let stripes = if peer.is_distant && !first_release { wanted.min(STRIPES_MAX) } else { 1 };
+        let more = heights.clamp(1, stripes * ANSWER_BLOCKS_MAX) as u64 - 1;
+        let ask = Ask { peer: key, from, to: last.min(Height(from.0 + more)), bytes, first_release, stripes };
         let until = now + self.patience(bytes);
         self.asked.insert(key, Asked { ask, until, late: false });
         Some(ask)
@@ -264,7 +281,7 @@ impl<B: Clone> Plan<B> {
 
     /// Takes in what came of an ask.
     pub(super) fn answered(&mut self, answer: Answer<B>, now: Instant) {
-        let Answer { ask, blocks, bytes, later_epoch, first_release, took } = answer;
+        let Answer { ask, blocks, beyond, bytes, later_epoch, first_release, took } = answer;
         let late = self.asked.remove(&ask.peer).is_some_and(|asked| asked.late);
         let Some(peer) = self.peers.get_mut(&ask.peer) else { return };
         let blocks = match blocks {
@@ -297,7 +314,7 @@ impl<B: Clone> Plan<B> {
             return;
         }
         self.late = 0;
-        self.block_bytes = bytes / count;
+        self.block_bytes = bytes / (count + beyond.len());
         // Nobody can make the link look slower than the best of them shows.
         if filled {
             let rate = bytes as f64 / took.as_secs_f64().max(0.001);
@@ -308,7 +325,10 @@ impl<B: Clone> Plan<B> {
         for (height, block) in
             (ask.from.0..).map(Height).zip(blocks).filter(|(height, _)| wanted.contains(height))
         {
-            self.waiting.entry(height).or_insert(Waiting { block, bytes: bytes / count });
+            self.waiting.entry(height).or_insert(Waiting { block, bytes: self.block_bytes });
+        }
+        for (height, block) in beyond.into_iter().filter(|(height, _)| *height > self.tip) {
+            self.waiting.entry(height).or_insert(Waiting { block, bytes: self.block_bytes });
         }
     }
 

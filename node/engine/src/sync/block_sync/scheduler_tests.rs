@@ -86,7 +86,10 @@ impl World {
             Kind::Wrong => (Err(Fault::Wrong), Duration::from_millis(5)),
         };
         let bytes = blocks.as_ref().map_or(0, Vec::len) * self.block_bytes;
-        (self.now + took, Answer { ask, blocks, bytes, later_epoch: false, first_release: false, took })
+        (
+            self.now + took,
+            Answer { ask, blocks, beyond: Vec::new(), bytes, later_epoch: false, first_release: false, took },
+        )
     }
 
     /// What the node does in a moment; the core commits if it `works`.
@@ -230,10 +233,40 @@ fn what_is_of_a_later_epoch_is_asked_for_when_that_has_begun() {
     plan.says(Some(peer), Height(5), now);
     let ask = plan.next(now).unwrap();
     let (blocks, took) = (Ok(vec![1, 2]), Duration::from_millis(5));
-    plan.answered(Answer { ask, blocks, bytes: 200, later_epoch: true, first_release: false, took }, now);
+    plan.answered(
+        Answer { ask, blocks, beyond: Vec::new(), bytes: 200, later_epoch: true, first_release: false, took },
+        now,
+    );
     assert_eq!(plan.hand(now), [1, 2]);
     plan.committed(Height(2), now);
     assert_eq!(plan.next(now), None);
     plan.epoch_began();
     assert_eq!(plan.next(now).unwrap().from, Height(3));
+}
+
+#[test]
+fn a_distant_peer_is_asked_in_stripes_and_no_block_behind_a_gap_is_fetched_twice() {
+    let (now, peer) = (Instant::now(), NetworkKey([1; 32]));
+    let mut plan = Plan::<u64>::new(Height::ZERO, now);
+    plan.says(Some(peer), Height(500), now);
+    plan.distant(|_| true);
+    let ask = plan.next(now).unwrap();
+    assert_eq!((ask.stripes, ask.from, ask.to), (super::scheduler::STRIPES_MAX, Height(1), Height(64)));
+    let stripe = |from: u64, count: u64, bytes| Answer {
+        ask: Ask { from: Height(from), to: Height(from + 7), bytes: 9_000, ..ask },
+        blocks: Ok((from..from + count).collect()),
+        beyond: Vec::new(),
+        bytes,
+        later_epoch: false,
+        first_release: false,
+        took: Duration::from_millis(10),
+    };
+    let wrong = Answer { blocks: Err(Fault::Wrong), ..stripe(9, 0, 0) };
+    assert_eq!(super::requests::join(ask, vec![stripe(1, 8, 800), wrong]).blocks, Err(Fault::Wrong));
+    plan.answered(
+        super::requests::join(ask, vec![stripe(1, 8, 800), stripe(9, 3, 9_000), stripe(17, 8, 800)]),
+        now,
+    );
+    let gap = plan.next(now).unwrap();
+    assert_eq!((plan.fetched(), gap.from, gap.to), (19, Height(12), Height(16)));
 }

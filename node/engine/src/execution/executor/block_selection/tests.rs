@@ -98,8 +98,13 @@ impl Primary {
     /// Requests a batch for a block dated `clock`, checks it as a backup would, and commits it unless it is empty.
     fn propose(&mut self, clock: TimestampMs) -> Vec<Transaction> {
         let tip = self.executor.ledger.tip().clone();
-        let request =
-            BatchRequest { parent: tip.block, height: tip.height.next(), proposer: ValidatorIndex(0), clock };
+        let request = BatchRequest {
+            parent: tip.block,
+            height: tip.height.next(),
+            proposer: ValidatorIndex(0),
+            clock,
+            bytes: usize::MAX,
+        };
         self.executor.batch(request);
         let batch = std::iter::from_fn(|| self.core.try_recv().ok()).find_map(|input| match input {
             Input::Batch { transactions, .. } => Some(transactions),
@@ -139,8 +144,13 @@ fn a_governance_proposal_that_expires_below_the_height_of_the_block_is_not_propo
     let body = TransactionBody { valid_until: Height(1), ..body(1, 0, name_admin(id(9), now())) };
     primary.insert(&Transaction::sign(body, CHAIN, &[&key(1)]).unwrap()).unwrap();
     let parent = primary.executor.ledger.tip().block;
-    let at =
-        |height| BatchRequest { parent, height: Height(height), proposer: ValidatorIndex(0), clock: now() };
+    let at = |height| BatchRequest {
+        parent,
+        height: Height(height),
+        proposer: ValidatorIndex(0),
+        clock: now(),
+        bytes: usize::MAX,
+    };
     assert!(primary.executor.next_decision(at(1), now()).is_some());
     assert!(primary.executor.next_decision(at(2), now()).is_none());
 }

@@ -83,7 +83,13 @@ impl Node {
         let tip = self.executor.ledger.tip();
         let (parent, height) = (tip.block, tip.height.next());
         let (proposer, clock) = (quorate_types::ValidatorIndex(0), crate::runtime::clock::now());
-        self.executor.batch(crate::messages::BatchRequest { parent, height, proposer, clock });
+        self.executor.batch(crate::messages::BatchRequest {
+            parent,
+            height,
+            proposer,
+            clock,
+            bytes: usize::MAX,
+        });
         match self.core.try_recv() {
             Ok(Input::Batch { transactions, .. }) => transactions,
             other => panic!("no batch: {other:?}"),

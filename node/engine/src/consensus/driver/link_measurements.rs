@@ -1,0 +1,51 @@
+//! Gives the consensus core the measurements that it cannot take itself: the network's round trip, and probes of the primary.
+
+use super::Core;
+use crate::messages::Probe;
+use crate::network::link_limits::{DISTANT, ValidatorLinks};
+use quorate_consensus::Input;
+use std::time::{Duration, Instant};
+
+const MEASURE_EVERY: Duration = Duration::from_millis(100);
+/// A primary that has acknowledged nothing for this long is unreachable. It acknowledges at least twice a second.
+const UNREACHABLE_AFTER: Duration = Duration::from_millis(800);
+
+impl Core {
+    pub(super) fn measure_links(&mut self) {
+        if self.measured_at.is_some_and(|at| at.elapsed() < MEASURE_EVERY) {
+            return;
+        }
+        self.measured_at = Some(Instant::now());
+        let round_trip = ValidatorLinks::of(&self.outlet.network, &self.seats).round_trip();
+        self.replica.set_round_trip_ms(round_trip.as_millis() as u64);
+        self.tempo.set_distance((round_trip >= DISTANT).then_some(round_trip));
+    }
+
+    /// R39: runs the core's timers, with the current state of the link to the primary.
+    pub(super) async fn tick(&mut self) {
+        let network = &self.outlet.network;
+        let primary = self.seats.key(self.replica.primary()).filter(|key| *key != network.present_key());
+        let is_unreachable = primary.is_some_and(|key| match network.link(key) {
+            Some(link) => link.silent_for >= UNREACHABLE_AFTER,
+            None => !network.connected().contains(&key),
+        });
+        self.replica.set_primary_unreachable(is_unreachable);
+        self.step(Input::Tick).await;
+    }
+
+    /// R60: a probe counts only if the primary is told of it. An older release cannot decode an announcement.
+    pub(super) fn probe(&mut self, probe: Probe) {
+        match probe {
+            Probe::Ready(id, earlier) => {
+                let primary = self
+                    .seats
+                    .key(self.replica.primary())
+                    .filter(|key| self.outlet.network.link(*key).is_some());
+                if primary.is_some() && self.replica.probe(self.clock.now(), id) {
+                    self.outlet.announce(primary, earlier.into_iter().chain([id]));
+                }
+            }
+            Probe::Blocked(id) => self.replica.withdraw_probe(id),
+        }
+    }
+}

@@ -1,0 +1,145 @@
+//! Chooses the transactions by which the consensus core times the primary (R60).
+//!
+//! A probe must be a transaction that a correct primary has no reason to delay. Otherwise a client could depose primaries.
+
+use super::{Executor, next_nonce};
+use crate::mempool::limits::QUOTA_MARGIN_MS;
+use crate::messages::Probe;
+use crate::network::link_limits::SMALL_BLOCK_BYTES;
+use crate::network::wire_format::BATCH_BYTES_MAX;
+use quorate_mempool::Chance;
+use quorate_types::execution::Admission;
+use quorate_types::{Block, Nonce, TimestampMs, TransactionId};
+use std::time::{Duration, Instant};
+
+/// The number of probes in the mempool above which no more are offered.
+pub(super) const PROBES_MAX: usize = 128;
+/// The number of an account's uncommitted transactions that may precede a probe.
+const EARLIER_MAX: u64 = 64;
+/// The shortest interval between two offers.
+const OFFER_EVERY: Duration = Duration::from_millis(50);
+/// The time without offers after a block that was half full, because transactions may then wait for a place.
+const CROWDED_FOR: Duration = Duration::from_secs(1);
+
+#[derive(Default)]
+pub(super) struct Probes {
+    offered: Vec<TransactionId>,
+    paused_until: Option<Instant>,
+}
+
+impl Executor {
+    /// Offers a transaction that has just entered the mempool, if it is time for a probe and the transaction is suitable.
+    pub(super) fn offer_probe(&mut self, id: TransactionId) {
+        // The channel always keeps room for the withdrawal of every offer.
+        let has_room = self.probes.offered.len() < PROBES_MAX && self.links.probes.capacity() > PROBES_MAX;
+        if has_room
+            && self.probes.paused_until.is_none_or(|until| until <= Instant::now())
+            && let Some(earlier) = self.path_to_probe(id)
+            && self.links.probes.try_send(Probe::Ready(id, earlier)).is_ok()
+        {
+            self.probes.offered.push(id);
+            self.probes.paused_until = Some(Instant::now() + OFFER_EVERY);
+        }
+    }
+
+    /// After a commit, withdraws the probes that a correct primary may now delay.
+    pub(super) fn review_probes(&mut self, block: &Block) {
+        let is_crowded = self.is_half_full(block);
+        if is_crowded {
+            self.probes.paused_until = Some(Instant::now() + CROWDED_FOR);
+        }
+        for id in std::mem::take(&mut self.probes.offered) {
+            if !is_crowded && self.path_to_probe(id).is_some() {
+                self.probes.offered.push(id);
+            } else {
+                let _ = self.links.probes.try_send(Probe::Blocked(id));
+            }
+        }
+    }
+
+    fn is_half_full(&self, block: &Block) -> bool {
+        let (parameters, Ok(rules)) = (self.ledger.parameters(), self.ledger.rules()) else { return true };
+        let bytes: usize = block.transactions.iter().map(|transaction| transaction.bytes().len()).sum();
+        2 * block.transactions.len() >= parameters.block_transactions_max as usize
+            || 2 * bytes >= SMALL_BLOCK_BYTES.min(parameters.block_bytes_max as usize)
+            || 2 * block.transactions.iter().map(|one| rules.work(one)).sum::<u64>()
+                >= parameters.block_work_max
+    }
+
+    /// Returns the transactions that must precede this one, if the next block could hold all of them and one request can
+    /// fetch them.
+    fn path_to_probe(&self, id: TransactionId) -> Option<Vec<TransactionId>> {
+        let (reader, body) = (self.ledger.reader(), self.pool.get(id)?.body());
+        let next = next_nonce(&reader, body.account)
+            .filter(|next| body.nonce.0.checked_sub(next.0).is_some_and(|count| count <= EARLIER_MAX))?;
+        // The primary's mempool must accept them too, although its clock or its tip may be behind.
+        let earlier = TimestampMs(self.quota_time(self.ledger.tip().block).0.saturating_sub(QUOTA_MARGIN_MS));
+        let mut admission = Admission::new(&reader, self.ledger.parameters(), earlier);
+        let (mut allowance, mut bytes, mut ids) = (self.pace.allowance(), 0, Vec::new());
+        for nonce in next.0..=body.nonce.0 {
+            let transaction = self.pool.with_nonce(body.account, Nonce(nonce))?;
+            bytes += transaction.bytes().len() + 4;
+            let is_plain =
+                transaction.readable_since() <= 1 && !transaction.is_decision() && bytes <= BATCH_BYTES_MAX;
+            if !is_plain
+                || admission.admit(transaction).is_err()
+                || allowance.chance(&reader, transaction) != Chance::Due
+            {
+                return None;
+            }
+            allowance = allowance.after(&reader, transaction)?;
+            ids.push(transaction.id());
+        }
+        ids.pop().map(|_| ids)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::test_support::{Chain, links, transaction, transactions};
+    use quorate_ledger::fixture::next_block;
+    use quorate_types::Transaction;
+    use tokio::sync::mpsc;
+
+    fn executor(pooled: &[Transaction]) -> (Executor, mpsc::Receiver<Probe>) {
+        let (mut links, (probes, heard)) =
+            (links(mpsc::unbounded_channel().0), mpsc::channel(2 * PROBES_MAX));
+        links.probes = probes;
+        let mut executor = Executor::new(Chain::open().ledger, links);
+        pooled.iter().for_each(|transaction| executor.insert_one(transaction.clone()).unwrap());
+        (executor, heard)
+    }
+
+    #[test]
+    fn a_probe_brings_its_predecessors_and_has_no_gap_before_it() {
+        let all = transactions(0..EARLIER_MAX + 2, 200);
+        let ids: Vec<_> = all.iter().map(Transaction::id).collect();
+        let (whole, last) = (executor(&all).0, EARLIER_MAX as usize);
+        assert_eq!(
+            [0, last, last + 1].map(|index| whole.path_to_probe(ids[index])),
+            [Some(vec![]), Some(ids[..last].to_vec()), None]
+        );
+        assert_eq!(executor(&all[1..3]).0.path_to_probe(ids[2]), None);
+    }
+
+    #[test]
+    fn offers_are_bounded_and_a_crowded_block_withdraws_them() {
+        let one = transaction(0, 1);
+        let (mut executor, mut heard) = executor(std::slice::from_ref(&one));
+        for _ in 0..2 * PROBES_MAX {
+            executor.probes.paused_until = None;
+            executor.offer_probe(one.id());
+        }
+        executor.review_probes(&next_block(&executor.ledger, Vec::new()));
+        assert_eq!((heard.len(), heard.try_recv()), (PROBES_MAX, Ok(Probe::Ready(one.id(), Vec::new()))));
+        executor.review_probes(&next_block(&executor.ledger, transactions(0..9, 16_000)));
+        assert_eq!(
+            std::iter::from_fn(|| heard.try_recv().ok())
+                .filter(|probe| *probe == Probe::Blocked(one.id()))
+                .count(),
+            PROBES_MAX
+        );
+        assert!(executor.probes.paused_until > Some(Instant::now()));
+    }
+}

@@ -1,0 +1,119 @@
+//! Derives waits and sizes from the measurements of this node's own links. No other node needs to agree with them.
+
+use crate::messages::Seats;
+use quorate_p2p::{Link, Network, NetworkKey};
+use quorate_types::quorum::Quorum;
+use std::time::Duration;
+
+/// From this round trip on, a peer counts as distant.
+pub(crate) const DISTANT: Duration = Duration::from_millis(4);
+/// The block size that is allowed however little the links have carried.
+pub(crate) const SMALL_BLOCK_BYTES: usize = 256 * 1024;
+/// The longest wait for transactions that are probably on their way.
+const GRACE_AT_MOST: Duration = Duration::from_millis(400);
+
+/// This node's links to the other validators. A link that is stalled or not measured is left out.
+pub(crate) struct ValidatorLinks {
+    links: Vec<Link>,
+    /// The number of validators that must have a transaction or a proposal, apart from this node.
+    needed: usize,
+}
+
+impl ValidatorLinks {
+    pub(crate) fn of(network: &Network, seats: &Seats) -> Self {
+        let links = seats
+            .keys()
+            .iter()
+            .filter_map(|key| network.link(*key))
+            .filter(|link| !link.is_stalled)
+            .collect();
+        let is_validator = seats.seat_of(network.present_key()).is_some();
+        Self { links, needed: if is_validator { Quorum::of(seats.keys().len()).q() - 1 } else { 1 } }
+    }
+
+    /// Returns the worst value among the best links that are needed.
+    fn of_needed<T: Ord>(&self, cost: impl Fn(&Link) -> T) -> Option<T> {
+        let mut costs: Vec<_> = self.links.iter().map(cost).collect();
+        costs.sort_unstable();
+        costs.into_iter().take(self.needed).next_back()
+    }
+
+    /// Returns the round trip to the nearest quorum without queues, or zero if it is unknown.
+    pub(crate) fn round_trip(&self) -> Duration {
+        self.of_needed(|link| link.base_round_trip).unwrap_or_default()
+    }
+
+    /// Returns how many bytes of transactions can be gossiped now without being queued.
+    ///
+    /// All links advance together, so that the validators have the same transactions when a proposal names them. A link may
+    /// fall behind only while a quorum's links are half idle, so f slow validators cannot hold up the others.
+    pub(crate) fn room(&self) -> usize {
+        let left = |window: u64, link: &Link| window.saturating_sub(link.outstanding_bytes);
+        let Some(in_all) = self.links.iter().map(|link| left(link.window_bytes, link)).min() else {
+            return usize::MAX;
+        };
+        let in_quorum =
+            self.of_needed(|link| std::cmp::Reverse(left(link.window_bytes / 2, link))).unwrap_or_default().0;
+        usize::try_from(in_all.max(in_quorum)).unwrap_or(usize::MAX)
+    }
+
+    /// Returns the size above which a primary cuts its block, because backups that lack the transactions would take too long
+    /// to fetch them. It is what the links have carried in half a second.
+    pub(crate) fn block_bytes(&self) -> usize {
+        if self.round_trip() < DISTANT {
+            return usize::MAX;
+        }
+        let per_second: u64 =
+            self.links.iter().map(|link| link.sent_per_second.max(link.received_per_second)).sum();
+        usize::try_from(per_second / 2).unwrap_or(usize::MAX).max(SMALL_BLOCK_BYTES)
+    }
+}
+
+/// Returns how long to wait for a transaction that `peer` has named, before requesting it.
+///
+/// A proposal or an announcement overtakes gossip that is still queued, and routes differ in length.
+pub(crate) fn grace(network: &Network, peer: NetworkKey) -> Duration {
+    let Some(link) = network.link(peer).filter(|link| link.base_round_trip >= DISTANT) else {
+        return Duration::ZERO;
+    };
+    (link.base_round_trip / 2 + 3 * link.round_trip.saturating_sub(link.base_round_trip)).min(GRACE_AT_MOST)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn links(each: &[(u64, u64)]) -> ValidatorLinks {
+        let link = |(round_trip_ms, outstanding_bytes): &(u64, u64)| {
+            let mut link = Link::default();
+            (link.base_round_trip, link.outstanding_bytes) =
+                (Duration::from_millis(*round_trip_ms), *outstanding_bytes);
+            (link.window_bytes, link.received_per_second) = (1_000, 1_000 * outstanding_bytes);
+            link
+        };
+        ValidatorLinks { links: each.iter().map(link).collect(), needed: 2 }
+    }
+
+    #[test]
+    fn one_distant_validator_does_not_set_the_round_trip() {
+        let round_trip = |each: &[(u64, u64)]| links(each).round_trip().as_millis();
+        assert_eq!(
+            [round_trip(&[(300, 0), (2, 0), (9, 0)]), round_trip(&[(300, 0), (2, 0)]), round_trip(&[])],
+            [9, 300, 0]
+        );
+    }
+
+    #[test]
+    fn a_full_link_holds_gossip_back_only_while_the_others_are_busy() {
+        let room = |outstanding: [u64; 3]| links(&outstanding.map(|bytes| (50, bytes))).room();
+        assert_eq!([room([100, 200, 300]), room([600, 700, 1_000]), room([100, 200, 9_000])], [700, 0, 300]);
+        assert_eq!((room([0, 1_000, 1_000]), links(&[]).room()), (0, usize::MAX));
+    }
+
+    #[test]
+    fn blocks_follow_the_throughput_of_distant_links() {
+        assert_eq!(links(&[(50, 0); 3]).block_bytes(), SMALL_BLOCK_BYTES);
+        assert_eq!(links(&[(50, 800); 3]).block_bytes(), 1_200_000);
+        assert_eq!(links(&[(1, 0); 3]).block_bytes(), usize::MAX);
+    }
+}

@@ -1,0 +1,105 @@
+//! Lets tasks that want the same data fetch it one after the other, without letting a slow source block the others.
+
+use std::collections::HashMap;
+use std::hash::Hash;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+use tokio::sync::Notify;
+use tokio::time::{Instant, timeout_at};
+
+/// The number of earlier claims for which a task waits at most, so that many faulty sources cannot add up their delays.
+const TURNS: u32 = 3;
+
+/// The claims on data that is identified by keys of type `K`. A clone is another handle. Callers bound the number of claims.
+#[derive(Clone)]
+pub(crate) struct Claims<K>(Arc<Shared<K>>);
+
+struct Shared<K> {
+    /// The last ticket, and the tickets for each key in ascending order.
+    table: Mutex<(u64, HashMap<K, Vec<u64>>)>,
+    released: Notify,
+}
+
+impl<K> Default for Claims<K> {
+    fn default() -> Self {
+        Self(Arc::new(Shared { table: Mutex::default(), released: Notify::new() }))
+    }
+}
+
+/// A place in the queues of some keys, until it is dropped.
+pub(crate) struct Claim<K: Eq + Hash> {
+    shared: Arc<Shared<K>>,
+    ticket: u64,
+    keys: Vec<K>,
+}
+
+impl<K> Shared<K> {
+    fn table(&self) -> MutexGuard<'_, (u64, HashMap<K, Vec<u64>>)> {
+        self.table.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl<K: Copy + Eq + Hash> Claims<K> {
+    pub(crate) fn claim(&self, keys: Vec<K>) -> Claim<K> {
+        let (ticket, tickets) = &mut *self.0.table();
+        *ticket += 1;
+        keys.iter().for_each(|key| tickets.entry(*key).or_default().push(*ticket));
+        Claim { shared: Arc::clone(&self.0), ticket: *ticket, keys }
+    }
+
+    pub(crate) fn is_claimed(&self, key: K) -> bool {
+        self.0.table().1.contains_key(&key)
+    }
+}
+
+impl<K: Eq + Hash> Claim<K> {
+    fn ahead(&self) -> usize {
+        let table = self.shared.table();
+        let queues = self.keys.iter().filter_map(|key| table.1.get(key));
+        queues.map(|tickets| tickets.partition_point(|ticket| *ticket < self.ticket)).max().unwrap_or(0)
+    }
+
+    /// Waits until the earlier claims are gone, but no longer than `patience` for each.
+    pub(crate) async fn turn(&self, patience: Duration) {
+        let deadline = Instant::now() + patience * u32::try_from(self.ahead()).unwrap_or(TURNS).min(TURNS);
+        loop {
+            let released = self.shared.released.notified();
+            if self.ahead() == 0 || timeout_at(deadline, released).await.is_err() {
+                return;
+            }
+        }
+    }
+}
+
+impl<K: Eq + Hash> Drop for Claim<K> {
+    fn drop(&mut self) {
+        let table = &mut self.shared.table().1;
+        for key in &self.keys {
+            let Some(tickets) = table.get_mut(key) else { continue };
+            tickets.retain(|ticket| *ticket != self.ticket);
+            if tickets.is_empty() {
+                table.remove(key);
+            }
+        }
+        self.shared.released.notify_waiters();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use futures::FutureExt;
+
+    #[tokio::test]
+    async fn a_claim_waits_for_earlier_ones_on_its_keys_but_not_for_ever() {
+        let (claims, long) = (Claims::default(), Duration::from_secs(3_600));
+        let [first, second, other] = [vec![1, 2], vec![2, 3], vec![4]].map(|keys| claims.claim(keys));
+        assert!(first.turn(long).now_or_never().is_some() && other.turn(long).now_or_never().is_some());
+        second.turn(Duration::from_millis(1)).await;
+        let mut waiting = Box::pin(second.turn(long));
+        assert!(waiting.as_mut().now_or_never().is_none());
+        drop(first);
+        assert!(waiting.now_or_never().is_some());
+        assert_eq!([1, 2].map(|key| claims.is_claimed(key)), [false, true]);
+    }
+}
