@@ -16,6 +16,7 @@
 
 mod control_socket;
 mod directory;
+mod emulated_links;
 mod error;
 mod keys_and_genesis;
 mod manifest;
@@ -49,6 +50,7 @@ pub fn run(options: &Options, output: Output) -> Result<(), DevnetError> {
     let folder = Folder::open(&options.dir, options.fresh)?;
     let generated = folder.generated()?;
     let plan = Plan::new(options, generated)?;
+    let links = emulated_links::Links::new(options, plan)?;
     plan.check_ports()?;
     if generated.is_none() {
         let text = format!(
@@ -62,5 +64,10 @@ pub fn run(options: &Options, output: Output) -> Result<(), DevnetError> {
     plan.indices().try_for_each(|index| keys_and_genesis::keep_identity(folder.absolute(), index))?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     let runtime = runtime.map_err(DevnetError::system("cannot start the async runtime"))?;
-    runtime.block_on(async { Box::pin(Supervisor::start(&folder, plan, output)?.run()).await })
+    runtime.block_on(async {
+        if let Some(links) = &links {
+            links.start().await?;
+        }
+        Box::pin(Supervisor::start(&folder, plan, links, output)?.run()).await
+    })
 }

@@ -23,6 +23,9 @@ pub struct Manifest {
     pub validators: Vec<Seat>,
     /// The demo accounts.
     pub accounts: Vec<DemoAccount>,
+    /// Whether the devnet was started with `--delay` or `--bandwidth`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_emulated_links: bool,
 }
 
 /// A validator of a devnet.
@@ -75,6 +78,7 @@ impl Manifest {
             chain_id: genesis.chain_id(),
             validators: validators.iter().map(seat).collect(),
             accounts: accounts.collect(),
+            has_emulated_links: false,
         }
     }
 

@@ -2,6 +2,7 @@
 
 use crate::control_socket::{self, Answer, Request};
 use crate::directory::Folder;
+use crate::emulated_links::Links;
 use crate::error::DevnetError;
 use crate::manifest::{Manifest, load_genesis};
 use crate::readiness::{self, Report};
@@ -28,6 +29,7 @@ const DYING_TIMEOUT: Duration = Duration::from_secs(2);
 pub(crate) struct Supervisor<'a> {
     folder: &'a Folder,
     plan: Plan,
+    links: Option<Links>,
     genesis: Genesis,
     output: Output,
     program: PathBuf,
@@ -38,13 +40,20 @@ pub(crate) struct Supervisor<'a> {
 
 impl<'a> Supervisor<'a> {
     /// Starts all validators; must be called inside a runtime.
-    pub(crate) fn start(folder: &'a Folder, plan: Plan, output: Output) -> Result<Self, DevnetError> {
+    pub(crate) fn start(
+        folder: &'a Folder,
+        plan: Plan,
+        links: Option<Links>,
+        output: Output,
+    ) -> Result<Self, DevnetError> {
         let genesis = load_genesis(folder)?;
         let program = validator_process::program()?;
         let control = control_socket::listen(folder.absolute())?;
         let mut validators = Vec::new();
         for index in plan.indices() {
-            let validator = Validator::start(&program, folder.absolute(), index, &[])?;
+            let options =
+                links.as_ref().map(|links| links.node_options(folder.absolute(), index)).unwrap_or_default();
+            let validator = Validator::start(&program, folder.absolute(), index, &options)?;
             output.progress(&format!(
                 "started {} (process {}), logging to {}",
                 Plan::name(index),
@@ -53,13 +62,15 @@ impl<'a> Supervisor<'a> {
             ));
             validators.push(validator);
         }
-        let supervisor = Self { folder, plan, genesis, output, program, validators, control, ready: false };
+        let supervisor =
+            Self { folder, plan, links, genesis, output, program, validators, control, ready: false };
         supervisor.manifest().write(folder)?;
         Ok(supervisor)
     }
 
     fn manifest(&self) -> Manifest {
-        Manifest::new(&self.genesis, self.folder, self.plan, &self.validators)
+        let manifest = Manifest::new(&self.genesis, self.folder, self.plan, &self.validators);
+        Manifest { has_emulated_links: self.links.is_some(), ..manifest }
     }
 
     /// Watches until it is told to stop or too few validators start; then all have ended.
@@ -176,7 +187,12 @@ impl<'a> Supervisor<'a> {
                 Plan::name(index)
             )));
         }
-        if let Err(error) = validator.start_again(&self.program, options) {
+        let peers = self
+            .links
+            .as_ref()
+            .map(|links| links.node_options(self.folder.absolute(), index))
+            .unwrap_or_default();
+        if let Err(error) = validator.start_again(&self.program, &[options, &peers].concat()) {
             return Ok(Answer::Refused(error.to_string()));
         }
         let pid = validator.pid();

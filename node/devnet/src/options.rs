@@ -14,4 +14,8 @@ pub struct Options {
     pub base_port: Option<u16>,
     /// Whether to delete an earlier devnet in the directory.
     pub fresh: bool,
+    /// The one-way delay in milliseconds, for all validators or for each. A link has the larger delay of its two ends.
+    pub delay_ms: Vec<u32>,
+    /// The bandwidth in each direction, for all validators or for each. A validator's links share it.
+    pub megabits_per_second: Vec<f64>,
 }

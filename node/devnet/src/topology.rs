@@ -133,7 +133,7 @@ mod tests {
     use super::*;
 
     fn options(validators: Option<u16>, base_port: Option<u16>) -> Options {
-        Options { dir: "d".into(), validators, base_port, fresh: false }
+        Options { dir: "d".into(), validators, base_port, ..Options::default() }
     }
 
     #[test]

@@ -31,6 +31,12 @@ impl<'a> Operator<'a> {
         Ok(Self { dir, plan: directory::plan_of(dir)?, manifest: Manifest::load(dir)?, output })
     }
 
+    /// The proxies of an emulated network know only the validators and keys that the devnet started with.
+    fn check_links(&self) -> Result<(), DevnetError> {
+        let why = "a devnet with --delay or --bandwidth cannot add a validator or replace its keys. Start the devnet without these options, make the change, and then start it with them again";
+        if self.manifest.has_emulated_links { Err(DevnetError::State(why.to_owned())) } else { Ok(()) }
+    }
+
     fn show(&self, arguments: &[&str]) -> Result<(), DevnetError> {
         Ok(self.output.text(&format!("\n$ quorate {}", command_line(arguments)))?)
     }
@@ -121,6 +127,7 @@ impl<'a> Operator<'a> {
 /// Fails if no devnet runs in the directory, or if one of the commands fails.
 pub fn join(dir: &Path, output: Output) -> Result<(), DevnetError> {
     let operator = Operator::new(dir, output)?;
+    operator.check_links()?;
     let (status, plan) = (operator.status()?, operator.plan);
     let seats = status["seats"].as_array().map_or(&[][..], Vec::as_slice);
     let has_seat = |index: &u16| seats.iter().any(|seat| seat["name"] == Plan::name(*index));
@@ -198,6 +205,7 @@ pub fn restart(dir: &Path, index: u16, output: Output) -> Result<(), DevnetError
     if index >= operator.plan.validators || !is_wiped(Path::new(&home)) || operator.is_up(index) {
         return operator.report_restart(index, control_socket::start(dir, index, &Request::Restart(index))?);
     }
+    operator.check_links()?;
     output.text(&format!(
         "{} has lost its keys or its vote log, so it gets new keys before it restarts",
         Plan::name(index)

@@ -28,6 +28,14 @@ pub(crate) struct DevnetArgs {
     /// Delete the existing devnet in the directory, including its chain and keys, and start a new one.
     #[arg(long)]
     fresh: bool,
+    /// Delay the links between validators by this many milliseconds one way. Give one value, or one per validator, in which
+    /// case a link has the larger value of its two ends. N validators then use N*(N-1) more ports.
+    #[arg(long, value_name = "MS", value_delimiter = ',', conflicts_with_all = ["restart", "join"])]
+    delay: Vec<u32>,
+    /// Limit what a validator sends to its peers, and what it receives from them, to this many Mbit/s. Give one value, or one
+    /// per validator.
+    #[arg(long, value_name = "MBIT", value_delimiter = ',', conflicts_with_all = ["restart", "join"])]
+    bandwidth: Vec<f64>,
     /// Restart a stopped validator of the running devnet. If the validator's data was deleted, it gets new
     /// keys.
     #[arg(long, value_name = "INDEX", conflicts_with_all = ["validators", "base_port", "fresh"])]
@@ -49,5 +57,6 @@ pub(crate) fn run(args: &DevnetArgs, output: Output) -> Result<(), CliError> {
     options.validators = args.validators;
     options.base_port = args.base_port;
     options.fresh = args.fresh;
+    (options.delay_ms, options.megabits_per_second) = (args.delay.clone(), args.bandwidth.clone());
     Ok(quorate_devnet::run(&options, output)?)
 }

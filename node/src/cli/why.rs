@@ -4,6 +4,7 @@ use super::node_address::NodeAddress;
 use crate::error::CliError;
 use clap::Args;
 use quorate_platform::output::Output;
+use quorate_rpc_client::types::links::{LinkView, Links};
 use quorate_rpc_client::types::node::{Health, HealthStatus};
 use quorate_types::text::shown;
 
@@ -11,11 +12,31 @@ use quorate_types::text::shown;
 pub(crate) struct WhyArgs {
     #[command(flatten)]
     node: NodeAddress,
+    /// Also show the round trip, queue and throughput of the link to each peer.
+    #[arg(long)]
+    links: bool,
 }
 
 pub(crate) fn run(args: &WhyArgs, output: Output) -> Result<(), CliError> {
-    let health = args.node.client()?.health()?;
-    Ok(output.answer(&words(&health), &serde_json::json!(health))?)
+    let client = args.node.client()?;
+    let health = client.health()?;
+    let (mut text, mut json) = (words(&health), serde_json::json!(health));
+    if args.links {
+        let links = client.ask(&Links {})?.links;
+        let row = |peer: &str, cells: [String; 6]| {
+            format!("\n{peer:13}{}", cells.map(|cell| format!("{cell:>15}")).concat())
+        };
+        text += &format!("\n{}", row("Peer", LinkView::HEADINGS.map(str::to_owned)));
+        for link in &links {
+            let peer = link.validator.map_or_else(
+                || format!("{:.12}", link.network.to_string()),
+                |index| format!("validator {index}"),
+            );
+            text += &row(&peer, link.cells());
+        }
+        json["links"] = serde_json::json!(links);
+    }
+    Ok(output.answer(&text, &json)?)
 }
 
 pub(super) fn words(health: &Health) -> String {
