@@ -19,6 +19,8 @@ HERE = Path(__file__).resolve().parent
 VENV = TARGET / "tools" / "linters"
 #: `tests/sdk/check.sh` checks the Python files in these directories, because it has the packages that they import.
 CHECKED_WITH_THE_SDKS = ("rpc/sdk/python/", "tests/sdk/")
+#: Benchmarks are linted, but need no type annotations.
+UNTYPED = (Path("tests/speed"),)
 
 
 def succeeds(*command: str | Path) -> bool:
@@ -47,7 +49,7 @@ def check_python(files: list[Path]) -> bool:
     results = [succeeds(VENV / "bin/ruff", "check", "--no-cache", "--target-version", "py39", *files)]
     mypy = ["--strict", "--allow-untyped-calls", "--follow-imports=silent", "--scripts-are-modules"]
     # Scripts import their neighbours by name, and two directories may use the same name.
-    for directory in sorted({file.parent for file in files}):
+    for directory in sorted({file.parent for file in files}.difference(UNTYPED)):
         neighbours = [file for file in files if file.parent == directory]
         results.append(succeeds(VENV / "bin/mypy", *mypy, "--cache-dir", VENV / "cache" / directory, *neighbours))
     return all(results)

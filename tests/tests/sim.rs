@@ -249,3 +249,18 @@ fn more_than_f_silent_replicas_stop_the_network() {
         assert_eq!(outcome.height, 0);
     }
 }
+
+#[test]
+fn distant_validators_with_little_bandwidth_stay_safe_and_live() {
+    for (replicas, seeds) in [(4, 6), (7, 2)] {
+        all_of("continents", replicas, seeds);
+    }
+}
+
+#[test]
+fn r60_a_distant_primary_is_replaced_and_a_good_one_stays() {
+    for name in ["distant-primary", "good-primary"] {
+        all_of(name, 4, 2);
+        all_of(name, 7, 1);
+    }
+}

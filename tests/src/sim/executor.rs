@@ -216,6 +216,15 @@ impl Executor {
             .collect()
     }
 
+    pub(super) fn holds(&self, transaction: &Transaction) -> bool {
+        self.pool.contains(transaction.id())
+    }
+
+    /// Checks whether a transaction has the next nonce of a client's account.
+    pub(super) fn is_next(&self, transaction: &Transaction) -> bool {
+        self.nonces.get(&transaction.body().account) == Some(&transaction.body().nonce)
+    }
+
     pub(super) fn has_committed(&self, transaction: &Transaction) -> bool {
         let body = transaction.body();
         self.nonces.get(&body.account).is_some_and(|next| *next > body.nonce)

@@ -76,6 +76,7 @@ impl World {
                 self.nodes[node].start += 1;
                 self.nodes[node].process = Some(process);
                 self.check_durable(node)?;
+                self.measure_round_trip(node);
                 self.note(Mark::Start(node), || "starts".into());
                 let start = self.nodes[node].start;
                 self.after(FOLLOW_MS, Event::Follow { node, start });

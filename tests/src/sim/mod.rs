@@ -24,6 +24,7 @@
 //! | `situations.rs` | plans of one situation each, among those |
 //! | `roster.rs` | who sits where in which epoch, and with which key |
 //! | `weather.rs` | what the network does to a message |
+//! | `geography.rs` | distance and bandwidth, and the scenarios of slow and good primaries |
 //! | `storage.rs` | a node's disk: the journals of chain and votes, the store |
 //! | `votes.rs` | the vote journal |
 //! | `executor.rs` | ledger and pool, and the jobs that wait for them |
@@ -58,6 +59,7 @@ mod executor;
 mod fault;
 mod faults;
 mod gap;
+mod geography;
 pub mod guided;
 mod hunt;
 mod jobs;
@@ -88,6 +90,7 @@ pub use checker::Violation;
 pub use enumerate::Enumeration;
 pub use fault::{Fault, Nodes};
 pub use gap::{Gap, Trap};
+pub use geography::Geography;
 pub use hunt::{Find, TABLE_HEAD, hunt, table_row};
 pub use known::NEEDED_AT_MS;
 pub use membership::Story;

@@ -1,6 +1,7 @@
 //! Known mistakes, put back on purpose one at a time: a checker that does not find them proves nothing.
 
 use super::byzantine::CENSOR;
+use super::geography::{DISTANT_PRIMARY, GOOD_PRIMARY};
 use super::guided;
 use super::membership::{STORIES, Story};
 use super::scenario::Scenario;
@@ -34,6 +35,8 @@ enum Hunt {
     WithLiars,
     /// A primary that censors a client.
     Censor,
+    /// A primary that is slow (`true`), or only seems so (`false`).
+    Primary(bool),
     /// Seats that change.
     Story(Story),
 }
@@ -64,7 +67,7 @@ const fn chain(name: &'static str, rule: &'static str, mistake: ChainMistake) ->
 
 impl Mutation {
     /// All of them: first what `protocol.md` names, forks and then stalls, then the other gates, then membership.
-    pub const ALL: [Self; 66] = {
+    pub const ALL: [Self; 68] = {
         use {ChainMistake as C, Mistake as M, Story::Years};
         [
             core("votes-after-view-change", "R13", &[M::VotesAfterViewChange]),
@@ -113,6 +116,14 @@ impl Mutation {
             core("oldest-time-too-late", "R6", &[M::OldestTimeTooLate]).scripted(13),
             slip("state-root-skips-bucket", "S2", Slip::SkipsBucket),
             core("passed-over-unnoticed", "R38", &[M::PassedOverUnnoticed]).scripted(15).with_censor(),
+            Self {
+                hunt: Hunt::Primary(true),
+                ..core("turnaround-unnoticed", "R60", &[M::TurnaroundUnnoticed])
+            },
+            Self {
+                hunt: Hunt::Primary(false),
+                ..core("suspects-after-one-probe", "R60", &[M::SuspectsAfterOneProbe])
+            },
             core("child-of-last-block", "R45", &[M::ChildOfLastBlock]).by(Years),
             core("prepared-carried-over", "R45", &[M::CarriesPrepared]).by(Years),
             slip("leaver-gone-at-once", "R46", Slip::LeaverGoesAtOnce).by(Years),
@@ -233,6 +244,8 @@ impl Mutation {
             Hunt::Guided => guided::scenario(),
             Hunt::WithLiars => guided::with_liars(),
             Hunt::Censor => CENSOR,
+            Hunt::Primary(true) => DISTANT_PRIMARY,
+            Hunt::Primary(false) => GOOD_PRIMARY,
             Hunt::Story(story) => STORIES[story as usize],
         }
     }

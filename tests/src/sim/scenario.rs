@@ -3,6 +3,7 @@
 use super::byzantine::SCENARIOS;
 use super::enumerate;
 use super::fault::Fault;
+use super::geography;
 use super::guided;
 use super::known;
 use super::membership::STORIES;
@@ -26,7 +27,7 @@ pub struct Scenario {
 
 impl Scenario {
     /// Those that are not about one kind of Byzantine validator.
-    const OTHERS: [Self; 22] = [
+    const OTHERS: [Self; 25] = [
         Self { name: "random", about: "whatever the seed wants", plan: Plan::random },
         guided::scenario(),
         guided::with_liars(),
@@ -61,6 +62,9 @@ impl Scenario {
         Self { name: "stalled-clocks", about: "timers stand at f+1", plan: known::stalled_clocks },
         Self { name: "split-for-an-hour", about: "two halves, then healed", plan: known::split_for_an_hour },
         Self { name: "replays", about: "deaths at persist points, again and again", plan: known::replays },
+        geography::CONTINENTS,
+        geography::DISTANT_PRIMARY,
+        geography::GOOD_PRIMARY,
     ];
 
     /// Whatever the seed wants.

@@ -80,6 +80,8 @@ impl World {
             leaving: Vec::new(),
             one_disk: plan.one_disk,
             weather: Weather::default(),
+            geography: plan.geography.clone(),
+            uplinks: vec![Default::default(); count],
             gaps: Gaps::new(plan.gaps.clone(), plan.traps.clone()),
             liar: plan.liar,
             loyal: plan.loyal,

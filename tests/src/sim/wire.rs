@@ -89,6 +89,7 @@ impl World {
             }
             None => 0,
         };
+        let late_ms = late_ms + self.travel_ms(from, to, wire);
         for delay in self.weather.arrivals(self.now_ms, (from, to), &mut self.random).into_iter().flatten() {
             self.after(self.latency_ms + late_ms + delay, Event::Deliver { from, to, wire: wire.clone() });
         }
@@ -283,6 +284,7 @@ impl World {
         if new.is_empty() {
             return Ok(());
         }
+        new.iter().for_each(|transaction| self.offer_probe(node, transaction));
         let count = self.nodes.len();
         let first = self.random.below(count as u64) as usize;
         let others = (first..first + count).map(|to| to % count).filter(|to| *to != node);

@@ -7,6 +7,7 @@ use super::clients::{patience_ms, transactions};
 use super::effects::Answer;
 use super::fault::{Fault, SILENT};
 use super::gap::Gaps;
+use super::geography::{Geography, Uplink};
 use super::jobs::Done;
 use super::membership::Members;
 use super::node::{SimNode, Standing, Start};
@@ -100,6 +101,8 @@ pub(super) struct World {
     pub(super) leaving: Vec<usize>,
     pub(super) one_disk: bool,
     pub(super) weather: Weather,
+    pub(super) geography: Option<Geography>,
+    pub(super) uplinks: Vec<Uplink>,
     pub(super) gaps: Gaps,
     /// Whose NewViews lie.
     pub(super) liar: Option<usize>,
@@ -261,6 +264,7 @@ impl World {
     /// S3: what anybody ever committed, everybody has; and all came to the last epoch.
     fn check_end(&self) -> Result<(), Violation> {
         self.checker.certified_is_committed()?;
+        self.check_primary()?;
         for node in self.up() {
             let Some(executor) = node.executor() else { continue };
             let tip = executor.tip();
@@ -300,6 +304,7 @@ impl World {
                     Some(process) if start == one.start => process.tick_at = None,
                     _ => return Ok(()),
                 }
+                self.check_contact(node);
                 self.step(node, Input::Tick)
             }
             Event::Follow { node, start } => {

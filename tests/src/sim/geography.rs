@@ -1,0 +1,196 @@
+//! Distance and bandwidth between simulated validators, the measurements that a driver takes of them, and their scenarios.
+
+use super::byzantine::Kind;
+use super::checker::Violation;
+use super::fault::Fault;
+use super::plan::Plan;
+use super::random::Random;
+use super::scenario::Scenario;
+use super::wire::Wire;
+use super::world::World;
+use quorate_consensus::Message;
+use quorate_types::codec::encode;
+use quorate_types::quorum::Quorum;
+use quorate_types::{Block, Transaction};
+use serde::{Deserialize, Serialize};
+
+/// The bytes that the transport adds to a message.
+const OVERHEAD_BYTES: u64 = 80;
+/// The bytes of a short id in a compact proposal.
+const SHORT_ID_BYTES: u64 = 16;
+
+/// Where the nodes are. It lasts for the whole run.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Geography {
+    /// Each node's one-way delay in milliseconds, or 0 where it is left out. A link has the larger delay of its two ends.
+    pub delay_ms: Vec<u64>,
+    /// The bytes that each node can send per millisecond, over all its links. 0 means no limit.
+    pub bytes_per_ms: u64,
+    /// The size that a transaction counts for.
+    pub transaction_bytes: u64,
+    /// Whether the first primary must be replaced (`true`), or must keep its view (`false`), by R60.
+    pub replaces_primary: Option<bool>,
+}
+
+impl Geography {
+    fn delay_ms(&self, nodes: [usize; 2]) -> u64 {
+        nodes.map(|node| self.delay_ms.get(node).copied().unwrap_or(0)).into_iter().max().unwrap_or(0)
+    }
+
+    /// Returns the longest time that a message takes on an idle link.
+    pub(super) fn longest_ms(&self) -> u64 {
+        self.delay_ms.iter().copied().max().unwrap_or(0)
+            + self.transaction_bytes.checked_div(self.bytes_per_ms).unwrap_or(0)
+    }
+
+    /// Returns the size of a message, and whether it is bulk data, which yields to votes.
+    fn weigh(&self, wire: &Wire) -> (u64, bool) {
+        let block = |block: &Block| 500 + block.transactions.len() as u64 * self.transaction_bytes;
+        match wire {
+            Wire::Consensus(message) => match message.get() {
+                Message::Proposal(proposal) => {
+                    (213 + proposal.block.block().transactions.len() as u64 * SHORT_ID_BYTES, false)
+                }
+                other => (encode(other).len() as u64, false),
+            },
+            Wire::Transactions(some) => (some.len() as u64 * self.transaction_bytes, true),
+            Wire::Body(body) => (block(&body.found), true),
+            Wire::Blocks(blocks) => (blocks.found.iter().map(|one| block(&one.block)).sum(), true),
+            _ => (0, false),
+        }
+    }
+}
+
+/// When a node's uplink will have sent its votes, and when all its data, in microseconds.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Uplink {
+    votes_us: u64,
+    all_us: u64,
+}
+
+impl World {
+    /// Queues a message on its sender's uplink, and returns the milliseconds that distance and bandwidth add to its way.
+    pub(super) fn travel_ms(&mut self, from: usize, to: usize, wire: &Wire) -> u64 {
+        let Some(geography) = &self.geography else { return 0 };
+        let (mut bytes, is_bulk) = geography.weigh(wire);
+        // A repeated transaction is only announced, unless the receiver lacks it.
+        if let (Wire::Transactions(some), Some(executor)) = (wire, self.nodes[to].executor()) {
+            let is_new = |one: &&Transaction| !executor.holds(one) && !executor.has_committed(one);
+            bytes = 32 * some.len() as u64
+                + some.iter().filter(is_new).count() as u64 * geography.transaction_bytes;
+        }
+        let (now_us, uplink) = (1_000 * self.now_ms, &mut self.uplinks[from]);
+        let takes_us = (1_000 * (bytes + OVERHEAD_BYTES)).checked_div(geography.bytes_per_ms).unwrap_or(0);
+        uplink.all_us = uplink.all_us.max(now_us) + takes_us;
+        if !is_bulk {
+            uplink.votes_us = uplink.votes_us.max(now_us) + takes_us;
+        }
+        let sent_us = if is_bulk { uplink.all_us } else { uplink.votes_us };
+        (sent_us - now_us) / 1_000 + geography.delay_ms([from, to])
+    }
+
+    /// Tells a replica its round trip to the nearest quorum, as a driver does.
+    pub(super) fn measure_round_trip(&mut self, node: usize) {
+        let Some(geography) = &self.geography else { return };
+        let mut delays: Vec<_> =
+            self.validators(node).into_iter().map(|other| geography.delay_ms([node, other])).collect();
+        delays.sort_unstable();
+        let needed = delays.iter().take(Quorum::of(delays.len() + 1).q() - 1).next_back();
+        if let (Some(delay_ms), Some(process)) = (needed, &mut self.nodes[node].process) {
+            process.replica.set_round_trip_ms(2 * delay_ms);
+        }
+    }
+
+    /// R39: tells a replica whether its primary is down. With random faults, the report is sometimes wrong.
+    pub(super) fn check_contact(&mut self, node: usize) {
+        let Some(geography) = &self.geography else { return };
+        let is_wrong = geography.replaces_primary.is_none() && self.random.chance(10);
+        let is_down = self.primary_of(node).is_some_and(|primary| self.nodes[primary].process.is_none());
+        if let Some(process) = &mut self.nodes[node].process {
+            process.replica.set_primary_unreachable(is_down != is_wrong);
+        }
+    }
+
+    fn primary_of(&self, node: usize) -> Option<usize> {
+        let replica = self.nodes[node].replica()?;
+        self.roster.nodes(replica.epoch()).nth(usize::from(replica.primary().0))
+    }
+
+    /// R60: offers a new transaction as a probe, and sends it to the primary if the replica takes it.
+    pub(super) fn offer_probe(&mut self, node: usize, transaction: &Transaction) {
+        let now = self.nodes[node].now(self.now_ms);
+        let Some(process) = self.nodes[node].process.as_mut().filter(|_| self.geography.is_some()) else {
+            return;
+        };
+        if process.executor.is_next(transaction)
+            && process.replica.probe(now, transaction.id())
+            && let Some(primary) = self.primary_of(node)
+        {
+            self.send(node, primary, Wire::Transactions([transaction.clone()].into()));
+        }
+    }
+
+    /// R60: the first primary was replaced if, and only if, the plan says so.
+    pub(super) fn check_primary(&self) -> Result<(), Violation> {
+        match (self.geography.as_ref().and_then(|geography| geography.replaces_primary), self.outcome.view) {
+            (Some(true), 0) => {
+                Err(Violation("R60: a primary that is far slower than the backups stays in office".into()))
+            }
+            (Some(false), view @ 1..) => {
+                Err(Violation(format!("R60: a good primary was replaced, and the view is now {view}")))
+            }
+            _ => Ok(()),
+        }
+    }
+}
+
+/// Random faults between distant validators with limited bandwidth.
+pub(super) const CONTINENTS: Scenario = Scenario {
+    name: "continents",
+    about: "random faults on long links of limited bandwidth",
+    plan: continents,
+};
+/// A primary that is slow, but within the timeout.
+pub(super) const DISTANT_PRIMARY: Scenario =
+    Scenario { name: "distant-primary", about: "R60: it must be replaced", plan: distant_primary };
+/// A primary that only some see as slow, or only briefly.
+pub(super) const GOOD_PRIMARY: Scenario = Scenario {
+    name: "good-primary",
+    about: "R60: f validators and brief delays must not depose it",
+    plan: good_primary,
+};
+
+fn continents(random: &mut Random, n: usize, f: usize) -> Plan {
+    let (plan, farthest_ms) = (Plan::random(random, n, f), random.between(5, 100));
+    let geography = Geography {
+        delay_ms: (0..n + plan.spares).map(|_| random.between(1, farthest_ms)).collect(),
+        bytes_per_ms: n as u64 * random.between(25, 250),
+        transaction_bytes: [200, 2_000, 16_000][random.below(3) as usize],
+        replaces_primary: None,
+    };
+    Plan { geography: Some(geography), ..plan }
+}
+
+fn distant_primary(random: &mut Random, n: usize, _: usize) -> Plan {
+    let delay_ms =
+        (0..n).map(|node| if node == 0 { random.between(75, 100) } else { random.between(1, 5) }).collect();
+    let geography = Geography { delay_ms, replaces_primary: Some(true), ..Geography::default() };
+    Plan { geography: Some(geography), heal_ms: 120_000, loyal: true, ..Plan::default() }
+}
+
+/// Up to f backups are distant, or demand a new view. For a moment, all links to the primary are slow too.
+fn good_primary(random: &mut Random, n: usize, f: usize) -> Plan {
+    let (liars, at_ms) = (random.between(0, f as u64) as usize, random.between(5_000, 100_000));
+    let delay_ms =
+        (0..n).map(|node| if (1..=f - liars).contains(&node) { random.between(20, 60) } else { 2 }).collect();
+    let slow = |node| (at_ms, Fault::SlowLink { nodes: [0, node], delay_ms: 100, for_ms: 8_000 });
+    Plan {
+        geography: Some(Geography { delay_ms, replaces_primary: Some(false), ..Geography::default() }),
+        faults: (1..n).map(slow).collect(),
+        byzantine: (n - liars..n).map(|node| (node, Kind::AskStorm)).collect(),
+        heal_ms: 120_000,
+        loyal: true,
+        ..Plan::default()
+    }
+}
