@@ -369,7 +369,8 @@ impl Task {
             counters: Arc::clone(&self.counters),
         };
         let (control, protocol, peers) = (self.control.clone(), self.names.link.clone(), self.peers.clone());
-        let acknowledgements = acknowledgements::Receiver { peer, key, control, protocol, peers };
+        let measured = Box::new(move |meter: &_| peers.measure(key, meter));
+        let acknowledgements = acknowledgements::Receiver { peer, key, control, protocol, measured };
         self.sessions.start(key, connection, sender.start(acknowledgements));
     }
 
@@ -452,11 +453,17 @@ impl Task {
     }
 
     /// While a link is saturated, an advertised batch is usually still on its way, and requesting it would only add a copy.
+    ///
+    /// A minority of saturated links affects only those peers, because lazy gossip also forwards an observer's transactions.
     fn suspend_lazy_gossip(&mut self) {
-        let is_saturated = self.peers.links().values().any(|link| link.is_saturated && !link.is_stalled);
-        // gossipsub remembers a score for an hour after its peer has left, so it is also reset when nothing has changed.
-        let score = if is_saturated { NO_LAZY_GOSSIP_SCORE } else { 0.0 };
+        let mut links = self.peers.links();
+        links.retain(|_, link| !link.is_stalled);
+        let are_most = 2 * links.values().filter(|link| link.is_saturated).count() > links.len();
         for peer in self.peers.ids() {
+            let own = self.peers.key(&peer).and_then(|key| links.get(&key));
+            // gossipsub remembers a score for an hour after its peer has left, so it is also reset when nothing has changed.
+            let is_suspended = are_most || own.is_some_and(|link| link.is_saturated);
+            let score = if is_suspended { NO_LAZY_GOSSIP_SCORE } else { 0.0 };
             self.swarm.behaviour_mut().gossip.set_application_score(&peer, score);
         }
     }

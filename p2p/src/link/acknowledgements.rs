@@ -6,9 +6,7 @@
 use super::Meter;
 use super::transport::{last_meter, urgently};
 use super::window::Ack;
-use crate::direct_messages::ACCEPTED;
 use crate::key::NetworkKey;
-use crate::peers::Peers;
 use futures::{AsyncReadExt, AsyncWriteExt, StreamExt};
 use libp2p::{PeerId, Stream, StreamProtocol};
 use libp2p_stream::{Control, IncomingStreams};
@@ -26,13 +24,19 @@ const ACCEPT_TIMEOUT: Duration = Duration::from_secs(5);
 /// The first and the longest pause before the stream is opened again. An older release never accepts it.
 const PAUSES: (Duration, Duration) = (Duration::from_millis(50), Duration::from_secs(60));
 
+/// The byte with which a peer accepts the stream.
+const ACCEPTED: u8 = 0x51;
+
+type Measured = Box<dyn Fn(&Arc<Meter>) + Send>;
+
 /// Receives one peer's acknowledgements during one session.
 pub(crate) struct Receiver {
     pub(crate) peer: PeerId,
     pub(crate) key: NetworkKey,
     pub(crate) control: Control,
     pub(crate) protocol: StreamProtocol,
-    pub(crate) peers: Peers,
+    /// Called when the peer begins to acknowledge the connection with this meter.
+    pub(crate) measured: Measured,
 }
 
 /// Ends the pacing of a connection when its acknowledgements are no longer read.
@@ -65,7 +69,7 @@ impl Receiver {
         };
         let mut stream = timeout(ACCEPT_TIMEOUT, opening).await??;
         let paced = Paced(last_meter().ok_or(io::ErrorKind::Unsupported)?);
-        self.peers.measure(self.key, &paced.0);
+        (self.measured)(&paced.0);
         loop {
             let mut record = [[0; 8]; 3];
             stream.read_exact(record.as_flattened_mut()).await?;

@@ -16,14 +16,14 @@ mod window;
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::task::{Context, Poll, Waker};
-use std::time::{Duration, Instant};
+use std::time::{Duration, Instant, UNIX_EPOCH};
 use tokio::sync::Notify;
 use window::{Ack, Window};
 
 /// The bytes after which a receiver acknowledges without waiting for its timer.
 const ACK_BYTES: u64 = 8 * 1024;
-/// The same for a local connection.
-const LOCAL_ACK_BYTES: u64 = 64 * 1024;
+/// The same for a local connection. It is below the smallest window, because the sender may not regard the connection as local.
+const LOCAL_ACK_BYTES: u64 = 28 * 1024;
 /// The least that a writer may write once the window has any room, which avoids tiny frames.
 const GRANT_BYTES: u64 = 4 * 1024;
 /// The time after which published gossip that has not been written is assumed to be dropped.
@@ -108,7 +108,7 @@ impl Meter {
         let now = Instant::now();
         let state = State {
             began: now,
-            window: Window::new(now),
+            window: Window::new(now, UNIX_EPOCH.elapsed().unwrap_or_default()),
             acknowledged_at: None,
             granted: 0,
             promised: (0, now),

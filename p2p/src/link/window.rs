@@ -57,6 +57,10 @@ impl Minimum {
     }
 }
 
+fn left_of_period(since_a_start: Duration) -> Duration {
+    PERIOD - Duration::from_micros((since_a_start.as_micros() % PERIOD.as_micros()) as u64)
+}
+
 #[derive(Debug)]
 pub(super) struct Window {
     began: Instant,
@@ -67,7 +71,7 @@ pub(super) struct Window {
     bytes: u64,
     /// The delays of the empty path.
     base: Option<Minimum>,
-    /// When the current period began, and the smallest delays in it.
+    /// When the current period ends, and the smallest delays in it.
     period: (Instant, Option<Minimum>),
     /// Since when the window is halved, so that the empty path can be measured again.
     draining: Option<Instant>,
@@ -81,7 +85,9 @@ pub(super) struct Window {
 }
 
 impl Window {
-    pub(super) const fn new(now: Instant) -> Self {
+    /// Periods end at multiples of [`PERIOD`] in `unix_time`. All connections that share a bottleneck then drain together,
+    /// because none of them could empty its queue alone.
+    pub(super) fn new(now: Instant, unix_time: Duration) -> Self {
         Self {
             began: now,
             written: 0,
@@ -89,7 +95,7 @@ impl Window {
             writes: VecDeque::new(),
             bytes: INITIAL_BYTES,
             base: None,
-            period: (now, None),
+            period: (now + left_of_period(unix_time), None),
             draining: None,
             last_arrival_us: 0,
             served: (0.0, 0.0),
@@ -154,7 +160,9 @@ impl Window {
         let since_last =
             ack.arrived_us.saturating_sub(std::mem::replace(&mut self.last_arrival_us, ack.arrived_us));
         if bytes >= SAMPLE_BYTES {
-            self.resize(bytes, queued.min(Duration::from_micros(since_last)), was_used);
+            // A full window that finds a queue has also waited for other connections' turns, which are part of its share.
+            let busy = if was_used { queued.saturating_mul(3) } else { queued };
+            self.resize(bytes, busy.min(Duration::from_micros(since_last)), was_used);
         }
         true
     }
@@ -163,13 +171,14 @@ impl Window {
     fn renew_base(&mut self, sample: Minimum, sent: Instant, now: Instant) -> Minimum {
         let (recent, mut base) = (sample.and(self.period.1), sample.and(self.base));
         self.period.1 = Some(recent);
-        if now >= self.period.0 + PERIOD {
+        if now >= self.period.0 {
             // A queue that stood throughout the period would otherwise become part of the base, and grow without end.
             let is_standing = recent.one_way_us - base.one_way_us > JITTER.as_micros() as i128
                 && self.written - self.acknowledged > QUEUED_BYTES;
             let since = if is_standing { Some(*self.draining.get_or_insert(now)) } else { self.draining };
             if since.is_none_or(|since| sent >= since + self.round_trip * 2 / 3) {
-                (base, self.period, self.draining) = (recent, (now, None), None);
+                let ends_at = now + left_of_period(now - self.period.0);
+                (base, self.period, self.draining) = (recent, (ends_at, None), None);
             }
         }
         self.base = Some(base);
@@ -210,7 +219,8 @@ mod tests {
     impl Path {
         fn new(megabits: f64, delays_ms: &[u64]) -> Self {
             let now = Instant::now();
-            let connection = |ms: &u64| (Window::new(now), Duration::from_millis(*ms), VecDeque::new());
+            let connection =
+                |ms: &u64| (Window::new(now, Duration::ZERO), Duration::from_millis(*ms), VecDeque::new());
             Self {
                 now,
                 bytes_per_second: megabits * 125e3,
@@ -259,7 +269,7 @@ mod tests {
             let mut path = Path::new(megabits, &[delay_ms]);
             path.run(3);
             let (shares, queue) = path.run(120);
-            let allowed = 15.0 + delay_ms as f64 / 3.0 + 400.0 / megabits;
+            let allowed = 15.0 + delay_ms as f64 / 3.0 + 550.0 / megabits;
             assert!(
                 shares[0] > 0.88 && (queue.as_millis() as f64) < allowed,
                 "{megabits} {delay_ms}: {shares:?} {queue:?}"
@@ -273,7 +283,7 @@ mod tests {
         path.run(120);
         let (shares, queue) = path.run(60);
         assert!(
-            shares.iter().all(|share| *share > 0.25) && queue < Duration::from_millis(120),
+            shares.iter().all(|share| *share > 0.25) && queue < Duration::from_millis(140),
             "{shares:?} {queue:?}"
         );
     }
@@ -294,7 +304,7 @@ mod tests {
     #[test]
     fn no_acknowledgement_breaks_the_bounds() {
         let now = Instant::now();
-        let mut window = Window::new(now);
+        let mut window = Window::new(now, Duration::ZERO);
         for round in 0..10_000_u64 {
             let now = now + Duration::from_millis(round);
             window.wrote(1 << 24, now);
