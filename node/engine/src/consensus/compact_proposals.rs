@@ -174,7 +174,7 @@ impl Filler {
                 return;
             }
             sources.metrics.missing.inc_by(missing as u64);
-            let whole = sources.complete(from, Arc::new(proposal), found, &share.verified).await;
+            let whole = sources.complete(from, Arc::new(proposal), found, &share.verified, is_relayed).await;
             drop(claims);
             let outcome = if missing == 0 { Arrived::Filled } else { Arrived::Fetched };
             sources.metrics.proposal(if whole.is_some() { outcome } else { Arrived::Dropped });
@@ -247,6 +247,7 @@ impl Sources {
         proposal: Arc<Verified<CompactProposal>>,
         found: Vec<Option<Transaction>>,
         verified: &Semaphore,
+        is_relayed: bool,
     ) -> Option<Verified<Message>> {
         let block = proposal.get().header.hash();
         let missing =
@@ -268,6 +269,10 @@ impl Sources {
                 }
                 Err(Lacking::Others) => {}
             }
+        }
+        // The primary has not signed the ids, so a relaying validator could make this node download every block again.
+        if is_relayed {
+            return None;
         }
         // It was long ago for the sender, or what is known here is another transaction with that short id.
         proposal.of_block(block_sync::body(&self.network, Some(from), block).await?)

@@ -8,7 +8,7 @@ use super::core_queue::hand_over;
 use crate::error::EngineError;
 #[cfg(test)]
 use crate::injected_bugs::{Mistake, makes};
-use crate::mempool::announcements::Puller;
+use crate::mempool::announcements::{Puller, Urgency};
 use crate::mempool::intake::Inlet;
 use crate::messages::Incoming;
 use crate::messages::PeerNews;
@@ -198,7 +198,11 @@ impl Verifier {
                 Err(Dismissal::Useless)
             }
             Ok(Frame::Announcement(ids)) => {
-                self.puller.announced(from, ids);
+                self.puller.announced(from, ids, Urgency::Repetition);
+                Err(Dismissal::Useless)
+            }
+            Ok(Frame::Probe(ids)) => {
+                self.puller.announced(from, ids, Urgency::Probe);
                 Err(Dismissal::Useless)
             }
             Err(error) => Err(Dismissal::Odd(error.to_string())),

@@ -8,6 +8,7 @@ mod mempool_queries;
 mod probes;
 mod write_throttle;
 
+use super::probe_offers::{PROBES_MAX, Probes};
 use crate::error::EngineError;
 use crate::mempool::limits::pool_limits;
 use crate::mempool::transaction_cache::{Verdict, VerifiedTransactions};
@@ -18,7 +19,6 @@ use crate::runtime::failure::Fatal;
 use crate::telemetry::metrics::{Metrics, Stage};
 use crate::telemetry::transaction_trace;
 use governance_queue::GovernanceQueue;
-use probes::{PROBES_MAX, Probes};
 use quorate_consensus::message::EpochContext;
 use quorate_consensus::{Input, SealedBlock};
 use quorate_ledger::{CommittedBlock, Ledger, LedgerError};

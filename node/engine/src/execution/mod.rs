@@ -3,3 +3,4 @@
 //! The rules of execution are in `quorate-types`, and storage is in `quorate-ledger`.
 
 pub(crate) mod executor;
+mod probe_offers;

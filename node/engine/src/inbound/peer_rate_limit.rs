@@ -27,7 +27,7 @@ pub(crate) fn signatures(frame: &[u8]) -> u32 {
     /// Bytes that surround the signatures of a message: those of most votes.
     const SURROUNDING: usize = 160;
     let more = match frame {
-        [Frame::TRANSACTIONS | Frame::ANNOUNCEMENT, ..] => frame.len() / 512,
+        [Frame::TRANSACTIONS | Frame::ANNOUNCEMENT | Frame::PROBE, ..] => frame.len() / 512,
         [COMPACT_PROPOSAL, ..] => frame.len() / 8_192,
         _ if frame.starts_with(&PROPOSAL) => frame.len() / 8_192,
         _ => frame.len().saturating_sub(SURROUNDING) / 64,

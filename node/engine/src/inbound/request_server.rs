@@ -352,7 +352,7 @@ mod tests {
         let (jobs, queue) = std::sync::mpsc::channel();
         let server = Server::new(chain.reader.clone(), jobs, VerifiedTransactions::default());
         let [(asker, _events), (asked, mut events)] = pair().await;
-        let _busy = server.past.enter(asker.local_key());
+        let _busy: Vec<_> = (1..RANGES_OF_PEER_MAX).map(|_| server.past.enter(asker.local_key())).collect();
         let ask = |request: Request| {
             let (asker, to) = (asker.clone(), asked.local_key());
             tokio::spawn(async move { asker.request(to, encode(&request).into()).await })

@@ -36,6 +36,15 @@ pub(crate) struct Sources {
     pub(crate) reader: Reader,
 }
 
+/// Why a peer has announced transactions.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Urgency {
+    /// They have waited for a while, so one more round trip matters less than a second copy.
+    Repetition,
+    /// The peer times this node (R60). Waiting for another source would let that source make this node look slow.
+    Probe,
+}
+
 pub(crate) struct Puller {
     runtime: Handle,
     sources: Sources,
@@ -50,13 +59,13 @@ impl Puller {
     }
 
     /// Starts to fetch what this node lacks of a peer's announcement.
-    pub(crate) fn announced(&mut self, from: NetworkKey, ids: Ids) {
+    pub(crate) fn announced(&mut self, from: NetworkKey, ids: Ids, urgency: Urgency) {
         let new = || [ANNOUNCEMENTS_MAX, PULLS_MAX].map(|count| Arc::new(Semaphore::new(count)));
         let [announcements, pulls] = self.places.entry(from).or_insert_with(new).clone();
         let Ok(place) = announcements.try_acquire_owned() else { return };
         let (sources, claims) = (self.sources.clone(), self.claims.clone());
         self.runtime.spawn(async move {
-            sources.pull(from, ids.into_inner(), &claims, &pulls).await;
+            sources.pull(from, ids.into_inner(), urgency, &claims, &pulls).await;
             drop(place);
         });
     }
@@ -67,14 +76,17 @@ impl Sources {
         &self,
         from: NetworkKey,
         ids: Vec<TransactionId>,
+        urgency: Urgency,
         claims: &Claims<TransactionId>,
         pulls: &Semaphore,
     ) -> Option<()> {
         let ids = self.lacking(from, ids).await?;
-        tokio::time::sleep(grace(&self.network, from)).await;
+        tokio::time::sleep(grace(&self.network, from) / if urgency == Urgency::Probe { 3 } else { 1 }).await;
         let _place = pulls.acquire().await.ok()?;
         let claim = claims.claim(ids.to_vec());
-        claim.turn(PATIENCE + self.network.link(from).unwrap_or_default().round_trip).await;
+        if urgency == Urgency::Repetition {
+            claim.turn(PATIENCE + self.network.link(from).unwrap_or_default().round_trip).await;
+        }
         let ids = self.lacking(from, ids.into_inner()).await?;
         let bytes = self.network.request(from, encode(&Request::Pending(ids)).into()).await.ok()?;
         let transactions = decode::<Option<Batch>>(&bytes).ok()??.into_inner();
@@ -148,7 +160,7 @@ mod tests {
         known.verify(CHAIN, &[&all[2]], &Metrics::new());
         let mut responders = Vec::new();
         for (network, events) in &mut peers {
-            puller.announced(network.local_key(), ids(&all));
+            puller.announced(network.local_key(), ids(&all), Urgency::Repetition);
             let (_, asked, responder) = request(events).await;
             assert_eq!(decode::<Request>(&asked).unwrap(), Request::Pending(ids(&all[3..])));
             responders.push(responder);
@@ -163,7 +175,7 @@ mod tests {
         let (chain, all) = (Chain::open(), transactions(0..ANNOUNCEMENTS_MAX as u64 + 1, 200));
         let (mut puller, _own, mut peers) = puller(&chain, Vec::new()).await;
         let (peer, mut held) = (peers[0].0.local_key(), Vec::new());
-        all.chunks(1).for_each(|one| puller.announced(peer, ids(one)));
+        all.chunks(1).for_each(|one| puller.announced(peer, ids(one), Urgency::Repetition));
         for _ in 0..PULLS_MAX {
             held.push(request(&mut peers[0].1).await);
         }

@@ -17,6 +17,8 @@ pub(crate) struct ValidatorLinks {
     links: Vec<Link>,
     /// The number of validators that must have a transaction or a proposal, apart from this node.
     needed: usize,
+    /// The number of connected validators of older releases.
+    unmeasured: usize,
 }
 
 impl ValidatorLinks {
@@ -28,32 +30,37 @@ impl ValidatorLinks {
             .filter(|link| !link.is_stalled)
             .collect();
         let is_validator = seats.seat_of(network.present_key()).is_some();
-        Self { links, needed: if is_validator { Quorum::of(seats.keys().len()).q() - 1 } else { 1 } }
+        let needed = if is_validator { Quorum::of(seats.keys().len()).q() - 1 } else { 1 };
+        let is_unmeasured = |key: &NetworkKey| seats.seat_of(*key).is_some() && network.link(*key).is_none();
+        Self { links, needed, unmeasured: network.connected().into_iter().filter(is_unmeasured).count() }
     }
 
-    /// Returns the worst value among the best links that are needed.
-    fn of_needed<T: Ord>(&self, cost: impl Fn(&Link) -> T) -> Option<T> {
+    /// Returns the worst value among the `count` best links.
+    fn of_best<T: Ord>(&self, count: usize, cost: impl Fn(&Link) -> T) -> Option<T> {
         let mut costs: Vec<_> = self.links.iter().map(cost).collect();
         costs.sort_unstable();
-        costs.into_iter().take(self.needed).next_back()
+        costs.into_iter().take(count).next_back()
     }
 
     /// Returns the round trip to the nearest quorum without queues, or zero if it is unknown.
     pub(crate) fn round_trip(&self) -> Duration {
-        self.of_needed(|link| link.base_round_trip).unwrap_or_default()
+        self.of_best(self.needed, |link| link.base_round_trip).unwrap_or_default()
     }
 
     /// Returns how many bytes of transactions can be gossiped now without being queued.
     ///
     /// All links advance together, so that the validators have the same transactions when a proposal names them. A link may
-    /// fall behind only while a quorum's links are half idle, so f slow validators cannot hold up the others.
+    /// fall behind only while a quorum's links are half idle, so f slow validators cannot hold up the others. A link that
+    /// is not measured counts as idle.
     pub(crate) fn room(&self) -> usize {
         let left = |window: u64, link: &Link| window.saturating_sub(link.outstanding_bytes);
         let Some(in_all) = self.links.iter().map(|link| left(link.window_bytes, link)).min() else {
             return usize::MAX;
         };
-        let in_quorum =
-            self.of_needed(|link| std::cmp::Reverse(left(link.window_bytes / 2, link))).unwrap_or_default().0;
+        let half_left = |link: &Link| std::cmp::Reverse(left(link.window_bytes / 2, link));
+        let in_quorum = self
+            .of_best(self.needed.saturating_sub(self.unmeasured), half_left)
+            .map_or(u64::MAX, |worst| worst.0);
         usize::try_from(in_all.max(in_quorum)).unwrap_or(usize::MAX)
     }
 
@@ -91,7 +98,7 @@ mod tests {
             (link.window_bytes, link.received_per_second) = (1_000, 1_000 * outstanding_bytes);
             link
         };
-        ValidatorLinks { links: each.iter().map(link).collect(), needed: 2 }
+        ValidatorLinks { links: each.iter().map(link).collect(), needed: 2, unmeasured: 0 }
     }
 
     #[test]
@@ -108,6 +115,12 @@ mod tests {
         let room = |outstanding: [u64; 3]| links(&outstanding.map(|bytes| (50, bytes))).room();
         assert_eq!([room([100, 200, 300]), room([600, 700, 1_000]), room([100, 200, 9_000])], [700, 0, 300]);
         assert_eq!((room([0, 1_000, 1_000]), links(&[]).room()), (0, usize::MAX));
+    }
+
+    #[test]
+    fn a_full_link_holds_nothing_back_if_older_releases_complete_the_quorum() {
+        let room = |unmeasured| ValidatorLinks { unmeasured, ..links(&[(50, 100), (50, 9_000)]) }.room();
+        assert_eq!([room(0), room(1), room(2)], [0, 400, usize::MAX]);
     }
 
     #[test]

@@ -66,11 +66,11 @@ impl Outlet {
 
     /// Makes sure that every peer has these transactions, which were gossiped before.
     ///
-    /// Only older releases need them gossiped again. That is skipped while a link is saturated.
+    /// Only older releases need them gossiped again. That is skipped while most links are saturated.
     pub(crate) fn repeat(&self, transactions: Vec<Transaction>) {
         let (peers, links) = (self.network.connected(), self.network.links());
-        if peers.iter().any(|peer| !links.contains_key(peer)) && !links.values().any(|link| link.is_saturated)
-        {
+        let is_congested = 2 * links.values().filter(|link| link.is_saturated).count() > links.len();
+        if peers.iter().any(|peer| !links.contains_key(peer)) && !is_congested {
             self.publish(transactions);
         } else {
             let common = self.send_late(transactions, &peers);
@@ -96,7 +96,7 @@ impl Outlet {
     }
 
     /// Announces transactions to peers whose links are measured.
-    pub(crate) fn announce(
+    fn announce(
         &self,
         peers: impl IntoIterator<Item = NetworkKey>,
         ids: impl Iterator<Item = TransactionId>,

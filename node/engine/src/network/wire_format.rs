@@ -42,6 +42,8 @@ pub(crate) enum Frame {
     /// Transactions in the sender's mempool, which the receiver requests if it lacks them. It is sent only on a measured link,
     /// because the releases that do not acknowledge data cannot decode it either.
     Announcement(Ids) = 4,
+    /// An announcement to the primary, whose sender measures the time until the last of the transactions is proposed (R60).
+    Probe(Ids) = 5,
 }
 
 /// Longest frame that is verified by the task that reads it.
@@ -52,6 +54,8 @@ impl Frame {
     pub(crate) const TRANSACTIONS: u8 = 2;
     /// The first byte of [`Self::Announcement`].
     pub(crate) const ANNOUNCEMENT: u8 = 4;
+    /// The first byte of [`Self::Probe`].
+    pub(crate) const PROBE: u8 = 5;
 
     /// Whether this frame is a message for the core that takes no longer than a few signatures.
     pub(crate) fn is_short_message(frame: &[u8]) -> bool {
@@ -190,6 +194,7 @@ mod tests {
         assert_eq!(encode(&Request::Hello), [4]);
         let ids = Ids::new(vec![TransactionId([9; 32])]).unwrap();
         assert_eq!(encode(&Request::Pending(ids.clone())), [&[9, 1, 0, 0, 0][..], &[9; 32]].concat());
+        assert_eq!(encode(&Frame::Probe(ids.clone()))[0], Frame::PROBE);
         assert_eq!(encode(&Frame::Announcement(ids)), [&[4, 1, 0, 0, 0][..], &[9; 32]].concat());
         let range = Request::Range { from: Height(5), to: Height(6), bytes: 7 };
         assert_eq!(encode(&range), [5, 5, 0, 0, 0, 0, 0, 0, 0, 6, 0, 0, 0, 0, 0, 0, 0, 7, 0, 0, 0]);

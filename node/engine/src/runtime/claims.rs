@@ -14,9 +14,12 @@ const TURNS: u32 = 3;
 #[derive(Clone)]
 pub(crate) struct Claims<K>(Arc<Shared<K>>);
 
+/// The numbers of claims in ascending order, with their start times.
+type Tickets = Vec<(u64, Instant)>;
+
 struct Shared<K> {
-    /// The last ticket, and the tickets for each key in ascending order.
-    table: Mutex<(u64, HashMap<K, Vec<u64>>)>,
+    /// The last ticket, and the tickets for each key.
+    table: Mutex<(u64, HashMap<K, Tickets>)>,
     released: Notify,
 }
 
@@ -34,7 +37,7 @@ pub(crate) struct Claim<K: Eq + Hash> {
 }
 
 impl<K> Shared<K> {
-    fn table(&self) -> MutexGuard<'_, (u64, HashMap<K, Vec<u64>>)> {
+    fn table(&self) -> MutexGuard<'_, (u64, HashMap<K, Tickets>)> {
         self.table.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -43,8 +46,13 @@ impl<K: Copy + Eq + Hash> Claims<K> {
     pub(crate) fn claim(&self, keys: Vec<K>) -> Claim<K> {
         let (ticket, tickets) = &mut *self.0.table();
         *ticket += 1;
-        keys.iter().for_each(|key| tickets.entry(*key).or_default().push(*ticket));
+        keys.iter().for_each(|key| tickets.entry(*key).or_default().push((*ticket, Instant::now())));
         Claim { shared: Arc::clone(&self.0), ticket: *ticket, keys }
+    }
+
+    /// Returns the age of the oldest claim on a key.
+    pub(crate) fn age(&self, key: K) -> Option<Duration> {
+        Some(self.0.table().1.get(&key)?.first()?.1.elapsed())
     }
 
     pub(crate) fn is_claimed(&self, key: K) -> bool {
@@ -56,7 +64,7 @@ impl<K: Eq + Hash> Claim<K> {
     fn ahead(&self) -> usize {
         let table = self.shared.table();
         let queues = self.keys.iter().filter_map(|key| table.1.get(key));
-        queues.map(|tickets| tickets.partition_point(|ticket| *ticket < self.ticket)).max().unwrap_or(0)
+        queues.map(|tickets| tickets.partition_point(|(ticket, _)| *ticket < self.ticket)).max().unwrap_or(0)
     }
 
     /// Waits until the earlier claims are gone, but no longer than `patience` for each.
@@ -76,7 +84,7 @@ impl<K: Eq + Hash> Drop for Claim<K> {
         let table = &mut self.shared.table().1;
         for key in &self.keys {
             let Some(tickets) = table.get_mut(key) else { continue };
-            tickets.retain(|ticket| *ticket != self.ticket);
+            tickets.retain(|(ticket, _)| *ticket != self.ticket);
             if tickets.is_empty() {
                 table.remove(key);
             }

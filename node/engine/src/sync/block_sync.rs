@@ -66,14 +66,19 @@ pub(crate) struct Fetcher {
     pub(crate) is_supervised: bool,
     /// The blocks whose compact proposals are being completed.
     pub(crate) completing: Claims<BlockHash>,
+    /// The round trip from which a peer's ranges are split into stripes.
+    stripes_from: Duration,
 }
+
+/// A compact proposal that is incomplete after this time has probably lost its sender, so the body is not left to it.
+const COMPLETED_WITHIN: Duration = Duration::from_millis(800);
 
 /// Bodies that are fetched.
 #[derive(Default)]
 struct Bodies {
     wanted: BTreeSet<BlockHash>,
-    /// The last body that was left to a compact proposal. It is fetched if the core requests it again.
-    deferred: Option<BlockHash>,
+    /// The last bodies that were left to a compact proposal. They are fetched if the core requests them again.
+    deferred: std::collections::VecDeque<BlockHash>,
     asking: JoinSet<(BlockHash, Option<SealedBlock>)>,
 }
 
@@ -82,7 +87,10 @@ impl Bodies {
     fn fetch(&mut self, fetcher: &Fetcher, hash: BlockHash) {
         if self.wanted.len() < BODIES_MAX && self.wanted.insert(hash) {
             // A compact proposal that is being completed needs fewer bytes than the whole body.
-            if fetcher.completing.is_claimed(hash) && self.deferred.replace(hash) != Some(hash) {
+            let is_completing = fetcher.completing.age(hash).is_some_and(|age| age < COMPLETED_WITHIN);
+            if is_completing && !self.deferred.contains(&hash) {
+                self.deferred.truncate(BODIES_MAX);
+                self.deferred.push_front(hash);
                 self.wanted.remove(&hash);
                 return;
             }
@@ -125,6 +133,7 @@ impl Fetcher {
             verify_all,
             is_supervised,
             completing: Claims::default(),
+            stripes_from: DISTANT,
         }
     }
 
@@ -201,7 +210,7 @@ impl Fetcher {
         let now = Instant::now();
         plan.connected(&self.network.connected(), now);
         let links = self.network.links();
-        plan.distant(|peer| links.get(&peer).is_some_and(|link| link.base_round_trip >= DISTANT));
+        plan.distant(|peer| links.get(&peer).is_some_and(|link| link.base_round_trip >= self.stripes_from));
         while !*self.leaping.borrow()
             && let Some(ask) = plan.next(now)
         {
@@ -259,6 +268,7 @@ mod tests {
                 verify_all: false,
                 is_supervised: false,
                 completing: Claims::default(),
+                stripes_from: Duration::MAX,
             };
             // No validator by its key, but nobody is asked where it is while it has not been told of any.
             Self { jobs: sync.start(&Fatal::new().0), core, committed, catching_up, peers, _own: own }

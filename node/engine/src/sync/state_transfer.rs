@@ -205,6 +205,10 @@ impl Sources {
         let ((answers, answered), pace) = (channel(), &mut || rest.none());
         let (mut meter, mut reviewed_at, mut was_proven) = (RateMeter::default(), Instant::now(), false);
         while pace().is_continue() {
+            // The requests go first, because the review takes a round trip.
+            while let Some(asked) = transfer.next(Instant::now()) {
+                self.ask(asked, &answers);
+            }
             let is_new_proof =
                 transfer.proven_header().is_some() && !std::mem::replace(&mut was_proven, true);
             if is_new_proof || reviewed_at.elapsed() >= REVIEW_EVERY {
@@ -212,9 +216,6 @@ impl Sources {
                     return Ok(Outcome::Unwanted);
                 }
                 reviewed_at = Instant::now();
-            }
-            while let Some(asked) = transfer.next(Instant::now()) {
-                self.ask(asked, &answers);
             }
             if transfer.is_over() {
                 let mut is_unwanted = false;

@@ -3,7 +3,9 @@
 use super::Core;
 use crate::messages::Probe;
 use crate::network::link_limits::{DISTANT, ValidatorLinks};
+use crate::network::wire_format::{Frame, Ids};
 use quorate_consensus::Input;
+use quorate_types::codec::encode;
 use std::time::{Duration, Instant};
 
 const MEASURE_EVERY: Duration = Duration::from_millis(100);
@@ -33,7 +35,7 @@ impl Core {
         self.step(Input::Tick).await;
     }
 
-    /// R60: a probe counts only if the primary is told of it. An older release cannot decode an announcement.
+    /// R60: a probe counts only if the primary is told of it. An older release cannot decode a probe.
     pub(super) fn probe(&mut self, probe: Probe) {
         match probe {
             Probe::Ready(id, earlier) => {
@@ -41,8 +43,10 @@ impl Core {
                     .seats
                     .key(self.replica.primary())
                     .filter(|key| self.outlet.network.link(*key).is_some());
-                if primary.is_some() && self.replica.probe(self.clock.now(), id) {
-                    self.outlet.announce(primary, earlier.into_iter().chain([id]));
+                if let (Some(primary), Ok(ids)) = (primary, Ids::new([earlier, vec![id]].concat()))
+                    && self.replica.probe(self.clock.now(), id)
+                {
+                    self.outlet.network.send(primary, encode(&Frame::Probe(ids)).into());
                 }
             }
             Probe::Blocked(id) => self.replica.withdraw_probe(id),

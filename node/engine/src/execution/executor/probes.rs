@@ -3,6 +3,7 @@
 //! A probe must be a transaction that a correct primary has no reason to delay. Otherwise a client could depose primaries.
 
 use super::{Executor, next_nonce};
+use crate::execution::probe_offers::PROBES_MAX;
 use crate::mempool::limits::QUOTA_MARGIN_MS;
 use crate::messages::Probe;
 use crate::network::link_limits::SMALL_BLOCK_BYTES;
@@ -12,20 +13,12 @@ use quorate_types::execution::Admission;
 use quorate_types::{Block, Nonce, TimestampMs, TransactionId};
 use std::time::{Duration, Instant};
 
-/// The number of probes in the mempool above which no more are offered.
-pub(super) const PROBES_MAX: usize = 128;
 /// The number of an account's uncommitted transactions that may precede a probe.
 const EARLIER_MAX: u64 = 64;
 /// The shortest interval between two offers.
 const OFFER_EVERY: Duration = Duration::from_millis(50);
 /// The time without offers after a block that was half full, because transactions may then wait for a place.
 const CROWDED_FOR: Duration = Duration::from_secs(1);
-
-#[derive(Default)]
-pub(super) struct Probes {
-    offered: Vec<TransactionId>,
-    paused_until: Option<Instant>,
-}
 
 impl Executor {
     /// Offers a transaction that has just entered the mempool, if it is time for a probe and the transaction is suitable.

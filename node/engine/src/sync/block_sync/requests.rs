@@ -21,7 +21,8 @@ const NEXT_AFTER: Duration = Duration::from_millis(500);
 /// The longest time until the next peer is asked, too.
 const NEXT_AFTER_AT_MOST: Duration = Duration::from_secs(4);
 
-/// The size after which a stripe is cut short. It is generous, because filling the gap costs another round trip.
+/// The size after which a stripe is cut short at the latest. A stripe may exceed its share of the range, because
+/// filling the gap costs another round trip.
 const STRIPE_CUT_BYTES: usize = 1024 * 1024;
 
 /// Asks a peer for a range, in as many concurrent requests as `ask` says, and verifies what it sends.
@@ -32,7 +33,7 @@ pub(super) async fn range(
     verify_all: bool,
 ) -> Answer<Certified> {
     let heights = (ask.to.0 - ask.from.0 + 1).div_ceil(ask.stripes as u64);
-    let bytes = if ask.stripes == 1 { ask.bytes } else { STRIPE_CUT_BYTES };
+    let bytes = if ask.stripes == 1 { ask.bytes } else { ask.bytes.min(STRIPE_CUT_BYTES) };
     let part =
         |from: u64| Ask { from: Height(from), to: ask.to.min(Height(from + heights - 1)), bytes, ..ask };
     let request = |from| stripe(network.clone(), context.clone(), part(from), verify_all);

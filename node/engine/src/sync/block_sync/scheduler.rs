@@ -225,7 +225,12 @@ impl<B: Clone> Plan<B> {
         let (bytes, first_release) = peer.ask(now);
         let heights = if first_release { ANSWER_BLOCKS_MAX } else { bytes / self.block_bytes.max(1) };
         let wanted = bytes.div_ceil(STRIPE_BYTES).max(heights.div_ceil(ANSWER_BLOCKS_MAX));
-        let stripes = if peer.is_distant && !first_release { wanted.min(STRIPES_MAX) } else { 1 };
+        // The smallest size follows a failure or a slow answer, which more requests would only repeat.
+        let stripes = if peer.is_distant && !first_release && bytes > START_BYTES {
+            wanted.min(STRIPES_MAX)
+        } else {
+            1
+        };
         let more = heights.clamp(1, stripes * ANSWER_BLOCKS_MAX) as u64 - 1;
         let ask = Ask { peer: key, from, to: last.min(Height(from.0 + more)), bytes, first_release, stripes };
         let until = now + self.patience(bytes);

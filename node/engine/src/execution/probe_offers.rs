@@ -1,0 +1,13 @@
+//! The transactions that the executor has offered to the consensus core as probes (R60).
+
+use quorate_types::TransactionId;
+use std::time::Instant;
+
+/// The number of probes in the mempool above which no more are offered.
+pub(super) const PROBES_MAX: usize = 128;
+
+#[derive(Default)]
+pub(super) struct Probes {
+    pub(super) offered: Vec<TransactionId>,
+    pub(super) paused_until: Option<Instant>,
+}
