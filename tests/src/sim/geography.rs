@@ -13,6 +13,7 @@ use quorate_types::codec::encode;
 use quorate_types::quorum::Quorum;
 use quorate_types::{Block, Transaction};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// The bytes that the transport adds to a message.
 const OVERHEAD_BYTES: u64 = 80;
@@ -63,13 +64,32 @@ impl Geography {
 }
 
 /// When a node's uplink will have sent its votes, and when all its data, in microseconds.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Uplink {
     votes_us: u64,
     all_us: u64,
+    /// The same for its last bulk data of each kind to each node.
+    bulk_us: BTreeMap<(usize, u8), u64>,
+}
+
+/// Returns 0 for a message that is always sent.
+fn bulk_kind(wire: &Wire) -> u8 {
+    match wire {
+        Wire::Blocks(_) => 1,
+        Wire::Body(_) => 2,
+        Wire::Transactions(some) if some.len() > 1 => 3,
+        _ => 0,
+    }
 }
 
 impl World {
+    /// Checks whether bulk data would queue behind earlier bulk data for the same node. A real node does not repeat what is still
+    /// queued, and waits for one response before it requests the next, whereas a simulated one polls.
+    pub(super) fn is_still_queued(&self, from: usize, to: usize, wire: &Wire) -> bool {
+        let queued = self.uplinks[from].bulk_us.get(&(to, bulk_kind(wire)));
+        queued.is_some_and(|sent_us| *sent_us > 1_000 * self.now_ms)
+    }
+
     /// Queues a message on its sender's uplink, and returns the milliseconds that distance and bandwidth add to its way.
     pub(super) fn travel_ms(&mut self, from: usize, to: usize, wire: &Wire) -> u64 {
         let Some(geography) = &self.geography else { return 0 };
@@ -87,6 +107,9 @@ impl World {
             uplink.votes_us = uplink.votes_us.max(now_us) + takes_us;
         }
         let sent_us = if is_bulk { uplink.all_us } else { uplink.votes_us };
+        if let kind @ 1.. = bulk_kind(wire) {
+            uplink.bulk_us.insert((to, kind), sent_us);
+        }
         (sent_us - now_us) / 1_000 + geography.delay_ms([from, to])
     }
 
@@ -163,10 +186,12 @@ pub(super) const GOOD_PRIMARY: Scenario = Scenario {
 
 fn continents(random: &mut Random, n: usize, f: usize) -> Plan {
     let (plan, farthest_ms) = (Plan::random(random, n, f), random.between(5, 100));
+    let transaction_bytes: u64 = [200, 2_000, 16_000][random.below(3) as usize];
     let geography = Geography {
         delay_ms: (0..n + plan.spares).map(|_| random.between(1, farthest_ms)).collect(),
-        bytes_per_ms: n as u64 * random.between(25, 250),
-        transaction_bytes: [200, 2_000, 16_000][random.below(3) as usize],
+        // A transaction for every peer occupies an uplink for up to 40 ms.
+        bytes_per_ms: n as u64 * random.between(25, 250) * transaction_bytes.div_ceil(1_000),
+        transaction_bytes,
         replaces_primary: None,
     };
     Plan { geography: Some(geography), ..plan }

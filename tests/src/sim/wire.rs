@@ -77,7 +77,7 @@ impl World {
     }
 
     fn put_one(&mut self, from: usize, to: usize, wire: &Wire) {
-        if self.is_silent(to) || self.is_barred(from, to, wire) {
+        if self.is_silent(to) || self.is_barred(from, to, wire) || self.is_still_queued(from, to, wire) {
             return;
         }
         let view = self.nodes[from].replica().map_or(View::ZERO, quorate_consensus::Replica::view);
