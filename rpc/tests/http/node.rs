@@ -42,6 +42,8 @@ pub(crate) enum Conduct {
     Commit,
     /// Checks it and never commits it.
     Hold,
+    /// Checks it and commits this one instead.
+    Displace(Transaction),
     /// Refuses it like this.
     Refuse(Rejection),
     /// Neither takes nor answers anything, until it is told otherwise.
@@ -241,6 +243,9 @@ impl Worker {
                 Conduct::Refuse(rejection) => Err(rejection.clone()),
                 Conduct::Stall | Conduct::Quit => return,
                 Conduct::Commit | Conduct::Hold => self.check(&submission.transaction),
+                Conduct::Displace(other) => {
+                    self.check(&submission.transaction).map(|()| self.commit(vec![other.clone()]))
+                }
             };
             let taken = answer.is_ok();
             let _ = submission.answer.send(answer);

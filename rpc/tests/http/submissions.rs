@@ -202,23 +202,12 @@ fn parameters_of_a_post_are_in_its_body() {
 
 #[test]
 fn what_can_never_be_committed_is_said_with_the_proof() {
-    let node = Node::with(|config| config.commit_timeout = Duration::from_millis(500));
-    node.conduct(Conduct::Hold);
-    let held = payment(0, 1);
-    std::thread::scope(|scope| {
-        let waiting = scope.spawn(|| call(&node, "broadcast_tx_commit", &tx(&held))["error"].take());
-        // Once it is held, whoever came first with it, another one takes its nonce.
-        let end = Instant::now() + PATIENCE;
-        while call(&node, "broadcast_tx_sync", &tx(&held)).get("error").is_none() {
-            assert!(Instant::now() < end);
-        }
-        node.conduct(Conduct::Commit);
-        result(&node, "broadcast_tx_commit", &tx(&payment(0, 2)));
-        let error = waiting.join().unwrap();
-        assert_eq!((reason(&error).as_str(), &error["data"]["known"]), ("commit_timeout", &json!("never")));
-        let proof: Proof = serde_json::from_value(error["data"]["proof"].clone()).unwrap();
-        proof.verify(&LightClient::new(CHAIN, validators())).unwrap();
-        let state = ProvenState::of(&proof).unwrap();
-        assert_eq!(state.account_entry(alice()).unwrap().unwrap().nonce, Nonce(1), "its nonce is used");
-    });
+    let node = Node::with(|config| config.commit_timeout = Duration::from_millis(100));
+    node.conduct(Conduct::Displace(payment(0, 2)));
+    let error = call(&node, "broadcast_tx_commit", &tx(&payment(0, 1)))["error"].take();
+    assert_eq!((reason(&error).as_str(), &error["data"]["known"]), ("commit_timeout", &json!("never")));
+    let proof: Proof = serde_json::from_value(error["data"]["proof"].clone()).unwrap();
+    proof.verify(&LightClient::new(CHAIN, validators())).unwrap();
+    let state = ProvenState::of(&proof).unwrap();
+    assert_eq!(state.account_entry(alice()).unwrap().unwrap().nonce, Nonce(1), "its nonce is used");
 }
