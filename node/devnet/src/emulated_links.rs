@@ -70,7 +70,35 @@ fn for_each<T: Copy>(option: &str, values: &[T], validators: u16) -> Result<Vec<
     Ok((0..usize::from(validators)).map(|index| values.get(index).or(values.first()).copied()).collect())
 }
 
+/// Parses one value of `--delay`.
+///
+/// # Errors
+/// Fails with advice unless the text is a whole number.
+pub fn parse_delay(text: &str) -> Result<u32, String> {
+    let advice = |_| format!("give whole milliseconds from 0 to {DELAY_MS_MAX} without a unit, such as 75");
+    text.parse().map_err(advice)
+}
+
+/// Parses one value of `--bandwidth`.
+///
+/// # Errors
+/// Fails with advice unless the text is a finite number.
+pub fn parse_bandwidth(text: &str) -> Result<f64, String> {
+    let rate = text.parse().ok().filter(|rate: &f64| rate.is_finite());
+    rate.ok_or_else(|| "give the Mbit/s as a number without a unit, such as 20 or 0.5".to_owned())
+}
+
 impl Links {
+    /// Describes the emulated network, with one line for each validator.
+    pub(crate) fn describe(&self) -> String {
+        let line = |(index, site): (usize, &Arc<Site>)| {
+            let rate = site.up.bytes_per_second.map(|rate| format!("{} Mbit/s", rate / 125e3));
+            let rate = rate.as_deref().unwrap_or("unlimited bandwidth");
+            format!("emulating validator {index}: {} ms one way, {rate}", site.delay.as_millis())
+        };
+        self.sites.iter().enumerate().map(line).collect::<Vec<_>>().join("\n")
+    }
+
     /// Checks the options. Returns `None` if they ask for neither delay nor a bandwidth limit.
     pub(crate) fn new(options: &Options, plan: Plan) -> Result<Option<Self>, DevnetError> {
         let invalid = |text: String| Err(DevnetError::Invalid(text));
@@ -213,6 +241,8 @@ mod tests {
     #[test]
     fn every_ordered_pair_has_a_port_after_those_of_the_validators() {
         let links = links(4, &[5, 5, 5, 150], &[20.0]).unwrap().unwrap();
+        assert!(links.describe().ends_with("validator 3: 150 ms one way, 20 Mbit/s"));
+        assert!(parse_delay("75ms").is_err() && parse_bandwidth("inf").is_err());
         let ports: Vec<_> =
             (0..4).flat_map(|from| links.doors(from)).map(|(_, address)| address.port()).collect();
         assert_eq!(ports, Vec::from_iter(3_008..3_020));

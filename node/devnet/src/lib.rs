@@ -28,6 +28,7 @@ mod topology;
 mod validator_changes;
 mod validator_process;
 
+pub use emulated_links::{parse_bandwidth, parse_delay};
 pub use manifest::{DemoAccount, Manifest, Seat};
 pub use options::Options;
 pub use validator_changes::{join, restart};
@@ -67,6 +68,7 @@ pub fn run(options: &Options, output: Output) -> Result<(), DevnetError> {
     runtime.block_on(async {
         if let Some(links) = &links {
             links.start().await?;
+            links.describe().lines().for_each(|line| output.progress(line));
         }
         Box::pin(Supervisor::start(&folder, plan, links, output)?.run()).await
     })

@@ -2,7 +2,7 @@
 
 use crate::error::CliError;
 use clap::Args;
-use quorate_devnet::Options;
+use quorate_devnet::{Options, parse_bandwidth, parse_delay};
 use quorate_platform::output::Output;
 use std::path::PathBuf;
 
@@ -28,13 +28,13 @@ pub(crate) struct DevnetArgs {
     /// Delete the existing devnet in the directory, including its chain and keys, and start a new one.
     #[arg(long)]
     fresh: bool,
-    /// Delay the links between validators by this many milliseconds one way. Give one value, or one per validator, in which
-    /// case a link has the larger value of its two ends. N validators then use N*(N-1) more ports.
-    #[arg(long, value_name = "MS", value_delimiter = ',', conflicts_with_all = ["restart", "join"])]
+    /// Delay the links between up to 12 validators by 0 to 500 milliseconds one way. Give one value, or one per validator, in
+    /// which case a link has the larger value of its two ends. N validators then use N*(N-1) more ports.
+    #[arg(long, value_name = "MS", value_delimiter = ',', conflicts_with_all = ["restart", "join"], value_parser = parse_delay)]
     delay: Vec<u32>,
-    /// Limit what a validator sends to its peers, and what it receives from them, to this many Mbit/s. Give one value, or one
-    /// per validator.
-    #[arg(long, value_name = "MBIT", value_delimiter = ',', conflicts_with_all = ["restart", "join"])]
+    /// Limit what a validator sends to its peers, and what it receives from them, to this many Mbit/s, at least 0.1. Give one
+    /// value, or one per validator.
+    #[arg(long, value_name = "MBIT", value_delimiter = ',', conflicts_with_all = ["restart", "join"], value_parser = parse_bandwidth)]
     bandwidth: Vec<f64>,
     /// Restart a stopped validator of the running devnet. If the validator's data was deleted, it gets new
     /// keys.
