@@ -22,7 +22,13 @@ pub(crate) fn run(args: &WhyArgs, output: Output) -> Result<(), CliError> {
     let health = client.health()?;
     let (mut text, mut json) = (words(&health), serde_json::json!(health));
     if args.links {
-        let links = client.ask(&Links {})?.links;
+        let links = match client.ask(&Links {}) {
+            Err(error) if error.reason() == Some("unknown_method") => {
+                text += "\nThis node runs a release that does not measure its links.";
+                return Ok(output.answer(&text, &json)?);
+            }
+            answer => answer?.links,
+        };
         let row = |peer: &str, cells: [String; 6]| {
             format!("\n{peer:13}{}", cells.map(|cell| format!("{cell:>15}")).concat())
         };

@@ -12,6 +12,7 @@ use super::now;
 use crate::diagnosis::{Diagnosis, NotVoting};
 use crate::view::{NodeStatus, NodeView};
 use quorate_ledger::Tip;
+use quorate_rpc_types::links::LinkView;
 use quorate_rpc_types::node::{AbsentView, Health, HealthStatus};
 use quorate_types::TimestampMs;
 use quorate_types::text::shown;
@@ -188,6 +189,12 @@ impl<'a> Facts<'a> {
             }
             if let Some(why) = self.diagnosis.not_voting.get(&one.validator) {
                 return format!("is running but does not vote ({})", not_voting(*why));
+            }
+            let is_open = |link: &LinkView| link.validator == Some(one.validator) && !link.stalled;
+            if self.diagnosis.links.iter().any(is_open) {
+                return "is connected, but its messages arrive late or not at all (`quorate why --links` shows whether \
+                        its link is too slow)"
+                    .to_owned();
             }
             let since = match one.last_heard_ms {
                 Some(heard) => format!("for {}", span(self.now.0.saturating_sub(heard.0))),

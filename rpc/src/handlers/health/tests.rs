@@ -247,6 +247,9 @@ fn saturated_and_stalled_links_are_named_without_degrading_health() {
         links: vec![link(1, false, false), link(2, true, false), link(3, true, true)],
         ..Diagnosis::default()
     };
+    let (_, text) = diagnosed(&hearing([true, true, false, false]), &diagnosis);
+    assert!(text.contains("(validator-2) is connected, but"), "{text}");
+    assert!(text.contains("(validator-3) has been unreachable"), "{text}");
     let (status, text) = diagnosed(&hearing([true; 4]), &diagnosis);
     assert!(text.contains("link to validator 2 (validator-2) at 6.4 Mbit/s is saturated"), "{text}");
     assert!(

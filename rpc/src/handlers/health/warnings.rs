@@ -78,7 +78,7 @@ pub(super) fn links(diagnosis: &Diagnosis, tip: &Tip) -> impl Iterator<Item = St
     });
     let sent = |link: &LinkView| format!(" at {:.1} Mbit/s", link.sent_bytes_per_second as f64 / 125e3);
     let saturated = those(|link| link.saturated && !link.stalled, sent).map(|names| {
-        format!("The link to {names} is saturated, so transactions or blocks wait for it. If this lasts, add bandwidth or spread the clients over more validators. `quorate why --links` shows the details.")
+        format!("The link to {names} is saturated, so transactions or blocks wait for it. The limit can be at either end. If this lasts, add bandwidth or spread the clients over more validators. `quorate why --links` shows the details.")
     });
     stalled.into_iter().chain(saturated)
 }
