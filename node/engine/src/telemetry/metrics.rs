@@ -183,17 +183,17 @@ impl Metrics {
             self.verified.clone(),
         );
         let known = "Transactions whose signature check was skipped because this node had verified them \
-             before.";
+             before";
         registry.register("signatures_known", known, self.known.clone());
         let unseen = "Transaction batches from peers that were dropped unread because the verification \
-             queue was full.";
+             queue was full";
         registry.register("gossip_batches_unseen", unseen, self.unseen.clone());
         let compact = "Compact block proposals received, by outcome (Filled from local transactions, \
-             Fetched in part from a peer, or Dropped).";
+             Fetched in part from a peer, or Dropped)";
         registry.register("compact_proposals", compact, self.proposals.clone());
-        let missing = "Transactions that a compact block proposal referenced and this node did not have.";
+        let missing = "Transactions that a compact block proposal referenced and this node did not have";
         registry.register("compact_proposals_missing_transactions", missing, self.missing.clone());
-        let batch = "Number of transactions in each batch of signature verification.";
+        let batch = "Number of transactions in each batch of signature verification";
         registry.register("verify_batch_transactions", batch, self.verify_batch.clone());
         registry.register(
             "block_transactions",
@@ -205,31 +205,31 @@ impl Metrics {
             "Transactions in the blocks that this node has committed.",
             self.committed.clone(),
         );
-        let invalid = "Proposed blocks that this node has rejected as invalid.";
+        let invalid = "Proposed blocks that this node has rejected as invalid";
         registry.register("invalid_proposals", invalid, self.invalid_proposals.clone());
-        let bytes = "Total size of the transactions in the mempool.";
+        let bytes = "Total size of the transactions in the mempool";
         registry.register_with_unit("mempool", bytes, Unit::Bytes, self.pool_bytes.clone());
-        let gapped = "Number of mempool transactions that cannot be executed until an earlier nonce arrives.";
+        let gapped = "Number of mempool transactions that cannot be executed until an earlier nonce arrives";
         registry.register("mempool_gapped", gapped, self.pool_gapped.clone());
-        let displaced = "Transactions evicted from the full mempool to make room for others.";
+        let displaced = "Transactions evicted from the full mempool to make room for others";
         registry.register("mempool_displaced", displaced, self.pool_displaced.clone());
-        let free = "Free space on the disk of the data directory, or 0 if disk_reserve_bytes is 0.";
+        let free = "Free space on the disk of the data directory, or 0 if disk_reserve_bytes is 0";
         registry.register_with_unit("disk_free", free, Unit::Bytes, self.disk_free.clone());
         let reserve = "Free disk space below which the node pauses voting and rejects transactions \
-             (disk_reserve_bytes).";
+             (disk_reserve_bytes)";
         registry.register_with_unit("disk_reserve", reserve, Unit::Bytes, self.disk_reserve.clone());
-        let lag = "Committed blocks that a registered consumer of an embedded node has not acknowledged.";
+        let lag = "Committed blocks that a registered consumer of an embedded node has not acknowledged";
         registry.register("consumer_lag_blocks", lag, self.consumer_lag.clone());
         self.register_congestion(&mut registry);
         registry
     }
 
     fn register_congestion(&self, registry: &mut Registry) {
-        let pulled = "Transactions that this node lacked, and fetched from a peer that had announced them.";
+        let pulled = "Transactions that this node lacked, and fetched from a peer that had announced them";
         registry.register("pulled_transactions", pulled, self.pulled.clone());
-        let held = "Clients' transactions that wait for room on the links to the validators.";
+        let held = "Clients' transactions that wait for room on the links to the validators";
         registry.register("held_submissions", held, self.held.clone());
-        let busy = "Clients' transactions that were rejected as busy because the links had no room for them.";
+        let busy = "Clients' transactions that were rejected as busy because the links had no room for them";
         registry.register("congestion_rejections", busy, self.busy.clone());
     }
 
