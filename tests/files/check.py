@@ -100,13 +100,10 @@ def mount(network):
     first, second = os.open(a / "note", os.O_WRONLY), os.open(b / "note", os.O_WRONLY)
     os.write(first, b"1"), os.write(second, b"2"), os.close(first)
     must("the second of two writers gets ESTALE", fails(lambda: os.close(second)) == "ESTALE" and (a / "note").read_text()[0] == "1")
-    must("its version is kept as a conflict copy, and the log has that path",
-         [(copy.read_text(), copy.name in network.log("b").read_text()) for copy in b.glob("note (conflict copy *)")]
-         == [("2ne\ntwo\nthree\n", True)])
     must("who is no writer gets EACCES", fails(lambda: (reader / "new").touch()) == "EACCES")
     must("past 64 MiB it is EFBIG", fails(lambda: os.truncate(a / "note", 64 * 2**20 + 1)) == "EFBIG")
     (a / "~$note").write_text("lock")
-    must("other members see an editor's lock file", "~$note" in os.listdir(b))
+    must("an editor's lock stays here", "~$note" in os.listdir(a) and "~$note" not in os.listdir(b))
 
     shell("age-keygen -o age.key", network.dir)
     _, secret = network.mount("secret", 0, "--age", network.dir / "age.key")

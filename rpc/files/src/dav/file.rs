@@ -1,6 +1,6 @@
 //! The bytes of one request.
 
-use super::request::{Facts, Request};
+use super::filesystem::Filesystem;
 use crate::error::Result;
 use crate::folder::Attributes;
 use crate::relay::{Handle, Upload};
@@ -13,17 +13,12 @@ use std::io::SeekFrom;
 use std::sync::Arc;
 use std::time::SystemTime;
 
-/// Attributes, and whether their entity tag needs quotes. The library adds those in headers, but not in `getetag`.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Meta(Attributes, bool);
+#[derive(Clone, Debug)]
+pub(super) struct Meta(Attributes);
 
 impl Meta {
-    pub(super) fn new(attributes: Attributes, request: &Facts) -> Self {
-        Self(attributes, request.method == "PROPFIND")
-    }
-
-    pub(super) fn boxed(self) -> Box<dyn DavMetaData> {
-        Box::new(self)
+    pub(super) fn boxed(attributes: Attributes) -> Box<dyn DavMetaData> {
+        Box::new(Self(attributes))
     }
 }
 
@@ -45,8 +40,7 @@ impl DavMetaData for Meta {
     }
 
     fn etag(&self) -> Option<String> {
-        let quote = if self.1 { "\"" } else { "" };
-        Some(format!("{quote}{:016x}{quote}", self.0.tag))
+        Some(format!("{:016x}", self.0.tag))
     }
 
     fn status_changed(&self) -> FsResult<SystemTime> {
@@ -67,7 +61,7 @@ fn seek(position: &mut u64, to: SeekFrom) -> FsFuture<'static, u64> {
 
 #[derive(Debug)]
 pub(super) struct Download {
-    request: Request,
+    filesystem: Filesystem,
     handle: Arc<Handle>,
     attributes: Attributes,
     position: u64,
@@ -75,10 +69,10 @@ pub(super) struct Download {
 
 impl Download {
     /// Reads a byte, so that most that can fail does before the answer begins.
-    pub(super) fn begin(request: Request, handle: Handle) -> Result<Box<dyn DavFile>> {
+    pub(super) fn begin(filesystem: Filesystem, handle: Handle) -> Result<Box<dyn DavFile>> {
         handle.read(0, 1)?;
         Ok(Box::new(Self {
-            request,
+            filesystem,
             attributes: handle.attributes()?,
             handle: Arc::new(handle),
             position: 0,
@@ -88,13 +82,13 @@ impl Download {
 
 impl DavFile for Download {
     fn metadata(&mut self) -> FsFuture<'_, Box<dyn DavMetaData>> {
-        future::ok(Meta::new(self.attributes, &self.request).boxed()).boxed()
+        future::ok(Meta::boxed(self.attributes)).boxed()
     }
 
     fn read_bytes(&mut self, count: usize) -> FsFuture<'_, Bytes> {
         async move {
             let (handle, position) = (Arc::clone(&self.handle), self.position);
-            let bytes = self.request.run(move |_| handle.read(position, count)).await?;
+            let bytes = self.filesystem.run(move |_| handle.read(position, count)).await?;
             self.position += bytes.len() as u64;
             // The library would send zeros for what is missing.
             if bytes.is_empty() { Err(FsError::GeneralFailure) } else { Ok(bytes.into()) }
@@ -121,7 +115,7 @@ impl DavFile for Download {
 
 #[derive(Debug)]
 pub(super) struct Put {
-    request: Request,
+    filesystem: Filesystem,
     upload: Option<Upload>,
     appends: bool,
     position: u64,
@@ -132,16 +126,15 @@ pub(super) struct Put {
 }
 
 impl Put {
-    pub(super) fn begin(request: Request, upload: Upload, options: &OpenOptions) -> Box<dyn DavFile> {
+    pub(super) fn begin(filesystem: Filesystem, upload: Upload, options: &OpenOptions) -> Box<dyn DavFile> {
         let (upload, appends, announced) = (Some(upload), options.append, options.size);
-        Box::new(Self { request, upload, appends, position: 0, announced, received: 0, done: None })
+        Box::new(Self { filesystem, upload, appends, position: 0, announced, received: 0, done: None })
     }
 }
 
 impl DavFile for Put {
     fn metadata(&mut self) -> FsFuture<'_, Box<dyn DavMetaData>> {
-        future::ready(self.done.map(|done| Meta::new(done, &self.request).boxed()).ok_or(FsError::NotFound))
-            .boxed()
+        future::ready(self.done.map(Meta::boxed).ok_or(FsError::NotFound)).boxed()
     }
 
     fn write_buf(&mut self, mut bytes: Box<dyn Buf + Send>) -> FsFuture<'_, ()> {
@@ -149,16 +142,11 @@ impl DavFile for Put {
     }
 
     fn write_bytes(&mut self, bytes: Bytes) -> FsFuture<'_, ()> {
-        let Some(mut upload) = self.upload.take() else { return refused() };
-        let offset = (!self.appends).then_some(self.position);
+        let Some(upload) = &mut self.upload else { return refused() };
+        let written = upload.write((!self.appends).then_some(self.position), &bytes);
         self.position = self.position.saturating_add(bytes.len() as u64);
         self.received += bytes.len() as u64;
-        async move {
-            self.upload =
-                Some(self.request.run(move |_| upload.write(offset, &bytes).map(|()| upload)).await?);
-            Ok(())
-        }
-        .boxed()
+        future::ready(written.map_err(|error| self.filesystem.failed(error))).boxed()
     }
 
     fn seek(&mut self, to: SeekFrom) -> FsFuture<'_, u64> {
@@ -168,13 +156,10 @@ impl DavFile for Put {
     /// The library flushes before it looks whether all has come, and refuses afterwards.
     fn flush(&mut self) -> FsFuture<'_, ()> {
         async move {
-            if let Some(mut upload) =
+            if let Some(upload) =
                 self.upload.take().filter(|_| self.announced.is_none_or(|all| all == self.received))
             {
-                let finish = move |request: &Facts| {
-                    upload.set_time(request.modified_ms).and_then(|()| upload.finish())
-                };
-                self.done = Some(self.request.run(finish).await?);
+                self.done = Some(self.filesystem.run(|_| upload.finish()).await?);
             }
             Ok(())
         }
