@@ -25,6 +25,8 @@ from verdicts import Verdict, judge_check, judge_test
 
 #: A single Rust test that takes longer than this is stopped and reported as failed.
 TEST_DEADLINE_SECONDS = 900
+#: The same for a test that compiles a program, and shares the cores with all other steps meanwhile.
+COMPILING_TEST_DEADLINE_SECONDS = 2700
 
 
 @dataclass
@@ -57,11 +59,14 @@ def parse_arguments(arguments: list[str]) -> Selection:
     parser.add_argument("steps", nargs="*", metavar="full | STEP", help="the full tier, or single steps")
     parser.add_argument("--without-quick", action="store_true", help="with `full`: leave out the quick tier")
     parser.add_argument(
+        "--except", action="append", default=[], dest="left_out", metavar="STEP", help="leave out a step"
+    )
+    parser.add_argument(
         "--filter", action="append", default=[], metavar="TEXT", help="run only Rust tests whose id contains TEXT"
     )
     options = parser.parse_intermixed_args(arguments)
     named = set(options.steps) - {"full"}
-    if unknown := named - set(STEPS):
+    if unknown := (named | set(options.left_out)) - set(STEPS):
         parser.error(f"there is no step named {', '.join(sorted(unknown))}. --help lists the steps.")
     if options.without_quick and "full" not in options.steps:
         parser.error("--without-quick needs `full`")
@@ -80,6 +85,9 @@ def parse_arguments(arguments: list[str]) -> Selection:
     if options.filter:
         coverage = "This run covered only the Rust tests that match the filter."
     steps = named | {step for step in STEPS if STEPS[step].tier in chosen} | ({"test"} if chosen else set())
+    if left_out := steps & set(options.left_out):
+        steps -= left_out
+        coverage += f" It left out {', '.join(sorted(left_out))}."
     if any(STEPS[step].needs_build for step in steps):
         steps.add("build")
     test_tiers = {Tier.QUICK, Tier.FULL} if "test" in named else {Tier[tier.upper()] for tier in chosen}
@@ -151,12 +159,13 @@ class Run:
 
 def test_job(test: RustTest) -> Job:
     """Returns the job that runs one Rust test."""
+    compiles = tiers.matches(test, tiers.COMPILING)
     return Job(
         name=test.id,
         step="test",
         command=test.command(),
         lane="clusters" if tiers.matches(test, tiers.CLUSTERS) else "tests",
-        deadline_seconds=TEST_DEADLINE_SECONDS,
+        deadline_seconds=COMPILING_TEST_DEADLINE_SECONDS if compiles else TEST_DEADLINE_SECONDS,
         after=("tools",) if test.ignore_reason else (),
         environment=test.environment(),
         directory=test.crate,

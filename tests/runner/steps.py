@@ -95,7 +95,8 @@ STEPS = {
         "Clippy's lints with all optional features",
         "cargo check --locked --workspace --all-features",
         "cargo",
-        nice=19,
+        nice=10,
+        deadline_seconds=3600,
         environment=LINTED,
     ),
     "doc": Step(
@@ -103,7 +104,8 @@ STEPS = {
         "rustdoc without warnings",
         "cargo doc --locked --workspace --no-deps --all-features",
         "cargo",
-        nice=19,
+        nice=10,
+        deadline_seconds=3600,
         environment={**LINTED, "RUSTDOCFLAGS": "-D warnings"},
     ),
     "release": Step(

@@ -98,3 +98,8 @@ class Selecting(unittest.TestCase):
         self.assertEqual(set(quick.steps) & set(rest.steps), {"build", "test"})
         self.assertEqual((quick.test_tiers, rest.test_tiers), ({Tier.QUICK}, {Tier.FULL}))
         self.assertEqual(full.test_tiers, {Tier.QUICK, Tier.FULL})
+
+    def test_a_step_that_is_left_out_is_named_in_the_summary(self) -> None:
+        selection = parse_arguments(["full", "--except", "release"])
+        self.assertEqual(set(parse_arguments(["full"]).steps) - set(selection.steps), {"release"})
+        self.assertIn("It left out release.", selection.coverage)

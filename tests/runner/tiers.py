@@ -63,6 +63,9 @@ FULL_ONLY = [
 #: Tests that start a network of real nodes. Fewer of them run at once, because they depend on time-outs.
 CLUSTERS = ["tests:network:*", "tests:service:*", "node*:cluster::*"]
 
+#: Tests that run the compiler, and so get a longer deadline.
+COMPILING = ["rpc/verifier:artefact:*_byte_for_byte"]
+
 #: Tests that the `release` step repeats against the release binary.
 RELEASE_SMOKE = [
     "tests:network:agreement::four_validators_agree_and_prove_their_blocks",
