@@ -1,16 +1,18 @@
 #!/usr/bin/env python3
 """A shared folder on a devnet, used by real programs. check.sh installs them.
 
-    check.py PROGRAM [STORY...] [--kills N]      stories: webdav mount rclone nfs kills quota; without any, all
+    check.py PROGRAM [STORY...] [--kills N]      stories: webdav mount locks behind encrypted rclone nfs kills quota; without any, all
 """
 import argparse
 import errno
+import fcntl
 import http.server
 import json
 import mmap
 import os
 import random
 import shutil
+import signal
 import socket
 import subprocess
 import threading
@@ -100,10 +102,13 @@ def mount(network):
     first, second = os.open(a / "note", os.O_WRONLY), os.open(b / "note", os.O_WRONLY)
     os.write(first, b"1"), os.write(second, b"2"), os.close(first)
     must("the second of two writers gets ESTALE", fails(lambda: os.close(second)) == "ESTALE" and (a / "note").read_text()[0] == "1")
+    must("its version is kept as a conflict copy, and the log has that path",
+         [(copy.read_text(), copy.name in network.log("b").read_text()) for copy in b.glob("note (conflict copy *)")]
+         == [("2ne\ntwo\nthree\n", True)])
     must("who is no writer gets EACCES", fails(lambda: (reader / "new").touch()) == "EACCES")
     must("past 64 MiB it is EFBIG", fails(lambda: os.truncate(a / "note", 64 * 2**20 + 1)) == "EFBIG")
     (a / "~$note").write_text("lock")
-    must("an editor's lock stays here", "~$note" in os.listdir(a) and "~$note" not in os.listdir(b))
+    must("other members see an editor's lock file", "~$note" in os.listdir(b))
 
     shell("age-keygen -o age.key", network.dir)
     _, secret = network.mount("secret", 0, "--age", network.dir / "age.key")
@@ -115,6 +120,61 @@ def mount(network):
     liar(network, a)
     relay_b.terminate()
     must("SIGTERM unmounts", relay_b.wait(30) == 0 and os.listdir(b) == [])
+
+
+def locks(network):
+    (_, a), (_, b) = network.mount("locks-a", 0), network.mount("locks-b", 1, "--strict")
+    (a / "count").write_text("0")
+    until("the other member has the file", (b / "count").exists)
+    with open(a / "count") as own, open(b / "count") as other:
+        fcntl.flock(own, fcntl.LOCK_EX)
+        must("a lock keeps another member out", fails(lambda: fcntl.flock(other, fcntl.LOCK_SH | fcntl.LOCK_NB)) == "EAGAIN")
+        must("and WebDAV too", ask(network.serve("locks-dav", 1) + "count", "PUT", b"9")[0] == 423)
+    add = "for _ in 1 2 3 4 5; do ( flock 9; n=$(cat count); echo $((n + 1)) > count ) 9> count.lock; done"
+    adders = [subprocess.Popen(["sh", "-ec", add], cwd=place) for place in (a, b)]
+    must("two members count under a lock", [adder.wait(120) for adder in adders] == [0, 0] and (b / "count").read_text() == "10\n")
+    must("which leaves no conflict copy", not list(b.glob("count*conflict*")))
+
+    (a / "versions").write_text("AAAAAAAA")
+    reader, locker = os.open(a / "versions", os.O_RDWR), subprocess.Popen(
+        ["sh", "-c", "exec 9< versions; echo; read _; flock -s 9; cat <&9"], cwd=a, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+    os.read(reader, 4), locker.stdout.readline()
+    (b / "versions").write_text("BBBBBBBBBBBB")
+    must("a program that takes a lock reads the latest version", locker.communicate(b"\n")[0] == b"BBBBBBBBBBBB")
+    must("and one that has read the earlier version gets no mixture",
+         fails(lambda: os.read(reader, 4)) == fails(lambda: os.write(reader, b"a")) == "ESTALE")
+    os.close(reader)
+
+
+def behind(network):
+    (relay, a), (_, b) = network.mount("behind-a", 0, "--write-behind", "--patience", "2s"), network.mount("behind-b", 1, "--strict")
+    before, large = network.commits(0), random.Random(2).randbytes(100_000)
+    shell("mkdir many; for n in $(seq 30); do echo $n > many/$n; done; sync many", a)
+    must("write-behind shares transactions, and sync is its barrier", network.commits(0) - before < 31 and len(os.listdir(b / "many")) == 30)
+    paused = [validator["pid"] for validator in network.manifest()["validators"][2:]]
+    try:
+        [os.kill(pid, signal.SIGSTOP) for pid in paused]
+        (a / "many/large").write_bytes(large)
+        must("without a quorum, sync fails", subprocess.run(["sync", a / "many"], capture_output=True).returncode != 0)
+    finally:
+        [os.kill(pid, signal.SIGCONT) for pid in paused]
+    until("the relay commits what it has acknowledged", lambda: has(b / "many/large", large))
+    (a / "many/last").write_text("last")
+    relay.terminate()
+    must("and does so before it stops", relay.wait(60) == 0 and has(b / "many/last", b"last"))
+
+
+def encrypted(network):
+    recipients = [shell(f"age-keygen -o {name} 2> /dev/null; age-keygen -y {name}", network.dir).strip() for name in ("0.age", "1.age")]
+    plain, other = network.folder, network.manifest()["accounts"][1]["address"]
+    network.folder = network.quorate("files", "init", "--key", network.key(0), "--writer", other, "--genesis", network.genesis,
+                                     "--rpc", network.urls[2], "--age-to", recipients[0], "--age-to", recipients[1])["folder"]
+    a, b = (network.mount(f"encrypted-{member}", member, "--strict", "--age", network.dir / f"{member}.age")[1] for member in (1, 0))
+    (a / "secret").write_text("for both")
+    must("every recipient of the folder reads a file", (b / "secret").read_text() == "for both")
+    _, forgetful = network.mount("forgetful", 1)
+    must("a writer who forgets --age is refused", fails(lambda: (forgetful / "plain").write_text("x")) == "EACCES")
+    network.folder = plain
 
 
 def liar(network, a):
@@ -253,7 +313,7 @@ def quota(network):
     must("and no byte of that stays", network.account(network.folder)["quota"]["state_bytes"] == used)
 
 
-STORIES = {story.__name__: story for story in (webdav, mount, rclone, nfs, kills, quota)}
+STORIES = {story.__name__: story for story in (webdav, mount, locks, behind, encrypted, rclone, nfs, kills, quota)}
 parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
 parser.add_argument("program")
 parser.add_argument("stories", nargs="*", metavar="story", help=" ".join(STORIES))

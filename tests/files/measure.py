@@ -32,20 +32,23 @@ def against(network, command=None):
     plain = network.dir / "plain"
     plain.mkdir(), network.places.add(plain)
     network.spawn("plain", network.program.parent / "examples/unreplicated", plain, network.dir / "plain.changes").stdout.readline()
-    places, figures = {"chain": network.mount("chain", 0)[1], "plain": plain}, {"chain": [], "plain": []}
+    places = {"chain": network.mount("chain", 0)[1], "write-behind": network.mount("behind", 0, "--write-behind")[1], "plain": plain}
+    figures = {name: [] for name in places}
     for run in range(options.runs):
         for name, place in sorted(places.items(), reverse=run % 2):
             (place / str(run)).mkdir()
             words, said = [word.replace("{}", str(place / str(run))) for word in command or options.command], []
             before = network.commits(0)
             whole = timed(lambda: said.append(subprocess.run(words, check=True, capture_output=True, text=True).stdout))
+            whole += timed(lambda: subprocess.run(["sync", place], check=True))
             phases = re.findall(r"\d+\.\d{3}", said[0].splitlines()[-1] if said[0] else "")
             figures[name].append([*map(float, phases), whole, network.commits(0) - before])
     medians = {name: [median(column) for column in zip(*runs)] for name, runs in figures.items()}
     for name, row in medians.items():
         print(f"| {name} | its own figures: {' '.join(f'{one:.3f}' for one in row[:-2])} | whole {row[-2]:.3f} s | {row[-1]:.0f} commits |")
-    ratios = " ".join(f"{chain / max(plain, 0.001):.2f}" for chain, plain in zip(medians["chain"][:-1], medians["plain"]))
-    print(f"| ratios | {ratios} | medians of {options.runs} | load {os.getloadavg()[0]:.1f} |")
+    for name in ("chain", "write-behind"):
+        ratios = " ".join(f"{chain / max(plain, 0.001):.2f}" for chain, plain in zip(medians[name][:-1], medians["plain"]))
+        print(f"| ratios of {name} | {ratios} | medians of {options.runs} | load {os.getloadavg()[0]:.1f} |")
 
 
 def postmark(network):

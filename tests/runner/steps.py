@@ -143,6 +143,13 @@ STEPS = {
         needs_build=True,
         deadline_seconds=900,
     ),
+    "folder-model": Step(
+        "full",
+        "random operations of three members in a shared folder, under failures",
+        "python3 -B tests/files/model.py {quorate} --operations 2500",
+        needs_build=True,
+        deadline_seconds=900,
+    ),
     "browser": Step(
         "full", "the explorer in Chromium", "tests/browser/check.sh", needs_build=True, environment=LINTED
     ),

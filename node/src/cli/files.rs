@@ -15,6 +15,7 @@ use quorate_rpc_client::types::Call;
 use quorate_rpc_client::types::folder::{FileAt, FolderPath};
 use quorate_rpc_client::{ClientError, SavedProof};
 use quorate_types::state::{ACCOUNT_KEYS_MAX, Roles};
+use quorate_types::text::shown;
 use quorate_types::{AccountId, PublicKey};
 use serde_json::json;
 use std::path::{Path, PathBuf};
@@ -35,6 +36,8 @@ pub(crate) enum FilesCommand {
     ///
     /// Anyone with the genesis document can check the saved proof offline with `quorate proof verify`.
     Evidence(EvidenceArgs),
+    /// Make every writer encrypt for the given recipients, or show the folder's recipients.
+    Encrypt(EncryptArgs),
     /// Check a shared folder by reading all its directories and files.
     Fsck(FsckArgs),
 }
@@ -52,8 +55,21 @@ pub(crate) struct InitArgs {
     /// The number of writers that must sign each change.
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..))]
     threshold: u16,
+    /// Encrypt all files for this `age` recipient. Repeat the option for each member who may read them.
+    #[arg(long, value_name = "age1…")]
+    age_to: Vec<String>,
     #[command(flatten)]
     network: Network,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct EncryptArgs {
+    /// An `age` recipient. Repeat the option for the complete new list. Existing files are not encrypted again.
+    /// Stop all relays first: a write that a running relay has prepared as plain text is refused, but stays in a block.
+    #[arg(long, value_name = "age1…", requires = "keys")]
+    age_to: Vec<String>,
+    #[command(flatten)]
+    folder: FolderArgs,
 }
 
 #[derive(Debug, Args)]
@@ -87,12 +103,22 @@ pub(crate) fn run(command: &FilesCommand, output: Output) -> Result<(), CliError
         FilesCommand::Mount(args) => relay::mount(args, output),
         FilesCommand::Serve(args) => relay::serve(args, output),
         FilesCommand::Evidence(args) => evidence(args, output),
+        FilesCommand::Encrypt(args) => encrypt(args, output),
         FilesCommand::Fsck(args) => fsck(args, output),
     }
 }
 
+fn encrypt(EncryptArgs { age_to, folder }: &EncryptArgs, output: Output) -> Result<(), CliError> {
+    let folder = folder.open(false, None)?;
+    (!age_to.is_empty()).then(|| folder.set_recipients(age_to)).transpose()?;
+    let recipients = folder.recipients()?;
+    let lines: Vec<_> = recipients.iter().map(|one| shown(one)).collect();
+    let text = if lines.is_empty() { "The folder is not encrypted.".into() } else { lines.join("\n") };
+    Ok(output.answer(&text, &json!({ "recipients": recipients }))?)
+}
+
 fn init(
-    InitArgs { key: key_file, writers, threshold, network }: &InitArgs,
+    InitArgs { key: key_file, writers, threshold, age_to, network }: &InitArgs,
     output: Output,
 ) -> Result<(), CliError> {
     let key = load_key(key_file)?;
@@ -115,7 +141,7 @@ fn init(
         ))),
     })?;
     writers.organisation = founder.organisation.filter(|_| founder.roles.has(Roles::ADMIN));
-    let folder = writers.found(&key, network.nodes()?, trusted, network.patience)?;
+    let folder = writers.found_encrypted(age_to, &key, network.nodes()?, trusted, network.patience)?;
     let (address, rpc, genesis) =
         (folder.to_string(), network.rpc.join(","), network.trust.genesis().unwrap_or(Path::new("")));
     let words: [&Path; 8] = [
@@ -132,9 +158,15 @@ fn init(
         ("folder", address.clone()),
         ("writers", format!("{count}, of whom {threshold} must sign each change")),
     ];
+    let secrecy = match age_to.len() {
+        0 => {
+            "Every node can read the folder's files, and archive nodes keep them permanently. To encrypt them, \
+              run `quorate files encrypt`."
+        }
+        _ => "The folder is encrypted, so each member must add --age with its identity file.",
+    };
     let text = format!(
-        "{}\nEvery node can read the folder's files, and archive nodes keep them permanently. To encrypt \
-         them, add --age.\n\
+        "{}\n{secrecy}\n\
          Each member mounts the folder with its own key. On Windows and macOS, or for browsers, use `files \
          serve` instead of `files mount shared`:\n\n  \
          {} files mount shared {}",

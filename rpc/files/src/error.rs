@@ -36,7 +36,7 @@ pub enum FileError {
          more than 24 levels deep"
     )]
     TooLong,
-    /// `EXDEV`, at which `mv` copies.
+    /// `EXDEV`. This release never returns it, because it stores files of every name.
     #[error(
         "cannot rename between a temporary file that the relay keeps only in memory (such as `.*.swp`) and a \
          file that is stored on the chain. Copy the file instead"
@@ -74,8 +74,8 @@ pub enum FileError {
     Stale,
     /// `ESTALE`
     #[error(
-        "another writer created, changed or removed this file after it was opened here, and the other \
-         writer's change is kept. Open the file again and retry"
+        "another writer created, changed, moved or removed this file after it was read here, and the other \
+         writer's change is kept. Look for a conflict copy next to the file, then open the file again and retry"
     )]
     Conflict,
     /// `EIO`
@@ -126,6 +126,11 @@ impl FileError {
             Self::Damaged(_) | Self::Node(_) => Errno::IO,
             Self::Waiting | Self::Unknown(_) => Errno::TIMEDOUT,
         }
+    }
+
+    /// Checks whether the same operation may succeed later without anyone's action.
+    pub(crate) const fn is_transient(&self) -> bool {
+        matches!(self, Self::Stale | Self::Node(_) | Self::Waiting | Self::Unknown(_))
     }
 
     /// Logs what a number alone does not explain. Many programs do not even look at what `close` says.

@@ -10,13 +10,14 @@
 //!
 //! | file | what |
 //! | --- | --- |
-//! | `dav/`, `fuse/`, `nfs.rs` | the ways in |
+//! | `dav/`, `fuse/`, `nfs/` | the ways in |
 //! | `relay/` | [`Relay`]: open files, and what is written but not published |
 //! | `folder/` | [`Folder`]: directories and files as changes of entries; `fsck` |
 //! | `store.rs` | [`Store`]: entries, and changes that take effect whole or not at all |
 //! | `chain/` | [`Chain`]: the store on a chain |
 //! | `plain.rs` | [`Plain`]: the store on one disk, to measure the other against |
 //! | `age.rs` | [`Age`]: encrypted contents |
+//! | `faults.rs` | faults that the model test puts back |
 //! | `threads.rs` | threads for what waits |
 //! | `error.rs` | how all of it fails, and how file systems name that |
 //!
@@ -26,6 +27,7 @@ mod age;
 mod chain;
 pub mod dav;
 mod error;
+mod faults;
 mod folder;
 #[cfg_attr(not(target_os = "linux"), path = "fuse/unsupported.rs")]
 pub mod fuse;

@@ -67,6 +67,26 @@ pub trait Store: Send + Sync + std::fmt::Debug {
     /// written: then the last takes effect only if all do. `Stale`: a condition did not hold, or not all came to a block.
     fn commit(&self, changes: &mut dyn Iterator<Item = Change>) -> Result<()>;
 
+    /// Commits independent changes in their order, and returns the outcome of each.
+    ///
+    /// After [`crate::FileError::Unknown`], a call with the same changes continues to wait for the same transactions.
+    fn commit_each(&self, changes: &[Change]) -> Vec<Result<()>> {
+        changes.iter().map(|change| self.commit(&mut std::iter::once(change.clone()))).collect()
+    }
+
+    /// Returns the number of changes that [`Self::commit_each`] should receive at most.
+    fn window(&self) -> usize {
+        16
+    }
+
+    /// Like [`Self::chunks`], but looks in recent earlier states, for a version that has just been replaced.
+    fn earlier_chunks(&self, wanted: &[(Key, Digest)]) -> Result<Vec<Option<Vec<u8>>>> {
+        Ok(vec![None; wanted.len()])
+    }
+
+    /// Makes later reads reflect everything that was committed before this store's latest own change.
+    fn await_earlier_changes(&self) {}
+
     /// Fails unless this relay may write, as far as it knows.
     fn may_write(&self) -> Result<()>;
 

@@ -17,8 +17,6 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 use tokio::runtime::Runtime;
 
-/// An upload that was begun so long ago is taken for dead; a relay looks that often.
-const SWEEP_AFTER: Duration = Duration::from_secs(30 * 60);
 /// How often it is looked whether somebody else has unmounted it.
 const LOOK_EVERY: Duration = Duration::from_millis(200);
 
@@ -34,7 +32,8 @@ struct RelayArgs {
     /// names are not encrypted.
     #[arg(long, value_name = "FILE")]
     age: Option<PathBuf>,
-    /// An additional `age` recipient who can decrypt the files that you write. Repeat the option for several.
+    /// An additional `age` recipient who can decrypt the files that you write. Repeat the option for several. It
+    /// is ignored in an encrypted folder, which has its own recipients.
     #[arg(long, value_name = "age1…", requires = "age")]
     age_to: Vec<String>,
     /// The log filter, such as `warn` or `debug`.
@@ -51,6 +50,9 @@ struct RelayArgs {
 pub(crate) struct MountArgs {
     /// The mount point. It must be an empty directory, and is created if it does not exist.
     place: PathBuf,
+    /// Acknowledge changes before they are committed. Until `fsync` returns, they are lost if the relay dies.
+    #[arg(long)]
+    write_behind: bool,
     #[command(flatten)]
     relay: RelayArgs,
 }
@@ -88,28 +90,12 @@ impl RelayArgs {
             error => error.into(),
         })?;
         let relay = Relay::new(self.folder.open(self.strict, age)?);
-        let rights = match relay.folder().may_write() {
+        let rights = match relay.folder().may_write_files() {
             Ok(()) => "to read and write".to_owned(),
             Err(_) if self.folder.keys.is_empty() => "to read; with --key also to write".to_owned(),
             Err(why) => format!("only to read: {why}"),
         };
-        let sweeper = relay.clone();
-        let sweep = move || {
-            loop {
-                match sweeper.folder().sweep(SWEEP_AFTER) {
-                    Ok(0) | Err(FileError::NotWriter | FileError::Frozen) => {}
-                    Ok(count) => tracing::info!(count, "freed the storage of unfinished uploads"),
-                    Err(error) => {
-                        tracing::warn!(%error, "cannot clean up unfinished uploads. Retrying later")
-                    }
-                }
-                std::thread::sleep(SWEEP_AFTER);
-            }
-        };
-        std::thread::Builder::new()
-            .name("sweep".into())
-            .spawn(sweep)
-            .map_err(CliError::system("cannot start a thread"))?;
+        relay.start_sweeping().map_err(CliError::system("cannot start a thread"))?;
         let runtime = Runtime::new().map_err(CliError::system("cannot start the async runtime"))?;
         let done = work(&runtime, relay, rights);
         runtime.shutdown_timeout(LEFT_OVER_TIMEOUT);
@@ -134,7 +120,10 @@ fn prepare(place: &Path) -> Result<(), CliError> {
     }
 }
 
-pub(super) fn mount(MountArgs { place, relay: args }: &MountArgs, output: Output) -> Result<(), CliError> {
+pub(super) fn mount(
+    MountArgs { place, write_behind, relay: args }: &MountArgs,
+    output: Output,
+) -> Result<(), CliError> {
     if !cfg!(target_os = "linux") {
         return Err(CliError::Usage(
             "`quorate files mount` needs Linux. On this system, use `quorate files serve`, which offers the folder \
@@ -145,7 +134,8 @@ pub(super) fn mount(MountArgs { place, relay: args }: &MountArgs, output: Output
     args.run(|runtime, relay, rights| {
         prepare(place)?;
         let signals = runtime.block_on(async { stop_signals() })?;
-        let mounted = fuse::mount(relay, place).map_err(|error| {
+        let relay = relay.with_write_behind(*write_behind);
+        let mounted = fuse::mount(relay.clone(), place).map_err(|error| {
             CliError::Usage(format!(
                 "cannot mount {}: {error}. Mounting needs /dev/fuse and fusermount3 (on Debian: apt-get \
                  install fuse3). `quorate files serve` needs neither",
@@ -162,10 +152,12 @@ pub(super) fn mount(MountArgs { place, relay: args }: &MountArgs, output: Output
             };
             tokio::select! { () = signals.received() => (), () = unmounted => () }
         });
+        let flushed = relay.flush();
         end_soon();
         mounted.unmount().map_err(CliError::system(
             "cannot unmount the folder cleanly, so changes to files that were still open are lost",
-        ))
+        ))?;
+        Ok(flushed.and_then(|()| relay.flush())?)
     })
 }
 
@@ -176,33 +168,27 @@ pub(super) fn serve(args: &ServeArgs, output: Output) -> Result<(), CliError> {
     args.relay.run(|runtime, relay, rights| {
         runtime.block_on(async {
             let signals = stop_signals()?;
-            let stop = async {
-                signals.received().await;
-                end_soon();
-            };
+            let (stopped, stop) = tokio::sync::oneshot::channel();
+            let (mut nfs_server, stop) = (tokio::task::JoinSet::new(), async { drop(stop.await) });
             let (address, webdav) = dav::bind(relay.clone(), args.listen, password.as_deref(), stop).await.map_err(refused(args.listen))?;
             let mut rows = vec![("WebDAV, browser", format!("http://{address}/"))];
             if let Some(at) = args.nfs {
-                let nfs = nfs::bind(relay, at).await.map_err(refused(at.into()))?;
-                tokio::spawn(async move { nfs.await.inspect_err(|error| tracing::error!(%error, "the NFS server has stopped")) });
-                rows.push(("NFS", nfs_mount_command(at)));
+                let nfs = nfs::bind(relay.clone(), at).await.map_err(refused(at.into()))?;
+                nfs_server.spawn(async move { nfs.await.inspect_err(|error| tracing::error!(%error, "the NFS server has stopped")) });
+                rows.push(("NFS", nfs::mount_command(at)));
             }
             let text = format!("{}ready: the folder is served, {rights}; Ctrl-C stops that", table(&rows));
             output.answer(&text, &json!({ "folder": args.relay.folder.folder, "url": format!("http://{address}/"), "nfs": args.nfs }))?;
-            webdav.await.map_err(CliError::system("the WebDAV server failed"))
+            let flush = async {
+                signals.received().await;
+                let _ = (stopped.send(()), nfs_server.shutdown().await);
+                tokio::task::spawn_blocking(move || (relay.flush(), end_soon()).0).await
+            };
+            let (served, flushed) = tokio::join!(webdav, flush);
+            served.map_err(CliError::system("the WebDAV server failed"))?;
+            Ok(flushed.unwrap_or(Err(FileError::Waiting))?)
         })
     })
-}
-
-/// Returns the command that mounts the NFS export on this operating system.
-fn nfs_mount_command(address: SocketAddrV4) -> String {
-    let port = address.port();
-    let options = if cfg!(target_os = "macos") {
-        format!("vers=3,tcp,port={port},mountport={port},nolocks")
-    } else {
-        format!("vers=3,proto=tcp,port={port},mountport={port},mountproto=tcp,nolock")
-    };
-    format!("mount -t nfs -o {options} {}:/ DIR", address.ip())
 }
 
 fn read_password(path: &Path) -> Result<String, CliError> {

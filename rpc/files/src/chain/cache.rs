@@ -10,7 +10,7 @@ pub(crate) const CACHED_ENTRIES_MAX: usize = 16 * 1024;
 /// Chunks that are kept: 56 MiB.
 pub(crate) const CACHED_CHUNKS_MAX: usize = 4 * 1024;
 /// Own transactions whose events may still come.
-const OWN: usize = 64;
+const OWN: usize = 256;
 
 #[derive(Debug)]
 pub(super) struct Cache {
@@ -20,6 +20,8 @@ pub(super) struct Cache {
     chunks: LruCache<Digest, Vec<u8>>,
     times: LruCache<Height, Option<TimestampMs>>,
     own: LruCache<TransactionId, ()>,
+    /// The latest own transaction that took effect and causes an event.
+    pub(super) last_own: Option<TransactionId>,
     /// The highest height that was proven. No read goes back below it.
     floor: Height,
     /// The last change that an event has told of, and the last by somebody else.
@@ -38,6 +40,7 @@ impl Default for Cache {
             chunks: LruCache::new(CACHED_CHUNKS_MAX),
             times: LruCache::new(CACHED_ENTRIES_MAX),
             own: LruCache::new(OWN),
+            last_own: None,
             floor: Height::ZERO,
             heard: Height::ZERO,
             heard_of_others: Height::ZERO,
@@ -99,6 +102,11 @@ impl Cache {
     /// Its event will say nothing new, unless [`Self::disown`] follows.
     pub(super) fn sending(&mut self, id: TransactionId) {
         self.own.insert(id, ());
+    }
+
+    /// Checks whether the event of the latest own change has arrived, and with it those of all earlier changes.
+    pub(super) fn has_heard_own(&self) -> bool {
+        self.last_own.is_none_or(|id| !self.own.contains_key(&id))
     }
 
     /// What became of the own transactions is not known, and their events may have been passed over.

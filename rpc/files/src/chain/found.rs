@@ -1,7 +1,8 @@
 //! Making a folder: an account named after a key that is thrown away, once the writers' keys have taken its place.
 
+use super::delivery::Fate;
 use super::nodes::{Node, Nodes};
-use super::sender::{Fate, unsendable};
+use super::sender::unsendable;
 use crate::error::{FileError, Result};
 use crate::folder::Folder;
 use quorate_types::codec::List;
@@ -35,10 +36,25 @@ impl Writers {
         trusted: LightClient,
         patience: Duration,
     ) -> Result<AccountId> {
+        self.found_encrypted(&[], founder, nodes, trusted, patience)
+    }
+
+    /// Like [`Self::found`], but all files must be encrypted for these `age` recipients, unless the list is empty.
+    ///
+    /// # Errors
+    /// As for [`Self::found`], or if `age` rejects a recipient.
+    pub fn found_encrypted(
+        &self,
+        recipients: &[String],
+        founder: &SecretKey,
+        nodes: Vec<Node>,
+        trusted: LightClient,
+        patience: Duration,
+    ) -> Result<AccountId> {
         let (nodes, first_key) = (Nodes::new(nodes, trusted, patience)?, SecretKey::generate());
         let account = AccountId::from(first_key.public());
         let keys = List::new(self.keys.iter().map(|key| AccountKey { key: *key, weight: 1 }).collect());
-        let steps = Folder::first_change();
+        let steps = Folder::first_change_for(recipients)?;
         let mut second: Vec<_> = steps
             .iter()
             .map(|step| step.instruction(account))
@@ -67,7 +83,7 @@ impl Nodes {
             let body = TransactionBody::new(self.chain(), account, nonce, instructions.to_vec());
             let transaction =
                 body.and_then(|body| Transaction::sign(body, self.chain(), &[key])).map_err(unsendable)?;
-            match self.deliver(&[transaction], deadline)? {
+            match self.deliver(&[transaction], deadline, &mut false)? {
                 Fate::Committed(found) => {
                     return found.committed.receipt.error.map_or(Ok(()), |error| Err(failed(&error)));
                 }

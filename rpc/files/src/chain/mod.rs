@@ -7,9 +7,11 @@
 //! | `watch.rs` | hears of changes; looks once a second for those that it has not heard of |
 //! | `fresh.rs` | strict reads: where a quorum of the validators is now |
 //! | `sender.rs` | transactions, until it is known what became of them |
+//! | `delivery.rs` | hands transactions to nodes until one proves their outcome |
 //! | `found.rs` | making a folder |
 
 mod cache;
+mod delivery;
 mod found;
 mod fresh;
 mod nodes;
@@ -27,7 +29,7 @@ use nodes::Nodes;
 use quorate_rpc_client::ClientError;
 use quorate_rpc_types::At;
 use quorate_rpc_types::block::HeaderAt;
-use quorate_rpc_types::folder::{Entry, Key, MARK, digest};
+use quorate_rpc_types::folder::{Entry, Key, MARK, MARK_ENCRYPTED, digest};
 use quorate_rpc_types::state::{Account, AccountView, ConsensusParams, DATA_KEYS_MAX, DataMany, Written};
 use quorate_types::codec::List;
 use quorate_types::crypto::SecretKey;
@@ -36,7 +38,10 @@ use quorate_types::state::AccountStatus;
 use quorate_types::{AccountId, Digest, Height, PublicKey, TimestampMs};
 use sender::Sender;
 use std::sync::{Arc, Mutex};
-use std::time::Duration;
+use std::time::{Duration, Instant};
+
+/// The time to wait for the event of an own change. After that, the whole cache is read again.
+const EVENT_PATIENCE: Duration = Duration::from_millis(30);
 
 /// Which folder, by whom, through which nodes.
 #[derive(Debug)]
@@ -87,7 +92,7 @@ impl Chain {
         let standing = Mutex::new(Standing { signers: Err(FileError::NotWriter), space: Space::default() });
         let chain = Arc::new(Self { folder, nodes, keys, strict, cache, standing, sender });
         let (height, mark) = chain.nodes.once(|node| chain.proven(node, &[Key::Mark]))?;
-        if !matches!(&mark[..], [Some(mark)] if mark.value == MARK) {
+        if !matches!(&mark[..], [Some(mark)] if mark.value == MARK || mark.value == MARK_ENCRYPTED) {
             return Err(FileError::Node(format!(
                 "the account {folder} is not a shared folder. Check the address in --folder, or create a \
                  folder with `quorate files init`"
@@ -123,28 +128,38 @@ impl Chain {
         Ok((found.height, entries))
     }
 
-    /// Chunks need no proof while they fit their digests.
+    /// Returns the chunks that match their digests, which makes a proof unnecessary.
+    fn unproven_chunks(
+        &self,
+        node: &Node,
+        wanted: &[(Key, Digest)],
+        height: At,
+    ) -> Result<Vec<Option<Vec<u8>>>, ClientError> {
+        let call = self.call(wanted.iter().map(|(key, _)| *key))?;
+        let call = if matches!(height, At::Height(_)) {
+            DataMany { height, min_height: None, ..call }
+        } else {
+            call
+        };
+        let said = node.client.ask(&call)?.value.entries;
+        Ok(fitting(wanted, said.into_iter().map(|one| one.map(|one| one.value.to_vec())).collect()))
+    }
+
+    /// Fetches chunks, and a proof for those that the node says are missing.
     fn fetch_chunks(
         &self,
         node: &Node,
         wanted: &[(Key, Digest)],
     ) -> Result<Vec<Option<Vec<u8>>>, ClientError> {
-        let fitting = |values: Vec<Option<Vec<u8>>>| -> Vec<_> {
-            let values = values.into_iter().chain(std::iter::repeat(None));
-            wanted
-                .iter()
-                .zip(values)
-                .map(|((_, one), bytes)| bytes.filter(|bytes| digest(bytes) == *one))
-                .collect()
-        };
         let keys: Vec<_> = wanted.iter().map(|(key, _)| *key).collect();
-        let said = node.client.ask(&self.call(keys.iter().copied())?)?.value.entries;
-        let said = fitting(said.into_iter().map(|one| one.map(|one| one.value.to_vec())).collect());
+        let said = self.unproven_chunks(node, wanted, At::default())?;
         if said.iter().all(Option::is_some) {
             return Ok(said);
         }
-        let proven =
-            fitting(self.proven(node, &keys)?.1.into_iter().map(|one| one.map(|one| one.value)).collect());
+        let proven = fitting(
+            wanted,
+            self.proven(node, &keys)?.1.into_iter().map(|one| one.map(|one| one.value)).collect(),
+        );
         if proven.iter().zip(&said).any(|(proven, said)| proven.is_some() && said.is_none()) {
             return Err(ProofError::Other(
                 "file chunks that differ from those that the node sent".to_owned(),
@@ -170,6 +185,12 @@ impl Chain {
         *lock(&self.standing) = Standing { signers, space };
         Ok(())
     }
+}
+
+/// Keeps the values that have the wanted digests.
+fn fitting(wanted: &[(Key, Digest)], values: Vec<Option<Vec<u8>>>) -> Vec<Option<Vec<u8>>> {
+    let values = values.into_iter().chain(std::iter::repeat(None));
+    wanted.iter().zip(values).map(|((_, one), bytes)| bytes.filter(|bytes| digest(bytes) == *one)).collect()
 }
 
 /// Those of some keys that act for an account, if they are enough.
@@ -223,7 +244,45 @@ impl Store for Chain {
     }
 
     fn commit(&self, changes: &mut dyn Iterator<Item = Change>) -> Result<()> {
-        self.send_all(changes)
+        loop {
+            let window: Vec<_> = changes.take(self.window()).collect();
+            if window.is_empty() {
+                return Ok(());
+            }
+            self.commit_each(&window).into_iter().collect::<Result<()>>()?;
+        }
+    }
+
+    fn commit_each(&self, changes: &[Change]) -> Vec<Result<()>> {
+        self.send(changes).unwrap_or_else(|error| vec![Err(error); changes.len()])
+    }
+
+    fn window(&self) -> usize {
+        self.sender.window()
+    }
+
+    fn earlier_chunks(&self, wanted: &[(Key, Digest)]) -> Result<Vec<Option<Vec<u8>>>> {
+        let (mut found, floor) = (vec![None; wanted.len()], lock(&self.cache).floor());
+        // Nodes keep the latest 32 states by default.
+        for height in [1, 2, 4, 8, 16, 30].map(|back| Height(floor.0.saturating_sub(back))) {
+            found = fill(found.into_iter().map(|bytes| bytes.map(Some)).collect(), wanted, |some| {
+                let ask = |node: &Node| self.unproven_chunks(node, some, At::Height(height));
+                Ok(self.nodes.once(ask).unwrap_or_default())
+            })?;
+        }
+        Ok(found)
+    }
+
+    fn await_earlier_changes(&self) {
+        let deadline = Instant::now() + EVENT_PATIENCE;
+        while !lock(&self.cache).has_heard_own() {
+            if Instant::now() >= deadline {
+                let mut cache = lock(&self.cache);
+                let floor = cache.floor();
+                return cache.marked(floor, floor, false);
+            }
+            std::thread::sleep(Duration::from_micros(200));
+        }
     }
 
     fn may_write(&self) -> Result<()> {

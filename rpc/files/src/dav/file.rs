@@ -1,6 +1,6 @@
 //! The bytes of one request.
 
-use super::filesystem::Filesystem;
+use super::request::{Facts, Request};
 use crate::error::Result;
 use crate::folder::Attributes;
 use crate::relay::{Handle, Upload};
@@ -13,12 +13,17 @@ use std::io::SeekFrom;
 use std::sync::Arc;
 use std::time::SystemTime;
 
-#[derive(Clone, Debug)]
-pub(super) struct Meta(Attributes);
+/// Attributes, and whether their entity tag needs quotes. The library adds those in headers, but not in `getetag`.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Meta(Attributes, bool);
 
 impl Meta {
-    pub(super) fn boxed(attributes: Attributes) -> Box<dyn DavMetaData> {
-        Box::new(Self(attributes))
+    pub(super) fn new(attributes: Attributes, request: &Facts) -> Self {
+        Self(attributes, request.method == "PROPFIND")
+    }
+
+    pub(super) fn boxed(self) -> Box<dyn DavMetaData> {
+        Box::new(self)
     }
 }
 
@@ -40,7 +45,8 @@ impl DavMetaData for Meta {
     }
 
     fn etag(&self) -> Option<String> {
-        Some(format!("{:016x}", self.0.tag))
+        let quote = if self.1 { "\"" } else { "" };
+        Some(format!("{quote}{:016x}{quote}", self.0.tag))
     }
 
     fn status_changed(&self) -> FsResult<SystemTime> {
@@ -61,7 +67,7 @@ fn seek(position: &mut u64, to: SeekFrom) -> FsFuture<'static, u64> {
 
 #[derive(Debug)]
 pub(super) struct Download {
-    filesystem: Filesystem,
+    request: Request,
     handle: Arc<Handle>,
     attributes: Attributes,
     position: u64,
@@ -69,10 +75,10 @@ pub(super) struct Download {
 
 impl Download {
     /// Reads a byte, so that most that can fail does before the answer begins.
-    pub(super) fn begin(filesystem: Filesystem, handle: Handle) -> Result<Box<dyn DavFile>> {
+    pub(super) fn begin(request: Request, handle: Handle) -> Result<Box<dyn DavFile>> {
         handle.read(0, 1)?;
         Ok(Box::new(Self {
-            filesystem,
+            request,
             attributes: handle.attributes()?,
             handle: Arc::new(handle),
             position: 0,
@@ -82,13 +88,13 @@ impl Download {
 
 impl DavFile for Download {
     fn metadata(&mut self) -> FsFuture<'_, Box<dyn DavMetaData>> {
-        future::ok(Meta::boxed(self.attributes)).boxed()
+        future::ok(Meta::new(self.attributes, &self.request).boxed()).boxed()
     }
 
     fn read_bytes(&mut self, count: usize) -> FsFuture<'_, Bytes> {
         async move {
             let (handle, position) = (Arc::clone(&self.handle), self.position);
-            let bytes = self.filesystem.run(move |_| handle.read(position, count)).await?;
+            let bytes = self.request.run(move |_| handle.read(position, count)).await?;
             self.position += bytes.len() as u64;
             // The library would send zeros for what is missing.
             if bytes.is_empty() { Err(FsError::GeneralFailure) } else { Ok(bytes.into()) }
@@ -115,7 +121,7 @@ impl DavFile for Download {
 
 #[derive(Debug)]
 pub(super) struct Put {
-    filesystem: Filesystem,
+    request: Request,
     upload: Option<Upload>,
     appends: bool,
     position: u64,
@@ -126,15 +132,16 @@ pub(super) struct Put {
 }
 
 impl Put {
-    pub(super) fn begin(filesystem: Filesystem, upload: Upload, options: &OpenOptions) -> Box<dyn DavFile> {
+    pub(super) fn begin(request: Request, upload: Upload, options: &OpenOptions) -> Box<dyn DavFile> {
         let (upload, appends, announced) = (Some(upload), options.append, options.size);
-        Box::new(Self { filesystem, upload, appends, position: 0, announced, received: 0, done: None })
+        Box::new(Self { request, upload, appends, position: 0, announced, received: 0, done: None })
     }
 }
 
 impl DavFile for Put {
     fn metadata(&mut self) -> FsFuture<'_, Box<dyn DavMetaData>> {
-        future::ready(self.done.map(Meta::boxed).ok_or(FsError::NotFound)).boxed()
+        future::ready(self.done.map(|done| Meta::new(done, &self.request).boxed()).ok_or(FsError::NotFound))
+            .boxed()
     }
 
     fn write_buf(&mut self, mut bytes: Box<dyn Buf + Send>) -> FsFuture<'_, ()> {
@@ -142,11 +149,16 @@ impl DavFile for Put {
     }
 
     fn write_bytes(&mut self, bytes: Bytes) -> FsFuture<'_, ()> {
-        let Some(upload) = &mut self.upload else { return refused() };
-        let written = upload.write((!self.appends).then_some(self.position), &bytes);
+        let Some(mut upload) = self.upload.take() else { return refused() };
+        let offset = (!self.appends).then_some(self.position);
         self.position = self.position.saturating_add(bytes.len() as u64);
         self.received += bytes.len() as u64;
-        future::ready(written.map_err(|error| self.filesystem.failed(error))).boxed()
+        async move {
+            self.upload =
+                Some(self.request.run(move |_| upload.write(offset, &bytes).map(|()| upload)).await?);
+            Ok(())
+        }
+        .boxed()
     }
 
     fn seek(&mut self, to: SeekFrom) -> FsFuture<'_, u64> {
@@ -156,10 +168,13 @@ impl DavFile for Put {
     /// The library flushes before it looks whether all has come, and refuses afterwards.
     fn flush(&mut self) -> FsFuture<'_, ()> {
         async move {
-            if let Some(upload) =
+            if let Some(mut upload) =
                 self.upload.take().filter(|_| self.announced.is_none_or(|all| all == self.received))
             {
-                self.done = Some(self.filesystem.run(|_| upload.finish()).await?);
+                let finish = move |request: &Facts| {
+                    upload.set_time(request.modified_ms).and_then(|()| upload.finish())
+                };
+                self.done = Some(self.request.run(finish).await?);
             }
             Ok(())
         }

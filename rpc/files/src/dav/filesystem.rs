@@ -1,10 +1,14 @@
-//! The folder by paths, for one request.
+//! The folder by paths, as the library uses it. It shows only committed versions.
+//!
+//! For COPY and MOVE, the library would first delete the target. Those calls do nothing here, and the first call that would
+//! create something carries out the whole request.
 
 use super::file::{Download, Meta, Put};
-use crate::error::{FileError, Result, name};
-use crate::folder::Attributes;
-use crate::lock;
-use crate::relay::{Access, Relay};
+use super::request::{Request, names};
+use crate::error::{FileError, Result};
+use crate::faults::{Fault, is_injected};
+use crate::folder::{Attributes, Durability, Marks};
+use crate::relay::Relay;
 use axum::http::StatusCode;
 use dav_server::davpath::DavPath;
 use dav_server::fs::{
@@ -15,93 +19,48 @@ use futures::{FutureExt, StreamExt, future, stream};
 use quorate_rpc_types::folder::{FILE_BYTES_MAX, InodeNumber, Name, Property};
 use quorate_types::codec::{Bytes, List};
 use std::pin::Pin;
-use std::sync::{Arc, Mutex};
 
-#[derive(Clone, Debug)]
-pub(super) struct Filesystem {
-    relay: Relay,
-    /// The last error for which the library has no answer.
-    failure: Arc<Mutex<Option<FileError>>>,
-}
-
-impl Filesystem {
-    pub(super) fn new(relay: Relay) -> Self {
-        Self { relay, failure: Arc::default() }
+impl Request {
+    fn properties(&self, path: &DavPath) -> FsFuture<'_, Vec<Property>> {
+        self.at(path, |request, number| {
+            Ok(request
+                .relay
+                .folder()
+                .inode(number)?
+                .properties
+                .into_inner()
+                .into_iter()
+                .filter(is_plain)
+                .collect())
+        })
     }
 
-    pub(super) fn failure(&self) -> Option<FileError> {
-        lock(&self.failure).take()
-    }
-
-    pub(super) fn failed(&self, error: FileError) -> FsError {
-        match error {
-            FileError::NotFound | FileError::NotADirectory => FsError::NotFound,
-            FileError::Exists | FileError::IsADirectory => FsError::Exists,
-            error => {
-                *lock(&self.failure) = Some(error.logged());
-                FsError::GeneralFailure
-            }
+    fn remove(&self, path: &DavPath, is_directory: bool) -> FsFuture<'_, ()> {
+        if self.is_transfer() && !is_injected(Fault::Moves) {
+            return future::ok(()).boxed();
         }
+        self.named(path, move |request, place| {
+            request.relay.remove_if(place, is_directory, &request.conditions()?)
+        })
     }
 
-    pub(super) async fn run<T: Send + 'static>(
-        &self,
-        work: impl FnOnce(&Relay) -> Result<T> + Send + 'static,
-    ) -> FsResult<T> {
-        let relay = self.relay.clone();
-        let done = tokio::task::spawn_blocking(move || work(&relay)).await;
-        done.map_err(|_| FsError::GeneralFailure)?.map_err(|error| self.failed(error))
-    }
-
-    /// Works on the inode that a path names.
-    pub(super) fn at<T: Send + 'static>(
-        &self,
-        path: &DavPath,
-        work: impl FnOnce(&Relay, InodeNumber) -> Result<T> + Send + 'static,
-    ) -> FsFuture<'_, T> {
-        let names = names(path);
-        self.run(move |relay| work(relay, relay.walk(&names?)?)).boxed()
-    }
-
-    /// Works on the last name of a path, and the directory that has it.
-    fn named<T: Send + 'static>(
-        &self,
-        path: &DavPath,
-        work: impl FnOnce(&Relay, InodeNumber, &Name) -> Result<T> + Send + 'static,
-    ) -> FsFuture<'_, T> {
-        let names = names(path);
-        self.run(move |relay| {
-            place(relay, names?).and_then(|(directory, name)| work(relay, directory, &name))
+    fn transfer_to(&self, to: &DavPath) -> FsFuture<'_, ()> {
+        let to = names(to);
+        self.run(move |request| {
+            to.and_then(|to| request.transfer(&to)).inspect_err(|error| request.fail(error.clone()))
         })
         .boxed()
     }
-
-    fn properties(&self, path: &DavPath) -> FsFuture<'_, Vec<Property>> {
-        self.at(path, |relay, number| match relay.folder().inode(number) {
-            // It stays on this machine.
-            Err(FileError::NotFound) => Ok(Vec::new()),
-            inode => Ok(inode?.properties.into_inner().into_iter().filter(is_plain).collect()),
-        })
-    }
-}
-
-fn names(path: &DavPath) -> Result<Vec<Name>> {
-    path.as_bytes().split(|byte| *byte == b'/').filter(|part| !part.is_empty()).map(name).collect()
-}
-
-fn place(relay: &Relay, mut names: Vec<Name>) -> Result<(InodeNumber, Name)> {
-    let last = names.pop().ok_or(FileError::Exists)?;
-    Ok((relay.walk(&names)?, last))
 }
 
 /// The names of a directory with their attributes; what goes meanwhile is left out.
 pub(super) fn listing(relay: &Relay, directory: InodeNumber) -> Result<Vec<(Name, Attributes)>> {
-    let children = relay.list(directory)?;
+    let (folder, children) = (relay.folder(), relay.folder().list(directory)?);
     let mut all = Vec::new();
     for some in children.chunks(1024) {
-        relay.foresee(some);
+        folder.foresee(some);
         for child in some {
-            match relay.attributes(child.inode) {
+            match folder.attributes(child.inode) {
                 Err(FileError::NotFound) => {}
                 attributes => all.push((child.name.clone(), attributes?)),
             }
@@ -131,7 +90,7 @@ fn is_same(one: &Property, other: &Property) -> bool {
     (&one.namespace, &one.name) == (&other.namespace, &other.name)
 }
 
-struct Listed(Name, Attributes);
+struct Listed(Name, Meta);
 
 impl DavDirEntry for Listed {
     fn name(&self) -> Vec<u8> {
@@ -139,29 +98,34 @@ impl DavDirEntry for Listed {
     }
 
     fn metadata(&self) -> FsFuture<'_, Box<dyn DavMetaData>> {
-        future::ok(Meta::boxed(self.1)).boxed()
+        future::ok(self.1.boxed()).boxed()
     }
 }
 
-impl DavFileSystem for Filesystem {
+impl DavFileSystem for Request {
     fn open<'a>(&'a self, path: &'a DavPath, options: OpenOptions) -> FsFuture<'a, Box<dyn DavFile>> {
-        let filesystem = self.clone();
+        let own = self.clone();
         if !options.write {
-            return self.at(path, move |relay, number| {
-                Download::begin(filesystem, relay.open(number, Access::Read)?)
+            return self.at(path, move |request, number| {
+                Download::begin(own, request.relay.open_private(number, false)?)
             });
         }
-        self.named(path, move |relay, directory, name| {
-            let is_there = relay.number(directory, name)?.is_some();
-            match (is_there, options.create, options.create_new) {
+        self.named(path, move |request, place| {
+            let (relay, conditions) = (&request.relay, request.conditions()?);
+            match (relay.number(place.directory, &place.name)?.is_some(), options.create, options.create_new)
+            {
                 (true, _, true) => return Err(FileError::Exists),
                 (false, false, _) => return Err(FileError::NotFound),
                 _ if options.size.is_some_and(|size| size > FILE_BYTES_MAX) => return Err(FileError::TooBig),
                 // A lock on a free name makes an empty file, and writes nothing.
-                (false, ..) if !options.truncate => drop(relay.upload(directory, name, false)?.finish()?),
+                (false, ..) if request.method == "LOCK" => {
+                    _ = relay.create_committed(place, Marks::default())?
+                }
                 _ => {}
             }
-            Ok(Put::begin(filesystem, relay.upload(directory, name, !options.truncate)?, &options))
+            let mut upload = relay.upload(place.directory, &place.name, !options.truncate)?;
+            upload.require(conditions, request.is_conditional);
+            Ok(Put::begin(own, upload, &options))
         })
     }
 
@@ -170,43 +134,56 @@ impl DavFileSystem for Filesystem {
         path: &'a DavPath,
         _: ReadDirMeta,
     ) -> FsFuture<'a, FsStream<Box<dyn DavDirEntry>>> {
-        self.at(path, |relay, number| {
-            let entry = |(name, attributes)| Ok(Box::new(Listed(name, attributes)) as Box<dyn DavDirEntry>);
-            Ok(stream::iter(listing(relay, number)?.into_iter().map(entry)).boxed())
+        let names = names(path);
+        self.run(move |request| {
+            let list = || {
+                if request.is_transfer() {
+                    Ok(Vec::new())
+                } else {
+                    listing(&request.relay, request.relay.walk(&names?)?)
+                }
+            };
+            let children = match list() {
+                Err(_) if is_injected(Fault::Listings) => Vec::new(),
+                // The library would take any error for an empty directory.
+                children => children.inspect_err(|error| request.fail(error.clone()))?,
+            };
+            let entry = |(name, attributes)| {
+                Ok(Box::new(Listed(name, Meta::new(attributes, request))) as Box<dyn DavDirEntry>)
+            };
+            Ok(stream::iter(children.into_iter().map(entry).collect::<Vec<_>>()).boxed())
         })
+        .boxed()
     }
 
     fn metadata<'a>(&'a self, path: &'a DavPath) -> FsFuture<'a, Box<dyn DavMetaData>> {
-        self.at(path, |relay, number| relay.attributes(number).map(Meta::boxed))
+        let names = names(path);
+        self.run(move |request| Ok(Meta::new(request.show(&names?)?, request).boxed())).boxed()
     }
 
     fn create_dir<'a>(&'a self, path: &'a DavPath) -> FsFuture<'a, ()> {
-        self.named(path, |relay, directory, name| relay.make_directory(directory, name, 0o755).map(drop))
+        if self.is_transfer() {
+            return self.transfer_to(path);
+        }
+        self.named(path, |request, place| {
+            request.relay.make_directory_if(place, 0o755, &request.conditions()?).map(drop)
+        })
     }
 
     fn remove_dir<'a>(&'a self, path: &'a DavPath) -> FsFuture<'a, ()> {
-        self.named(path, |relay, directory, name| relay.remove(directory, name, true))
+        self.remove(path, true)
     }
 
     fn remove_file<'a>(&'a self, path: &'a DavPath) -> FsFuture<'a, ()> {
-        self.named(path, |relay, directory, name| relay.remove(directory, name, false))
+        self.remove(path, false)
     }
 
-    fn rename<'a>(&'a self, from: &'a DavPath, to: &'a DavPath) -> FsFuture<'a, ()> {
-        let to = names(to);
-        self.named(from, |relay, from, old| {
-            place(relay, to?).and_then(|(to, new)| relay.rename((from, old), (to, &new), true))
-        })
+    fn rename<'a>(&'a self, _: &'a DavPath, to: &'a DavPath) -> FsFuture<'a, ()> {
+        self.transfer_to(to)
     }
 
-    fn copy<'a>(&'a self, from: &'a DavPath, to: &'a DavPath) -> FsFuture<'a, ()> {
-        let to = names(to);
-        self.at(from, |relay, number| {
-            let (directory, name) = place(relay, to?)?;
-            let mut upload = relay.upload(directory, &name, false)?;
-            upload.write(None, &relay.open(number, Access::Read)?.read(0, usize::MAX)?)?;
-            upload.finish().map(drop)
-        })
+    fn copy<'a>(&'a self, _: &'a DavPath, to: &'a DavPath) -> FsFuture<'a, ()> {
+        self.transfer_to(to)
     }
 
     fn have_props<'a>(&'a self, _: &'a DavPath) -> Pin<Box<dyn Future<Output = bool> + Send + 'a>> {
@@ -218,23 +195,24 @@ impl DavFileSystem for Filesystem {
         path: &'a DavPath,
         patch: Vec<(bool, DavProp)>,
     ) -> FsFuture<'a, Vec<(StatusCode, DavProp)>> {
-        self.at(path, |relay, number| {
+        self.at(path, |request, number| {
             let changes = patch.iter().map(|(is_set, given)| Ok((*is_set, property(given)?)));
             let changes = changes.collect::<Result<Vec<_>>>()?;
-            let amended = relay.folder().amend(number, |inode| {
-                let mut all = inode.properties.to_vec();
-                for (is_set, changed) in &changes {
-                    all.retain(|one| !is_same(one, changed));
-                    all.extend(is_set.then(|| changed.clone()));
-                }
-                // More than a list holds are too many bytes, too.
-                all.truncate(quorate_rpc_types::folder::PROPERTIES_BYTES_MAX);
-                inode.properties = List::new(all).unwrap_or_default();
-            });
-            // A file that stays on this machine keeps none.
-            amended.or_else(|error| {
-                if error == FileError::NotFound { relay.attributes(number).map(drop) } else { Err(error) }
-            })?;
+            request.relay.folder().amend(
+                number,
+                &request.conditions()?,
+                &Durability::Committed,
+                move |inode| {
+                    let mut all = inode.properties.to_vec();
+                    for (is_set, changed) in &changes {
+                        all.retain(|one| !is_same(one, changed));
+                        all.extend(is_set.then(|| changed.clone()));
+                    }
+                    // More than a list holds are too many bytes, too.
+                    all.truncate(quorate_rpc_types::folder::PROPERTIES_BYTES_MAX);
+                    inode.properties = List::new(all).unwrap_or_default();
+                },
+            )?;
             Ok(patch.into_iter().map(|(_, given)| (StatusCode::OK, DavProp { xml: None, ..given })).collect())
         })
     }

@@ -3,15 +3,19 @@
 //! | file | what |
 //! | --- | --- |
 //! | `mod.rs` | who is served, and what an error says |
+//! | `request.rs` | what one request has been shown, which becomes the conditions of its transaction |
 //! | `filesystem.rs` | paths and properties, for `dav-server` |
 //! | `file.rs` | a download or an upload |
+//! | `transfer.rs` | COPY and MOVE |
+//! | `locks.rs` | locks, as leases on the chain |
 //! | `page.rs`, `page.js`, `page.css` | a directory in a browser |
-//!
-//! Locks hold among the clients of one relay. Between relays, the second of two who change one version is refused.
 
 mod file;
 mod filesystem;
+mod locks;
 mod page;
+mod request;
+mod transfer;
 
 use crate::error::FileError;
 use crate::relay::Relay;
@@ -22,15 +26,15 @@ use axum::http::uri::Authority;
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use base64::prelude::{BASE64_STANDARD, Engine};
-use dav_server::memls::MemLs;
 use dav_server::{DavConfig, DavHandler};
-use filesystem::Filesystem;
 use std::io;
 use std::net::{IpAddr, SocketAddr};
 use tokio::net::TcpListener;
 
 /// Bytes that are read for a download at once.
 const READ_BYTES: usize = 256 * 1024;
+/// The largest response that is not a download. It is complete before it is sent, so that an error can replace it.
+const RESPONSE_BYTES_MAX: usize = 256 * 1024 * 1024;
 
 #[derive(Clone)]
 struct Server {
@@ -56,8 +60,7 @@ pub async fn bind(
              or listen on a loopback address such as 127.0.0.1",
         ));
     }
-    let handler =
-        DavHandler::builder().locksystem(MemLs::new()).read_buf_size(READ_BYTES).hide_symlinks(true);
+    let handler = DavHandler::builder().read_buf_size(READ_BYTES).hide_symlinks(true);
     let password = password.map(|text| blake3::hash(text.as_bytes()));
     let routes = Router::new().fallback(answer).with_state(Server {
         relay,
@@ -101,20 +104,29 @@ async fn answer(State(server): State<Server>, request: Request) -> Response {
     if let Some(refusal) = server.refusal(request.headers()) {
         return refusal;
     }
-    let filesystem = Filesystem::new(server.relay);
-    let mut response = match filesystem.run(|relay| relay.folder().store().catch_up()).await {
+    let state = request::Request::new(server.relay, request.method(), request.uri(), request.headers());
+    let mut response = match state.run(|request| request.relay.folder().catch_up()).await {
         Err(_) => StatusCode::INTERNAL_SERVER_ERROR.into_response(),
         Ok(()) if request.method() == Method::GET && request.uri().path().ends_with('/') => {
-            page::answer(&filesystem, request.uri()).await
+            page::answer(&state, request.uri()).await
         }
         Ok(()) => {
-            let config = DavConfig::new().filesystem(Box::new(filesystem.clone()));
+            let config =
+                DavConfig::new().filesystem(Box::new(state.clone())).locksystem(Box::new(state.clone()));
             server.handler.handle_with(config, request).await.map(Body::new)
         }
     };
-    // The library knows few errors, and tells nobody why.
-    if let Some(error) = filesystem.failure().filter(|_| response.status().as_u16() >= 400) {
-        response = (status(&error), [(header::CONNECTION, "close")], format!("{error}\n")).into_response();
+    if state.method != Method::GET {
+        let (head, body) = response.into_parts();
+        let body = axum::body::to_bytes(body, RESPONSE_BYTES_MAX).await;
+        let broken = |error| state.fail(FileError::Node(format!("cannot complete the response: {error}")));
+        response = Response::from_parts(head, body.map_err(broken).unwrap_or_default().into());
+    }
+    // The library knows few errors, tells nobody why, and passes over some.
+    if let Some((status, error)) = state.failure() {
+        response = (status, [(header::CONNECTION, "close")], format!("{error}\n")).into_response();
+    } else if state.method == Method::PUT && state.modified_ms.is_some() && response.status().is_success() {
+        response.headers_mut().insert("x-oc-mtime", HeaderValue::from_static("accepted"));
     }
     // What others have put into the folder must not run here, where it could write with this relay's keys.
     let headers = response.headers_mut();
@@ -125,17 +137,4 @@ async fn answer(State(server): State<Server>, request: Request) -> Response {
     headers.insert("cross-origin-resource-policy", HeaderValue::from_static("same-origin"));
     headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("no-cache"));
     response
-}
-
-const fn status(error: &FileError) -> StatusCode {
-    match error {
-        FileError::BadName => StatusCode::BAD_REQUEST,
-        FileError::TooLong => StatusCode::URI_TOO_LONG,
-        FileError::TooBig => StatusCode::PAYLOAD_TOO_LARGE,
-        FileError::NoRoom(_) | FileError::Quota => StatusCode::INSUFFICIENT_STORAGE,
-        FileError::NotWriter | FileError::Encrypted(_) | FileError::Frozen => StatusCode::FORBIDDEN,
-        FileError::Damaged(_) | FileError::Node(_) => StatusCode::BAD_GATEWAY,
-        FileError::Waiting | FileError::Unknown(_) => StatusCode::GATEWAY_TIMEOUT,
-        _ => StatusCode::CONFLICT,
-    }
 }

@@ -1,6 +1,7 @@
 //! A directory in a browser: its files to download, and a field to upload more.
 
-use super::filesystem::{Filesystem, listing};
+use super::filesystem::listing;
+use super::request::Request;
 use crate::folder::Attributes;
 use crate::system_time;
 use axum::http::{StatusCode, Uri, header};
@@ -12,10 +13,11 @@ use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use quorate_rpc_types::folder::{Kind, Name};
 use quorate_types::text::shown;
 
-pub(super) async fn answer(filesystem: &Filesystem, uri: &Uri) -> Response {
+pub(super) async fn answer(request: &Request, uri: &Uri) -> Response {
     let Ok(path) = DavPath::from_uri(uri) else { return StatusCode::BAD_REQUEST.into_response() };
-    let read = filesystem
-        .at(&path, |relay, number| Ok((listing(relay, number)?, relay.folder().store().may_write())));
+    let read = request.at(&path, |request, number| {
+        Ok((listing(&request.relay, number)?, request.relay.folder().may_write()))
+    });
     let Ok((children, may_write)) = read.await else {
         return (StatusCode::NOT_FOUND, "no such directory\n").into_response();
     };

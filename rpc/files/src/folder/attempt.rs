@@ -1,36 +1,53 @@
 //! One try at an operation. It remembers what it has read, and makes that the condition of what it writes.
 
+use super::encryption::RECIPIENTS;
+use super::overlay::{PENDING, View};
 use crate::error::{FileError, Result};
-use crate::store::{Change, Step, Store};
+use crate::store::{Change, Step};
 use borsh::BorshSerialize;
 use quorate_rpc_types::folder::{
-    Child, Entries, Entry, Inode, InodeNumber, Key, Kind, MARK, Name, Piece, digest,
+    Child, Entries, Entry, Inode, InodeNumber, Key, Kind, MARK, MARK_ENCRYPTED, Name, Piece, digest,
 };
-use quorate_types::Height;
 use quorate_types::codec::encode;
 use std::collections::{BTreeMap, BTreeSet};
 
+/// Entries that were read at different moments can look like damage. After this many reads, it is real.
+const LOOKS: u32 = 3;
+
 pub(super) struct Attempt<'a> {
-    store: &'a dyn Store,
+    view: View<'a>,
     read: BTreeMap<Key, Option<Entry>>,
     required: BTreeSet<Key>,
     /// `None`: removed.
     written: BTreeMap<Key, Option<Vec<u8>>>,
+    /// The number of transactions that this operation has already lost.
+    pub(super) tries: u32,
+    /// Whether the change must also require the folder's marker, which says if the folder is encrypted.
+    pub(super) requires_mark: bool,
 }
 
 impl<'a> Attempt<'a> {
-    pub(super) const fn new(store: &'a dyn Store) -> Self {
-        Self { store, read: BTreeMap::new(), required: BTreeSet::new(), written: BTreeMap::new() }
+    pub(super) fn new(view: View<'a>) -> Self {
+        let (read, required, written) = Default::default();
+        Self { view, read, required, written, tries: 0, requires_mark: true }
+    }
+
+    /// Runs `work`, and again with fresh entries if it finds damage.
+    pub(super) fn run<T>(view: View<'a>, mut work: impl FnMut(&mut Attempt<'_>) -> Result<T>) -> Result<T> {
+        let mut looks = 1;
+        loop {
+            let mut attempt = Self::new(view);
+            match work(&mut attempt) {
+                Err(FileError::Damaged(_)) if looks < LOOKS => looks += 1,
+                done => return done,
+            }
+            attempt.forget();
+        }
     }
 
     /// The change holds only if this is still as it was read.
     pub(super) fn require(&mut self, key: Key) {
         self.required.insert(key);
-    }
-
-    /// Takes an entry to be what an earlier change of the same commit makes of it.
-    pub(super) fn assume(&mut self, key: Key, value: &impl BorshSerialize) {
-        self.read.insert(key, Some(Entry { value: encode(value), written: Height::ZERO }));
     }
 
     pub(super) fn put(&mut self, key: Key, value: &impl BorshSerialize) {
@@ -45,12 +62,16 @@ impl<'a> Attempt<'a> {
         self.written.insert(key, None);
     }
 
-    /// What was written, on the condition of all that was read of it or required; `None`: nothing was.
-    pub(super) fn change(&self) -> Option<Change> {
+    /// Returns what was written, on the condition that the required and the written entries are still as they were read.
+    pub(super) fn change(&mut self) -> Result<Change> {
         if self.written.is_empty() {
-            return None;
+            return Ok(Change::new());
         }
-        let mut steps = vec![Step::Require(Key::Mark, Some(digest(MARK)))];
+        let mark_for = |is_encrypted| if is_encrypted { MARK_ENCRYPTED } else { MARK };
+        let will_be_encrypted = self.get(RECIPIENTS)?.is_some();
+        let is_encrypted = matches!(self.read.get(&RECIPIENTS), Some(Some(_)));
+        let mark = Step::Require(Key::Mark, Some(digest(mark_for(is_encrypted))));
+        let mut steps = Vec::from_iter(self.requires_mark.then_some(mark));
         let needed =
             self.read.iter().filter(|(key, _)| self.required.contains(key) || self.written.contains_key(key));
         steps.extend(
@@ -60,14 +81,18 @@ impl<'a> Attempt<'a> {
             Some(value) => Step::Put(*key, value.clone()),
             None => Step::Delete(*key),
         }));
-        // Other relays listen for this one key, and so not for chunks.
-        steps.push(Step::Put(Key::Mark, MARK.to_vec()));
-        Some(steps)
+        // Other relays subscribe to this one key, so uploads do not reach them.
+        if self.written.keys().any(|key| matches!(key, Key::Inode(_) | Key::Bucket(..))) {
+            steps.push(Step::Put(Key::Mark, mark_for(will_be_encrypted).to_vec()));
+        }
+        Ok(steps)
     }
 
-    /// The next attempt reads it all anew.
-    pub(super) fn forget(self) {
-        self.store.forget(&self.read.into_keys().collect::<Vec<_>>());
+    /// Drops all that was read from the cache, and returns those keys.
+    pub(super) fn forget(&self) -> Vec<Key> {
+        let keys: Vec<_> = self.read.keys().copied().collect();
+        self.view.store.forget(&keys);
+        keys
     }
 
     pub(super) fn directory(&mut self, number: InodeNumber) -> Result<Inode> {
@@ -87,7 +112,7 @@ impl Entries for Attempt<'_> {
 
     fn get(&mut self, key: Key) -> Result<Option<Entry>> {
         if let Some(value) = self.written.get(&key) {
-            return Ok(value.clone().map(|value| Entry { value, written: Height::ZERO }));
+            return Ok(value.clone().map(|value| Entry { value, written: PENDING }));
         }
         self.foresee(&[key])?;
         Ok(self.read.get(&key).cloned().flatten())
@@ -97,12 +122,12 @@ impl Entries for Attempt<'_> {
         let is_new = |key: &&Key| !self.read.contains_key(key) && !self.written.contains_key(key);
         let new: Vec<_> = keys.iter().filter(is_new).copied().collect();
         if !new.is_empty() {
-            self.read.extend(new.iter().copied().zip(self.store.entries(&new)?));
+            self.read.extend(new.iter().copied().zip(self.view.entries(&new)?));
         }
         Ok(())
     }
 
     fn piece(&mut self, key: Key, piece: Piece) -> Result<Vec<u8>> {
-        self.store.chunks(&[(key, piece.digest)])?.pop().flatten().ok_or(FileError::Damaged(key))
+        self.view.chunks(&[(key, piece.digest)])?.pop().flatten().ok_or(FileError::Damaged(key))
     }
 }

@@ -69,7 +69,7 @@ impl Folder {
     /// Gives the size and the digest of its contents.
     fn check_one(&self, directory: InodeNumber, child: &Child) -> Result<(u64, Digest)> {
         let damaged = FileError::Damaged(Key::Inode(child.inode));
-        let inode = self.attempting(|attempt| {
+        let inode = self.reading(|attempt| {
             if attempt.child(directory, &child.name)?.as_ref() != Some(child) {
                 // Gone since it was listed, or in a bucket where nobody looks for it.
                 let is_listed = attempt.children(directory)?.contains(child);

@@ -14,7 +14,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 /// Chunks that go in the transaction that drops them, and in each later one.
-const DELETES_AT_ONCE: usize = 24;
+const DELETES_AT_ONCE: usize = 16;
 const DELETES_LATER: usize = 60;
 /// Slots that are looked at together.
 const SLOTS_AT_ONCE: u8 = 16;
@@ -38,54 +38,37 @@ pub(super) enum What {
     Replaced(Contents),
 }
 
-/// What a change leaves behind.
+/// The chunks that a change leaves to be removed after its commit: the slot that names them, its value, and their keys.
 #[derive(Debug, Default)]
-pub(super) struct Dropped {
-    /// The slot that names them, what it says, and the keys.
-    later: Option<(Key, Loose, Vec<Key>)>,
-    attempts: u32,
-}
+pub(super) struct Dropped(Option<(Key, Loose, Vec<Key>)>);
 
 impl Dropped {
-    /// Before each attempt.
-    pub(super) fn begin(&mut self) {
-        (self.later, self.attempts) = (None, self.attempts + 1);
+    pub(super) const fn is_empty(&self) -> bool {
+        self.0.is_none()
     }
 
-    /// Whether there was an attempt before this one.
-    pub(super) const fn is_again(&self) -> bool {
-        self.attempts > 1
-    }
-
-    pub(super) fn all(
-        &mut self,
-        attempt: &mut Attempt<'_>,
-        inode: InodeNumber,
-        old: &Contents,
-    ) -> Result<()> {
+    pub(super) fn all(attempt: &mut Attempt<'_>, inode: InodeNumber, old: &Contents) -> Result<Self> {
         let keys = attempt.keys_of(inode, old)?;
-        self.some(attempt, inode, old, keys, None)
+        Self::some(attempt, inode, old, keys, None)
     }
 
-    /// Removes a few at once, and notes more in a slot: in `own`, which is freed otherwise.
+    /// Removes a few chunks at once, or notes more in a slot. That is `own` if given, which is freed otherwise.
     pub(super) fn some(
-        &mut self,
         attempt: &mut Attempt<'_>,
         inode: InodeNumber,
         old: &Contents,
         keys: Vec<Key>,
         own: Option<Key>,
-    ) -> Result<()> {
+    ) -> Result<Self> {
         // A chunk that is missing would fail every attempt; the sweep looks before it removes.
-        if keys.is_empty() || (keys.len() <= DELETES_AT_ONCE && self.attempts <= 2) {
+        if keys.is_empty() || (keys.len() <= DELETES_AT_ONCE && attempt.tries < 4) {
             keys.into_iter().chain(own).for_each(|key| attempt.delete(key));
-            return Ok(());
+            return Ok(Self(None));
         }
         let slot = own.map_or_else(|| attempt.free_slot(), Ok)?;
         let loose = Loose { inode, since_ms: now(), what: What::Replaced(old.clone()) };
         attempt.put(slot, &loose);
-        self.later = Some((slot, loose, keys));
-        Ok(())
+        Ok(Self(Some((slot, loose, keys))))
     }
 }
 
@@ -156,7 +139,7 @@ impl Attempt<'_> {
 impl Folder {
     /// Removes what a committed change has left behind. The change stands whatever comes of this.
     pub(super) fn finish(&self, dropped: Dropped) {
-        let Some((slot, loose, keys)) = dropped.later else { return };
+        let Some((slot, loose, keys)) = dropped.0 else { return };
         let deleted = match self.delete_all(slot, &loose, &keys, None) {
             Err(FileError::Stale) => self.sweep_slot(slot, |_| false),
             deleted => deleted,
@@ -191,7 +174,7 @@ impl Folder {
                 }
                 loose.what = What::Abandoned { generation, chunks };
                 attempt.put(slot, &loose);
-                self.store.commit(&mut attempt.change().into_iter())?;
+                self.store.commit(&mut std::iter::once(attempt.change()?))?;
             }
             let inode = Key::Inode(loose.inode);
             let present = Step::Require(inode, attempt.get(inode)?.map(|entry| digest(&entry.value)));
@@ -223,7 +206,7 @@ impl Folder {
         let old: Vec<_> = self.taken_slots()?.into_iter().filter(|(_, since)| is_old(*since)).collect();
         for (slot, _) in &old {
             match self.sweep_slot(*slot, |loose| is_old(loose.since_ms)) {
-                Err(FileError::Damaged(key)) if key == *slot => self.changing(|attempt| {
+                Err(FileError::Damaged(key)) if key == *slot => self.changing(move |attempt| {
                     attempt.get(key)?.inspect(|_| attempt.delete(key));
                     Ok(())
                 })?,

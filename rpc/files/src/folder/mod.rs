@@ -3,46 +3,82 @@
 //!
 //! | file | what |
 //! | --- | --- |
-//! | `attempt.rs` | one try: what was read, and what is to be written |
+//! | `attempt.rs`, `conditions.rs` | one try at a change: what was read, what must hold, and what is to be written |
+//! | `queue.rs`, `batch.rs`, `overlay.rs` | group commit of the pending changes |
 //! | `names.rs` | making, moving and removing names |
-//! | `read.rs` | the bytes of a file |
-//! | `write.rs` | a new version of them |
+//! | `read.rs`, `content.rs` | the bytes of a file, as stored and as edited |
+//! | `write.rs`, `plan.rs`, `hash_tree.rs`, `transfer.rs` | a new version of them |
+//! | `encryption.rs` | for whom files are encrypted |
+//! | `leases.rs` | locks across members |
 //! | `loose.rs` | chunks that no file has |
 //! | `check.rs` | `fsck` |
 
 mod attempt;
+mod batch;
 mod check;
+mod conditions;
+mod content;
+mod encryption;
+mod hash_tree;
+mod leases;
 mod loose;
 mod names;
+mod overlay;
+mod plan;
+mod queue;
 mod read;
+mod transfer;
 mod write;
 
 pub use check::Report;
+pub(crate) use conditions::{Conditions, Identity, Place};
+pub(crate) use content::Content;
+pub(crate) use leases::{Lease, Unlocked};
 #[cfg(test)]
 pub(crate) use names::MOVE_DEPTH_MAX;
+pub(crate) use names::{Move, conflict_name};
 pub(crate) use read::{Version, within};
+pub(crate) use transfer::Transfer;
 pub(crate) use write::{Marks, Target};
 
 use crate::age::Age;
 use crate::error::{FileError, Result};
 use crate::now;
 use crate::store::{Change, Step, Store};
+use crate::threads::apart;
 use attempt::Attempt;
-use hashlink::LruCache;
+use loose::Dropped;
+use overlay::PENDING;
+use queue::{Mode, Queue};
 use quorate_rpc_types::folder::{
     Bucket, Child, Entries, Inode, InodeNumber, Key, Kind, MARK, Name, PROPERTIES_BYTES_MAX,
 };
+use quorate_types::TimestampMs;
 use quorate_types::codec::{List, encode};
-use quorate_types::{Digest, TimestampMs};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, mpsc};
 use std::time::Duration;
 
 /// How often a change is made anew while others get in before it.
 pub(crate) const ATTEMPTS_MAX: u32 = 60;
-/// Entries of different moments can look like damage; after so many looks it is.
-const LOOKS: u32 = 3;
-/// Encrypted files that are kept decrypted.
-const DECRYPTED: usize = 4;
+
+/// When a change is acknowledged.
+#[derive(Clone)]
+pub(crate) enum Durability {
+    /// After its commit.
+    Committed,
+    /// As soon as it is queued.
+    Behind(OnFailure),
+}
+
+/// Receives the error of a change that was already acknowledged. It must not block.
+#[derive(Clone)]
+pub(crate) struct OnFailure(pub(crate) Arc<dyn Fn(FileError) + Send + Sync>);
+
+impl OnFailure {
+    fn report(&self, error: FileError) {
+        (self.0)(error);
+    }
+}
 
 /// What `stat` shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -64,18 +100,22 @@ pub struct Attributes {
 }
 
 /// One shared folder.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Folder {
     store: Arc<dyn Store>,
-    age: Option<Age>,
-    decrypted: Mutex<LruCache<Digest, Arc<Vec<u8>>>>,
+    queue: Arc<Queue>,
+    keys: Arc<encryption::Keys>,
 }
 
 impl Folder {
     /// Of the entries in a store; with `age`, what is written is encrypted.
     #[must_use]
     pub fn new(store: Arc<dyn Store>, age: Option<Age>) -> Self {
-        Self { store, age, decrypted: Mutex::new(LruCache::new(DECRYPTED)) }
+        Self {
+            queue: Arc::new(Queue::new(Arc::clone(&store))),
+            store,
+            keys: Arc::new(encryption::Keys::new(age)),
+        }
     }
 
     /// What makes an empty folder of a namespace that is none.
@@ -107,34 +147,102 @@ impl Folder {
         &*self.store
     }
 
-    /// Runs `work` until what it has read holds.
-    fn attempting<T>(&self, mut work: impl FnMut(&mut Attempt<'_>) -> Result<T>) -> Result<T> {
-        let (mut attempts, mut looks) = (0, 0);
-        loop {
-            let mut attempt = Attempt::new(self.store());
-            match work(&mut attempt) {
-                Err(FileError::Stale) if attempts + 1 < ATTEMPTS_MAX => attempts += 1,
-                Err(FileError::Damaged(_)) if looks + 1 < LOOKS => looks += 1,
-                done => return done,
-            }
-            attempt.forget();
-            // Two who are in each other's way must not come back together.
-            std::thread::sleep(Duration::from_micros(rand::random_range(0..=u64::from(attempts) * 2_000)));
-        }
+    fn reading<T>(&self, work: impl FnMut(&mut Attempt<'_>) -> Result<T>) -> Result<T> {
+        Attempt::run(self.queue.view(), work)
     }
 
-    /// The same, and commits what it has written.
-    fn changing<T>(&self, mut work: impl FnMut(&mut Attempt<'_>) -> Result<T>) -> Result<T> {
+    /// Like [`Self::reading`], but first fetches the entries that `work` needs from a node, in one request.
+    fn reread<T>(&self, mut work: impl FnMut(&mut Attempt<'_>) -> Result<T>) -> Result<T> {
+        let mut attempt = Attempt::new(self.queue.view());
+        if let Err(error @ FileError::Node(_)) = work(&mut attempt) {
+            return Err(error);
+        }
+        self.queue.view().entries(&attempt.forget())?;
+        self.reading(work)
+    }
+
+    /// Runs `work`, which commits by itself, until it does not lose a race.
+    fn attempting<T>(&self, mut work: impl FnMut(&mut Attempt<'_>) -> Result<T>) -> Result<T> {
+        for attempts in 1..u64::from(ATTEMPTS_MAX) {
+            match self.reading(|attempt| work(attempt).inspect_err(|_| drop(attempt.forget()))) {
+                Err(FileError::Stale) => {
+                    std::thread::sleep(Duration::from_micros(rand::random_range(0..=attempts * 2_000)))
+                }
+                done => return done,
+            }
+        }
+        Err(FileError::Stale)
+    }
+
+    /// Commits what `work` writes. It runs again whenever another writer has changed what it has read.
+    fn changing<T: Send + 'static>(
+        &self,
+        work: impl Fn(&mut Attempt<'_>) -> Result<T> + Send + 'static,
+    ) -> Result<T> {
         self.store.may_write()?;
-        self.attempting(|attempt| {
-            let done = work(attempt)?;
-            self.store.commit(&mut attempt.change().into_iter())?;
-            Ok(done)
+        let (answer, answered) = mpsc::channel();
+        self.queue.submit(Mode::Awaited, work, move |outcome| drop(answer.send(outcome)))?;
+        answered.recv().unwrap_or(Err(FileError::Waiting))
+    }
+
+    /// Commits a change now or later, and then removes the chunks that it has dropped.
+    fn commit(
+        &self,
+        durability: &Durability,
+        work: impl Fn(&mut Attempt<'_>) -> Result<Dropped> + Send + 'static,
+    ) -> Result<()> {
+        let Durability::Behind(failed) = durability.clone() else {
+            return self.changing(work).map(|dropped| self.finish(dropped));
+        };
+        self.store.may_write()?;
+        let folder = self.clone();
+        self.queue.submit(Mode::Behind, work, move |outcome| match outcome {
+            Ok(dropped) if dropped.is_empty() => {}
+            Ok(dropped) => apart(move || folder.finish(dropped)),
+            Err(error) => failed.report(error),
+        })
+    }
+
+    /// Waits until all pending changes have their outcome.
+    pub(crate) fn barrier(&self) -> Result<()> {
+        self.queue.barrier()
+    }
+
+    /// Checks whether an inode has an acknowledged change that is not committed yet.
+    pub(crate) fn is_pending(&self, number: InodeNumber) -> Result<bool> {
+        self.reading(|attempt| {
+            Ok(attempt.get(Key::Inode(number))?.is_some_and(|entry| entry.written == PENDING))
+        })
+    }
+
+    /// Fetches these inodes in few requests, because they are about to be read.
+    pub(crate) fn foresee(&self, children: &[Child]) {
+        // What fails here fails again where somebody asks for it.
+        let _ = self
+            .queue
+            .view()
+            .entries(&children.iter().map(|child| Key::Inode(child.inode)).collect::<Vec<_>>());
+    }
+
+    /// Returns the version that a name refers to.
+    pub(crate) fn identity(&self, place: &Place) -> Result<Option<Identity>> {
+        self.reading(|attempt| attempt.pin_version(place))
+    }
+
+    /// Fetches these names and their inodes from a node, because the cache may lack a change of a moment ago.
+    pub(crate) fn refresh(&self, places: &[Place]) -> Result<()> {
+        self.reread(|attempt| places.iter().try_for_each(|place| attempt.pin_version(place).map(drop)))
+    }
+
+    /// Like [`Self::refresh`], for the names of a path.
+    pub(crate) fn refresh_path(&self, path: &[Name]) -> Result<()> {
+        self.reread(|attempt| {
+            attempt.walk(path)?.map_or(Ok(()), |number| attempt.get(Key::Inode(number)).map(drop))
         })
     }
 
     pub(crate) fn attributes(&self, number: InodeNumber) -> Result<Attributes> {
-        self.attempting(|attempt| self.attributes_in(attempt, number))
+        self.reading(|attempt| self.attributes_in(attempt, number))
     }
 
     fn attributes_in(&self, attempt: &mut Attempt<'_>, number: InodeNumber) -> Result<Attributes> {
@@ -147,14 +255,18 @@ impl Folder {
             modified_ms = modified_ms.filter(|_| names_height <= height);
             (height, tag) = (names_height, names_height.0);
         }
-        let changed_ms = self.store.time_of(height)?.unwrap_or(inode.clock_ms);
+        let changed_ms = match (height, inode.kind) {
+            (PENDING, Kind::Directory) => now(),
+            (PENDING, _) => inode.clock_ms,
+            _ => self.store.time_of(height)?.unwrap_or(inode.clock_ms),
+        };
         let (size, mode, modified_ms) =
             (inode.contents.length(), inode.mode & 0o777, modified_ms.unwrap_or(changed_ms));
         Ok(Attributes { number, kind: inode.kind, size, mode, modified_ms, changed_ms, tag })
     }
 
     pub(crate) fn lookup(&self, directory: InodeNumber, name: &Name) -> Result<Attributes> {
-        self.attempting(|attempt| {
+        self.reading(|attempt| {
             let number = attempt.child(directory, name)?.ok_or(FileError::NotFound)?.inode;
             self.attributes_in(attempt, number).map_err(|error| match error {
                 FileError::NotFound => FileError::Damaged(Key::Inode(number)),
@@ -165,35 +277,50 @@ impl Folder {
 
     /// What a name names; cheaper than [`Self::lookup`].
     pub(crate) fn child(&self, directory: InodeNumber, name: &Name) -> Result<Option<Child>> {
-        self.attempting(|attempt| attempt.child(directory, name))
+        self.reading(|attempt| attempt.child(directory, name))
     }
 
     pub(crate) fn list(&self, directory: InodeNumber) -> Result<Vec<Child>> {
-        self.attempting(|attempt| {
+        self.reading(|attempt| {
             attempt.directory(directory)?;
             attempt.children(directory)
         })
     }
 
     pub(crate) fn inode(&self, number: InodeNumber) -> Result<Inode> {
-        self.attempting(|attempt| Ok(attempt.inode(number)?.ok_or(FileError::NotFound)?.0))
+        self.reading(|attempt| Ok(attempt.inode(number)?.ok_or(FileError::NotFound)?.0))
     }
 
-    /// Changes mode, time or properties; the contents stay those of who wrote them.
-    pub(crate) fn amend(&self, number: InodeNumber, amend: impl Fn(&mut Inode)) -> Result<()> {
-        self.changing(|attempt| {
-            let (before, height) = attempt.inode(number)?.ok_or(FileError::NotFound)?;
+    /// Changes mode, time or properties. The contents remain those of the transaction that wrote them.
+    pub(crate) fn amend(
+        &self,
+        number: InodeNumber,
+        conditions: &Conditions,
+        durability: &Durability,
+        amend: impl Fn(&mut Inode) + Send + 'static,
+    ) -> Result<()> {
+        let conditions = conditions.clone();
+        self.commit(durability, move |attempt| {
+            let (mut before, height) = attempt.inode(number)?.ok_or(FileError::NotFound)?;
+            attempt.check(&conditions)?;
+            // An older relay leaves a directory's time in place when its names change, although it no longer counts.
+            let top =
+                (before.kind == Kind::Directory).then(|| attempt.get(Key::Bucket(number, 1))).transpose()?;
+            if top.flatten().is_some_and(|top| top.written > height) {
+                before.modified_ms = None;
+            }
             let mut inode = before.clone();
             amend(&mut inode);
+            hash_tree::store_in(&mut inode, &hash_tree::stored_in(&before));
             if encode(&inode.properties).len() > PROPERTIES_BYTES_MAX {
                 return Err(FileError::NoRoom("a file's WebDAV properties are limited to 4 KiB in total"));
             }
             if inode != before {
                 let is_timed = inode.kind == Kind::Directory && inode.modified_ms != before.modified_ms;
-                inode.contents_height = Some(height).filter(|_| !is_timed);
+                inode.contents_height = Some(height).filter(|height| !is_timed && *height != PENDING);
                 attempt.put(Key::Inode(number), &inode);
             }
-            Ok(())
+            Ok(Dropped::default())
         })
     }
 }

@@ -2,13 +2,17 @@
 
 use super::attempt::Attempt;
 use super::loose::Dropped;
-use super::{Folder, new_number};
+use super::overlay::PENDING;
+use super::{Conditions, Durability, Folder, Place, new_number};
 use crate::error::{FileError, Result};
 use crate::now;
 use quorate_rpc_types::folder::{
-    BUCKET_BYTES_MAX, BUCKET_DEPTH_MAX, Bucket, Child, Entries, Inode, InodeNumber, Key, Kind, Leaf, Name,
+    BUCKET_BYTES_MAX, BUCKET_DEPTH_MAX, Bucket, Child, Entries, FILE_NAME_BYTES_MAX, Inode, InodeNumber, Key,
+    Kind, Leaf, Name,
 };
 use quorate_types::codec::{List, encode};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 /// A bucket of more bytes is split; two of less, together, become one.
 const SPLIT_BYTES: usize = BUCKET_BYTES_MAX / 2;
@@ -30,6 +34,10 @@ impl Attempt<'_> {
             return Err(FULL);
         }
         self.put_bytes(Key::Bucket(directory, number), bytes);
+        // A time that was set on the directory holds only until its names change.
+        if let Some((inode, _)) = self.inode(directory)?.filter(|(inode, _)| inode.modified_ms.is_some()) {
+            self.put(Key::Inode(directory), &Inode { modified_ms: None, ..inode });
+        }
         if number > 1 {
             // The top bucket's height is the directory's time. Its bytes stay, so this is in nobody's way.
             self.put(Key::Bucket(directory, 1), &Bucket::Split);
@@ -89,30 +97,40 @@ impl Attempt<'_> {
         Ok(numbers)
     }
 
-    /// Removes an inode with all that it has. One that is missing takes nothing but its name along.
-    fn destroy(&mut self, store: &dyn crate::Store, child: &Child, dropped: &mut Dropped) -> Result<()> {
+    /// Removes an inode with all that it has. If it is missing, only its name goes.
+    fn destroy(&mut self, child: &Child) -> Result<Dropped> {
         let number = child.inode;
         if child.kind == Kind::Directory {
             let buckets = self.empty_buckets(number)?;
-            if let [.., low, high] = buckets[..]
-                && buckets.len() > EMPTY_BUCKETS
-            {
-                // More than a transaction can remove: first make two of them one.
-                let mut merge = Attempt::new(store);
-                merge.empty_buckets(number)?;
-                [low, high].into_iter().for_each(|half| merge.delete(Key::Bucket(number, half)));
-                merge.put_leaf(number, Leaf { number: low / 2, children: Vec::new() })?;
-                store.commit(&mut merge.change().into_iter())?;
+            if buckets.len() > EMPTY_BUCKETS {
                 return Err(FileError::Stale);
             }
             buckets.into_iter().for_each(|bucket| self.delete(Key::Bucket(number, bucket)));
         }
         let Some(entry) = self.get(Key::Inode(number))? else {
             self.require(Key::Inode(number));
-            return Ok(());
+            return Ok(Dropped::default());
         };
         self.delete(Key::Inode(number));
-        Inode::from_bytes(&entry.value).map_or(Ok(()), |inode| dropped.all(self, number, &inode.contents))
+        let inode = Inode::from_bytes(&entry.value);
+        inode.map_or(Ok(Dropped::default()), |inode| Dropped::all(self, number, &inode.contents))
+    }
+
+    /// Merges two buckets of an empty directory that has more than one transaction can remove. Returns whether it had.
+    fn shrink(&mut self, place: &Place) -> Result<bool> {
+        let child = self.child(place.directory, &place.name)?;
+        let Some(number) = child.filter(|child| child.kind == Kind::Directory).map(|child| child.inode)
+        else {
+            return Ok(false);
+        };
+        let buckets = match self.empty_buckets(number) {
+            Err(FileError::NotEmpty) => return Ok(false),
+            buckets => buckets?,
+        };
+        let ([.., low, high], true) = (&buckets[..], buckets.len() > EMPTY_BUCKETS) else { return Ok(false) };
+        [low, high].into_iter().for_each(|half| self.delete(Key::Bucket(number, *half)));
+        self.put_leaf(number, Leaf { number: low / 2, children: Vec::new() })?;
+        Ok(true)
     }
 
     /// Fails if `moved` is `directory` or above it, now or when the change is made.
@@ -140,76 +158,134 @@ const fn check_kind(child: &Child, is_directory: bool) -> Result<()> {
     }
 }
 
-impl Folder {
-    pub(crate) fn make_directory(&self, parent: InodeNumber, name: &Name, mode: u16) -> Result<InodeNumber> {
-        let number = new_number();
-        self.changing(|attempt| {
-            if attempt.child(parent, name)?.is_some() {
-                return Err(FileError::Exists);
+/// A request to give a file or directory another name.
+#[derive(Clone, Debug)]
+pub(crate) struct Move {
+    pub(crate) from: Place,
+    pub(crate) to: Place,
+    /// The inode that `from` must refer to.
+    pub(crate) moved: InodeNumber,
+    pub(crate) may_replace: bool,
+    /// If given, whatever has the new name gets this one in the same transaction, instead of being removed.
+    pub(crate) aside: Option<Name>,
+    pub(crate) conditions: Conditions,
+}
+
+impl Move {
+    fn apply(&self, attempt: &mut Attempt<'_>) -> Result<Dropped> {
+        let Self { from, to, .. } = self;
+        let moved = attempt.child(from.directory, &from.name)?.filter(|child| child.inode == self.moved);
+        let (moved, replaced) = (moved.ok_or(FileError::NotFound)?, attempt.child(to.directory, &to.name)?);
+        if replaced.is_some() && !self.may_replace {
+            return Err(FileError::Exists);
+        }
+        attempt.check(&self.conditions)?;
+        // This keeps the move behind a pending write of the same file.
+        attempt.pin_version(from)?;
+        if moved.kind == Kind::Directory && from.directory != to.directory {
+            attempt.require_outside(moved.inode, to.directory)?;
+            let key = Key::Inode(moved.inode);
+            let (inode, height) = attempt.inode(moved.inode)?.ok_or(FileError::Damaged(key))?;
+            let contents_height = Some(height).filter(|height| *height != PENDING);
+            attempt.put(key, &Inode { parent: to.directory, contents_height, ..inode });
+        }
+        let dropped = match (replaced, &self.aside) {
+            (None, _) => Dropped::default(),
+            (Some(replaced), Some(name)) => {
+                attempt.link(to.directory, Child { name: name.clone(), ..replaced })?;
+                Dropped::default()
             }
+            (Some(replaced), None) => {
+                check_kind(&replaced, moved.kind == Kind::Directory)?;
+                attempt.destroy(&replaced)?
+            }
+        };
+        attempt.unlink(from.directory, &from.name)?;
+        attempt.link(to.directory, Child { name: to.name.clone(), ..moved })?;
+        Ok(dropped)
+    }
+}
+
+impl Folder {
+    /// Makes a directory. If an acknowledged one later finds its name taken, it gets the name of a conflict copy.
+    pub(crate) fn make_directory(
+        &self,
+        place: &Place,
+        mode: u16,
+        conditions: &Conditions,
+        durability: &Durability,
+    ) -> Result<InodeNumber> {
+        let (number, Place { directory: parent, name }) = (new_number(), place.clone());
+        let (conditions, behind) = (conditions.clone(), durability.clone());
+        let other_name =
+            matches!(durability, Durability::Behind(_)).then(|| conflict_name(&name, "conflict copy"));
+        let is_queued = Arc::new(AtomicBool::new(false));
+        let was_queued = Arc::clone(&is_queued);
+        self.commit(durability, move |attempt| {
+            let name = match (attempt.child(parent, &name)?, &other_name, &behind) {
+                (None, ..) => &name,
+                (Some(own), ..) if own.inode == number => return Ok(Dropped::default()),
+                (Some(_), Some(other), Durability::Behind(failed)) if was_queued.load(Ordering::Relaxed) => {
+                    failed.report(FileError::Exists);
+                    other
+                }
+                (Some(_), ..) => return Err(FileError::Exists),
+            };
+            attempt.check(&conditions)?;
             attempt.put(Key::Inode(number), &Inode { parent, ..Inode::new(Kind::Directory, mode, now()) });
             attempt.put(Key::Bucket(number, 1), &Bucket::Names(List::default()));
             attempt.link(parent, Child { name: name.clone(), inode: number, kind: Kind::Directory })?;
-            Ok(number)
+            Ok(Dropped::default())
+        })?;
+        is_queued.store(true, Ordering::Relaxed);
+        Ok(number)
+    }
+
+    pub(crate) fn remove(
+        &self,
+        place: &Place,
+        is_directory: bool,
+        conditions: &Conditions,
+        durability: &Durability,
+    ) -> Result<()> {
+        self.shrink(place)?;
+        let (Place { directory, name }, conditions) = (place.clone(), conditions.clone());
+        self.commit(durability, move |attempt| {
+            let child = attempt.child(directory, &name)?.ok_or(FileError::NotFound)?;
+            check_kind(&child, is_directory)?;
+            attempt.check(&conditions)?;
+            let dropped = attempt.destroy(&child)?;
+            attempt.unlink(directory, &name)?;
+            Ok(dropped)
         })
     }
 
-    /// Gives the inode that is gone.
-    pub(crate) fn remove(
-        &self,
-        directory: InodeNumber,
-        name: &Name,
-        is_directory: bool,
-    ) -> Result<InodeNumber> {
-        let mut dropped = Dropped::default();
-        let gone = self.changing(|attempt| {
-            dropped.begin();
-            let child = attempt.child(directory, name)?.ok_or(FileError::NotFound)?;
-            check_kind(&child, is_directory)?;
-            attempt.destroy(self.store(), &child, &mut dropped)?;
-            attempt.unlink(directory, name)?;
-            Ok(child.inode)
-        })?;
-        self.finish(dropped);
-        Ok(gone)
+    pub(crate) fn rename(&self, request: Move, durability: &Durability) -> Result<()> {
+        if request.aside.is_none() {
+            self.shrink(&request.to)?;
+        }
+        self.commit(durability, move |attempt| request.apply(attempt))
     }
 
-    /// Gives the inode that was replaced, if one was.
-    pub(crate) fn rename(
-        &self,
-        (from, old): (InodeNumber, &Name),
-        (to, new): (InodeNumber, &Name),
-        may_replace: bool,
-    ) -> Result<Option<InodeNumber>> {
-        let mut dropped = Dropped::default();
-        let gone = self.changing(|attempt| {
-            dropped.begin();
-            let moved = attempt.child(from, old)?.ok_or(FileError::NotFound)?;
-            let replaced = attempt.child(to, new)?;
-            if replaced.is_some() && !may_replace {
-                return Err(FileError::Exists);
+    fn shrink(&self, place: &Place) -> Result<()> {
+        loop {
+            let place = place.clone();
+            if !self.changing(move |attempt| attempt.shrink(&place))? {
+                return Ok(());
             }
-            if (from, old) == (to, new) {
-                return Ok(None);
-            }
-            if moved.kind == Kind::Directory && from != to {
-                attempt.require_outside(moved.inode, to)?;
-                let (inode, height) =
-                    attempt.inode(moved.inode)?.ok_or(FileError::Damaged(Key::Inode(moved.inode)))?;
-                attempt.put(
-                    Key::Inode(moved.inode),
-                    &Inode { parent: to, contents_height: Some(height), ..inode },
-                );
-            }
-            if let Some(replaced) = &replaced {
-                check_kind(replaced, moved.kind == Kind::Directory)?;
-                attempt.destroy(self.store(), replaced, &mut dropped)?;
-            }
-            attempt.unlink(from, old)?;
-            attempt.link(to, Child { name: new.clone(), ..moved })?;
-            Ok(replaced.map(|child| child.inode))
-        })?;
-        self.finish(dropped);
-        Ok(gone)
+        }
     }
+}
+
+/// Returns a name such as `offer (conflict copy 2026-12-27 203000 7f3a91c2).docx`, with the given label.
+pub(crate) fn conflict_name(name: &Name, label: &str) -> Name {
+    let time = humantime::format_rfc3339_seconds(crate::system_time(now())).to_string();
+    let time = time.replace('T', " ").replace([':', 'Z'], "");
+    let (stem, extension) = match name.as_str().rfind('.') {
+        Some(dot) if dot > 0 && name.as_str().len() - dot <= 16 => name.as_str().split_at(dot),
+        _ => (name.as_str(), ""),
+    };
+    let end = format!(" ({label} {time} {:08x}){extension}", rand::random::<u32>());
+    let length = (0..=stem.len().min(FILE_NAME_BYTES_MAX - end.len())).rfind(|at| stem.is_char_boundary(*at));
+    Name::new(&format!("{}{end}", &stem[..length.unwrap_or(0)])).unwrap_or_else(|| name.clone())
 }

@@ -1,99 +1,143 @@
-//! The bytes of a file. The inode is proven, and has the digests of all that is read here.
+//! Reads the bytes of a file. The inode is proven, and has the digests of everything that is read here.
 
-use super::Folder;
+use super::overlay::complete;
+use super::{Folder, hash_tree};
 use crate::error::{FileError, Result};
-use crate::lock;
-use quorate_rpc_types::folder::{CHUNK_BYTES, Contents, Entries, InodeNumber, Key, Kind, Piece, digest};
+use quorate_rpc_types::folder::{
+    CHUNK_BYTES, Contents, Entries, InodeNumber, Key, Kind, PIECES_IN_LIST, Piece, digest,
+};
+use quorate_types::Digest;
 use std::ops::Range;
-use std::sync::Arc;
 
-/// Chunks are fetched up to the next multiple of so many: most readers go on.
+/// A reader's chunks are fetched up to the next multiple of this number, because most readers go on.
 const READ_AHEAD: usize = 32;
 
-/// One version of a file. A reader gets all of it, or an error: never bytes of two.
+/// One version of a file. A reader gets its bytes or an error, and never bytes of another version.
 #[derive(Clone, Debug)]
 pub(crate) struct Version {
     pub(crate) number: InodeNumber,
     pub(crate) contents: Contents,
-    pub(super) chunks: Vec<Piece>,
+    /// The unverified hashes of its parts. See [`hash_tree`].
+    pub(super) tree: Vec<u8>,
+}
+
+impl Version {
+    pub(crate) const fn identity(&self) -> super::Identity {
+        (self.number, self.contents.generation)
+    }
+
+    pub(super) const fn is_encrypted(&self) -> bool {
+        self.contents.plain_size.is_some()
+    }
 }
 
 impl Folder {
     pub(crate) fn version(&self, number: InodeNumber) -> Result<Version> {
-        self.attempting(|attempt| {
+        self.reading(|attempt| {
             let (inode, _) = attempt.inode(number)?.ok_or(FileError::NotFound)?;
             if inode.kind == Kind::Directory {
                 return Err(FileError::IsADirectory);
             }
-            Ok(Version { number, chunks: attempt.chunks(number, &inode.contents)?, contents: inode.contents })
+            Ok(Version { number, tree: hash_tree::stored_in(&inode), contents: inode.contents })
         })
     }
 
-    /// So many bytes from an offset on, or all up to the end.
-    pub(crate) fn read(&self, version: &Version, offset: u64, count: usize) -> Result<Vec<u8>> {
+    /// Reads `count` bytes from an offset, or fewer at the end. `reads_ahead` also fetches the following chunks.
+    pub(crate) fn read(
+        &self,
+        version: &Version,
+        offset: u64,
+        count: usize,
+        reads_ahead: bool,
+    ) -> Result<Vec<u8>> {
         let range = within(version.contents.length(), offset, count);
-        if version.contents.plain_size.is_some() {
+        if version.is_encrypted() {
             return Ok(self.decrypted(version)?[range].to_vec());
         }
-        self.stored(version, range)
+        self.stored(version, range, reads_ahead)
     }
 
-    /// All that is stored, held against the digest of the whole as well.
+    /// Checks whether a version begins with all bytes of another one, which need not be stored any longer.
+    pub(crate) fn starts_with(&self, version: &Version, prefix: &Version) -> Result<bool> {
+        let start = self.read(version, 0, prefix.contents.length() as usize, false)?;
+        Ok(if prefix.is_encrypted() {
+            start == *self.decrypted(prefix)?
+        } else {
+            digest(&start) == prefix.contents.digest
+        })
+    }
+
+    /// Returns all stored bytes, after checking them against the digest of the whole file.
     pub(super) fn whole(&self, version: &Version) -> Result<Vec<u8>> {
-        let bytes = self.stored(version, 0..version.contents.size as usize)?;
+        let bytes = self.stored(version, 0..version.contents.size as usize, false)?;
         let is_whole = digest(&bytes) == version.contents.digest;
         if is_whole { Ok(bytes) } else { Err(FileError::Damaged(Key::Inode(version.number))) }
     }
 
-    fn decrypted(&self, version: &Version) -> Result<Arc<Vec<u8>>> {
-        let no_identity = "the file is encrypted, but the relay has no key for it. Restart the relay with \
-                           --age and the identity file of one of the file's recipients";
-        let age = self.age.as_ref().ok_or_else(|| FileError::Encrypted(no_identity.to_owned()))?;
-        let known = lock(&self.decrypted).get(&version.contents.digest).cloned();
-        let plain = known.map_or_else(|| age.decrypt(&self.whole(version)?).map(Arc::new), Ok)?;
-        if plain.len() as u64 != version.contents.length() {
-            return Err(FileError::Damaged(Key::Inode(version.number)));
+    /// Returns the references to the chunks at these places, as far as the version has them.
+    pub(super) fn pieces(&self, version: &Version, places: Range<usize>) -> Result<Vec<Piece>> {
+        let contents = &version.contents;
+        let places = places.start.min(contents.chunks())..places.end.min(contents.chunks());
+        if !contents.has_lists() || places.is_empty() {
+            return Ok(contents.pieces.get(places).unwrap_or_default().to_vec());
         }
-        lock(&self.decrypted).insert(version.contents.digest, Arc::clone(&plain));
-        Ok(plain)
+        let lists = places.start / PIECES_IN_LIST..places.end.div_ceil(PIECES_IN_LIST);
+        let wanted =
+            |at: usize| (contents.pieces[at].as_list(version.number, at), contents.pieces[at].digest);
+        let (wanted, mut all): (Vec<_>, _) = (lists.clone().map(wanted).collect(), Vec::new());
+        for ((at, bytes), (key, _)) in lists.zip(self.fetch(version, &wanted)?).zip(wanted) {
+            all.extend(contents.listed(at, &bytes).ok_or(FileError::Damaged(key))?);
+        }
+        Ok(all[places.start % PIECES_IN_LIST..][..places.len()].to_vec())
     }
 
-    fn stored(&self, version: &Version, range: Range<usize>) -> Result<Vec<u8>> {
+    pub(super) fn stored(
+        &self,
+        version: &Version,
+        range: Range<usize>,
+        reads_ahead: bool,
+    ) -> Result<Vec<u8>> {
         let mut bytes = Vec::with_capacity(range.len());
         let end = if range.is_empty() { 0 } else { range.end.div_ceil(CHUNK_BYTES) };
         for first in (range.start / CHUNK_BYTES..end).step_by(READ_AHEAD) {
             let last = (first + READ_AHEAD).min(end);
-            // Who reads only the beginning wants to know what kind of file it is.
-            let ahead =
-                if end == 1 { last } else { last.next_multiple_of(READ_AHEAD).min(version.chunks.len()) };
-            let wanted = (first..ahead).map(|place| {
-                let chunk = version.chunks[place];
-                (chunk.as_chunk(version.number, place), chunk.digest)
-            });
-            let wanted: Vec<_> = wanted.collect();
-            for ((place, chunk), (key, _)) in (first..last).zip(self.store.chunks(&wanted)?).zip(&wanted) {
+            // A program that reads only the beginning wants to know the type of the file.
+            let ahead = if reads_ahead && end > 1 { last.next_multiple_of(READ_AHEAD) } else { last };
+            let pieces = (first..).zip(self.pieces(version, first..ahead)?);
+            let wanted: Vec<_> =
+                pieces.map(|(at, chunk)| (chunk.as_chunk(version.number, at), chunk.digest)).collect();
+            for ((place, chunk), (key, _)) in (first..last).zip(self.fetch(version, &wanted)?).zip(&wanted) {
                 let start = place * CHUNK_BYTES;
                 let length = CHUNK_BYTES.min(version.contents.size as usize - start);
-                let chunk =
-                    chunk.filter(|chunk| chunk.len() == length).ok_or_else(|| self.lost(version, *key))?;
+                if chunk.len() != length {
+                    return Err(FileError::Damaged(*key));
+                }
                 bytes.extend(&chunk[range.start.saturating_sub(start)..length.min(range.end - start)]);
             }
         }
         Ok(bytes)
     }
 
-    /// Why a chunk is not there.
-    fn lost(&self, version: &Version, key: Key) -> FileError {
-        self.store.forget(&[Key::Inode(version.number)]);
-        match self.inode(version.number) {
-            Ok(inode) if inode.contents == version.contents => FileError::Damaged(key),
-            Ok(_) | Err(FileError::NotFound) => FileError::Conflict,
-            Err(error) => error,
+    /// Fetches chunks or lists of a version. If the version has been replaced, they may still be in a recent state.
+    fn fetch(&self, version: &Version, wanted: &[(Key, Digest)]) -> Result<Vec<Vec<u8>>> {
+        let mut found = self.queue.view().chunks(wanted)?;
+        if let Some(missing) = found.iter().position(Option::is_none) {
+            self.store.forget(&[Key::Inode(version.number)]);
+            match self.inode(version.number) {
+                Ok(inode) if inode.contents == version.contents => {
+                    return Err(FileError::Damaged(wanted[missing].0));
+                }
+                Ok(_) | Err(FileError::NotFound) => {}
+                Err(error) => return Err(error),
+            }
+            let known = found.into_iter().map(|bytes| bytes.map(Some)).collect();
+            found = complete(known, wanted, |rest| self.store.earlier_chunks(rest))?;
         }
+        found.into_iter().collect::<Option<_>>().ok_or(FileError::Conflict)
     }
 }
 
-/// The part of `length` bytes that a read gets.
+/// Returns the part of `length` bytes that a read gets.
 pub(crate) fn within(length: u64, offset: u64, count: usize) -> Range<usize> {
     offset.min(length) as usize..offset.saturating_add(count as u64).min(length) as usize
 }

@@ -1,217 +1,198 @@
-//! A new version of a file: the chunks that differ, then one transaction that publishes them. A small file is that one alone.
+//! Stores a new version of a file: the chunks that differ, then one transaction that publishes them. A small file needs only
+//! that transaction.
 
-use super::Folder;
 use super::attempt::Attempt;
-use super::loose::{Dropped, Loose, What};
+use super::content::Content;
+use super::loose::{Dropped, Loose};
+use super::plan::Plan;
 use super::read::Version;
+use super::transfer::Transfer;
+use super::{Conditions, Durability, Folder, Place, hash_tree};
 use crate::error::{FileError, Result};
+use crate::faults::{Fault, is_injected};
 use crate::now;
-use crate::store::{Change, Step};
-use quorate_rpc_types::folder::{
-    CHUNK_BYTES, Child, Contents, Entries, Inode, InodeNumber, Key, Kind, Name, PIECES_IN_LIST, Piece, digest,
-};
+use quorate_rpc_types::folder::{Child, Entries, Inode, InodeNumber, Key, Kind};
 use quorate_types::TimestampMs;
-use quorate_types::codec::{List, encode};
 use std::borrow::Cow;
-use std::collections::BTreeSet;
 
-/// Chunks of a transaction, and bytes of them that fit beside an inode and a directory's buckets.
-const CHUNKS_AT_ONCE: usize = 2;
+/// The bytes of chunks that fit into a transaction beside an inode and a directory's buckets.
 const INLINE_BYTES: usize = 16 * 1024;
-
-/// Where bytes are to go.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Target {
-    /// Into a new inode, under a name that must be free.
-    New { directory: InodeNumber, name: Name, kind: Kind },
-    /// In the place of this version, and of no other.
-    Version(u64),
-}
+/// How often an upload starts again because another relay has swept or taken its slot.
+const UPLOADS_MAX: usize = 5;
 
 /// What is set together with the bytes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Marks {
-    /// `None`: as it was.
+    /// `None` keeps the mode.
     pub(crate) mode: Option<u16>,
-    /// `None`: the block's time.
+    /// `None` stands for the block's time.
     pub(crate) modified_ms: Option<TimestampMs>,
 }
 
-/// A version, cut into pieces.
-struct Plan<'a> {
-    number: InodeNumber,
-    contents: Contents,
-    /// What the version before does not have.
-    fresh: Vec<(Key, Cow<'a, [u8]>)>,
-    /// What only the version before has, its lists last.
-    dropped: Vec<Key>,
-    since_ms: TimestampMs,
+/// Where a new version goes.
+#[derive(Clone, Debug)]
+pub(crate) struct Target {
+    pub(crate) number: InodeNumber,
+    pub(crate) kind: Kind,
+    /// The file's name. A new file needs it to be free, and an existing one must still have it.
+    pub(crate) place: Option<Place>,
+    /// The only version that may be replaced, or `None` for a new file.
+    pub(crate) old: Option<Version>,
+    pub(crate) marks: Marks,
+    pub(crate) conditions: Conditions,
 }
 
-impl<'a> Plan<'a> {
-    fn new(
-        number: InodeNumber,
-        bytes: &'a [u8],
-        plain_size: Option<u64>,
-        old: Option<&Version>,
-    ) -> Result<Self> {
-        let (generation, size) = (rand::random(), bytes.len() as u64);
-        let mut contents =
-            Contents { generation, size, digest: digest(bytes), plain_size, pieces: List::default() };
-        let old_chunks = old.map_or(&[][..], |old| &old.chunks);
-        let old_lists =
-            old.filter(|old| old.contents.has_lists()).map_or(&[][..], |old| &old.contents.pieces);
-        let (mut fresh, mut kept) = (Vec::new(), BTreeSet::new());
-        type KeyOf = fn(Piece, InodeNumber, usize) -> Key;
-        let mut piece = |place: usize, bytes: Cow<'a, [u8]>, before: &[Piece], key_of: KeyOf| {
-            let new = Piece { generation, digest: digest(&bytes) };
-            if let Some(same) = before.get(place).filter(|old| old.digest == new.digest) {
-                kept.insert(key_of(*same, number, place));
-                return *same;
+impl Target {
+    pub(crate) fn new_file(place: &Place) -> Self {
+        let (number, place, marks, conditions) =
+            (super::new_number(), Some(place.clone()), Marks::default(), Conditions::default());
+        Self { number, kind: Kind::File, place, old: None, marks, conditions }
+    }
+
+    pub(crate) fn replacing(old: Version, place: Option<Place>) -> Self {
+        let (marks, conditions) = (Marks::default(), Conditions::default());
+        Self { number: old.number, kind: Kind::File, place, old: Some(old), marks, conditions }
+    }
+
+    /// Checks all conditions, and returns the inode as it is before the write.
+    fn check(&self, attempt: &mut Attempt<'_>, recipients: &[String]) -> Result<Inode> {
+        attempt.check(&self.conditions)?;
+        let named = self.place.as_ref().map(|place| attempt.pin_name(place)).transpose()?;
+        let found = match (&self.old, &self.place) {
+            (Some(old), _)
+                if named.is_none_or(|named| named == Some(self.number)) || is_injected(Fault::Renames) =>
+            {
+                let inode = attempt.inode(self.number)?.map(|(inode, _)| inode);
+                inode.filter(|inode| inode.contents.generation == old.contents.generation)
             }
-            fresh.push((key_of(new, number, place), bytes));
-            new
+            (None, Some(place)) if named == Some(None) => {
+                attempt.inode(place.directory)?.map(|_| Inode::new(self.kind, 0o644, now()))
+            }
+            _ => None,
         };
-        let chunks = bytes.chunks(CHUNK_BYTES).enumerate();
-        let mut pieces: Vec<_> =
-            chunks.map(|(at, chunk)| piece(at, chunk.into(), old_chunks, Piece::as_chunk)).collect();
-        if contents.has_lists() {
-            let lists = pieces.chunks(PIECES_IN_LIST).enumerate();
-            pieces =
-                lists.map(|(at, list)| piece(at, encode(list).into(), old_lists, Piece::as_list)).collect();
+        let has_same_recipients = attempt.recipients()? == recipients;
+        found.filter(|_| has_same_recipients).ok_or(FileError::Conflict)
+    }
+}
+
+/// The transaction that publishes a version.
+struct Publication {
+    target: Target,
+    plan: Plan,
+    recipients: Vec<String>,
+    /// The slot of the upload with its final value, unless the chunks go into this transaction.
+    slot: Option<(Key, Loose)>,
+    clock_ms: TimestampMs,
+}
+
+impl Publication {
+    fn apply(&self, attempt: &mut Attempt<'_>) -> Result<Dropped> {
+        let (&Target { number, marks, kind, .. }, version) = (&self.target, &self.plan.version);
+        // A node may have denied a transaction that it has committed.
+        if attempt.tries > 0
+            && attempt.inode(number)?.is_some_and(|(inode, _)| inode.contents == version.contents)
+        {
+            return Ok(Dropped::default());
         }
-        contents.pieces = List::new(pieces).map_err(|_| FileError::TooBig)?;
-        if !contents.is_sound() {
-            return Err(FileError::TooBig);
+        let before = self.target.check(attempt, &self.recipients)?;
+        match &self.slot {
+            Some((slot, last)) if attempt.loose(*slot)?.as_ref() != Some(last) => {
+                return Err(FileError::Stale);
+            }
+            Some(_) => {}
+            None => self.plan.fresh.iter().for_each(|(key, bytes)| attempt.put_bytes(*key, bytes.to_vec())),
         }
-        let chunks = old_chunks.iter().enumerate().map(|(place, chunk)| chunk.as_chunk(number, place));
-        let lists = old_lists.iter().enumerate().map(|(place, list)| list.as_list(number, place));
-        let dropped = chunks.chain(lists).filter(|key| !kept.contains(key)).collect();
-        Ok(Self { number, contents, fresh, dropped, since_ms: now() })
-    }
-
-    /// Transactions before the one that publishes.
-    fn uploads(&self) -> u32 {
-        let bytes: usize = self.fresh.iter().map(|(_, bytes)| bytes.len()).sum();
-        if bytes <= INLINE_BYTES { 0 } else { self.fresh.len().div_ceil(CHUNKS_AT_ONCE) as u32 }
-    }
-
-    /// What the slot says after so many of them.
-    fn after(&self, done: u32) -> Loose {
-        let (generation, chunks) = (self.contents.generation, self.contents.chunks() as u16);
-        Loose { inode: self.number, since_ms: self.since_ms, what: What::Upload { generation, chunks, done } }
-    }
-
-    fn upload(&self, slot: Key, done: u32) -> Change {
-        let before = (done > 0).then(|| digest(&encode(&self.after(done))));
-        let chunks = self.fresh.iter().skip(done as usize * CHUNKS_AT_ONCE).take(CHUNKS_AT_ONCE);
-        let count = [Step::Require(slot, before), Step::Put(slot, encode(&self.after(done + 1)))];
-        count.into_iter().chain(chunks.map(|(key, bytes)| Step::Put(*key, bytes.to_vec()))).collect()
-    }
-
-    fn is_own(&self, loose: &Loose) -> bool {
-        let own = self.contents.generation;
-        matches!(loose.what, What::Upload { generation, .. } | What::Abandoned { generation, .. } if generation == own)
+        if let (None, Some(place)) = (&self.target.old, &self.target.place) {
+            attempt.link(place.directory, Child { name: place.name.clone(), inode: number, kind })?;
+        }
+        let own_slot = self.slot.as_ref().map(|(slot, _)| *slot);
+        let dropped = Dropped::some(attempt, number, &before.contents, self.plan.dropped.clone(), own_slot)?;
+        let mut inode = Inode {
+            mode: marks.mode.unwrap_or(before.mode),
+            clock_ms: self.clock_ms,
+            modified_ms: marks.modified_ms,
+            contents_height: None,
+            contents: version.contents.clone(),
+            ..before
+        };
+        hash_tree::store_in(&mut inode, &version.tree);
+        attempt.put(Key::Inode(number), &inode);
+        Ok(dropped)
     }
 }
 
 impl Folder {
-    /// Returns once it is committed; gives the new generation.
+    /// Stores a version and returns it. `streamed` is the upload that has run while the content was written, if any.
     pub(crate) fn write(
         &self,
-        number: InodeNumber,
         target: &Target,
-        bytes: &[u8],
-        marks: Marks,
-    ) -> Result<u64> {
+        content: &Content,
+        streamed: Option<Transfer>,
+        durability: &Durability,
+    ) -> Result<Version> {
         self.store.may_write()?;
-        let old = match target {
-            Target::New { .. } => None,
-            Target::Version(generation) => Some(self.base(number, *generation)?),
+        let (recipients, old) = (self.recipients()?, target.old.as_ref());
+        // Fail before anything is read, encrypted or uploaded.
+        self.reading(|attempt| target.check(attempt, &recipients))?;
+        let (stored, plain_size) = if self.encrypts_with(&recipients, old)? {
+            let encrypted = self.encrypt(&content.read(self, 0, usize::MAX, false)?, &recipients, old)?;
+            (Cow::Owned(Content::from_bytes(&encrypted)), Some(content.len()))
+        } else if content
+            .base
+            .as_ref()
+            .is_none_or(|base| old.is_some_and(|old| old.identity() == base.identity()))
+        {
+            (Cow::Borrowed(content), None)
+        } else {
+            (Cow::Owned(content.loaded(self)?), None)
         };
-        let encrypted = self.age.as_ref().map(|age| age.encrypt(bytes)).transpose()?;
-        let plain_size = encrypted.as_ref().map(|_| bytes.len() as u64);
-        let new_plan = || Plan::new(number, encrypted.as_deref().unwrap_or(bytes), plain_size, old.as_ref());
-        let (mut plan, mut slot, mut dropped) = (new_plan()?, None, Dropped::default());
-        let written = self.attempting(|attempt| {
-            dropped.begin();
-            // A node may have denied what it has done.
-            if dropped.is_again()
-                && attempt.inode(number)?.is_some_and(|(inode, _)| inode.contents == plan.contents)
-            {
-                return Ok(());
+        let mut streamed = streamed.filter(|transfer| transfer.number == target.number);
+        for _ in 0..UPLOADS_MAX {
+            let mut transfer = streamed.take().unwrap_or_else(|| Transfer::new(self, target.number));
+            let mut plan = Plan::new(self, (target.number, transfer.generation), &stored, plain_size, old)?;
+            if !transfer.skip_sent(&mut plan.fresh) {
+                transfer.abandon();
+                continue;
             }
-            let done = slot.map(|slot| self.progress(attempt, &plan, slot)).transpose()?.flatten();
-            if done.is_none() && plan.uploads() > 0 {
-                // Whoever sweeps the slot that was lost removes its generation.
-                if slot.replace(attempt.free_slot()?).is_some() {
-                    plan = new_plan()?;
+            let version = plan.version.clone();
+            let outcome = upload(&mut transfer, &mut plan).and_then(|()| {
+                let (target, recipients, slot) = (target.clone(), recipients.clone(), transfer.slot.clone());
+                let publication = Publication { target, plan, recipients, slot, clock_ms: now() };
+                self.commit(durability, move |attempt| publication.apply(attempt))
+            });
+            let cause = |error| transfer.failure().filter(|_| error == FileError::Stale).unwrap_or(error);
+            match outcome.map_err(cause) {
+                Ok(()) => {
+                    transfer.slot = None;
+                    return Ok(version);
+                }
+                Err(FileError::Stale) if transfer.slot.is_some() || transfer.failure().is_some() => {
+                    transfer.abandon()
+                }
+                // No node answers, or the version may yet be published. A later sweep finds out.
+                Err(error) if error.is_transient() => {
+                    transfer.slot = None;
+                    return Err(error);
+                }
+                Err(error) => {
+                    transfer.abandon();
+                    return Err(error);
                 }
             }
-            let before = publish(attempt, &plan, target, marks)?;
-            match slot {
-                Some(slot) => attempt.assume(slot, &plan.after(plan.uploads())),
-                None => plan.fresh.iter().for_each(|(key, bytes)| attempt.put_bytes(*key, bytes.to_vec())),
-            }
-            dropped.some(attempt, number, &before, plan.dropped.clone(), slot)?;
-            let uploads =
-                (done.unwrap_or(0)..plan.uploads()).filter_map(|done| Some(plan.upload(slot?, done)));
-            self.store.commit(&mut uploads.chain(attempt.change()))
-        });
-        match (&written, slot) {
-            (Ok(()), _) => self.finish(dropped),
-            // Nobody answers; or it may yet be published, which a later sweep will see.
-            (Err(FileError::Unknown(_) | FileError::Waiting | FileError::Node(_)), _) | (_, None) => {}
-            (Err(_), Some(slot)) => drop(self.sweep_slot(slot, |loose| plan.is_own(loose))),
         }
-        written.map(|()| plan.contents.generation)
-    }
-
-    /// The version that the writer has seen, if it is still the present one.
-    fn base(&self, number: InodeNumber, generation: u64) -> Result<Version> {
-        match self.version(number) {
-            Ok(version) if version.contents.generation == generation => Ok(version),
-            Ok(_) | Err(FileError::NotFound) => Err(FileError::Conflict),
-            Err(error) => Err(error),
-        }
-    }
-
-    /// How many uploads are committed; `None`: the slot is lost.
-    fn progress(&self, attempt: &mut Attempt<'_>, plan: &Plan<'_>, slot: Key) -> Result<Option<u32>> {
-        match attempt.loose(slot)? {
-            None => Ok(Some(0)),
-            Some(loose) if !plan.is_own(&loose) => Ok(None),
-            Some(Loose { what: What::Upload { done, .. }, .. }) => Ok(Some(done)),
-            Some(_) => self.sweep_slot(slot, |_| false).map(|()| None),
-        }
+        Err(FileError::Stale)
     }
 }
 
-/// Writes inode and name; gives the contents before.
-fn publish(attempt: &mut Attempt<'_>, plan: &Plan<'_>, target: &Target, marks: Marks) -> Result<Contents> {
-    let before = match target {
-        Target::Version(generation) => {
-            let found = attempt.inode(plan.number)?.map(|(inode, _)| inode);
-            found.filter(|inode| inode.contents.generation == *generation).ok_or(FileError::Conflict)?
-        }
-        Target::New { directory, name, kind } => {
-            match attempt.child(*directory, name) {
-                Ok(None) => {}
-                Ok(Some(_)) | Err(FileError::NotFound) => return Err(FileError::Conflict),
-                Err(error) => return Err(error),
-            }
-            attempt.link(*directory, Child { name: name.clone(), inode: plan.number, kind: *kind })?;
-            Inode::new(*kind, 0o644, plan.since_ms)
-        }
-    };
-    let inode = Inode {
-        mode: marks.mode.unwrap_or(before.mode),
-        clock_ms: plan.since_ms,
-        modified_ms: marks.modified_ms,
-        contents_height: None,
-        contents: plan.contents.clone(),
-        ..before
-    };
-    attempt.put(Key::Inode(plan.number), &inode);
-    Ok(before.contents)
+/// Queues the upload of a plan's pieces, unless they fit into the transaction that publishes them.
+fn upload(transfer: &mut Transfer, plan: &mut Plan) -> Result<()> {
+    let bytes: usize = plan.fresh.iter().map(|(_, bytes)| bytes.len()).sum();
+    if transfer.slot.is_none() && bytes <= INLINE_BYTES {
+        return Ok(());
+    }
+    transfer.send(
+        &std::mem::take(&mut plan.fresh),
+        plan.version.contents.chunks(),
+        !plan.version.is_encrypted(),
+    )
 }

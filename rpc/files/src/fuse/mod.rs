@@ -3,29 +3,37 @@
 //! | file | what |
 //! | --- | --- |
 //! | `mod.rs` | mounting; open files and directories |
-//! | `requests.rs` | the kernel's requests, one by one |
-//! | `names.rs` | the names that the kernel keeps, for strict opens |
+//! | `requests.rs`, `operations.rs` | the kernel's requests, and what they do |
+//! | `nodes.rs` | the inodes that the kernel knows, one for each open version |
+//! | `waiting.rs` | requests that wait for a quorum |
+//! | `locks.rs` | `flock` and `fcntl` locks |
 //! | `opener.rs` | whether a `close` is the last |
 //! | `unsupported.rs` | replaces this module on systems other than Linux |
 
-mod names;
+mod locks;
+mod nodes;
 mod opener;
+mod operations;
 mod requests;
+mod waiting;
 
 use crate::error::{FileError, Result};
-use crate::folder::Attributes;
+use crate::folder::{Attributes, Place};
 use crate::relay::{Handle, Relay};
 use crate::{lock, system_time};
-use fuser::{BackgroundSession, Config, FileAttr, FileHandle, FileType, INodeNo, MountOption};
-use names::Names;
-use quorate_rpc_types::folder::{Child, InodeNumber, Kind};
+use fuser::{BackgroundSession, Config, Errno, FileAttr, FileHandle, FileType, INodeNo, MountOption};
+use hashlink::LruCache;
+use quorate_rpc_types::folder::{Child, Kind};
 use std::collections::HashMap;
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, OnceLock, Weak};
+use std::time::{Duration, Instant};
 
-/// Requests that are worked on at once. A `close` or `fsync` that waits has a thread of its own.
+/// Requests that are worked on at once. One that may wait for a quorum gets a thread of its own.
 const THREADS: usize = 16;
+/// The interval at which waiting requests are looked at.
+const TICK: Duration = Duration::from_millis(100);
 /// What programs are told to read and write at once.
 const BLOCK_BYTES: u32 = 128 * 1024;
 
@@ -48,9 +56,39 @@ pub fn mount(relay: Relay, place: &Path) -> std::io::Result<Mounted> {
         MountOption::NoAtime,
     ];
     config.n_threads = Some(THREADS);
-    let (files, listings, names, last, ended) = Default::default();
-    let mount = Mount { relay, files, listings, names, last, ended: Arc::clone(&ended) };
-    Ok(Mounted(fuser::spawn_mount(mount, place, &config)?, ended))
+    let (files, listings, nodes, locks, waiting, last, id, ended) = Default::default();
+    let refused = Mutex::new(LruCache::new(1_024));
+    let mount = Arc::new(Mount {
+        relay,
+        files,
+        listings,
+        nodes,
+        locks,
+        waiting,
+        refused,
+        last,
+        id,
+        ended: Arc::clone(&ended),
+    });
+    let session = fuser::spawn_mount(requests::Requests(Arc::clone(&mount)), place, &config)?;
+    let _ = mount.id.set(opener::mount_id(place));
+    let mount = Arc::downgrade(&mount);
+    std::thread::Builder::new().name("mount".into()).spawn(move || watch(&mount))?;
+    Ok(Mounted(session, ended))
+}
+
+/// Answers waiting requests early and renews leases, until the mount ends.
+fn watch(mount: &Weak<Mount>) {
+    let mut renewed = Instant::now();
+    while let Some(mount) = mount.upgrade() {
+        mount.waiting.release_some();
+        if renewed.elapsed() >= locks::LEASE / 3 {
+            renewed = Instant::now();
+            mount.locks.renew(&mount.relay);
+        }
+        drop(mount);
+        std::thread::sleep(TICK);
+    }
 }
 
 impl Mounted {
@@ -69,30 +107,71 @@ impl Mounted {
     }
 }
 
-#[derive(Debug)]
 struct Open {
     handle: Handle,
+    node: INodeNo,
+    nodes: Arc<Mutex<nodes::Nodes>>,
     /// The process that has opened it.
     opener: u32,
     /// Whether a `close` has had its answer since the last write.
     is_settled: AtomicBool,
+    /// The value of [`Handle::moves`] at the first read since the file was opened or locked.
+    read_at: Mutex<Option<u64>>,
 }
 
 impl Open {
-    fn sync(&self) -> Result<()> {
+    /// Fails if another program's lock has moved the file off the version that this descriptor has read.
+    fn check_version(&self) -> Result<()> {
+        let is_same = lock(&self.read_at).is_none_or(|moves| moves == self.handle.moves());
+        if is_same { Ok(()) } else { Err(FileError::Conflict) }
+    }
+
+    fn read(&self, offset: u64, count: usize) -> Result<Vec<u8>> {
+        lock(&self.read_at).get_or_insert(self.handle.moves());
+        let bytes = self.handle.read(offset, count)?;
+        self.check_version().map(|()| bytes)
+    }
+
+    /// Writes at an offset, or appends.
+    fn write(&self, offset: Option<u64>, bytes: &[u8]) -> Result<()> {
+        offset.map(|_| self.check_version()).transpose()?;
+        self.edited().write(offset, bytes)
+    }
+
+    /// Returns the handle for an edit.
+    fn edited(&self) -> &Handle {
+        self.is_settled.store(false, Ordering::Relaxed);
+        &self.handle
+    }
+
+    /// Returns the handle for publishing the file.
+    fn settled(&self) -> &Handle {
         self.is_settled.store(true, Ordering::Relaxed);
-        self.handle.sync()
+        &self.handle
     }
 }
 
-#[derive(Debug)]
+impl Drop for Open {
+    fn drop(&mut self) {
+        lock(&self.nodes).closed(self.node.0);
+    }
+}
+
+/// The names of an open directory, and whether they have been read.
+type Listing = (Arc<Vec<Child>>, bool);
+
 struct Mount {
     relay: Relay,
     files: Mutex<HashMap<u64, Arc<Open>>>,
-    /// Each as it was when it was opened.
-    listings: Mutex<HashMap<u64, Arc<Vec<Child>>>>,
-    names: Names,
+    listings: Mutex<HashMap<u64, Listing>>,
+    nodes: Arc<Mutex<nodes::Nodes>>,
+    locks: locks::Locks,
+    waiting: waiting::Waiting,
+    /// When each process last got `ESTALE` for an open, or for a rename to this name.
+    refused: Mutex<LruCache<u32, (Instant, Option<Place>)>>,
     last: AtomicU64,
+    /// The kernel's number for this mount.
+    id: OnceLock<Option<u64>>,
     ended: Arc<AtomicBool>,
 }
 
@@ -101,25 +180,25 @@ impl Mount {
         self.last.fetch_add(1, Ordering::Relaxed) + 1
     }
 
-    fn keep(&self, handle: Handle, opener: u32) -> FileHandle {
+    fn keep(&self, open: Open) -> FileHandle {
         let number = self.next_handle();
-        lock(&self.files).insert(number, Arc::new(Open { handle, opener, is_settled: false.into() }));
+        lock(&self.files).insert(number, Arc::new(open));
         FileHandle(number)
     }
 
     fn file(&self, handle: FileHandle) -> Result<Arc<Open>> {
         lock(&self.files).get(&handle.0).cloned().ok_or(FileError::Stale)
     }
+}
 
-    /// Where reads are strict, what is opened is what its path names now.
-    fn before_opening(&self, number: InodeNumber) -> Result<()> {
-        let store = self.relay.folder().store();
-        if !store.is_strict() {
-            return Ok(());
-        }
-        store.catch_up()?;
-        self.names.check(&self.relay, number)
-    }
+/// Converts an error that is already in the log.
+fn plain_errno(error: FileError) -> Errno {
+    Errno::from_i32(error.errno().raw_os_error())
+}
+
+fn errno(error: FileError) -> Errno {
+    // The kernel tries again at the first, and nobody needs to read of that.
+    plain_errno(if error == FileError::Stale { error } else { error.logged() })
 }
 
 const fn file_type(kind: Kind) -> FileType {

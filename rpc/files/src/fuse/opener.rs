@@ -2,8 +2,9 @@
 //! byte of `>`, and each child closes those of its parent: publishing then would show half a file.
 
 use crate::threads::apart;
-use quorate_rpc_types::folder::InodeNumber;
+use rustix::fs::{AtFlags, CWD, StatxFlags, statx};
 use std::fs;
+use std::path::Path;
 use std::sync::mpsc;
 use std::time::Duration;
 
@@ -12,22 +13,30 @@ const DESCRIPTORS: usize = 256;
 /// A process that closes as it starts another program may not be readable until that close is answered.
 const PATIENCE: Duration = Duration::from_millis(200);
 
-/// Whether a process is seen to have a descriptor that writes to an inode. Numbers are random, so no other file has this one.
-pub(super) fn still_writes(process: u32, number: InodeNumber) -> bool {
+/// Returns the kernel's number for the mount at a path.
+pub(super) fn mount_id(place: &Path) -> Option<u64> {
+    let found = statx(CWD, place, AtFlags::STATX_DONT_SYNC, StatxFlags::MNT_ID).ok()?;
+    (found.stx_mask & StatxFlags::MNT_ID.bits() != 0).then_some(found.stx_mnt_id)
+}
+
+/// Checks whether a process has a descriptor that writes to an inode of this mount. The kernel shows either of two numbers.
+pub(super) fn still_writes(process: u32, mount: Option<u64>, numbers: [u64; 2]) -> bool {
     let (answer, answered) = mpsc::channel();
     apart(move || {
         let all = fs::read_dir(format!("/proc/{process}/fdinfo")).into_iter().flatten().flatten();
         let mut all = all.take(DESCRIPTORS).filter_map(|one| fs::read_to_string(one.path()).ok());
-        let _ = answer.send(all.any(|info| writes(&info, number)));
+        let _ = answer.send(all.any(|info| writes(&info, mount, numbers)));
     });
     answered.recv_timeout(PATIENCE) == Ok(true)
 }
 
-fn writes(info: &str, number: InodeNumber) -> bool {
+fn writes(info: &str, mount: Option<u64>, numbers: [u64; 2]) -> bool {
     let field = |name: &str, radix| {
         u64::from_str_radix(info.lines().find_map(|line| line.strip_prefix(name))?.trim(), radix).ok()
     };
-    field("ino:", 10) == Some(number.0) && field("flags:", 8).is_some_and(|flags| flags & 0o3 != 0)
+    field("ino:", 10).is_some_and(|number| numbers.contains(&number))
+        && mount.is_none_or(|mount| field("mnt_id:", 10) == Some(mount))
+        && field("flags:", 8).is_some_and(|flags| flags & 0o3 != 0)
 }
 
 #[cfg(test)]
@@ -37,7 +46,8 @@ mod tests {
     #[test]
     fn only_a_descriptor_that_writes_to_this_inode_counts() {
         let info = |flags: &str| format!("pos:\t0\nflags:\t{flags}\nmnt_id:\t31\nino:\t77\n");
-        assert!(writes(&info("0100001"), InodeNumber(77)) && writes(&info("02100002"), InodeNumber(77)));
-        assert!(!writes(&info("0100000"), InodeNumber(77)) && !writes(&info("0100001"), InodeNumber(7)));
+        let counts = |flags, mount, number| writes(&info(flags), Some(mount), [number, 5]);
+        assert!(counts("0100001", 31, 77) && counts("02100002", 31, 77));
+        assert!(!counts("0100000", 31, 77) && !counts("0100001", 31, 7) && !counts("0100001", 32, 77));
     }
 }

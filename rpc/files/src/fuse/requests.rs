@@ -1,19 +1,22 @@
-//! The kernel's requests. It caches no bytes and no sizes of files: each open has a version of its own.
+//! Decodes and answers the kernel's requests. The kernel caches no bytes and no sizes of files.
 
-use super::{BLOCK_BYTES, Mount, attr, file_type, opener};
+use super::locks::Range;
+use super::operations::{Taken, keep_for};
+use super::{BLOCK_BYTES, Mount, errno, file_type, opener, plain_errno};
 use crate::error::{FileError, Result, name};
-use crate::folder::Attributes;
+use crate::folder::{Attributes, Marks, Place};
 use crate::relay::{Access, Amendment};
 use crate::threads::apart;
 use crate::{lock, now, timestamp};
 use fuser::{
-    BsdFileFlags, Errno, FileHandle, FileType, Filesystem, FopenFlags, Generation, INodeNo, InitFlags,
-    KernelConfig, LockOwner, OpenAccMode, OpenFlags, Owner, RenameFlags, ReplyAttr, ReplyCreate, ReplyData,
-    ReplyDirectory, ReplyEmpty, ReplyEntry, ReplyOpen, ReplyStatfs, ReplyWrite, Request, TimeOrNow,
-    WriteFlags,
+    BsdFileFlags, Errno, FileAttr, FileHandle, FileType, Filesystem, FopenFlags, Generation, INodeNo,
+    InitFlags, KernelConfig, LockOwner, OpenAccMode, OpenFlags, Owner, RenameFlags, ReplyAttr, ReplyCreate,
+    ReplyData, ReplyDirectory, ReplyEmpty, ReplyEntry, ReplyLock, ReplyOpen, ReplyStatfs, ReplyWrite,
+    Request, RequestId, TimeOrNow, WriteFlags,
 };
-use quorate_rpc_types::folder::{FILE_NAME_BYTES_MAX, InodeNumber, Kind, Name};
+use quorate_rpc_types::folder::{FILE_NAME_BYTES_MAX, InodeNumber, Kind};
 use rustix::fs::OFlags;
+use rustix::process::FlockType;
 use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt;
 use std::path::Path;
@@ -21,44 +24,36 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::{Duration, SystemTime};
 
-/// How long the kernel keeps a name, and the attributes of a directory.
-const KEEP: Duration = Duration::from_secs(1);
-
-fn errno(error: FileError) -> Errno {
-    // The kernel tries again at the first, and nobody needs to read of that.
-    let error = if error == FileError::Stale { error } else { error.logged() };
-    Errno::from_i32(error.errno().raw_os_error())
-}
+pub(super) struct Requests(pub(super) Arc<Mount>);
 
 /// An inode that the kernel has kept may be gone: at `ESTALE` it looks its name up again.
 fn stale(error: FileError) -> Errno {
     errno(if error == FileError::NotFound { FileError::Stale } else { error })
 }
 
-const fn inode(number: INodeNo) -> InodeNumber {
-    InodeNumber(number.0)
-}
-
-const fn keep_of(attributes: &Attributes) -> Duration {
-    if matches!(attributes.kind, Kind::Directory) { KEEP } else { Duration::ZERO }
+/// A directory has only one node, whose number is that of its inode.
+fn place(parent: INodeNo, text: &OsStr) -> Result<Place> {
+    Ok(Place { directory: InodeNumber(parent.0), name: name(text.as_bytes())? })
 }
 
 fn has(flags: OpenFlags, flag: OFlags) -> bool {
     flags.0.cast_unsigned() & flag.bits() != 0
 }
 
-fn done(result: Result<()>, reply: ReplyEmpty) {
-    match result {
-        Ok(()) => reply.ok(),
-        Err(error) => reply.error(errno(error)),
-    }
+fn ok(_: &Mount, reply: ReplyEmpty, (): ()) {
+    reply.ok();
 }
 
-fn attributes(result: Result<Attributes>, reply: ReplyAttr) {
-    match result {
-        Ok(found) => reply.attr(&keep_of(&found), &attr(&found)),
-        Err(error) => reply.error(stale(error)),
-    }
+fn entry(mount: &Mount, reply: ReplyEntry, (found, outdated): (Attributes, Option<u64>)) {
+    let keep = keep_for(found.kind);
+    reply.entry_with_ttls(&keep, &keep, &mount.tell(&found, outdated), Generation(0));
+}
+
+fn attributes(_: &Mount, reply: ReplyAttr, found: FileAttr) {
+    reply.attr(
+        &keep_for(if found.kind == FileType::Directory { Kind::Directory } else { Kind::File }),
+        &found,
+    );
 }
 
 fn data(result: Result<Vec<u8>>, reply: ReplyData) {
@@ -68,31 +63,98 @@ fn data(result: Result<Vec<u8>>, reply: ReplyData) {
     }
 }
 
-impl Mount {
-    fn entry(
-        &self,
-        parent: INodeNo,
-        text: &OsStr,
-        reply: ReplyEntry,
-        find: impl Fn(&Name) -> Result<Attributes>,
-    ) {
-        match name(text.as_bytes()).and_then(|name| Ok((find(&name)?, name))) {
-            Ok((found, name)) => {
-                self.names.told(found.number, inode(parent), name);
-                reply.entry_with_ttls(&keep_of(&found), &KEEP, &attr(&found), Generation(0));
-            }
-            Err(error) => reply.error(errno(error)),
-        }
+fn range(owner: LockOwner, is_flock: bool, (first, last): (u64, u64), kind: i32, process: u32) -> Range {
+    Range {
+        owner: owner.0,
+        is_flock,
+        first,
+        last,
+        is_exclusive: kind == FlockType::WriteLock as i32,
+        process,
     }
 }
 
-impl Filesystem for Mount {
+impl Requests {
+    /// Adds a name to a directory.
+    fn make(
+        &self,
+        request: &Request,
+        (parent, text): (INodeNo, &OsStr),
+        reply: ReplyEntry,
+        make: impl FnOnce(&Mount, &Place) -> Result<Attributes> + Send + 'static,
+    ) {
+        let place = place(parent, text);
+        let work = move |mount: &Mount, _: &_| {
+            place.and_then(|place| Ok((make(mount, &place)?, None))).map_err(errno)
+        };
+        self.0.later(request, &[parent.0], reply, work, entry);
+    }
+
+    fn remove(
+        &self,
+        request: &Request,
+        parent: INodeNo,
+        text: &OsStr,
+        is_directory: bool,
+        reply: ReplyEmpty,
+    ) {
+        let place = place(parent, text);
+        let remove = move |mount: &Mount, Place { directory, name }| {
+            mount.relay.remove(directory, &name, is_directory)
+        };
+        self.0.later(
+            request,
+            &[parent.0],
+            reply,
+            move |mount, _| place.and_then(|place| remove(mount, place)).map_err(errno),
+            ok,
+        );
+    }
+
+    fn set_lock(
+        &self,
+        request: &Request,
+        handle: FileHandle,
+        range: Range,
+        kind: i32,
+        waits: bool,
+        reply: ReplyEmpty,
+    ) {
+        let Ok(open) = self.0.file(handle) else { return reply.error(Errno::EBADF) };
+        if kind != FlockType::Unlocked as i32 {
+            let answer = |_: &Mount, reply: ReplyEmpty, mut taken: Taken| {
+                taken.0 = None;
+                reply.ok();
+            };
+            return self.0.later(
+                request,
+                &[],
+                reply,
+                move |mount, waiter| mount.take_lock(&open, range, waits, waiter),
+                answer,
+            );
+        }
+        let file = self.0.locks.of(open.handle.number());
+        file.unlock(&range);
+        self.0.later(
+            request,
+            &[],
+            reply,
+            move |mount, _| file.reduce_lease(&mount.relay, &open.handle).map_err(errno),
+            ok,
+        );
+    }
+}
+
+impl Filesystem for Requests {
     fn init(&mut self, _: &Request, config: &mut KernelConfig) -> std::io::Result<()> {
         // Each alone, as older kernels lack some.
         for wanted in [
             InitFlags::FUSE_ATOMIC_O_TRUNC,
             InitFlags::FUSE_PARALLEL_DIROPS,
             InitFlags::FUSE_DIRECT_IO_ALLOW_MMAP,
+            InitFlags::FUSE_POSIX_LOCKS,
+            InitFlags::FUSE_FLOCK_LOCKS,
         ] {
             let _ = config.add_capabilities(wanted);
         }
@@ -100,36 +162,41 @@ impl Filesystem for Mount {
     }
 
     fn destroy(&self) {
-        self.ended.store(true, Ordering::Relaxed);
+        // What was written under a lock must be committed before others can take it. The log names what is not.
+        if self.0.relay.flush().is_ok() {
+            self.0.locks.release_all(&self.0.relay);
+        }
+        self.0.ended.store(true, Ordering::Relaxed);
+    }
+
+    fn interrupt(&self, _: &Request, id: RequestId) -> Result<(), Errno> {
+        if self.0.waiting.interrupt(id) { Ok(()) } else { Err(Errno::EAGAIN) }
     }
 
     fn lookup(&self, _: &Request, parent: INodeNo, text: &OsStr, reply: ReplyEntry) {
-        self.entry(parent, text, reply, |name| match self.relay.lookup(inode(parent), name) {
-            // No open follows that could see better.
-            Err(FileError::NotFound) if self.relay.folder().store().is_strict() => {
-                self.before_opening(inode(parent))?;
-                self.relay.lookup(inode(parent), name)
-            }
-            found => found,
-        });
+        match place(parent, text).and_then(|place| self.0.find(&place)) {
+            Ok(found) => entry(&self.0, reply, found),
+            Err(error) => reply.error(errno(error)),
+        }
     }
 
-    fn forget(&self, _: &Request, number: INodeNo, lookups: u64) {
-        self.names.forget(inode(number), lookups);
+    fn forget(&self, _: &Request, node: INodeNo, lookups: u64) {
+        lock(&self.0.nodes).forget(node.0, lookups);
     }
 
-    fn getattr(&self, _: &Request, number: INodeNo, handle: Option<FileHandle>, reply: ReplyAttr) {
-        let open = handle.and_then(|handle| self.file(handle).ok());
-        attributes(
-            open.map_or_else(|| self.relay.attributes(inode(number)), |open| open.handle.attributes()),
-            reply,
-        );
+    fn getattr(&self, _: &Request, node: INodeNo, _: Option<FileHandle>, reply: ReplyAttr) {
+        // The kernel checks the permissions of a directory before it takes its lock.
+        self.0.waiting.wants(node.0);
+        match self.0.attributes(node) {
+            Ok(found) => attributes(&self.0, reply, found),
+            Err(error) => reply.error(stale(error)),
+        }
     }
 
     fn setattr(
         &self,
-        _: &Request,
-        number: INodeNo,
+        request: &Request,
+        node: INodeNo,
         mode: Option<u32>,
         _owner: Option<u32>,
         _group: Option<u32>,
@@ -137,7 +204,7 @@ impl Filesystem for Mount {
         _accessed: Option<TimeOrNow>,
         modified: Option<TimeOrNow>,
         _: Option<SystemTime>,
-        _: Option<FileHandle>,
+        handle: Option<FileHandle>,
         _: Option<SystemTime>,
         _: Option<SystemTime>,
         _: Option<SystemTime>,
@@ -150,16 +217,43 @@ impl Filesystem for Mount {
             TimeOrNow::Now => size.is_none().then(now),
         });
         let amendment = Amendment { mode: mode.map(|mode| mode as u16), modified_ms, size };
-        attributes(self.relay.amend(inode(number), amendment), reply);
+        let locked = if size.is_none() { &[node.0][..] } else { &[] };
+        self.0.later(
+            request,
+            locked,
+            reply,
+            move |mount, _| mount.amend(node, handle, amendment).map_err(stale),
+            attributes,
+        );
     }
 
-    fn readlink(&self, _: &Request, number: INodeNo, reply: ReplyData) {
-        data(self.relay.read_link(inode(number)), reply);
+    fn readlink(&self, _: &Request, node: INodeNo, reply: ReplyData) {
+        data(self.0.relay.read_link(self.0.number(node)), reply);
+    }
+
+    fn mknod(
+        &self,
+        request: &Request,
+        parent: INodeNo,
+        text: &OsStr,
+        mode: u32,
+        _: u32,
+        _: u32,
+        _: Owner,
+        reply: ReplyEntry,
+    ) {
+        if rustix::fs::FileType::from_raw_mode(mode) != rustix::fs::FileType::RegularFile {
+            return reply.error(Errno::EPERM);
+        }
+        let marks = Marks { mode: Some(mode as u16 & 0o777), modified_ms: None };
+        self.make(request, (parent, text), reply, move |mount, place| {
+            mount.relay.attributes(mount.relay.create_committed(place, marks)?)
+        });
     }
 
     fn mkdir(
         &self,
-        _: &Request,
+        request: &Request,
         parent: INodeNo,
         text: &OsStr,
         mode: u32,
@@ -167,34 +261,37 @@ impl Filesystem for Mount {
         _: Owner,
         reply: ReplyEntry,
     ) {
-        self.entry(parent, text, reply, |name| self.relay.make_directory(inode(parent), name, mode as u16));
+        self.make(request, (parent, text), reply, move |mount, place| {
+            mount.relay.make_directory(place.directory, &place.name, mode as u16)
+        });
     }
 
     fn symlink(
         &self,
-        _: &Request,
+        request: &Request,
         parent: INodeNo,
         text: &OsStr,
         target: &Path,
         _: Owner,
         reply: ReplyEntry,
     ) {
-        self.entry(parent, text, reply, |name| {
-            self.relay.make_link(inode(parent), name, target.as_os_str().as_bytes())
+        let target = target.as_os_str().as_bytes().to_vec();
+        self.make(request, (parent, text), reply, move |mount, place| {
+            mount.relay.make_link(place.directory, &place.name, &target)
         });
     }
 
-    fn unlink(&self, _: &Request, parent: INodeNo, text: &OsStr, reply: ReplyEmpty) {
-        done(name(text.as_bytes()).and_then(|name| self.relay.remove(inode(parent), &name, false)), reply);
+    fn unlink(&self, request: &Request, parent: INodeNo, text: &OsStr, reply: ReplyEmpty) {
+        self.remove(request, parent, text, false, reply);
     }
 
-    fn rmdir(&self, _: &Request, parent: INodeNo, text: &OsStr, reply: ReplyEmpty) {
-        done(name(text.as_bytes()).and_then(|name| self.relay.remove(inode(parent), &name, true)), reply);
+    fn rmdir(&self, request: &Request, parent: INodeNo, text: &OsStr, reply: ReplyEmpty) {
+        self.remove(request, parent, text, true, reply);
     }
 
     fn rename(
         &self,
-        _: &Request,
+        request: &Request,
         from: INodeNo,
         old: &OsStr,
         to: INodeNo,
@@ -206,14 +303,12 @@ impl Filesystem for Mount {
         if !(flags - RenameFlags::RENAME_NOREPLACE).is_empty() {
             return reply.error(Errno::EINVAL);
         }
-        let rename = || {
-            let (old, new) = (name(old.as_bytes())?, name(new.as_bytes())?);
-            let moved = self.relay.number(inode(from), &old)?.ok_or(FileError::NotFound)?;
-            self.relay.rename((inode(from), &old), (inode(to), &new), flags.is_empty())?;
-            self.names.moved(moved, inode(to), new);
-            Ok(())
+        let (places, process) =
+            (place(from, old).and_then(|from| Ok((from, place(to, new)?))), request.pid());
+        let work = move |mount: &Mount, _: &_| {
+            places.and_then(|(from, to)| mount.rename(&from, &to, flags.is_empty(), process)).map_err(errno)
         };
-        done(rename(), reply);
+        self.0.later(request, &[from.0, to.0], reply, work, ok);
     }
 
     fn link(&self, _: &Request, _: INodeNo, _: INodeNo, _: &OsStr, reply: ReplyEntry) {
@@ -227,36 +322,68 @@ impl Filesystem for Mount {
         text: &OsStr,
         mode: u32,
         _: u32,
-        _: i32,
+        flags: i32,
         _: bool,
         _: Owner,
         reply: ReplyCreate,
     ) {
-        let create = || -> Result<_> {
-            let name = name(text.as_bytes())?;
-            let handle = self.relay.create(inode(parent), &name, mode as u16)?;
-            let made = attr(&handle.attributes()?);
-            self.names.told(handle.number(), inode(parent), name);
-            Ok((made, self.keep(handle, request.pid())))
-        };
-        match create() {
-            Ok((made, handle)) => {
-                reply.created(&Duration::ZERO, &made, Generation(0), handle, FopenFlags::FOPEN_DIRECT_IO)
+        let (place, flags, process) = (place(parent, text), OpenFlags(flags), request.pid());
+        let create = move |mount: &Mount| {
+            let (place, relay) = (place?, &mount.relay);
+            if has(flags, OFlags::EXCL) {
+                relay.create_exclusive(&place, mode as u16)
+            } else if has(flags, OFlags::APPEND) && !has(flags, OFlags::TRUNC) {
+                relay.create_for_appends(&place, mode as u16)
+            } else {
+                relay.create(place.directory, &place.name, mode as u16)
             }
-            // Another machine was quicker: the kernel looks again, and opens that file unless it must be new.
-            Err(FileError::Exists) => reply.error(Errno::ESTALE),
-            Err(error) => reply.error(stale(error)),
-        }
+        };
+        let refusal = move |error| match error {
+            // Another member was quicker: the kernel looks again, and opens that file.
+            FileError::Exists if !has(flags, OFlags::EXCL) => Errno::ESTALE,
+            error => stale(error),
+        };
+        let answer = move |mount: &Mount, reply: ReplyCreate, writer: crate::Handle| {
+            let open = writer.attributes().and_then(|made| {
+                let made = mount.tell(&made, None);
+                Ok((made, mount.attach(made.ino, Arc::new(writer.reopen(false)?), true, process)?))
+            });
+            drop(writer);
+            match open {
+                Ok((made, open)) => reply.created(
+                    &Duration::ZERO,
+                    &made,
+                    Generation(0),
+                    mount.keep(open),
+                    FopenFlags::FOPEN_DIRECT_IO,
+                ),
+                Err(error) => reply.error(errno(error)),
+            }
+        };
+        self.0.later(request, &[parent.0], reply, move |mount, _| create(mount).map_err(refusal), answer);
     }
 
-    fn open(&self, request: &Request, number: INodeNo, flags: OpenFlags, _: bool, reply: ReplyOpen) {
+    fn open(&self, request: &Request, node: INodeNo, flags: OpenFlags, _: bool, reply: ReplyOpen) {
         let access = match flags.acc_mode() {
             OpenAccMode::O_RDONLY => Access::Read,
             _ if has(flags, OFlags::TRUNC) => Access::Overwrite,
             _ => Access::Write,
         };
-        match self.before_opening(inode(number)).and_then(|()| self.relay.open(inode(number), access)) {
-            Ok(handle) => reply.opened(self.keep(handle, request.pid()), FopenFlags::FOPEN_DIRECT_IO),
+        let (process, is_strict) = (request.pid(), self.0.relay.folder().store().is_strict());
+        let answer = |mount: &Mount, reply: ReplyOpen, open| {
+            reply.opened(mount.keep(open), FopenFlags::FOPEN_DIRECT_IO)
+        };
+        if access != Access::Read || is_strict {
+            return self.0.later(
+                request,
+                &[],
+                reply,
+                move |mount, _| mount.open(node, access, process).map_err(stale),
+                answer,
+            );
+        }
+        match self.0.open(node, access, process) {
+            Ok(open) => answer(&self.0, reply, open),
             Err(error) => reply.error(stale(error)),
         }
     }
@@ -272,12 +399,12 @@ impl Filesystem for Mount {
         _: Option<LockOwner>,
         reply: ReplyData,
     ) {
-        data(self.file(handle).and_then(|open| open.handle.read(offset, count as usize)), reply);
+        data(self.0.file(handle).and_then(|open| open.read(offset, count as usize)), reply);
     }
 
     fn write(
         &self,
-        _: &Request,
+        request: &Request,
         _: INodeNo,
         handle: FileHandle,
         offset: u64,
@@ -287,32 +414,58 @@ impl Filesystem for Mount {
         _: Option<LockOwner>,
         reply: ReplyWrite,
     ) {
+        let Ok(open) = self.0.file(handle) else { return reply.error(Errno::EBADF) };
         // The kernel's idea of the end may be of another version.
         let appends = has(flags, OFlags::APPEND) && !how.contains(WriteFlags::FUSE_WRITE_CACHE);
-        let written = self.file(handle).and_then(|open| {
-            open.is_settled.store(false, Ordering::Relaxed);
-            open.handle.write((!appends).then_some(offset), bytes)
-        });
-        match written {
-            Ok(()) => reply.written(bytes.len() as u32),
+        let (offset, count) = ((!appends).then_some(offset), bytes.len() as u32);
+        if !open.handle.writes_at_once(bytes.len()) {
+            let bytes = bytes.to_vec();
+            let work = move |_: &Mount, _: &_| open.write(offset, &bytes).map_err(errno);
+            return self
+                .0
+                .later(request, &[], reply, work, move |_, reply: ReplyWrite, ()| reply.written(count));
+        }
+        match open.write(offset, bytes) {
+            Ok(()) => reply.written(count),
             Err(error) => reply.error(errno(error)),
         }
     }
 
-    fn flush(&self, _: &Request, number: INodeNo, handle: FileHandle, _: LockOwner, reply: ReplyEmpty) {
-        let Some(open) = self.file(handle).ok().filter(|open| open.handle.is_dirty()) else {
-            return reply.ok();
+    fn flush(
+        &self,
+        request: &Request,
+        node: INodeNo,
+        handle: FileHandle,
+        owner: LockOwner,
+        reply: ReplyEmpty,
+    ) {
+        let Ok(open) = self.0.file(handle) else { return reply.ok() };
+        let (number, mount) = (open.handle.number(), self.0.id.get().copied().flatten());
+        let unlocked = self.0.locks.unlock_all(number, owner.0, false);
+        let is_last = || {
+            !(open.handle.is_only_writer() && opener::still_writes(open.opener, mount, [number.0, node.0]))
         };
-        if open.handle.is_only_writer() && opener::still_writes(open.opener, inode(number)) {
+        let publishes = open.handle.is_dirty() && is_last();
+        if !publishes && unlocked.is_none() {
             return reply.ok();
         }
-        // It may wait for a quorum, and reads are to go on.
-        apart(move || done(open.sync(), reply));
+        let work = move |mount: &Mount, _: &_| {
+            let closed = if publishes { open.settled().close() } else { Ok(()) };
+            let reduced = unlocked.map_or(Ok(()), |file| file.reduce_lease(&mount.relay, &open.handle));
+            closed.and(reduced).map_err(plain_errno)
+        };
+        self.0.later(request, &[], reply, work, ok);
     }
 
-    fn fsync(&self, _: &Request, _: INodeNo, handle: FileHandle, _: bool, reply: ReplyEmpty) {
-        let open = self.file(handle);
-        apart(move || done(open.and_then(|open| open.sync()), reply));
+    fn fsync(&self, request: &Request, _: INodeNo, handle: FileHandle, _: bool, reply: ReplyEmpty) {
+        let open = self.0.file(handle);
+        self.0.later(
+            request,
+            &[],
+            reply,
+            move |_, _| open.and_then(|open| open.settled().sync()).map_err(plain_errno),
+            ok,
+        );
     }
 
     fn release(
@@ -321,23 +474,98 @@ impl Filesystem for Mount {
         _: INodeNo,
         handle: FileHandle,
         _: OpenFlags,
-        _: Option<LockOwner>,
+        owner: Option<LockOwner>,
         _: bool,
         reply: ReplyEmpty,
     ) {
-        let open = lock(&self.files).remove(&handle.0);
-        // Written through a mapping, after the last descriptor was closed.
-        match open.filter(|open| !open.is_settled.load(Ordering::Relaxed) && open.handle.is_dirty()) {
-            Some(open) => apart(move || done(open.sync(), reply)),
-            None => reply.ok(),
+        let Some(open) = lock(&self.0.files).remove(&handle.0) else { return reply.ok() };
+        let unlocked = owner.and_then(|owner| self.0.locks.unlock_all(open.handle.number(), owner.0, true));
+        // It was written through a mapping, after the last descriptor was closed.
+        let publishes = !open.is_settled.load(Ordering::Relaxed) && open.handle.is_dirty();
+        if publishes || unlocked.is_some() {
+            let relay = self.0.relay.clone();
+            apart(move || {
+                let _ = publishes.then(|| open.handle.close());
+                let _ =
+                    unlocked.map(|file| file.reduce_lease(&relay, &open.handle).map_err(FileError::logged));
+            });
         }
+        reply.ok();
     }
 
-    fn opendir(&self, _: &Request, number: INodeNo, _: OpenFlags, reply: ReplyOpen) {
-        match self.before_opening(inode(number)).and_then(|()| self.relay.list(inode(number))) {
-            Ok(children) => {
-                let handle = self.next_handle();
-                lock(&self.listings).insert(handle, Arc::new(children));
+    fn getlk(
+        &self,
+        _: &Request,
+        _: INodeNo,
+        handle: FileHandle,
+        owner: LockOwner,
+        first: u64,
+        last: u64,
+        kind: i32,
+        process: u32,
+        reply: ReplyLock,
+    ) {
+        let (mount, wanted) = (Arc::clone(&self.0), range(owner, false, (first, last), kind, process));
+        let rival = move || {
+            let open = mount.file(handle)?;
+            mount.locks.of(open.handle.number()).rival(&mount.relay, &open.handle, &wanted)
+        };
+        apart(move || match rival() {
+            Ok(Some(Range { first, last, is_exclusive, process, .. })) => {
+                reply.locked(
+                    first,
+                    last,
+                    if is_exclusive { FlockType::WriteLock } else { FlockType::ReadLock } as i32,
+                    process,
+                );
+            }
+            Ok(None) => reply.locked(first, last, FlockType::Unlocked as i32, 0),
+            Err(error) => reply.error(errno(error)),
+        });
+    }
+
+    fn setlk(
+        &self,
+        request: &Request,
+        _: INodeNo,
+        handle: FileHandle,
+        owner: LockOwner,
+        first: u64,
+        last: u64,
+        kind: i32,
+        process: u32,
+        waits: bool,
+        reply: ReplyEmpty,
+    ) {
+        self.set_lock(request, handle, range(owner, false, (first, last), kind, process), kind, waits, reply);
+    }
+
+    fn flock(
+        &self,
+        request: &Request,
+        _: INodeNo,
+        handle: FileHandle,
+        owner: LockOwner,
+        kind: i32,
+        process: u32,
+        waits: bool,
+        reply: ReplyEmpty,
+    ) {
+        let wanted = range(owner, true, (0, u64::MAX), kind, process);
+        // Two holders of a shared lock that both wait for an exclusive one must not wait for each other.
+        if let (true, Ok(open)) = (waits && wanted.is_exclusive, self.0.file(handle)) {
+            self.0.locks.of(open.handle.number()).unlock_shared(&wanted);
+        }
+        self.set_lock(request, handle, wanted, kind, waits, reply);
+    }
+
+    fn opendir(&self, _: &Request, node: INodeNo, _: OpenFlags, reply: ReplyOpen) {
+        let number = InodeNumber(node.0);
+        self.0.waiting.wants(node.0);
+        match self.0.before_opening(number, false).and_then(|()| self.0.relay.folder().inode(number)) {
+            Ok(_) => {
+                let handle = self.0.next_handle();
+                lock(&self.0.listings).insert(handle, (Arc::default(), false));
                 reply.opened(FileHandle(handle), FopenFlags::empty());
             }
             Err(error) => reply.error(stale(error)),
@@ -347,15 +575,16 @@ impl Filesystem for Mount {
     fn readdir(
         &self,
         _: &Request,
-        number: INodeNo,
+        node: INodeNo,
         handle: FileHandle,
         offset: u64,
         mut reply: ReplyDirectory,
     ) {
-        let Some(children) = lock(&self.listings).get(&handle.0).cloned() else {
-            return reply.error(Errno::EBADF);
+        let children = match self.0.listing(InodeNumber(node.0), handle, offset) {
+            Ok(children) => children,
+            Err(error) => return reply.error(errno(error)),
         };
-        let own = [".", ".."].map(|name| (number, FileType::Directory, name));
+        let own = [".", ".."].map(|name| (node, FileType::Directory, name));
         let others =
             children.iter().map(|child| (INodeNo(child.inode.0), file_type(child.kind), child.name.as_str()));
         let mut end = offset as usize;
@@ -365,25 +594,23 @@ impl Filesystem for Mount {
             }
             end += 1;
         }
-        self.relay.foresee(
-            children.get((offset as usize).saturating_sub(2)..end.saturating_sub(2)).unwrap_or_default(),
-        );
+        let listed = children.get((offset as usize).saturating_sub(2)..end.saturating_sub(2));
+        self.0.relay.folder().foresee(listed.unwrap_or_default());
         reply.ok();
     }
 
     fn releasedir(&self, _: &Request, _: INodeNo, handle: FileHandle, _: OpenFlags, reply: ReplyEmpty) {
-        lock(&self.listings).remove(&handle.0);
+        lock(&self.0.listings).remove(&handle.0);
         reply.ok();
     }
 
-    /// Every change of a name is committed before it is answered.
-    fn fsyncdir(&self, _: &Request, _: INodeNo, _: FileHandle, _: bool, reply: ReplyEmpty) {
-        reply.ok();
+    fn fsyncdir(&self, request: &Request, _: INodeNo, _: FileHandle, _: bool, reply: ReplyEmpty) {
+        self.0.later(request, &[], reply, |mount, _| mount.relay.settle().map_err(plain_errno), ok);
     }
 
     fn statfs(&self, _: &Request, _: INodeNo, reply: ReplyStatfs) {
         const UNIT: u32 = 4096;
-        let space = self.relay.folder().store().space();
+        let space = self.0.relay.folder().store().space();
         let (all, free) =
             (space.total / u64::from(UNIT), space.total.saturating_sub(space.used) / u64::from(UNIT));
         reply.statfs(all, free, free, 0, 0, BLOCK_BYTES, FILE_NAME_BYTES_MAX as u32, UNIT);

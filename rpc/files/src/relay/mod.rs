@@ -1,29 +1,38 @@
-//! What all ways in share: a folder with open files. Writes are gathered in a *draft*, which this machine sees at once and all
-//! others when it is synced. A new file has no name on the chain until then.
+//! What all protocols share: a folder with open files. Writes are gathered in a *draft* on top of the version that was opened.
+//! This machine sees a draft at once, and others see it when it is published. A new file has no name on the chain until then.
 //!
 //! | file | what |
 //! | --- | --- |
-//! | `mod.rs` | names and attributes |
-//! | `open.rs` | [`Handle`]: opening, reading, writing, syncing |
+//! | `mod.rs` | looking up names and attributes |
+//! | `names.rs` | creating, removing and moving names |
+//! | `open.rs`, `publish.rs` | [`Handle`]: reading and editing; publishing, appends and conflict copies |
 //! | `upload.rs` | [`Upload`]: a whole file that nobody sees until it is there |
-//! | `drafts.rs`, `buffer.rs` | what is gathered, and its bound |
+//! | `behind.rs` | write-behind |
+//! | `files.rs`, `room.rs` | the open files, and the bound on their memory |
+//! | `known.rs` | the names and versions that users have seen |
 
-mod buffer;
-mod drafts;
+mod behind;
+mod files;
+mod known;
+mod names;
 mod open;
+mod publish;
+mod room;
 mod upload;
 
 pub use open::{Access, Handle};
 pub use upload::Upload;
 
 use crate::error::{FileError, Result};
-use crate::folder::{Attributes, Folder, Marks, Target, new_number};
+use crate::folder::{Attributes, Conditions, Folder, Place};
 use crate::lock;
-use buffer::Room;
-use drafts::{Drafts, is_local};
-use quorate_rpc_types::folder::{Child, InodeNumber, Key, Kind, Name};
+use quorate_rpc_types::folder::{Child, InodeNumber, Kind, Name};
 use quorate_types::TimestampMs;
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+/// An upload that has made no progress for this long is taken for dead. A relay looks for them at the same interval.
+const SWEEP_AFTER: Duration = Duration::from_secs(30 * 60);
 
 /// What `chmod`, `touch` and `truncate` set.
 #[derive(Clone, Copy, Debug, Default)]
@@ -39,9 +48,17 @@ pub struct Amendment {
 /// A folder with open files. A clone shares them. Whatever fails says why by a [`FileError`].
 #[derive(Clone, Debug)]
 pub struct Relay {
-    folder: Arc<Folder>,
-    drafts: Arc<Mutex<Drafts>>,
-    room: Room,
+    folder: Folder,
+    shared: Arc<Shared>,
+    is_write_behind: bool,
+}
+
+#[derive(Debug, Default)]
+struct Shared {
+    files: Mutex<files::Files>,
+    known: Mutex<known::Known>,
+    failures: behind::Failures,
+    room: room::Room,
 }
 
 #[allow(clippy::missing_errors_doc, reason = "said once, above")]
@@ -49,7 +66,14 @@ impl Relay {
     /// Of a folder in which nothing is open.
     #[must_use]
     pub fn new(folder: Folder) -> Self {
-        Self { folder: Arc::new(folder), drafts: Arc::default(), room: Room::default() }
+        Self { folder, shared: Arc::default(), is_write_behind: false }
+    }
+
+    /// Turns write-behind on or off. With it, changes are acknowledged before their commit, and are lost if the process dies
+    /// before [`Handle::sync`] or [`Self::flush`] has returned.
+    #[must_use]
+    pub fn with_write_behind(self, is_write_behind: bool) -> Self {
+        Self { is_write_behind, ..self }
     }
 
     /// The folder, as all see it.
@@ -58,32 +82,53 @@ impl Relay {
         &self.folder
     }
 
-    /// Of an inode.
-    pub fn attributes(&self, number: InodeNumber) -> Result<Attributes> {
-        self.drafted(number).map_or_else(|| self.folder.attributes(number), Ok)
+    /// Starts a thread that frees the storage of dead relays' uploads, until the process ends.
+    pub fn start_sweeping(&self) -> std::io::Result<()> {
+        let folder = self.folder.clone();
+        let sweep = move || {
+            loop {
+                match folder.sweep(SWEEP_AFTER) {
+                    Ok(0) | Err(FileError::NotWriter | FileError::Frozen) => {}
+                    Ok(count) => tracing::info!(count, "freed the storage of unfinished uploads"),
+                    Err(error) => {
+                        tracing::warn!(%error, "cannot clean up unfinished uploads. Retrying later")
+                    }
+                }
+                std::thread::sleep(SWEEP_AFTER);
+            }
+        };
+        std::thread::Builder::new().name("sweep".into()).spawn(sweep).map(drop)
     }
 
-    fn drafted(&self, number: InodeNumber) -> Option<Attributes> {
-        lock(&self.drafts).ahead(number).map(|draft| draft.attributes(number))
+    /// Of an inode.
+    pub fn attributes(&self, number: InodeNumber) -> Result<Attributes> {
+        self.drafted(number).map_or_else(|| self.folder.attributes(number), |handle| handle.attributes())
+    }
+
+    /// Returns the open file that has unpublished changes of an inode.
+    fn drafted(&self, number: InodeNumber) -> Option<Handle> {
+        self.shared(number).filter(|handle| handle.file.is_dirty.get())
     }
 
     /// Of what a name names.
     pub fn lookup(&self, directory: InodeNumber, name: &Name) -> Result<Attributes> {
-        let own = lock(&self.drafts).named(directory, name);
-        if let Some(found) = own.and_then(|number| self.drafted(number)) {
-            return Ok(found);
+        let place = Place::new(directory, name);
+        let own = lock(&self.shared.files).named(&place);
+        if let Some(handle) = own.and_then(|number| self.drafted(number)) {
+            return handle.attributes();
         }
         let found = self.folder.lookup(directory, name)?;
-        Ok(self.drafted(found.number).unwrap_or(found))
+        self.found(found.number, &place);
+        self.drafted(found.number).map_or(Ok(found), |handle| handle.attributes())
     }
 
     /// The inode that a name names.
     pub fn number(&self, directory: InodeNumber, name: &Name) -> Result<Option<InodeNumber>> {
-        let own = lock(&self.drafts).named(directory, name);
-        own.map_or_else(
-            || Ok(self.folder.child(directory, name)?.map(|child| child.inode)),
-            |own| Ok(Some(own)),
-        )
+        let place = Place::new(directory, name);
+        let own = lock(&self.shared.files).named(&place);
+        let number =
+            if own.is_some() { own } else { self.folder.child(directory, name)?.map(|child| child.inode) };
+        Ok(number.inspect(|number| self.found(*number, &place)))
     }
 
     /// The inode at the end of a path.
@@ -93,150 +138,93 @@ impl Relay {
 
     /// All names of a directory, ascending.
     pub fn list(&self, directory: InodeNumber) -> Result<Vec<Child>> {
-        let mut all: Vec<_> = lock(&self.drafts).children(directory).cloned().collect();
+        let child = |(place, inode): &(Place, InodeNumber)| Child {
+            name: place.name.clone(),
+            inode: *inode,
+            kind: Kind::File,
+        };
+        let mut all: Vec<_> = lock(&self.shared.files).children(directory).map(child).collect();
         all.extend(self.folder.list(directory)?);
         all.sort_by(|one, other| one.name.as_str().cmp(other.name.as_str()));
         all.dedup_by(|one, other| one.name == other.name);
         Ok(all)
     }
 
-    /// The attributes of these are about to be asked for: that takes fewer calls together.
-    pub(crate) fn foresee(&self, children: &[Child]) {
-        // What fails here fails again where somebody asks for it.
-        let _ = self
-            .folder
-            .store()
-            .entries(&children.iter().map(|child| Key::Inode(child.inode)).collect::<Vec<_>>());
-    }
-
-    fn check_free(&self, directory: InodeNumber, name: &Name) -> Result<()> {
-        self.number(directory, name)?.map_or(Ok(()), |_| Err(FileError::Exists))
-    }
-
-    /// Returns once it is committed.
-    pub fn make_directory(&self, parent: InodeNumber, name: &Name, mode: u16) -> Result<Attributes> {
-        self.check_free(parent, name)?;
-        self.attributes(self.folder.make_directory(parent, name, mode & 0o777)?)
-    }
-
-    /// A symbolic link; returns once it is committed.
-    pub fn make_link(&self, directory: InodeNumber, name: &Name, target: &[u8]) -> Result<Attributes> {
-        self.check_free(directory, name)?;
-        let (number, place) = (new_number(), Target::New { directory, name: name.clone(), kind: Kind::Link });
-        self.folder.write(number, &place, target, Marks { mode: Some(0o777), modified_ms: None })?;
-        self.attributes(number)
-    }
-
     /// A symbolic link's target.
     pub fn read_link(&self, number: InodeNumber) -> Result<Vec<u8>> {
-        self.folder.read(&self.folder.version(number)?, 0, 4095)
-    }
-
-    /// Removes a name with what it names; returns once that is committed.
-    pub fn remove(&self, directory: InodeNumber, name: &Name, is_directory: bool) -> Result<()> {
-        if self.unpublished(directory, name).is_some() && is_directory {
-            return Err(FileError::NotADirectory);
-        }
-        if self.discard(directory, name) {
-            return Ok(());
-        }
-        self.check_nothing_is_written_in(directory, name)?;
-        self.forget(self.folder.remove(directory, name, is_directory)?);
-        Ok(())
-    }
-
-    /// Returns once it is committed. A new file that is still open is published first.
-    pub fn rename(
-        &self,
-        from: (InodeNumber, &Name),
-        to: (InodeNumber, &Name),
-        may_replace: bool,
-    ) -> Result<()> {
-        if !may_replace {
-            self.check_free(to.0, to.1)?;
-        }
-        match self.unpublished(from.0, from.1) {
-            _ if from == to => return Ok(()),
-            Some(number) if is_local(from.1) && is_local(to.1) => {
-                self.discard(to.0, to.1);
-                let target = Target::New { directory: to.0, name: to.1.clone(), kind: Kind::File };
-                lock(&self.drafts).retarget(number, Some(target));
-                return Ok(());
-            }
-            Some(_) if is_local(from.1) => return Err(FileError::Local),
-            _ if is_local(to.1) => return Err(FileError::Local),
-            Some(number) => self.publish(number)?,
-            None => {}
-        }
-        self.unpublished(to.0, to.1).map_or(Ok(()), |number| self.publish(number))?;
-        self.check_nothing_is_written_in(to.0, to.1)?;
-        self.folder.rename(from, to, may_replace)?.inspect(|replaced| self.forget(*replaced));
-        Ok(())
+        self.folder.read(&self.folder.version(number)?, 0, 4095, false)
     }
 
     /// Sets what is given. Of a file that is being written, that goes out with its bytes.
     pub fn amend(&self, number: InodeNumber, amendment: Amendment) -> Result<Attributes> {
-        let Amendment { mode, modified_ms, size } = amendment;
-        let mode = mode.map(|mode| mode & 0o777);
-        let is_open = lock(&self.drafts).users(number).writers > 0;
-        let truncated = size.map(|size| self.truncate(number, size)).transpose()?;
-        let is_gathered = lock(&self.drafts).ahead(number).map(|draft| {
-            draft.mode = mode.unwrap_or(draft.mode);
-            draft.marks = Marks {
-                mode: mode.or(draft.marks.mode),
-                modified_ms: modified_ms.or(draft.marks.modified_ms),
-            };
-            draft.edited();
-        });
-        if is_gathered.is_none() && (mode.is_some() || modified_ms.is_some()) {
-            self.folder.amend(number, |inode| {
-                (inode.mode, inode.modified_ms) =
-                    (mode.unwrap_or(inode.mode), modified_ms.or(inode.modified_ms));
-            })?;
-            lock(&self.drafts)
-                .files
-                .entry(number)
-                .and_modify(|draft| draft.mode = mode.unwrap_or(draft.mode));
+        if amendment.size.is_some() {
+            let handle = self.open(number, Access::Write)?;
+            handle.amend(amendment)?;
+            handle.is_only_writer().then(|| handle.close()).transpose()?;
+            return handle.attributes();
+        } else if let Some(handle) = self.drafted(number) {
+            return handle.amend(amendment);
         }
-        truncated.filter(|_| !is_open).map_or(Ok(()), |handle| handle.sync())?;
+        self.amend_stored(number, amendment)?;
         self.attributes(number)
     }
 
-    fn truncate(&self, number: InodeNumber, size: u64) -> Result<Handle> {
-        let handle = self.open(number, Access::to_cut(size))?;
-        handle.edit(|buffer| buffer.set_len(size))?;
-        Ok(handle)
-    }
-
-    fn unpublished(&self, directory: InodeNumber, name: &Name) -> Option<InodeNumber> {
-        lock(&self.drafts).named(directory, name)
-    }
-
-    /// Takes the name of a file that the chain does not have, if it is one.
-    fn discard(&self, directory: InodeNumber, name: &Name) -> bool {
-        let Some(number) = self.unpublished(directory, name) else { return false };
-        let turn = self.turn(number);
-        let _turn = lock(&turn);
-        let mut drafts = lock(&self.drafts);
-        let is_still = drafts.named(directory, name) == Some(number);
-        if is_still {
-            drafts.retarget(number, None);
+    fn amend_stored(
+        &self,
+        number: InodeNumber,
+        Amendment { mode, modified_ms, .. }: Amendment,
+    ) -> Result<()> {
+        if mode.is_none() && modified_ms.is_none() {
+            return Ok(());
         }
-        is_still
+        let place = self.place(number);
+        let is_temporary = place.as_ref().is_some_and(|place| open::is_temporary(&place.name))
+            && self.folder.is_pending(number)?;
+        let durability = if is_temporary { self.behind(place, |_| Ok(())) } else { self.durability(place) };
+        self.folder.amend(number, &Conditions::default(), &durability, move |inode| {
+            inode.mode = mode.map_or(inode.mode, |mode| mode & 0o777);
+            inode.modified_ms = modified_ms.or(inode.modified_ms);
+        })
     }
 
-    fn check_nothing_is_written_in(&self, parent: InodeNumber, name: &Name) -> Result<()> {
-        let Some(directory) = self.number(parent, name)? else { return Ok(()) };
-        let is_empty = lock(&self.drafts).children(directory).all(|child| is_local(&child.name));
-        if is_empty { Ok(()) } else { Err(FileError::NotEmpty) }
+    /// Notes the name by which a user has found an inode.
+    pub(crate) fn found(&self, number: InodeNumber, place: &Place) {
+        lock(&self.shared.known).places.insert(number, place.clone());
     }
 
-    /// An inode is gone; of a directory, so are the files that stayed on this machine.
-    fn forget(&self, number: InodeNumber) {
-        let mut drafts = lock(&self.drafts);
-        let local = drafts.children(number).filter(|child| is_local(&child.name));
-        for gone in local.map(|child| child.inode).chain([number]).collect::<Vec<_>>() {
-            drafts.retarget(gone, None);
+    fn place(&self, number: InodeNumber) -> Option<Place> {
+        lock(&self.shared.known).places.get(&number).cloned()
+    }
+
+    /// Returns the path by which users have reached a name. It begins with an ellipsis if its top is no longer known.
+    pub(crate) fn path(&self, place: &Place) -> String {
+        let above = lock(&self.shared.known).way_to(place.directory);
+        let top = above.last().map_or(place, |(_, top)| top).directory;
+        let names =
+            above.iter().rev().map(|(_, place)| place).chain([place]).map(|place| place.name.as_str());
+        names.fold(if top == InodeNumber::ROOT { "" } else { "…" }.to_owned(), |path, name| {
+            path + "/" + name
+        })
+    }
+
+    /// Fails with [`FileError::Stale`] unless each name on the way to an inode still refers to the same inode on a node.
+    #[cfg(target_os = "linux")]
+    pub(crate) fn check_path(&self, number: InodeNumber, asks_node: bool) -> Result<()> {
+        let way = lock(&self.shared.known).way_to(number);
+        if asks_node {
+            self.folder.refresh(&way.iter().map(|(_, place)| place.clone()).collect::<Vec<_>>())?;
         }
+        let mut verdict = Ok(());
+        for (number, place) in way {
+            match self.number(place.directory, &place.name) {
+                Ok(found) if found == Some(number) => {}
+                Ok(_) | Err(FileError::NotFound) => {
+                    lock(&self.shared.known).places.remove(&number);
+                    verdict = Err(FileError::Stale);
+                }
+                Err(error) => return Err(error),
+            }
+        }
+        verdict
     }
 }

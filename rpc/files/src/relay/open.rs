@@ -1,13 +1,18 @@
-//! Open files.
+//! Opens, reads and edits files.
 
 use super::Relay;
-use super::buffer::Buffer;
-use super::drafts::{Draft, is_local};
+use super::files::{Draft, File, Files};
 use crate::error::{FileError, Result};
-use crate::folder::{Attributes, Marks, Target, Version, new_number, within};
-use crate::lock;
-use quorate_rpc_types::folder::{InodeNumber, Key, Kind, Name};
-use std::sync::{Arc, Mutex};
+use crate::folder::{Attributes, Content, Durability, Marks, Place, Target};
+use crate::relay::Amendment;
+use crate::{lock, now};
+use quorate_rpc_types::folder::{FILE_BYTES_MAX, InodeNumber, Key, Kind, Name};
+use std::sync::Arc;
+
+/// A file up to this size is read completely when it is first edited, so that a conflict copy can always be made.
+const LOADED_BYTES_MAX: u64 = 1024 * 1024;
+/// The number of written bytes at which their upload begins.
+const STREAMED_FROM: u64 = 1024 * 1024;
 
 /// What a file is opened for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -20,126 +25,161 @@ pub enum Access {
     Overwrite,
 }
 
-impl Access {
-    /// For giving a file a size.
-    pub(crate) const fn to_cut(size: u64) -> Self {
-        if size == 0 { Self::Overwrite } else { Self::Write }
-    }
-}
-
 /// An open file. What the last writer has not synced when it is dropped is lost.
 #[derive(Debug)]
 pub struct Handle {
-    relay: Relay,
+    pub(super) relay: Relay,
+    pub(super) file: Arc<File>,
     number: InodeNumber,
-    writes: bool,
-    /// What the chain had when it was opened, for as long as there is no draft.
-    version: Option<Version>,
+    pub(super) writes: bool,
+}
+
+/// Checks whether a name has the form `.NAME.XXXXXX`, which `rsync` gives a file until it is complete.
+pub(super) fn is_temporary(name: &Name) -> bool {
+    let parts = name.as_str().strip_prefix('.').and_then(|rest| rest.rsplit_once('.'));
+    parts.is_some_and(|(_, random)| {
+        random.len() == 6 && random.bytes().all(|byte| byte.is_ascii_alphanumeric())
+    })
 }
 
 #[allow(clippy::missing_errors_doc, reason = "said once, at the type")]
 impl Relay {
+    pub(super) fn handle(&self, files: &mut Files, file: &Arc<File>, writes: bool) -> Handle {
+        files.opened(file, writes);
+        Handle { relay: self.clone(), file: Arc::clone(file), number: file.number, writes }
+    }
+
+    /// Returns the file that an open of this inode would join.
+    pub(super) fn shared(&self, number: InodeNumber) -> Option<Handle> {
+        let mut files = lock(&self.shared.files);
+        let file = Arc::clone(files.shared(number)?);
+        Some(self.handle(&mut files, &file, false))
+    }
+
+    pub(super) fn new_file(&self, place: &Place, mode: u16) -> Result<Arc<File>> {
+        self.folder.may_write()?;
+        self.folder.encrypts(None)?;
+        let target =
+            Target { marks: Marks { mode: Some(mode), modified_ms: None }, ..Target::new_file(place) };
+        let (number, time) = (target.number, now());
+        let attributes = Attributes {
+            number,
+            kind: Kind::File,
+            size: 0,
+            mode,
+            modified_ms: time,
+            changed_ms: time,
+            tag: 0,
+        };
+        let file = File::new(target, attributes, self.shared.room.share());
+        file.draft_mut().reserve(0)?;
+        self.found(number, place);
+        Ok(Arc::new(file))
+    }
+
+    /// Returns the committed version of a file, in a draft that no other handle shares yet.
+    pub(super) fn stored_file(&self, number: InodeNumber) -> Result<Arc<File>> {
+        for _ in 0..crate::folder::ATTEMPTS_MAX {
+            let (version, attributes) = (self.folder.version(number)?, self.folder.attributes(number)?);
+            if attributes.tag == version.contents.generation {
+                let target = Target::replacing(version, self.place(number));
+                return Ok(Arc::new(File::new(target, attributes, self.shared.room.share())));
+            }
+        }
+        Err(FileError::Stale)
+    }
+
     /// A new file, open for writing. Others see it once it is synced.
     pub fn create(&self, directory: InodeNumber, name: &Name, mode: u16) -> Result<Handle> {
-        if !is_local(name) {
-            self.folder.store().may_write()?;
+        let place = Place::new(directory, name);
+        self.folder.may_write()?;
+        self.check_free(&place)?;
+        let file = self.new_file(&place, mode & 0o777)?;
+        let mut files = lock(&self.shared.files);
+        files.add_name(&place, file.number)?;
+        file.is_shared.set(true);
+        Ok(self.handle(&mut files, &file, true))
+    }
+
+    /// Creates a file whose appends go to the end of another member's file, if that takes the name first.
+    #[cfg(target_os = "linux")]
+    pub(crate) fn create_for_appends(&self, place: &Place, mode: u16) -> Result<Handle> {
+        let handle = self.create(place.directory, &place.name, mode)?;
+        let turn = lock(&handle.file.turn);
+        let mut draft = handle.file.draft_mut();
+        draft.only_appends = draft.len() == 0;
+        drop((draft, turn));
+        Ok(handle)
+    }
+
+    /// Creates a file for `O_EXCL`. Of several members, only one succeeds.
+    #[cfg(target_os = "linux")]
+    pub(crate) fn create_exclusive(&self, place: &Place, mode: u16) -> Result<Handle> {
+        // A private file with a random name is no lock, so it can be committed together with its contents and its rename.
+        if is_temporary(&place.name) && mode & 0o777 == 0o600 {
+            let handle = self.create(place.directory, &place.name, mode)?;
+            let turn = lock(&handle.file.turn);
+            handle.file.draft_mut().is_temporary = true;
+            drop(turn);
+            return Ok(handle);
         }
-        self.check_free(directory, name)?;
-        let target = Target::New { directory, name: name.clone(), kind: Kind::File };
-        let (number, draft) =
-            (new_number(), Draft::new(target, Buffer::new(&self.room, Vec::new())?, mode & 0o777));
-        let mut drafts = lock(&self.drafts);
-        if drafts.named(directory, name).is_some() {
-            return Err(FileError::Exists);
-        }
-        drafts.insert(number, draft);
-        drafts.opened(number, true);
-        Ok(Handle { relay: self.clone(), number, writes: true, version: None })
+        let number = self.create_committed(place, Marks { mode: Some(mode & 0o777), modified_ms: None })?;
+        self.open_cached(number)?.reopen(true)
+    }
+
+    /// Creates an empty file and returns once it is committed. Later reads see all that was committed before it.
+    pub(crate) fn create_committed(&self, place: &Place, marks: Marks) -> Result<InodeNumber> {
+        self.folder.may_write()?;
+        self.check_free(place)?;
+        let target = Target { marks, ..Target::new_file(place) };
+        let version = self.folder.write(&target, &Content::default(), None, &Durability::Committed);
+        let version =
+            version.map_err(|error| if error == FileError::Conflict { FileError::Exists } else { error })?;
+        self.folder.store().await_earlier_changes();
+        self.found(target.number, place);
+        lock(&self.shared.known).wrote(place, None, version.contents.generation);
+        Ok(target.number)
     }
 
     /// A file that is there.
     pub fn open(&self, number: InodeNumber, access: Access) -> Result<Handle> {
-        let writes = access != Access::Read;
-        let mut drafts = lock(&self.drafts);
-        let is_ahead = drafts.ahead(number).is_some();
-        drafts.opened(number, writes);
-        drop(drafts);
-        let mut handle = Handle { relay: self.clone(), number, writes, version: None };
-        if !is_ahead {
-            handle.version = Some(self.present(number, access)?);
+        if access == Access::Read {
+            return self.open_cached(number);
         }
-        if access == Access::Overwrite {
-            handle.edit(|buffer| buffer.set_len(0))?;
-        }
+        self.folder.may_write()?;
+        // Otherwise a change of a moment ago, whose event has not arrived, would turn the write into a conflict.
+        self.folder.store().forget(&[Key::Inode(number)]);
+        let handle = self.open_cached(number)?.reopen(true)?;
+        (access == Access::Overwrite).then(|| handle.set_len(0)).transpose()?;
         Ok(handle)
     }
 
-    /// The chain's version. A draft that has nothing of its own follows it; a writer gets one.
-    fn present(&self, number: InodeNumber, access: Access) -> Result<Version> {
-        if access != Access::Read {
-            self.folder.store().may_write()?;
-            // Or a change of a moment ago, of which no event has told yet, would refuse all that is written.
-            self.folder.store().forget(&[Key::Inode(number)]);
-        }
-        let edits = lock(&self.drafts).files.get(&number).map(|draft| draft.edits);
-        let version = self.folder.version(number)?;
-        let target = Target::Version(version.contents.generation);
-        let (is_good, has_writers) = {
-            let drafts = lock(&self.drafts);
-            let is_good =
-                |draft: &Draft| Some(draft.edits) != edits || draft.target.as_ref() == Some(&target);
-            (drafts.files.get(&number).is_some_and(is_good), drafts.users(number).writers > 0)
-        };
-        if is_good || (access == Access::Read && edits.is_none()) {
-            return Ok(version);
-        }
-        let draft = has_writers.then(|| self.draft_of(&version, access)).transpose()?;
-        let mut drafts = lock(&self.drafts);
-        // Unless somebody has written meanwhile.
-        if drafts.files.get(&number).map(|draft| draft.edits) == edits {
-            drafts.files.remove(&number);
-            drafts.files.extend(draft.map(|draft| (number, draft)));
-        }
-        Ok(version)
-    }
-
-    fn draft_of(&self, version: &Version, access: Access) -> Result<Draft> {
-        let bytes = if access == Access::Overwrite {
-            Vec::new()
-        } else {
-            self.folder.read(version, 0, usize::MAX)?
-        };
-        let (buffer, mode) =
-            (Buffer::new(&self.room, bytes)?, self.folder.inode(version.number)?.mode & 0o777);
-        let mut draft = Draft::new(Target::Version(version.contents.generation), buffer, mode);
-        if access == Access::Overwrite {
-            draft.edited();
-        }
-        Ok(draft)
-    }
-
-    pub(super) fn turn(&self, number: InodeNumber) -> Arc<Mutex<()>> {
-        lock(&self.drafts).files.get(&number).map(|draft| Arc::clone(&draft.turn)).unwrap_or_default()
-    }
-
-    /// Returns once all that was written before is committed. Reads and writes go on meanwhile.
-    pub(super) fn publish(&self, number: InodeNumber) -> Result<()> {
-        let turn = self.turn(number);
-        let _turn = lock(&turn);
-        let gathered = lock(&self.drafts).ahead(number).filter(|draft| !draft.is_local()).and_then(|draft| {
-            Some((draft.target.clone()?, Arc::clone(draft.buffer.bytes()), draft.marks, draft.edits))
-        });
-        let Some((target, bytes, marks, edits)) = gathered else { return Ok(()) };
-        let generation = self.folder.write(number, &target, &bytes, marks)?;
-        let mut drafts = lock(&self.drafts);
-        if let Some(draft) = drafts.files.get_mut(&number).filter(|draft| draft.target.is_some()) {
-            draft.published = edits;
-            if draft.marks == marks {
-                draft.marks = Marks::default();
+    /// Opens the latest known version for reading. Handles on the same version share their changes.
+    pub(crate) fn open_cached(&self, number: InodeNumber) -> Result<Handle> {
+        loop {
+            let before = self.shared(number);
+            if let Some(handle) = &before
+                && handle.is_latest()?
+            {
+                return handle.reopen(false);
             }
-            drafts.retarget(number, Some(Target::Version(generation)));
+            let file = self.stored_file(number)?;
+            let mut files = lock(&self.shared.files);
+            let is_same =
+                |now: &Arc<File>| before.as_ref().is_some_and(|before| Arc::ptr_eq(&before.file, now));
+            if files.shared(number).is_none_or(is_same) {
+                files.of(number).for_each(|other| _ = other.is_shared.set(false));
+                file.is_shared.set(true);
+                return Ok(self.handle(&mut files, &file, false));
+            }
         }
-        Ok(())
+    }
+
+    /// Opens the latest known version for a single user, who sees no other handle's changes and has no `O_APPEND`.
+    pub(crate) fn open_private(&self, number: InodeNumber, writes: bool) -> Result<Handle> {
+        let file = self.stored_file(number)?;
+        file.draft_mut().infers_appends = true;
+        Ok(self.handle(&mut lock(&self.shared.files), &file, writes))
     }
 }
 
@@ -151,63 +191,221 @@ impl Handle {
         self.number
     }
 
+    /// Returns another handle on the same version.
+    pub(crate) fn reopen(&self, writes: bool) -> Result<Self> {
+        if writes {
+            self.relay.folder.may_write()?;
+            self.relay.folder.encrypts(self.file.draft().target.old.as_ref())?;
+        }
+        Ok(self.relay.handle(&mut lock(&self.relay.shared.files), &self.file, writes))
+    }
+
+    /// Checks whether this is what the file's name refers to, as far as the relay knows.
+    pub(crate) fn is_latest(&self) -> Result<bool> {
+        let draft = self.file.draft();
+        if draft.is_removed || draft.is_diverted || draft.merged > 0 || self.file.is_dirty.get() {
+            return Ok(!draft.is_removed && !draft.is_diverted && draft.merged == 0);
+        }
+        let stored = match self.relay.folder.inode(self.number) {
+            Err(FileError::NotFound) => return Ok(false),
+            inode => inode?.contents.generation,
+        };
+        let has_same_name =
+            self.relay.place(self.number).is_none_or(|place| Some(place) == draft.target.place);
+        Ok(draft.generation() == Some(stored) && has_same_name)
+    }
+
+    /// Checks whether a new open of the file would share this handle's version.
+    #[cfg(target_os = "linux")]
+    pub(crate) fn is_current(&self) -> Result<bool> {
+        Ok(self.file.is_shared.get() && self.is_latest()?)
+    }
+
     /// Of the bytes that [`Self::read`] gives.
     pub fn attributes(&self) -> Result<Attributes> {
-        let present = self.relay.attributes(self.number)?;
-        let version =
-            self.version.as_ref().filter(|_| !lock(&self.relay.drafts).files.contains_key(&self.number));
-        Ok(version.map_or(present, |own| Attributes {
-            size: own.contents.length(),
-            tag: own.contents.generation,
-            ..present
-        }))
+        let draft = self.file.draft();
+        let is_stored = !self.file.is_dirty.get() && !draft.is_removed && draft.merged == 0;
+        let stored = is_stored.then(|| self.relay.folder.attributes(draft.target.number).ok()).flatten();
+        let own = stored.filter(|stored| Some(stored.tag) == draft.generation()).unwrap_or(draft.attributes);
+        Ok(Attributes { number: self.number, ..own })
     }
 
     /// So many bytes from an offset on, or all up to the end.
     pub fn read(&self, offset: u64, count: usize) -> Result<Vec<u8>> {
-        if let Some(draft) = lock(&self.relay.drafts).files.get(&self.number) {
-            return Ok(draft.buffer.bytes()[within(draft.buffer.len(), offset, count)].to_vec());
+        let draft = self.file.draft();
+        let bytes = draft.read(&self.relay.folder, offset, count)?;
+        if let (false, Some(place), Some(generation)) =
+            (self.file.was_read.set(true), &draft.target.place, draft.generation())
+        {
+            lock(&self.relay.shared.known).read(place, generation);
         }
-        self.relay.folder.read(self.version.as_ref().ok_or(FileError::Conflict)?, offset, count)
+        Ok(bytes)
     }
 
-    /// Gathers bytes; without an offset, at the end.
+    /// Gathers bytes. Without an offset they are appended, even to a version that another member commits meanwhile.
     pub fn write(&self, offset: Option<u64>, data: &[u8]) -> Result<()> {
-        self.edit(|buffer| buffer.write(offset.unwrap_or(buffer.len()), data))
+        let (folder, mut streamed) = (&self.relay.folder, lock(&self.file.turn));
+        let end = self.edit(|draft| {
+            let start = offset.unwrap_or(draft.len());
+            let end = Some(start.saturating_add(data.len() as u64)).filter(|end| *end <= FILE_BYTES_MAX);
+            let end = end.ok_or(FileError::TooBig)?;
+            draft.reserve(data.len())?;
+            if offset.is_none() && draft.only_appends {
+                draft.appended.extend(data);
+            } else {
+                self.prepare(draft)?;
+                draft.content.write(folder, start, data)?;
+            }
+            Ok(end)
+        })?;
+        let draft = self.file.draft();
+        if draft.content.held_bytes() > STREAMED_FROM && !draft.is_removed && !draft.only_appends {
+            let transfer =
+                streamed.get_or_insert_with(|| crate::folder::Transfer::new(folder, draft.target.number));
+            transfer.stream(&draft.content, end, draft.target.old.as_ref());
+        }
+        Ok(())
     }
 
-    pub(super) fn edit(&self, edit: impl FnOnce(&mut Buffer) -> Result<()>) -> Result<()> {
-        let mut drafts = lock(&self.relay.drafts);
-        let draft = drafts.files.get_mut(&self.number).filter(|_| self.writes).ok_or(FileError::NotWriter)?;
-        edit(&mut draft.buffer)?;
-        draft.marks.modified_ms = None;
-        draft.edited();
+    /// Checks whether a write of this size is sure not to wait for a node.
+    #[cfg(target_os = "linux")]
+    pub(crate) fn writes_at_once(&self, bytes: usize) -> bool {
+        let Ok(_turn) = self.file.turn.try_lock() else { return false };
+        let draft = self.file.draft();
+        !draft.only_appends && draft.len() + (bytes as u64) < STREAMED_FROM / 2
+    }
+
+    /// Returns the part of a positioned write that merely extends a file that is not being edited otherwise.
+    pub(crate) fn as_append<'a>(&self, offset: u64, data: &'a [u8]) -> Result<Option<&'a [u8]>> {
+        let draft = self.file.draft();
+        let overlap = draft.len().checked_sub(offset).filter(|_| draft.only_appends && draft.len() > 0);
+        let Some((old, new)) = overlap.and_then(|overlap| data.split_at_checked(overlap as usize)) else {
+            return Ok(None);
+        };
+        Ok((!new.is_empty() && draft.read(&self.relay.folder, offset, old.len())? == old).then_some(new))
+    }
+
+    /// Gets a draft ready for a change that is not an append.
+    fn prepare(&self, draft: &mut Draft) -> Result<()> {
+        if draft.only_appends {
+            if draft.content.len() <= LOADED_BYTES_MAX {
+                draft.content.load_all(&self.relay.folder)?;
+            }
+            draft.end_appending(&self.relay.folder)?;
+            self.note_if_unseen(draft);
+        }
         Ok(())
+    }
+
+    /// Notes whether the draft replaces a version that is newer than the one that this machine has read.
+    fn note_if_unseen(&self, draft: &mut Draft) {
+        if let (Some(place), Some(old)) = (&draft.target.place, &draft.target.old) {
+            let is_unseen = lock(&self.relay.shared.known).is_unseen(place, old.contents.generation);
+            draft.replaces_unseen |= is_unseen && old.contents.length() > 0;
+        }
+    }
+
+    pub(crate) fn set_len(&self, length: u64) -> Result<()> {
+        let _turn = lock(&self.file.turn);
+        self.edit(|draft| {
+            if length > FILE_BYTES_MAX {
+                return Err(FileError::TooBig);
+            } else if length > 0 {
+                self.prepare(draft)?;
+            } else {
+                self.note_if_unseen(draft);
+            }
+            (draft.appended, draft.merged, draft.only_appends) = (Vec::new(), 0, false);
+            draft.content.set_len(length)
+        })
+    }
+
+    /// The caller must hold the turn.
+    pub(super) fn edit<T>(&self, edit: impl FnOnce(&mut Draft) -> Result<T>) -> Result<T> {
+        let mut draft = self.file.draft_mut();
+        if !self.writes {
+            return Err(FileError::NotWriter);
+        } else if !draft.unsettled.is_empty() {
+            return Err(FileError::Waiting);
+        }
+        let done = edit(&mut draft)?;
+        draft.edited();
+        self.file.is_dirty.set(true);
+        Ok(done)
+    }
+
+    /// Sets what is given. While the file has unpublished changes, the mode and time are published with them.
+    pub(crate) fn amend(&self, amendment: Amendment) -> Result<Attributes> {
+        amendment.size.map(|size| self.set_len(size)).transpose()?;
+        let (turn, mode) = (lock(&self.file.turn), amendment.mode.map(|mode| mode & 0o777));
+        let mut draft = self.file.draft_mut();
+        if self.file.is_dirty.get() || draft.is_removed {
+            let marks = &mut draft.target.marks;
+            (marks.mode, marks.modified_ms) =
+                (mode.or(marks.mode), amendment.modified_ms.or(marks.modified_ms));
+            draft.attributes.mode = mode.unwrap_or(draft.attributes.mode);
+            draft.attributes.modified_ms = amendment.modified_ms.unwrap_or(draft.attributes.modified_ms);
+            drop((draft, turn));
+        } else {
+            let number = draft.target.number;
+            drop((draft, turn));
+            self.relay.amend_stored(number, amendment)?;
+        }
+        self.attributes()
     }
 
     /// Whether it writes, and the chain lacks something of the file.
     #[must_use]
     pub fn is_dirty(&self) -> bool {
-        self.writes
-            && lock(&self.relay.drafts)
-                .ahead(self.number)
-                .is_some_and(|draft| draft.target.is_some() && !draft.is_local())
+        self.writes && self.file.is_dirty.get() && !self.file.draft().is_removed
     }
 
-    /// Whether no other handle writes the file.
-    #[cfg(target_os = "linux")]
+    /// Checks whether no other handle writes this version of the file.
     pub(crate) fn is_only_writer(&self) -> bool {
-        lock(&self.relay.drafts).users(self.number).writers == 1
+        lock(&self.relay.shared.files).writers(&self.file) == 1
     }
 
-    /// Returns once all that was written to the file is committed.
-    pub fn sync(&self) -> Result<()> {
-        self.relay.publish(self.number)
+    pub(crate) fn is_removed(&self) -> bool {
+        self.file.draft().is_removed
+    }
+
+    /// Returns the file's path, unless it has none.
+    #[cfg(target_os = "linux")]
+    pub(crate) fn path(&self) -> Option<String> {
+        let draft = self.file.draft();
+        draft.target.place.as_ref().filter(|_| !draft.is_removed).map(|place| self.relay.path(place))
+    }
+
+    /// Returns how often [`Self::move_to_latest`] has changed the version that all handles on this file show.
+    #[cfg(target_os = "linux")]
+    pub(crate) fn moves(&self) -> u64 {
+        self.file.moves.load(std::sync::atomic::Ordering::SeqCst)
+    }
+
+    /// Moves a file without unpublished changes to the latest version, for a program that has just locked it.
+    #[cfg(target_os = "linux")]
+    pub(crate) fn move_to_latest(&self) -> Result<()> {
+        let _turn = lock(&self.file.turn);
+        if self.file.is_dirty.get() || self.is_removed() || self.is_latest()? {
+            return Ok(());
+        }
+        match self.relay.stored_file(self.number) {
+            Ok(latest) => {
+                let (mut own, mut latest) = (self.file.draft_mut(), latest.draft_mut());
+                let is_other = own.generation() != latest.generation() || own.merged > 0;
+                self.file.moves.fetch_add(is_other.into(), std::sync::atomic::Ordering::SeqCst);
+                std::mem::swap(&mut *own, &mut *latest);
+            }
+            Err(FileError::NotFound) => {}
+            Err(error) => return Err(error),
+        }
+        self.file.was_read.set(false);
+        Ok(())
     }
 }
 
 impl Drop for Handle {
     fn drop(&mut self) {
-        lock(&self.relay.drafts).closed(self.number, self.writes);
+        lock(&self.relay.shared.files).closed(&self.file, self.writes);
     }
 }

@@ -1,66 +1,76 @@
 //! A file that comes over a connection, which may break: not even this machine sees it before its end.
 
-use super::buffer::Buffer;
-use super::drafts::is_local;
-use super::{Access, Relay};
-use crate::error::Result;
-use crate::folder::{Attributes, Marks, Target, new_number};
+use super::files::Custody;
+use super::{Handle, Relay};
+use crate::error::{FileError, Result};
+use crate::folder::{Attributes, Conditions, Content, Place};
+use crate::lock;
 use quorate_rpc_types::folder::{InodeNumber, Kind, Name};
+use quorate_types::TimestampMs;
 
 /// Bytes for one name. Dropped, it leaves nothing.
 #[derive(Debug)]
-pub struct Upload {
-    relay: Relay,
-    number: InodeNumber,
-    target: Target,
-    buffer: Buffer,
-}
+pub struct Upload(Handle);
 
 #[allow(clippy::missing_errors_doc, reason = "said once, at the type")]
 impl Relay {
     /// Begins to replace what a name has now, or nothing; with its bytes, if `keeps`.
     pub fn upload(&self, directory: InodeNumber, name: &Name, keeps: bool) -> Result<Upload> {
-        let new = Target::New { directory, name: name.clone(), kind: Kind::File };
-        if !is_local(name) {
-            self.folder.store().may_write()?;
-        }
-        let (number, target, bytes) = match self.number(directory, name)? {
-            None => (new_number(), new, Vec::new()),
-            Some(number) if is_local(name) => {
-                let bytes =
-                    if keeps { self.open(number, Access::Read)?.read(0, usize::MAX)? } else { Vec::new() };
-                (number, new, bytes)
-            }
-            Some(number) => {
-                self.publish(number)?;
-                let version = self.folder.version(number)?;
-                let bytes = if keeps { self.folder.read(&version, 0, usize::MAX)? } else { Vec::new() };
-                (number, Target::Version(version.contents.generation), bytes)
-            }
+        let place = Place::new(directory, name);
+        self.folder.may_write()?;
+        let own = self.number(directory, name)?.and_then(|number| self.shared(number));
+        own.map_or(Ok(()), |handle| handle.publish(false))?;
+        let file = match self.folder.child(directory, name)? {
+            None => self.new_file(&place, 0o644)?,
+            Some(child) if child.kind == Kind::Link => return Err(FileError::Exists),
+            Some(child) => self.stored_file(child.inode)?,
         };
-        Ok(Upload { relay: self.clone(), number, target, buffer: Buffer::new(&self.room, bytes)? })
+        self.folder.encrypts(file.draft().target.old.as_ref())?;
+        file.draft_mut().custody = Custody::Shared;
+        file.is_upload.set(true);
+        let handle = self.handle(&mut lock(&self.shared.files), &file, true);
+        if keeps {
+            handle.amend(super::Amendment { size: Some(handle.attributes()?.size), ..Default::default() })?;
+        } else {
+            handle.set_len(0)?;
+        }
+        Ok(Upload(handle))
     }
 }
 
 #[allow(clippy::missing_errors_doc, reason = "said once, at `Relay`")]
 impl Upload {
-    /// Gathers bytes; without an offset, at the end.
+    /// Gathers bytes; without an offset, at the end. Large files are uploaded meanwhile, so this can wait for a node.
     pub fn write(&mut self, offset: Option<u64>, data: &[u8]) -> Result<()> {
-        self.buffer.write(offset.unwrap_or(self.buffer.len()), data)
+        self.0.write(offset, data)
     }
 
-    /// Returns once it is committed.
+    /// Replaces the bytes with those of another file.
+    pub(crate) fn copy_from(&mut self, source: InodeNumber) -> Result<()> {
+        let (version, _turn) = (self.0.relay.folder.version(source)?, lock(&self.0.file.turn));
+        self.0.edit(|draft| {
+            draft.reserve(version.contents.length() as usize)?;
+            draft.content = Content::of(version);
+            draft.content.load_all(&self.0.relay.folder)
+        })
+    }
+
+    /// Adds conditions. If `may_refuse`, a conflict leaves no copy, because the client has asked to be refused.
+    pub(crate) fn require(&mut self, conditions: Conditions, may_refuse: bool) {
+        let _turn = lock(&self.0.file.turn);
+        let mut draft = self.0.file.draft_mut();
+        draft.target.conditions = conditions;
+        draft.custody = if may_refuse { Custody::Writer } else { Custody::Shared };
+    }
+
+    pub(crate) fn set_time(&mut self, modified_ms: Option<TimestampMs>) -> Result<()> {
+        self.0.amend(super::Amendment { modified_ms, ..Default::default() }).map(drop)
+    }
+
+    /// Returns once it is committed. If another writer was first, it fails and keeps the bytes as a conflict copy.
     pub fn finish(self) -> Result<Attributes> {
-        let (relay, bytes) = (&self.relay, self.buffer.bytes());
-        if let Target::New { directory, name, .. } = &self.target
-            && is_local(name)
-        {
-            relay.discard(*directory, name);
-            let handle = relay.create(*directory, name, 0o644)?;
-            handle.write(None, bytes)?;
-            return handle.attributes();
-        }
-        relay.folder.write(self.number, &self.target, bytes, Marks::default())?;
-        relay.attributes(self.number)
+        self.0.publish(false)?;
+        let draft = self.0.file.draft();
+        Ok(Attributes { tag: draft.generation().unwrap_or_default(), ..draft.attributes })
     }
 }

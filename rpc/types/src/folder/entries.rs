@@ -1,6 +1,8 @@
 //! Reads a shared folder from any source of data entries, such as a node's state, a proof or a relay's cache.
 
-use super::{Bucket, Child, Contents, Inode, InodeNumber, Key, Kind, Leaf, MARK, Name, Piece, digest};
+use super::{
+    Bucket, Child, Contents, Inode, InodeNumber, Key, Kind, Leaf, MARK, MARK_ENCRYPTED, Name, Piece, digest,
+};
 use quorate_types::state::{StateError, StateReader};
 use quorate_types::{AccountId, Height};
 
@@ -37,7 +39,7 @@ pub trait Entries {
 
     /// Checks whether the account is a shared folder with the layout that this crate supports.
     fn is_folder(&mut self) -> Result<bool, Self::Error> {
-        Ok(self.get(Key::Mark)?.is_some_and(|mark| mark.value == MARK))
+        Ok(self.get(Key::Mark)?.is_some_and(|mark| mark.value == MARK || mark.value == MARK_ENCRYPTED))
     }
 
     /// Returns an inode and the height at which its contents were written, or `None` if it does not exist.

@@ -37,6 +37,8 @@ use quorate_types::instruction::DATA_KEY_BYTES_MAX;
 /// The value stored under [`Key::Mark`], which identifies the layout version. A different value stops all writers that
 /// use this layout.
 pub const MARK: &[u8] = b"quorate folder 1";
+/// The value that replaces [`MARK`] in a folder whose files must be encrypted. It stops relays that do not know this rule.
+pub const MARK_ENCRYPTED: &[u8] = b"quorate folder 1, encrypted";
 
 /// The key of a data entry in a shared folder's namespace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize, BorshDeserialize)]

@@ -1,10 +1,14 @@
 //! Relays on one store in memory, which can die or be overtaken between any two transactions.
 
+mod conflicts;
+mod pipeline;
+
 use crate::error::Result;
-use crate::folder::{ATTEMPTS_MAX, MOVE_DEPTH_MAX};
+use crate::folder::{ATTEMPTS_MAX, Conditions, Durability, MOVE_DEPTH_MAX};
 use crate::{Access, Amendment, Change, FileError, Folder, Plain, Relay, Space, Step, Store, lock};
 use quorate_rpc_types::folder::{
-    Bucket, CHUNK_BYTES, Entry, InodeNumber, Key, Kind, Name, PIECES_IN_LIST, PROPERTIES_BYTES_MAX, Property,
+    Bucket, CHUNK_BYTES, Entry, Inode, InodeNumber, Key, Kind, Name, PIECES_IN_LIST, PROPERTIES_BYTES_MAX,
+    Property,
 };
 use quorate_types::codec::{Bytes, List, encode};
 use quorate_types::instruction::INSTRUCTIONS_MAX;
@@ -23,7 +27,9 @@ const DEAD: FileError = FileError::Waiting;
 type Hook = Box<dyn FnMut(usize) -> Result<()> + Send>;
 
 /// A way to the shared store. It holds each change to what a transaction can be.
-struct Way(Arc<Plain>, Mutex<(usize, Hook)>);
+///
+/// The last field has the chunks that nodes still keep of an earlier state.
+struct Way(Arc<Plain>, Mutex<(usize, Hook)>, Vec<Vec<u8>>);
 
 impl std::fmt::Debug for Way {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
@@ -38,6 +44,12 @@ impl Store for Way {
 
     fn chunks(&self, wanted: &[(Key, Digest)]) -> Result<Vec<Option<Vec<u8>>>> {
         self.0.chunks(wanted)
+    }
+
+    fn earlier_chunks(&self, wanted: &[(Key, Digest)]) -> Result<Vec<Option<Vec<u8>>>> {
+        let find =
+            |wanted| self.2.iter().find(|bytes| quorate_rpc_types::folder::digest(bytes) == wanted).cloned();
+        Ok(wanted.iter().map(|(_, digest)| find(*digest)).collect())
     }
 
     fn time_of(&self, height: Height) -> Result<Option<TimestampMs>> {
@@ -77,7 +89,10 @@ fn empty() -> Arc<Plain> {
 }
 
 fn hooked(store: &Arc<Plain>, hook: impl FnMut(usize) -> Result<()> + Send + 'static) -> Relay {
-    Relay::new(Folder::new(Arc::new(Way(Arc::clone(store), Mutex::new((0, Box::new(hook))))), None))
+    Relay::new(Folder::new(
+        Arc::new(Way(Arc::clone(store), Mutex::new((0, Box::new(hook))), Vec::new())),
+        None,
+    ))
 }
 
 fn relay(store: &Arc<Plain>) -> Relay {
@@ -111,6 +126,18 @@ fn put(relay: &Relay, directory: InodeNumber, text: &str, bytes: &[u8]) -> Resul
 
 fn get(relay: &Relay, directory: InodeNumber, text: &str) -> Result<Vec<u8>> {
     relay.open(relay.lookup(directory, &name(text))?.number, Access::Read)?.read(0, usize::MAX)
+}
+
+/// Returns the contents of the conflict copies in a directory.
+fn copies(relay: &Relay, directory: InodeNumber) -> Vec<Vec<u8>> {
+    let all = relay.folder().list(directory).unwrap().into_iter();
+    let copies =
+        all.filter(|child| child.name.as_str().contains("conflict copy") && child.kind == Kind::File);
+    copies.map(|child| get(relay, directory, child.name.as_str()).unwrap()).collect()
+}
+
+fn open(relay: &Relay, text: &str, access: Access) -> crate::Handle {
+    relay.open(relay.walk(&[name(text)]).unwrap(), access).unwrap()
 }
 
 fn mkdir(relay: &Relay, parent: InodeNumber, text: &str) -> InodeNumber {
@@ -239,7 +266,7 @@ fn a_small_file_is_one_commit_and_an_append_writes_only_its_end() {
 }
 
 #[test]
-fn of_two_who_change_one_version_the_second_is_refused_and_leaves_nothing() {
+fn of_two_who_change_one_version_the_second_is_refused_and_gets_a_conflict_copy() {
     for (length, at) in [(10, 0), (5 * CHUNK_BYTES, 0), (5 * CHUNK_BYTES, 3)] {
         for is_there in [false, true] {
             let store = empty();
@@ -247,6 +274,7 @@ fn of_two_who_change_one_version_the_second_is_refused_and_leaves_nothing() {
             let second = overtaken(&store, at, |first| put(first, ROOT, "f", b"first").unwrap());
             assert_eq!(put(&second, ROOT, "f", &noise(1, length)), Err(FileError::Conflict));
             assert_eq!(get(&second, ROOT, "f").unwrap(), b"first");
+            assert!(copies(&second, ROOT) == [noise(1, length)]);
             assert_eq!(second.folder().check(|_| ()).unwrap().unfinished, 0);
             assert_sound(&store);
         }
@@ -322,6 +350,16 @@ fn an_empty_directory_of_more_buckets_than_a_transaction_takes_can_be_removed() 
 }
 
 #[test]
+fn a_file_has_a_largest_size() {
+    let file = relay(&empty()).create(ROOT, &name("large"), 0o644).unwrap();
+    let limit = quorate_rpc_types::folder::FILE_BYTES_MAX;
+    assert_eq!(file.write(Some(limit), b"x"), Err(FileError::TooBig));
+    assert_eq!(file.set_len(limit + 1), Err(FileError::TooBig));
+    assert_eq!(file.write(Some(limit - 1), b"x"), Ok(()));
+    assert_eq!(file.write(None, b"x"), Err(FileError::TooBig));
+}
+
+#[test]
 fn a_reader_gets_one_version_or_is_told() {
     let (store, old) = (empty(), noise(1, 3 * CHUNK_BYTES));
     let (writer, reader) = (relay(&store), relay(&store));
@@ -333,18 +371,14 @@ fn a_reader_gets_one_version_or_is_told() {
 }
 
 #[test]
-fn what_editors_put_beside_a_document_stays_on_this_machine() {
+fn files_with_the_names_of_editors_and_systems_are_stored_like_all_others() {
     let store = empty();
-    let relay = relay(&store);
     for text in ["._a", "~$a.docx", ".DS_Store", "thumbs.db", ".~lock.a.odt#", ".a.swp"] {
-        put(&relay, ROOT, text, b"first").and_then(|()| put(&relay, ROOT, text, b"local")).unwrap();
-        assert_eq!(get(&relay, ROOT, text).unwrap(), b"local");
+        put(&relay(&store), ROOT, text, b"bytes").unwrap();
+        relay(&store).rename((ROOT, &name(text)), (ROOT, &name("a")), true).unwrap();
+        assert_eq!(get(&relay(&store), ROOT, "a").unwrap(), b"bytes");
     }
-    assert_eq!(relay.rename((ROOT, &name("._a")), (ROOT, &name("a")), true), Err(FileError::Local));
-    relay.rename((ROOT, &name("._a")), (ROOT, &name("._b")), true).unwrap();
-    assert_eq!((relay.list(ROOT).unwrap().len(), store.keys()), (6, empty().keys()));
-    clear(&relay, ROOT);
-    assert_eq!(relay.list(ROOT).unwrap(), []);
+    assert_sound(&store);
 }
 
 #[test]
@@ -393,7 +427,8 @@ fn properties_have_a_longest_and_leave_the_contents_to_their_writer() {
         let xml = Bytes::new(vec![b'x'; length - 16]).unwrap();
         let all =
             List::new(vec![Property { namespace: Bytes::default(), name: Bytes::default(), xml }]).unwrap();
-        relay.folder().amend(number, |inode| inode.properties = all.clone())
+        let amend = move |inode: &mut Inode| inode.properties = all.clone();
+        relay.folder().amend(number, &Conditions::default(), &Durability::Committed, amend)
     };
     assert!(matches!(set(PROPERTIES_BYTES_MAX + 1), Err(FileError::NoRoom(_))));
     set(PROPERTIES_BYTES_MAX).unwrap();

@@ -1,0 +1,214 @@
+//! WebDAV locks, as leases on the chain.
+
+use super::request::{Facts, Request, joined, names};
+use crate::error::{FileError, Result};
+use crate::folder::{Lease, Unlocked};
+use crate::now;
+use dav_server::davpath::DavPath;
+use dav_server::ls::{DavLock, DavLockSystem, LsFuture};
+use futures::FutureExt;
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
+use quorate_rpc_types::folder::{Kind, Name};
+use quorate_types::TimestampMs;
+use std::time::Duration;
+use xmltree::{Element, XMLNode};
+
+/// The longest time of a lock, which is also the default. A client renews its lock before that.
+const TIMEOUT_MAX: Duration = Duration::from_secs(600);
+const OWNER_CHARS_MAX: usize = 128;
+const SCHEME: &str = "opaquelocktoken:";
+
+fn token_text(token: u128) -> String {
+    let hex = format!("{token:032x}");
+    format!("{SCHEME}{}-{}-{}-{}-{}", &hex[..8], &hex[8..12], &hex[12..16], &hex[16..20], &hex[20..])
+}
+
+fn parse_token(text: &str) -> Option<u128> {
+    u128::from_str_radix(&text.strip_prefix(SCHEME)?.replace('-', ""), 16)
+        .ok()
+        .filter(|token| token_text(*token) == text)
+}
+
+fn end_of(timeout: Option<Duration>) -> TimestampMs {
+    TimestampMs(now().0 + timeout.unwrap_or(TIMEOUT_MAX).min(TIMEOUT_MAX).as_millis() as u64)
+}
+
+/// Keeps only the text of an owner, which may be in a nested element such as `href`.
+fn owner_text(owner: &Element) -> String {
+    let nested = || owner.children.iter().find_map(|child| child.as_element()?.get_text());
+    let text = owner.get_text().filter(|text| !text.trim().is_empty()).or_else(nested);
+    text.unwrap_or_default().chars().take(OWNER_CHARS_MAX).collect()
+}
+
+fn shown(lease: &Lease, asked: &DavPath) -> DavLock {
+    let names = lease.path.split('/').map(|name| utf8_percent_encode(name, NON_ALPHANUMERIC).to_string());
+    let path = DavPath::new(&names.collect::<Vec<_>>().join("/")).or_else(|_| DavPath::new("/"));
+    let mut owner = Element::new("owner");
+    owner.prefix = Some("D".to_owned());
+    owner.children.push(XMLNode::Text(lease.owner.replace(char::is_control, " ")));
+    let timeout = Duration::from_secs(lease.ends_ms.0.saturating_sub(now().0).div_ceil(1000));
+    DavLock {
+        token: token_text(lease.token),
+        path: Box::new(path.unwrap_or_else(|_| asked.clone())),
+        principal: None,
+        owner: (!lease.owner.is_empty()).then(|| Box::new(owner)),
+        timeout_at: Some(crate::system_time(lease.ends_ms)),
+        timeout: Some(timeout),
+        shared: !lease.is_exclusive,
+        deep: lease.is_deep,
+    }
+}
+
+/// The library needs a lock to refuse with. After an error, the response is replaced anyway.
+fn no_lease() -> Lease {
+    Lease {
+        token: 0,
+        path: String::new(),
+        is_exclusive: true,
+        is_deep: false,
+        ends_ms: now(),
+        owner: String::new(),
+    }
+}
+
+impl Facts {
+    fn is_directory(&self, names: &[Name]) -> bool {
+        self.show(names).is_ok_and(|found| found.kind == Kind::Directory)
+    }
+
+    /// Returns the lease with this token among those that cover a path.
+    fn lease(&self, names: &[Name], token: &str) -> Result<Option<Lease>> {
+        let all = self.relay.folder().leases(&joined(names), false)?;
+        Ok(all.into_iter().find(|lease| Some(lease.token) == parse_token(token)))
+    }
+}
+
+impl Request {
+    /// Runs `work` with the names of a path. Its error becomes the response.
+    fn with_names<T: Send + 'static>(
+        &self,
+        path: &DavPath,
+        work: impl FnOnce(&Facts, &[Name]) -> Result<T> + Send + 'static,
+    ) -> LsFuture<'_, Option<T>> {
+        let names = names(path);
+        self.run(move |request| work(request, &names?).inspect_err(|error| request.fail(error.clone())))
+            .map(Result::ok)
+            .boxed()
+    }
+}
+
+impl DavLockSystem for Request {
+    fn lock(
+        &self,
+        path: &DavPath,
+        _: Option<&str>,
+        owner: Option<&Element>,
+        timeout: Option<Duration>,
+        is_shared: bool,
+        is_deep: bool,
+    ) -> LsFuture<'_, Result<DavLock, DavLock>> {
+        let (owner, asked) = (owner.map(owner_text).unwrap_or_default(), path.clone());
+        let taken = self.with_names(path, move |request, names| {
+            let (is_deep, ends_ms) = (is_deep && request.is_directory(names), end_of(timeout));
+            let lease = Lease {
+                token: rand::random(),
+                path: joined(names),
+                is_exclusive: !is_shared,
+                is_deep,
+                ends_ms,
+                owner,
+            };
+            Ok(request.relay.folder().take_lease(&lease)?.map_or(Ok(lease), Err))
+        });
+        let shown = move |taken: Option<Result<Lease, Lease>>| match taken.unwrap_or_else(|| Err(no_lease()))
+        {
+            Ok(lease) => Ok(DavLock { deep: is_deep, ..shown(&lease, &asked) }),
+            Err(rival) => Err(shown(&rival, &asked)),
+        };
+        taken.map(shown).boxed()
+    }
+
+    fn unlock(&self, path: &DavPath, token: &str) -> LsFuture<'_, Result<(), ()>> {
+        let token = token.to_owned();
+        let released = self.with_names(path, move |request, names| {
+            request
+                .lease(names, &token)?
+                .map(|lease| request.relay.folder().release_lease(&lease))
+                .transpose()
+        });
+        released.map(|released| released.flatten().ok_or(())).boxed()
+    }
+
+    fn refresh(
+        &self,
+        path: &DavPath,
+        token: &str,
+        timeout: Option<Duration>,
+    ) -> LsFuture<'_, Result<DavLock, ()>> {
+        let (token, asked) = (token.to_owned(), path.clone());
+        let renewed = self.with_names(path, move |request, names| {
+            let Some(lease) = request.lease(names, &token)? else { return Ok(None) };
+            let lease = Lease { ends_ms: end_of(timeout), ..lease };
+            Ok(request.relay.folder().take_lease(&lease)?.is_none().then_some(lease))
+        });
+        renewed.map(move |lease| lease.flatten().map(|lease| shown(&lease, &asked)).ok_or(())).boxed()
+    }
+
+    /// The library sets `is_condition` when it evaluates a token of an `If` header, and not before a change.
+    fn check(
+        &self,
+        path: &DavPath,
+        _: Option<&str>,
+        is_condition: bool,
+        is_deep: bool,
+        tokens: &[String],
+    ) -> LsFuture<'_, Result<(), DavLock>> {
+        let (tokens, asked): (Vec<_>, _) =
+            (tokens.iter().filter_map(|text| parse_token(text)).collect(), path.clone());
+        let rival = self.with_names(path, move |request, names| {
+            let folder = request.relay.folder();
+            if is_condition {
+                // Some clients attach the token of a move's target to its source, so any lease of the folder counts.
+                let is_held = |all: Vec<Lease>| all.iter().any(|lease| tokens.contains(&lease.token));
+                let is_held =
+                    is_held(folder.leases(&joined(names), false)?) || is_held(folder.leases("", true)?);
+                return Ok((!is_held).then(no_lease));
+            }
+            let unlocked =
+                Unlocked { path: joined(names), is_deep: is_deep && request.is_directory(names), tokens };
+            request.require_unlocked(unlocked.clone());
+            folder.blocking_lease(&unlocked)
+        });
+        let verdict = move |rival: Option<Option<Lease>>| match rival.unwrap_or_else(|| Some(no_lease())) {
+            Some(rival) => Err(shown(&rival, &asked)),
+            None => Ok(()),
+        };
+        rival.map(verdict).boxed()
+    }
+
+    fn discover(&self, path: &DavPath) -> LsFuture<'_, Vec<DavLock>> {
+        let (all, asked) = (
+            self.with_names(path, |request, names| request.relay.folder().leases(&joined(names), false)),
+            path.clone(),
+        );
+        all.map(move |all| all.iter().flatten().map(|lease| shown(lease, &asked)).collect()).boxed()
+    }
+
+    /// Ends the locks of what the request has deleted or moved away. The target of a copy or move keeps its locks.
+    fn delete(&self, path: &DavPath) -> LsFuture<'_, Result<(), ()>> {
+        let names = names(path).ok().filter(|names| *names == self.names);
+        let released = self.run(move |request| {
+            let (Some(names), folder) = (names, request.relay.folder()) else { return Ok(()) };
+            let (path, mut released) = (joined(&names), Ok::<_, FileError>(()));
+            for lease in folder.leases(&path, request.is_directory(&names)).unwrap_or_default() {
+                released = released.and_then(|()| {
+                    if lease.path.starts_with(&path) { folder.release_lease(&lease) } else { Ok(()) }
+                });
+            }
+            // The change itself has succeeded, and a lease that remains ends by itself.
+            drop(released.map_err(FileError::logged));
+            Ok(())
+        });
+        released.map(|released| released.map_err(drop)).boxed()
+    }
+}

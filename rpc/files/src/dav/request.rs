@@ -1,0 +1,207 @@
+//! The state of one request.
+//!
+//! The library evaluates preconditions and locks, and calls the file system afterwards. So the request remembers what the
+//! library was shown, and makes that the condition of the transaction.
+
+use crate::error::{FileError, Result, name};
+use crate::folder::{Attributes, Conditions, Place, Unlocked};
+use crate::lock;
+use crate::relay::Relay;
+use axum::http::{HeaderMap, Method, StatusCode, Uri, header};
+use dav_server::davpath::DavPath;
+use dav_server::fs::{FsError, FsFuture, FsResult};
+use futures::FutureExt;
+use quorate_rpc_types::folder::{InodeNumber, Kind, Name};
+use quorate_types::TimestampMs;
+use std::sync::{Arc, Mutex};
+
+#[derive(Clone, Debug)]
+pub(super) struct Request(Arc<Facts>);
+
+#[derive(Debug)]
+pub(super) struct Facts {
+    pub(super) relay: Relay,
+    pub(super) method: Method,
+    /// The path in the request line, if it is valid.
+    pub(super) names: Vec<Name>,
+    /// Whether the client wants to be refused if a file is not the version that it names.
+    pub(super) is_conditional: bool,
+    pub(super) may_overwrite: bool,
+    /// Whether a copy of a directory leaves out its contents.
+    pub(super) is_shallow: bool,
+    /// The modification time in `X-OC-Mtime`, which rclone and Nextcloud's clients send.
+    pub(super) modified_ms: Option<TimestampMs>,
+    state: Mutex<State>,
+}
+
+#[derive(Debug, Default)]
+struct State {
+    /// The first error for which the library has no answer, or which it would ignore.
+    failure: Option<FileError>,
+    shown: Vec<Shown>,
+    unlocked: Vec<Unlocked>,
+}
+
+/// What the library was told about a path.
+#[derive(Clone, Debug)]
+struct Shown {
+    names: Vec<Name>,
+    /// `None` for the root.
+    place: Option<Place>,
+    attributes: Option<Attributes>,
+}
+
+impl std::ops::Deref for Request {
+    type Target = Facts;
+
+    fn deref(&self) -> &Facts {
+        &self.0
+    }
+}
+
+pub(super) fn names(path: &DavPath) -> Result<Vec<Name>> {
+    path.as_bytes().split(|byte| *byte == b'/').filter(|part| !part.is_empty()).map(name).collect()
+}
+
+/// Returns a path in the form that leases use.
+pub(super) fn joined(names: &[Name]) -> String {
+    names.iter().flat_map(|name| ["/", name.as_str()]).collect()
+}
+
+impl Request {
+    pub(super) fn new(relay: Relay, method: &Method, uri: &Uri, headers: &HeaderMap) -> Self {
+        let text = |name: &str| headers.get(name).and_then(|value| value.to_str().ok()).map(str::trim);
+        let conditions = [header::IF_MATCH, header::IF_NONE_MATCH, header::IF_UNMODIFIED_SINCE];
+        let seconds =
+            text("x-oc-mtime").and_then(|text| text.parse::<f64>().ok()).filter(|seconds| *seconds >= 0.0);
+        Self(Arc::new(Facts {
+            relay,
+            method: method.clone(),
+            names: DavPath::from_uri(uri).ok().and_then(|path| names(&path).ok()).unwrap_or_default(),
+            is_conditional: conditions.iter().any(|name| headers.contains_key(name))
+                || text("if").is_some_and(|conditions| conditions.contains('[')),
+            may_overwrite: text("overwrite") != Some("F"),
+            is_shallow: text("depth") == Some("0"),
+            modified_ms: seconds.map(|seconds| TimestampMs((seconds * 1000.0) as u64)),
+            state: Mutex::default(),
+        }))
+    }
+
+    pub(super) async fn run<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&Facts) -> Result<T> + Send + 'static,
+    ) -> FsResult<T> {
+        let request = self.clone();
+        let done = tokio::task::spawn_blocking(move || work(&request)).await;
+        let done = done.unwrap_or_else(|_| {
+            Err(FileError::Node("the relay failed while it handled the request".to_owned()))
+        });
+        done.map_err(|error| self.failed(error))
+    }
+
+    /// Works on the inode that a path names.
+    pub(super) fn at<T: Send + 'static>(
+        &self,
+        path: &DavPath,
+        work: impl FnOnce(&Facts, InodeNumber) -> Result<T> + Send + 'static,
+    ) -> FsFuture<'_, T> {
+        let names = names(path);
+        self.run(move |request| work(request, request.relay.walk(&names?)?)).boxed()
+    }
+
+    /// Works on the last name of a path.
+    pub(super) fn named<T: Send + 'static>(
+        &self,
+        path: &DavPath,
+        work: impl FnOnce(&Facts, &Place) -> Result<T> + Send + 'static,
+    ) -> FsFuture<'_, T> {
+        let names = names(path);
+        self.run(move |request| work(request, &request.place(&names?)?)).boxed()
+    }
+}
+
+impl Facts {
+    pub(super) fn is_transfer(&self) -> bool {
+        matches!(self.method.as_str(), "COPY" | "MOVE")
+    }
+
+    pub(super) fn only_reads(&self) -> bool {
+        matches!(self.method.as_str(), "GET" | "HEAD" | "OPTIONS" | "PROPFIND")
+    }
+
+    pub(super) fn place(&self, names: &[Name]) -> Result<Place> {
+        let (last, above) = names.split_last().ok_or(FileError::Exists)?;
+        Ok(Place::new(self.relay.walk(above)?, last))
+    }
+
+    /// Returns the attributes of a path. They are the same each time, and fresh from a node if the request changes anything.
+    pub(super) fn show(&self, names: &[Name]) -> Result<Attributes> {
+        if let Some(shown) = lock(&self.state).shown.iter().find(|shown| shown.names == names) {
+            return shown.attributes.ok_or(FileError::NotFound);
+        } else if !self.only_reads() {
+            self.relay.folder().refresh_path(names)?;
+        }
+        let place = (!names.is_empty()).then(|| self.place(names)).transpose()?;
+        let attributes =
+            match self.relay.walk(names).and_then(|number| self.relay.folder().attributes(number)) {
+                Err(FileError::NotFound) => None,
+                attributes => Some(attributes?),
+            };
+        lock(&self.state).shown.push(Shown { names: names.to_vec(), place, attributes });
+        attributes.ok_or(FileError::NotFound)
+    }
+
+    pub(super) fn require_unlocked(&self, unlocked: Unlocked) {
+        lock(&self.state).unlocked.push(unlocked);
+    }
+
+    /// Returns the conditions of this request's change. It fails if the library has passed over an error.
+    pub(super) fn conditions(&self) -> Result<Conditions> {
+        let state = lock(&self.state);
+        state.failure.clone().map_or(Ok(()), Err)?;
+        let identity = |one: Attributes| (one.number, if one.kind == Kind::Directory { 0 } else { one.tag });
+        let names = state
+            .shown
+            .iter()
+            .filter_map(|shown| Some((shown.place.clone()?, shown.attributes.map(identity))));
+        let needs_names = self.is_conditional || self.is_transfer() || self.method == Method::DELETE;
+        Ok(Conditions { names: names.filter(|_| needs_names).collect(), unlocked: state.unlocked.clone() })
+    }
+
+    /// Records an error that must decide the response, whatever the library makes of it.
+    pub(super) fn fail(&self, error: FileError) {
+        lock(&self.state).failure.get_or_insert(error);
+    }
+
+    pub(super) fn failed(&self, error: FileError) -> FsError {
+        match error {
+            FileError::NotFound | FileError::NotADirectory => FsError::NotFound,
+            FileError::Exists | FileError::IsADirectory => FsError::Exists,
+            error => {
+                self.fail(error);
+                FsError::GeneralFailure
+            }
+        }
+    }
+
+    /// Logs the request's error, and returns it with its status.
+    pub(super) fn failure(&self) -> Option<(StatusCode, FileError)> {
+        let error = lock(&self.state).failure.take()?;
+        let status = match error {
+            FileError::Conflict | FileError::Exists if self.is_conditional || !self.may_overwrite => {
+                return Some((StatusCode::PRECONDITION_FAILED, error));
+            }
+            FileError::NotFound => StatusCode::NOT_FOUND,
+            FileError::BadName => StatusCode::BAD_REQUEST,
+            FileError::TooLong => StatusCode::URI_TOO_LONG,
+            FileError::TooBig => StatusCode::PAYLOAD_TOO_LARGE,
+            FileError::NoRoom(_) | FileError::Quota => StatusCode::INSUFFICIENT_STORAGE,
+            FileError::NotWriter | FileError::Encrypted(_) | FileError::Frozen => StatusCode::FORBIDDEN,
+            FileError::Damaged(_) | FileError::Node(_) => StatusCode::BAD_GATEWAY,
+            FileError::Waiting | FileError::Unknown(_) => StatusCode::GATEWAY_TIMEOUT,
+            _ => StatusCode::CONFLICT,
+        };
+        tracing::warn!(method = %self.method, path = joined(&self.names), "a WebDAV request failed: {error}");
+        Some((status, error))
+    }
+}

@@ -1,0 +1,98 @@
+//! COPY and MOVE. The target is replaced by one transaction, and stays as it is if anything fails before that.
+
+use super::request::Facts;
+use crate::error::{FileError, Result};
+use crate::folder::{Attributes, Conditions, Content, Durability, Marks, Move, Place, Target, conflict_name};
+use quorate_rpc_types::folder::{InodeNumber, Kind, Name};
+
+impl Facts {
+    /// Carries out the request, whose source is its own path.
+    pub(super) fn transfer(&self, to: &[Name]) -> Result<()> {
+        if to.starts_with(&self.names) || self.names.starts_with(to) {
+            return Err(FileError::IntoItself);
+        }
+        let (source, place) = (self.show(&self.names)?, self.place(to)?);
+        let target = match self.show(to) {
+            Err(FileError::NotFound) => None,
+            target => Some(target?),
+        };
+        let (conditions, is_directory) = (self.conditions()?, |one: &Attributes| one.kind == Kind::Directory);
+        if self.method == "MOVE" {
+            return self.replace(self.place(&self.names)?, &source, &place, target, conditions);
+        } else if source.kind == Kind::File && target.is_none_or(|target| target.kind == Kind::File) {
+            let mut upload = self.relay.upload(place.directory, &place.name, false)?;
+            upload.require(conditions, true);
+            upload.copy_from(source.number)?;
+            return upload.finish().map(drop);
+        } else if self.is_shallow && is_directory(&source) && target.as_ref().is_some_and(is_directory) {
+            return Ok(());
+        }
+        let unfinished =
+            Place { directory: place.directory, name: conflict_name(&place.name, "unfinished copy") };
+        let copied = self.copy_tree(source.number, &unfinished).and_then(|number| {
+            self.replace(unfinished.clone(), &Attributes { number, ..source }, &place, target, conditions)
+        });
+        if copied.as_ref().is_err_and(|error| !error.is_transient()) {
+            let _ = self.relay.remove_tree(&unfinished);
+        }
+        copied
+    }
+
+    /// Moves a name over another. A directory tree cannot be removed by one transaction, so it is first moved aside.
+    fn replace(
+        &self,
+        from: Place,
+        moved: &Attributes,
+        to: &Place,
+        target: Option<Attributes>,
+        conditions: Conditions,
+    ) -> Result<()> {
+        let needs_aside =
+            target.is_some_and(|target| target.kind == Kind::Directory || moved.kind == Kind::Directory);
+        let aside = needs_aside.then(|| conflict_name(&to.name, "replaced"));
+        let request = Move {
+            from,
+            to: to.clone(),
+            moved: moved.number,
+            may_replace: target.is_some(),
+            aside: aside.clone(),
+            conditions,
+        };
+        self.relay.move_name(request)?;
+        if let Some(place) = aside.map(|name| Place { directory: to.directory, name })
+            && let Err(error) = self.relay.remove_tree(&place)
+        {
+            tracing::warn!(path = self.relay.path(&place), %error, "cannot remove what a COPY or MOVE has replaced");
+        }
+        Ok(())
+    }
+
+    /// Copies an inode with everything below it to a free name, and returns the copy's inode.
+    fn copy_tree(&self, source: InodeNumber, to: &Place) -> Result<InodeNumber> {
+        let (folder, mut waiting, mut top) = (self.relay.folder(), vec![(source, to.clone())], None);
+        while let Some((number, place)) = waiting.pop() {
+            let Attributes { kind, mode, .. } = folder.attributes(number)?;
+            let copy = if kind == Kind::Directory {
+                let copy = self.relay.make_directory_if(&place, mode, &Conditions::default())?;
+                let children = if self.is_shallow { Vec::new() } else { folder.list(number)? };
+                waiting.extend(
+                    children
+                        .into_iter()
+                        .map(|child| (child.inode, Place { directory: copy, name: child.name })),
+                );
+                copy
+            } else {
+                let target = Target {
+                    kind,
+                    marks: Marks { mode: Some(mode), modified_ms: None },
+                    ..Target::new_file(&place)
+                };
+                folder
+                    .write(&target, &Content::of(folder.version(number)?), None, &Durability::Committed)?
+                    .number
+            };
+            top.get_or_insert(copy);
+        }
+        top.ok_or(FileError::NotFound)
+    }
+}

@@ -1,0 +1,25 @@
+//! Faults that `tests/files/model.py` puts back, to show that it finds them.
+//!
+//! Only a build with debug assertions reads `QUORATE_FILES_FAULT`. In a release build, every check is the constant `false`.
+
+use std::sync::LazyLock;
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Fault {
+    /// A WebDAV listing that fails is sent as an empty directory.
+    Listings,
+    /// COPY and MOVE delete their target first.
+    Moves,
+    /// Preconditions on names and versions are not part of the transaction.
+    Conflicts,
+    /// A write does not check that its file still has the name by which it was opened.
+    Renames,
+    /// An append that loses a race is dropped.
+    Appends,
+}
+
+pub(crate) fn is_injected(fault: Fault) -> bool {
+    static NAME: LazyLock<Option<String>> = LazyLock::new(|| std::env::var("QUORATE_FILES_FAULT").ok());
+    cfg!(debug_assertions)
+        && NAME.as_ref().is_some_and(|name| name.eq_ignore_ascii_case(&format!("{fault:?}")))
+}

@@ -1,0 +1,75 @@
+//! Merges consecutive changes into one transaction.
+
+use crate::store::{Change, Step};
+use quorate_rpc_types::folder::{Key, digest};
+use quorate_types::Digest;
+use quorate_types::instruction::INSTRUCTIONS_MAX;
+use quorate_types::transaction::{TRANSACTION_BYTES_MAX, WITNESSES_MAX};
+use std::collections::BTreeMap;
+
+/// The room for steps in a transaction that has the largest number of signatures.
+const STEPS_BYTES_MAX: usize = TRANSACTION_BYTES_MAX - 64 - WITNESSES_MAX * 97;
+
+/// Returns an upper bound of the size of these steps in a transaction.
+pub(super) fn encoded_bytes(steps: &[Step]) -> usize {
+    steps.iter().map(|step| 74 + 21 + if let Step::Put(_, value) = step { value.len() } else { 33 }).sum()
+}
+
+/// A change that has the effect of several.
+#[derive(Default)]
+pub(super) struct Batch {
+    pub(super) steps: Change,
+    /// The digest that each entry has after the steps, as far as they determine it.
+    after: BTreeMap<Key, Option<Digest>>,
+}
+
+impl Batch {
+    /// Appends a change, unless the result would be too large or its conditions contradict the earlier steps.
+    pub(super) fn try_add(&mut self, change: &Change) -> bool {
+        let (mut steps, mut after) = (self.steps.clone(), self.after.clone());
+        for step in change {
+            match step {
+                Step::Require(key, wanted) => match after.insert(*key, *wanted) {
+                    Some(known) if known == *wanted => continue,
+                    Some(_) => return false,
+                    None => {}
+                },
+                Step::Put(key, value) => {
+                    let last = steps.iter().rposition(|earlier| earlier.key() == *key);
+                    if let Some(place) = last.filter(|place| matches!(steps[*place], Step::Put(..))) {
+                        steps.remove(place);
+                    }
+                    after.insert(*key, Some(digest(value)));
+                }
+                Step::Delete(key) => drop(after.insert(*key, None)),
+            }
+            steps.push(step.clone());
+        }
+        let fits = steps.len() <= INSTRUCTIONS_MAX && encoded_bytes(&steps) <= STEPS_BYTES_MAX;
+        let is_added = fits || self.steps.is_empty();
+        if is_added {
+            *self = Self { steps, after };
+        }
+        is_added
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const KEY: Key = Key::Loose(1);
+
+    fn replace(old: Option<&[u8]>, new: &[u8]) -> Change {
+        vec![Step::Require(KEY, old.map(digest)), Step::Put(KEY, new.to_vec())]
+    }
+
+    #[test]
+    fn a_batch_requires_the_first_value_and_writes_the_last() {
+        let mut batch = Batch::default();
+        assert!(batch.try_add(&replace(None, b"a")) && batch.try_add(&replace(Some(b"a"), b"b")));
+        assert!(!batch.try_add(&replace(Some(b"a"), b"c")), "it was built on another state");
+        assert!(!batch.try_add(&vec![Step::Put(Key::Loose(2), vec![0; STEPS_BYTES_MAX])]));
+        assert_eq!(batch.steps, replace(None, b"b"));
+    }
+}

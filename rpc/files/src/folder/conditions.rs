@@ -1,0 +1,77 @@
+//! Preconditions that become part of the transaction that depends on them.
+
+use super::attempt::Attempt;
+use super::leases::Unlocked;
+use crate::error::{FileError, Result};
+use crate::faults::{Fault, is_injected};
+use quorate_rpc_types::folder::{Entries, Inode, InodeNumber, Key, Name};
+
+/// A name in a directory.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Place {
+    pub(crate) directory: InodeNumber,
+    pub(crate) name: Name,
+}
+
+impl Place {
+    pub(crate) fn new(directory: InodeNumber, name: &Name) -> Self {
+        Self { directory, name: name.clone() }
+    }
+
+    /// Returns a key for maps, which orders places by their directory.
+    pub(crate) fn key(&self) -> (InodeNumber, String) {
+        (self.directory, self.name.as_str().to_owned())
+    }
+}
+
+/// An inode with the generation of its contents, which is zero for a directory.
+pub(crate) type Identity = (InodeNumber, u64);
+
+/// What must hold for a change to take effect. Otherwise it fails with [`FileError::Conflict`].
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Conditions {
+    /// Each name must refer to this version, or to nothing.
+    pub(crate) names: Vec<(Place, Option<Identity>)>,
+    pub(crate) unlocked: Vec<Unlocked>,
+}
+
+impl Conditions {
+    pub(crate) fn and(&self, place: &Place, identity: Option<Identity>) -> Self {
+        let mut more = self.clone();
+        more.names.push((place.clone(), identity));
+        more
+    }
+}
+
+impl Attempt<'_> {
+    /// Returns the inode that a name refers to, and makes that a condition. A removed directory has no names.
+    pub(super) fn pin_name(&mut self, place: &Place) -> Result<Option<InodeNumber>> {
+        match self.directory(place.directory) {
+            Err(FileError::NotFound) => return Ok(None),
+            found => found?,
+        };
+        let leaf = self.leaf(place.directory, &place.name)?;
+        self.require(Key::Bucket(place.directory, leaf.number));
+        Ok(leaf.get(&place.name).map(|child| child.inode))
+    }
+
+    /// Returns the version that a name refers to, and makes that a condition. A damaged inode has generation zero.
+    pub(super) fn pin_version(&mut self, place: &Place) -> Result<Option<Identity>> {
+        let Some(number) = self.pin_name(place)? else { return Ok(None) };
+        self.require(Key::Inode(number));
+        let inode = self.get(Key::Inode(number))?.and_then(|entry| Inode::from_bytes(&entry.value));
+        Ok(Some((number, inode.map_or(0, |inode| inode.contents.generation))))
+    }
+
+    pub(super) fn check(&mut self, conditions: &Conditions) -> Result<()> {
+        for (place, identity) in &conditions.names {
+            if self.pin_version(place)? != *identity && !is_injected(Fault::Conflicts) {
+                return Err(FileError::Conflict);
+            }
+        }
+        for unlocked in &conditions.unlocked {
+            self.blocking_lease(unlocked)?.map_or(Ok(()), |_| Err(FileError::Conflict))?;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,86 @@
+//! The entries that pending changes will write, laid over the committed ones.
+
+use crate::error::Result;
+use crate::lock;
+use crate::store::{Change, Step, Store};
+use quorate_rpc_types::folder::{Entry, Key, digest};
+use quorate_types::{Digest, Height};
+use std::collections::HashMap;
+use std::sync::Mutex;
+
+/// The height of an entry that is not committed yet.
+pub(super) const PENDING: Height = Height(u64::MAX);
+
+/// The number of a change, and the value that it gives an entry.
+type Written = (u64, Option<Vec<u8>>);
+
+#[derive(Debug, Default)]
+pub(super) struct Overlay {
+    /// The pending values of each entry, oldest first.
+    values: HashMap<Key, Vec<Written>>,
+    /// The latest change that was acknowledged before its commit. Readers see the changes up to this one.
+    pub(super) acknowledged: u64,
+}
+
+impl Overlay {
+    pub(super) fn add(&mut self, id: u64, change: &Change) {
+        for step in change {
+            let value = match step {
+                Step::Require(..) | Step::Put(Key::Mark, _) => continue,
+                Step::Put(_, value) => Some(value.clone()),
+                Step::Delete(_) => None,
+            };
+            self.values.entry(step.key()).or_default().push((id, value));
+        }
+    }
+
+    /// Removes the changes up to `id`, which the store now has.
+    pub(super) fn remove_up_to(&mut self, id: u64) {
+        self.values.retain(|_, values| {
+            values.retain(|(of, _)| *of > id);
+            !values.is_empty()
+        });
+    }
+}
+
+/// A way to read entries.
+#[derive(Clone, Copy)]
+pub(super) struct View<'a> {
+    pub(super) store: &'a dyn Store,
+    pub(super) overlay: &'a Mutex<Overlay>,
+    /// Whether the view includes changes that are neither committed nor acknowledged.
+    pub(super) sees_all: bool,
+}
+
+impl View<'_> {
+    fn pending(&self, keys: impl Iterator<Item = Key>) -> Vec<Option<Option<Vec<u8>>>> {
+        let overlay = lock(self.overlay);
+        let is_seen = |(id, _): &&Written| self.sees_all || *id <= overlay.acknowledged;
+        keys.map(|key| Some(overlay.values.get(&key)?.iter().rfind(is_seen)?.1.clone())).collect()
+    }
+
+    pub(super) fn entries(&self, keys: &[Key]) -> Result<Vec<Option<Entry>>> {
+        let entry = |value: Option<Vec<u8>>| value.map(|value| Entry { value, written: PENDING });
+        let known = self.pending(keys.iter().copied()).into_iter().map(|value| value.map(entry));
+        complete(known.collect(), keys, |rest| self.store.entries(rest))
+    }
+
+    pub(super) fn chunks(&self, wanted: &[(Key, Digest)]) -> Result<Vec<Option<Vec<u8>>>> {
+        let pending = self.pending(wanted.iter().map(|(key, _)| *key)).into_iter().zip(wanted);
+        let known =
+            pending.map(|(bytes, (_, one))| bytes.flatten().filter(|bytes| digest(bytes) == *one).map(Some));
+        complete(known.collect(), wanted, |rest| self.store.chunks(rest))
+    }
+}
+
+/// Fetches the values that are not known.
+pub(super) fn complete<K: Copy, V>(
+    known: Vec<Option<Option<V>>>,
+    keys: &[K],
+    fetch: impl FnOnce(&[K]) -> Result<Vec<Option<V>>>,
+) -> Result<Vec<Option<V>>> {
+    let rest: Vec<_> =
+        keys.iter().zip(&known).filter(|(_, value)| value.is_none()).map(|(key, _)| *key).collect();
+    let mut fetched = if rest.is_empty() { Vec::new() } else { fetch(&rest)? }.into_iter();
+    Ok(known.into_iter().map(|value| value.or_else(|| fetched.next()).flatten()).collect())
+}

@@ -1,0 +1,102 @@
+//! Cuts a new version into pieces, and finds those that the previous version already has.
+
+use super::content::Content;
+use super::read::Version;
+use super::{Folder, hash_tree};
+use crate::error::{FileError, Result};
+use quorate_rpc_types::folder::{CHUNK_BYTES, Contents, InodeNumber, Key, PIECES_IN_LIST, Piece, digest};
+use quorate_types::codec::{List, encode};
+use std::sync::Arc;
+
+/// A chunk or a list of chunks that is to be stored.
+pub(super) type Fresh = (Key, Arc<Vec<u8>>);
+
+pub(super) struct Plan {
+    pub(super) version: Version,
+    /// What the previous version does not have.
+    pub(super) fresh: Vec<Fresh>,
+    /// What only the previous version has, with its lists last.
+    pub(super) dropped: Vec<Key>,
+}
+
+impl Plan {
+    /// Plans to store `content` in the place of `old`. The content's base must be `old`, or absent.
+    pub(super) fn new(
+        folder: &Folder,
+        (number, generation): (InodeNumber, u64),
+        content: &Content,
+        plain_size: Option<u64>,
+        old: Option<&Version>,
+    ) -> Result<Self> {
+        let (digest, tree) = hash_tree::compute(folder, content)?;
+        let contents =
+            Contents { generation, size: content.len(), digest, plain_size, pieces: List::default() };
+        let (has_lists, count) = (contents.has_lists(), contents.chunks());
+        let tree = if plain_size.is_some() { Vec::new() } else { tree };
+        let mut plan =
+            Self { version: Version { number, contents, tree }, fresh: Vec::new(), dropped: Vec::new() };
+        let old_lists =
+            old.filter(|old| old.contents.has_lists()).map_or(&[][..], |old| &old.contents.pieces);
+        let (mut pieces, mut dropped_lists) = (Vec::new(), Vec::new());
+        for at in 0..count.max(old.map_or(0, |old| old.contents.chunks())).div_ceil(PIECES_IN_LIST) {
+            let (first, old_list) = (at * PIECES_IN_LIST, old_lists.get(at).copied());
+            let list = if has_lists && old_list.is_some() && is_same(content, first, PIECES_IN_LIST) {
+                old_list
+            } else {
+                let chunks = plan.chunks(folder, content, old, first)?;
+                if has_lists && !chunks.is_empty() {
+                    let bytes = Arc::new(encode(&chunks));
+                    Some(plan.piece(bytes, old_list, |list| list.as_list(number, at)))
+                } else {
+                    pieces.extend(chunks);
+                    None
+                }
+            };
+            pieces.extend(list);
+            dropped_lists
+                .extend(old_list.filter(|old| list != Some(*old)).map(|old| old.as_list(number, at)));
+        }
+        plan.dropped.extend(dropped_lists);
+        plan.version.contents.pieces = List::new(pieces).map_err(|_| FileError::TooBig)?;
+        if plan.version.contents.is_sound() { Ok(plan) } else { Err(FileError::TooBig) }
+    }
+
+    /// Returns the chunks of the list that begins at the place `first`.
+    fn chunks(
+        &mut self,
+        folder: &Folder,
+        content: &Content,
+        old: Option<&Version>,
+        first: usize,
+    ) -> Result<Vec<Piece>> {
+        let (number, places) = (self.version.number, first..first + PIECES_IN_LIST);
+        let before = old.map(|old| folder.pieces(old, places.clone())).transpose()?.unwrap_or_default();
+        let mut after = Vec::new();
+        for place in first..places.end.min(self.version.contents.chunks()) {
+            after.push(match before.get(place - first).copied() {
+                Some(same) if is_same(content, place, 1) => same,
+                old => self.piece(content.chunk(folder, place)?, old, |chunk| chunk.as_chunk(number, place)),
+            });
+        }
+        let replaced = before.iter().enumerate().filter(|(at, old)| after.get(*at) != Some(*old));
+        self.dropped.extend(replaced.map(|(at, old)| old.as_chunk(number, first + at)));
+        Ok(after)
+    }
+
+    fn piece(&mut self, bytes: Arc<Vec<u8>>, old: Option<Piece>, key_of: impl Fn(Piece) -> Key) -> Piece {
+        let new = Piece { generation: self.version.contents.generation, digest: digest(&bytes) };
+        old.filter(|old| old.digest == new.digest).unwrap_or_else(|| {
+            self.fresh.push((key_of(new), bytes));
+            new
+        })
+    }
+}
+
+/// Checks whether `count` chunks from the place `first` are exactly those of the content's base.
+fn is_same(content: &Content, first: usize, count: usize) -> bool {
+    let end_in = |length: u64| ((first + count) * CHUNK_BYTES).min(length as usize);
+    let (start, end) = (first * CHUNK_BYTES, end_in(content.len()));
+    start < end
+        && content.base.as_ref().is_some_and(|base| end_in(base.contents.size) == end)
+        && content.is_unchanged(start..end)
+}

@@ -1,0 +1,372 @@
+//! Group commit. Each change is built on the pending ones, and a thread commits them in rounds of several transactions.
+//!
+//! A change is a function of the folder's entries. If its transaction finds an entry changed, the function runs again, and so
+//! do those of all later changes, in their order.
+
+use super::ATTEMPTS_MAX;
+use super::attempt::Attempt;
+use super::batch::{Batch, encoded_bytes};
+use super::encryption::RECIPIENTS;
+use super::overlay::{Overlay, View};
+use crate::error::{FileError, Result};
+use crate::lock;
+use crate::store::{Change, Step, Store};
+use quorate_types::transaction::TRANSACTION_BYTES_MAX;
+use std::collections::VecDeque;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+/// The number of changes that may be pending before a writer has to wait.
+const PENDING_MAX: usize = 1_024;
+/// The time for which acknowledged changes wait for more, unless somebody waits for them.
+const LINGER: Duration = Duration::from_millis(50);
+/// The time after which an idle committing thread ends.
+const IDLE: Duration = Duration::from_secs(1);
+/// A change that has lost this many races gets a transaction of its own, which has fewer conditions.
+const SHARED_TRIES: u32 = 4;
+
+/// What the caller does while its change is pending.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Mode {
+    /// It waits for the outcome.
+    Awaited,
+    /// It goes on, and the change stores chunks that no reader refers to yet.
+    Upload,
+    /// It reports success at once, so readers see the change.
+    Behind,
+}
+
+/// A change, without the type of its result.
+trait Operation: Send {
+    fn build(&mut self, attempt: &mut Attempt<'_>) -> Result<()>;
+    fn finish(self: Box<Self>, outcome: Result<()>);
+}
+
+struct Typed<W, F, T> {
+    work: W,
+    finish: F,
+    value: Result<T>,
+}
+
+impl<W, F, T> Operation for Typed<W, F, T>
+where
+    W: Fn(&mut Attempt<'_>) -> Result<T> + Send,
+    F: FnOnce(Result<T>) + Send,
+    T: Send,
+{
+    fn build(&mut self, attempt: &mut Attempt<'_>) -> Result<()> {
+        self.value = Ok((self.work)(attempt)?);
+        Ok(())
+    }
+
+    fn finish(self: Box<Self>, outcome: Result<()>) {
+        (self.finish)(outcome.and(self.value));
+    }
+}
+
+struct Pending {
+    id: u64,
+    operation: Box<dyn Operation>,
+    mode: Mode,
+    /// Empty if it could not be built again because no node answered.
+    change: Change,
+    tries: u32,
+    /// Set when the change is to be given up.
+    failure: Option<FileError>,
+}
+
+#[derive(Default)]
+struct State {
+    pending: VecDeque<Pending>,
+    last_id: u64,
+    /// The latest change that somebody waits for.
+    urgent: u64,
+    is_running: bool,
+    /// The number of rounds that have timed out, and the latest one's error.
+    stalls: (u64, Option<FileError>),
+}
+
+pub(super) struct Queue {
+    store: Arc<dyn Store>,
+    /// Held while a change is built, which gives the changes their order.
+    state: Mutex<State>,
+    changed: Condvar,
+    overlay: Mutex<Overlay>,
+}
+
+impl std::fmt::Debug for Queue {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Queue").finish_non_exhaustive()
+    }
+}
+
+fn build(view: View<'_>, operation: &mut dyn Operation, tries: u32) -> Result<Change> {
+    Attempt::run(view, |attempt| {
+        attempt.tries += tries;
+        operation.build(attempt)?;
+        attempt.change()
+    })
+}
+
+impl Queue {
+    pub(super) fn new(store: Arc<dyn Store>) -> Self {
+        Self { store, state: Mutex::default(), changed: Condvar::new(), overlay: Mutex::default() }
+    }
+
+    /// Returns what readers see: the committed entries and the acknowledged changes.
+    pub(super) fn view(&self) -> View<'_> {
+        View { store: &*self.store, overlay: &self.overlay, sees_all: false }
+    }
+
+    pub(super) fn writers_view(&self) -> View<'_> {
+        View { sees_all: true, ..self.view() }
+    }
+
+    /// Queues a change. Unless this fails, `finish` later receives the outcome, and must not block.
+    pub(super) fn submit<T: Send + 'static>(
+        self: &Arc<Self>,
+        mode: Mode,
+        work: impl Fn(&mut Attempt<'_>) -> Result<T> + Send + 'static,
+        finish: impl FnOnce(Result<T>) + Send + 'static,
+    ) -> Result<()> {
+        let mut operation = Box::new(Typed { work, finish, value: Err(FileError::Stale) });
+        for _ in 0..ATTEMPTS_MAX {
+            // Errors must not depend on changes that may yet fail. This run also fills the cache outside the lock.
+            match (mode != Mode::Upload).then(|| build(self.view(), &mut *operation, 0)) {
+                Some(Ok(change)) if change.is_empty() => {
+                    operation.finish(Ok(()));
+                    return Ok(());
+                }
+                Some(Err(error)) if error != FileError::Stale => return Err(error),
+                _ => {}
+            }
+            let state = self.wait_until(lock(&self.state), |state| self.has_room(state));
+            let mut state = state.map_err(|_| FileError::Waiting)?;
+            match build(self.writers_view(), &mut *operation, 0) {
+                Ok(change) if !change.is_empty() => {
+                    self.start(&mut state)?;
+                    state.last_id += 1;
+                    let (id, mut overlay) = (state.last_id, lock(&self.overlay));
+                    overlay.add(id, &change);
+                    *if mode == Mode::Behind { &mut overlay.acknowledged } else { &mut state.urgent } = id;
+                    state.pending.push_back(Pending { id, operation, mode, change, tries: 0, failure: None });
+                    self.changed.notify_all();
+                    return Ok(());
+                }
+                Err(error) if error.is_transient() => return Err(error),
+                _ => self.drain(state).map_err(|_| FileError::Waiting)?,
+            }
+        }
+        Err(FileError::Stale)
+    }
+
+    /// Waits until all changes that are pending now have their outcome.
+    pub(super) fn barrier(&self) -> Result<()> {
+        self.drain(lock(&self.state))
+    }
+
+    fn drain(&self, mut state: MutexGuard<'_, State>) -> Result<()> {
+        let last = state.last_id;
+        state.urgent = last;
+        self.changed.notify_all();
+        self.wait_until(state, |state| state.pending.front().is_none_or(|first| first.id > last)).map(drop)
+    }
+
+    /// The queue holds one round that is in flight, and the next one.
+    fn has_room(&self, state: &State) -> bool {
+        let bytes: usize = state.pending.iter().map(|one| encoded_bytes(&one.change)).sum();
+        state.pending.len() < PENDING_MAX && bytes < 2 * self.store.window().max(8) * TRANSACTION_BYTES_MAX
+    }
+
+    /// Waits for a condition, or until a round times out.
+    fn wait_until<'a>(
+        &self,
+        state: MutexGuard<'a, State>,
+        holds: impl Fn(&State) -> bool,
+    ) -> Result<MutexGuard<'a, State>> {
+        let stalls = state.stalls.0;
+        let state = self.changed.wait_while(state, |state| !holds(state) && state.stalls.0 == stalls);
+        let state = state.unwrap_or_else(PoisonError::into_inner);
+        if holds(&state) { Ok(state) } else { Err(state.stalls.1.clone().unwrap_or(FileError::Waiting)) }
+    }
+
+    fn start(self: &Arc<Self>, state: &mut State) -> Result<()> {
+        if !state.is_running {
+            let queue = Arc::clone(self);
+            let thread = std::thread::Builder::new().name("commit".into()).spawn(move || queue.run());
+            thread.map_err(|error| {
+                FileError::Node(format!("cannot start the thread that commits changes: {error}"))
+            })?;
+            state.is_running = true;
+        }
+        Ok(())
+    }
+
+    /// Commits until there is nothing to do. After a panic, it fails the pending changes, so that nobody waits for ever.
+    fn run(&self) {
+        if catch_unwind(AssertUnwindSafe(|| while self.round() {})).is_err() {
+            let error =
+                FileError::Node("the relay had an internal error while it committed the change".to_owned());
+            let mut state = lock(&self.state);
+            *lock(&self.overlay) = Overlay::default();
+            state.pending.drain(..).for_each(|one| one.operation.finish(Err(error.clone())));
+            state.is_running = false;
+            self.changed.notify_all();
+        }
+    }
+
+    /// Commits the next transactions. Returns false if there has been nothing to do for a while.
+    fn round(&self) -> bool {
+        let Some((counts, changes)) = self.next_transactions() else { return false };
+        let mut outcomes = self.store.commit_each(&changes);
+        while let Some(Err(error @ FileError::Unknown(_))) = outcomes.last()
+            && self.keeps_waiting(counts.iter().sum(), error)
+        {
+            outcomes = self.store.commit_each(&changes);
+        }
+        if outcomes.iter().all(Result::is_ok) && !changes.is_empty() {
+            let mut state = lock(&self.state);
+            let done: Vec<_> = state.pending.drain(..counts.iter().sum::<usize>()).collect();
+            lock(&self.overlay).remove_up_to(done.last().map_or(0, |last| last.id));
+            done.into_iter().for_each(|one| one.operation.finish(Ok(())));
+        } else {
+            let failed = changes.iter().zip(&outcomes).filter(|(_, outcome)| outcome.is_err());
+            let required =
+                failed.flat_map(|(change, _)| change).filter(|step| matches!(step, Step::Require(..)));
+            let tries = lock(&self.state).pending.front().map_or(0, |first| first.tries);
+            // Two relays that are in each other's way must not come back together.
+            std::thread::sleep(Duration::from_micros(rand::random_range(0..=u64::from(tries) * 2_000)));
+            self.store.forget(&required.map(Step::key).chain([RECIPIENTS]).collect::<Vec<_>>());
+            self.rebuild(&mut lock(&self.state), &counts, outcomes);
+        }
+        self.changed.notify_all();
+        true
+    }
+
+    /// Waits for changes, and returns the next transactions with the number of changes in each.
+    fn next_transactions(&self) -> Option<(Vec<usize>, Vec<Change>)> {
+        let wait = |state, time, goes_on: &dyn Fn(&State) -> bool| {
+            let waited = self.changed.wait_timeout_while(state, time, |state: &mut State| goes_on(state));
+            waited.unwrap_or_else(PoisonError::into_inner).0
+        };
+        let mut state = wait(lock(&self.state), IDLE, &|state| state.pending.is_empty());
+        let Some(first) = state.pending.front().map(|first| first.id) else {
+            state.is_running = false;
+            return None;
+        };
+        let state = wait(state, LINGER, &|state| state.urgent < first && self.has_room(state));
+        let (mut counts, mut batches, mut is_open) = (Vec::new(), Vec::<Batch>::new(), false);
+        for one in state.pending.iter().take_while(|one| !one.change.is_empty()) {
+            let may_share = one.tries < SHARED_TRIES && one.mode != Mode::Upload;
+            if !(is_open && may_share && batches.last_mut().is_some_and(|batch| batch.try_add(&one.change))) {
+                if batches.len() >= self.store.window() {
+                    break;
+                }
+                let mut batch = Batch::default();
+                batch.try_add(&one.change);
+                batches.push(batch);
+                counts.push(0);
+            }
+            counts.last_mut().into_iter().for_each(|count| *count += 1);
+            is_open = may_share;
+        }
+        Some((counts, batches.into_iter().map(|batch| batch.steps).collect()))
+    }
+
+    /// Decides whether to keep waiting for the first `sent` changes after a timeout. Acknowledged changes are never given up
+    /// while their transactions may still commit, but the callers that wait are released.
+    fn keeps_waiting(&self, sent: usize, error: &FileError) -> bool {
+        let mut state = lock(&self.state);
+        if !state.pending.iter().any(|one| one.mode == Mode::Behind) {
+            return false;
+        }
+        for (place, one) in state.pending.iter_mut().enumerate().filter(|(_, one)| one.mode == Mode::Awaited)
+        {
+            let error = if place < sent { error.clone() } else { FileError::Waiting };
+            let released =
+                Box::new(Typed { work: |_: &mut Attempt<'_>| Ok(()), finish: drop, value: Ok(()) });
+            std::mem::replace::<Box<dyn Operation>>(&mut one.operation, released).finish(Err(error.clone()));
+            if place >= sent {
+                (one.change, one.failure) = (Change::new(), Some(error));
+            }
+        }
+        state.stalls = (state.stalls.0 + 1, Some(error.clone()));
+        self.changed.notify_all();
+        true
+    }
+
+    /// Finishes the changes that have succeeded or cannot succeed, and builds the others again on the present entries.
+    fn rebuild(&self, state: &mut State, counts: &[usize], outcomes: Vec<Result<()>>) {
+        let is_stall = |error: &FileError| error.is_transient() && *error != FileError::Stale;
+        let mut stall = outcomes.iter().find_map(|outcome| outcome.clone().err().filter(is_stall));
+        let outcomes = counts.iter().zip(outcomes);
+        let mut outcomes = outcomes.flat_map(|(count, outcome)| vec![(outcome, *count > 1); *count]);
+        let (overlay, mut finished) = (Mutex::default(), Vec::new());
+        let (view, mut unreadable) = (View { overlay: &overlay, ..self.writers_view() }, None);
+        for mut one in std::mem::take(&mut state.pending) {
+            match outcomes.next() {
+                Some((Ok(()), _)) => {
+                    finished.push((one.operation, Ok(())));
+                    continue;
+                }
+                Some((Err(error), was_shared)) => one.fail(error, was_shared),
+                None => {}
+            }
+            if one.failure.is_none() {
+                // After one read has timed out, the other changes need not wait for the same.
+                let built =
+                    unreadable.clone().map_or_else(|| build(view, &mut *one.operation, one.tries), Err);
+                one.change = match built {
+                    Ok(change) if change.is_empty() => {
+                        finished.push((one.operation, Ok(())));
+                        continue;
+                    }
+                    Ok(change) => change,
+                    Err(error) if is_stall(&error) => {
+                        (unreadable, stall) = (Some(error.clone()), Some(error.clone()));
+                        one.fail(error, false);
+                        lock(&overlay).add(one.id, &one.change);
+                        Change::new()
+                    }
+                    Err(error) => {
+                        one.failure = Some(error);
+                        Change::new()
+                    }
+                };
+            }
+            if let Some(error) = one.failure {
+                finished.push((one.operation, Err(error)));
+            } else {
+                lock(&overlay).add(one.id, &one.change);
+                state.pending.push_back(one);
+            }
+        }
+        let (mut overlay, mut shown) =
+            (overlay.into_inner().unwrap_or_else(PoisonError::into_inner), lock(&self.overlay));
+        overlay.acknowledged = shown.acknowledged;
+        *shown = overlay;
+        drop(shown);
+        finished.into_iter().for_each(|(operation, outcome)| operation.finish(outcome));
+        if stall.is_some() {
+            state.stalls = (state.stalls.0 + 1, stall);
+        }
+    }
+}
+
+impl Pending {
+    /// Counts a failed try, and gives the change up unless another one can help.
+    fn fail(&mut self, error: FileError, was_shared: bool) {
+        self.tries += 1;
+        let may_pass = if error.is_transient() {
+            error == FileError::Stale || self.mode == Mode::Behind
+        } else {
+            // The fault may be in another change of the same transaction.
+            self.tries = self.tries.max(SHARED_TRIES);
+            was_shared
+        };
+        if !may_pass || self.tries >= ATTEMPTS_MAX {
+            self.failure = Some(error);
+        }
+    }
+}

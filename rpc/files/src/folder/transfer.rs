@@ -1,0 +1,149 @@
+//! Uploads the chunks of a version before the transaction that publishes it, possibly while the file is still being written.
+//!
+//! Each transaction increments the counter in a slot and requires its previous value, so none takes effect after a failed one.
+
+use super::Folder;
+use super::attempt::Attempt;
+use super::content::Content;
+use super::encryption::RECIPIENTS;
+use super::loose::{Loose, What};
+use super::plan::Fresh;
+use super::queue::Mode;
+use super::read::Version;
+use crate::error::{FileError, Result};
+use crate::threads::apart;
+use crate::{lock, now};
+use quorate_rpc_types::folder::{CHUNK_BYTES, Entries, InodeNumber, Key, Piece, digest};
+use quorate_types::Digest;
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex};
+
+/// The number of chunks in one transaction.
+const CHUNKS_AT_ONCE: usize = 2;
+
+/// An upload. If it is dropped before it is published, its chunks are removed in the background.
+#[derive(Debug)]
+pub(crate) struct Transfer {
+    folder: Folder,
+    pub(super) number: InodeNumber,
+    pub(super) generation: u64,
+    /// The slot, with the value that it has after the latest queued transaction.
+    pub(super) slot: Option<(Key, Loose)>,
+    sent: BTreeMap<Key, Digest>,
+    /// The first chunk that [`Self::stream`] has not considered.
+    next_place: usize,
+    /// The first error of any of its transactions.
+    failure: Arc<Mutex<Option<FileError>>>,
+}
+
+impl Transfer {
+    pub(crate) fn new(folder: &Folder, number: InodeNumber) -> Self {
+        let (folder, generation, failure) = (folder.clone(), rand::random(), Arc::default());
+        Self { folder, number, generation, slot: None, sent: BTreeMap::new(), next_place: 0, failure }
+    }
+
+    pub(super) fn failure(&self) -> Option<FileError> {
+        lock(&self.failure).clone()
+    }
+
+    /// Queues the written chunks below the offset `end` that differ from those of `old`. It waits while the queue is full.
+    ///
+    /// An error only ends the streaming, because publishing the version uploads whatever is missing.
+    pub(crate) fn stream(&mut self, content: &Content, end: u64, old: Option<&Version>) {
+        let end = end as usize / CHUNK_BYTES / CHUNKS_AT_ONCE * CHUNKS_AT_ONCE;
+        if end <= self.next_place || self.failure().is_some() {
+            return;
+        }
+        let places = std::mem::replace(&mut self.next_place, end)..end;
+        let mut stream = || {
+            if self.folder.encrypts(old)? {
+                return Ok(());
+            }
+            let before =
+                old.map(|old| self.folder.pieces(old, places.clone())).transpose()?.unwrap_or_default();
+            let key = |place| {
+                Piece { generation: self.generation, digest: Digest::default() }.as_chunk(self.number, place)
+            };
+            let fresh = content.chunks.range(places.clone()).filter(|(place, chunk)| {
+                chunk.len() == CHUNK_BYTES
+                    && before.get(**place - places.start).is_none_or(|old| old.digest != digest(chunk))
+            });
+            let fresh: Vec<_> = fresh.map(|(place, chunk)| (key(*place), Arc::clone(chunk))).collect();
+            self.send(&fresh, end, true)
+        };
+        if let Err(error) = stream() {
+            lock(&self.failure).get_or_insert(error);
+        }
+    }
+
+    /// Removes the pieces that are already uploaded. Returns false if the upload has pieces that are not among them.
+    pub(super) fn skip_sent(&self, fresh: &mut Vec<Fresh>) -> bool {
+        let is_useful =
+            fresh.iter().filter(|(key, _)| self.sent.contains_key(key)).count() == self.sent.len();
+        fresh.retain(|(key, bytes)| self.sent.get(key).is_none_or(|sent| *sent != digest(bytes)));
+        is_useful && self.failure().is_none()
+    }
+
+    /// Queues pieces of a version that has at least `chunks` chunks.
+    pub(super) fn send(&mut self, fresh: &[Fresh], chunks: usize, is_plain: bool) -> Result<()> {
+        // Only the first transaction requires the folder's marker, for which one with two chunks has no room.
+        let (first, rest) = fresh.split_at(usize::from(self.slot.is_none()).min(fresh.len()));
+        for some in first.chunks(1).chain(rest.chunks(CHUNKS_AT_ONCE)) {
+            self.failure().map_or(Ok(()), Err)?;
+            let (slot, before) = match self.slot.clone() {
+                Some((slot, loose)) => (slot, Some(loose)),
+                None => {
+                    (Attempt::run(self.folder.queue.writers_view(), |attempt| attempt.free_slot())?, None)
+                }
+            };
+            let (so_far, done) = match before {
+                Some(Loose { what: What::Upload { chunks, done, .. }, .. }) => (chunks, done),
+                _ => (0, 0),
+            };
+            let what = What::Upload {
+                generation: self.generation,
+                chunks: so_far.max(chunks as u16),
+                done: done + 1,
+            };
+            let after = Loose { inode: self.number, since_ms: now(), what };
+            let (pieces, written, failure) = (some.to_vec(), after.clone(), Arc::clone(&self.failure));
+            let work = move |attempt: &mut Attempt<'_>| {
+                if attempt.loose(slot)? != before {
+                    return Err(FileError::Stale);
+                } else if is_plain && attempt.get(RECIPIENTS)?.is_some() {
+                    return Err(FileError::Conflict);
+                }
+                attempt.requires_mark = before.is_none();
+                attempt.put(slot, &written);
+                pieces.iter().for_each(|(key, bytes)| attempt.put_bytes(*key, bytes.to_vec()));
+                Ok(())
+            };
+            let finish = move |outcome: Result<()>| {
+                drop(outcome.map_err(|error| lock(&failure).get_or_insert(error).clone()))
+            };
+            self.folder.queue.submit(Mode::Upload, work, finish)?;
+            self.slot = Some((slot, after));
+            self.sent.extend(some.iter().map(|(key, bytes)| (*key, digest(bytes))));
+        }
+        Ok(())
+    }
+
+    /// Returns the work that removes the uploaded chunks. If it fails, a later sweep removes them.
+    fn clean_up(&mut self) -> Option<impl FnOnce() + Send + use<>> {
+        let ((slot, _), folder, own) = (self.slot.take()?, self.folder.clone(), self.generation);
+        let is_own =
+            move |loose: &Loose| matches!(loose.what, What::Upload { generation, .. } if generation == own);
+        Some(move || drop(folder.queue.barrier().and_then(|()| folder.sweep_slot(slot, is_own))))
+    }
+
+    /// Removes the uploaded chunks now.
+    pub(super) fn abandon(mut self) {
+        self.clean_up().into_iter().for_each(|work| work());
+    }
+}
+
+impl Drop for Transfer {
+    fn drop(&mut self) {
+        self.clean_up().into_iter().for_each(apart);
+    }
+}

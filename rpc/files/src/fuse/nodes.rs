@@ -1,0 +1,78 @@
+//! The inodes that the kernel knows. It does not say through which descriptor `fstat` or a memory mapping reads, so each open
+//! version of a file is an inode of its own for the kernel.
+
+use crate::relay::Handle;
+use quorate_rpc_types::folder::InodeNumber;
+use std::collections::HashMap;
+use std::sync::Arc;
+
+/// No inode of a folder has a number with this bit.
+const FURTHER: u64 = 1 << 63;
+
+#[derive(Debug)]
+struct Node {
+    number: InodeNumber,
+    /// How often the kernel was told of it, less how often it has forgotten.
+    lookups: u64,
+    /// The version that is open, and how often.
+    open: Option<(Arc<Handle>, usize)>,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Nodes {
+    all: HashMap<u64, Node>,
+    /// The node that a lookup of each inode returns.
+    latest: HashMap<InodeNumber, u64>,
+    further: u64,
+}
+
+impl Nodes {
+    pub(super) fn number(&self, id: u64) -> InodeNumber {
+        self.all.get(&id).map_or(InodeNumber(id), |node| node.number)
+    }
+
+    pub(super) fn version(&self, id: u64) -> Option<Arc<Handle>> {
+        self.all.get(&id)?.open.as_ref().map(|(handle, _)| Arc::clone(handle))
+    }
+
+    pub(super) fn latest(&self, number: InodeNumber) -> Option<u64> {
+        self.latest.get(&number).copied()
+    }
+
+    /// Counts a lookup and returns its node, which is a new one if the latest is `outdated`.
+    pub(super) fn told(&mut self, number: InodeNumber, outdated: Option<u64>) -> u64 {
+        let id = self.latest(number).filter(|id| Some(*id) != outdated).unwrap_or_else(|| {
+            self.further += 1;
+            if self.all.contains_key(&number.0) { FURTHER | self.further } else { number.0 }
+        });
+        self.latest.insert(number, id);
+        self.all.entry(id).or_insert(Node { number, lookups: 0, open: None }).lookups += 1;
+        id
+    }
+
+    pub(super) fn forget(&mut self, id: u64, lookups: u64) {
+        let Some(node) = self.all.get_mut(&id) else { return };
+        node.lookups = node.lookups.saturating_sub(lookups);
+        if let (0, number) = (node.lookups, node.number) {
+            self.all.remove(&id);
+            if self.latest(number) == Some(id) {
+                self.latest.remove(&number);
+            }
+        }
+    }
+
+    /// Counts an open, and returns the node's version. That is `offered` unless the node is already open.
+    pub(super) fn opened(&mut self, id: u64, offered: Arc<Handle>) -> Arc<Handle> {
+        let Some(node) = self.all.get_mut(&id) else { return offered };
+        let (version, count) = node.open.get_or_insert((offered, 0));
+        *count += 1;
+        Arc::clone(version)
+    }
+
+    pub(super) fn closed(&mut self, id: u64) {
+        if let Some(node) = self.all.get_mut(&id) {
+            node.open =
+                node.open.take().filter(|(_, count)| *count > 1).map(|(version, count)| (version, count - 1));
+        }
+    }
+}

@@ -1,0 +1,206 @@
+//! What the kernel's requests do, apart from decoding and answering them.
+
+use super::locks::{FileLocks, Range};
+use super::waiting::Waiter;
+use super::{Mount, Open, attr};
+use crate::error::{FileError, Result};
+use crate::faults::{Fault, is_injected};
+use crate::folder::{Attributes, Place};
+use crate::lock;
+use crate::relay::{Access, Amendment, Handle};
+use fuser::{Errno, FileAttr, FileHandle, INodeNo};
+use quorate_rpc_types::folder::{Child, InodeNumber, Kind};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+/// The time within which the kernel repeats a request that has failed with `ESTALE`.
+const REPEATED_WITHIN: Duration = Duration::from_secs(1);
+/// The interval at which a waiting lock is tried again.
+const LOCK_PAUSE: Duration = Duration::from_millis(20);
+
+/// A lock that is released again unless the program is told that it has it.
+pub(super) struct Taken(pub(super) Option<(Arc<FileLocks>, Range)>);
+
+impl Drop for Taken {
+    fn drop(&mut self) {
+        self.0.iter().for_each(|(file, range)| _ = file.unlock(range));
+    }
+}
+
+impl Mount {
+    pub(super) fn number(&self, node: INodeNo) -> InodeNumber {
+        lock(&self.nodes).number(node.0)
+    }
+
+    /// Returns what a name refers to, with the node that is outdated because it has another version open.
+    pub(super) fn find(&self, place: &Place) -> Result<(Attributes, Option<u64>)> {
+        let found = match self.relay.lookup(place.directory, &place.name) {
+            // No open follows that could see better.
+            Err(FileError::NotFound) if self.relay.folder().store().is_strict() => {
+                self.before_opening(place.directory, false)?;
+                self.relay.lookup(place.directory, &place.name)
+            }
+            found => found,
+        }?;
+        let nodes = lock(&self.nodes);
+        let open = nodes.latest(found.number).and_then(|id| Some((id, nodes.version(id)?)));
+        drop(nodes);
+        match open {
+            Some((_, version)) if version.is_current()? => Ok((version.attributes()?, None)),
+            open => Ok((found, open.map(|(id, _)| id))),
+        }
+    }
+
+    /// Counts a lookup, and returns the attributes that tell the kernel its node.
+    pub(super) fn tell(&self, found: &Attributes, outdated: Option<u64>) -> FileAttr {
+        FileAttr { ino: INodeNo(lock(&self.nodes).told(found.number, outdated)), ..attr(found) }
+    }
+
+    pub(super) fn attributes(&self, node: INodeNo) -> Result<FileAttr> {
+        let version = lock(&self.nodes).version(node.0);
+        match version {
+            Some(version) => {
+                Ok(FileAttr { nlink: (!version.is_removed()).into(), ..attr(&version.attributes()?) })
+            }
+            None => self.relay.attributes(self.number(node)).map(|found| attr(&found)),
+        }
+    }
+
+    pub(super) fn amend(
+        &self,
+        node: INodeNo,
+        handle: Option<FileHandle>,
+        amendment: Amendment,
+    ) -> Result<FileAttr> {
+        let version = lock(&self.nodes).version(node.0);
+        match (handle.and_then(|handle| self.file(handle).ok()), version) {
+            (Some(open), _) => open.check_version().and_then(|()| open.edited().amend(amendment)).map(drop),
+            (None, Some(version)) if amendment.size.is_some() => {
+                let writer = version.reopen(true)?;
+                writer.amend(amendment)?;
+                writer.is_only_writer().then(|| writer.close()).transpose().map(drop)
+            }
+            (None, Some(version)) => version.amend(amendment).map(drop),
+            (None, None) => self.relay.amend(self.number(node), amendment).map(drop),
+        }?;
+        self.attributes(node)
+    }
+
+    /// Makes sure that a write, and any open of a strict mount, gets what its path refers to now.
+    pub(super) fn before_opening(&self, number: InodeNumber, writes: bool) -> Result<()> {
+        let store = self.relay.folder().store();
+        store.catch_up()?;
+        if store.is_strict() || (writes && !is_injected(Fault::Renames)) {
+            self.relay.check_path(number, !store.is_strict())?;
+        }
+        Ok(())
+    }
+
+    /// Checks whether a request is the kernel's repetition of one that has just failed with `ESTALE`.
+    fn is_repeated(&self, process: u32, what: Option<&Place>) -> bool {
+        lock(&self.refused)
+            .remove(&process)
+            .is_some_and(|(at, place)| place.as_ref() == what && at.elapsed() < REPEATED_WITHIN)
+    }
+
+    fn expect_repetition(&self, process: u32, what: Option<Place>) {
+        lock(&self.refused).insert(process, (Instant::now(), what));
+    }
+
+    /// Opens a node. If it is outdated, the error makes the kernel look the path up again.
+    pub(super) fn open(&self, node: INodeNo, access: Access, process: u32) -> Result<Open> {
+        let (number, writes, is_repeated) =
+            (self.number(node), access != Access::Read, self.is_repeated(process, None));
+        writes.then(|| self.relay.folder().may_write()).transpose()?;
+        let checked = self.before_opening(number, writes);
+        let version = lock(&self.nodes).version(node.0);
+        let version = match (version, checked) {
+            // The version was the latest when the path was looked up again, or it is opened through /proc.
+            (Some(version), Ok(()) | Err(FileError::Stale)) if is_repeated => Ok(version),
+            (_, Err(error)) => Err(error),
+            (Some(version), Ok(())) => version.is_current()?.then_some(version).ok_or(FileError::Stale),
+            (None, Ok(())) => self.relay.open_cached(number).map(Arc::new),
+        };
+        if version.is_err() && !is_repeated {
+            self.expect_repetition(process, None);
+        }
+        let version = version?;
+        let open = self.attach(node, version, writes, process)?;
+        (access == Access::Overwrite).then(|| open.handle.set_len(0)).transpose()?;
+        Ok(open)
+    }
+
+    pub(super) fn attach(
+        &self,
+        node: INodeNo,
+        version: Arc<Handle>,
+        writes: bool,
+        opener: u32,
+    ) -> Result<Open> {
+        let version = lock(&self.nodes).opened(node.0, version);
+        let handle = version.reopen(writes).inspect_err(|_| lock(&self.nodes).closed(node.0))?;
+        let (is_settled, read_at) = Default::default();
+        Ok(Open { handle, node, nodes: Arc::clone(&self.nodes), opener, is_settled, read_at })
+    }
+
+    pub(super) fn rename(&self, from: &Place, to: &Place, may_replace: bool, process: u32) -> Result<()> {
+        // The repetition would replace the version that the first try has refused to replace.
+        if self.is_repeated(process, Some(to)) {
+            return Err(FileError::Stale);
+        }
+        let moved = self.relay.rename((from.directory, &from.name), (to.directory, &to.name), may_replace);
+        if moved == Err(FileError::Conflict) {
+            self.expect_repetition(process, Some(to.clone()));
+        }
+        moved
+    }
+
+    /// Returns the names of an open directory. They are read whenever a program starts at the beginning.
+    pub(super) fn listing(
+        &self,
+        number: InodeNumber,
+        handle: FileHandle,
+        offset: u64,
+    ) -> Result<Arc<Vec<Child>>> {
+        let (mut children, is_outdated) =
+            lock(&self.listings).get(&handle.0).cloned().ok_or(FileError::Stale)?;
+        if offset == 0 {
+            is_outdated.then(|| self.relay.folder().catch_up()).transpose()?;
+            children = Arc::new(self.relay.list(number)?);
+        }
+        lock(&self.listings).insert(handle.0, (Arc::clone(&children), true));
+        Ok(children)
+    }
+
+    pub(super) fn take_lock(
+        &self,
+        open: &Open,
+        range: Range,
+        waits: bool,
+        waiter: &Waiter,
+    ) -> Result<Taken, Errno> {
+        let file = self.locks.of(open.handle.number());
+        // The kernel reports the end of a process's `flock` only after that process has ended, so there is a second try.
+        for tries in 1.. {
+            if file.try_lock(&self.relay, &open.handle, &range).map_err(super::errno)? {
+                break;
+            } else if !waits && tries > 1 {
+                return Err(Errno::EAGAIN);
+            } else if waits && waiter.is_interrupted() {
+                return Err(Errno::EINTR);
+            }
+            // A converted `flock` must not keep its shared lease while it waits.
+            file.reduce_lease(&self.relay, &open.handle).map_err(super::errno)?;
+            std::thread::sleep(LOCK_PAUSE * tries.min(5));
+        }
+        // A program that has locked a file expects its latest version, through any of its descriptors.
+        let is_own = |other: &&Arc<Open>| other.node == open.node && other.opener == open.opener;
+        lock(&self.files).values().filter(is_own).for_each(|own| *lock(&own.read_at) = None);
+        Ok(Taken(Some((file, range))))
+    }
+}
+
+/// How long the kernel keeps the name and attributes of an inode. A file is looked up each time, to find its latest version.
+pub(super) const fn keep_for(kind: Kind) -> Duration {
+    if matches!(kind, Kind::Directory) { Duration::from_millis(100) } else { Duration::ZERO }
+}

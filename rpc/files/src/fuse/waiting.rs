@@ -1,0 +1,132 @@
+//! Requests that may wait for a quorum. Each runs on its own thread, so that reads go on, and can be answered early.
+//!
+//! An early answer does not stop the work, so its change may still be committed.
+
+use super::Mount;
+use crate::lock;
+use crate::threads::apart;
+use fuser::{
+    Errno, ReplyAttr, ReplyCreate, ReplyEmpty, ReplyEntry, ReplyOpen, ReplyWrite, Request, RequestId,
+};
+use std::collections::HashMap;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
+use std::time::{Duration, Instant};
+
+/// The kernel locks a directory while a change of its names waits. After this time, the change gives way to other programs.
+const GIVE_WAY_AFTER: Duration = Duration::from_secs(4);
+/// The bits of SIGHUP, SIGINT, SIGQUIT, SIGKILL and SIGTERM in a signal mask.
+const ENDING_SIGNALS: u64 = 1 | 1 << 1 | 1 << 2 | 1 << 8 | 1 << 14;
+
+/// A reply that can carry an error.
+pub(super) trait Refuse: Send + 'static {
+    fn refuse(self, errno: Errno);
+}
+
+macro_rules! refuse {
+    ($($reply:ty),*) => {
+        $(impl Refuse for $reply {
+            fn refuse(self, errno: Errno) {
+                self.error(errno);
+            }
+        })*
+    };
+}
+refuse!(ReplyAttr, ReplyCreate, ReplyEmpty, ReplyEntry, ReplyOpen, ReplyWrite);
+
+pub(super) struct Waiter {
+    began: Instant,
+    process: u32,
+    /// The inodes that the kernel keeps locked for this request.
+    locked: Vec<u64>,
+    is_in_the_way: AtomicBool,
+    is_interrupted: AtomicBool,
+    refuse: Box<dyn Fn(Errno) + Send + Sync>,
+}
+
+impl Waiter {
+    pub(super) fn is_interrupted(&self) -> bool {
+        self.is_interrupted.load(Ordering::Relaxed)
+    }
+
+    /// Checks whether the signal that interrupted the process is meant to end it. Other signals must not fail a write.
+    fn is_told_to_end(&self) -> bool {
+        let Ok(status) = std::fs::read_to_string(format!("/proc/{}/status", self.process)) else {
+            return true;
+        };
+        let masks = status
+            .lines()
+            .filter_map(|line| line.strip_prefix("SigPnd:").or_else(|| line.strip_prefix("ShdPnd:")));
+        masks
+            .filter_map(|mask| u64::from_str_radix(mask.trim(), 16).ok())
+            .any(|mask| mask & ENDING_SIGNALS != 0)
+    }
+}
+
+#[derive(Default)]
+pub(super) struct Waiting(Mutex<HashMap<RequestId, Arc<Waiter>>>);
+
+impl Waiting {
+    /// Returns false if the request is not one that waits here.
+    pub(super) fn interrupt(&self, id: RequestId) -> bool {
+        lock(&self.0)
+            .get(&id)
+            .inspect(|waiter| waiter.is_interrupted.store(true, Ordering::Relaxed))
+            .is_some()
+    }
+
+    /// Notes that a process is about to use a directory.
+    pub(super) fn wants(&self, directory: u64) {
+        let all = lock(&self.0);
+        let in_the_way = all.values().filter(|waiter| waiter.locked.contains(&directory));
+        in_the_way.for_each(|waiter| waiter.is_in_the_way.store(true, Ordering::Relaxed));
+    }
+
+    /// Answers the requests whose process is to end, and those that have blocked a directory for too long.
+    pub(super) fn release_some(&self) {
+        let all: Vec<_> = lock(&self.0).values().cloned().collect();
+        for waiter in all {
+            let gives_way =
+                waiter.is_in_the_way.load(Ordering::Relaxed) && waiter.began.elapsed() >= GIVE_WAY_AFTER;
+            if gives_way || (waiter.is_interrupted() && waiter.is_told_to_end()) {
+                (waiter.refuse)(Errno::ETIMEDOUT);
+            }
+        }
+    }
+}
+
+impl Mount {
+    /// Runs `work` on another thread, and passes its result to `answer` unless the request was answered early.
+    pub(super) fn later<R: Refuse, T>(
+        self: &Arc<Self>,
+        request: &Request,
+        locked: &[u64],
+        reply: R,
+        work: impl FnOnce(&Self, &Waiter) -> Result<T, Errno> + Send + 'static,
+        answer: impl FnOnce(&Self, R, T) + Send + 'static,
+    ) {
+        let (mount, id, reply) = (Arc::clone(self), request.request_id(), Arc::new(Mutex::new(Some(reply))));
+        let early = Arc::clone(&reply);
+        let waiter = Arc::new(Waiter {
+            began: Instant::now(),
+            process: request.pid(),
+            locked: locked.to_vec(),
+            is_in_the_way: false.into(),
+            is_interrupted: false.into(),
+            refuse: Box::new(move |errno| {
+                lock(&early).take().into_iter().for_each(|reply| reply.refuse(errno))
+            }),
+        });
+        lock(&self.waiting.0).insert(id, Arc::clone(&waiter));
+        apart(move || {
+            let outcome = work(&mount, &waiter);
+            lock(&mount.waiting.0).remove(&id);
+            let reply = lock(&reply).take();
+            match (reply, outcome) {
+                (Some(reply), Ok(value)) => answer(&mount, reply, value),
+                (Some(reply), Err(errno)) => reply.refuse(errno),
+                (None, _) => {}
+            }
+        });
+    }
+}

@@ -1,0 +1,183 @@
+//! The file handles of NFS. The protocol has no `open`, so a handle stands for one version of a file and the changes made
+//! through it. It becomes stale when anyone else writes the file, and the client then looks the name up again.
+
+use crate::error::{FileError, Result};
+use crate::folder::Attributes;
+use crate::lock;
+use crate::relay::{Amendment, Handle, Relay};
+use hashlink::LruCache;
+use quorate_rpc_types::folder::{InodeNumber, Kind};
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex};
+use std::time::{Duration, Instant};
+
+/// The bit that marks the handle of a file. Directories and links use their inode number, which never has it.
+const FILE: u64 = 1 << 63;
+/// The number of handles that stay valid.
+const HANDLES_MAX: usize = 64 * 1024;
+/// The time after which writes are published although their client has not sent `COMMIT`.
+const LEFT_UNCOMMITTED: Duration = Duration::from_secs(60);
+/// For this long after a file was rewritten, a write at its end continues that work and is not an append.
+const REWRITING: Duration = Duration::from_secs(2);
+
+#[derive(Debug)]
+pub(super) struct File {
+    handle: Handle,
+    /// When it last had a change other than an append. Held during a change.
+    rewritten: Mutex<Option<Instant>>,
+    /// The error of a commit that no client has asked for.
+    failure: Mutex<Option<FileError>>,
+}
+
+#[derive(Debug)]
+pub(super) struct Files {
+    relay: Relay,
+    table: Mutex<Table>,
+}
+
+#[derive(Debug)]
+struct Table {
+    all: LruCache<u64, Arc<File>>,
+    latest: LruCache<InodeNumber, u64>,
+    /// The files with unstable writes, and the time of the last one. They must outlast their place in `all`.
+    unstable: HashMap<u64, (Arc<File>, Instant)>,
+}
+
+pub(super) const fn is_file(id: u64) -> bool {
+    id & FILE != 0
+}
+
+impl Files {
+    pub(super) fn new(relay: Relay) -> Self {
+        let table = Table {
+            all: LruCache::new(HANDLES_MAX),
+            latest: LruCache::new(HANDLES_MAX),
+            unstable: HashMap::new(),
+        };
+        Self { relay, table: Mutex::new(table) }
+    }
+
+    fn get(&self, id: u64) -> Result<Arc<File>> {
+        let mut table = lock(&self.table);
+        let file =
+            table.all.get(&id).cloned().or_else(|| table.unstable.get(&id).map(|(file, _)| Arc::clone(file)));
+        file.ok_or(if is_file(id) { FileError::NotFound } else { FileError::IsADirectory })
+    }
+
+    /// Returns a file unless it has been superseded.
+    fn latest(&self, id: u64) -> Result<Arc<File>> {
+        let file = self.get(id)?;
+        file.handle.is_latest()?.then_some(file).ok_or(FileError::NotFound)
+    }
+
+    /// Returns the handle of an inode's latest version.
+    pub(super) fn id(&self, number: InodeNumber, kind: Kind) -> Result<u64> {
+        if kind != Kind::File {
+            return Ok(number.0);
+        }
+        let known = lock(&self.table).latest.get(&number).copied();
+        match known.map(|id| self.latest(id).map(|_| id)) {
+            None | Some(Err(FileError::NotFound)) => {}
+            Some(found) => return found,
+        }
+        let (handle, id) = (self.relay.open_private(number, true)?, FILE | rand::random::<u64>());
+        let mut table = lock(&self.table);
+        // Another request may have opened it meanwhile.
+        if let Some(other) = table.latest.get(&number).copied().filter(|other| Some(*other) != known) {
+            return Ok(other);
+        }
+        table.latest.insert(number, id);
+        table
+            .all
+            .insert(id, Arc::new(File { handle, rewritten: Mutex::default(), failure: Mutex::default() }));
+        Ok(id)
+    }
+
+    pub(super) fn attributes(&self, id: u64) -> Result<Attributes> {
+        if is_file(id) {
+            self.latest(id)?.handle.attributes()
+        } else {
+            self.relay.attributes(InodeNumber(id))
+        }
+    }
+
+    /// Returns the bytes, and whether they reach the end of the file.
+    pub(super) fn read(&self, id: u64, offset: u64, count: usize) -> Result<(Vec<u8>, bool)> {
+        let file = self.get(id)?;
+        let bytes = file.handle.read(offset, count)?;
+        let is_end = offset.saturating_add(bytes.len() as u64) >= file.handle.attributes()?.size;
+        Ok((bytes, is_end))
+    }
+
+    /// Returns once the change is committed.
+    pub(super) fn amend(&self, id: u64, amendment: Amendment) -> Result<Attributes> {
+        if !is_file(id) {
+            return self.relay.amend(InodeNumber(id), Amendment { size: None, ..amendment });
+        }
+        let file = self.get(id)?;
+        file.handle.reopen(true)?;
+        let mut rewritten = lock(&file.rewritten);
+        *rewritten = amendment.size.map(|_| Instant::now()).or(*rewritten);
+        file.handle.amend(amendment)?;
+        drop(rewritten);
+        self.commit(id)?;
+        file.handle.attributes()
+    }
+
+    /// A client appends by writing at the size that it knows, often from the start of that page.
+    pub(super) fn write(&self, id: u64, offset: u64, data: &[u8], is_stable: bool) -> Result<Attributes> {
+        let file = self.get(id)?;
+        file.handle.reopen(true)?;
+        let mut rewritten = lock(&file.rewritten);
+        let may_append = rewritten.is_none_or(|at| at.elapsed() >= REWRITING);
+        match may_append.then(|| file.handle.as_append(offset, data)).transpose()?.flatten() {
+            Some(appended) => file.handle.write(None, appended)?,
+            None => {
+                *rewritten = Some(Instant::now());
+                file.handle.write(Some(offset), data)?;
+            }
+        }
+        lock(&self.table).unstable.insert(id, (Arc::clone(&file), Instant::now()));
+        drop(rewritten);
+        is_stable.then(|| self.commit(id)).transpose()?;
+        file.handle.attributes()
+    }
+
+    pub(super) fn commit(&self, id: u64) -> Result<()> {
+        let file = self.get(id)?;
+        let _no_writes = lock(&file.rewritten);
+        let synced = file.handle.sync();
+        let mut table = lock(&self.table);
+        table.unstable.remove(&id);
+        // The client is told, so a write that was refused must not remain visible.
+        let is_refused = file.handle.is_dirty() && !synced.as_ref().is_err_and(FileError::is_transient);
+        if is_refused || file.handle.is_removed() {
+            table.all.remove(&id);
+        }
+        let earlier = lock(&file.failure).take();
+        earlier.map_or(synced, Err)
+    }
+
+    /// Frees the unstable writes of files that have been removed or replaced through this relay.
+    pub(super) fn drop_removed(&self) {
+        let unstable: Vec<_> =
+            lock(&self.table).unstable.iter().map(|(id, (file, _))| (*id, Arc::clone(file))).collect();
+        for (id, _) in unstable.iter().filter(|(_, file)| file.handle.is_removed()) {
+            let mut table = lock(&self.table);
+            table.unstable.remove(id);
+            table.all.remove(id);
+        }
+    }
+
+    pub(super) fn commit_idle(&self) {
+        self.drop_removed();
+        let table = lock(&self.table);
+        let idle = table.unstable.iter().filter(|(_, (_, at))| at.elapsed() >= LEFT_UNCOMMITTED);
+        let idle: Vec<_> = idle.map(|(id, (file, _))| (*id, Arc::clone(file))).collect();
+        drop(table);
+        for (id, file) in idle {
+            let failure = self.commit(id).err();
+            *lock(&file.failure) = failure;
+        }
+    }
+}

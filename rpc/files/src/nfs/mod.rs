@@ -1,0 +1,312 @@
+//! The folder by NFS version 3, as Castro and Liskov served theirs.
+//!
+//! Every request is committed before its reply, except unstable writes, which are gathered until `COMMIT`. Nobody is asked who
+//! they are, so it listens on this machine only.
+
+mod convert;
+mod files;
+mod gate;
+
+use crate::error::{FileError, Result, name};
+use crate::folder::{Attributes, Marks, Place};
+use crate::relay::{Amendment, Relay};
+use convert::{amendment, cookie, fattr, status};
+use files::Files;
+use nfs3_server::nfs3_types::nfs3::{createverf3, fattr3, filename3, nfspath3, nfsstat3, sattr3, stable_how};
+use nfs3_server::tcp::{NFSTcp, NFSTcpListener};
+use nfs3_server::vfs::{
+    DirEntryPlus, FileHandleU64, NextResult, NfsFileSystem, NfsReadFileSystem, ReadDirPlusIterator,
+};
+use quorate_rpc_types::folder::{Child, InodeNumber, Kind};
+use std::io;
+use std::net::SocketAddrV4;
+use std::sync::Arc;
+use std::time::Duration;
+
+/// The interval at which files without a `COMMIT` are looked for.
+const LOOK_EVERY: Duration = Duration::from_secs(5);
+
+type Answer<T> = Result<T, nfsstat3>;
+
+/// Listens; gives what serves for ever. Call [`Relay::flush`] after dropping that, to commit the unstable writes.
+///
+/// # Errors
+/// When the address is taken, or others could reach it.
+pub async fn bind(relay: Relay, address: SocketAddrV4) -> io::Result<impl Future<Output = io::Result<()>>> {
+    if !address.ip().is_loopback() {
+        return Err(io::Error::other(
+            "NFS has no password protection, so --nfs must be a loopback address such as 127.0.0.1",
+        ));
+    }
+    let outside = tokio::net::TcpListener::bind(address).await?;
+    let server = Server { files: Arc::new(Files::new(relay.clone())), relay };
+    let library = NFSTcpListener::bind("127.0.0.1:0", server.clone()).await?;
+    let inside = (library.get_listen_ip(), library.get_listen_port()).into();
+    let commit_idle = async move {
+        loop {
+            tokio::time::sleep(LOOK_EVERY).await;
+            let files = Arc::clone(&server.files);
+            let _ = tokio::task::spawn_blocking(move || files.commit_idle()).await;
+        }
+    };
+    Ok(async move {
+        tokio::select! {
+            ended = library.handle_forever() => ended,
+            ended = gate::serve(outside, inside) => ended,
+            never = commit_idle => never,
+        }
+    })
+}
+
+/// Returns the command that mounts the export on this operating system.
+#[must_use]
+pub fn mount_command(address: SocketAddrV4) -> String {
+    let port = address.port();
+    let options = if cfg!(target_os = "macos") {
+        format!("vers=3,tcp,port={port},mountport={port},nolocks")
+    } else {
+        format!("vers=3,proto=tcp,port={port},mountport={port},mountproto=tcp,nolock")
+    };
+    format!("mount -t nfs -o {options} {}:/ DIR", address.ip())
+}
+
+#[derive(Clone, Debug)]
+struct Server {
+    relay: Relay,
+    files: Arc<Files>,
+}
+
+impl Server {
+    async fn run<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&Self) -> Result<T> + Send + 'static,
+    ) -> Answer<T> {
+        let server = self.clone();
+        let done = tokio::task::spawn_blocking(move || work(&server)).await;
+        done.map_err(|_| nfsstat3::NFS3ERR_SERVERFAULT)?.map_err(|error| status(&error.logged()))
+    }
+
+    /// The same for a request that names a handle, which may be stale.
+    async fn on<T: Send + 'static>(
+        &self,
+        id: &FileHandleU64,
+        work: impl FnOnce(&Self, u64) -> Result<T> + Send + 'static,
+    ) -> Answer<T> {
+        let id = id.as_u64();
+        let done = self.run(move |server| work(server, id)).await;
+        done.map_err(
+            |status| if status == nfsstat3::NFS3ERR_NOENT { nfsstat3::NFS3ERR_STALE } else { status },
+        )
+    }
+
+    /// The same for a request that names something in a directory.
+    async fn at<T: Send + 'static>(
+        &self,
+        id: &FileHandleU64,
+        text: &filename3<'_>,
+        work: impl FnOnce(&Self, &Place) -> Result<T> + Send + 'static,
+    ) -> Answer<T> {
+        let place = place(id, text);
+        self.run(move |server| work(server, &place?)).await
+    }
+
+    fn found(&self, number: InodeNumber, kind: Kind) -> Result<(FileHandleU64, fattr3)> {
+        let id = self.files.id(number, kind)?;
+        Ok((id.into(), fattr(self.files.attributes(id)?)))
+    }
+
+    fn lookup(&self, place: &Place) -> Result<u64> {
+        let Attributes { number, kind, .. } = self.relay.lookup(place.directory, &place.name)?;
+        self.files.id(number, kind)
+    }
+
+    fn create(&self, place: &Place, set: Amendment) -> Result<(FileHandleU64, fattr3)> {
+        let marks = Marks { mode: set.mode.map(|mode| mode & 0o777), modified_ms: set.modified_ms };
+        let id = self.files.id(self.relay.create_committed(place, marks)?, Kind::File)?;
+        let size = set.size.filter(|size| *size > 0);
+        Ok((id.into(), fattr(self.files.amend(id, Amendment { size, ..Amendment::default() })?)))
+    }
+}
+
+fn place(directory: &FileHandleU64, text: &filename3<'_>) -> Result<Place> {
+    if files::is_file(directory.as_u64()) {
+        return Err(FileError::NotADirectory);
+    }
+    Ok(Place { directory: InodeNumber(directory.as_u64()), name: name(text.as_ref())? })
+}
+
+struct Listing(Server, InodeNumber, std::vec::IntoIter<Child>);
+
+impl ReadDirPlusIterator<FileHandleU64> for Listing {
+    async fn next(&mut self) -> NextResult<DirEntryPlus<FileHandleU64>> {
+        let Some(child) = self.2.next() else { return NextResult::Eof };
+        let (Child { inode, kind, .. }, place) = (child.clone(), Place::new(self.1, &child.name));
+        let find = move |server: &Server| {
+            server.relay.found(inode, &place);
+            server.found(inode, kind)
+        };
+        // Without a handle and attributes, the client looks the name up and gets the error then.
+        let (name_handle, name_attributes) = self.0.run(find).await.ok().unzip();
+        let name = child.name.as_str().as_bytes().to_vec().into();
+        NextResult::Ok(DirEntryPlus {
+            fileid: inode.0,
+            name,
+            cookie: cookie(&child),
+            name_attributes,
+            name_handle,
+        })
+    }
+}
+
+impl NfsReadFileSystem for Server {
+    type Handle = FileHandleU64;
+
+    fn root_dir(&self) -> FileHandleU64 {
+        InodeNumber::ROOT.0.into()
+    }
+
+    async fn lookup(&self, directory: &FileHandleU64, text: &filename3<'_>) -> Answer<FileHandleU64> {
+        let id = match text.as_ref() {
+            b"." => directory.as_u64(),
+            b".." => {
+                self.on(directory, |server, id| Ok(server.relay.folder().inode(InodeNumber(id))?.parent.0))
+                    .await?
+            }
+            _ => {
+                self.at(directory, text, |server, place| {
+                    server.relay.folder().catch_up().and_then(|()| server.lookup(place))
+                })
+                .await?
+            }
+        };
+        Ok(id.into())
+    }
+
+    async fn getattr(&self, id: &FileHandleU64) -> Answer<fattr3> {
+        self.on(id, |server, id| server.relay.folder().catch_up().and_then(|()| server.files.attributes(id)))
+            .await
+            .map(fattr)
+    }
+
+    async fn read(&self, id: &FileHandleU64, offset: u64, count: u32) -> Answer<(Vec<u8>, bool)> {
+        // No more than FSINFO has offered.
+        self.on(id, move |server, id| server.files.read(id, offset, count.min(1 << 20) as usize)).await
+    }
+
+    async fn readdirplus(
+        &self,
+        id: &FileHandleU64,
+        after: u64,
+    ) -> Answer<impl ReadDirPlusIterator<FileHandleU64>> {
+        let list = move |server: &Self, id| {
+            let mut children = server.relay.list(InodeNumber(id))?;
+            children.retain(|child| cookie(child) > after);
+            children.sort_by_cached_key(cookie);
+            server.relay.folder().foresee(&children[..children.len().min(256)]);
+            Ok(children)
+        };
+        Ok(Listing(self.clone(), InodeNumber(id.as_u64()), self.on(id, list).await?.into_iter()))
+    }
+
+    async fn readlink(&self, id: &FileHandleU64) -> Answer<nfspath3<'_>> {
+        Ok(self.on(id, |server, id| server.relay.read_link(InodeNumber(id))).await?.into())
+    }
+}
+
+impl NfsFileSystem for Server {
+    async fn setattr(&self, id: &FileHandleU64, set: sattr3) -> Answer<fattr3> {
+        self.on(id, move |server, id| server.files.amend(id, amendment(&set))).await.map(fattr)
+    }
+
+    async fn write(
+        &self,
+        id: &FileHandleU64,
+        offset: u64,
+        data: &[u8],
+        how: stable_how,
+    ) -> Answer<(fattr3, stable_how)> {
+        let (data, is_stable) = (data.to_vec(), how != stable_how::UNSTABLE);
+        let written = self.on(id, move |server, id| server.files.write(id, offset, &data, is_stable)).await?;
+        Ok((fattr(written), if is_stable { stable_how::FILE_SYNC } else { how }))
+    }
+
+    async fn create(
+        &self,
+        id: &FileHandleU64,
+        text: &filename3<'_>,
+        set: sattr3,
+    ) -> Answer<(FileHandleU64, fattr3)> {
+        let create = move |server: &Self, place: &Place| match server.lookup(place) {
+            Ok(id) if files::is_file(id) => {
+                let size = Amendment { size: amendment(&set).size, ..Amendment::default() };
+                Ok((id.into(), fattr(server.files.amend(id, size)?)))
+            }
+            Ok(_) | Err(FileError::NotFound) => server.create(place, amendment(&set)),
+            Err(error) => Err(error),
+        };
+        self.at(id, text, create).await
+    }
+
+    async fn create_exclusive(
+        &self,
+        id: &FileHandleU64,
+        text: &filename3<'_>,
+        _: createverf3,
+    ) -> Answer<FileHandleU64> {
+        Ok(self.at(id, text, |server, place| server.create(place, Amendment::default())).await?.0)
+    }
+
+    async fn mkdir(&self, id: &FileHandleU64, text: &filename3<'_>) -> Answer<(FileHandleU64, fattr3)> {
+        let make = |server: &Self, place: &Place| {
+            server.found(
+                server.relay.make_directory(place.directory, &place.name, 0o755)?.number,
+                Kind::Directory,
+            )
+        };
+        self.at(id, text, make).await
+    }
+
+    async fn remove(&self, id: &FileHandleU64, text: &filename3<'_>) -> Answer<()> {
+        let remove = |server: &Self, Place { directory, name }: &Place| {
+            let is_directory = server.relay.lookup(*directory, name)?.kind == Kind::Directory;
+            server.relay.remove(*directory, name, is_directory).inspect(|()| server.files.drop_removed())
+        };
+        self.at(id, text, remove).await
+    }
+
+    async fn rename<'a>(
+        &self,
+        from: &FileHandleU64,
+        old: &filename3<'a>,
+        to: &FileHandleU64,
+        new: &filename3<'a>,
+    ) -> Answer<()> {
+        let to = place(to, new);
+        let rename = move |server: &Self, from: &Place| {
+            to.and_then(|to| {
+                server.relay.rename((from.directory, &from.name), (to.directory, &to.name), true)
+            })
+        };
+        // After `NFS3ERR_STALE`, the client would repeat the request and might replace the other version after all.
+        let conflict = |status| if status == nfsstat3::NFS3ERR_STALE { nfsstat3::NFS3ERR_IO } else { status };
+        self.at(from, old, rename).await.map_err(conflict)
+    }
+
+    async fn symlink<'a>(
+        &self,
+        id: &FileHandleU64,
+        text: &filename3<'a>,
+        target: &nfspath3<'a>,
+        _: &sattr3,
+    ) -> Answer<(FileHandleU64, fattr3)> {
+        let target = target.as_ref().to_vec();
+        let make = move |server: &Self, place: &Place| {
+            server.found(server.relay.make_link(place.directory, &place.name, &target)?.number, Kind::Link)
+        };
+        self.at(id, text, make).await
+    }
+
+    async fn commit(&self, id: &FileHandleU64, _: u64, _: u32) -> Answer<()> {
+        self.on(id, |server, id| server.files.commit(id)).await
+    }
+}

@@ -1,0 +1,143 @@
+//! Changes that are acknowledged before their commit, and the barriers that wait for them.
+
+use super::Relay;
+use crate::error::{FileError, Result};
+use crate::folder::{Durability, OnFailure, Place};
+use crate::lock;
+use crate::threads::apart;
+use std::collections::VecDeque;
+use std::sync::{Arc, Condvar, Mutex, PoisonError};
+use std::time::Duration;
+
+/// The pause between two tries to save the data of a failed change.
+const RESCUE_PAUSE: Duration = Duration::from_secs(1);
+
+type Rescue = dyn Fn(&Relay) -> Result<()> + Send + Sync;
+
+/// An acknowledged change that has failed, with the work that saves its data.
+#[derive(Clone)]
+struct Failed {
+    place: Option<Place>,
+    error: FileError,
+    rescue: Arc<Rescue>,
+}
+
+#[derive(Default)]
+struct State {
+    /// One thread saves these in their order.
+    unsaved: VecDeque<Failed>,
+    /// The first error that nobody has been told.
+    error: Option<FileError>,
+    /// The number of tries to save data that have timed out.
+    stalls: u64,
+}
+
+#[derive(Default)]
+pub(super) struct Failures {
+    state: Mutex<State>,
+    changed: Condvar,
+}
+
+impl std::fmt::Debug for Failures {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Failures").finish_non_exhaustive()
+    }
+}
+
+impl Relay {
+    /// Acknowledges a change at once. If it fails later, `rescue` saves the user's data and the next barrier fails.
+    ///
+    /// While data is being saved, changes wait for their commit instead, which bounds the memory of that data.
+    pub(super) fn behind(
+        &self,
+        place: Option<Place>,
+        rescue: impl Fn(&Self) -> Result<()> + Send + Sync + 'static,
+    ) -> Durability {
+        if !lock(&self.shared.failures.state).unsaved.is_empty() {
+            return Durability::Committed;
+        }
+        let (relay, rescue) = (self.clone(), Arc::new(rescue));
+        Durability::Behind(OnFailure(Arc::new(move |error: FileError| {
+            let mut state = lock(&relay.shared.failures.state);
+            if relay.is_write_behind {
+                state.error.get_or_insert(error.clone());
+            }
+            state.unsaved.push_back(Failed { place: place.clone(), error, rescue: rescue.clone() });
+            if state.unsaved.len() == 1 {
+                let relay = relay.clone();
+                apart(move || relay.rescue_all());
+            }
+        })))
+    }
+
+    /// Saves the data of the failed changes. After a timeout, it tries again for as long as the relay runs.
+    fn rescue_all(&self) {
+        let Failures { state, changed } = &self.shared.failures;
+        let mut next = lock(state).unsaved.front().cloned();
+        while let Some(Failed { place, error, rescue }) = &next {
+            let path = place.as_ref().map(|place| self.path(place));
+            match rescue(self) {
+                Ok(()) => tracing::warn!(path, %error, "a change that was already acknowledged has failed"),
+                Err(cause) if cause.is_transient() => {
+                    tracing::warn!(path, %cause, "an acknowledged change is not committed yet. The relay keeps trying");
+                    lock(state).stalls += 1;
+                    changed.notify_all();
+                    std::thread::sleep(RESCUE_PAUSE);
+                    continue;
+                }
+                Err(cause) => {
+                    tracing::error!(path, %error, %cause, "a change that was already acknowledged is lost")
+                }
+            }
+            let mut state = lock(state);
+            state.unsaved.pop_front();
+            next = state.unsaved.front().cloned();
+            changed.notify_all();
+        }
+    }
+
+    /// Returns the durability of a change of names or attributes, which has no data to save if it fails.
+    pub(super) fn durability(&self, place: Option<Place>) -> Durability {
+        if self.is_write_behind { self.behind(place, |_| Ok(())) } else { Durability::Committed }
+    }
+
+    /// Waits for all acknowledged changes, and reports if one has failed since the last call.
+    pub(crate) fn settle(&self) -> Result<()> {
+        self.folder.barrier()?;
+        let Failures { state, changed } = &self.shared.failures;
+        let state = lock(state);
+        let stalls = state.stalls;
+        let state = changed.wait_while(state, |state| !state.unsaved.is_empty() && state.stalls == stalls);
+        let mut state = state.unwrap_or_else(PoisonError::into_inner);
+        if state.unsaved.is_empty() {
+            state.error.take().map_or(Ok(()), Err)
+        } else {
+            Err(FileError::Waiting)
+        }
+    }
+
+    /// Publishes all open files and waits until every change is committed. Call this before the relay stops.
+    ///
+    /// # Errors
+    /// Fails if a change could not be committed. The log names the files.
+    pub fn flush(&self) -> Result<()> {
+        let mut files = lock(&self.shared.files);
+        let dirty: Vec<_> = files.dirty().cloned().collect();
+        let handles: Vec<_> = dirty.iter().map(|file| self.handle(&mut files, file, false)).collect();
+        drop(files);
+        let publish = |handle: &super::Handle| handle.publish(false);
+        let outcomes: Vec<_> = std::thread::scope(|threads| {
+            let publishing = handles.chunks(handles.len().div_ceil(64).max(1));
+            let all: Vec<_> = publishing
+                .map(|some| threads.spawn(move || some.iter().map(publish).collect::<Vec<_>>()))
+                .collect();
+            all.into_iter().flat_map(|thread| thread.join().unwrap_or_default()).collect()
+        });
+        // A conflict has left a copy, so nothing is lost.
+        outcomes
+            .into_iter()
+            .chain([self.settle()])
+            .filter(|outcome| *outcome != Err(FileError::Conflict))
+            .collect()
+    }
+}

@@ -1,0 +1,245 @@
+//! The table of open files. Nothing here waits for a node.
+
+use super::room::Room;
+use crate::error::{FileError, Result};
+use crate::folder::{Attributes, Content, Folder, Place, Target, Transfer, within};
+use crate::now;
+use quorate_rpc_types::folder::{CHUNK_BYTES, InodeNumber};
+use std::collections::{BTreeMap, HashMap};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
+
+/// One version of a file with this machine's changes to it. It never moves onto another member's version by itself.
+#[derive(Debug)]
+pub(super) struct File {
+    /// The inode that was opened. After a conflict, the draft's target is another one.
+    pub(super) number: InodeNumber,
+    /// Held while the draft is edited or published, so that readers need not wait. It has the running upload.
+    pub(super) turn: Mutex<Option<Transfer>>,
+    draft: RwLock<Draft>,
+    pub(super) is_dirty: Flag,
+    /// Whether later opens of the inode may join this file.
+    pub(super) is_shared: Flag,
+    pub(super) was_read: Flag,
+    /// How often a lock has moved the draft to another member's version.
+    #[cfg(target_os = "linux")]
+    pub(super) moves: std::sync::atomic::AtomicU64,
+    /// Whether it is an [`super::Upload`], for which a move or removal through this relay is a conflict like any other.
+    pub(super) is_upload: Flag,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Flag(AtomicBool);
+
+impl Flag {
+    pub(super) fn get(&self) -> bool {
+        self.0.load(Ordering::SeqCst)
+    }
+
+    /// Returns the previous value.
+    pub(super) fn set(&self, value: bool) -> bool {
+        self.0.swap(value, Ordering::SeqCst)
+    }
+}
+
+/// What happens to a write that cannot be committed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Custody {
+    /// The writer may never learn of it, so the relay tries again after a timeout and keeps a conflict copy.
+    Relay,
+    /// The writer gets the error, and the relay keeps a conflict copy.
+    Shared,
+    /// The writer has asked for a refusal and still has its bytes.
+    Writer,
+}
+
+#[derive(Debug)]
+pub(super) struct Draft {
+    pub(super) target: Target,
+    pub(super) content: Content,
+    /// The bytes after `content`, while all unpublished changes are appends.
+    pub(super) appended: Vec<u8>,
+    /// How many of those were committed on top of another member's version, which this file does not show.
+    pub(super) merged: usize,
+    pub(super) only_appends: bool,
+    /// Whether its appends are only inferred from their offsets, and so belong only after the bytes of `content`.
+    pub(super) infers_appends: bool,
+    /// The attributes of this version, for when the chain no longer has it.
+    pub(super) attributes: Attributes,
+    pub(super) custody: Custody,
+    /// Whether this machine has removed the file, so that its bytes go nowhere.
+    pub(super) is_removed: bool,
+    /// Whether the file has lost a conflict, and its writes go to the conflict copy.
+    pub(super) is_diverted: bool,
+    /// Whether it replaces a version that is newer than the one that this machine has read.
+    pub(super) replaces_unseen: bool,
+    /// Whether closing it does not wait for the commit, because a rename follows.
+    pub(super) is_temporary: bool,
+    /// The inode and offset of each write that timed out and may still commit. Edits fail until that is settled.
+    pub(super) unsettled: Vec<(InodeNumber, u64)>,
+    pub(super) room: Room,
+}
+
+impl File {
+    pub(super) fn new(target: Target, attributes: Attributes, room: Room) -> Self {
+        let (number, is_new) = (target.number, target.old.is_none());
+        let draft = Draft {
+            content: target.old.clone().map(Content::of).unwrap_or_default(),
+            target,
+            appended: Vec::new(),
+            merged: 0,
+            only_appends: !is_new,
+            infers_appends: false,
+            attributes,
+            custody: Custody::Relay,
+            is_removed: false,
+            is_diverted: false,
+            replaces_unseen: false,
+            is_temporary: false,
+            unsettled: Vec::new(),
+            room,
+        };
+        let (turn, is_dirty, is_shared, was_read) =
+            (Mutex::default(), Flag(is_new.into()), Flag::default(), Flag::default());
+        Self {
+            number,
+            turn,
+            draft: RwLock::new(draft),
+            is_dirty,
+            is_shared,
+            was_read,
+            is_upload: Flag::default(),
+            #[cfg(target_os = "linux")]
+            moves: 0.into(),
+        }
+    }
+
+    pub(super) fn draft(&self) -> RwLockReadGuard<'_, Draft> {
+        self.draft.read().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Only the holder of the turn may call this.
+    pub(super) fn draft_mut(&self) -> RwLockWriteGuard<'_, Draft> {
+        self.draft.write().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Draft {
+    pub(super) fn len(&self) -> u64 {
+        self.content.len() + self.appended.len() as u64
+    }
+
+    pub(super) fn generation(&self) -> Option<u64> {
+        self.target.old.as_ref().map(|old| old.contents.generation)
+    }
+
+    pub(super) fn read(&self, folder: &Folder, offset: u64, count: usize) -> Result<Vec<u8>> {
+        let mut bytes = self.content.read(folder, offset, count, true)?;
+        let rest = within(
+            self.appended.len() as u64,
+            offset.saturating_sub(self.content.len()),
+            count - bytes.len(),
+        );
+        bytes.extend(&self.appended[rest]);
+        Ok(bytes)
+    }
+
+    /// Takes room for what the draft holds, and for a write of `more` bytes.
+    pub(super) fn reserve(&mut self, more: usize) -> Result<()> {
+        self.room.resize(self.content.held_bytes() + (self.appended.len() + more + 2 * CHUNK_BYTES) as u64)
+    }
+
+    /// Turns the appended bytes into ordinary edits.
+    pub(super) fn end_appending(&mut self, folder: &Folder) -> Result<()> {
+        self.content.write(folder, self.content.len(), &self.appended)?;
+        (self.appended, self.merged, self.only_appends) = (Vec::new(), 0, false);
+        Ok(())
+    }
+
+    pub(super) fn edited(&mut self) {
+        let (size, time) = (self.len(), now());
+        self.target.marks.modified_ms = None;
+        self.attributes =
+            Attributes { size, modified_ms: time, changed_ms: time, tag: rand::random(), ..self.attributes };
+    }
+}
+
+#[derive(Debug)]
+struct Opened {
+    file: Arc<File>,
+    handles: usize,
+    writers: usize,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Files {
+    open: HashMap<InodeNumber, Vec<Opened>>,
+    /// The names of new files that the chain does not have yet.
+    unpublished: BTreeMap<(InodeNumber, String), (Place, InodeNumber)>,
+}
+
+impl Files {
+    pub(super) fn of(&self, number: InodeNumber) -> impl Iterator<Item = &Arc<File>> {
+        self.open.get(&number).into_iter().flatten().map(|one| &one.file)
+    }
+
+    pub(super) fn dirty(&self) -> impl Iterator<Item = &Arc<File>> {
+        self.open
+            .values()
+            .flatten()
+            .filter(|one| one.writers > 0)
+            .map(|one| &one.file)
+            .filter(|file| file.is_dirty.get() && !file.is_upload.get())
+    }
+
+    pub(super) fn shared(&self, number: InodeNumber) -> Option<&Arc<File>> {
+        self.of(number).find(|file| file.is_shared.get())
+    }
+
+    pub(super) fn writers(&self, file: &Arc<File>) -> usize {
+        let mut versions = self.open.get(&file.number).into_iter().flatten();
+        versions.find(|one| Arc::ptr_eq(&one.file, file)).map_or(0, |one| one.writers)
+    }
+
+    pub(super) fn named(&self, place: &Place) -> Option<InodeNumber> {
+        self.unpublished.get(&place.key()).map(|(_, number)| *number)
+    }
+
+    pub(super) fn children(&self, directory: InodeNumber) -> impl Iterator<Item = &(Place, InodeNumber)> {
+        let from = self.unpublished.range((directory, String::new())..);
+        from.take_while(move |((of, _), _)| *of == directory).map(|(_, child)| child)
+    }
+
+    pub(super) fn add_name(&mut self, place: &Place, number: InodeNumber) -> Result<()> {
+        self.named(place).map_or(Ok(()), |_| Err(FileError::Exists))?;
+        self.unpublished.insert(place.key(), (place.clone(), number));
+        Ok(())
+    }
+
+    pub(super) fn remove_name(&mut self, number: InodeNumber) {
+        self.unpublished.retain(|_, (_, named)| *named != number);
+    }
+
+    pub(super) fn opened(&mut self, file: &Arc<File>, writes: bool) {
+        let all = self.open.entry(file.number).or_default();
+        match all.iter_mut().find(|one| Arc::ptr_eq(&one.file, file)) {
+            Some(one) => (one.handles, one.writers) = (one.handles + 1, one.writers + usize::from(writes)),
+            None => all.push(Opened { file: Arc::clone(file), handles: 1, writers: writes.into() }),
+        }
+    }
+
+    /// What the last writer leaves unpublished is no longer shown to others.
+    pub(super) fn closed(&mut self, file: &Arc<File>, writes: bool) {
+        let Some(all) = self.open.get_mut(&file.number) else { return };
+        let Some(one) = all.iter_mut().find(|one| Arc::ptr_eq(&one.file, file)) else { return };
+        (one.handles, one.writers) = (one.handles - 1, one.writers - usize::from(writes));
+        let is_given_up = one.writers == 0 && file.is_dirty.get();
+        all.retain(|one| one.handles > 0);
+        if all.is_empty() {
+            self.open.remove(&file.number);
+        }
+        if is_given_up && file.is_shared.set(false) {
+            self.remove_name(file.number);
+        }
+    }
+}

@@ -1,0 +1,57 @@
+//! What this relay's users know: the name by which they found each inode, and the version that they last read of each name.
+
+use crate::folder::Place;
+use hashlink::LruCache;
+use quorate_rpc_types::folder::InodeNumber;
+
+const REMEMBERED: usize = 64 * 1024;
+/// No path has more names.
+const DEEPEST: usize = 2048;
+
+#[derive(Debug)]
+pub(super) struct Known {
+    pub(super) places: LruCache<InodeNumber, Place>,
+    /// The generation that was last read under each name, or written on top of that.
+    seen: LruCache<(InodeNumber, String), u64>,
+    /// The former names of files that were moved while their latest version was unseen.
+    pub(super) moved_unseen: LruCache<InodeNumber, Place>,
+}
+
+impl Default for Known {
+    fn default() -> Self {
+        Self {
+            places: LruCache::new(REMEMBERED),
+            seen: LruCache::new(REMEMBERED),
+            moved_unseen: LruCache::new(REMEMBERED),
+        }
+    }
+}
+
+impl Known {
+    /// Returns the inode and the directories above it with their names, as far as those are known.
+    pub(super) fn way_to(&mut self, number: InodeNumber) -> Vec<(InodeNumber, Place)> {
+        let mut step = |number| Some((number, self.places.get(&number)?.clone()));
+        let first = step(number);
+        std::iter::successors(first, |(_, place)| step(place.directory)).take(DEEPEST).collect()
+    }
+
+    pub(super) fn read(&mut self, place: &Place, generation: u64) {
+        self.seen.insert(place.key(), generation);
+    }
+
+    /// Notes an own write. Whoever has seen the version before, or created the file, has also seen the new one.
+    pub(super) fn wrote(&mut self, place: &Place, before: Option<u64>, after: u64) {
+        if before.is_none() || self.seen.get(&place.key()) == before.as_ref() {
+            self.read(place, after);
+        }
+    }
+
+    pub(super) fn removed(&mut self, place: &Place) -> Option<u64> {
+        self.seen.remove(&place.key())
+    }
+
+    /// Checks whether a user has read another version under this name, and nobody has read this one since.
+    pub(super) fn is_unseen(&mut self, place: &Place, generation: u64) -> bool {
+        self.seen.get(&place.key()).is_some_and(|seen| *seen != generation)
+    }
+}

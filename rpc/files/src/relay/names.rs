@@ -1,0 +1,274 @@
+//! Creates, removes and moves names, and keeps the open files in step.
+
+use super::publish::CONFLICT_MESSAGE;
+use super::{Handle, Relay};
+use crate::error::{FileError, Result};
+use crate::faults::{Fault, is_injected};
+use crate::folder::{
+    Attributes, Conditions, Content, Durability, Identity, Marks, Move, Place, Target, conflict_name,
+};
+use crate::lock;
+use quorate_rpc_types::folder::{InodeNumber, Kind, Name};
+use std::sync::Arc;
+
+#[allow(clippy::missing_errors_doc, reason = "said once, at the type")]
+impl Relay {
+    pub(super) fn check_free(&self, place: &Place) -> Result<()> {
+        self.number(place.directory, &place.name)?.map_or(Ok(()), |_| Err(FileError::Exists))
+    }
+
+    /// Returns once it is committed, unless the relay uses write-behind.
+    pub fn make_directory(&self, parent: InodeNumber, name: &Name, mode: u16) -> Result<Attributes> {
+        self.attributes(self.make_directory_if(&Place::new(parent, name), mode, &Conditions::default())?)
+    }
+
+    pub(crate) fn make_directory_if(
+        &self,
+        place: &Place,
+        mode: u16,
+        conditions: &Conditions,
+    ) -> Result<InodeNumber> {
+        self.check_free(place)?;
+        let number = self.folder.make_directory(
+            place,
+            mode & 0o777,
+            conditions,
+            &self.durability(Some(place.clone())),
+        )?;
+        self.found(number, place);
+        Ok(number)
+    }
+
+    /// Makes a symbolic link. Returns once it is committed, unless the relay uses write-behind.
+    pub fn make_link(&self, directory: InodeNumber, name: &Name, target: &[u8]) -> Result<Attributes> {
+        let place = Place::new(directory, name);
+        self.check_free(&place)?;
+        let link = Target {
+            kind: Kind::Link,
+            marks: Marks { mode: Some(0o777), modified_ms: None },
+            ..Target::new_file(&place)
+        };
+        let written = self.folder.write(
+            &link,
+            &Content::from_bytes(target),
+            None,
+            &self.durability(Some(place.clone())),
+        );
+        written.map_err(|error| if error == FileError::Conflict { FileError::Exists } else { error })?;
+        self.found(link.number, &place);
+        self.attributes(link.number)
+    }
+
+    /// Removes a name with what it names. Returns once that is committed, unless the relay uses write-behind.
+    pub fn remove(&self, directory: InodeNumber, name: &Name, is_directory: bool) -> Result<()> {
+        self.remove_if(&Place::new(directory, name), is_directory, &Conditions::default())
+    }
+
+    pub(crate) fn remove_if(&self, place: &Place, is_directory: bool, conditions: &Conditions) -> Result<()> {
+        let number = self.number(place.directory, &place.name)?.ok_or(FileError::NotFound)?;
+        self.check_nothing_is_written_in(number)?;
+        let handles = self.handles_of(&[number]);
+        let _turns: Vec<_> = handles.iter().map(|handle| lock(&handle.file.turn)).collect();
+        if lock(&self.shared.files).named(place) != Some(number) {
+            handles.iter().for_each(Handle::keep_readable);
+            // A removal that is applied later must not take a newer version with it.
+            let pinned = self.is_write_behind.then(|| self.folder.identity(place)).transpose()?;
+            let conditions =
+                pinned.map_or_else(|| conditions.clone(), |identity| conditions.and(place, identity));
+            if is_directory || !self.keep_moved_aside(place, number, &conditions)? {
+                self.folder.remove(
+                    place,
+                    is_directory,
+                    &conditions,
+                    &self.durability(Some(place.clone())),
+                )?;
+            }
+        } else if is_directory {
+            return Err(FileError::NotADirectory);
+        }
+        handles.iter().for_each(Handle::mark_removed);
+        lock(&self.shared.known).removed(place);
+        Ok(())
+    }
+
+    /// Office programs save by moving the old file aside, moving the new one to its name, and removing the old one. If that has
+    /// a version that nobody here has read, this makes it a conflict copy instead, and returns true.
+    fn keep_moved_aside(&self, place: &Place, moved: InodeNumber, conditions: &Conditions) -> Result<bool> {
+        let Some(former) = lock(&self.shared.known).moved_unseen.get(&moved).cloned() else {
+            return Ok(false);
+        };
+        let Some((_, generation)) = self.folder.identity(place)? else { return Ok(false) };
+        let is_unseen = lock(&self.shared.known).is_unseen(place, generation);
+        if !is_unseen || self.folder.identity(&former)?.is_none_or(|(successor, _)| successor == moved) {
+            return Ok(false);
+        }
+        let to = Place { directory: former.directory, name: conflict_name(&former.name, "conflict copy") };
+        let (from, copy, conditions) = (place.clone(), self.path(&to), conditions.clone());
+        let request = Move { from, to, moved, may_replace: false, aside: None, conditions };
+        self.folder.rename(request, &Durability::Committed)?;
+        lock(&self.shared.known).moved_unseen.remove(&moved);
+        tracing::warn!(path = self.path(&former), copy, "{CONFLICT_MESSAGE}");
+        Ok(true)
+    }
+
+    /// Removes a name with everything below it.
+    pub(crate) fn remove_tree(&self, place: &Place) -> Result<()> {
+        let mut found = vec![(place.clone(), self.lookup(place.directory, &place.name)?)];
+        let mut next = 0;
+        while let Some((_, Attributes { number, kind, .. })) = found.get(next).cloned() {
+            for child in if kind == Kind::Directory { self.list(number)? } else { Vec::new() } {
+                found.push((Place::new(number, &child.name), self.attributes(child.inode)?));
+            }
+            next += 1;
+        }
+        found.iter().rev().try_for_each(|(place, one)| {
+            self.remove(place.directory, &place.name, one.kind == Kind::Directory)
+        })
+    }
+
+    /// Returns once it is committed, unless the relay uses write-behind. A new file that is still open is published with it.
+    ///
+    /// It fails with a conflict if it would replace a version that is newer than the one that this relay has read. The moved
+    /// file is then also kept as a conflict copy, because programs delete their temporary file after such an error.
+    pub fn rename(
+        &self,
+        from: (InodeNumber, &Name),
+        to: (InodeNumber, &Name),
+        may_replace: bool,
+    ) -> Result<()> {
+        let (from, to) = (Place::new(from.0, from.1), Place::new(to.0, to.1));
+        let moved = self.number(from.directory, &from.name)?.ok_or(FileError::NotFound)?;
+        let request =
+            Move { from, to: to.clone(), moved, may_replace, aside: None, conditions: Conditions::default() };
+        let mut outcome = self.move_name(request.clone());
+        if outcome == Err(FileError::Conflict)
+            && self.folder.identity(&to)?.is_some_and(|(other, _)| self.have_same_bytes(moved, other))
+        {
+            outcome = self.move_name(request);
+        }
+        if outcome == Err(FileError::Conflict) && self.folder.attributes(moved)?.kind == Kind::File {
+            let marks = Marks { mode: Some(self.folder.attributes(moved)?.mode), modified_ms: None };
+            self.keep_copy(Some(&to), &Content::of(self.folder.version(moved)?), marks)?;
+        }
+        outcome
+    }
+
+    /// Moves a name. Whatever has the new name must not change until the move is committed.
+    pub(crate) fn move_name(&self, mut request: Move) -> Result<()> {
+        let (from, to, moved) = (request.from.clone(), request.to.clone(), request.moved);
+        if !request.may_replace {
+            self.check_free(&to)?;
+        } else if from == to {
+            return Ok(());
+        }
+        for place in [&from, &to] {
+            let unpublished = lock(&self.shared.files).named(place);
+            unpublished
+                .and_then(|number| self.shared(number))
+                .map_or(Ok(()), |handle| handle.publish(true))?;
+        }
+        let (replaced, source) = (self.replaced_by(moved, &to)?, self.folder.identity(&from)?);
+        if request.may_replace {
+            request.conditions = request.conditions.and(&to, replaced);
+        }
+        let handles = self.handles_of(
+            &[Some(moved), replaced.map(|(number, _)| number)].into_iter().flatten().collect::<Vec<_>>(),
+        );
+        let _turns: Vec<_> = handles.iter().map(|handle| lock(&handle.file.turn)).collect();
+        let (kept, gone): (Vec<_>, Vec<_>) = handles.iter().partition(|handle| handle.number() == moved);
+        gone.iter().for_each(|handle| handle.keep_readable());
+        self.folder.rename(request.clone(), &self.durability_of_move(request))?;
+        gone.iter().for_each(|handle| handle.mark_removed());
+        for handle in kept {
+            let place = &mut handle.file.draft_mut().target.place;
+            place.iter_mut().filter(|place| **place == from).for_each(|place| place.clone_from(&to));
+        }
+        self.found(moved, &to);
+        let mut known = lock(&self.shared.known);
+        if source.is_some_and(|(_, generation)| known.is_unseen(&from, generation)) {
+            known.moved_unseen.insert(moved, from.clone());
+        }
+        let (source_read, target_read) = (known.removed(&from), known.removed(&to));
+        let seen = source_read.or(target_read.and(source).map(|(_, generation)| generation));
+        seen.into_iter().for_each(|generation| known.read(&to, generation));
+        Ok(())
+    }
+
+    /// Returns the version that a move would replace, unless that is newer than the one that this relay has read.
+    fn replaced_by(&self, moved: InodeNumber, to: &Place) -> Result<Option<Identity>> {
+        if self.folder.identity(to)?.is_none() {
+            return Ok(None);
+        }
+        self.folder.refresh(std::slice::from_ref(to))?;
+        let Some((number, generation)) = self.folder.identity(to)? else { return Ok(None) };
+        self.check_nothing_is_written_in(number)?;
+        let is_unseen = lock(&self.shared.known).is_unseen(to, generation) && !is_injected(Fault::Conflicts);
+        if is_unseen && generation != 0 && !self.have_same_bytes(moved, number) {
+            return Err(FileError::Conflict);
+        }
+        Ok(Some((number, generation)))
+    }
+
+    fn have_same_bytes(&self, one: InodeNumber, other: InodeNumber) -> bool {
+        let digest = |number| self.folder.version(number).ok().map(|version| version.contents.digest);
+        digest(one).is_some_and(|own| Some(own) == digest(other))
+    }
+
+    /// If an acknowledged move fails, its file gets the name of a conflict copy.
+    fn durability_of_move(&self, request: Move) -> Durability {
+        if !self.is_write_behind {
+            return Durability::Committed;
+        }
+        self.behind(Some(request.to.clone()), move |relay| {
+            let to = Place {
+                directory: request.from.directory,
+                name: conflict_name(&request.to.name, "conflict copy"),
+            };
+            let aside = Move { to: to.clone(), conditions: Conditions::default(), ..request.clone() };
+            match relay.folder.rename(aside, &Durability::Committed) {
+                Ok(()) => tracing::warn!(
+                    copy = relay.path(&to),
+                    "a file that could not be moved is kept as a conflict copy"
+                ),
+                Err(FileError::NotFound) => {}
+                Err(error) => return Err(error),
+            }
+            Ok(())
+        })
+    }
+
+    /// Returns a handle on each open version of these inodes, in the order in which their turns must be taken.
+    fn handles_of(&self, numbers: &[InodeNumber]) -> Vec<Handle> {
+        let mut files = lock(&self.shared.files);
+        let mut open: Vec<_> = numbers.iter().flat_map(|number| files.of(*number)).cloned().collect();
+        open.retain(|file| !file.is_upload.get());
+        open.sort_unstable_by_key(Arc::as_ptr);
+        open.dedup_by(|one, other| Arc::ptr_eq(one, other));
+        open.iter().map(|file| self.handle(&mut files, file, false)).collect()
+    }
+
+    fn check_nothing_is_written_in(&self, directory: InodeNumber) -> Result<()> {
+        lock(&self.shared.files).children(directory).next().map_or(Ok(()), |_| Err(FileError::NotEmpty))
+    }
+}
+
+/// The caller of these must hold the file's turn.
+impl Handle {
+    /// Reads a file that is about to be removed into memory, if there is room, so that its readers can go on.
+    fn keep_readable(&self) {
+        if self.file.is_shared.get() {
+            let mut content = self.file.draft().content.clone();
+            let has_room = self.file.draft_mut().reserve(content.len() as usize).is_ok();
+            if has_room && content.load_all(&self.relay.folder).is_ok() {
+                self.file.draft_mut().content = content;
+            }
+        }
+    }
+
+    fn mark_removed(&self) {
+        let mut draft = self.file.draft_mut();
+        draft.is_removed |= !draft.is_diverted;
+        draft.unsettled.clear();
+        lock(&self.relay.shared.files).remove_name(self.number());
+    }
+}

@@ -1,0 +1,337 @@
+//! Publishes the changes of an open file. An append that loses a race is applied again, and any other write is kept as a
+//! conflict copy.
+
+use super::files::{Custody, Draft};
+use super::{Handle, Relay};
+use crate::error::{FileError, Result};
+use crate::faults::{Fault, is_injected};
+use crate::folder::{
+    ATTEMPTS_MAX, Content, Durability, Marks, Place, Target, Transfer, Version, conflict_name,
+};
+use crate::lock;
+use quorate_rpc_types::folder::{InodeNumber, Kind, Name};
+use std::time::Duration;
+
+pub(super) const CONFLICT_MESSAGE: &str =
+    "two writers changed the same file, so one version is kept as a conflict copy";
+/// The longest pause between two tries to publish a write that has timed out.
+const RETRY_PAUSE_MAX: Duration = Duration::from_secs(10);
+
+/// Where appended bytes have gone.
+enum Appended {
+    /// Directly onto the draft's own version.
+    Onto(Version),
+    /// Onto another member's version, or into a conflict copy.
+    Elsewhere(Result<()>),
+}
+
+impl Relay {
+    /// Stores content next to the file that it was meant for, or in the root if that directory is gone.
+    pub(super) fn keep_copy(
+        &self,
+        place: Option<&Place>,
+        content: &Content,
+        marks: Marks,
+    ) -> Result<(Place, Version)> {
+        let unnamed = Name::new("file").map(|name| Place { directory: InodeNumber::ROOT, name });
+        let place = place.or(unnamed.as_ref()).ok_or(FileError::BadName)?;
+        let (mut whole, mut label) = (content.clone(), "conflict copy");
+        match whole.load_all(&self.folder) {
+            // The nodes no longer have the unchanged parts of a large file.
+            Err(FileError::Conflict) if content.held_bytes() > 0 => label = "partial conflict copy",
+            loaded => loaded?,
+        }
+        whole.drop_base();
+        let store = |directory| {
+            let copy = Place { directory, name: conflict_name(&place.name, label) };
+            let target = Target { marks, ..Target::new_file(&copy) };
+            Ok((copy, self.folder.write(&target, &whole, None, &Durability::Committed)?))
+        };
+        let (copy, version) = match store(place.directory) {
+            Err(FileError::Conflict) => store(InodeNumber::ROOT),
+            stored => stored,
+        }?;
+        self.found(version.number, &copy);
+        tracing::warn!(path = self.path(place), copy = self.path(&copy), "{CONFLICT_MESSAGE}");
+        Ok((copy, version))
+    }
+}
+
+#[allow(clippy::missing_errors_doc, reason = "said once, at `Relay`")]
+impl Handle {
+    /// Returns once all that was written to the file is committed. With write-behind, that includes all earlier changes.
+    pub fn sync(&self) -> Result<()> {
+        self.publish(false)?;
+        let number = self.file.draft().target.number;
+        if self.relay.is_write_behind || self.relay.folder.is_pending(number)? {
+            self.relay.settle()
+        } else {
+            Ok(())
+        }
+    }
+
+    /// Publishes the file for a `close`, which does not wait for the commit under write-behind.
+    pub(crate) fn close(&self) -> Result<()> {
+        let is_temporary = self.file.draft().is_temporary;
+        self.publish(self.relay.is_write_behind || is_temporary)
+    }
+
+    /// Reads go on meanwhile, and edits wait.
+    pub(super) fn publish(&self, is_behind: bool) -> Result<()> {
+        let mut streamed = lock(&self.file.turn);
+        let draft = self.file.draft();
+        if !self.file.is_dirty.get() || draft.is_removed {
+            return Ok(());
+        }
+        let (only_appends, was_settled, mut tried) =
+            (draft.only_appends, draft.unsettled.is_empty(), Vec::new());
+        drop(draft);
+        let outcome = if only_appends {
+            self.publish_appends(&mut tried)
+        } else {
+            self.publish_content(streamed.take(), is_behind, &mut tried)
+        };
+        let mut draft = self.file.draft_mut();
+        let Some(error) = outcome.as_ref().err().filter(|_| self.file.is_dirty.get()) else {
+            draft.unsettled.clear();
+            return outcome;
+        };
+        let path = draft.target.place.as_ref().map(|place| self.relay.path(place));
+        if error.is_transient() && draft.custody == Custody::Relay {
+            let last = tried.pop().unwrap_or((draft.target.number, u64::MAX));
+            if !draft.unsettled.contains(&last) {
+                draft.unsettled.push(last);
+            }
+            if was_settled {
+                tracing::warn!(path, %error, "a write is not committed yet. The relay keeps trying for as long as it runs");
+                self.keep_trying();
+            }
+        } else if *error != FileError::Conflict {
+            draft.unsettled.clear();
+            tracing::warn!(path, %error, "a write was refused");
+        }
+        outcome
+    }
+
+    fn keep_trying(&self) {
+        let own = self.relay.handle(&mut lock(&self.relay.shared.files), &self.file, true);
+        crate::threads::apart(move || {
+            let mut pause = Duration::from_millis(250);
+            loop {
+                std::thread::sleep(pause);
+                pause = RETRY_PAUSE_MAX.min(2 * pause);
+                if !own.publish(false).is_err_and(|error| error.is_transient()) {
+                    return;
+                }
+            }
+        });
+    }
+
+    fn publish_content(
+        &self,
+        streamed: Option<Transfer>,
+        is_behind: bool,
+        tried: &mut Vec<(InodeNumber, u64)>,
+    ) -> Result<()> {
+        self.keep_unseen()?;
+        let (relay, draft) = (&self.relay, self.file.draft());
+        let (mut target, mut durability) = (draft.target.clone(), Durability::Committed);
+        if is_behind && !draft.is_diverted {
+            // Otherwise the time would change when the block arrives, and programs would take that for an edit.
+            target.marks.modified_ms = Some(draft.attributes.modified_ms);
+            let (own, content) = (target.clone(), draft.content.clone());
+            durability = relay.behind(target.place.clone(), move |relay| {
+                match relay.folder.write(&own, &content, None, &Durability::Committed) {
+                    Err(FileError::Conflict) => {
+                        relay.keep_copy(own.place.as_ref(), &content, own.marks).map(drop)
+                    }
+                    written => written.map(drop),
+                }
+            });
+        }
+        tried.push((target.number, 0));
+        let (place, version) = match relay.folder.write(&target, &draft.content, streamed, &durability) {
+            Err(FileError::Conflict) => match self.landed(&draft)? {
+                Some(version) => (target.place, version),
+                None if draft.custody == Custody::Writer => return Err(FileError::Conflict),
+                // Two members have both created or truncated a lock file, so neither has any bytes to keep.
+                None if draft.len() == 0 && self.is_empty_at(target.place.as_ref()) => {
+                    self.cleaned(true);
+                    return Ok(());
+                }
+                None => {
+                    let marks = Marks { mode: Some(draft.attributes.mode), ..target.marks };
+                    let (copy, version) = relay.keep_copy(target.place.as_ref(), &draft.content, marks)?;
+                    (Some(copy), version)
+                }
+            },
+            written => (target.place, written?),
+        };
+        drop(draft);
+        self.published(place, version)
+    }
+
+    fn is_empty_at(&self, place: Option<&Place>) -> bool {
+        let found = place.and_then(|place| self.relay.folder.lookup(place.directory, &place.name).ok());
+        found.is_some_and(|found| found.kind == Kind::File && found.size == 0)
+    }
+
+    /// Before an overwrite, keeps the version that is newer than the one that this machine has read.
+    fn keep_unseen(&self) -> Result<()> {
+        let draft = self.file.draft();
+        let (Some(place), Some(old), true) = (&draft.target.place, &draft.target.old, draft.replaces_unseen)
+        else {
+            return Ok(());
+        };
+        if draft.custody != Custody::Writer && !is_injected(Fault::Conflicts) {
+            let marks = Marks { mode: Some(draft.attributes.mode), modified_ms: None };
+            match self.relay.keep_copy(Some(place), &Content::of(old.clone()), marks) {
+                // That version has been replaced too, so the overwrite will become a conflict copy.
+                Ok(_) | Err(FileError::Conflict) => {}
+                Err(error) => return Err(error),
+            }
+        }
+        lock(&self.relay.shared.known).read(place, old.contents.generation);
+        drop(draft);
+        self.file.draft_mut().replaces_unseen = false;
+        Ok(())
+    }
+
+    /// Returns the stored version if it is this draft, because a transaction that timed out was committed after all.
+    fn landed(&self, draft: &Draft) -> Result<Option<Version>> {
+        let folder = &self.relay.folder;
+        let version = match (!draft.unsettled.is_empty()).then(|| folder.version(draft.target.number)) {
+            None | Some(Err(FileError::NotFound)) => return Ok(None),
+            Some(version) => version?,
+        };
+        let is_same = version.contents.length() == draft.len()
+            && folder.read(&version, 0, usize::MAX, false).ok() == draft.read(folder, 0, usize::MAX).ok();
+        Ok(is_same.then_some(version))
+    }
+
+    /// Makes a committed version the draft's base. Fails with a conflict if that is a conflict copy.
+    fn published(&self, place: Option<Place>, version: Version) -> Result<()> {
+        let stored = self.relay.folder.attributes(version.number).ok();
+        let mut draft = self.file.draft_mut();
+        draft.is_diverted |= version.number != draft.target.number;
+        if let Some(place) = &place {
+            lock(&self.relay.shared.known).wrote(place, draft.generation(), version.contents.generation);
+        }
+        draft.attributes =
+            stored.filter(|stored| stored.tag == version.contents.generation).unwrap_or(draft.attributes);
+        (draft.content, draft.appended, draft.only_appends) =
+            (Content::of(version.clone()), Vec::new(), true);
+        draft.target = Target::replacing(version, place);
+        draft.room.resize(0)?;
+        self.cleaned(draft.is_diverted);
+        if draft.is_diverted { Err(FileError::Conflict) } else { Ok(()) }
+    }
+
+    fn cleaned(&self, is_detached: bool) {
+        let mut files = lock(&self.relay.shared.files);
+        files.remove_name(self.number());
+        self.file.is_dirty.set(false);
+        if is_detached {
+            self.file.is_shared.set(false);
+        }
+    }
+
+    fn publish_appends(&self, tried: &mut Vec<(InodeNumber, u64)>) -> Result<()> {
+        let draft = self.file.draft();
+        let (appended, place) = (self.append(&draft, tried)?, draft.target.place.clone());
+        drop(draft);
+        match appended {
+            Appended::Onto(version) => self.published(place, version),
+            Appended::Elsewhere(outcome) => {
+                let mut draft = self.file.draft_mut();
+                let merged = draft.appended.len();
+                (draft.merged, draft.target.marks) = (merged, Marks::default());
+                draft.room.resize(merged as u64)?;
+                self.cleaned(true);
+                outcome
+            }
+        }
+    }
+
+    /// Appends to whichever file has the draft's name now, and creates the file if none has.
+    fn append(&self, draft: &Draft, tried: &mut Vec<(InodeNumber, u64)>) -> Result<Appended> {
+        let (folder, bytes, place) =
+            (&self.relay.folder, &draft.appended[draft.merged..], draft.target.place.as_ref());
+        for attempt in 0..u64::from(ATTEMPTS_MAX) {
+            let target = match self.append_target(draft) {
+                Ok(Some(target)) => target,
+                Ok(None) | Err(FileError::NotFound | FileError::IsADirectory) => break,
+                Err(error) => return Err(error),
+            };
+            let is_direct = draft.merged == 0
+                && target.number == draft.target.number
+                && target.old.as_ref().map(|old| old.contents.generation) == draft.generation();
+            if let Some(old) = &target.old {
+                let offsets = draft.unsettled.iter().filter(|(number, _)| *number == old.number);
+                let is_there = |(_, at): &(_, u64)| {
+                    folder.read(old, *at, bytes.len(), false).is_ok_and(|read| read == bytes)
+                };
+                if bytes.is_empty()
+                    || offsets.clone().any(is_there)
+                    || (is_injected(Fault::Appends) && !is_direct)
+                {
+                    return Ok(Appended::Elsewhere(Ok(())));
+                }
+            }
+            if !is_direct && draft.infers_appends && !self.continues(draft, target.old.as_ref())? {
+                break;
+            }
+            let mut content = target.old.clone().map(Content::of).unwrap_or_default();
+            tried.push((target.number, content.len()));
+            let written = content.write(folder, content.len(), bytes);
+            match written.and_then(|()| folder.write(&target, &content, None, &Durability::Committed)) {
+                Ok(version) if is_direct => return Ok(Appended::Onto(version)),
+                Ok(_) => return Ok(Appended::Elsewhere(Ok(()))),
+                Err(FileError::Conflict) => {
+                    std::thread::sleep(Duration::from_micros(rand::random_range(0..=attempt * 1_000)));
+                    folder.refresh(place.map(std::slice::from_ref).unwrap_or_default())?;
+                }
+                Err(error) => return Err(error),
+            }
+        }
+        let mut whole = draft.content.clone();
+        let is_whole = draft.infers_appends && whole.write(folder, whole.len(), &draft.appended).is_ok();
+        self.relay.keep_copy(
+            place,
+            &if is_whole { whole } else { Content::from_bytes(bytes) },
+            Marks::default(),
+        )?;
+        Ok(Appended::Elsewhere(Err(FileError::Conflict)))
+    }
+
+    /// Checks whether another version begins with the bytes of the draft's own.
+    fn continues(&self, draft: &Draft, other: Option<&Version>) -> Result<bool> {
+        let Some((own, other)) = draft.target.old.as_ref().zip(other) else { return Ok(false) };
+        match self.relay.folder.starts_with(other, own) {
+            Err(FileError::Conflict) => Ok(false),
+            answer => answer,
+        }
+    }
+
+    /// Returns `None` if the name now belongs to something that is not a file.
+    fn append_target(&self, draft: &Draft) -> Result<Option<Target>> {
+        let (folder, own) = (&self.relay.folder, &draft.target);
+        let number = match own
+            .place
+            .as_ref()
+            .map(|place| Ok::<_, FileError>((place, folder.child(place.directory, &place.name)?)))
+            .transpose()?
+        {
+            None => own.number,
+            Some((_, Some(child))) if child.kind == Kind::File => child.inode,
+            Some((_, Some(_))) => return Ok(None),
+            Some((_, None)) if own.old.is_none() && draft.merged == 0 => return Ok(Some(own.clone())),
+            Some((place, None)) => {
+                let marks = Marks { mode: Some(draft.attributes.mode), ..own.marks };
+                return Ok(Some(Target { marks, ..Target::new_file(place) }));
+            }
+        };
+        let marks = if number == own.number { own.marks } else { Marks::default() };
+        Ok(Some(Target { marks, ..Target::replacing(folder.version(number)?, own.place.clone()) }))
+    }
+}

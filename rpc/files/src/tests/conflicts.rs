@@ -1,0 +1,204 @@
+//! Two members who change the same file.
+
+use super::*;
+use crate::folder::{Lease, Unlocked};
+
+fn two_members(bytes: &[u8]) -> (Arc<Plain>, Relay, Relay) {
+    let store = empty();
+    put(&relay(&store), ROOT, "f", bytes).unwrap();
+    let own = Way(Arc::clone(&store), Mutex::new((0, Box::new(|_| Ok(())))), vec![bytes.to_vec()]);
+    (Arc::clone(&store), Relay::new(Folder::new(Arc::new(own), None)), relay(&store))
+}
+
+#[test]
+fn neither_a_truncation_nor_a_reader_moves_a_draft_onto_another_members_version() {
+    let (store, own, other) = two_members(b"first");
+    let writer = open(&own, "f", Access::Write);
+    put(&other, ROOT, "f", b"the other's").unwrap();
+    assert_eq!(get(&own, ROOT, "f").unwrap(), b"the other's");
+    assert_eq!((writer.attributes().unwrap().size, writer.read(0, 99).unwrap()), (5, b"first".to_vec()));
+    writer.set_len(3).and_then(|()| writer.write(Some(3), b"m")).unwrap();
+    assert_eq!(writer.sync(), Err(FileError::Conflict));
+    writer.write(Some(4), b"!").unwrap();
+    assert_eq!(writer.sync(), Err(FileError::Conflict), "later writes go to the same copy");
+    assert_eq!(
+        (get(&own, ROOT, "f").unwrap(), copies(&own, ROOT)),
+        (b"the other's".to_vec(), vec![b"firm!".to_vec()])
+    );
+    drop(writer);
+    assert_sound(&store);
+}
+
+#[test]
+fn an_append_is_applied_again_on_whatever_has_the_name() {
+    let (store, own, other) = two_members(b"0");
+    let append =
+        |handle: &crate::Handle, line: &[u8]| handle.write(None, line).and_then(|()| handle.sync()).unwrap();
+    let (mine, theirs) = (open(&own, "f", Access::Write), open(&other, "f", Access::Write));
+    [(&theirs, b"x"), (&mine, b"x"), (&theirs, b"b"), (&mine, b"a")]
+        .into_iter()
+        .for_each(|(to, line)| append(to, line));
+    assert_eq!(get(&own, ROOT, "f").unwrap(), b"0xxba");
+    other.rename((ROOT, &name("f")), (ROOT, &name("f.1")), false).unwrap();
+    append(&mine, b"new");
+    assert_eq!([get(&other, ROOT, "f.1").unwrap(), get(&other, ROOT, "f").unwrap()], [&b"0xxba"[..], b"new"]);
+    assert_sound(&store);
+}
+
+#[test]
+fn a_write_does_not_land_in_a_file_that_another_member_has_renamed() {
+    let (_, own, other) = two_members(b"signed");
+    let writer = open(&own, "f", Access::Overwrite);
+    other.rename((ROOT, &name("f")), (ROOT, &name("g")), false).unwrap();
+    assert_eq!(writer.write(None, b"draft").and_then(|()| writer.sync()), Err(FileError::Conflict));
+    assert_eq!(
+        (get(&own, ROOT, "g").unwrap(), copies(&own, ROOT)),
+        (b"signed".to_vec(), vec![b"draft".to_vec()])
+    );
+
+    let writer = open(&own, "g", Access::Overwrite);
+    own.rename((ROOT, &name("g")), (ROOT, &name("h")), false).unwrap();
+    writer.write(None, b"follows").and_then(|()| writer.sync()).unwrap();
+    assert_eq!(
+        get(&other, ROOT, "h").unwrap(),
+        b"follows",
+        "a rename on the same machine takes the writer along"
+    );
+}
+
+#[test]
+fn a_version_that_is_newer_than_the_one_that_was_read_is_never_lost() {
+    let (_, own, other) = two_members(b"read");
+    get(&own, ROOT, "f").and_then(|_| put(&other, ROOT, "f", b"unseen")).unwrap();
+    put(&own, ROOT, "f.tmp", b"saved").unwrap();
+    assert_eq!(own.rename((ROOT, &name("f.tmp")), (ROOT, &name("f")), true), Err(FileError::Conflict));
+    assert_eq!(
+        (get(&other, ROOT, "f").unwrap(), copies(&own, ROOT)),
+        (b"unseen".to_vec(), vec![b"saved".to_vec()])
+    );
+
+    let (_, own, other) = two_members(b"read");
+    get(&own, ROOT, "f").and_then(|_| put(&other, ROOT, "f", b"unseen")).unwrap();
+    put(&own, ROOT, "f", b"saved").and_then(|()| put(&own, ROOT, "f", b"again")).unwrap();
+    assert_eq!(
+        (get(&other, ROOT, "f").unwrap(), copies(&own, ROOT)),
+        (b"again".to_vec(), vec![b"unseen".to_vec()])
+    );
+}
+
+#[test]
+fn an_open_file_can_be_read_after_this_machine_has_replaced_it() {
+    let (_, own, _) = two_members(&noise(1, 3 * CHUNK_BYTES));
+    let reader = open(&own, "f", Access::Read);
+    put(&own, ROOT, "new", b"new")
+        .and_then(|()| own.rename((ROOT, &name("new")), (ROOT, &name("f")), true))
+        .unwrap();
+    assert!(reader.read(0, usize::MAX).unwrap() == noise(1, 3 * CHUNK_BYTES));
+}
+
+#[test]
+fn an_append_that_timed_out_is_committed_once_whether_or_not_its_transaction_was() {
+    for was_committed in [false, true] {
+        let (store, _, other) = two_members(b"0");
+        let (inner, is_down) = (Arc::clone(&store), Arc::new(Mutex::new(true)));
+        let down = Arc::clone(&is_down);
+        let own = hooked(&store, move |_| if *lock(&down) { Err(DEAD) } else { Ok(()) });
+        let handle = open(&own, "f", Access::Write);
+        assert_eq!(handle.write(None, b"a").and_then(|()| handle.sync()), Err(DEAD));
+        assert_eq!(handle.write(None, b"more"), Err(FileError::Waiting));
+        let theirs = open(&relay(&inner), "f", Access::Write);
+        theirs.write(None, if was_committed { b"ab" } else { b"b" }).and_then(|()| theirs.sync()).unwrap();
+        *lock(&is_down) = false;
+        drop(handle);
+        own.flush().unwrap();
+        assert_eq!(get(&other, ROOT, "f").unwrap(), if was_committed { b"0ab" } else { b"0ba" });
+    }
+}
+
+#[test]
+fn a_lease_keeps_other_members_out_until_it_is_released_or_ends() {
+    let (store, own, other) = two_members(b"");
+    let lease = |token, path: &str, is_deep, ends_ms| Lease {
+        token,
+        path: path.to_owned(),
+        is_exclusive: true,
+        is_deep,
+        ends_ms: TimestampMs(ends_ms),
+        owner: String::new(),
+    };
+    let (tree, file) = (lease(1, "/d", true, u64::MAX), lease(2, "/d/f", false, u64::MAX));
+    assert_eq!(own.folder().take_lease(&tree), Ok(None));
+    assert_eq!(other.folder().take_lease(&file), Ok(Some(tree.clone())));
+    assert_eq!(other.folder().take_lease(&lease(3, "/dd", false, 1)), Ok(None));
+    assert_eq!(own.folder().take_lease(&lease(4, "/dd", false, 1)), Ok(None), "the other has ended");
+    let remove = |tokens| {
+        let unlocked = vec![Unlocked { path: "/d/f".to_owned(), is_deep: false, tokens }];
+        other.remove_if(
+            &crate::folder::Place::new(ROOT, &name("f")),
+            false,
+            &Conditions { unlocked, names: Vec::new() },
+        )
+    };
+    assert_eq!((remove(vec![2]), remove(vec![1])), (Err(FileError::Conflict), Ok(())));
+    [tree, lease(4, "/dd", false, 1)].iter().for_each(|lease| own.folder().release_lease(lease).unwrap());
+    assert_sound(&store);
+}
+
+#[test]
+fn every_common_way_of_saving_keeps_a_version_that_the_program_has_not_seen() {
+    fn rename(relay: &Relay, from: &str, to: &str) {
+        relay.rename((ROOT, &name(from)), (ROOT, &name(to)), true).unwrap();
+    }
+    let moves_aside: fn(&Relay) = |own| {
+        put(own, ROOT, "f.new", b"saved").unwrap();
+        rename(own, "f", "f.old");
+        rename(own, "f.new", "f");
+        own.remove(ROOT, &name("f.old"), false).unwrap();
+    };
+    let writes_then_truncates: fn(&Relay) = |own| {
+        let file = open(own, "f", Access::Write);
+        file.write(Some(0), b"saved").and_then(|()| file.set_len(5)).and_then(|()| file.sync()).unwrap();
+    };
+    for save in [moves_aside, writes_then_truncates] {
+        let store = empty();
+        let (own, other) = (relay(&store), relay(&store));
+        put(&own, ROOT, "f", b"created here").and_then(|()| put(&other, ROOT, "f", b"unseen")).unwrap();
+        save(&own);
+        save(&own);
+        assert_eq!(
+            (get(&other, ROOT, "f").unwrap(), copies(&other, ROOT)),
+            (b"saved".to_vec(), vec![b"unseen".to_vec()])
+        );
+        assert_eq!(other.list(ROOT).unwrap().len(), 2);
+    }
+}
+
+#[test]
+fn a_truncation_by_path_is_committed_while_an_older_version_is_open_for_writing() {
+    let (_, own, other) = two_members(b"one");
+    let writer = open(&own, "f", Access::Write);
+    put(&other, ROOT, "f", b"two").unwrap();
+    own.amend(writer.number(), Amendment { size: Some(0), ..Amendment::default() }).unwrap();
+    assert_eq!(get(&other, ROOT, "f").unwrap(), b"");
+}
+
+#[test]
+fn an_inferred_append_only_follows_the_bytes_that_it_was_meant_for() {
+    for (theirs, file, copy) in [("one;two;", "one;two;mine", None), ("another", "another", Some("one;mine"))]
+    {
+        let (_, own, other) = two_members(b"one;");
+        let handle = own.open_private(own.walk(&[name("f")]).unwrap(), true).unwrap();
+        put(&other, ROOT, "f", theirs.as_bytes()).unwrap();
+        assert_eq!(handle.write(None, b"mine").and_then(|()| handle.sync()).is_err(), copy.is_some());
+        assert_eq!(get(&other, ROOT, "f").unwrap(), file.as_bytes());
+        assert_eq!(copies(&other, ROOT), Vec::from_iter(copy.map(Vec::from)));
+    }
+}
+
+#[test]
+fn two_members_who_create_the_same_empty_file_leave_no_copy() {
+    let (_, own, other) = two_members(b"");
+    let handles = [&own, &other].map(|relay| relay.create(ROOT, &name("lock"), 0o644).unwrap());
+    assert_eq!(handles.map(|handle| handle.sync()), [Ok(()), Ok(())]);
+    assert_eq!(own.list(ROOT).unwrap().len(), 2);
+}

@@ -1,0 +1,218 @@
+//! Group commit, write-behind and streaming.
+
+use super::*;
+use quorate_rpc_types::folder::digest;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::mpsc;
+
+/// Returns a relay whose first transaction waits until the sender is dropped, and the number of its transactions.
+fn held_back(store: &Arc<Plain>) -> (Relay, mpsc::Sender<()>, Arc<AtomicUsize>) {
+    let ((release, released), sent) = (mpsc::channel(), Arc::new(AtomicUsize::new(0)));
+    let counted = Arc::clone(&sent);
+    let relay = hooked(store, move |_| {
+        counted.fetch_add(1, Ordering::SeqCst);
+        let _ = released.recv();
+        Ok(())
+    });
+    (relay, release, sent)
+}
+
+fn write_and_close(relay: &Relay, directory: InodeNumber, text: &str, bytes: &[u8]) {
+    let handle = relay.create(directory, &name(text), 0o644).unwrap();
+    handle.write(Some(0), bytes).and_then(|()| handle.close()).unwrap();
+}
+
+#[test]
+fn many_writers_in_one_directory_never_conflict_with_each_other() {
+    let store = empty();
+    let (relay, release, sent) = held_back(&store);
+    drop(release);
+    std::thread::scope(|threads| {
+        for thread in 0..64 {
+            let relay = &relay;
+            threads.spawn(move || {
+                (0..2).for_each(|file| put(relay, ROOT, &format!("{thread}-{file}"), b"x").unwrap())
+            });
+        }
+    });
+    assert!(sent.load(Ordering::SeqCst) <= 128 && relay.list(ROOT).unwrap().len() == 128);
+    assert_sound(&store);
+}
+
+#[test]
+fn write_behind_shows_changes_at_once_and_folds_them_into_few_transactions() {
+    let store = empty();
+    let (own, release, sent) = held_back(&store);
+    let own = own.with_write_behind(true);
+    let directory = mkdir(&own, ROOT, "d");
+    for text in ["a", "b", "c"] {
+        write_and_close(&own, directory, "tmp", text.as_bytes());
+        let number = own.walk(&[name("d"), name("tmp")]).unwrap();
+        own.amend(number, Amendment { mode: Some(0o600), ..Amendment::default() }).unwrap();
+        own.rename((directory, &name("tmp")), (directory, &name(text)), true).unwrap();
+    }
+    assert_eq!(
+        (get(&own, directory, "b").unwrap(), relay(&store).list(ROOT).unwrap()),
+        (b"b".to_vec(), Vec::new())
+    );
+    drop(release);
+    own.flush().unwrap();
+    assert!(sent.load(Ordering::SeqCst) <= 2);
+    let inode = relay(&store).folder().inode(own.walk(&[name("d"), name("c")]).unwrap()).unwrap();
+    assert_eq!(
+        (inode.mode, inode.contents_height),
+        (0o600, None),
+        "the transaction that has the mode has the bytes"
+    );
+    assert_sound(&store);
+}
+
+#[test]
+fn acknowledged_changes_that_lose_a_race_are_kept_and_the_barrier_reports_it() {
+    let store = empty();
+    let (own, release, _) = held_back(&store);
+    let (own, other) = (own.with_write_behind(true), relay(&store));
+    put(&other, ROOT, "removed", b"old").unwrap();
+    write_and_close(&own, mkdir(&own, ROOT, "d"), "inner", b"inner");
+    write_and_close(&own, ROOT, "f", b"own");
+    write_and_close(&own, ROOT, "alone", b"alone");
+    own.remove(ROOT, &name("removed"), false).unwrap();
+    mkdir(&other, ROOT, "d");
+    put(&other, ROOT, "f", b"theirs").and_then(|()| put(&other, ROOT, "removed", b"new")).unwrap();
+    drop(release);
+    assert!(own.settle().is_err() && own.settle().is_ok());
+    let found = ["f", "alone", "removed"].map(|text| get(&other, ROOT, text).unwrap());
+    assert_eq!(
+        (found, copies(&other, ROOT)),
+        ([&b"theirs"[..], b"alone", b"new"].map(Vec::from), vec![b"own".to_vec()])
+    );
+    let copy =
+        other.list(ROOT).unwrap().into_iter().find(|child| child.name.as_str().starts_with("d (conflict"));
+    assert_eq!(get(&other, copy.unwrap().inode, "inner").unwrap(), b"inner");
+    assert_sound(&store);
+}
+
+#[test]
+fn a_large_file_is_uploaded_while_it_is_written_even_if_it_is_then_rewritten_or_cut() {
+    for (rewrites, length) in
+        [(false, 200 * CHUNK_BYTES), (true, 200 * CHUNK_BYTES), (false, 40 * CHUNK_BYTES + 1)]
+    {
+        let (store, mut bytes) = (empty(), noise(1, 200 * CHUNK_BYTES));
+        let own = relay(&store);
+        let handle = own.create(ROOT, &name("f"), 0o644).unwrap();
+        bytes.chunks(100_000).for_each(|part| handle.write(None, part).unwrap());
+        own.folder().barrier().unwrap();
+        assert!(store.keys().len() > 190 && relay(&store).list(ROOT).unwrap().is_empty());
+        if rewrites {
+            bytes[5..8].copy_from_slice(b"new");
+            handle.write(Some(5), b"new").unwrap();
+        }
+        handle.set_len(length as u64).and_then(|()| handle.sync()).unwrap();
+        assert!(get(&relay(&store), ROOT, "f").unwrap() == bytes[..length]);
+        assert_sound(&store);
+    }
+}
+
+/// Counts the bytes of chunks that are read.
+#[derive(Debug)]
+struct Counting(Arc<Plain>, AtomicUsize);
+
+impl Store for Counting {
+    fn entries(&self, keys: &[Key]) -> Result<Vec<Option<Entry>>> {
+        self.0.entries(keys)
+    }
+
+    fn chunks(&self, wanted: &[(Key, Digest)]) -> Result<Vec<Option<Vec<u8>>>> {
+        let found = self.0.chunks(wanted)?;
+        self.1.fetch_add(found.iter().flatten().map(Vec::len).sum(), Ordering::SeqCst);
+        Ok(found)
+    }
+
+    fn time_of(&self, height: Height) -> Result<Option<TimestampMs>> {
+        self.0.time_of(height)
+    }
+
+    fn commit(&self, changes: &mut dyn Iterator<Item = Change>) -> Result<()> {
+        self.0.commit(changes)
+    }
+
+    fn may_write(&self) -> Result<()> {
+        Ok(())
+    }
+
+    fn space(&self) -> Space {
+        self.0.space()
+    }
+}
+
+#[test]
+fn edits_of_a_large_file_read_little_of_it_and_give_the_digest_of_all_bytes() {
+    let (store, mut random) = (empty(), StdRng::seed_from_u64(1));
+    let mut bytes = noise(0, (PIECES_IN_LIST - 1) * CHUNK_BYTES - 100);
+    put(&relay(&store), ROOT, "f", &bytes).unwrap();
+    for step in 0..40 {
+        let counting = Arc::new(Counting(Arc::clone(&store), AtomicUsize::new(0)));
+        let own = Relay::new(Folder::new(counting.clone(), None));
+        let (handle, part) = (open(&own, "f", Access::Write), noise(step, random.random_range(1..20_000)));
+        let offset = if step % 4 < 2 { bytes.len() } else { random.random_range(0..bytes.len()) };
+        if step % 8 == 7 {
+            bytes.truncate(bytes.len() - part.len() * 3);
+            handle.set_len(bytes.len() as u64).unwrap();
+        } else {
+            handle.write((step % 4 > 0).then_some(offset as u64), &part).unwrap();
+            bytes.resize(bytes.len().max(offset + part.len()), 0);
+            bytes[offset..offset + part.len()].copy_from_slice(&part);
+        }
+        handle.sync().unwrap();
+        assert_eq!(
+            own.folder().inode(handle.number()).unwrap().contents.digest,
+            digest(&bytes),
+            "step {step}"
+        );
+        let read = counting.1.load(Ordering::SeqCst);
+        assert!(read < if step % 4 == 0 { 150_000 } else { 600_000 }, "step {step} has read {read} bytes");
+    }
+    assert!(get(&relay(&store), ROOT, "f").unwrap() == bytes);
+    assert_sound(&store);
+}
+
+#[test]
+fn a_directory_keeps_a_time_that_was_set_until_its_names_change() {
+    let own = relay(&empty()).with_write_behind(true);
+    let (directory, old) = (mkdir(&own, ROOT, "d"), Some(TimestampMs(1_000)));
+    for text in ["a", "b"] {
+        own.amend(directory, Amendment { modified_ms: old, ..Amendment::default() }).unwrap();
+        assert_eq!(Some(own.attributes(directory).unwrap().modified_ms), old);
+        write_and_close(&own, directory, text, b"");
+        own.flush().unwrap();
+        assert_ne!(Some(own.attributes(directory).unwrap().modified_ms), old);
+    }
+}
+
+#[test]
+fn a_panic_while_committing_fails_the_change_and_the_relay_goes_on() {
+    let (store, mut is_first) = (empty(), true);
+    let own =
+        hooked(&store, move |_| if std::mem::take(&mut is_first) { panic!("injected") } else { Ok(()) });
+    assert!(matches!(put(&own, ROOT, "f", b"one"), Err(FileError::Node(_))));
+    assert_eq!(put(&own, ROOT, "f", b"two"), Ok(()));
+}
+
+#[test]
+fn an_acknowledged_upload_outlasts_an_outage() {
+    let (store, bytes) = (empty(), noise(1, 8 * CHUNK_BYTES));
+    let ((release, released), is_down) = (mpsc::channel::<()>(), Arc::new(Mutex::new(true)));
+    let down = Arc::clone(&is_down);
+    let own = hooked(&store, move |_| {
+        let _ = released.recv();
+        if *lock(&down) { Err(DEAD) } else { Ok(()) }
+    });
+    let own = own.with_write_behind(true);
+    write_and_close(&own, ROOT, "f", &bytes);
+    drop(release);
+    (0..3).for_each(|_| assert_eq!(own.settle(), Err(DEAD)));
+    *lock(&is_down) = false;
+    while own.settle().is_err() {}
+    assert!(get(&relay(&store), ROOT, "f").unwrap() == bytes);
+    assert_sound(&store);
+}
