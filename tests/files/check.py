@@ -130,6 +130,9 @@ def locks(network):
         fcntl.flock(own, fcntl.LOCK_EX)
         must("a lock keeps another member out", fails(lambda: fcntl.flock(other, fcntl.LOCK_SH | fcntl.LOCK_NB)) == "EAGAIN")
         must("and WebDAV too", ask(network.serve("locks-dav", 1) + "count", "PUT", b"9")[0] == 423)
+    shell("mkdir links; ln -s ../count links/only", b)
+    must("WebDAV does not delete a directory that only looks empty",
+         ask(network.serve("links", 1) + "links/", "DELETE")[0] == 409 and os.listdir(b / "links") == ["only"])
     add = "for _ in 1 2 3 4 5; do ( flock 9; n=$(cat count); echo $((n + 1)) > count ) 9> count.lock; done"
     adders = [subprocess.Popen(["sh", "-ec", add], cwd=place) for place in (a, b)]
     must("two members count under a lock", [adder.wait(120) for adder in adders] == [0, 0] and (b / "count").read_text() == "10\n")
@@ -159,9 +162,17 @@ def behind(network):
     finally:
         [os.kill(pid, signal.SIGCONT) for pid in paused]
     until("the relay commits what it has acknowledged", lambda: has(b / "many/large", large))
+    stuck, c = network.mount("behind-c", 0, "--write-behind", "--patience", "2s")
+    try:
+        [os.kill(pid, signal.SIGSTOP) for pid in paused]
+        (c / "many/stuck").write_text("stuck"), stuck.terminate()
+        must("a relay that stops without a quorum names what is not committed",
+             stuck.wait(120) != 0 and "/many/stuck" in network.log("behind-c").read_text())
+    finally:
+        [os.kill(pid, signal.SIGCONT) for pid in paused]
     (a / "many/last").write_text("last")
     relay.terminate()
-    must("and does so before it stops", relay.wait(60) == 0 and has(b / "many/last", b"last"))
+    must("one that has a quorum commits everything before it stops", relay.wait(60) == 0 and has(b / "many/last", b"last"))
 
 
 def encrypted(network):
@@ -174,6 +185,7 @@ def encrypted(network):
     must("every recipient of the folder reads a file", (b / "secret").read_text() == "for both")
     _, forgetful = network.mount("forgetful", 1)
     must("a writer who forgets --age is refused", fails(lambda: (forgetful / "plain").write_text("x")) == "EACCES")
+    must("and cannot remove what it cannot read", fails((forgetful / "secret").unlink) == "EACCES")
     network.folder = plain
 
 

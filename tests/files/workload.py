@@ -35,7 +35,8 @@ class Workload:
 
     def step(self, client: Client) -> None:
         """Runs one action, which is a few file operations through the same relay process."""
-        actions = [self.read] * 8 + [self.append] * 3 + [self.edit] * 2 + [self.list_shelf] * 2
+        actions: list[Callable[[Client, str], object]] = [self.read] * 8
+        actions += [self.append, self.append, self.append, self.edit, self.edit, self.list_shelf, self.list_shelf]
         actions += [self.overwrite, self.save_by_rename, self.archive, self.compete, self.move_onto_ancestor]
         action = self.chance.choice(actions)
         path = f"{self.directory}/document-{self.chance.randrange(DOCUMENTS)}"

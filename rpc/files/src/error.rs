@@ -61,7 +61,7 @@ pub enum FileError {
     )]
     NotWriter,
     /// `EACCES`
-    #[error("cannot encrypt or decrypt the file: {0}")]
+    #[error("cannot encrypt or decrypt: {0}")]
     Encrypted(String),
     /// `EROFS`
     #[error(

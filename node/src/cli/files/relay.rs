@@ -92,6 +92,7 @@ impl RelayArgs {
         let relay = Relay::new(self.folder.open(self.strict, age)?);
         let rights = match relay.folder().may_write_files() {
             Ok(()) => "to read and write".to_owned(),
+            Err(FileError::Encrypted(why)) => format!("only to list its names, because {why}"),
             Err(_) if self.folder.keys.is_empty() => "to read; with --key also to write".to_owned(),
             Err(why) => format!("only to read: {why}"),
         };
@@ -155,7 +156,7 @@ pub(super) fn mount(
         let flushed = relay.flush();
         end_soon();
         mounted.unmount().map_err(CliError::system(
-            "cannot unmount the folder cleanly, so changes to files that were still open are lost",
+            "the folder was still in use and has been detached, so open files keep their last committed version",
         ))?;
         Ok(flushed.and_then(|()| relay.flush())?)
     })

@@ -16,7 +16,7 @@ use dav_server::fs::{
     OpenOptions, ReadDirMeta,
 };
 use futures::{FutureExt, StreamExt, future, stream};
-use quorate_rpc_types::folder::{FILE_BYTES_MAX, InodeNumber, Name, Property};
+use quorate_rpc_types::folder::{FILE_BYTES_MAX, InodeNumber, Kind, Name, Property};
 use quorate_types::codec::{Bytes, List};
 use std::pin::Pin;
 
@@ -140,7 +140,13 @@ impl DavFileSystem for Request {
                 if request.is_transfer() {
                     Ok(Vec::new())
                 } else {
-                    listing(&request.relay, request.relay.walk(&names?)?)
+                    let names = names?;
+                    let children = listing(&request.relay, request.relay.walk(&names)?)?;
+                    // WebDAV hides symbolic links, so a client that deletes this directory takes it for empty.
+                    let is_hidden =
+                        !children.is_empty() && children.iter().all(|(_, child)| child.kind == Kind::Link);
+                    let is_refused = is_hidden && request.method == "DELETE" && names == request.names;
+                    if is_refused { Err(FileError::NotEmpty) } else { Ok(children) }
                 }
             };
             let children = match list() {

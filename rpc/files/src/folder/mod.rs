@@ -191,10 +191,11 @@ impl Folder {
         durability: &Durability,
         work: impl Fn(&mut Attempt<'_>) -> Result<Dropped> + Send + 'static,
     ) -> Result<()> {
+        // A member who cannot read an encrypted folder's files must not remove them either.
+        self.may_write_files()?;
         let Durability::Behind(failed) = durability.clone() else {
             return self.changing(work).map(|dropped| self.finish(dropped));
         };
-        self.store.may_write()?;
         let folder = self.clone();
         self.queue.submit(Mode::Behind, work, move |outcome| match outcome {
             Ok(dropped) if dropped.is_empty() => {}

@@ -5,8 +5,8 @@ use crate::error::{FileError, Result};
 use crate::folder::{Durability, OnFailure, Place};
 use crate::lock;
 use crate::threads::apart;
-use std::collections::VecDeque;
-use std::sync::{Arc, Condvar, Mutex, PoisonError};
+use std::collections::{BTreeSet, VecDeque};
+use std::sync::{Arc, Condvar, Mutex, PoisonError, Weak};
 use std::time::Duration;
 
 /// The pause between two tries to save the data of a failed change.
@@ -17,13 +17,15 @@ type Rescue = dyn Fn(&Relay) -> Result<()> + Send + Sync;
 /// An acknowledged change that has failed, with the work that saves its data.
 #[derive(Clone)]
 struct Failed {
-    place: Option<Place>,
+    place: Arc<Option<Place>>,
     error: FileError,
     rescue: Arc<Rescue>,
 }
 
 #[derive(Default)]
 struct State {
+    /// The name of each acknowledged change, which lives until the change is committed or given up.
+    uncommitted: Vec<Weak<Option<Place>>>,
     /// One thread saves these in their order.
     unsaved: VecDeque<Failed>,
     /// The first error that nobody has been told.
@@ -53,16 +55,19 @@ impl Relay {
         place: Option<Place>,
         rescue: impl Fn(&Self) -> Result<()> + Send + Sync + 'static,
     ) -> Durability {
-        if !lock(&self.shared.failures.state).unsaved.is_empty() {
+        let (mut state, place) = (lock(&self.shared.failures.state), Arc::new(place));
+        if !state.unsaved.is_empty() {
             return Durability::Committed;
         }
+        state.uncommitted.retain(|place| place.strong_count() > 0);
+        state.uncommitted.push(Arc::downgrade(&place));
         let (relay, rescue) = (self.clone(), Arc::new(rescue));
         Durability::Behind(OnFailure(Arc::new(move |error: FileError| {
             let mut state = lock(&relay.shared.failures.state);
             if relay.is_write_behind {
                 state.error.get_or_insert(error.clone());
             }
-            state.unsaved.push_back(Failed { place: place.clone(), error, rescue: rescue.clone() });
+            state.unsaved.push_back(Failed { place: Arc::clone(&place), error, rescue: rescue.clone() });
             if state.unsaved.len() == 1 {
                 let relay = relay.clone();
                 apart(move || relay.rescue_all());
@@ -75,11 +80,14 @@ impl Relay {
         let Failures { state, changed } = &self.shared.failures;
         let mut next = lock(state).unsaved.front().cloned();
         while let Some(Failed { place, error, rescue }) = &next {
-            let path = place.as_ref().map(|place| self.path(place));
+            let path = (**place).as_ref().map(|place| self.path(place));
             match rescue(self) {
                 Ok(()) => tracing::warn!(path, %error, "a change that was already acknowledged has failed"),
                 Err(cause) if cause.is_transient() => {
-                    tracing::warn!(path, %cause, "an acknowledged change is not committed yet. The relay keeps trying");
+                    tracing::warn!(
+                        path,
+                        "an acknowledged change is not committed yet. The relay keeps trying"
+                    );
                     lock(state).stalls += 1;
                     changed.notify_all();
                     std::thread::sleep(RESCUE_PAUSE);
@@ -116,7 +124,9 @@ impl Relay {
         }
     }
 
-    /// Publishes all open files and waits until every change is committed. Call this before the relay stops.
+    /// Waits until every acknowledged change is committed. Call this before the relay stops.
+    ///
+    /// A file that a program is still writing keeps its last version, and the new bytes are stored as an unfinished copy.
     ///
     /// # Errors
     /// Fails if a change could not be committed. The log names the files.
@@ -125,19 +135,32 @@ impl Relay {
         let dirty: Vec<_> = files.dirty().cloned().collect();
         let handles: Vec<_> = dirty.iter().map(|file| self.handle(&mut files, file, false)).collect();
         drop(files);
-        let publish = |handle: &super::Handle| handle.publish(false);
-        let outcomes: Vec<_> = std::thread::scope(|threads| {
-            let publishing = handles.chunks(handles.len().div_ceil(64).max(1));
-            let all: Vec<_> = publishing
-                .map(|some| threads.spawn(move || some.iter().map(publish).collect::<Vec<_>>()))
-                .collect();
-            all.into_iter().flat_map(|thread| thread.join().unwrap_or_default()).collect()
-        });
         // A conflict has left a copy, so nothing is lost.
-        outcomes
-            .into_iter()
-            .chain([self.settle()])
-            .filter(|outcome| *outcome != Err(FileError::Conflict))
-            .collect()
+        let is_failure =
+            |outcome: &Result<()>| outcome.as_ref().is_err_and(|error| *error != FileError::Conflict);
+        let save = |handle: &super::Handle| {
+            let failure = Some(handle.save_for_stop()).filter(is_failure)?;
+            Some((failure, handle.file.draft().target.place.clone()))
+        };
+        let (mut failures, mut places): (Vec<_>, Vec<_>) = std::thread::scope(|threads| {
+            let saving = handles.chunks(handles.len().div_ceil(64).max(1));
+            let all: Vec<_> = saving
+                .map(|some| threads.spawn(move || some.iter().filter_map(save).collect::<Vec<_>>()))
+                .collect();
+            all.into_iter().flat_map(|thread| thread.join().unwrap_or_default()).unzip()
+        });
+        failures.extend(Some(self.settle()).filter(is_failure));
+        let Some(Err(error)) = failures.into_iter().next() else { return Ok(()) };
+        let uncommitted = lock(&self.shared.failures.state).uncommitted.clone();
+        places.extend(uncommitted.iter().filter_map(Weak::upgrade).map(|place| (*place).clone()));
+        for path in places.iter().flatten().map(|place| self.path(place)).collect::<BTreeSet<_>>() {
+            tracing::error!(path, "the relay is stopping, and a change to this file is not committed");
+        }
+        let cause = if error.is_transient() {
+            "the chain did not commit them in time".to_owned()
+        } else {
+            error.to_string()
+        };
+        Err(FileError::Node(format!("some changes may be lost, and the log names their files: {cause}")))
     }
 }

@@ -21,6 +21,8 @@ pub(super) struct File {
     /// Whether later opens of the inode may join this file.
     pub(super) is_shared: Flag,
     pub(super) was_read: Flag,
+    /// Whether the draft is stored as an unfinished copy, and has not been edited since.
+    pub(super) is_copied: Flag,
     /// How often a lock has moved the draft to another member's version.
     #[cfg(target_os = "linux")]
     pub(super) moves: std::sync::atomic::AtomicU64,
@@ -109,6 +111,7 @@ impl File {
             is_shared,
             was_read,
             is_upload: Flag::default(),
+            is_copied: Flag::default(),
             #[cfg(target_os = "linux")]
             moves: 0.into(),
         }

@@ -330,6 +330,7 @@ impl Handle {
         }
         let done = edit(&mut draft)?;
         draft.edited();
+        self.file.is_copied.set(false);
         self.file.is_dirty.set(true);
         Ok(done)
     }

@@ -26,24 +26,41 @@ enum Appended {
 }
 
 impl Relay {
-    /// Stores content next to the file that it was meant for, or in the root if that directory is gone.
+    /// Stores and logs a conflict copy.
     pub(super) fn keep_copy(
         &self,
         place: Option<&Place>,
         content: &Content,
         marks: Marks,
     ) -> Result<(Place, Version)> {
+        let (copy, version) = self.store_copy(place, content, marks, "conflict copy")?;
+        tracing::warn!(
+            path = place.map(|place| self.path(place)),
+            copy = self.path(&copy),
+            "{CONFLICT_MESSAGE}"
+        );
+        Ok((copy, version))
+    }
+
+    /// Stores content next to the file that it was meant for, or in the root if that directory is gone.
+    fn store_copy(
+        &self,
+        place: Option<&Place>,
+        content: &Content,
+        marks: Marks,
+        label: &str,
+    ) -> Result<(Place, Version)> {
         let unnamed = Name::new("file").map(|name| Place { directory: InodeNumber::ROOT, name });
         let place = place.or(unnamed.as_ref()).ok_or(FileError::BadName)?;
-        let (mut whole, mut label) = (content.clone(), "conflict copy");
+        let (mut whole, mut label) = (content.clone(), label.to_owned());
         match whole.load_all(&self.folder) {
             // The nodes no longer have the unchanged parts of a large file.
-            Err(FileError::Conflict) if content.held_bytes() > 0 => label = "partial conflict copy",
+            Err(FileError::Conflict) if content.held_bytes() > 0 => label = format!("partial {label}"),
             loaded => loaded?,
         }
         whole.drop_base();
         let store = |directory| {
-            let copy = Place { directory, name: conflict_name(&place.name, label) };
+            let copy = Place { directory, name: conflict_name(&place.name, &label) };
             let target = Target { marks, ..Target::new_file(&copy) };
             Ok((copy, self.folder.write(&target, &whole, None, &Durability::Committed)?))
         };
@@ -52,7 +69,7 @@ impl Relay {
             stored => stored,
         }?;
         self.found(version.number, &copy);
-        tracing::warn!(path = self.path(place), copy = self.path(&copy), "{CONFLICT_MESSAGE}");
+
         Ok((copy, version))
     }
 }
@@ -103,7 +120,13 @@ impl Handle {
                 draft.unsettled.push(last);
             }
             if was_settled {
-                tracing::warn!(path, %error, "a write is not committed yet. The relay keeps trying for as long as it runs");
+                // The text of a timeout advises the user to try again, which could append twice.
+                let error = matches!(error, FileError::Node(_)).then(|| error.to_string());
+                tracing::warn!(
+                    path,
+                    error,
+                    "a write is not committed yet. The relay keeps trying for as long as it runs, so do not repeat it"
+                );
                 self.keep_trying();
             }
         } else if *error != FileError::Conflict {
@@ -111,6 +134,31 @@ impl Handle {
             tracing::warn!(path, %error, "a write was refused");
         }
         outcome
+    }
+
+    /// Publishes what was acknowledged, appended or closed. Other changes may be half of a file, so they go to a copy.
+    pub(super) fn save_for_stop(&self) -> Result<()> {
+        let (turn, draft) = (lock(&self.file.turn), self.file.draft());
+        if draft.only_appends || draft.infers_appends || draft.is_diverted || !draft.unsettled.is_empty() {
+            drop((draft, turn));
+            return self.publish(false);
+        }
+        let has_bytes = self.file.is_dirty.get() && !draft.is_removed && draft.len() > 0;
+        if has_bytes && !self.file.is_copied.get() {
+            let marks = Marks { mode: Some(draft.attributes.mode), modified_ms: None };
+            let (copy, _) = self.relay.store_copy(
+                draft.target.place.as_ref(),
+                &draft.content,
+                marks,
+                "unfinished copy",
+            )?;
+            self.file.is_copied.set(true);
+            tracing::warn!(
+                copy = self.relay.path(&copy),
+                "a file is still being written, so its new bytes are kept as a copy"
+            );
+        }
+        Ok(())
     }
 
     fn keep_trying(&self) {

@@ -216,3 +216,16 @@ fn an_acknowledged_upload_outlasts_an_outage() {
     assert!(get(&relay(&store), ROOT, "f").unwrap() == bytes);
     assert_sound(&store);
 }
+
+#[test]
+fn a_stop_leaves_a_file_that_is_being_written_as_it_was_and_keeps_the_new_bytes() {
+    let store = empty();
+    let own = relay(&store);
+    put(&own, ROOT, "f", b"complete").unwrap();
+    let writer = open(&own, "f", Access::Overwrite);
+    own.flush().and_then(|()| writer.write(None, b"half")).unwrap();
+    own.flush().and_then(|()| own.flush()).unwrap();
+    let other = relay(&store);
+    let read = |child: &quorate_rpc_types::folder::Child| get(&other, ROOT, child.name.as_str()).unwrap();
+    assert_eq!(other.list(ROOT).unwrap().iter().map(read).collect::<Vec<_>>(), [&b"complete"[..], b"half"]);
+}
