@@ -36,8 +36,8 @@ def against(network, command=None):
     figures = {name: [] for name in places}
     for run in range(options.runs):
         for name, place in sorted(places.items(), reverse=run % 2):
-            (place / str(run)).mkdir()
-            words, said = [word.replace("{}", str(place / str(run))) for word in command or options.command], []
+            (place / f"{name}-{run}").mkdir()
+            words, said = [word.replace("{}", str(place / f"{name}-{run}")) for word in command or options.command], []
             before = network.commits(0)
             whole = timed(lambda: said.append(subprocess.run(words, check=True, capture_output=True, text=True).stdout))
             whole += timed(lambda: subprocess.run(["sync", place], check=True))

@@ -36,7 +36,7 @@ pub(crate) enum FilesCommand {
     ///
     /// Anyone with the genesis document can check the saved proof offline with `quorate proof verify`.
     Evidence(EvidenceArgs),
-    /// Make every writer encrypt for the given recipients, or show the folder's recipients.
+    /// Show or set the recipients for whom all files are encrypted.
     Encrypt(EncryptArgs),
     /// Check a shared folder by reading all its directories and files.
     Fsck(FsckArgs),

@@ -212,3 +212,16 @@ impl DavLockSystem for Request {
         released.map(|released| released.map_err(drop)).boxed()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_lock_has_a_longest_timeout_and_owner() {
+        assert!(end_of(Some(Duration::MAX)).0 <= now().0 + TIMEOUT_MAX.as_millis() as u64);
+        let mut owner = Element::new("owner");
+        owner.children.push(XMLNode::Text("é".repeat(OWNER_CHARS_MAX + 1)));
+        assert_eq!(owner_text(&owner), "é".repeat(OWNER_CHARS_MAX));
+    }
+}

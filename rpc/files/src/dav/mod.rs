@@ -100,6 +100,11 @@ impl Server {
     }
 }
 
+async fn complete(body: Body) -> Result<Body, FileError> {
+    let bytes = axum::body::to_bytes(body, RESPONSE_BYTES_MAX).await;
+    bytes.map(Body::from).map_err(|error| FileError::Node(format!("cannot complete the response: {error}")))
+}
+
 async fn answer(State(server): State<Server>, request: Request) -> Response {
     if let Some(refusal) = server.refusal(request.headers()) {
         return refusal;
@@ -118,9 +123,8 @@ async fn answer(State(server): State<Server>, request: Request) -> Response {
     };
     if state.method != Method::GET {
         let (head, body) = response.into_parts();
-        let body = axum::body::to_bytes(body, RESPONSE_BYTES_MAX).await;
-        let broken = |error| state.fail(FileError::Node(format!("cannot complete the response: {error}")));
-        response = Response::from_parts(head, body.map_err(broken).unwrap_or_default().into());
+        let body = complete(body).await.map_err(|error| state.fail(error));
+        response = Response::from_parts(head, body.unwrap_or_default());
     }
     // The library knows few errors, tells nobody why, and passes over some.
     if let Some((status, error)) = state.failure() {
@@ -137,4 +141,18 @@ async fn answer(State(server): State<Server>, request: Request) -> Response {
     headers.insert("cross-origin-resource-policy", HeaderValue::from_static("same-origin"));
     headers.insert(header::CACHE_CONTROL, HeaderValue::from_static("no-cache"));
     response
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_endless_response_becomes_an_error() {
+        let part = bytes::Bytes::from(vec![0; 1024 * 1024]);
+        let endless =
+            Body::from_stream(futures::stream::repeat_with(move || Ok::<_, io::Error>(part.clone())));
+        let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
+        assert!(matches!(runtime.block_on(complete(endless)), Err(FileError::Node(_))));
+    }
 }

@@ -163,3 +163,15 @@ impl Folder {
         Ok(plain)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_folder_has_some_recipients_and_not_too_many() {
+        for recipients in [Vec::new(), vec!["x".repeat(RECIPIENTS_BYTES_MAX)]] {
+            assert!(check_recipients(&recipients).unwrap_err().to_string().contains("at most 12 KiB"));
+        }
+    }
+}

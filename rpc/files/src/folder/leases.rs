@@ -152,3 +152,21 @@ impl Folder {
         self.reread(|attempt| attempt.blocking_lease(unlocked))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::tests::{empty, relay};
+
+    #[test]
+    fn a_full_table_refuses_a_lease_until_one_is_released() {
+        let (relay, owner) = (relay(&empty()), "x".repeat(TABLE_BYTES_MAX / 2));
+        let (path, ends_ms) = ("/f".to_owned(), TimestampMs(u64::MAX));
+        let first = Lease { token: 1, path, is_exclusive: false, is_deep: false, ends_ms, owner };
+        let second = Lease { token: 2, ..first.clone() };
+        assert_eq!(relay.folder().take_lease(&first), Ok(None));
+        assert!(matches!(relay.folder().take_lease(&second), Err(FileError::NoRoom(_))));
+        relay.folder().release_lease(&first).unwrap();
+        assert_eq!(relay.folder().take_lease(&second), Ok(None));
+    }
+}

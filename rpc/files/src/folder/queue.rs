@@ -370,3 +370,25 @@ impl Pending {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_rpc_types::folder::{InodeNumber, Key};
+
+    #[test]
+    fn a_full_queue_has_no_room_for_another_change() {
+        let queue = Arc::new(Queue::new(crate::tests::empty()));
+        // No thread starts, so nothing is committed.
+        lock(&queue.state).is_running = true;
+        for number in 0..PENDING_MAX as u64 {
+            assert!(queue.has_room(&lock(&queue.state)));
+            let work = move |attempt: &mut Attempt<'_>| {
+                attempt.put(Key::Inode(InodeNumber(2 + number)), &number);
+                Ok(())
+            };
+            queue.submit(Mode::Behind, work, drop).unwrap();
+        }
+        assert!(!queue.has_room(&lock(&queue.state)));
+    }
+}

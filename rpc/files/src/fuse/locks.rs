@@ -219,4 +219,18 @@ mod tests {
         assert!(ranges[0].blocks(&range(2, 9, 9)) && !ranges[0].blocks(&range(1, 9, 9)));
         assert!(!ranges[0].blocks(&Range { is_flock: true, ..range(2, 9, 9) }));
     }
+
+    #[test]
+    fn a_file_has_a_largest_number_of_locks() {
+        let relay = crate::tests::relay(&crate::tests::empty());
+        let handle = relay.create(InodeNumber::ROOT, &crate::tests::name("f"), 0o644).unwrap();
+        let byte =
+            |at| Range { owner: 1, is_flock: false, first: at, last: at, is_exclusive: true, process: 1 };
+        let locks = FileLocks {
+            ranges: Mutex::new((1..RANGES_MAX as u64).map(byte).collect()),
+            ..FileLocks::default()
+        };
+        assert_eq!(locks.try_lock(&relay, &handle, &byte(0)), Ok(true));
+        assert!(matches!(locks.try_lock(&relay, &handle, &byte(u64::MAX)), Err(FileError::NoRoom(_))));
+    }
 }

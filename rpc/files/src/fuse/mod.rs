@@ -3,7 +3,7 @@
 //! | file | what |
 //! | --- | --- |
 //! | `mod.rs` | mounting; open files and directories |
-//! | `requests.rs`, `operations.rs` | the kernel's requests, and what they do |
+//! | `requests.rs`, `replies.rs`, `operations.rs` | the kernel's requests, and what they do |
 //! | `nodes.rs` | the inodes that the kernel knows, one for each open version |
 //! | `waiting.rs` | requests that wait for a quorum |
 //! | `locks.rs` | `flock` and `fcntl` locks |
@@ -14,6 +14,7 @@ mod locks;
 mod nodes;
 mod opener;
 mod operations;
+mod replies;
 mod requests;
 mod waiting;
 

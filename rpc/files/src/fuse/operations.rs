@@ -81,7 +81,14 @@ impl Mount {
                 writer.is_only_writer().then(|| writer.close()).transpose().map(drop)
             }
             (None, Some(version)) => version.amend(amendment).map(drop),
-            (None, None) => self.relay.amend(self.number(node), amendment).map(drop),
+            (None, None) => {
+                // A directory's mode and time hold no data, and `rsync` sets them several times, so they join the next transaction.
+                let (number, relay) = (self.number(node), self.relay.clone());
+                let is_directory = relay.attributes(number)?.kind == Kind::Directory;
+                if is_directory { relay.with_write_behind(true) } else { relay }
+                    .amend(number, amendment)
+                    .map(drop)
+            }
         }?;
         self.attributes(node)
     }

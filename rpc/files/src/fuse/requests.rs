@@ -1,20 +1,20 @@
 //! Decodes and answers the kernel's requests. The kernel caches no bytes and no sizes of files.
 
 use super::locks::Range;
-use super::operations::{Taken, keep_for};
+use super::replies::{attributes, data, entry, has, ok, place, range, stale};
 use super::{BLOCK_BYTES, Mount, errno, file_type, opener, plain_errno};
-use crate::error::{FileError, Result, name};
-use crate::folder::{Attributes, Marks, Place};
+use crate::error::{FileError, Result};
+use crate::folder::Marks;
 use crate::relay::{Access, Amendment};
 use crate::threads::apart;
 use crate::{lock, now, timestamp};
 use fuser::{
-    BsdFileFlags, Errno, FileAttr, FileHandle, FileType, Filesystem, FopenFlags, Generation, INodeNo,
-    InitFlags, KernelConfig, LockOwner, OpenAccMode, OpenFlags, Owner, RenameFlags, ReplyAttr, ReplyCreate,
-    ReplyData, ReplyDirectory, ReplyEmpty, ReplyEntry, ReplyLock, ReplyOpen, ReplyStatfs, ReplyWrite,
-    Request, RequestId, TimeOrNow, WriteFlags,
+    BsdFileFlags, Errno, FileHandle, FileType, Filesystem, FopenFlags, Generation, INodeNo, InitFlags,
+    KernelConfig, LockOwner, OpenAccMode, OpenFlags, Owner, RenameFlags, ReplyAttr, ReplyCreate, ReplyData,
+    ReplyDirectory, ReplyEmpty, ReplyEntry, ReplyLock, ReplyOpen, ReplyStatfs, ReplyWrite, Request,
+    RequestId, TimeOrNow, WriteFlags,
 };
-use quorate_rpc_types::folder::{FILE_NAME_BYTES_MAX, InodeNumber, Kind};
+use quorate_rpc_types::folder::{FILE_NAME_BYTES_MAX, InodeNumber};
 use rustix::fs::OFlags;
 use rustix::process::FlockType;
 use std::ffi::OsStr;
@@ -25,126 +25,6 @@ use std::sync::atomic::Ordering;
 use std::time::{Duration, SystemTime};
 
 pub(super) struct Requests(pub(super) Arc<Mount>);
-
-/// An inode that the kernel has kept may be gone: at `ESTALE` it looks its name up again.
-fn stale(error: FileError) -> Errno {
-    errno(if error == FileError::NotFound { FileError::Stale } else { error })
-}
-
-/// A directory has only one node, whose number is that of its inode.
-fn place(parent: INodeNo, text: &OsStr) -> Result<Place> {
-    Ok(Place { directory: InodeNumber(parent.0), name: name(text.as_bytes())? })
-}
-
-fn has(flags: OpenFlags, flag: OFlags) -> bool {
-    flags.0.cast_unsigned() & flag.bits() != 0
-}
-
-fn ok(_: &Mount, reply: ReplyEmpty, (): ()) {
-    reply.ok();
-}
-
-fn entry(mount: &Mount, reply: ReplyEntry, (found, outdated): (Attributes, Option<u64>)) {
-    let keep = keep_for(found.kind);
-    reply.entry_with_ttls(&keep, &keep, &mount.tell(&found, outdated), Generation(0));
-}
-
-fn attributes(_: &Mount, reply: ReplyAttr, found: FileAttr) {
-    reply.attr(
-        &keep_for(if found.kind == FileType::Directory { Kind::Directory } else { Kind::File }),
-        &found,
-    );
-}
-
-fn data(result: Result<Vec<u8>>, reply: ReplyData) {
-    match result {
-        Ok(bytes) => reply.data(&bytes),
-        Err(error) => reply.error(stale(error)),
-    }
-}
-
-fn range(owner: LockOwner, is_flock: bool, (first, last): (u64, u64), kind: i32, process: u32) -> Range {
-    Range {
-        owner: owner.0,
-        is_flock,
-        first,
-        last,
-        is_exclusive: kind == FlockType::WriteLock as i32,
-        process,
-    }
-}
-
-impl Requests {
-    /// Adds a name to a directory.
-    fn make(
-        &self,
-        request: &Request,
-        (parent, text): (INodeNo, &OsStr),
-        reply: ReplyEntry,
-        make: impl FnOnce(&Mount, &Place) -> Result<Attributes> + Send + 'static,
-    ) {
-        let place = place(parent, text);
-        let work = move |mount: &Mount, _: &_| {
-            place.and_then(|place| Ok((make(mount, &place)?, None))).map_err(errno)
-        };
-        self.0.later(request, &[parent.0], reply, work, entry);
-    }
-
-    fn remove(
-        &self,
-        request: &Request,
-        parent: INodeNo,
-        text: &OsStr,
-        is_directory: bool,
-        reply: ReplyEmpty,
-    ) {
-        let place = place(parent, text);
-        let remove = move |mount: &Mount, Place { directory, name }| {
-            mount.relay.remove(directory, &name, is_directory)
-        };
-        self.0.later(
-            request,
-            &[parent.0],
-            reply,
-            move |mount, _| place.and_then(|place| remove(mount, place)).map_err(errno),
-            ok,
-        );
-    }
-
-    fn set_lock(
-        &self,
-        request: &Request,
-        handle: FileHandle,
-        range: Range,
-        kind: i32,
-        waits: bool,
-        reply: ReplyEmpty,
-    ) {
-        let Ok(open) = self.0.file(handle) else { return reply.error(Errno::EBADF) };
-        if kind != FlockType::Unlocked as i32 {
-            let answer = |_: &Mount, reply: ReplyEmpty, mut taken: Taken| {
-                taken.0 = None;
-                reply.ok();
-            };
-            return self.0.later(
-                request,
-                &[],
-                reply,
-                move |mount, waiter| mount.take_lock(&open, range, waits, waiter),
-                answer,
-            );
-        }
-        let file = self.0.locks.of(open.handle.number());
-        file.unlock(&range);
-        self.0.later(
-            request,
-            &[],
-            reply,
-            move |mount, _| file.reduce_lease(&mount.relay, &open.handle).map_err(errno),
-            ok,
-        );
-    }
-}
 
 impl Filesystem for Requests {
     fn init(&mut self, _: &Request, config: &mut KernelConfig) -> std::io::Result<()> {

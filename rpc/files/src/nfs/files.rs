@@ -181,3 +181,36 @@ impl Files {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::folder::{Marks, Place};
+    use crate::tests::{empty, name, relay};
+
+    fn create(files: &Files, text: &str) -> u64 {
+        let place = Place::new(InodeNumber::ROOT, &name(text));
+        files.id(files.relay.create_committed(&place, Marks::default()).unwrap(), Kind::File).unwrap()
+    }
+
+    #[test]
+    fn the_oldest_handle_becomes_stale_unless_it_has_unstable_writes() {
+        let files = Files::new(relay(&empty()));
+        let (idle, written) = (create(&files, "idle"), create(&files, "written"));
+        files.write(written, 0, b"bytes", false).unwrap();
+        let filler = files.get(idle).unwrap();
+        (0..HANDLES_MAX as u64).for_each(|id| drop(lock(&files.table).all.insert(id, Arc::clone(&filler))));
+        assert_eq!((files.commit(idle), files.commit(written)), (Err(FileError::NotFound), Ok(())));
+    }
+
+    #[test]
+    fn the_unstable_writes_of_a_removed_file_are_freed() {
+        let files = Files::new(relay(&empty()));
+        let id = create(&files, "f");
+        files.write(id, 0, b"bytes", false).unwrap();
+        let file = Arc::downgrade(&files.get(id).unwrap());
+        files.relay.remove(InodeNumber::ROOT, &name("f"), false).unwrap();
+        files.drop_removed();
+        assert_eq!(file.strong_count(), 0);
+    }
+}

@@ -75,4 +75,19 @@ mod tests {
         let fragment = [&[0, 8, 0, 0][..], &vec![0; 512 * 1024]].concat();
         assert_eq!(forwarded(&fragment.repeat(3)).0, io::ErrorKind::InvalidData, "fragments count together");
     }
+
+    #[test]
+    fn a_connection_beyond_the_limit_is_closed() {
+        tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap().block_on(async {
+            let (gate, library) =
+                tokio::try_join!(TcpListener::bind("127.0.0.1:0"), TcpListener::bind("127.0.0.1:0")).unwrap();
+            let (address, mut open) = (gate.local_addr().unwrap(), Vec::new());
+            tokio::spawn(serve(gate, library.local_addr().unwrap()));
+            for _ in 0..CONNECTIONS_MAX {
+                open.push((TcpStream::connect(address).await.unwrap(), library.accept().await.unwrap()));
+            }
+            let mut refused = TcpStream::connect(address).await.unwrap();
+            assert_eq!(refused.read_u8().await.unwrap_err().kind(), io::ErrorKind::UnexpectedEof);
+        });
+    }
 }

@@ -17,6 +17,10 @@ pub(super) const CONFLICT_MESSAGE: &str =
 /// The longest pause between two tries to publish a write that has timed out.
 const RETRY_PAUSE_MAX: Duration = Duration::from_secs(10);
 
+fn retry_pauses() -> impl Iterator<Item = Duration> {
+    std::iter::successors(Some(Duration::from_millis(250)), |pause| Some(RETRY_PAUSE_MAX.min(2 * *pause)))
+}
+
 /// Where appended bytes have gone.
 enum Appended {
     /// Directly onto the draft's own version.
@@ -164,10 +168,8 @@ impl Handle {
     fn keep_trying(&self) {
         let own = self.relay.handle(&mut lock(&self.relay.shared.files), &self.file, true);
         crate::threads::apart(move || {
-            let mut pause = Duration::from_millis(250);
-            loop {
+            for pause in retry_pauses() {
                 std::thread::sleep(pause);
-                pause = RETRY_PAUSE_MAX.min(2 * pause);
                 if !own.publish(false).is_err_and(|error| error.is_transient()) {
                     return;
                 }
@@ -381,5 +383,15 @@ impl Handle {
         };
         let marks = if number == own.number { own.marks } else { Marks::default() };
         Ok(Some(Target { marks, ..Target::replacing(folder.version(number)?, own.place.clone()) }))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn retries_never_end_and_have_a_longest_pause() {
+        assert_eq!(retry_pauses().nth(1_000), Some(RETRY_PAUSE_MAX));
     }
 }

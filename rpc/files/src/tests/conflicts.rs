@@ -202,3 +202,18 @@ fn two_members_who_create_the_same_empty_file_leave_no_copy() {
     assert_eq!(handles.map(|handle| handle.sync()), [Ok(()), Ok(())]);
     assert_eq!(own.list(ROOT).unwrap().len(), 2);
 }
+
+#[test]
+fn a_conflict_copy_is_whole_up_to_a_megabyte_and_named_partial_above() {
+    for (length, label) in [(1024 * 1024, "f (conflict copy"), (1024 * 1024 + 1, "f (partial conflict copy")]
+    {
+        let (mut bytes, (_, own, other)) = (noise(1, length), two_members(&noise(1, length)));
+        let writer = open(&own, "f", Access::Write);
+        writer.write(Some(0), b"mine").and_then(|()| put(&other, ROOT, "f", b"theirs")).unwrap();
+        assert_eq!(writer.sync(), Err(FileError::Conflict));
+        assert!(other.list(ROOT).unwrap()[1].name.as_str().starts_with(label));
+        bytes[..4].copy_from_slice(b"mine");
+        bytes[if label.contains("partial") { CHUNK_BYTES } else { length }..].fill(0);
+        assert!(copies(&other, ROOT) == [bytes]);
+    }
+}

@@ -82,7 +82,7 @@ impl Store for Way {
     }
 }
 
-fn empty() -> Arc<Plain> {
+pub(crate) fn empty() -> Arc<Plain> {
     let store = Plain::default();
     store.commit(&mut std::iter::once(Folder::first_change())).unwrap();
     Arc::new(store)
@@ -95,7 +95,7 @@ fn hooked(store: &Arc<Plain>, hook: impl FnMut(usize) -> Result<()> + Send + 'st
     ))
 }
 
-fn relay(store: &Arc<Plain>) -> Relay {
+pub(crate) fn relay(store: &Arc<Plain>) -> Relay {
     hooked(store, |_| Ok(()))
 }
 
@@ -108,7 +108,7 @@ fn overtaken(store: &Arc<Plain>, at: usize, mut by: impl FnMut(&Relay) + Send + 
     })
 }
 
-fn name(text: &str) -> Name {
+pub(crate) fn name(text: &str) -> Name {
     Name::new(text).unwrap()
 }
 

@@ -229,3 +229,12 @@ fn a_stop_leaves_a_file_that_is_being_written_as_it_was_and_keeps_the_new_bytes(
     let read = |child: &quorate_rpc_types::folder::Child| get(&other, ROOT, child.name.as_str()).unwrap();
     assert_eq!(other.list(ROOT).unwrap().iter().map(read).collect::<Vec<_>>(), [&b"complete"[..], b"half"]);
 }
+
+#[test]
+fn an_upload_that_is_swept_again_and_again_fails() {
+    let store = empty();
+    let other = relay(&store);
+    let own = hooked(&store, move |_| other.folder().sweep(Duration::ZERO).map(drop));
+    assert_eq!(put(&own, ROOT, "f", &noise(1, 9 * CHUNK_BYTES)), Err(FileError::Stale));
+    assert_sound(&store);
+}
