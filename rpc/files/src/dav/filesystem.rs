@@ -137,7 +137,7 @@ impl DavFileSystem for Request {
         let names = names(path);
         self.run(move |request| {
             let list = || {
-                if request.is_transfer() {
+                if request.is_transfer() && !is_injected(Fault::Moves) {
                     Ok(Vec::new())
                 } else {
                     let names = names?;
