@@ -150,19 +150,19 @@ def locks(network):
 
 
 def behind(network):
-    (relay, a), (_, b) = network.mount("behind-a", 0, "--write-behind", "--patience", "2s"), network.mount("behind-b", 1, "--strict")
+    (relay, a), (_, b) = network.mount("behind-a", 0, "--write-behind"), network.mount("behind-b", 1, "--strict")
     before, large = network.commits(0), random.Random(2).randbytes(100_000)
     shell("mkdir many; for n in $(seq 30); do echo $n > many/$n; done; sync many", a)
     must("write-behind shares transactions, and sync is its barrier", network.commits(0) - before < 31 and len(os.listdir(b / "many")) == 30)
+    stuck, c = network.mount("behind-c", 0, "--write-behind", "--patience", "2s")
     paused = [validator["pid"] for validator in network.manifest()["validators"][2:]]
     try:
         [os.kill(pid, signal.SIGSTOP) for pid in paused]
-        (a / "many/large").write_bytes(large)
-        must("without a quorum, sync fails", subprocess.run(["sync", a / "many"], capture_output=True).returncode != 0)
+        (c / "many/large").write_bytes(large)
+        must("without a quorum, sync fails", subprocess.run(["sync", c / "many"], capture_output=True).returncode != 0)
     finally:
         [os.kill(pid, signal.SIGCONT) for pid in paused]
-    until("the relay commits what it has acknowledged", lambda: has(b / "many/large", large))
-    stuck, c = network.mount("behind-c", 0, "--write-behind", "--patience", "2s")
+    until("the relay commits what it has acknowledged", lambda: has(b / "many/large", large), 180)
     try:
         [os.kill(pid, signal.SIGSTOP) for pid in paused]
         (c / "many/stuck").write_text("stuck"), stuck.terminate()

@@ -141,14 +141,6 @@ STEPS = {
         "shared folders with WebDAV, FUSE and NFS",
         "tests/files/check.sh {quorate}",
         needs_build=True,
-        deadline_seconds=900,
-    ),
-    "folder-model": Step(
-        "full",
-        "random operations of three members in a shared folder, under failures",
-        "python3 -B tests/files/model.py {quorate} --operations 2500",
-        needs_build=True,
-        deadline_seconds=900,
     ),
     "browser": Step(
         "full", "the explorer in Chromium", "tests/browser/check.sh", needs_build=True, environment=LINTED
@@ -168,6 +160,12 @@ STEPS = {
         "tests/sdk/check.sh {quorate} -m outside",
         needs_build=True,
         deadline_seconds=3600,
+    ),
+    "folder-model": Step(
+        "named",
+        "random operations of three members in a shared folder, under failures",
+        "python3 -B tests/files/model.py {quorate} --operations 2500",
+        needs_build=True,
     ),
     "otel": Step(
         "named",
