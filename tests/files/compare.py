@@ -74,6 +74,8 @@ def append(network: Network, place: Path) -> None:
     for run in range(RUNS):
         cable = Cable(network.urls[0])
         relay, fresh = network.mount(f"append-{run}", 0, urls=[cable.url])
+        # A relay that starts looks for unfinished uploads, which is no part of the append.
+        time.sleep(3)
         before = cable.carried
         with (fresh / "log").open("a") as log:
             log.write("one more line\n")
