@@ -439,7 +439,14 @@ mod tests {
         let (peer, from, to) = (peers[0].0.local_key(), Height(1), Height(3));
         let _serving = serve(&chain(3), peers.remove(0));
         let next = EpochContext { epoch: Epoch(1), start_height: to, ..context() };
-        let asked = scheduler::Ask { peer, from, to, bytes: 1 << 20, first_release: false, stripes: 1 };
+        let asked = scheduler::Ask {
+            peer,
+            from,
+            to,
+            bytes: 1 << 20,
+            first_release: false,
+            stripes: Default::default(),
+        };
         let answer = requests::range(own, watch::channel(Arc::new(next)).1, asked, false).await;
         assert_eq!(answer.blocks.err(), Some(scheduler::Fault::None));
     }
@@ -459,7 +466,7 @@ mod tests {
                 to: Height(to),
                 bytes: 1 << 20,
                 first_release: false,
-                stripes: 1,
+                stripes: Default::default(),
             };
             let answer =
                 requests::range(own.clone(), watch::channel(Arc::new(context())).1, asked, verify_all).await;

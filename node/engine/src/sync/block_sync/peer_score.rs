@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 pub(super) const START_BYTES: usize = 32 * 1024;
 /// The same for the very first request to a distant peer, where a small one would cost a whole round trip.
 const DISTANT_START_BYTES: usize = 256 * 1024;
-/// An answer that came within this time, not counting the round trip, is followed by an ask for at least twice as much.
+/// A near peer whose answer came within this time is next asked for twice as much.
 const FAST: Duration = Duration::from_millis(500);
 /// One that took longer than this, by an ask for half.
 const SLOW: Duration = Duration::from_secs(2);
@@ -121,13 +121,12 @@ impl Peer {
             if !late && (bytes as f64) < BYTES_A_SECOND_MIN * took.as_secs_f64() {
                 self.strike(now, 1);
             }
-        } else if took < FAST && filled {
-            // Every step costs a round trip, so a distant peer's size goes straight to what its speed suggests.
-            let factor =
-                if self.is_distant { (2 * FAST).div_duration_f64(took).clamp(2.0, 16.0) as usize } else { 2 };
-            // An answer that was limited by its number of blocks says nothing about larger ones.
-            let shown = if self.is_distant { bytes } else { self.bytes };
-            self.bytes = self.bytes.max(shown.saturating_mul(factor)).min(ANSWER_BYTES_MAX);
+        } else if filled && self.is_distant {
+            // Every step costs a round trip, so the size goes straight to what the peer has delivered in a second.
+            let factor = (2 * FAST).div_duration_f64(took).min(16.0);
+            self.bytes = self.bytes.max((bytes as f64 * factor) as usize).min(ANSWER_BYTES_MAX);
+        } else if filled && took < FAST {
+            self.bytes = (2 * self.bytes).min(ANSWER_BYTES_MAX);
         }
     }
 

@@ -32,20 +32,21 @@ pub(super) async fn range(
     ask: Ask,
     verify_all: bool,
 ) -> Answer<Certified> {
-    let heights = (ask.to.0 - ask.from.0 + 1).div_ceil(ask.stripes as u64);
-    let bytes = if ask.stripes == 1 { ask.bytes } else { ask.bytes.min(STRIPE_CUT_BYTES) };
-    let part =
-        |from: u64| Ask { from: Height(from), to: ask.to.min(Height(from + heights - 1)), bytes, ..ask };
-    let request = |from| stripe(network.clone(), context.clone(), part(from), verify_all);
-    let stripes =
-        futures::future::join_all((ask.from.0..=ask.to.0).step_by(heights as usize).map(request)).await;
+    let parts: Vec<_> = if ask.stripes.is_empty() {
+        vec![ask]
+    } else {
+        let bytes = ask.bytes.min(STRIPE_CUT_BYTES);
+        ask.stripes.ranges().map(|(from, to)| Ask { from, to, bytes, ..ask }).collect()
+    };
+    let request = |part: &Ask| stripe(network.clone(), context.clone(), *part, verify_all);
+    let stripes = futures::future::join_all(parts.iter().map(request)).await;
     let round_trip = network.link(ask.peer).unwrap_or_default().base_round_trip;
     let answer = join(ask, stripes);
     tracing::debug!(
         peer = %ask.peer,
         from = ask.from.0,
         to = ask.to.0,
-        stripes = ask.stripes,
+        stripes = parts.len(),
         blocks = answer.blocks.as_ref().map_or(0, Vec::len),
         bytes = answer.bytes,
         took = ?answer.took,
@@ -54,12 +55,15 @@ pub(super) async fn range(
     Answer { took: answer.took.saturating_sub(round_trip), ..answer }
 }
 
-/// Joins the answers for consecutive stripes.
+/// Joins the answers for the stripes of a range.
 pub(super) fn join<B>(ask: Ask, stripes: Vec<Answer<B>>) -> Answer<B> {
     let took = stripes.iter().map(|stripe| stripe.took).max().unwrap_or_default();
     let first_release = stripes.iter().any(|stripe| stripe.first_release);
+    // The answer is complete if it has all blocks up to the first ones that were left out of the request.
+    let first_run = stripes.chunk_by(|one, next| one.ask.to.next() == next.ask.from).next();
+    let to = first_run.and_then(<[_]>::last).map_or(ask.to, |stripe| stripe.ask.to);
     let mut joined = Answer {
-        ask,
+        ask: Ask { to, ..ask },
         blocks: Ok(Vec::new()),
         beyond: Vec::new(),
         bytes: 0,
@@ -105,8 +109,9 @@ async fn stripe(
         let bytes = u32::try_from(ask.bytes).unwrap_or(u32::MAX);
         answer = request(Request::Range { from: ask.from, to: ask.to, bytes }).await;
         // Who does not know this request drops it at once.
-        first_release =
-            ask.stripes == 1 && matches!(answer, Err(Error::NoAnswer { .. })) && began.elapsed() < LATE_AFTER;
+        first_release = ask.stripes.is_empty()
+            && matches!(answer, Err(Error::NoAnswer { .. }))
+            && began.elapsed() < LATE_AFTER;
     }
     if first_release {
         began = Instant::now();

@@ -54,8 +54,32 @@ pub(super) struct Ask {
     pub(super) bytes: usize,
     /// Whether the peer is known to take the first release's requests only.
     pub(super) first_release: bool,
-    /// The number of concurrent requests into which the range is split.
-    pub(super) stripes: usize,
+    pub(super) stripes: Stripes,
+}
+
+/// The parts of a range that are requested concurrently, or none if it is a single request. The blocks between two stripes are
+/// here already.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) struct Stripes([Option<(Height, Height)>; STRIPES_MAX]);
+
+impl Stripes {
+    /// Splits ascending heights into at most `count` runs of similar length. Heights that do not fit are left out.
+    fn of(heights: &[Height], count: usize) -> Self {
+        let length = heights.len().div_ceil(count);
+        let runs = heights.chunk_by(|one, next| one.next() == *next);
+        let parts = runs.flat_map(|run| run.chunks(length)).take(count);
+        let mut parts = parts.filter_map(|part| Some((*part.first()?, *part.last()?)));
+        Self(std::array::from_fn(|_| parts.next()))
+    }
+
+    /// Returns the first and last height of each stripe.
+    pub(super) fn ranges(self) -> impl Iterator<Item = (Height, Height)> {
+        self.0.into_iter().flatten()
+    }
+
+    pub(super) const fn is_empty(self) -> bool {
+        self.0[0].is_none()
+    }
 }
 
 /// Why an ask brought nothing.
@@ -226,16 +250,35 @@ impl<B: Clone> Plan<B> {
         let heights = if first_release { ANSWER_BLOCKS_MAX } else { bytes / self.block_bytes.max(1) };
         let wanted = bytes.div_ceil(STRIPE_BYTES).max(heights.div_ceil(ANSWER_BLOCKS_MAX));
         // The smallest size follows a failure or a slow answer, which more requests would only repeat.
-        let stripes = if peer.is_distant && !first_release && bytes > START_BYTES {
-            wanted.min(STRIPES_MAX)
+        let (to, stripes) = if peer.is_distant && !first_release && bytes > START_BYTES {
+            let count = wanted.min(STRIPES_MAX);
+            // The peer's last blocks are spread over all stripes too.
+            let offered = peer.says.filter(|says| *says >= from).map_or(u64::MAX, |says| says.0 - from.0 + 1);
+            let heights = heights.clamp(1, count * ANSWER_BLOCKS_MAX) as u64;
+            let stripes = Stripes::of(&self.missing(from, heights.min(offered), room), count);
+            (stripes.ranges().last()?.1, stripes)
         } else {
-            1
+            let more = heights.clamp(1, ANSWER_BLOCKS_MAX) as u64 - 1;
+            (last.min(Height(from.0 + more)), Stripes::default())
         };
-        let more = heights.clamp(1, stripes * ANSWER_BLOCKS_MAX) as u64 - 1;
-        let ask = Ask { peer: key, from, to: last.min(Height(from.0 + more)), bytes, first_release, stripes };
+        let ask = Ask { peer: key, from, to, bytes, first_release, stripes };
         let until = now + self.patience(bytes);
         self.asked.insert(key, Asked { ask, until, late: false });
         Some(ask)
+    }
+
+    /// Returns up to `count` missing heights, and stops at another peer's range. If `spans_gaps`, it passes over the blocks
+    /// that are here, because a request for each gap would cost a round trip.
+    fn missing(&self, from: Height, count: u64, spans_gaps: bool) -> Vec<Height> {
+        let end = (from.0 + count - 1).max(self.tip.0.saturating_add(HEIGHTS_MAX));
+        let is_asked = |height: &Height| {
+            self.asked.values().any(|asked| !asked.late && (asked.ask.from..=asked.ask.to).contains(height))
+        };
+        let is_here = |height: &Height| self.waiting.contains_key(height);
+        let free = (from.0..=end)
+            .map(Height)
+            .take_while(|height| !is_asked(height) && (spans_gaps || !is_here(height)));
+        free.filter(|height| !is_here(height)).take(count as usize).collect()
     }
 
     /// How long an answer may take. A block may be longer than what was asked for, and all may be slow, as the own link is.

@@ -2,7 +2,8 @@
 
 use super::peer_score::START_BYTES;
 use super::scheduler::{
-    AHEAD_MAX, ASKED_MAX, Answer, Ask, Fault, HANDED_BYTES_MAX, HEIGHTS_MAX, Plan, WAITING_BYTES_MAX,
+    AHEAD_MAX, ASKED_MAX, Answer, Ask, Fault, HANDED_BYTES_MAX, HEIGHTS_MAX, Plan, STRIPES_MAX,
+    WAITING_BYTES_MAX,
 };
 use quorate_p2p::NetworkKey;
 use quorate_types::Height;
@@ -251,7 +252,7 @@ fn a_distant_peer_is_asked_in_stripes_and_no_block_behind_a_gap_is_fetched_twice
     plan.says(Some(peer), Height(500), now);
     plan.distant(|_| true);
     let ask = plan.next(now).unwrap();
-    assert_eq!((ask.stripes, ask.from, ask.to), (super::scheduler::STRIPES_MAX, Height(1), Height(64)));
+    assert_eq!((ask.stripes.ranges().count(), ask.from, ask.to), (STRIPES_MAX, Height(1), Height(64)));
     let stripe = |from: u64, count: u64, bytes| Answer {
         ask: Ask { from: Height(from), to: Height(from + 7), bytes: 9_000, ..ask },
         blocks: Ok((from..from + count).collect()),
@@ -267,6 +268,42 @@ fn a_distant_peer_is_asked_in_stripes_and_no_block_behind_a_gap_is_fetched_twice
         super::requests::join(ask, vec![stripe(1, 8, 800), stripe(9, 3, 9_000), stripe(17, 8, 800)]),
         now,
     );
-    let gap = plan.next(now).unwrap();
-    assert_eq!((plan.fetched(), gap.from, gap.to), (19, Height(12), Height(16)));
+    let next = plan.next(now).unwrap();
+    assert_eq!((plan.fetched(), next.stripes.ranges().next()), (19, Some((Height(12), Height(16)))));
+    assert_eq!(
+        next.stripes.ranges().nth(1).map(|(from, _)| from),
+        Some(Height(25)),
+        "one request covers several gaps"
+    );
+}
+
+/// Returns the number of round trips in which one distant peer delivers 100 blocks of 300 KB. It cuts each stripe short as a
+/// node does, and needs 1.2 s for the first answer because its connection is new.
+fn round_trips_for_large_blocks() -> usize {
+    const BLOCK_BYTES: usize = 300_000;
+    let (now, tip) = (Instant::now(), Height(100));
+    let mut plan = Plan::<u64>::new(Height::ZERO, now);
+    plan.says(Some(NetworkKey([1; 32])), tip, now);
+    plan.distant(|_| true);
+    let mut round_trips = 0;
+    while plan.fetched() < 100 {
+        let ask = plan.next(now).expect("the peer is not paused");
+        let took = Duration::from_millis(if round_trips == 0 { 1_200 } else { 300 });
+        let stripe = |(from, to): (Height, Height)| {
+            let ask = Ask { from, to, bytes: ask.bytes.min(1 << 20), ..ask };
+            let blocks: Vec<_> = (from.0..=to.min(tip).0).take(ask.bytes.div_ceil(BLOCK_BYTES)).collect();
+            let (bytes, blocks) = (blocks.len() * BLOCK_BYTES, Ok(blocks));
+            Answer { ask, blocks, beyond: Vec::new(), bytes, later_epoch: false, first_release: false, took }
+        };
+        plan.answered(super::requests::join(ask, ask.stripes.ranges().map(stripe).collect()), now);
+        round_trips += 1;
+    }
+    round_trips
+}
+
+#[test]
+fn large_blocks_from_a_distant_peer_take_few_round_trips() {
+    // Eight responses of the largest size would hold them.
+    let round_trips = round_trips_for_large_blocks();
+    assert!(round_trips <= 12, "{round_trips}");
 }
