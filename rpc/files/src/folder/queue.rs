@@ -19,14 +19,14 @@ use std::time::Duration;
 
 /// The number of changes that may be pending before a writer has to wait.
 const PENDING_MAX: usize = 1_024;
-/// The time for which acknowledged changes wait for more, unless somebody waits for them.
+/// The time for which acknowledged changes and uploads wait for more, unless somebody waits for them.
 const LINGER: Duration = Duration::from_millis(50);
 /// The time after which an idle committing thread ends.
 const IDLE: Duration = Duration::from_secs(1);
 /// A change that has lost this many races gets a transaction of its own, which has fewer conditions.
 const SHARED_TRIES: u32 = 4;
 
-/// What the caller does while its change is pending.
+/// The caller's behaviour while its change is pending.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Mode {
     /// It waits for the outcome.
@@ -149,7 +149,12 @@ impl Queue {
                     state.last_id += 1;
                     let (id, mut overlay) = (state.last_id, lock(&self.overlay));
                     overlay.add(id, &change);
-                    *if mode == Mode::Behind { &mut overlay.acknowledged } else { &mut state.urgent } = id;
+                    match mode {
+                        Mode::Awaited => state.urgent = id,
+                        Mode::Behind => overlay.acknowledged = id,
+                        // It waits for more chunks, or for the change that publishes it, whose proof then covers it.
+                        Mode::Upload => {}
+                    }
                     state.pending.push_back(Pending { id, operation, mode, change, tries: 0, failure: None });
                     self.changed.notify_all();
                     return Ok(());
