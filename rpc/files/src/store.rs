@@ -45,9 +45,9 @@ pub type Change = Vec<Step>;
 /// Bytes of state.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Space {
-    /// What the folder holds.
+    /// The bytes in use.
     pub used: u64,
-    /// What it may hold.
+    /// The quota in bytes.
     pub total: u64,
 }
 
@@ -105,4 +105,16 @@ pub trait Store: Send + Sync + std::fmt::Debug {
     fn catch_up(&self) -> Result<()> {
         Ok(())
     }
+}
+
+/// Fetches the values that are not known.
+pub(crate) fn complete<K: Copy, V>(
+    known: Vec<Option<Option<V>>>,
+    keys: &[K],
+    fetch: impl FnOnce(&[K]) -> Result<Vec<Option<V>>>,
+) -> Result<Vec<Option<V>>> {
+    let rest: Vec<_> =
+        keys.iter().zip(&known).filter(|(_, value)| value.is_none()).map(|(key, _)| *key).collect();
+    let mut fetched = if rest.is_empty() { Vec::new() } else { fetch(&rest)? }.into_iter();
+    Ok(known.into_iter().map(|value| value.or_else(|| fetched.next()).flatten()).collect())
 }

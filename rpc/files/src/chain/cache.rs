@@ -1,4 +1,4 @@
-//! What was proven. Events are not proven, so all that they can do is make it forget.
+//! A cache of proven entries. Events are not proven, so they can only invalidate entries.
 
 use crate::store::Step;
 use hashlink::LruCache;
@@ -27,7 +27,7 @@ pub(super) struct Cache {
     /// The last change that an event has told of, and the last by somebody else.
     heard: Height,
     heard_of_others: Height,
-    /// What is not known to hold up to here is read again.
+    /// Entries that are not known to be valid at this height are read again.
     valid_from: Height,
     /// Nothing has changed from `valid_from` up to here.
     checked: Height,
@@ -109,7 +109,7 @@ impl Cache {
         self.last_own.is_none_or(|id| !self.own.contains_key(&id))
     }
 
-    /// What became of the own transactions is not known, and their events may have been passed over.
+    /// Invalidates the entries of own transactions whose outcome is unknown, because their events may have been ignored.
     pub(super) fn disown(&mut self, steps: &[Step]) {
         self.own.clear();
         self.forget(steps.iter().map(Step::key));

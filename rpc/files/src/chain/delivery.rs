@@ -19,7 +19,7 @@ const TELL_AFTER: Duration = Duration::from_secs(2);
 /// The number of transactions in one request, which keeps it below a node's default limit.
 const BATCH: usize = 24;
 
-/// What became of a transaction.
+/// The outcome of a transaction.
 pub(super) enum Fate {
     /// By a proof.
     Committed(Box<TransactionAnswer>),
@@ -29,7 +29,7 @@ pub(super) enum Fate {
     Refused(FileError),
 }
 
-/// What a refusal says for good. Once another node may have the transaction, only that the chain has passed its nonce does.
+/// Returns the final outcome that a refusal implies. Once another node may have the transaction, only a used nonce is final.
 fn verdict(error: &ClientError, may_be_out: bool) -> Option<Fate> {
     let ClientError::Rpc(said) = error else { return None };
     let is_passed =

@@ -23,7 +23,7 @@ pub use nodes::Node;
 
 use crate::error::{FileError, Result};
 use crate::lock;
-use crate::store::{Change, Space, Store};
+use crate::store::{Change, Space, Store, complete};
 use cache::Cache;
 use nodes::Nodes;
 use quorate_rpc_client::ClientError;
@@ -52,7 +52,7 @@ pub struct Settings {
     pub nodes: Vec<Node>,
     /// The validators, by the genesis document.
     pub trusted: LightClient,
-    /// What signs; without any the folder is only read.
+    /// The signing keys. Without any, the folder is read-only.
     pub keys: Vec<SecretKey>,
     /// Whether opening sees all that was committed before. A quorum of the validators must be among the nodes.
     pub strict: bool,
@@ -72,7 +72,7 @@ pub struct Chain {
     sender: Sender,
 }
 
-/// What the folder's account says.
+/// The permissions and the quota of the folder's account.
 #[derive(Clone, Debug)]
 struct Standing {
     /// Those of the own keys that count.
@@ -306,16 +306,17 @@ impl Store for Chain {
     }
 }
 
-/// What is known, and the rest from `fetch`: as many at once as one call takes.
+/// Fetches the values that are not known, in as few calls as a node's limit allows.
 fn fill<K: Copy, V>(
-    mut known: Vec<Option<Option<V>>>,
+    known: Vec<Option<Option<V>>>,
     keys: &[K],
     fetch: impl Fn(&[K]) -> Result<Vec<Option<V>>>,
 ) -> Result<Vec<Option<V>>> {
-    let missing: Vec<_> = (0..keys.len()).filter(|place| known[*place].is_none()).collect();
-    for places in missing.chunks(DATA_KEYS_MAX) {
-        let found = fetch(&places.iter().map(|place| keys[*place]).collect::<Vec<_>>())?;
-        places.iter().zip(found).for_each(|(place, value)| known[*place] = Some(value));
-    }
-    Ok(known.into_iter().map(Option::flatten).collect())
+    complete(known, keys, |rest| {
+        let mut all = Vec::with_capacity(rest.len());
+        for some in rest.chunks(DATA_KEYS_MAX) {
+            all.extend(fetch(some)?.into_iter().chain(std::iter::repeat_with(|| None)).take(some.len()));
+        }
+        Ok(all)
+    })
 }

@@ -132,7 +132,7 @@ async fn answer(State(server): State<Server>, request: Request) -> Response {
     } else if state.method == Method::PUT && state.modified_ms.is_some() && response.status().is_success() {
         response.headers_mut().insert("x-oc-mtime", HeaderValue::from_static("accepted"));
     }
-    // What others have put into the folder must not run here, where it could write with this relay's keys.
+    // Other members' scripts must not run on this origin, where they could write with this relay's keys.
     let headers = response.headers_mut();
     headers
         .entry(header::CONTENT_SECURITY_POLICY)

@@ -42,7 +42,7 @@ struct State {
     unlocked: Vec<Unlocked>,
 }
 
-/// What the library was told about a path.
+/// The state of a path as it was reported to the library.
 #[derive(Clone, Debug)]
 struct Shown {
     names: Vec<Name>,

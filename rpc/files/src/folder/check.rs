@@ -8,7 +8,7 @@ use quorate_types::codec::encode;
 use serde::Serialize;
 use std::collections::HashSet;
 
-/// What a check has found.
+/// The result of a check.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Report {
     /// The root among them.
@@ -21,7 +21,7 @@ pub struct Report {
     pub digest: Digest,
     /// Uploads and removals that go on, or whose relay has died. They take space and harm nothing.
     pub unfinished: usize,
-    /// What is wrong, each with its path.
+    /// The faults, each with its path.
     pub damage: Vec<String>,
 }
 
@@ -89,7 +89,7 @@ impl Folder {
     }
 }
 
-/// What was found, unless it is damaged or has changed meanwhile.
+/// Returns the value, unless it is damaged or has changed meanwhile.
 fn noted<T>(found: Result<T>, path: &str, report: &mut Report) -> Result<Option<T>> {
     match found {
         Ok(found) => return Ok(Some(found)),

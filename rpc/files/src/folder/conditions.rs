@@ -27,7 +27,7 @@ impl Place {
 /// An inode with the generation of its contents, which is zero for a directory.
 pub(crate) type Identity = (InodeNumber, u64);
 
-/// What must hold for a change to take effect. Otherwise it fails with [`FileError::Conflict`].
+/// The preconditions of a change. If one does not hold, the change fails with [`FileError::Conflict`].
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Conditions {
     /// Each name must refer to this version, or to nothing.

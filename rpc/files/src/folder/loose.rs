@@ -113,7 +113,7 @@ impl Attempt<'_> {
         Ok(keys)
     }
 
-    /// What may be there of a slot's chunks, and belongs to no file.
+    /// Returns the chunks of a slot that may exist and belong to no file.
     fn unused(&mut self, Loose { inode, what, .. }: Loose) -> Result<Vec<Key>> {
         let mut keys = match what {
             What::Upload { .. } => return Err(FileError::Stale),

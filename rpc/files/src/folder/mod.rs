@@ -80,18 +80,18 @@ impl OnFailure {
     }
 }
 
-/// What `stat` shows.
+/// The attributes that `stat` shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Attributes {
     /// Of which inode.
     pub number: InodeNumber,
-    /// What it is.
+    /// The file type.
     pub kind: Kind,
     /// Bytes.
     pub size: u64,
     /// Permissions, as `chmod` has them.
     pub mode: u16,
-    /// What somebody has set; else as `changed_ms`.
+    /// The modification time that was set explicitly, or else `changed_ms`.
     pub modified_ms: TimestampMs,
     /// The time of the block that wrote its bytes, or last changed its names.
     pub changed_ms: TimestampMs,
@@ -118,7 +118,7 @@ impl Folder {
         }
     }
 
-    /// What makes an empty folder of a namespace that is none.
+    /// Returns the change that creates an empty folder.
     #[must_use]
     pub fn first_change() -> Change {
         vec![
@@ -218,7 +218,7 @@ impl Folder {
 
     /// Fetches these inodes in few requests, because they are about to be read.
     pub(crate) fn foresee(&self, children: &[Child]) {
-        // What fails here fails again where somebody asks for it.
+        // Errors are ignored here, because they recur when the entry is read.
         let _ = self
             .queue
             .view()
@@ -276,7 +276,7 @@ impl Folder {
         })
     }
 
-    /// What a name names; cheaper than [`Self::lookup`].
+    /// Returns the directory entry of a name, which is cheaper than [`Self::lookup`].
     pub(crate) fn child(&self, directory: InodeNumber, name: &Name) -> Result<Option<Child>> {
         self.reading(|attempt| attempt.child(directory, name))
     }

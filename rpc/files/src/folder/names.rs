@@ -149,7 +149,7 @@ impl Attempt<'_> {
     }
 }
 
-/// What a name must be of, for it to be removed or replaced.
+/// The file type that a name must have to be removed or replaced.
 const fn check_kind(child: &Child, is_directory: bool) -> Result<()> {
     match (child.kind, is_directory) {
         (Kind::Directory, false) => Err(FileError::IsADirectory),

@@ -2,7 +2,7 @@
 
 use crate::error::Result;
 use crate::lock;
-use crate::store::{Change, Step, Store};
+use crate::store::{Change, Step, Store, complete};
 use quorate_rpc_types::folder::{Entry, Key, digest};
 use quorate_types::{Digest, Height};
 use std::collections::HashMap;
@@ -71,16 +71,4 @@ impl View<'_> {
             pending.map(|(bytes, (_, one))| bytes.flatten().filter(|bytes| digest(bytes) == *one).map(Some));
         complete(known.collect(), wanted, |rest| self.store.chunks(rest))
     }
-}
-
-/// Fetches the values that are not known.
-pub(super) fn complete<K: Copy, V>(
-    known: Vec<Option<Option<V>>>,
-    keys: &[K],
-    fetch: impl FnOnce(&[K]) -> Result<Vec<Option<V>>>,
-) -> Result<Vec<Option<V>>> {
-    let rest: Vec<_> =
-        keys.iter().zip(&known).filter(|(_, value)| value.is_none()).map(|(key, _)| *key).collect();
-    let mut fetched = if rest.is_empty() { Vec::new() } else { fetch(&rest)? }.into_iter();
-    Ok(known.into_iter().map(|value| value.or_else(|| fetched.next()).flatten()).collect())
 }

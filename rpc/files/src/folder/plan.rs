@@ -13,9 +13,9 @@ pub(super) type Fresh = (Key, Arc<Vec<u8>>);
 
 pub(super) struct Plan {
     pub(super) version: Version,
-    /// What the previous version does not have.
+    /// The pieces that the previous version does not have.
     pub(super) fresh: Vec<Fresh>,
-    /// What only the previous version has, with its lists last.
+    /// The pieces that only the previous version has, with its lists last.
     pub(super) dropped: Vec<Key>,
 }
 

@@ -1,8 +1,8 @@
 //! Reads the bytes of a file. The inode is proven, and has the digests of everything that is read here.
 
-use super::overlay::complete;
 use super::{Folder, hash_tree};
 use crate::error::{FileError, Result};
+use crate::store::complete;
 use quorate_rpc_types::folder::{
     CHUNK_BYTES, Contents, Entries, InodeNumber, Key, Kind, PIECES_IN_LIST, Piece, digest,
 };

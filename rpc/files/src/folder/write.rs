@@ -20,7 +20,7 @@ const INLINE_BYTES: usize = 16 * 1024;
 /// How often an upload starts again because another relay has swept or taken its slot.
 const UPLOADS_MAX: usize = 5;
 
-/// What is set together with the bytes.
+/// The attributes that are set together with the bytes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Marks {
     /// `None` keeps the mode.

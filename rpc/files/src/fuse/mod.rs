@@ -35,7 +35,7 @@ use std::time::{Duration, Instant};
 const THREADS: usize = 16;
 /// The interval at which waiting requests are looked at.
 const TICK: Duration = Duration::from_millis(100);
-/// What programs are told to read and write at once.
+/// The preferred size of a read or write, as reported to programs.
 const BLOCK_BYTES: u32 = 128 * 1024;
 
 /// A mounted folder; dropping it unmounts it.

@@ -1,4 +1,4 @@
-//! What the kernel's requests do, apart from decoding and answering them.
+//! Carries out the kernel's requests. Other modules decode and answer them.
 
 use super::locks::{FileLocks, Range};
 use super::waiting::Waiter;

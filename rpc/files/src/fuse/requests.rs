@@ -42,7 +42,7 @@ impl Filesystem for Requests {
     }
 
     fn destroy(&self) {
-        // What was written under a lock must be committed before others can take it. The log names what is not.
+        // Writes under a lock must be committed before others can take it. The log names those that fail.
         if self.0.relay.flush().is_ok() {
             self.0.locks.release_all(&self.0.relay);
         }

@@ -147,7 +147,13 @@ impl Relay {
             let all: Vec<_> = saving
                 .map(|some| threads.spawn(move || some.iter().filter_map(save).collect::<Vec<_>>()))
                 .collect();
-            all.into_iter().flat_map(|thread| thread.join().unwrap_or_default()).unzip()
+            let panicked = |_| {
+                vec![(
+                    Err(FileError::Node("the relay had an internal error while it saved a file".to_owned())),
+                    None,
+                )]
+            };
+            all.into_iter().flat_map(|thread| thread.join().unwrap_or_else(panicked)).unzip()
         });
         failures.extend(Some(self.settle()).filter(is_failure));
         let Some(Err(error)) = failures.into_iter().next() else { return Ok(()) };

@@ -44,7 +44,7 @@ impl Flag {
     }
 }
 
-/// What happens to a write that cannot be committed.
+/// The party that is responsible for a write that cannot be committed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Custody {
     /// The writer may never learn of it, so the relay tries again after a timeout and keeps a conflict copy.
@@ -231,7 +231,7 @@ impl Files {
         }
     }
 
-    /// What the last writer leaves unpublished is no longer shown to others.
+    /// Changes that the last writer leaves unpublished are no longer shown to others.
     pub(super) fn closed(&mut self, file: &Arc<File>, writes: bool) {
         let Some(all) = self.open.get_mut(&file.number) else { return };
         let Some(one) = all.iter_mut().find(|one| Arc::ptr_eq(&one.file, file)) else { return };

@@ -1,4 +1,4 @@
-//! What this relay's users know: the name by which they found each inode, and the version that they last read of each name.
+//! Records the name by which this relay's users found each inode, and the version that they last read of each name.
 
 use crate::folder::Place;
 use hashlink::LruCache;

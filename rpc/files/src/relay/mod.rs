@@ -1,4 +1,4 @@
-//! What all protocols share: a folder with open files. Writes are gathered in a *draft* on top of the version that was opened.
+//! A folder with open files, which all protocols use. Writes are gathered in a *draft* on top of the version that was opened.
 //! This machine sees a draft at once, and others see it when it is published. A new file has no name on the chain until then.
 //!
 //! | file | what |
@@ -34,7 +34,7 @@ use std::time::Duration;
 /// An upload that has made no progress for this long is taken for dead. A relay looks for them at the same interval.
 const SWEEP_AFTER: Duration = Duration::from_secs(30 * 60);
 
-/// What `chmod`, `touch` and `truncate` set.
+/// The attributes that `chmod`, `touch` and `truncate` set.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Amendment {
     /// Permissions.

@@ -14,7 +14,7 @@ const LOADED_BYTES_MAX: u64 = 1024 * 1024;
 /// The number of written bytes at which their upload begins.
 const STREAMED_FROM: u64 = 1024 * 1024;
 
-/// What a file is opened for.
+/// The access mode of an open file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Access {
     /// It reads one version, whatever other machines write.
@@ -57,8 +57,7 @@ impl Relay {
     }
 
     pub(super) fn new_file(&self, place: &Place, mode: u16) -> Result<Arc<File>> {
-        self.folder.may_write()?;
-        self.folder.encrypts(None)?;
+        self.folder.may_write_files()?;
         let target =
             Target { marks: Marks { mode: Some(mode), modified_ms: None }, ..Target::new_file(place) };
         let (number, time) = (target.number, now());
