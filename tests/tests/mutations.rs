@@ -49,7 +49,11 @@ fn run(mutation: Mutation, seed: u64, made: bool) -> Outcome {
 fn the_table_has_every_mutation() {
     let rows = rows();
     let named: Vec<_> = rows.iter().map(|row| row.mutation.name()).collect();
-    assert_eq!(named, Mutation::ALL.map(Mutation::name), "sim --mutations prints the table");
+    assert_eq!(
+        named,
+        Mutation::all().map(Mutation::name).collect::<Vec<_>>(),
+        "sim --mutations prints the table"
+    );
     for Row { mutation, seed, line, .. } in rows {
         assert!(seed.is_some_and(|seed| seed <= LATEST), "not found in {LATEST} guided runs: {line}");
         let schedule = mutation.schedule().map(|number| number.to_string()).unwrap_or_default();

@@ -127,7 +127,7 @@ fn every_rule_has_its_code_and_tests() {
     let table = Table::load("docs/RULES.tsv", &RULES);
     table.has_each_once(rules()).unwrap();
     table.names_what_is_there(&[1, 2, 3]).unwrap();
-    let mutations = Mutation::ALL.map(Mutation::name);
+    let mutations: Vec<_> = Mutation::all().map(Mutation::name).collect();
     for row in &table.rows {
         for name in row[3].split("; ").filter_map(|part| part.strip_prefix("--mutation ")) {
             assert!(mutations.contains(&name), "{}: there is no mutation {name}", row[0]);

@@ -107,10 +107,6 @@ pub enum Mistake {
     GivesBackTooMuch,
     /// The vote that would complete a quorum is set aside as unnecessary (R59).
     SetsNeededVoteAside,
-    /// The replica does not suspect a primary that proposes its probes late (R60).
-    TurnaroundUnnoticed,
-    /// One slow probe makes the replica suspect the primary (R60).
-    SuspectsAfterOneProbe,
 }
 
 /// Whether a test build makes this mistake; `false` in every other build.
@@ -154,6 +150,12 @@ impl super::Replica {
     #[doc(hidden)]
     pub fn never_evict_bodies(&mut self) {
         self.epoch.blocks.never_evicts = true;
+    }
+
+    /// Injects the bug that the primary is suspected after this number of slow probes (R60), or never if it is too large.
+    #[doc(hidden)]
+    pub const fn suspect_after_slow_probes(&mut self, count: u32) {
+        self.slow_probes_needed = Some(count);
     }
 
     /// Injects a bug from now on. Call this immediately after [`super::Replica::start`].

@@ -253,6 +253,9 @@ pub struct Replica {
     /// Rules that are broken on purpose.
     #[cfg(feature = "mistakes")]
     mistakes: BTreeSet<Mistake>,
+    /// A wrong threshold for R60.
+    #[cfg(feature = "mistakes")]
+    slow_probes_needed: Option<u32>,
 }
 
 impl Replica {

@@ -83,6 +83,8 @@ impl Replica {
             persisted: PersistId(0),
             #[cfg(feature = "mistakes")]
             mistakes: BTreeSet::new(),
+            #[cfg(feature = "mistakes")]
+            slow_probes_needed: None,
         };
         replica.take_up(durable, bodies);
         replica.begin_recall();

@@ -83,8 +83,10 @@ impl Replica {
             }
         }
         let slow = slow.count_ones();
-        let needed = if mistaken!(self, SuspectsAfterOneProbe) { 1 } else { SAMPLES / 2 + 1 };
-        if let Some(probe) = last.filter(|_| slow >= needed && !mistaken!(self, TurnaroundUnnoticed))
+        let needed = SAMPLES / 2 + 1;
+        #[cfg(feature = "mistakes")]
+        let needed = self.slow_probes_needed.unwrap_or(needed);
+        if let Some(probe) = last.filter(|_| slow >= needed)
             && self.suspect_naming(probe)
         {
             self.epoch.suspicions = Suspicions { count: self.recent_suspicions() + 1, last_at: now };

@@ -12,7 +12,6 @@ use quorate_consensus::Message;
 use quorate_types::codec::encode;
 use quorate_types::quorum::Quorum;
 use quorate_types::{Block, Transaction};
-use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// The bytes that the transport adds to a message.
@@ -20,18 +19,18 @@ const OVERHEAD_BYTES: u64 = 80;
 /// The bytes of a short id in a compact proposal.
 const SHORT_ID_BYTES: u64 = 16;
 
-/// Where the nodes are. It lasts for the whole run.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct Geography {
+/// The nodes' distance and bandwidth, which follow from the scenario and the seed. Only with these do the nodes measure round
+/// trips and probe their primary.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Geography {
     /// Each node's one-way delay in milliseconds, or 0 where it is left out. A link has the larger delay of its two ends.
-    pub delay_ms: Vec<u64>,
+    delay_ms: Vec<u64>,
     /// The bytes that each node can send per millisecond, over all its links. 0 means no limit.
-    pub bytes_per_ms: u64,
+    bytes_per_ms: u64,
     /// The size that a transaction counts for.
-    pub transaction_bytes: u64,
+    transaction_bytes: u64,
     /// Whether the first primary must be replaced (`true`), or must keep its view (`false`), by R60.
-    pub replaces_primary: Option<bool>,
+    replaces_primary: Option<bool>,
 }
 
 impl Geography {
@@ -172,11 +171,11 @@ impl World {
 pub(super) const CONTINENTS: Scenario = Scenario {
     name: "continents",
     about: "random faults on long links of limited bandwidth",
-    plan: continents,
+    plan: Plan::random,
 };
 /// A primary that is slow, but within the timeout.
 pub(super) const DISTANT_PRIMARY: Scenario =
-    Scenario { name: "distant-primary", about: "R60: it must be replaced", plan: distant_primary };
+    Scenario { name: "distant-primary", about: "R60: it must be replaced", plan: |_, _, _| quiet() };
 /// A primary that only some see as slow, or only briefly.
 pub(super) const GOOD_PRIMARY: Scenario = Scenario {
     name: "good-primary",
@@ -184,38 +183,57 @@ pub(super) const GOOD_PRIMARY: Scenario = Scenario {
     plan: good_primary,
 };
 
-fn continents(random: &mut Random, n: usize, f: usize) -> Plan {
-    let (plan, farthest_ms) = (Plan::random(random, n, f), random.between(5, 100));
-    let transaction_bytes: u64 = [200, 2_000, 16_000][random.below(3) as usize];
-    let geography = Geography {
-        delay_ms: (0..n + plan.spares).map(|_| random.between(1, farthest_ms)).collect(),
-        // A transaction for every peer occupies an uplink for up to 40 ms.
-        bytes_per_ms: n as u64 * random.between(25, 250) * transaction_bytes.div_ceil(1_000),
-        transaction_bytes,
-        replaces_primary: None,
-    };
-    Plan { geography: Some(geography), ..plan }
+impl Geography {
+    /// Draws the geography of a scenario with `n` validators and this plan, if the scenario has one.
+    pub(super) fn of(scenario: Scenario, random: &mut Random, n: usize, plan: &Plan) -> Option<Self> {
+        match scenario.name {
+            name if name == CONTINENTS.name => Some(Self::continents(random, n, plan.spares)),
+            name if name == DISTANT_PRIMARY.name => {
+                let delay = |node| if node == 0 { random.between(75, 100) } else { random.between(1, 5) };
+                Some(Self {
+                    delay_ms: (0..n).map(delay).collect(),
+                    replaces_primary: Some(true),
+                    ..Self::default()
+                })
+            }
+            name if name == GOOD_PRIMARY.name => {
+                let distant = 1..=Quorum::of(n).f() - plan.byzantine.len();
+                let delay = |node| if distant.contains(&node) { random.between(20, 60) } else { 2 };
+                Some(Self {
+                    delay_ms: (0..n).map(delay).collect(),
+                    replaces_primary: Some(false),
+                    ..Self::default()
+                })
+            }
+            _ => None,
+        }
+    }
+
+    fn continents(random: &mut Random, n: usize, spares: usize) -> Self {
+        let farthest_ms = random.between(5, 100);
+        let transaction_bytes: u64 = [200, 2_000, 16_000][random.below(3) as usize];
+        Self {
+            delay_ms: (0..n + spares).map(|_| random.between(1, farthest_ms)).collect(),
+            // A transaction for every peer occupies an uplink for up to 40 ms.
+            bytes_per_ms: n as u64 * random.between(25, 250) * transaction_bytes.div_ceil(1_000),
+            transaction_bytes,
+            replaces_primary: None,
+        }
+    }
 }
 
-fn distant_primary(random: &mut Random, n: usize, _: usize) -> Plan {
-    let delay_ms =
-        (0..n).map(|node| if node == 0 { random.between(75, 100) } else { random.between(1, 5) }).collect();
-    let geography = Geography { delay_ms, replaces_primary: Some(true), ..Geography::default() };
-    Plan { geography: Some(geography), heal_ms: 120_000, loyal: true, ..Plan::default() }
+/// Two minutes without a fault.
+fn quiet() -> Plan {
+    Plan { heal_ms: 120_000, loyal: true, ..Plan::default() }
 }
 
-/// Up to f backups are distant, or demand a new view. For a moment, all links to the primary are slow too.
+/// Up to f backups demand a new view, and the rest of those f are distant. For a moment, all links to the primary are slow too.
 fn good_primary(random: &mut Random, n: usize, f: usize) -> Plan {
     let (liars, at_ms) = (random.between(0, f as u64) as usize, random.between(5_000, 100_000));
-    let delay_ms =
-        (0..n).map(|node| if (1..=f - liars).contains(&node) { random.between(20, 60) } else { 2 }).collect();
     let slow = |node| (at_ms, Fault::SlowLink { nodes: [0, node], delay_ms: 100, for_ms: 8_000 });
     Plan {
-        geography: Some(Geography { delay_ms, replaces_primary: Some(false), ..Geography::default() }),
         faults: (1..n).map(slow).collect(),
         byzantine: (n - liars..n).map(|node| (node, Kind::AskStorm)).collect(),
-        heal_ms: 120_000,
-        loyal: true,
-        ..Plan::default()
+        ..quiet()
     }
 }

@@ -90,7 +90,6 @@ pub use checker::Violation;
 pub use enumerate::Enumeration;
 pub use fault::{Fault, Nodes};
 pub use gap::{Gap, Trap};
-pub use geography::Geography;
 pub use hunt::{Find, TABLE_HEAD, hunt, table_row};
 pub use known::NEEDED_AT_MS;
 pub use membership::Story;

@@ -66,8 +66,9 @@ const fn chain(name: &'static str, rule: &'static str, mistake: ChainMistake) ->
 }
 
 impl Mutation {
-    /// All of them: first what `protocol.md` names, forks and then stalls, then the other gates, then membership.
-    pub const ALL: [Self; 68] = {
+    /// The mutations of release 0.4: first those that `protocol.md` names, forks and then stalls, then the other gates, then
+    /// membership. The length is part of the API, so later ones are only in [`Self::all`].
+    pub const ALL: [Self; 66] = {
         use {ChainMistake as C, Mistake as M, Story::Years};
         [
             core("votes-after-view-change", "R13", &[M::VotesAfterViewChange]),
@@ -116,14 +117,6 @@ impl Mutation {
             core("oldest-time-too-late", "R6", &[M::OldestTimeTooLate]).scripted(13),
             slip("state-root-skips-bucket", "S2", Slip::SkipsBucket),
             core("passed-over-unnoticed", "R38", &[M::PassedOverUnnoticed]).scripted(15).with_censor(),
-            Self {
-                hunt: Hunt::Primary(true),
-                ..core("turnaround-unnoticed", "R60", &[M::TurnaroundUnnoticed])
-            },
-            Self {
-                hunt: Hunt::Primary(false),
-                ..core("suspects-after-one-probe", "R60", &[M::SuspectsAfterOneProbe])
-            },
             core("child-of-last-block", "R45", &[M::ChildOfLastBlock]).by(Years),
             core("prepared-carried-over", "R45", &[M::CarriesPrepared]).by(Years),
             slip("leaver-gone-at-once", "R46", Slip::LeaverGoesAtOnce).by(Years),
@@ -151,6 +144,14 @@ impl Mutation {
             slip("half-the-window", "R55", Slip::HalfWindow).by(Story::MobileIntruder),
         ]
     };
+
+    /// Returns all mutations.
+    pub fn all() -> impl Iterator<Item = Self> {
+        Self::ALL.into_iter().chain([
+            Self { hunt: Hunt::Primary(true), ..core("turnaround-unnoticed", "R60", &[]) },
+            Self { hunt: Hunt::Primary(false), ..core("suspects-after-one-probe", "R60", &[]) },
+        ])
+    }
 
     /// With these of the cores.
     const fn and(self, mistakes: &'static [Mistake]) -> Self {
@@ -185,7 +186,7 @@ impl Mutation {
     /// The one with a name.
     #[must_use]
     pub fn named(name: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|mutation| mutation.name == name)
+        Self::all().find(|mutation| mutation.name == name)
     }
 
     /// Its name on the command line.
@@ -260,6 +261,12 @@ impl Settings {
     /// What execution, ledger or seals do wrong on purpose.
     pub(super) fn chain_mistake(&self) -> Option<ChainMistake> {
         self.mutation.and_then(|mutation| mutation.chain)
+    }
+
+    /// Returns the wrong number of slow probes after which the cores suspect their primary (R60), if any.
+    pub(super) fn slow_probes_needed(&self) -> Option<u32> {
+        let Hunt::Primary(is_slow) = self.mutation?.hunt else { return None };
+        Some(if is_slow { u32::MAX } else { 1 })
     }
 
     /// What the cores do wrong on purpose.

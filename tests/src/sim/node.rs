@@ -234,6 +234,7 @@ impl SimNode {
             replica.make(quorate_consensus::Mistake::VotesUnasked);
         }
         settings.mistakes().for_each(|mistake| replica.make(mistake));
+        settings.slow_probes_needed().into_iter().for_each(|count| replica.suspect_after_slow_probes(count));
         let votes = VoteWriter { journal, waiting: Vec::new(), syncing: None };
         let mut executor = Executor::new(opened, bodies, changes);
         if settings.slip() == Some(Slip::SkipsBucket) {

@@ -3,7 +3,6 @@
 use super::byzantine::Kind;
 use super::fault::Fault;
 use super::gap::{Gap, Trap};
-use super::geography::Geography;
 use super::liveness::{ROUNDS, SKEW_MAX_MS};
 use super::membership::Story;
 use super::random::Random;
@@ -40,9 +39,6 @@ pub struct Plan {
     pub loyal: bool,
     /// What each message takes longer than usual, also after healing, milliseconds.
     pub latency_ms: u64,
-    /// Distance and bandwidth. Only with these do the nodes measure round trips and probe their primary.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub geography: Option<Geography>,
     /// Transactions that clients submit while there are faults, if not the usual number.
     pub transactions: Option<usize>,
     /// Nodes that are off from the start to the end; at most f for a run that must succeed.
@@ -70,9 +66,8 @@ pub struct Plan {
 impl Plan {
     /// What a view takes at least: the first time-out, or the rounds of a slow network, milliseconds.
     #[must_use]
-    pub fn base_ms(&self) -> u64 {
-        TIMEOUT_BASE_MS
-            + ROUNDS * (self.latency_ms + self.geography.as_ref().map_or(0, Geography::longest_ms))
+    pub const fn base_ms(&self) -> u64 {
+        TIMEOUT_BASE_MS + ROUNDS * self.latency_ms
     }
 
     /// Whether some clock is so wrong that honest primaries may be unfit (R6), also after healing.

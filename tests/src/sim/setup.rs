@@ -6,6 +6,8 @@ use super::checker::Checker;
 use super::clients::{self, TRANSACTIONS};
 use super::fault::{DRIFT, SILENT, SKEW};
 use super::gap::Gaps;
+use super::geography::Geography;
+use super::liveness::ROUNDS;
 use super::membership::Members;
 use super::node::{SimNode, Standing, Start};
 use super::plan::Plan;
@@ -31,7 +33,12 @@ fn first_context(roster: &Roster, start: &Start) -> EpochContext {
 }
 
 impl World {
-    pub(super) fn new(mut random: Random, settings: Settings, plan: &Plan) -> Self {
+    pub(super) fn new(
+        mut random: Random,
+        settings: Settings,
+        plan: &Plan,
+        geography: Option<Geography>,
+    ) -> Self {
         let roster = Roster::new(settings.replicas);
         let start = Start::new(&settings, &roster);
         let context = first_context(&roster, &start);
@@ -80,13 +87,13 @@ impl World {
             leaving: Vec::new(),
             one_disk: plan.one_disk,
             weather: Weather::default(),
-            geography: plan.geography.clone(),
             uplinks: vec![Default::default(); count],
             gaps: Gaps::new(plan.gaps.clone(), plan.traps.clone()),
             liar: plan.liar,
             loyal: plan.loyal,
             latency_ms: plan.latency_ms,
-            base_ms: plan.base_ms(),
+            base_ms: plan.base_ms() + ROUNDS * geography.as_ref().map_or(0, Geography::longest_ms),
+            geography,
             skewed: plan.is_skewed(),
             transactions: plan.transactions.unwrap_or(TRANSACTIONS).min(TRANSACTIONS),
             healed: None,

@@ -139,8 +139,7 @@ pub fn run(seed: u64, settings: Settings) -> Outcome {
 /// Runs one seed with the plan of a scenario.
 #[must_use]
 pub fn run_scenario(seed: u64, settings: Settings, scenario: Scenario) -> Outcome {
-    let (random, plan) = draw(seed, settings, scenario);
-    World::new(random, settings, &plan).run(&plan)
+    run_variant(seed, settings, scenario, &plan_of(seed, settings, scenario))
 }
 
 /// The plan of a scenario for one seed.
@@ -153,8 +152,9 @@ pub fn plan_of(seed: u64, settings: Settings, scenario: Scenario) -> Plan {
 /// its own.
 #[must_use]
 pub fn run_variant(seed: u64, settings: Settings, scenario: Scenario, plan: &Plan) -> Outcome {
-    let (random, _) = draw(seed, settings, scenario);
-    World::new(random, settings, plan).run(plan)
+    let (mut random, own) = draw(seed, settings, scenario);
+    let geography = Geography::of(scenario, &mut random, settings.replicas, &own);
+    World::new(random, settings, plan, geography).run(plan)
 }
 
 fn draw(seed: u64, settings: Settings, scenario: Scenario) -> (Random, Plan) {
@@ -166,7 +166,7 @@ fn draw(seed: u64, settings: Settings, scenario: Scenario) -> (Random, Plan) {
 /// Runs one seed with a given plan.
 #[must_use]
 pub fn run_plan(seed: u64, settings: Settings, plan: &Plan) -> Outcome {
-    World::new(Random::new(seed), settings, plan).run(plan)
+    World::new(Random::new(seed), settings, plan, None).run(plan)
 }
 
 impl World {

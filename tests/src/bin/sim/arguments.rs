@@ -63,7 +63,7 @@ pub(crate) struct Arguments {
 }
 
 fn mutation(name: &str) -> Result<Mutation, String> {
-    let names = || Mutation::ALL.map(Mutation::name).join(", ");
+    let names = || Mutation::all().map(Mutation::name).collect::<Vec<_>>().join(", ");
     Mutation::named(name).ok_or_else(|| format!("one of {}", names()))
 }
 

@@ -10,7 +10,7 @@ pub(crate) fn find(arguments: &Arguments) -> ExitCode {
     let cores = std::thread::available_parallelism().map_or(1, usize::from);
     let mut all = true;
     println!("{TABLE_HEAD}");
-    for mutation in Mutation::ALL.into_iter().filter(|m| arguments.mutation.is_none_or(|one| one == *m)) {
+    for mutation in Mutation::all().filter(|m| arguments.mutation.is_none_or(|one| one == *m)) {
         let started = Instant::now();
         let found = hunt(mutation, arguments.runs(), arguments.jobs.unwrap_or(cores));
         let spent = (arguments.runs(), started.elapsed().as_secs_f64());
