@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Measures what writes to a shared folder cost, and compares this program's relay with that of an older release.
+"""Measures what writes to a shared folder cost, and compares this program with an older release.
 
-Both relays use the same devnet of four validators, and their runs alternate.
+Each relay has a devnet of four validators of its own release, and their runs alternate.
 """
 
 from __future__ import annotations
@@ -20,6 +20,7 @@ from cable import Cable
 from network import Network
 
 RUNS = 5
+FIRST_PORT = 28300
 BULK_BYTES = 20 * 10**6
 SOURCE_TREE = Path(__file__).resolve().parents[2] / "chain"
 
@@ -43,12 +44,12 @@ def bulk(directory: Path) -> None:
             file.write(os.urandom(10**5))
 
 
-def compare(network: Network, places: dict[str, Path], work: Callable[[Path], None]) -> None:
+def compare(places: dict[str, tuple[Network, Path]], work: Callable[[Path], None]) -> None:
     """Prints the median time and number of transactions of `work` in each mount, up to the last commit."""
     figures: dict[str, list[tuple[float, int]]] = {name: [] for name in places}
     for run in range(RUNS):
-        for number, (name, place) in enumerate(places.items()):
-            directory = place / f"{work.__name__}-{run}-{number}"
+        for name, (network, place) in places.items():
+            directory = place / f"{work.__name__}-{run}"
             directory.mkdir()
             sync(directory)
             before, began = network.commits(0), time.perf_counter()
@@ -92,19 +93,20 @@ def main() -> int:
     parser.add_argument("--old", type=Path, help="the program of the older release")
     parser.add_argument("--only", choices=stories, action="append")
     options = parser.parse_args()
-    network = Network(options.program)
-    places = {"new": network.mount("new", 0)[1], "write-behind": network.mount("behind", 0, "--write-behind")[1]}
-    if options.old:
-        program, network.program = network.program, options.old
-        places["old"], network.program = network.mount("old", 0)[1], program
+    programs = {"new": options.program, "write-behind": options.program} | ({"old": options.old} if options.old else {})
+    places = {}
+    for number, (name, program) in enumerate(programs.items()):
+        network = Network(program, FIRST_PORT + 20 * number)
+        places[name] = network, network.mount(name, 0, *["--write-behind"] * (name == "write-behind"))[1]
     for story in options.only or stories:
         if story == "append":
-            append(network, places["new"])
+            append(*places["new"])
         elif story == "parallel":
-            compare(network, {"new": places["new"]}, parallel)
+            compare({"new": places["new"]}, parallel)
         else:
-            compare(network, places, rsync if story == "rsync" else bulk)
-    network.is_sound = True
+            compare(places, rsync if story == "rsync" else bulk)
+    for network, _ in places.values():
+        network.is_sound = True
     return 0
 
 
