@@ -125,3 +125,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The last proactive recovery of validator {{ $labels.validator }} ({{ $labels.name }}) found changed or damaged data. Run `quorate validator status` for the findings."
+      - alert: WebhookBehind
+        expr: quorate_webhook_lag_seconds > 300 and quorate_webhook_stopped == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The webhook {{ $labels.webhook }} of {{ $labels.instance }} is {{ $value | humanizeDuration }} behind. Run `quorate webhook list` for the cause."
+      - alert: WebhookStopped
+        expr: quorate_webhook_stopped == 1
+        labels: { severity: warning }
+        annotations:
+          summary: "The webhook {{ $labels.webhook }} of {{ $labels.instance }} receives no events until you resume it. Run `quorate webhook list` for the cause."

@@ -21,6 +21,8 @@ tests:
       - { series: 'quorate_disk_free_bytes{instance="a"}', values: "90000000000x360" }
       - { series: 'quorate_disk_reserve_bytes{instance="a"}', values: "536870912x360" }
       - { series: 'quorate_mempool_transactions{instance="a"}', values: "40x360" }
+      - { series: 'quorate_webhook_lag_seconds{instance="a", webhook="books"}', values: "2x360" }
+      - { series: 'quorate_webhook_stopped{instance="a", webhook="books"}', values: "0x360" }
       - { series: 'quorate_mempool_bytes{instance="a"}', values: "9000x360" }
       - { series: 'quorate_stage_seconds_bucket{instance="a", stage="Persist", le="0.05"}', values: "0+100x360" }
       - { series: 'quorate_stage_seconds_bucket{instance="a", stage="Persist", le="+Inf"}', values: "0+100x360" }
@@ -268,3 +270,22 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations: { summary: "a has configured peers with an outdated key or address. Run `quorate why` to list them." }
+
+  - name: one webhook falls behind, and another has stopped
+    interval: 1m
+    input_series:
+      - { series: 'quorate_webhook_lag_seconds{instance="a", webhook="books"}', values: "0+60x20" }
+      - { series: 'quorate_webhook_stopped{instance="a", webhook="books"}', values: "0x20" }
+      - { series: 'quorate_webhook_lag_seconds{instance="a", webhook="audit"}', values: "0+60x20" }
+      - { series: 'quorate_webhook_stopped{instance="a", webhook="audit"}', values: "1x20" }
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: WebhookBehind
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a, webhook: books }
+            exp_annotations: { summary: "The webhook books of a is 15m 0s behind. Run `quorate webhook list` for the cause." }
+      - eval_time: 15m
+        alertname: WebhookStopped
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a, webhook: audit }
+            exp_annotations: { summary: "The webhook audit of a receives no events until you resume it. Run `quorate webhook list` for the cause." }

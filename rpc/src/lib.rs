@@ -19,6 +19,7 @@
 //! | `handlers/` | one function a call |
 //! | `json_rpc_transport.rs` `websocket.rs` `rest_transport.rs` `events.rs` | JSON-RPC, WebSocket, REST and server-sent events |
 //! | `explorer_backend.rs` | supplies data to the explorer, whose pages are in the crate `quorate-explorer` |
+//! | `statement_download.rs` | streams statements as CSV and JSON files |
 //! | `saved_proof.rs` | builds the proof files that the explorer offers for download |
 //! | `previous_chain.rs` | opens the history of the chain that this one replaced in a disaster recovery |
 //! | `metrics.rs` `probes.rs` | `/metrics`, `/livez`, `/readyz` |
@@ -55,6 +56,7 @@ mod route_table;
 mod saved_proof;
 mod schemas;
 mod server;
+mod statement_download;
 #[cfg(test)]
 mod test_chain;
 mod tls;

@@ -40,7 +40,8 @@ pub(crate) fn routes(calls: &Calls, documents: Arc<Documents>, body_bytes_max: u
         .route("/transactions/batch", post(submit_many))
         .route("/outcomes", get(outcomes))
         .route("/events", get(events::stream))
-        .route("/openapi.json", get(open_api));
+        .route("/openapi.json", get(open_api))
+        .merge(crate::statement_download::routes());
     for entry in calls.entries.values() {
         let called = Arc::clone(entry);
         let answer = async move |State(api), Extension(allowed), path, query, headers, body| {

@@ -9,7 +9,11 @@ use quorate_rpc_types::block::{Block, BlockByHash, BlockResults, Commit, HeaderA
 use quorate_rpc_types::building::{AssembleTx, DecodeTx, PrepareTx};
 use quorate_rpc_types::epochs::Epochs;
 use quorate_rpc_types::folder::FileAt;
+use quorate_rpc_types::history::{BalanceHistory, BlockAt, OrganisationActivity};
 use quorate_rpc_types::links::Links;
+use quorate_rpc_types::lists::{
+    ListAccounts, ListAssets, ListBlocks, ListData, ListHolders, ListOrganisations, ListTransactions,
+};
 use quorate_rpc_types::node::{
     Attest, AttestSettled, ConsensusState, Genesis, HealthOf, NetInfo, NumUnconfirmedTxs, StatusOf,
     UnconfirmedTxs,
@@ -20,6 +24,7 @@ use quorate_rpc_types::state::{
     Account, Asset, ConsensusParams, Data, DataMany, Document, Organisation, QueryState, Rules, SeatOf,
     Validators,
 };
+use quorate_rpc_types::statement::StatementOf;
 use quorate_rpc_types::status::{PaymentStatus, PendingNonce, SignedTxStatus, TxStatus};
 use quorate_rpc_types::submit::{
     BroadcastEvidence, BroadcastTxAsync, BroadcastTxCommit, BroadcastTxSync, CheckTx, SimulateTx,
@@ -162,9 +167,7 @@ impl Growing {
 
 impl Calls {
     /// The table.
-    #[rustfmt::skip]
     pub(crate) fn new() -> Self {
-        use Lasting::{Always, OnChain, Never};
         let answers = SchemaSettings::draft2020_12().for_serialize();
         let answers = answers.with(|settings| settings.definitions_path = "/components/schemas".into());
         let params = SchemaSettings::draft2020_12().with(|settings| settings.inline_subschemas = true);
@@ -173,59 +176,87 @@ impl Calls {
             of_params: params.into_generator(),
             of_answers: answers.into_generator(),
         };
-        calls.read("/health", Never, |api, _: HealthOf| async move { Ok(api.health()) });
-        calls.read("/status", Never, |api, _: StatusOf| async move { Ok(api.status()) });
-        calls.read("/net_info", Never, |api, _: NetInfo| async move { Ok(api.net_info()) });
-        calls.read("/links", Never, |api, _: Links| async move { Ok(api.links()) });
-        calls.read("/sync", Never, |api, _: SyncOf| async move { Ok(api.sync()) });
-        calls.read("/recovery", Never, |api, _: RecoveryOf| async move { api.recovery() });
-        calls.read("/genesis", OnChain, |api, _: Genesis| async move { Ok(api.genesis()) });
-        calls.read("/consensus_state", Never, |api, _: ConsensusState| api.consensus_state());
-        calls.read("/consensus_params", Never, |api, call: ConsensusParams| api.state(call));
-        calls.read("/rules", Never, |api, call: Rules| api.state(call));
-        calls.read("/validators", Never, |api, call: Validators| api.state(call));
-        calls.read("/seats/{identity}", Never, |api, call: SeatOf| api.state(call));
-        calls.read("/epochs", Never, |api, call: Epochs| api.epochs(call));
-        calls.read("/accounts/{address}", Never, |api, call: Account| api.state(call));
-        calls.read("/assets/{id}", Never, |api, call: Asset| api.state(call));
-        calls.read("/organisations/{id}", Never, |api, call: Organisation| api.state(call));
-        calls.read("/data/{namespace}/{key}", Never, |api, call: Data| api.state(call));
-        calls.read("/folders/{folder}", Never, |api, call: FileAt| api.much_state(call));
-        calls.read("/documents/{account}/{digest}", Never, |api, call: Document| api.state(call));
-        calls.read("/state/{key}", Never, |api, call: QueryState| api.state(call));
-        calls.read("/blocks/{height}", OnChain, |api, call: Block| api.block(call));
-        calls.read("/blocks/by_hash/{hash}", Always, |api, call: BlockByHash| api.block_by_hash(call));
-        calls.read("/blocks/{height}/results", OnChain, |api, call: BlockResults| api.block_results(call));
-        calls.read("/blocks/{height}/header", OnChain, |api, call: HeaderAt| api.header(call));
-        calls.read("/commits/{height}", OnChain, |api, call: Commit| api.commit(call));
-        calls.read("/blocks", Never, |api, call: Search<Blockchain>| api.clone().searched(api.blockchain(call.0)));
-        calls.read("/block_search", Never, |api, call: Search<BlockSearch>| api.clone().searched(api.block_search(call.0)));
-        calls.read("/transactions", Never, |api, call: Search<TxSearch>| api.clone().searched(api.tx_search(call.0)));
-        calls.read("/transactions/{id}", Always, |api, call: Tx| api.transaction(call));
-        calls.read("/accounts/{address}/sent/{nonce}", OnChain, |api, call: SentTx| api.sent(call));
-        calls.read("/transactions/{id}/status", Never, |api, call: TxStatus| api.tx_status(call));
-        calls.read("/accounts/{address}/payment", Never, |api, call: PaymentStatus| api.payment_status(call));
-        calls.read("/accounts/{address}/nonce", Never, |api, call: PendingNonce| api.pending_nonce(call));
-        calls.read("/events/poll", Never, |api, call: PollEvents| api.poll_events(call));
-        calls.read("/light/{from}", Never, |api, call: Light| api.light(call));
-        calls.read("/mempool", Never, |api, call: UnconfirmedTxs| api.unconfirmed(call));
-        calls.read("/mempool/count", Never, |api, _: NumUnconfirmedTxs| async move { Ok(api.unconfirmed_count()) });
-        calls.post("/attest", Scope::Read, |api, call: Attest| api.attest(call));
-        calls.post("/attest/settled", Scope::Read, |api, call: AttestSettled| api.attest_settled(call));
-        calls.post("/data", Scope::Read, |api, call: DataMany| api.data_many(call));
-        calls.post("/transactions/prepare", Scope::Read, |api, call: PrepareTx| api.prepare_tx(call));
-        calls.post("/transactions/assemble", Scope::Read, |api, call: AssembleTx| api.assemble_tx(call));
-        calls.post("/transactions/decode", Scope::Read, |api, call: DecodeTx| api.decode_tx(call));
-        calls.post("/transactions/status", Scope::Read, |api, call: SignedTxStatus| api.signed_tx_status(call));
-        calls.post("/transactions/check", Scope::Read, |api, call: CheckTx| api.check_tx(call));
-        calls.post("/transactions/simulate", Scope::Read, |api, call: SimulateTx| api.simulate_tx(call));
-        calls.post("/transactions/async", Scope::Submit, |api, call: BroadcastTxAsync| api.submit_async(call));
-        calls.post("/transactions", Scope::Submit, |api, call: BroadcastTxSync| api.submit_sync(call));
-        calls.post("/transactions/commit", Scope::Submit, |api, call: BroadcastTxCommit| api.submit_commit(call));
-        calls.post("/evidence", Scope::Submit, |api, call: BroadcastEvidence| api.evidence(call));
+        calls.add_reads();
+        calls.add_index_queries();
+        calls.add_posts();
         let mut schemas = calls.of_answers.take_definitions(true);
         schemas.insert("StepInput".to_owned(), step_input(&schemas["Step"]));
         Self { schemas, entries: calls.entries }
+    }
+}
+
+#[rustfmt::skip]
+impl Growing {
+    fn add_reads(&mut self) {
+        use Lasting::{Always, Never, OnChain};
+        self.read("/health", Never, |api, _: HealthOf| async move { Ok(api.health()) });
+        self.read("/status", Never, |api, _: StatusOf| async move { Ok(api.status()) });
+        self.read("/net_info", Never, |api, _: NetInfo| async move { Ok(api.net_info()) });
+        self.read("/links", Never, |api, _: Links| async move { Ok(api.links()) });
+        self.read("/sync", Never, |api, _: SyncOf| async move { Ok(api.sync()) });
+        self.read("/recovery", Never, |api, _: RecoveryOf| async move { api.recovery() });
+        self.read("/genesis", OnChain, |api, _: Genesis| async move { Ok(api.genesis()) });
+        self.read("/consensus_state", Never, |api, _: ConsensusState| api.consensus_state());
+        self.read("/consensus_params", Never, |api, call: ConsensusParams| api.state(call));
+        self.read("/rules", Never, |api, call: Rules| api.state(call));
+        self.read("/validators", Never, |api, call: Validators| api.state(call));
+        self.read("/seats/{identity}", Never, |api, call: SeatOf| api.state(call));
+        self.read("/epochs", Never, |api, call: Epochs| api.epochs(call));
+        self.read("/accounts/{address}", Never, |api, call: Account| api.state(call));
+        self.read("/assets/{id}", Never, |api, call: Asset| api.state(call));
+        self.read("/organisations/{id}", Never, |api, call: Organisation| api.state(call));
+        self.read("/data/{namespace}/{key}", Never, |api, call: Data| api.state(call));
+        self.read("/folders/{folder}", Never, |api, call: FileAt| api.much_state(call));
+        self.read("/documents/{account}/{digest}", Never, |api, call: Document| api.state(call));
+        self.read("/state/{key}", Never, |api, call: QueryState| api.state(call));
+        self.read("/blocks/{height}", OnChain, |api, call: Block| api.block(call));
+        self.read("/blocks/by_hash/{hash}", Always, |api, call: BlockByHash| api.block_by_hash(call));
+        self.read("/blocks/{height}/results", OnChain, |api, call: BlockResults| api.block_results(call));
+        self.read("/blocks/{height}/header", OnChain, |api, call: HeaderAt| api.header(call));
+        self.read("/commits/{height}", OnChain, |api, call: Commit| api.commit(call));
+        self.read("/blocks", Never, |api, call: Search<Blockchain>| api.clone().searched(api.blockchain(call.0)));
+        self.read("/block_search", Never, |api, call: Search<BlockSearch>| api.clone().searched(api.block_search(call.0)));
+        self.read("/transactions", Never, |api, call: Search<TxSearch>| api.clone().searched(api.tx_search(call.0)));
+        self.read("/transactions/{id}", Always, |api, call: Tx| api.transaction(call));
+        self.read("/accounts/{address}/sent/{nonce}", OnChain, |api, call: SentTx| api.sent(call));
+        self.read("/transactions/{id}/status", Never, |api, call: TxStatus| api.tx_status(call));
+        self.read("/accounts/{address}/payment", Never, |api, call: PaymentStatus| api.payment_status(call));
+        self.read("/accounts/{address}/nonce", Never, |api, call: PendingNonce| api.pending_nonce(call));
+        self.read("/events/poll", Never, |api, call: PollEvents| api.poll_events(call));
+        self.read("/light/{from}", Never, |api, call: Light| api.light(call));
+        self.read("/mempool", Never, |api, call: UnconfirmedTxs| api.unconfirmed(call));
+        self.read("/mempool/count", Never, |api, _: NumUnconfirmedTxs| async move { Ok(api.unconfirmed_count()) });
+    }
+
+    fn add_index_queries(&mut self) {
+        use Lasting::Never;
+        self.read("/lists/blocks", Never, |api, call: ListBlocks| api.searched_or_scanned(move |query| query.list_blocks(&call)));
+        self.read("/lists/transactions", Never, |api, call: ListTransactions| api.searched_or_scanned(move |query| query.list_transactions(&call)));
+        self.read("/block_at", Never, |api, call: BlockAt| api.searched_or_scanned(move |query| query.block_at(&call)));
+        self.read("/assets", Never, |api, call: ListAssets| api.indexed(move |query| query.list_assets(&call)));
+        self.read("/assets/{id}/holders", Never, |api, call: ListHolders| api.indexed(move |query| query.list_holders(&call)));
+        self.read("/organisations", Never, |api, call: ListOrganisations| api.indexed(move |query| query.list_organisations(&call)));
+        self.read("/organisations/{id}/activity", Never, |api, call: OrganisationActivity| api.indexed(move |query| query.organisation_activity(&call)));
+        self.read("/accounts", Never, |api, call: ListAccounts| api.indexed(move |query| query.list_accounts(&call)));
+        self.read("/accounts/{address}/balance_history", Never, |api, call: BalanceHistory| api.indexed(move |query| query.balance_history(&call)));
+        self.read("/accounts/{address}/statement", Never, |api, call: StatementOf| api.indexed(move |query| query.statement(&call)));
+        self.read("/lists/data/{namespace}", Never, |api, call: ListData| api.indexed(move |query| query.list_data(&call)));
+    }
+
+    fn add_posts(&mut self) {
+        self.post("/attest", Scope::Read, |api, call: Attest| api.attest(call));
+        self.post("/attest/settled", Scope::Read, |api, call: AttestSettled| api.attest_settled(call));
+        self.post("/data", Scope::Read, |api, call: DataMany| api.data_many(call));
+        self.post("/transactions/prepare", Scope::Read, |api, call: PrepareTx| api.prepare_tx(call));
+        self.post("/transactions/assemble", Scope::Read, |api, call: AssembleTx| api.assemble_tx(call));
+        self.post("/transactions/decode", Scope::Read, |api, call: DecodeTx| api.decode_tx(call));
+        self.post("/transactions/status", Scope::Read, |api, call: SignedTxStatus| api.signed_tx_status(call));
+        self.post("/transactions/check", Scope::Read, |api, call: CheckTx| api.check_tx(call));
+        self.post("/transactions/simulate", Scope::Read, |api, call: SimulateTx| api.simulate_tx(call));
+        self.post("/transactions/async", Scope::Submit, |api, call: BroadcastTxAsync| api.submit_async(call));
+        self.post("/transactions", Scope::Submit, |api, call: BroadcastTxSync| api.submit_sync(call));
+        self.post("/transactions/commit", Scope::Submit, |api, call: BroadcastTxCommit| api.submit_commit(call));
+        self.post("/evidence", Scope::Submit, |api, call: BroadcastEvidence| api.evidence(call));
     }
 }
 

@@ -27,6 +27,7 @@ use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use hyper_util::server::conn::auto::Builder;
 use hyper_util::server::graceful::{GracefulShutdown, Watcher};
 use hyper_util::service::TowerToHyperService;
+use quorate_history::History;
 use std::io;
 use std::net::SocketAddr;
 use std::sync::{Arc, OnceLock};
@@ -81,6 +82,7 @@ pub struct Server {
     stopping: watch::Sender<bool>,
     diagnosis: Arc<OnceLock<watch::Receiver<Diagnosis>>>,
     mempool: Arc<OnceLock<Box<dyn MempoolAccess>>>,
+    history: Arc<OnceLock<History>>,
 }
 
 /// Which server.
@@ -151,6 +153,7 @@ impl Server {
         let api = Api::new(&config, view, recoveries, stops)?;
         let diagnosis = Arc::clone(&api.diagnosis);
         let mempool = Arc::clone(&api.mempool);
+        let history = Arc::clone(&api.history);
         let routes = match kind {
             Kind::Clients(before, _) => {
                 tokio::spawn(recent_activity::follow(api.clone()));
@@ -170,7 +173,7 @@ impl Server {
         let bind = |source| ServeError::Bind { address: config.listen, source };
         let listener = listen(config.listen).map_err(bind)?;
         let address = listener.local_addr().map_err(bind)?;
-        Ok(Self { listener, address, router, config, tls, guard, stopping, diagnosis, mempool })
+        Ok(Self { listener, address, router, config, tls, guard, stopping, diagnosis, mempool, history })
     }
 
     /// Adds the node's findings to health reports and metrics. Only the first call has an effect.
@@ -185,6 +188,14 @@ impl Server {
     #[must_use]
     pub fn with_mempool(self, mempool: impl MempoolAccess + 'static) -> Self {
         let _ = self.mempool.set(Box::new(mempool));
+        self
+    }
+
+    /// Lets the API use an index. Without it, the lists of assets, accounts and data entries, statements and historical
+    /// state fail with `not_indexed`. Only the first call has an effect.
+    #[must_use]
+    pub fn with_history(self, history: History) -> Self {
+        let _ = self.history.set(history);
         self
     }
 

@@ -134,6 +134,7 @@ STEPS = {
         deadline_seconds=900,
     ),
     "proxy": Step("full", "a node behind nginx", "tests/proxy/check.sh {quorate}", needs_build=True),
+    "webhooks": Step("full", "webhooks through outages and kills", "tests/webhooks/check.sh {quorate}", needs_build=True),
     "alerts": Step("full", "Prometheus alert rules", "tests/alerts/check.sh"),
     "kubernetes": Step("full", "Kubernetes manifests", "tests/kubernetes/check.sh {quorate}", needs_build=True),
     "files": Step(
@@ -165,6 +166,12 @@ STEPS = {
         "named",
         "random operations of three members in a shared folder, under failures",
         "python3 -B tests/files/model.py {quorate} --operations 2500",
+        needs_build=True,
+    ),
+    "webhooks-long": Step(
+        "named",
+        "webhooks through outages of a minute, 22 kills, state sync and proactive recovery",
+        "tests/webhooks/check.sh {quorate} --long",
         needs_build=True,
     ),
     "otel": Step(

@@ -107,6 +107,12 @@ pub struct ConfigFile {
     ///
     /// Default: 32.
     pub retain_states: Option<u32>,
+    /// Whether the node indexes the history of all blocks that it keeps. Statements, charts, fast searches and
+    /// queries for heights beyond `retain_states` need it. A devnet turns it on. See
+    /// `docs/operating/history.md`.
+    ///
+    /// Default: `false`.
+    pub history: Option<bool>,
     /// The minimum number of recent blocks to keep. Setting it enables pruning. See
     /// `docs/operating/pruning.md`.
     ///
@@ -206,6 +212,7 @@ impl ConfigFile {
             signer_identity: over.signer_identity.or(self.signer_identity),
             signer_ca: over.signer_ca.or(self.signer_ca),
             retain_states: over.retain_states.or(self.retain_states),
+            history: over.history.or(self.history),
             retain_blocks: over.retain_blocks.or(self.retain_blocks),
             retain_time: over.retain_time.or(self.retain_time),
             state_transfer: over.state_transfer.or(self.state_transfer),

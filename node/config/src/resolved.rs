@@ -55,6 +55,8 @@ pub struct NodeConfig {
     pub disk_reserve_bytes: u64,
     /// Whether the mempool is kept across a restart.
     pub keep_pool: bool,
+    /// Whether the node indexes historical state and transactions.
+    pub history: bool,
     /// The configured peers. Their addresses take precedence over those in validator descriptors.
     pub configured: Vec<PeerConfig>,
     /// Reloads the configured peers while the node runs. It is `None` if they do not come from `config.toml`.
@@ -120,6 +122,7 @@ impl NodeConfig {
             ledger: settings.ledger()?,
             retention: settings.keeping()?,
             disk_reserve_bytes: settings.disk_reserve_bytes.unwrap_or(DISK_RESERVE_BYTES),
+            history: settings.history.unwrap_or(false),
             keep_pool: settings.keep_pool.unwrap_or(true),
             configured: configured(settings)?,
             peer_watcher: PeerWatcher::new(clean.unwrap_or(home), settings),

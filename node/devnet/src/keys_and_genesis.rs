@@ -48,7 +48,7 @@ pub(crate) fn furnish(dir: &Path, plan: Plan, index: u16) -> Result<(), DevnetEr
     std::fs::create_dir_all(&home).map_err(DevnetError::file("create the directory", &home))?;
     let demo_accounts = ACCOUNTS.map(|name| account_path(Path::new(".."), name));
     let config = format!(
-        "rpc_listen = \"{}\"\np2p_listen = \"{}\"\ncache_bytes = {CACHE_BYTES}\n# Anyone who can open the \
+        "rpc_listen = \"{}\"\np2p_listen = \"{}\"\ncache_bytes = {CACHE_BYTES}\nhistory = true\n# Anyone who can open the \
          explorer can send transactions from these accounts.\ndemo_accounts = {demo_accounts:?}\n",
         plan.rpc(index),
         plan.p2p(index)

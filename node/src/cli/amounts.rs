@@ -7,8 +7,11 @@ use super::trust::Trust;
 use crate::error::CliError;
 use quorate_ledger::NATIVE_SYMBOL;
 use quorate_rpc_client::types::description::{AssetLabel, assets_of};
-use quorate_rpc_client::types::state::{Account, AccountView, Asset, StateCall};
+use quorate_rpc_client::types::lists::ListAssets;
+use quorate_rpc_client::types::state::{Account, AccountView, Asset, AssetView, StateCall};
 use quorate_rpc_client::{Client, VerifyingClient};
+use quorate_types::instruction::SYMBOL_BYTES_MAX;
+use quorate_types::text::shown;
 use quorate_types::{AccountId, Amount, AssetId, ChainId, TransactionBody};
 use serde_json::{Map, Value};
 use std::cell::RefCell;
@@ -239,6 +242,67 @@ impl Units {
                     ids.join(" or ")
                 )))
             }
+        }
+    }
+}
+
+/// An asset as it is typed.
+#[derive(Clone, Debug)]
+pub(crate) enum AssetArg {
+    Id(AssetId),
+    Symbol(String),
+}
+
+impl FromStr for AssetArg {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        if text.len() <= SYMBOL_BYTES_MAX {
+            return Ok(Self::Symbol(text.to_owned()));
+        }
+        text.parse()
+            .map(Self::Id)
+            .map_err(|error| format!("too long for a symbol, and not an asset id: {error}"))
+    }
+}
+
+impl AssetArg {
+    /// Returns the asset's id. A symbol must belong to exactly one asset, because any issuer can reuse it.
+    pub(crate) fn find(&self, client: &Client) -> Result<AssetId, CliError> {
+        let symbol = match self {
+            Self::Id(id) => return Ok(*id),
+            Self::Symbol(symbol) => symbol,
+        };
+        let mut call = ListAssets::default();
+        call.symbol = Some(symbol.clone());
+        call.limit = Some(10);
+        let page = client.ask(&call)?;
+        let choice = |asset: &AssetView| {
+            let issuer = asset.issuer.map_or_else(|| "the genesis document".to_owned(), AccountId::bech32m);
+            format!("  {}  {} issued by {issuer}", asset.id, shown(&asset.symbol))
+        };
+        match &page.items[..] {
+            [asset] if page.next.is_none() => Ok(asset.id),
+            [] => Err(CliError::Usage(format!(
+                "no asset has the symbol {symbol:?}. List the assets with: quorate query assets"
+            ))),
+            assets => Err(CliError::Usage(format!(
+                "several assets have the symbol {symbol:?}. Give the id of one instead:\n{}{}",
+                assets.iter().map(choice).collect::<Vec<_>>().join("\n"),
+                if page.next.is_some() { "\nList the others with: quorate query assets" } else { "" }
+            ))),
+        }
+    }
+
+    /// Checks that the asset which a node has chosen for a symbol has that symbol.
+    pub(crate) fn check_symbol(&self, proven: &str) -> Result<(), CliError> {
+        match self {
+            Self::Symbol(symbol) if symbol.to_lowercase() != proven.to_lowercase() => {
+                Err(CliError::Usage(format!(
+                    "the node returned the asset {proven:?} for the symbol {symbol:?}. Give the asset's id instead"
+                )))
+            }
+            _ => Ok(()),
         }
     }
 }

@@ -22,6 +22,7 @@ mod query;
 mod receipts;
 mod signer;
 mod start_node;
+mod statement;
 mod supervise;
 mod support;
 #[cfg(test)]
@@ -82,6 +83,7 @@ enum Command {
     /// Query a node for blocks, accounts and its status.
     #[command(subcommand)]
     Query(query::QueryCommand),
+    Statement(statement::StatementArgs),
     /// Report whether the chain can commit blocks, and if not, why.
     ///
     /// The command exits with code 0 whenever the node responds, even if the chain has stopped. In scripts,
@@ -177,6 +179,7 @@ pub(crate) fn run() -> ExitCode {
         Command::SupportBundle(args) => support::run(&args, output),
         Command::Tx(command) => tx::run(command, output),
         Command::Query(command) => query::run(&command, output),
+        Command::Statement(args) => statement::run(&args, output),
         Command::Why(args) => why::run(&args, output),
         Command::Events(command) => events::run(&command, output),
         Command::Proof(command) => proof::run(&command, output),

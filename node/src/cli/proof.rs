@@ -1,10 +1,14 @@
 //! `quorate proof`.
 
 mod file;
+mod statement;
+
+pub(super) use statement::{ended_epoch, verified_statement};
 
 use super::amounts::Units;
 use super::node_address::NodeAddress;
 use super::query::age;
+use super::statement::Export;
 use super::trust::Anchors;
 use crate::error::CliError;
 use clap::{Args, Subcommand};
@@ -12,11 +16,12 @@ use quorate_platform::ErrorContext;
 use quorate_platform::files;
 use quorate_platform::output::{Output, table};
 use quorate_rpc_client::types::folder::{FileView, Kind};
-use quorate_rpc_client::types::fork_in_words;
-use quorate_rpc_client::{ClientError, Saved, SavedFork, SavedProof, Unproven};
-use quorate_types::TimestampMs;
+use quorate_rpc_client::types::statement::StatementOf;
+use quorate_rpc_client::types::{Call, SAVED_BYTES_MAX, fork_in_words};
+use quorate_rpc_client::{ClientError, Saved, SavedFork, SavedProof, Unproven, Verified};
 use quorate_types::proof::{LightClient, ProofError};
 use quorate_types::text::shown;
+use quorate_types::{Epoch, TimestampMs};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
@@ -34,7 +39,7 @@ pub(crate) enum ProofCommand {
 #[derive(Debug, Args)]
 pub(crate) struct SaveArgs {
     /// The API method to call: account, asset, organisation, data, document, file, query_state, validators,
-    /// seat, rules, consensus_params, block, header, block_results or tx.
+    /// seat, rules, consensus_params, block, header, block_results, tx or statement.
     method: String,
     /// The method's parameters, such as address=quorate1… or height=12.
     #[arg(value_name = "NAME=VALUE")]
@@ -68,6 +73,8 @@ pub(crate) struct VerifyArgs {
     /// files evidence`.
     #[arg(long = "file", value_name = "FILE")]
     copy: Option<PathBuf>,
+    #[command(flatten)]
+    export: Export,
 }
 
 pub(crate) fn run(command: &ProofCommand, output: Output) -> Result<(), CliError> {
@@ -89,32 +96,49 @@ fn save(args: &SaveArgs, output: Output) -> Result<(), CliError> {
         }
     }
     let params = Value::Object(params);
-    // A newer proof may take the place of an older one.
-    let is_older =
-        |text: &str| SavedProof::from_json(text).is_ok_and(|there| asks_for(&there, &args.method, &params));
-    files::check_out(&args.out, is_older)?;
-    let saved = args.node.client()?.save_proof(&args.method, params.clone())?;
-    let text = serde_json::to_string_pretty(&saved).map_err(|error| CliError::Stopped(error.to_string()))?;
-    files::write_out(&args.out, text.as_bytes(), is_older)?;
-    let path = args.out.display();
-    let next = format!("Saved to {path}. Verify it with: quorate proof verify {path} --genesis genesis.json");
-    Ok(output.answer(&next, &json!({ "file": args.out }))?)
+    files::check_out(&args.out, |text| asks_for(text, &args.method, &params))?;
+    let saved = args.node.client()?.save_proof(&args.method, params)?;
+    Ok(output.answer(&save_to(&args.out, &saved)?, &json!({ "file": args.out }))?)
+}
+
+/// Writes a proof file, and returns a message that explains how to verify it. It replaces only an earlier proof of the
+/// same query.
+pub(super) fn save_to(path: &Path, saved: &SavedProof) -> Result<String, CliError> {
+    let mut text =
+        serde_json::to_string_pretty(saved).map_err(|error| CliError::Stopped(error.to_string()))?;
+    // Indentation could take a long statement over the size limit of proof files.
+    if saved.method == StatementOf::METHOD && text.len() > SAVED_BYTES_MAX {
+        text = json!(saved).to_string();
+    }
+    files::write_out(path, text.as_bytes(), |there| asks_for(there, &saved.method, &saved.params))?;
+    let path = path.display();
+    Ok(format!("Saved to {path}. Verify it with: quorate proof verify {path} --genesis genesis.json"))
 }
 
 /// Parameters that are numbers; all others are text, also where it has digits only.
 const NUMBERS: [&str; 5] = ["height", "min_height", "max_age_ms", "page", "per_page"];
 
-/// Whether a kept proof is of this question.
-fn asks_for(kept: &SavedProof, method: &str, params: &Value) -> bool {
+/// Checks whether a file's text is a proof of this query.
+fn asks_for(text: &str, method: &str, params: &Value) -> bool {
     let asked = |params: &Value| {
         let mut params = params.clone();
         params.as_object_mut().and_then(|params| params.remove("prove"));
         params
     };
-    kept.method == method && asked(&kept.params) == asked(params)
+    SavedProof::from_json(text)
+        .is_ok_and(|kept| kept.method == method && asked(&kept.params) == asked(params))
 }
 
 impl VerifyArgs {
+    fn check_export(&self, is_statement: bool) -> Result<(), CliError> {
+        if self.export.is_requested() && !is_statement {
+            let cause =
+                "this is not the proof of a statement, so --format, --decimal-comma and --out do not apply";
+            return Err(CliError::in_file(&self.file, cause));
+        }
+        Ok(())
+    }
+
     fn refusal(&self, file: &Path, error: Unproven, trusted: &LightClient) -> CliError {
         match error {
             Unproven::Saved(_) => CliError::in_file(file, ClientError::from(error)),
@@ -125,6 +149,7 @@ impl VerifyArgs {
 
 fn verify(args: &VerifyArgs, output: Output) -> Result<(), CliError> {
     let json = file::read(&args.file)?;
+    args.export.check(output)?;
     args.anchors.check_kept()?;
     let (mut trusted, file) = args.anchors.load(&args.genesis)?;
     let saved = match file::as_response(&args.file, &json, &args.light, &trusted)? {
@@ -134,6 +159,8 @@ fn verify(args: &VerifyArgs, output: Output) -> Result<(), CliError> {
             Saved::Fork(fork) => return verify_fork(args, &fork, &trusted, output),
         },
     };
+    let is_statement = saved.method == StatementOf::METHOD;
+    args.check_export(is_statement)?;
     let verified =
         saved.verify_learning(&mut trusted).map_err(|error| args.refusal(&args.file, error, &trusted))?;
     let block = saved.proof().map_err(ClientError::from)?.block;
@@ -153,6 +180,21 @@ fn verify(args: &VerifyArgs, output: Output) -> Result<(), CliError> {
     if let Some(Err(error)) = file.map(|file| file.keep(&trusted)) {
         output.progress(&format!("warning: {error}"));
     }
+    let ended = ended_epoch(&saved, &trusted);
+    if is_statement && (args.export.is_requested() || !output.is_json()) {
+        let (statement, assurance) = verified_statement(&verified.value, ended)?;
+        return args.export.write(statement, || Ok(None), &assurance, output);
+    }
+    print_verified(args, &saved, &verified, ended, output)
+}
+
+fn print_verified(
+    args: &VerifyArgs,
+    saved: &SavedProof,
+    verified: &Verified<Value>,
+    ended: Option<Epoch>,
+    output: Output,
+) -> Result<(), CliError> {
     let (height, at) = (verified.height, verified.timestamp_ms);
     let what = format!("{} {}", saved.method, saved.params);
     let value = match &verified.value {
@@ -165,8 +207,7 @@ fn verify(args: &VerifyArgs, output: Output) -> Result<(), CliError> {
     if let Some(copy) = &args.copy {
         text = format!("{}\n{} matches the proof", text.trim_end(), copy.display());
     }
-    let epoch = block.header.epoch;
-    if epoch < trusted.epoch() {
+    if let Some(epoch) = ended {
         json["ended"] = json!(epoch);
         text += &format!(
             "\nEpoch {epoch}, whose validators signed this proof, has ended. An attacker who has stolen \
@@ -229,6 +270,7 @@ fn verify_fork(
     trusted: &LightClient,
     output: Output,
 ) -> Result<(), CliError> {
+    args.check_export(false)?;
     let forked = fork.verify(trusted.clone()).map_err(|error| match error {
         Unproven::Proof(ProofError::UnknownEpoch(_)) if fork.begins_at().epoch > trusted.epoch() => {
             let pin = fork.begins_at();

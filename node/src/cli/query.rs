@@ -1,7 +1,13 @@
 //! `quorate query`. With `--json` it prints what the node answered, unchanged. With `--genesis` it believes only what is
 //! proven.
 
+mod lists;
+mod moment;
+mod paging;
 mod text_output;
+
+pub(super) use lists::{ADDRESS_COLUMNS, Period};
+pub(super) use paging::{bad_response, fetch};
 
 use super::node_address::NodeAddress;
 use super::trust::Trust;
@@ -10,6 +16,7 @@ use serde::Deserialize;
 use super::amounts::Units;
 use crate::error::CliError;
 use clap::Subcommand;
+use moment::{Moment, Selected};
 use quorate_platform::output::Output;
 use quorate_rpc_client::Verified;
 use quorate_rpc_client::types::block::{Block, BlockCall, BlockView, TransactionAnswer, Tx};
@@ -75,6 +82,8 @@ pub(crate) enum QueryCommand {
         /// The account's address.
         address: AccountId,
         #[command(flatten)]
+        moment: Moment,
+        #[command(flatten)]
         node: NodeAddress,
         #[command(flatten)]
         trust: Trust,
@@ -91,6 +100,8 @@ pub(crate) enum QueryCommand {
         /// The asset's id.
         id: AssetId,
         #[command(flatten)]
+        moment: Moment,
+        #[command(flatten)]
         node: NodeAddress,
         #[command(flatten)]
         trust: Trust,
@@ -103,10 +114,14 @@ pub(crate) enum QueryCommand {
         /// The entry's key, as text.
         key: String,
         #[command(flatten)]
+        moment: Moment,
+        #[command(flatten)]
         node: NodeAddress,
         #[command(flatten)]
         trust: Trust,
     },
+    #[command(flatten)]
+    List(lists::ListCommand),
     /// Show the current validator set.
     Validators {
         #[command(flatten)]
@@ -207,35 +222,30 @@ pub(crate) fn run(command: &QueryCommand, output: Output) -> Result<(), CliError
         QueryCommand::Nonce { address, node } => {
             ask(node, &PendingNonce { address: *address }, text_output::nonces, output)
         }
-        QueryCommand::Account { address, node, trust } => {
-            state(node, trust, Account::new(*address), text_output::account, output)
+        QueryCommand::Account { address, moment, node, trust } => {
+            let call = |height| Account { height, ..Account::new(*address) };
+            state(node, trust, Some(moment), call, text_output::account, output)
         }
-        QueryCommand::Asset { id, node, trust } => {
-            state(node, trust, Asset::new(*id), text_output::asset, output)
+        QueryCommand::Asset { id, moment, node, trust } => {
+            let call = |height| Asset { height, ..Asset::new(*id) };
+            state(node, trust, Some(moment), call, text_output::asset, output)
         }
-        QueryCommand::Data { namespace, key, node, trust } => {
+        QueryCommand::Data { namespace, key, moment, node, trust } => {
             let key = Bytes::<DATA_KEY_BYTES_MAX>::new(key.clone().into_bytes());
             let key = key.map_err(|error| CliError::Usage(format!("invalid data entry key: {error}")))?;
-            state(node, trust, Data::new(*namespace, key), text_output::data, output)
+            let call = |height| Data { height, ..Data::new(*namespace, key) };
+            state(node, trust, Some(moment), call, text_output::data, output)
         }
+        QueryCommand::List(command) => lists::run(command, output),
         QueryCommand::Validators { node, trust } => validators(node, trust, output),
         QueryCommand::Epochs { before, limit, node } => {
             ask(node, &Epochs { before: before.map(Epoch), per_page: *limit }, text_output::epochs, output)
         }
         QueryCommand::Params { node, trust } => {
-            state(node, trust, ConsensusParams::new(), text_output::parameters, output)
+            state(node, trust, None, |_| ConsensusParams::new(), text_output::parameters, output)
         }
         QueryCommand::Peers { node } => ask(node, &NetInfo {}, text_output::peers, output),
-        QueryCommand::Mempool { node } => {
-            let client = node.client()?;
-            let next = |account| client.account(account).ok().map(|account| account.nonce);
-            ask(
-                node,
-                &UnconfirmedTxs { page: 1, per_page: 100 },
-                |waiting| text_output::mempool(waiting, next),
-                output,
-            )
-        }
+        QueryCommand::Mempool { node } => mempool(node, output),
         QueryCommand::Search { query, before, limit, node } => {
             let call = TxSearch { query: query.clone(), page: 1, per_page: *limit, before: *before };
             ask(node, &Search(call), text_output::found, output)
@@ -245,6 +255,13 @@ pub(crate) fn run(command: &QueryCommand, output: Output) -> Result<(), CliError
             Ok(output.answer(&serde_json::to_string_pretty(&answer).unwrap_or_default(), &answer)?)
         }
     }
+}
+
+fn mempool(node: &NodeAddress, output: Output) -> Result<(), CliError> {
+    let client = node.client()?;
+    let next = |account| client.account(account).ok().map(|account| account.nonce);
+    let call = UnconfirmedTxs { page: 1, per_page: 100 };
+    ask(node, &call, |waiting| text_output::mempool(waiting, next), output)
 }
 
 /// Prints why a transaction is not in the ledger, so that nobody takes a pending payment for a lost one.
@@ -302,16 +319,23 @@ fn read<C: StateCall + Clone>(
     Ok(Read { value: Some(value), height, timestamp_ms, is_proven: false, json })
 }
 
-/// Prints what is proven of the state.
+/// Runs a state query and prints its result. `call` creates the request for the height that `moment` selects.
 fn state<C: StateCall + Clone>(
     node: &NodeAddress,
     trust: &Trust,
-    call: C,
+    moment: Option<&Moment>,
+    call: impl FnOnce(At) -> C,
     text: fn(&C::Value, &Units) -> String,
     output: Output,
 ) -> Result<(), CliError> {
-    let read = read(node, trust, call.clone())?;
-    show(&read, &call.name(), |value| Ok(text(value, &Units::of(node, trust)?)), output)
+    let selected = moment.map_or_else(|| Ok(Selected::default()), |moment| moment.select(node, trust))?;
+    let call = call(selected.height);
+    let mut read = read(node, trust, call.clone())?;
+    if read.is_proven && selected.note.is_some() {
+        read.json["time_proven"] = json!(selected.is_proven);
+    }
+    show(&read, &call.name(), |value| Ok(text(value, &Units::of(node, trust)?)), output)?;
+    Ok(selected.note.map_or(Ok(()), |note| output.text(&note))?)
 }
 
 fn show<T>(

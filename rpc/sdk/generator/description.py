@@ -33,6 +33,8 @@ class Method:
     summary: str
     parameters: list[Field]
     result: Schema
+    #: The field of the result that holds a page's items, if the method has a cursor.
+    items: Field | None
 
 
 @dataclass(frozen=True)
@@ -66,6 +68,10 @@ def referenced(schema: Schema) -> str | None:
 def fields(schema: Schema) -> list[Field]:
     """Returns the properties of an object's schema."""
     return [Field(name, inner, name in schema.get("required", [])) for name, inner in schema.get("properties", {}).items()]
+
+
+def _items(page: Schema) -> Field:
+    return next(field for field in fields(page) if field.name in ("items", "movements"))
 
 
 def _arguments(variant: Schema) -> Iterator[Argument]:
@@ -106,7 +112,8 @@ class Api:
                 parameters = [Field(one["name"], one["schema"], one["required"]) for one in operation["parameters"]]
             result = operation["responses"]["200"]["content"]["application/json"]["schema"]
             parameters = [one for one in parameters if one.name != PROVE]
-            methods.append(Method(operation["operationId"], operation["summary"], parameters, result))
+            items = _items(schemas[referenced(result)]) if any(one.name == "cursor" for one in parameters) else None
+            methods.append(Method(operation["operationId"], operation["summary"], parameters, result, items))
         instructions = []
         for name, reference in schemas["StepInput"]["discriminator"]["mapping"].items():
             variant = schemas[reference.rsplit("/", 1)[1]]

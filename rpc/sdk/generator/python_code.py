@@ -7,7 +7,7 @@ import keyword
 import re
 import textwrap
 
-from description import Api, Argument, Field, Schema, fields, referenced, summary
+from description import Api, Argument, Field, Method, Schema, fields, referenced, summary
 
 BANNER = "# Generated from {source} by rpc/sdk/build.sh. Do not edit.\n"
 HEAD = BANNER.format(source="openapi.json")
@@ -74,21 +74,30 @@ def _parameter(field: Field, kind: str) -> str:
     return f"{_name(field)}: {kind}" if field.required else f"{_name(field)}: {kind.removesuffix(' | None')} | None = None"
 
 
+def _iterator(method: Method, items: Field, parameters: str, params: str) -> str:
+    name, kind = method.name.removeprefix("list_"), f"AsyncIterator[{annotation(items.schema['items'], 'api.')}]"
+    text = f"\n    def iter_{name}({parameters}) -> {kind}:\n"
+    text += docstring(f"Yields the {items.name} of all pages of `{method.name}`, without verifying them.", " " * 8)
+    return text + f'        return self._items("{method.name}", "{items.name}", {{{params}}})\n'
+
+
 def methods(api: Api) -> str:
     """Returns the module with a typed function for each method."""
     text = f"""{HEAD}\"\"\"The methods of a node's API.\"\"\"
 
 from __future__ import annotations
 
+from collections.abc import AsyncIterator
 from typing import Any, cast
 
 from . import api
 from ._async_driver import AsyncDriver
+from ._pages import Position
 from ._values import AddressLike
 
 
 class AsyncMethods:
-    \"\"\"The methods of a node's API. Those that have proofs are verified if the client has a genesis document.\"\"\"
+    \"\"\"The methods of a node's API. Those that have proofs, except `statement`, are verified if the client has a genesis document.\"\"\"
 
     def __init__(self, driver: AsyncDriver) -> None:
         self._driver = driver
@@ -96,6 +105,15 @@ class AsyncMethods:
     async def _call(self, method: str, params: dict[str, Any]) -> Any:
         given = {{name: value for name, value in params.items() if value is not None}}
         return await self._driver.run("call", {{"method": method, "params": given}})
+
+    async def _items(self, method: str, field: str, params: dict[str, Any]) -> AsyncIterator[Any]:
+        position = Position(params["cursor"])
+        while True:
+            page = await self._call(method, {{**params, "cursor": position.cursor}})
+            for item in page[field]:
+                yield item
+            if not position.advance(page):
+                return
 """
     for method in api.methods:
         parameters = ["self"]
@@ -106,6 +124,8 @@ class AsyncMethods:
         params = ", ".join(f'"{field.name}": {_name(field)}' for field in method.parameters)
         text += f"\n    async def {method.name}({', '.join(parameters)}) -> {result}:\n{docstring(method.summary, ' ' * 8)}"
         text += f'        return cast("{result}", await self._call("{method.name}", {{{params}}}))\n'
+        if method.items:
+            text += _iterator(method, method.items, ", ".join(parameters), params)
     return text
 
 

@@ -58,6 +58,8 @@ def types(api: Api) -> str:
         params = "; ".join(_member(one.name, one, kinds[index]) for index, one in enumerate(method.parameters))
         params = f"{{ {params} }}" if params else "Record<string, never>"
         text += f"{comment(method.summary, '  ')}  {method.name}: {{ params: {params}; result: {annotation(method.result)} }};\n"
+    text += "}\n\n/** The type of the items of each method that has pages. */\nexport interface Lists {\n"
+    text += "".join(f"  {method.name}: {annotation(method.items.schema['items'])};\n" for method in api.methods if method.items)
     return text + "}\n"
 
 

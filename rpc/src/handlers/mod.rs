@@ -8,6 +8,7 @@ mod building;
 pub(crate) mod bulk;
 pub(crate) mod epochs;
 mod health;
+mod history;
 mod mempool;
 mod node;
 pub(crate) mod reads;
@@ -82,6 +83,8 @@ pub(crate) struct Shared {
     pub(crate) diagnosis: Arc<OnceLock<watch::Receiver<Diagnosis>>>,
     /// The access to the mempool, if the node has set one.
     pub(crate) mempool: Arc<OnceLock<Box<dyn MempoolAccess>>>,
+    /// The index for lists and history, if the node has set one.
+    pub(crate) history: Arc<OnceLock<quorate_history::History>>,
     /// The clock that limits the duration of searches. Tests replace it.
     search_clock: fn() -> std::time::Instant,
 }
@@ -117,6 +120,7 @@ impl Api {
             recoveries,
             diagnosis: Arc::default(),
             mempool: Arc::default(),
+            history: Arc::default(),
             search_clock: std::time::Instant::now,
             view,
         })))

@@ -2,6 +2,7 @@
 
 use super::{Api, now};
 use crate::errors::ApiError;
+use quorate_history::Query;
 use quorate_ledger::{LedgerError, Reader, StateAt};
 use quorate_rpc_types::At;
 use quorate_rpc_types::state::{After, DataMany, DataManyView, ReadOptions, StateAnswer, StateCall};
@@ -25,7 +26,10 @@ impl Api {
         call: C,
     ) -> Result<StateAnswer<C::Value>, ApiError> {
         let options = self.when_reached(call.options()).await?;
-        self.reads.now(|reader| answer(reader, &call, options))
+        match self.reads.now(|reader| answer(reader, &call, options)) {
+            Err(ApiError::Pruned { .. }) if self.has_history() => self.past_state(call, options).await,
+            answer => answer,
+        }
     }
 
     /// The same for a call that may read hundreds of entries.
@@ -34,7 +38,27 @@ impl Api {
         call: C,
     ) -> Result<StateAnswer<C::Value>, ApiError> {
         let options = self.when_reached(call.options()).await?;
-        self.reads.run(move |reader| answer(reader, &call, options)).await
+        let (answer, call) = self.reads.run(move |reader| Ok((answer(reader, &call, options), call))).await?;
+        match answer {
+            Err(ApiError::Pruned { .. }) if self.has_history() => self.past_state(call, options).await,
+            answer => answer,
+        }
+    }
+
+    /// Reads a state that the ledger no longer keeps from the history index.
+    async fn past_state<C: StateCall<Value: Send> + Send + 'static>(
+        self,
+        call: C,
+        options: ReadOptions,
+    ) -> Result<StateAnswer<C::Value>, ApiError> {
+        let height = options.height.height().unwrap_or_else(|| self.view.reader.tip().height);
+        let read = move |query: &Query<'_>| {
+            let state = query.state_at(height)?;
+            let value = call.read(&state, state.after())?;
+            let proof = if options.prove { state.prove()?.map(Box::new) } else { None };
+            Ok(respond(&call, options, Read { after: state.after(), value, proof }))
+        };
+        self.indexed_at(height, true, read).await?
     }
 
     /// Gives the options back once the node is as far as they want.
@@ -56,13 +80,22 @@ pub(super) fn answer<C: StateCall>(
     options: ReadOptions,
 ) -> Result<StateAnswer<C::Value>, ApiError> {
     let read = |state: &StateAt| read(reader, state, call, options.prove);
-    let Read { after, value, proof } = match options.height {
+    let found = match options.height {
         At::Latest => reader.at_tip(read)?,
         At::Height(wanted) if wanted > reader.tip().height => {
             return Err(ApiError::Behind { wanted, height: reader.tip().height });
         }
         At::Height(height) => read(&reader.at(height)?)?,
     };
+    respond(call, options, found)
+}
+
+fn respond<C: StateCall>(
+    call: &C,
+    options: ReadOptions,
+    found: Read<C::Value>,
+) -> Result<StateAnswer<C::Value>, ApiError> {
+    let Read { after, value, proof } = found;
     if options.prove && proof.is_none() {
         return Err(ApiError::NotProvable);
     }

@@ -11,7 +11,8 @@ use crate::state::{
     Account, Asset, ConsensusParams, Data, Document, Organisation, QueryState, Rules, SeatOf, StateCall,
     Validators,
 };
-use quorate_types::proof::{EpochEnd, LightClient, Proof};
+use crate::statement::{Evidence, StatementOf};
+use quorate_types::proof::{Content, EpochEnd, LightClient, Proof};
 use quorate_types::{AccountId, Epoch};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -133,6 +134,9 @@ impl SavedProof {
         for end in &self.light {
             trusted.learn(end)?;
         }
+        if self.method == StatementOf::METHOD {
+            return self.statement(trusted);
+        }
         // One function for each kind of answer, and whether that says when it was so; all else is the same for all.
         let (read, of_state): (Read, _) = match self.method.as_str() {
             Account::METHOD => (Self::state::<Account>, true),
@@ -207,6 +211,21 @@ impl SavedProof {
         serde_json::to_value(value).map_err(unsound)
     }
 
+    /// Verifies a statement. The result has the additional field `unproven`, which lists the limits of the proof.
+    fn statement(&self, trusted: &LightClient) -> Result<Verified<Value>, Unproven> {
+        let proof = self.proof()?;
+        let evidence = self.result.as_ref().and_then(|result| result.get("evidence")).ok_or_else(nothing)?;
+        let evidence: Evidence = json::read(evidence).map_err(unsound)?;
+        let statement = evidence.verify(&self.call()?, trusted)?;
+        agreed((), matches!(proof.content, Content::Header) && evidence.latest() == Some(&proof.block))?;
+        let value = serde_json::to_value(&statement).map_err(unsound)?;
+        let mut proven = self.agreed(Verified::new(value, &proof), false)?;
+        if let Some(fields) = proven.value.as_object_mut() {
+            fields.insert("unproven".to_owned(), statement.unproven().into());
+        }
+        Ok(proven)
+    }
+
     fn block<C: BlockCall>(&self, proof: &Proof) -> Result<Value, Unproven> {
         serde_json::to_value(self.call::<C>()?.replay(proof)?).map_err(unsound)
     }
@@ -218,6 +237,9 @@ impl SavedProof {
         let mut expected = proven.value.clone();
         if let (Some(said), Some(expected)) = (said.as_object_mut(), expected.as_object_mut()) {
             said.remove("proof");
+            if self.method == StatementOf::METHOD {
+                said.remove("evidence");
+            }
             // By the node's clock, which proves nothing.
             said.remove("age_ms");
             if of_state {

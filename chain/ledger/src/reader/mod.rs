@@ -8,6 +8,7 @@
 //! | `audit.rs` | all of it against genesis and the certificates |
 //! | `audit_changes.rs` | the journal's state changes against the certified state roots |
 //! | `pruned_blocks.rs` | what is still known of blocks that are pruned |
+//! | `snapshot_entries.rs` | the entries of a state snapshot |
 //! | `state_at.rs` | [`StateAt`]: the state at one height |
 //! | `nonce_lookup.rs` | a transaction by account and nonce |
 //! | `state_proofs.rs` | [`Recorded`]: the same with proof of all that was read |
@@ -18,6 +19,7 @@ pub(super) mod blocks;
 mod consumers;
 mod nonce_lookup;
 mod pruned_blocks;
+mod snapshot_entries;
 mod state_at;
 mod state_proofs;
 mod stream;

@@ -10,6 +10,8 @@ use quorate_rpc_client::SavedProof;
 use quorate_rpc_client::types::block::LightView;
 use quorate_rpc_client::types::fetched_response as response;
 use quorate_rpc_client::types::json as strict;
+use quorate_rpc_client::types::statement::{Statement, StatementOf};
+use quorate_rpc_client::types::{Call, Time};
 use quorate_types::proof::{LightClient, Proof};
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
@@ -45,7 +47,7 @@ pub(super) fn as_response(
     let is_own_format =
         |json: &serde_json::Value| json.get("quorate_proof").or(json.get("quorate_fork")).is_some();
     let Some(json) = strict::parse(text).ok().filter(|json| !is_own_format(json)) else { return Ok(None) };
-    let mut saved = response::to_saved(&json)
+    let mut saved = as_statement(response::body(&json)).map_or_else(|| response::to_saved(&json), Ok)
         .map_err(|why| CliError::in_file(path, format_args!("not a saved proof: {why}")))?;
     for path in light {
         let page = strict::parse(&read_as(path, FileKind::PROOF)?)
@@ -67,6 +69,18 @@ pub(super) fn as_response(
         )),
         _ => Ok(Some(saved)),
     }
+}
+
+/// Converts a response of the method `statement`. The request is derived from it, and the verifier checks both.
+fn as_statement(result: &serde_json::Value) -> Option<SavedProof> {
+    result.get("evidence")?;
+    let statement = Statement::deserialize(result).ok()?;
+    let mut call = StatementOf::default();
+    call.address = statement.account;
+    call.asset = Some(statement.asset);
+    call.from = statement.from_ms.map(Time::from);
+    call.to = statement.to_ms.map(Time::from);
+    Some(SavedProof::new(StatementOf::METHOD, serde_json::json!(call), Ok(result.clone())))
 }
 
 fn check(text: &str) -> Result<(), Invalid> {

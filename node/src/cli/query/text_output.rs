@@ -284,6 +284,6 @@ pub(super) fn found(Searched { found, first_block }: &Searched<FoundTransactions
 }
 
 /// What a value is called in JSON.
-fn word(value: &impl Serialize) -> String {
+pub(super) fn word(value: &impl Serialize) -> String {
     json!(value).as_str().unwrap_or_default().to_owned()
 }

@@ -33,6 +33,7 @@ mod error;
 mod events;
 mod failover;
 mod host;
+mod lists;
 mod lock;
 mod multi_party;
 #[cfg(feature = "native")]
@@ -51,6 +52,7 @@ pub use client::{Client, Settings};
 pub use error::{Error, ErrorKind};
 pub use events::{Checkpoint, Events};
 pub use host::{BoxFuture, Host, RESPONSE_BYTES_MAX, Request, Response, Signer};
+pub use lists::{Items, ListCall, WholeStatement};
 pub use multi_party::sign_file;
 #[cfg(feature = "native")]
 pub use native::{ClientBuilder, FileCheckpoint, save_proof, signer_from_file, signer_from_key};

@@ -5,13 +5,14 @@ import { toHex } from "./bytes.js";
 import { type Checkpoint, FileCheckpoint } from "./checkpoints.js";
 import { Core, checkNames } from "./core.js";
 import { Driver } from "./driver.js";
-import { InvalidInput } from "./errors.js";
+import { InvalidInput, Rejected, Unavailable } from "./errors.js";
 import type { NodeOptions, TlsOptions } from "./platform.js";
 import { type GenesisSource, Proof, genesisHex } from "./proof.js";
 import { Receipt, TransactionEvent } from "./records.js";
 import { Signer } from "./signers.js";
+import { Statement, type StatementJson, type StatementOptions } from "./statement.js";
 import { Description, type TransactionFile } from "./transaction-file.js";
-import { Address, type AddressLike, Amount, Asset, type AssetJson } from "./values.js";
+import { Address, type AddressLike, Amount, Asset, type AssetJson, assetId } from "./values.js";
 
 export interface ClientOptions {
   /** With the genesis document, the client verifies responses. Without it, it trusts the nodes. */
@@ -44,6 +45,13 @@ export interface EventOptions extends StreamOptions {
   query?: string;
 }
 
+interface AnyPage<Item> {
+  items?: Item[];
+  movements?: Item[];
+  next?: string | null;
+  first_block?: number;
+}
+
 /** A client of one or more nodes of a chain. It fails over between them, and connects on its first request. */
 export class Client {
   /** The chain's native asset. */
@@ -65,9 +73,41 @@ export class Client {
     this.#driver = new Driver(core, known);
   }
 
-  /** Calls a method of the API. Those that have proofs are verified if the client has a genesis document. */
+  /** Calls a method of the API. Those that have proofs, except `statement`, are verified if the client has a genesis document. */
   async call<M extends keyof api.Methods>(method: M, params?: api.Methods[M]["params"]): Promise<api.Methods[M]["result"]> {
     return (await this.#driver.run("call", { method, params: params ?? {} })) as api.Methods[M]["result"];
+  }
+
+  /**
+   * Yields the items of all pages of a list, or the movements of a statement, without verifying them. If pruned blocks are
+   * missing from the list, it throws `Rejected` with the reason `pruned` after the last item.
+   */
+  async *list<M extends keyof api.Lists>(method: M, params?: api.Methods[M]["params"]): AsyncGenerator<api.Lists[M], void> {
+    let cursor = params?.cursor ?? undefined;
+    let first = 0;
+    do {
+      const page = (await this.#driver.run("call", { method, params: { ...params, cursor } })) as AnyPage<api.Lists[M]>;
+      const items = page.items ?? page.movements;
+      if (items === undefined) throw new InvalidInput(`the method ${method} has no pages. Use client.call()`);
+      yield* items;
+      if (page.next && page.next === cursor) throw new Unavailable("the node returned the same cursor again");
+      cursor = page.next ?? undefined;
+      first = Math.max(first, page.first_block ?? 0);
+    } while (cursor !== undefined);
+    if (first > 0) {
+      const message = `the list is incomplete, because the node has no blocks before height ${first}. Set \`from\`, or use an archive node`;
+      throw new Rejected(message, { reason: "pruned", data: { reason: "pruned", first } });
+    }
+  }
+
+  /**
+   * Returns a whole account statement, which is verified if the client has a genesis document. A verified period can have at
+   * most 5,000 transactions. To read a long statement in constant memory, use {@link list}.
+   */
+  async statement(address: AddressLike, options: StatementOptions = {}): Promise<Statement> {
+    checkNames(options, ["asset", "from", "to"]);
+    const params = { address, asset: options.asset && assetId(options.asset), from: options.from, to: options.to };
+    return new Statement((await this.#driver.run("statement", { params })) as StatementJson);
   }
 
   /** Returns the chain's id, from the genesis document or else from a node. */

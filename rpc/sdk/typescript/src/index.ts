@@ -9,6 +9,7 @@ export type { NodeOptions, TlsOptions } from "./platform.js";
 export { Proof, type ProvenResponse } from "./proof.js";
 export { Committed, Receipt, TransactionEvent, type Transfer } from "./records.js";
 export { LocalSigner, Signer } from "./signers.js";
+export { type Movement, Statement, type StatementOptions } from "./statement.js";
 export * as steps from "./steps.js";
 export { Description, TransactionFile } from "./transaction-file.js";
 export { Address, type AddressLike, Amount, Asset } from "./values.js";

@@ -1,7 +1,9 @@
 /** Proofs that can be saved and verified offline. */
 import { decoder, toBytes, toHex } from "./bytes.js";
 import { shared } from "./core.js";
+import { InvalidInput } from "./errors.js";
 import { MIB, files } from "./platform.js";
+import { Statement, type StatementJson } from "./statement.js";
 
 /** The genesis document, as its JSON text or bytes or, in Node.js, as the path of its file. */
 export type GenesisSource = string | Uint8Array;
@@ -44,6 +46,13 @@ export class Proof {
   verify(genesis: GenesisSource, trustedCheckpoint?: string): ProvenResponse {
     const args = { proof: toHex(this.content), genesis: genesisHex(genesis), trusted_checkpoint: trustedCheckpoint };
     return shared().run("verify_proof", args) as ProvenResponse;
+  }
+
+  /** Verifies the proof of a statement as {@link verify} does. Check that its account, asset and period are the expected ones. */
+  verifyStatement(genesis: GenesisSource, trustedCheckpoint?: string): Statement {
+    const { method, value } = this.verify(genesis, trustedCheckpoint);
+    if (method !== "statement") throw new InvalidInput(`this is a proof of the method ${method}, and not of a statement`);
+    return new Statement({ ...(value as StatementJson), verified: true });
   }
 
   toString(): string {

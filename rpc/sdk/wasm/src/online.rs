@@ -38,6 +38,7 @@ pub(crate) async fn run(operation: &str, arguments: &Value) -> Outcome {
             "{:#}\n",
             json!(client.proof(&text("method")?, arguments["params"].clone()).await?)
         )),
+        "statement" => json!(client.statement(argument(arguments, "params")?).await?),
         "asset" => json!(client.asset(&text("symbol")?, argument(arguments, "issuer")?).await?),
         "asset_by_id" => json!(client.asset_by_id(argument(arguments, "id")?).await?),
         "balance" => json!(

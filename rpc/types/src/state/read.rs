@@ -117,7 +117,7 @@ macro_rules! state_call {
             $name = $method -> $crate::state::StateAnswer<$value> {
                 $($(#[$field_doc])* $field: $kind,)*
                 /// The height of the block whose resulting state is read. The default is the latest block. A node keeps
-                /// only the most recent states.
+                /// only the most recent states, unless it has `history` turned on.
                 #[serde(default)]
                 height: $crate::At,
                 /// Whether to include a proof in the response.

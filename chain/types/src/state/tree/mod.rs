@@ -37,6 +37,7 @@ mod summary;
 #[cfg(test)]
 mod tests;
 mod update;
+mod versions;
 mod walk;
 
 pub use digest::{EMPTY, inner_digest, leaf_digest};
@@ -45,6 +46,7 @@ pub use hashes::{Digest, KeyHash, Pair, ValueHash};
 pub use prefix::Prefix;
 pub use proof::{PROOF_BYTES_MAX, Proof};
 pub use summary::Summary;
+pub use versions::ChangedNode;
 
 use hashes::Change;
 use node::Node;

@@ -8,6 +8,7 @@ from ._http import Node
 from ._proofs import Proof
 from ._records import Event, Payment, Transfer
 from ._signers import CommandSigner, LocalSigner, Pkcs11Signer, Signer
+from ._statements import Movement, Statement
 from ._transaction_file import Description, TransactionFile
 from ._values import Address, AddressLike, Amount, Asset
 from .errors import QuorateError
@@ -28,6 +29,7 @@ __all__ = [
     "Event",
     "FileCheckpoint",
     "LocalSigner",
+    "Movement",
     "Node",
     "Payment",
     "Pkcs11Signer",
@@ -35,6 +37,7 @@ __all__ = [
     "QuorateError",
     "Receipt",
     "Signer",
+    "Statement",
     "TransactionFile",
     "Transfer",
     "api",

@@ -20,8 +20,9 @@ from ._http import Node
 from ._proofs import Proof, genesis_hex
 from ._records import Committed, Event, Payment
 from ._signers import Signer
+from ._statements import Statement
 from ._transaction_file import Description, TransactionFile
-from ._values import Address, AddressLike, Amount, Asset
+from ._values import Address, AddressLike, Amount, Asset, asset_id
 from .errors import InvalidInput, QuorateError, from_core
 
 
@@ -103,8 +104,23 @@ class AsyncClient:
             return await self.api.signed_tx_status(transaction.hex())
         return await self.api.tx_status(transaction)
 
+    async def statement(
+        self, address: AddressLike, asset: Asset | None = None, *, from_: str | None = None, to: str | None = None
+    ) -> Statement:
+        """Returns a whole account statement, which is verified if the client has a genesis document.
+
+        The times are a year, month, day or instant, such as `2026-03`. A verified period can have at most 5,000
+        transactions. To read a long statement in constant memory, use `api.iter_statement`.
+        """
+        params = {"address": address, "asset": None if asset is None else asset_id(asset), "from": from_, "to": to}
+        return Statement.from_json(await self._driver.run("statement", {"params": params}))
+
     async def proof(self, method: str, **params: Any) -> Proof:
-        """Calls a method such as `account`, and returns the response with everything that is needed to verify it offline."""
+        """Calls a method such as `account`, and returns the response with everything that is needed to verify it offline.
+
+        Write `from_` for the parameter `from`, which is a keyword in Python.
+        """
+        params = {"from" if name == "from_" else name: value for name, value in params.items()}
         return Proof((await self._driver.run("proof", {"method": method, "params": params})).encode())
 
     async def review(self, file: TransactionFile) -> Description:

@@ -1,0 +1,36 @@
+//! Reads the entries of a state snapshot, for indexes that cannot start from genesis.
+
+use super::Reader;
+use crate::error::LedgerError;
+use quorate_types::codec::decode;
+use quorate_types::state::{StateKey, StateValue};
+use quorate_types::{Header, Height};
+
+impl Reader {
+    /// Returns the last header of each intact state snapshot from which the stored blocks continue, oldest first.
+    #[must_use]
+    pub fn snapshot_headers(&self) -> Vec<Header> {
+        let heights = self.first_block().previous()..=self.tip().height;
+        let usable = self.shelf().good().into_iter().filter(|base| heights.contains(&base.id.height));
+        usable.map(|base| base.note.certified.header.clone()).collect()
+    }
+
+    /// Opens the state snapshot at `height`, and returns its entries in batches of at most 1 MiB. Each batch is verified
+    /// against the certified state root.
+    ///
+    /// # Errors
+    /// Fails if the snapshot does not exist any more, is damaged or cannot be read.
+    pub fn snapshot_entries(
+        &self,
+        height: Height,
+    ) -> Result<impl Iterator<Item = Result<Vec<(StateKey, StateValue)>, LedgerError>>, LedgerError> {
+        let pruned = || LedgerError::Pruned { first: self.first_block(), last: self.tip().height };
+        let base = self.shelf().at(height).ok_or_else(pruned)?;
+        let file = self.shelf().file(&base)?;
+        let rows = base.judge(file.table())?;
+        Ok(rows.into_iter().map(move |row| {
+            let damaged = |_| LedgerError::Damaged { height, what: "a snapshot entry cannot be decoded".into() };
+            base.judge(file.items(&row))?.iter().map(|item| decode(&item.bytes).map_err(damaged)).collect()
+        }))
+    }
+}

@@ -1,0 +1,156 @@
+//! `quorate index`.
+
+use super::node_address::NodeAddress;
+use crate::error::CliError;
+use clap::Args;
+use quorate_index::{IndexError, Location, Options, Progress, Report};
+use quorate_platform::interruption::stop_flag;
+use quorate_platform::output::Output;
+use serde_json::json;
+use std::num::NonZeroU8;
+use std::path::PathBuf;
+use std::time::{Duration, Instant};
+
+/// The minimum time between two progress lines, and between two lines about the same failure.
+const REPORT_INTERVAL: Duration = Duration::from_secs(5);
+/// The default of `--retry-for` with `--exit-when-caught-up`.
+const RETRY_SECONDS: u32 = 60;
+
+/// Copy the chain into an SQLite or PostgreSQL database, and keep it up to date.
+///
+/// The database gets tables of blocks, transactions, events, movements, balances, accounts, assets,
+/// organisations, data entries and documents. The node must have every block that the database lacks.
+///
+/// The command runs until you press Ctrl-C, and reconnects if the node or the database restarts. After any
+/// stop or crash, it continues with the next block and writes nothing twice.
+#[derive(Debug, Args)]
+pub(crate) struct IndexArgs {
+    /// An SQLite file, which is created if needed, or a URL such as
+    /// `postgres://USER@HOST/DATABASE?sslmode=verify-full`. To keep a password out of the process list, set
+    /// PGPASSWORD or put the URL in the environment variable.
+    #[arg(
+        long,
+        env = "QUORATE_DATABASE",
+        hide_env_values = true,
+        value_name = "FILE|URL",
+        default_value = "quorate-index.sqlite"
+    )]
+    database: String,
+    /// Verify the validators' signatures on every block, starting from this genesis document. A chain that
+    /// began with a disaster recovery needs this option, and its genesis.state file beside the document.
+    #[arg(long, value_name = "FILE")]
+    genesis: Option<PathBuf>,
+    /// Exit once the database has reached the height that the node had at the start.
+    #[arg(long)]
+    exit_when_caught_up: bool,
+    /// Fail if the node or the database stays unavailable for this long [default: no limit, or 60 with
+    /// --exit-when-caught-up].
+    #[arg(long, value_name = "SECONDS")]
+    retry_for: Option<u32>,
+    /// The number of blocks to download at once, from 1 to 64. Raise it for a distant node.
+    #[arg(long, value_name = "N", default_value_t = 4, value_parser = clap::value_parser!(u8).range(1..=64))]
+    connections: u8,
+    #[command(flatten)]
+    node: NodeAddress,
+}
+
+fn failed(error: IndexError) -> CliError {
+    match error {
+        IndexError::Client(error) => CliError::Client(error),
+        error => CliError::Other(Box::new(error)),
+    }
+}
+
+pub(crate) fn run(args: &IndexArgs, output: Output) -> Result<(), CliError> {
+    let password = std::env::var("PGPASSWORD").ok();
+    let mut options = Options::new(Location::parse(&args.database, password.as_deref()).map_err(failed)?);
+    options.genesis.clone_from(&args.genesis);
+    options.exit_when_caught_up = args.exit_when_caught_up;
+    let retry_for = args.retry_for.or(args.exit_when_caught_up.then_some(RETRY_SECONDS));
+    options.retry_for = retry_for.map(|seconds| Duration::from_secs(seconds.into()));
+    options.connections = NonZeroU8::new(args.connections).unwrap_or(options.connections);
+    let (node, stop, started) = (args.node.client()?, stop_flag()?, Instant::now());
+    output.progress(&format!("indexing into {}", options.database));
+    let mut printer = Printer { output, printed_at: started, printed: None, failure: None };
+    let progress =
+        quorate_index::run(&node, &options, &stop, &mut |report| printer.print(&report)).map_err(failed)?;
+    let Progress { height, node_height, blocks, transactions, .. } = progress;
+    let seconds = started.elapsed().as_secs_f64();
+    let text = format!(
+        "{}. Indexed {blocks} blocks and {transactions} transactions in {seconds:.1} s",
+        position(progress)
+    );
+    let json = json!({
+        "type": "stopped", "height": height, "node_height": node_height, "blocks": blocks, "transactions": transactions,
+        "seconds": seconds,
+    });
+    output.answer(&text, &json)?;
+    if args.exit_when_caught_up && height < node_height && stop.load(std::sync::atomic::Ordering::Relaxed) {
+        return Err(CliError::Usage(
+            "interrupted before the index had caught up. Run the command again to continue".to_owned(),
+        ));
+    }
+    Ok(())
+}
+
+fn lag(progress: Progress) -> u64 {
+    progress.node_height.0.saturating_sub(progress.height.0)
+}
+
+fn position(progress: Progress) -> String {
+    match lag(progress) {
+        0 => format!("height {}, caught up", progress.height),
+        lag => format!("height {} of {}, {lag} blocks behind", progress.height, progress.node_height),
+    }
+}
+
+/// Prints an indexer's reports at a readable rate.
+struct Printer {
+    output: Output,
+    printed_at: Instant,
+    printed: Option<Progress>,
+    /// The failure that was printed last, until the indexer has recovered.
+    failure: Option<String>,
+}
+
+impl Printer {
+    fn print(&mut self, report: &Report<'_>) {
+        let elapsed = self.printed_at.elapsed();
+        let (text, json) = match *report {
+            Report::Progress(progress) => {
+                let is_due = self.printed.is_none_or(|last| {
+                    let has_caught_up = lag(last) > 0 && lag(progress) == 0;
+                    has_caught_up || (last != progress && elapsed >= REPORT_INTERVAL)
+                });
+                if self.failure.take().is_none() && !is_due {
+                    return;
+                }
+                let before = self.printed.replace(progress).unwrap_or_default();
+                let rate =
+                    ((progress.transactions - before.transactions) as f64 / elapsed.as_secs_f64()) as u64;
+                let json = json!({
+                    "type": "progress", "height": progress.height, "node_height": progress.node_height,
+                    "transactions_per_second": rate,
+                });
+                (format!("{}, {rate} transactions/s", position(progress)), json)
+            }
+            Report::Retrying(error) => {
+                let message = error.to_string();
+                if self.failure.replace(message.clone()).as_ref() == Some(&message)
+                    && elapsed < REPORT_INTERVAL
+                {
+                    return;
+                }
+                (format!("retrying: {message}"), json!({ "type": "retrying", "message": message }))
+            }
+            _ => return,
+        };
+        self.printed_at = Instant::now();
+        if self.output.is_json() {
+            // Indexing continues even if nobody reads its reports.
+            let _ = self.output.answer(&text, &json);
+        } else {
+            self.output.progress(&text);
+        }
+    }
+}

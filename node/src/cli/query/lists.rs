@@ -1,0 +1,237 @@
+//! The subcommands of `quorate query` that list blocks, transactions and state entries. Lists have no proofs.
+
+use super::paging::Paging;
+use super::text_output::word;
+use crate::cli::amounts::{AssetArg, Unit, Units};
+use crate::cli::trust::Trust;
+use crate::error::CliError;
+use clap::{Args, Subcommand};
+use quorate_platform::output::Output;
+use quorate_rpc_client::types::Time;
+use quorate_rpc_client::types::lists::{
+    AccountRow, BlockRow, DataRow, HolderRow, ListAccounts, ListAssets, ListBlocks, ListData, ListHolders,
+    ListOrganisations, ListTransactions,
+};
+use quorate_rpc_client::types::movements::{Movement, TransactionRow, display_text};
+use quorate_rpc_client::types::state::{AssetView, OrganisationView};
+use quorate_types::codec::Bytes;
+use quorate_types::text::shown;
+use quorate_types::{AccountId, Digest, OrganisationId};
+
+/// The width of an address, in columns.
+pub(crate) const ADDRESS_COLUMNS: usize = 66;
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum ListCommand {
+    /// List the blocks of a period, newest first.
+    Blocks {
+        #[command(flatten)]
+        period: Period,
+        #[command(flatten)]
+        paging: Paging,
+    },
+    /// List transactions with their amounts and memos, newest first.
+    ///
+    /// A transaction is listed if it matches all the options that you give.
+    #[command(visible_alias = "txs")]
+    Transactions {
+        #[command(flatten)]
+        filter: Box<Filter>,
+        #[command(flatten)]
+        paging: Paging,
+    },
+    /// List the assets with their issuers and supplies.
+    Assets {
+        /// List only the assets with this symbol, in any case.
+        #[arg(long)]
+        symbol: Option<String>,
+        #[command(flatten)]
+        paging: Paging,
+    },
+    /// List the accounts that hold an asset, with their balances.
+    Holders {
+        /// The asset's id, or its symbol if no other asset has it.
+        asset: AssetArg,
+        #[command(flatten)]
+        paging: Paging,
+    },
+    /// List the organisations.
+    #[command(alias = "organizations")]
+    Organisations {
+        #[command(flatten)]
+        paging: Paging,
+    },
+    /// List all accounts, or those of one organisation.
+    Accounts {
+        /// List only the accounts of the organisation with this id.
+        #[arg(long, alias = "organization", value_name = "ID")]
+        organisation: Option<OrganisationId>,
+        #[command(flatten)]
+        paging: Paging,
+    },
+    /// List the data entries in an account's namespace.
+    Entries {
+        /// The address of the account whose namespace is listed.
+        namespace: AccountId,
+        /// List only the entries whose keys start with this text.
+        #[arg(long, value_name = "TEXT")]
+        prefix: Option<String>,
+        #[command(flatten)]
+        paging: Paging,
+    },
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Period {
+    /// The start of the period, such as 2026-03, 2026-03-31 or 2026-03-31T17:00+02:00. Without an offset, the time is
+    /// UTC [default: the start of the chain].
+    #[arg(long, value_name = "TIME")]
+    pub(crate) from: Option<Time>,
+    /// The end of the period. A year, month or day is included, and an instant is excluded [default: now].
+    #[arg(long, value_name = "TIME")]
+    pub(crate) to: Option<Time>,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Filter {
+    /// An account that is involved in any way.
+    #[arg(long, value_name = "ADDRESS")]
+    account: Option<AccountId>,
+    /// An account that sent the transaction, or from which it transferred or burned an amount.
+    #[arg(long, value_name = "ADDRESS")]
+    sender: Option<AccountId>,
+    /// An account to which the transaction transferred or minted an amount.
+    #[arg(long, value_name = "ADDRESS")]
+    receiver: Option<AccountId>,
+    /// An asset's id, or its symbol if no other asset has it.
+    #[arg(long)]
+    asset: Option<AssetArg>,
+    /// Whole words that all occur in the memo of one transfer, in any order and case.
+    #[arg(long, value_name = "WORDS")]
+    memo: Option<String>,
+    /// The digest of a document that the transaction anchored, in hexadecimal.
+    #[arg(long)]
+    digest: Option<Digest>,
+    #[command(flatten)]
+    period: Period,
+}
+
+pub(super) fn run(command: &ListCommand, output: Output) -> Result<(), CliError> {
+    match command {
+        ListCommand::Blocks { period, paging } => {
+            let mut call = ListBlocks::default();
+            (call.from, call.to) = (period.from, period.to);
+            let heading = format!("{:>9}  {:27}  transactions  block", "height", "time");
+            paging.print(&call, &heading, block, output)
+        }
+        ListCommand::Transactions { filter, paging } => transactions(filter, paging, output),
+        ListCommand::Assets { symbol, paging } => {
+            let mut call = ListAssets::default();
+            call.symbol.clone_from(symbol);
+            paging.print(
+                &call,
+                &format!("{:64}  {:ADDRESS_COLUMNS$}  supply", "asset", "issuer"),
+                asset,
+                output,
+            )
+        }
+        ListCommand::Holders { asset, paging } => {
+            let units = Units::of(&paging.node, &Trust::default())?;
+            let mut call = ListHolders::default();
+            call.id = asset.find(&paging.node.client()?)?;
+            let line = |row: &HolderRow| {
+                let amount = match units.unit(call.id) {
+                    Ok(Some(unit)) => unit.count(row.amount),
+                    _ => format!("{} units", row.amount),
+                };
+                let frozen = if row.frozen { ", frozen" } else { "" };
+                format!("{}  {:>24}{frozen}", row.address.bech32m(), shown(&amount))
+            };
+            paging.print(&call, &format!("{:ADDRESS_COLUMNS$}  {:>24}", "holder", "balance"), line, output)
+        }
+        ListCommand::Organisations { paging } => {
+            let line =
+                |row: &OrganisationView| format!("{}  {:6}  {}", row.id, word(&row.status), shown(&row.name));
+            paging.print(
+                &ListOrganisations::default(),
+                &format!("{:64}  status  name", "organisation"),
+                line,
+                output,
+            )
+        }
+        ListCommand::Accounts { organisation, paging } => {
+            let mut call = ListAccounts::default();
+            call.organisation = *organisation;
+            let heading = format!("{:ADDRESS_COLUMNS$}  status  {:>20}  roles", "account", "balance");
+            paging.print(&call, &heading, account, output)
+        }
+        ListCommand::Entries { namespace, prefix, paging } => {
+            let mut call = ListData::default();
+            call.namespace = *namespace;
+            let prefix = prefix.clone().map(|prefix| Bytes::new(prefix.into_bytes())).transpose();
+            call.prefix = prefix.map_err(|error| CliError::Usage(format!("invalid --prefix: {error}")))?;
+            let heading = format!("{:ADDRESS_COLUMNS$}    written    bytes  key", "owner");
+            paging.print(&call, &heading, entry, output)
+        }
+    }
+}
+
+fn transactions(filter: &Filter, paging: &Paging, output: Output) -> Result<(), CliError> {
+    let mut call = ListTransactions::default();
+    call.account = filter.account;
+    call.sender = filter.sender;
+    call.receiver = filter.receiver;
+    call.asset = filter.asset.as_ref().map(|asset| asset.find(&paging.node.client()?)).transpose()?;
+    call.memo.clone_from(&filter.memo);
+    call.digest = filter.digest;
+    (call.from, call.to) = (filter.period.from, filter.period.to);
+    let units = Units::of(&paging.node, &Trust::default())?;
+    paging.print(&call, "", |row| transaction(row, &units), output)
+}
+
+fn block(row: &BlockRow) -> String {
+    format!("{:>9}  {}  {:>12}  {}", row.height.0, row.timestamp_ms.utc(), row.transaction_count, row.hash)
+}
+
+fn transaction(row: &TransactionRow, units: &Units) -> String {
+    let status = if row.success { "success" } else { "failed" };
+    let mut lines =
+        vec![format!("{}.{}  {}  {}  {status}", row.height, row.index, row.timestamp_ms.utc(), row.id)];
+    let mut kinds = row.instructions.clone();
+    kinds.dedup();
+    lines.push(format!("  {} sent by {}", shown(&kinds.join(", ")), row.sender.bech32m()));
+    lines.extend(row.movements.iter().map(|one| movement(one, units)));
+    lines.extend(row.documents.iter().map(|digest| format!("  document {digest}")));
+    lines.join("\n")
+}
+
+fn movement(movement: &Movement, units: &Units) -> String {
+    let verb = match (movement.from, movement.to) {
+        (None, _) => "minted ",
+        (_, None) => "burned ",
+        _ => "",
+    };
+    let mut lines = vec![format!("  {verb}{}", shown(&units.words(movement.asset, movement.amount)))];
+    lines.extend(movement.from.map(|from| format!("    from  {}", from.bech32m())));
+    lines.extend(movement.to.map(|to| format!("    to    {}", to.bech32m())));
+    if !movement.memo.is_empty() {
+        lines.push(format!("    memo  {}", display_text(&movement.memo)));
+    }
+    lines.join("\n")
+}
+
+fn asset(asset: &AssetView) -> String {
+    let unit = Unit { symbol: shown(&asset.symbol).into_owned(), decimals: asset.decimals };
+    let issuer = asset.issuer.map_or_else(|| "the genesis document".to_owned(), AccountId::bech32m);
+    format!("{}  {issuer:ADDRESS_COLUMNS$}  {}", asset.id, unit.count(asset.supply))
+}
+
+fn account(row: &AccountRow) -> String {
+    let roles = row.roles.names().collect::<Vec<_>>().join(", ");
+    let balance = Unit::native().count(row.balance);
+    format!("{}  {:6}  {balance:>20}  {roles}", row.address.bech32m(), word(&row.status))
+}
+
+fn entry(row: &DataRow) -> String {
+    format!("{}  {:>9}  {:>7}  {}", row.owner.bech32m(), row.written.0, row.size, display_text(&row.key))
+}

@@ -1,0 +1,148 @@
+//! Turns state entries and blocks into entries of the index.
+
+use crate::error::{HistoryError, Result};
+use crate::keys::{Position, Table, decoded, symbol_hash};
+use crate::past_tree::PastTree;
+use crate::store::{Entry, Store};
+use crate::terms::Term;
+use quorate_ledger::{BlockWithChanges, CommittedBlock};
+use quorate_rpc_types::movements::TransactionRow;
+use quorate_types::codec::encode;
+use quorate_types::state::{Account, Changes, StateKey, StateValue};
+use quorate_types::{AccountId, AssetId, Height, OrganisationId, StateRoot, TimestampMs};
+use std::collections::{BTreeMap, HashMap};
+
+/// The number of accounts whose list entries are remembered, so that a transfer need not write them again.
+const REMEMBERED_ACCOUNTS: usize = 100_000;
+
+pub(crate) struct Indexer<'a> {
+    store: &'a Store,
+    /// The Merkle tree of the indexed state. It is absent if only the lists are indexed.
+    tree: Option<PastTree<'a>>,
+    /// Whether an account has a native balance and an organisation, as last written to the lists.
+    listed: HashMap<AccountId, (bool, bool)>,
+    entries: Vec<Entry>,
+}
+
+impl<'a> Indexer<'a> {
+    pub(crate) fn new(store: &'a Store) -> Result<Self> {
+        let tree = store.coverage().history.then(|| PastTree::load(store)).transpose()?;
+        Ok(Self { store, tree, listed: HashMap::new(), entries: Vec::new() })
+    }
+
+    /// Indexes a part of the initial state.
+    pub(crate) fn import(&mut self, height: Height, time: TimestampMs, changes: &Changes) -> Result<()> {
+        self.index_state(height, time, changes)?;
+        self.store.write(std::mem::take(&mut self.entries));
+        Ok(())
+    }
+
+    /// Fails unless the indexed state has this root. An index without history has no root to compare.
+    pub(crate) fn check_root(&self, height: Height, root: StateRoot) -> Result<()> {
+        if self.tree.as_ref().is_some_and(|tree| tree.root() != root) {
+            return Err(HistoryError::Unusable(format!(
+                "its state does not match the state root at height {height}"
+            )));
+        }
+        Ok(())
+    }
+
+    /// Indexes the next block. After an error, the indexer must not be used again.
+    pub(crate) fn apply(&mut self, block: &BlockWithChanges) -> Result<()> {
+        let header = &block.committed.block.header;
+        self.index_state(header.height, header.timestamp_ms, &block.changes)?;
+        if self.tree.is_some() {
+            self.check_root(header.height, block.committed.result.state_root)?;
+            self.index_transactions(&block.committed);
+            self.count_activity(block)?;
+        }
+        self.store.write(std::mem::take(&mut self.entries));
+        Ok(())
+    }
+
+    fn list(&mut self, table: Table, parts: &[&[u8]], exists: bool) {
+        self.entries.push((table.key(parts), exists.then(Vec::new)));
+    }
+
+    fn index_state(&mut self, height: Height, time: TimestampMs, changes: &Changes) -> Result<()> {
+        for change in changes.iter() {
+            let exists = change.value.is_some();
+            match (&change.key, &change.value) {
+                (StateKey::Account(id), Some(StateValue::Account(account))) => {
+                    self.list_account(*id, account)
+                }
+                (StateKey::Balance(holder, asset), _) => {
+                    self.list(Table::Holders, &[&asset.0, &holder.0], exists);
+                    if exists && self.tree.is_some() {
+                        self.list(Table::EverHeld, &[&holder.0, &asset.0], true);
+                    }
+                }
+                (StateKey::Asset(id), Some(StateValue::Asset(asset))) => {
+                    self.list(Table::Assets, &[&id.0], true);
+                    self.list(Table::Symbols, &[&symbol_hash(&asset.symbol), &id.0], true);
+                }
+                (StateKey::Organisation(id), _) => self.list(Table::Organisations, &[&id.0], exists),
+                (StateKey::Data(namespace, key), _) => self.list(Table::Data, &[&namespace.0, key], exists),
+                _ => {}
+            }
+        }
+        let Some(tree) = &mut self.tree else { return Ok(()) };
+        tree.update(height, changes, &mut self.entries)?;
+        self.entries.push((Table::Blocks.versioned(&[], height), Some(encode(&time))));
+        self.entries.push((Table::Times.key(&[&(!time.0).to_be_bytes()]), Some(encode(&(height, time)))));
+        Ok(())
+    }
+
+    /// Accounts are never removed, and never leave their organisation.
+    fn list_account(&mut self, id: AccountId, account: &Account) {
+        let has_balance = account.balance.0 > 0;
+        let listed = (has_balance, account.organisation.is_some());
+        if self.listed.len() >= REMEMBERED_ACCOUNTS {
+            self.listed.clear();
+        }
+        if self.listed.insert(id, listed) == Some(listed) {
+            return;
+        }
+        self.list(Table::Accounts, &[&id.0], true);
+        self.list(Table::Holders, &[&AssetId::NATIVE.0, &id.0], has_balance);
+        if let Some(organisation) = account.organisation {
+            self.list(Table::Members, &[&organisation.0, &id.0], true);
+        }
+    }
+
+    fn index_transactions(&mut self, committed: &CommittedBlock) {
+        let header = &committed.block.header;
+        for ((transaction, receipt), index) in
+            committed.block.transactions.iter().zip(&committed.receipts).zip(0..)
+        {
+            let position = Position::new(header.height, index);
+            let row = TransactionRow::new(header, index, transaction, receipt);
+            let terms = Term::all_of(&row, transaction, receipt);
+            self.entries.extend(terms.into_iter().map(|term| (term.key(position), Some(Vec::new()))));
+            self.entries.push((Table::Rows.key(&[&position.bytes()]), Some(encode(&row))));
+        }
+    }
+
+    fn count_activity(&mut self, block: &BlockWithChanges) -> Result<()> {
+        let mut sent = BTreeMap::<OrganisationId, u64>::new();
+        for transaction in block.committed.block.transactions.iter() {
+            // The sender's nonce has changed, so its account is among the changes.
+            if let Some(StateValue::Account(Account { organisation: Some(organisation), .. })) =
+                block.changes.value(&StateKey::Account(transaction.body().account))
+            {
+                *sent.entry(*organisation).or_default() += 1;
+            }
+        }
+        for (organisation, count) in sent {
+            let total = activity(self.store, organisation, block.height())?.saturating_add(count);
+            self.entries
+                .push((Table::Activity.versioned(&organisation.0, block.height()), Some(encode(&total))));
+        }
+        Ok(())
+    }
+}
+
+/// Returns the number of indexed transactions that an organisation's accounts sent up to `height`.
+pub(crate) fn activity(store: &Store, organisation: OrganisationId, height: Height) -> Result<u64> {
+    Table::Activity.version(store, &organisation.0, height)?.map_or(Ok(0), |bytes| decoded(store, &bytes))
+}

@@ -1,0 +1,175 @@
+//! The tables of the index and the layout of their keys. A change here needs a new `FORMAT` in `store/manifest.rs`.
+//!
+//! The keys of a *versioned* table end with an inverted height, so the first key at or after a height is the version
+//! that was valid then. The keys of a *positional* table end with a transaction's height and index.
+
+use crate::error::{HistoryError, Result};
+use crate::store::Store;
+use borsh::BorshDeserialize;
+use quorate_types::Height;
+use quorate_types::state::tree::Prefix;
+
+/// The first byte of a key. The comments give the rest of the key and the value.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[repr(u8)]
+pub(crate) enum Table {
+    /// Asset id.
+    Assets = 1,
+    /// Hash of the symbol in lower case, asset id.
+    Symbols = 2,
+    /// Asset id, holder.
+    Holders = 3,
+    /// Organisation id.
+    Organisations = 4,
+    /// Address.
+    Accounts = 5,
+    /// Organisation id, address.
+    Members = 6,
+    /// Namespace, key.
+    Data = 7,
+    /// Address, id of an asset that the account has ever held.
+    EverHeld = 16,
+    /// Key hash. The value is the entry's current value hash.
+    Current = 17,
+    /// Inverted time of a block. The value is its height and time.
+    Times = 18,
+    /// Versioned by key hash. The value is the value hash and the state value, or empty for a deleted entry.
+    State = 32,
+    /// Versioned by prefix. The value is the digest of a node of the Merkle tree, and whether it has children.
+    Nodes = 33,
+    /// Versioned by prefix. The value is the key hashes in a leaf of the Merkle tree.
+    Leaves = 34,
+    /// Versioned by organisation id. The value is the number of transactions that its accounts have sent.
+    Activity = 35,
+    /// Versioned. The value is the block's time.
+    Blocks = 36,
+    /// Positional. The value is the transaction's summary.
+    Rows = 48,
+    /// Positional by search term.
+    Postings = 49,
+}
+
+impl Table {
+    pub(crate) fn key(self, parts: &[&[u8]]) -> Vec<u8> {
+        let mut key = Vec::with_capacity(1 + parts.iter().map(|part| part.len()).sum::<usize>());
+        key.push(self as u8);
+        parts.iter().for_each(|part| key.extend_from_slice(part));
+        key
+    }
+
+    pub(crate) fn versioned(self, id: &[u8], height: Height) -> Vec<u8> {
+        self.key(&[id, &(!height.0).to_be_bytes()])
+    }
+
+    /// Reads the version of `id` that was valid after the block at `height`.
+    pub(crate) fn version(self, store: &Store, id: &[u8], height: Height) -> Result<Option<Vec<u8>>> {
+        store.find(&self.versioned(id, height), 1 + id.len(), height)
+    }
+}
+
+/// Decodes a stored value.
+pub(crate) fn decoded<T: BorshDeserialize>(store: &Store, bytes: &[u8]) -> Result<T> {
+    store.note_damage(T::try_from_slice(bytes).map_err(|_| damaged("an entry cannot be decoded")))
+}
+
+pub(crate) fn damaged(what: &str) -> HistoryError {
+    HistoryError::Unusable(what.to_owned())
+}
+
+/// Returns the id of a node of the Merkle tree, which is its depth and its path.
+pub(crate) fn node_id(prefix: &Prefix) -> Vec<u8> {
+    let depth = prefix.depth();
+    [&[depth as u8], &prefix.range().0.0[..depth.div_ceil(2)]].concat()
+}
+
+/// Returns the shortened hash under which a symbol or a search term is stored.
+pub(crate) fn short_hash(kind: u8, parts: &[&[u8]]) -> [u8; 16] {
+    let mut hasher = blake3::Hasher::new();
+    hasher.update(&[kind]);
+    for part in parts {
+        hasher.update(part);
+    }
+    let mut hash = [0; 16];
+    hash.copy_from_slice(&hasher.finalize().as_bytes()[..16]);
+    hash
+}
+
+pub(crate) fn symbol_hash(symbol: &str) -> [u8; 16] {
+    short_hash(0, &[symbol.to_lowercase().as_bytes()])
+}
+
+/// The place of a transaction in the chain, as one number.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Position(u128);
+
+impl Position {
+    pub(crate) const fn new(height: Height, index: u32) -> Self {
+        Self((height.0 as u128) << 32 | index as u128)
+    }
+
+    /// Returns the position after all transactions of a block.
+    pub(crate) const fn end_of(height: Height) -> Self {
+        Self::new(height, u32::MAX)
+    }
+
+    pub(crate) const fn height(self) -> Height {
+        Height((self.0 >> 32) as u64)
+    }
+
+    pub(crate) const fn index(self) -> u32 {
+        self.0 as u32
+    }
+
+    /// Returns the neighbouring position, or this one if there is none.
+    pub(crate) fn step(self, reverse: bool) -> Self {
+        if reverse {
+            Self(self.0.saturating_sub(1))
+        } else {
+            Self(self.0 + 1).min(Self::end_of(Height(u64::MAX)))
+        }
+    }
+
+    pub(crate) fn bytes(self) -> [u8; 12] {
+        std::array::from_fn(|at| self.0.to_be_bytes()[4 + at])
+    }
+
+    /// Reads the position at the end of a key.
+    pub(crate) fn of_key(key: &[u8]) -> Self {
+        Self(
+            key[key.len().saturating_sub(12)..]
+                .iter()
+                .fold(0, |number, byte| number << 8 | u128::from(*byte)),
+        )
+    }
+}
+
+/// Decides which entries a merge keeps when the blocks up to `floor` are pruned. It must see the keys in ascending order.
+pub(crate) struct Pruner {
+    floor: Height,
+    /// The table and id whose version at the floor was kept last.
+    settled: Vec<u8>,
+}
+
+impl Pruner {
+    pub(crate) const fn new(floor: Height) -> Self {
+        Self { floor, settled: Vec::new() }
+    }
+
+    pub(crate) fn keeps(&mut self, key: &[u8], value: &[u8]) -> bool {
+        match (key.first().copied().unwrap_or(0), key.split_last_chunk()) {
+            (table, _) if table >= Table::Rows as u8 => Position::of_key(key).height() > self.floor,
+            (table, Some((id, inverted))) if table >= Table::State as u8 => {
+                if !u64::from_be_bytes(*inverted) > self.floor.0 {
+                    return true;
+                }
+                let is_newest = self.settled != id;
+                id.clone_into(&mut self.settled);
+                is_newest
+            }
+            (table, _) if table == Table::Times as u8 => {
+                value.first_chunk().is_none_or(|height| u64::from_le_bytes(*height) >= self.floor.0)
+            }
+            _ => true,
+        }
+    }
+}

@@ -1,0 +1,136 @@
+//! A node's index for lists, searches, statements and historical state.
+//!
+//! The index is derived from the ledger and lies beside it in `data/history/`. It takes no part in consensus. If it is
+//! missing or damaged, it is rebuilt from genesis or a state snapshot and the stored blocks.
+//!
+//! ```text
+//!  ledger's journal ─► follower ─► indexer ─► store (memory, sorted runs) ─► query ─► API
+//! ```
+//!
+//! The lists of assets, holders, organisations, accounts and data entries are always indexed. With [`Options::history`],
+//! the index also has every version of the state and its Merkle tree, and a summary and search terms for each transaction.
+//!
+//! | File | Content |
+//! | --- | --- |
+//! | `follower.rs` | [`Follower`], the threads that open, rebuild and update the index |
+//! | `indexer.rs`, `past_tree.rs`, `terms.rs` | the entries that a block causes |
+//! | `keys.rs` | the tables and their keys |
+//! | `store/` | the ordered key-value store |
+//! | `query/` | [`Query`], with one function for each API method |
+
+mod error;
+mod follower;
+mod indexer;
+mod keys;
+mod past_tree;
+mod query;
+mod store;
+mod terms;
+
+pub use error::HistoryError;
+pub use follower::Follower;
+pub use query::{PastState, Query};
+
+use quorate_ledger::GenesisState;
+use quorate_types::Height;
+use std::fmt;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::thread::Thread;
+use std::time::Duration;
+use store::Store;
+use tokio::sync::watch;
+
+/// Queries do not wait for an index that is more than this many blocks behind.
+const WAIT_BLOCKS: u64 = 1_000;
+/// The interval at which a waiting query wakes the follower, whose block may not have been durable the last time.
+const WAKE_EVERY: Duration = Duration::from_millis(2);
+
+/// The settings of an index.
+#[non_exhaustive]
+pub struct Options {
+    /// Whether to index the history as well as the lists.
+    pub history: bool,
+    /// The free disk space that the index leaves to the ledger, in bytes.
+    pub reserve_bytes: u64,
+    /// The memory for entries that are not on disk yet, in bytes.
+    pub memory_bytes: usize,
+    directory: PathBuf,
+    genesis: Box<dyn Fn() -> Result<GenesisState, String> + Send + Sync>,
+}
+
+impl Options {
+    /// Creates the settings for an index of the lists in `directory`, whose parent must exist. `genesis` loads the state
+    /// at height 0, and is called only when the index is built.
+    pub fn new(
+        directory: PathBuf,
+        genesis: impl Fn() -> Result<GenesisState, String> + Send + Sync + 'static,
+    ) -> Self {
+        Self {
+            history: false,
+            reserve_bytes: 0,
+            memory_bytes: 32 * 1024 * 1024,
+            directory,
+            genesis: Box::new(genesis),
+        }
+    }
+}
+
+impl fmt::Debug for Options {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut options = f.debug_struct("Options");
+        options.field("directory", &self.directory).field("history", &self.history).finish_non_exhaustive()
+    }
+}
+
+/// A store and the last height whose entries it has.
+#[derive(Clone, Debug)]
+struct Indexed {
+    store: Arc<Store>,
+    height: Height,
+}
+
+/// A handle to a running index. It is cheap to clone.
+#[derive(Clone, Debug)]
+pub struct History {
+    indexed: watch::Receiver<Option<Indexed>>,
+    with_history: bool,
+    thread: Thread,
+}
+
+impl History {
+    /// Returns whether the history is indexed as well as the lists.
+    #[must_use]
+    pub const fn has_history(&self) -> bool {
+        self.with_history
+    }
+
+    /// Returns the last indexed height, or `None` while the index is being opened or its initial state is imported.
+    #[must_use]
+    pub fn height(&self) -> Option<Height> {
+        self.indexed.borrow().as_ref().map(|indexed| indexed.height)
+    }
+
+    /// Returns the size of the index on disk, in bytes.
+    #[must_use]
+    pub fn disk_bytes(&self) -> u64 {
+        self.indexed.borrow().as_ref().map_or(0, |indexed| indexed.store.disk_bytes())
+    }
+
+    /// Waits up to `timeout` for the index to reach `height`. Returns at once if the index is far behind.
+    pub async fn wait_for(&self, height: Height, timeout: Duration) {
+        let deadline = tokio::time::Instant::now() + timeout;
+        let is_over = |indexed: &Option<Indexed>| {
+            indexed
+                .as_ref()
+                .is_some_and(|at| !(1..=WAIT_BLOCKS).contains(&height.0.saturating_sub(at.height.0)))
+        };
+        let mut indexed = self.indexed.clone();
+        while !is_over(&indexed.borrow()) && tokio::time::Instant::now() < deadline {
+            self.thread.unpark();
+            if tokio::time::timeout(WAKE_EVERY, indexed.wait_for(is_over)).await.is_ok() {
+                return;
+            }
+        }
+    }
+}

@@ -1,0 +1,118 @@
+//! Queries of the index. They block on the disk, and each does a bounded amount of work.
+
+mod blocks;
+mod lists;
+mod past_state;
+mod search;
+mod series;
+mod statement;
+mod statement_proof;
+
+pub use past_state::PastState;
+
+use crate::error::{HistoryError, Result};
+use crate::store::Store;
+use crate::{History, Indexed};
+use quorate_ledger::Reader;
+use quorate_rpc_types::lists::Order;
+use quorate_rpc_types::state::PER_PAGE_MAX;
+use quorate_types::{Height, TimestampMs};
+use std::time::Duration;
+
+const NO_HISTORY: &str =
+    "this node does not index history. Use another node, or ask its operator to set history = true";
+const NO_LISTS: &str = "this server has no index of assets, accounts and data entries. Use another node";
+
+/// A search returns a short page after this time.
+const SEARCH_TIME: Duration = Duration::from_millis(250);
+
+/// The ledger and its index as of one block.
+#[derive(Debug)]
+pub struct Query<'a> {
+    reader: &'a Reader,
+    history: Option<&'a History>,
+    indexed: Option<Indexed>,
+    height: Height,
+    genesis_time: TimestampMs,
+    search_time: Duration,
+}
+
+impl<'a> Query<'a> {
+    /// Prepares queries as of the committed block at `height`. Call [`History::wait_for`] first, because queries that
+    /// need the index fail if it is behind. Blocks and transactions can be listed without an index.
+    #[must_use]
+    pub fn new(
+        reader: &'a Reader,
+        history: Option<&'a History>,
+        height: Height,
+        genesis_time: TimestampMs,
+    ) -> Self {
+        let indexed = history.and_then(|history| history.indexed.borrow().clone());
+        Self { reader, history, indexed, height, genesis_time, search_time: SEARCH_TIME }
+    }
+
+    /// Sets the time after which a search returns a short page. The default is 250 ms.
+    #[must_use]
+    pub const fn with_search_time(mut self, time: Duration) -> Self {
+        self.search_time = time;
+        self
+    }
+
+    fn lists(&self) -> Result<&Store> {
+        self.history.ok_or(HistoryError::NotIndexed(NO_LISTS))?;
+        match &self.indexed {
+            Some(indexed) if indexed.height >= self.height => Ok(&indexed.store),
+            behind => {
+                let height = behind.as_ref().map_or(Height::ZERO, |indexed| indexed.height);
+                Err(HistoryError::Behind { wanted: self.height, height })
+            }
+        }
+    }
+
+    fn past(&self) -> Result<&Store> {
+        self.history.filter(|history| history.with_history).ok_or(HistoryError::NotIndexed(NO_HISTORY))?;
+        self.lists()
+    }
+
+    /// Returns the lowest height whose state can be read from `index`. The blocks above it can be searched. The floor
+    /// rises when the node prunes, so check it after reading.
+    fn floor(&self, index: Option<&Store>) -> Height {
+        self.reader.first_block().previous().max(index.map_or(Height::ZERO, |store| store.coverage().floor))
+    }
+
+    fn pruned(&self, index: Option<&Store>) -> HistoryError {
+        HistoryError::Pruned { first: self.floor(index).next(), last: self.reader.tip().height }
+    }
+
+    fn check_kept(&self, index: Option<&Store>, height: Height) -> Result<()> {
+        if height < self.floor(index) { Err(self.pruned(index)) } else { Ok(()) }
+    }
+
+    fn not_found(&self, what: String) -> HistoryError {
+        HistoryError::NotFound { what, height: self.height }
+    }
+}
+
+/// Checks a count that a client has chosen. A count above the maximum is reduced to it.
+fn bounded(name: &str, value: Option<u32>, default: u32, maximum: u32) -> Result<usize> {
+    match value.unwrap_or(default) {
+        0 => Err(HistoryError::Invalid(format!("{name} must be from 1 to {maximum}"))),
+        value => Ok(value.min(maximum) as usize),
+    }
+}
+
+fn page_size(limit: Option<u32>) -> Result<usize> {
+    bounded("limit", limit, 30, PER_PAGE_MAX)
+}
+
+fn is_reverse(order: Option<Order>, default: Order) -> bool {
+    order.unwrap_or(default) == Order::Desc
+}
+
+fn invalid_cursor() -> HistoryError {
+    HistoryError::Invalid(
+        "the cursor does not belong to this request. Pass `next` from the previous response unchanged, with the same \
+         other parameters"
+            .to_owned(),
+    )
+}

@@ -1,0 +1,208 @@
+//! Searches transactions, in the posting lists if the history is indexed, and otherwise in the blocks.
+
+use super::{Query, invalid_cursor, is_reverse, page_size};
+use crate::error::{HistoryError, Result};
+use crate::keys::Position;
+use crate::store::Store;
+use crate::terms::{Postings, Term, row, words};
+use quorate_ledger::CommittedBlock;
+use quorate_rpc_types::lists::{ListTransactions, Order, Page};
+use quorate_rpc_types::movements::{Movement, TransactionRow};
+use quorate_rpc_types::search::Cursor;
+use quorate_types::AccountId;
+use std::sync::Arc;
+use std::time::Instant;
+
+/// The maximum number of words in a memo search.
+const WORDS_MAX: usize = 16;
+
+/// The conditions of a search.
+struct Filter<'a> {
+    call: &'a ListTransactions,
+    words: Vec<String>,
+    terms: Vec<Term>,
+}
+
+impl<'a> Filter<'a> {
+    fn new(call: &'a ListTransactions) -> Result<Self> {
+        let words = call.memo.as_ref().map(|memo| words(memo.as_bytes())).unwrap_or_default();
+        if call.memo.is_some() && !(1..=WORDS_MAX).contains(&words.len()) {
+            return Err(HistoryError::Invalid(format!(
+                "memo must have 1 to {WORDS_MAX} words of letters or digits"
+            )));
+        }
+        let mut terms: Vec<_> = words.iter().map(|word| Term::word(word)).collect();
+        terms.extend(call.account.map(Term::account));
+        terms.extend(call.sender.map(Term::sender));
+        terms.extend(call.receiver.map(Term::receiver));
+        terms.extend(call.asset.map(Term::asset));
+        terms.extend(call.digest.map(Term::document));
+        Ok(Self { call, words, terms })
+    }
+
+    /// Checks what the terms cannot: with a receiver or a memo, all conditions on movements must hold for the same one.
+    fn accepts(&self, row: &TransactionRow) -> bool {
+        let call = self.call;
+        let matches = |movement: &Movement| {
+            let memo = words(&movement.memo);
+            call.sender.is_none_or(|sender| movement.from.unwrap_or(row.sender) == sender)
+                && call.receiver.is_none_or(|receiver| movement.to == Some(receiver))
+                && call.asset.is_none_or(|asset| movement.asset == asset)
+                && self.words.iter().all(|word| memo.contains(word))
+        };
+        (call.receiver.is_none() && call.memo.is_none()) || row.movements.iter().any(matches)
+    }
+
+    /// Returns an account that every match involves.
+    fn account(&self) -> Option<AccountId> {
+        self.call.account.or(self.call.sender).or(self.call.receiver)
+    }
+}
+
+/// The outcome of examining one position.
+enum Step {
+    /// The transaction at the position has all terms.
+    Found(TransactionRow),
+    /// No transaction before this other position has all terms.
+    Skip(Position),
+    /// No further transaction has all terms.
+    End,
+}
+
+/// The posting lists of all terms. Each list in turn skips to the position that the others have reached.
+struct Intersection<'a> {
+    store: &'a Store,
+    lists: Vec<Postings<'a>>,
+}
+
+impl<'a> Intersection<'a> {
+    fn new(store: &'a Store, terms: &[Term], end: Position, reverse: bool) -> Self {
+        let terms = terms.iter().copied().map(Some).chain(terms.is_empty().then_some(None));
+        Self { store, lists: terms.map(|term| Postings::new(store, term, end, reverse)).collect() }
+    }
+
+    fn examine(&mut self, position: Position) -> Result<Step> {
+        let mut reached = position;
+        for list in &mut self.lists {
+            let Some(next) = list.seek(reached)? else { return Ok(Step::End) };
+            reached = next;
+        }
+        if reached != position {
+            return Ok(Step::Skip(reached));
+        }
+        // A row is absent only if it was pruned, which the caller detects.
+        Ok(row(self.store, position)?.map_or(Step::End, Step::Found))
+    }
+}
+
+/// A scan of the stored blocks.
+struct Scan<'a> {
+    query: &'a Query<'a>,
+    filter: &'a Filter<'a>,
+    reverse: bool,
+    block: Option<Arc<CommittedBlock>>,
+}
+
+impl Scan<'_> {
+    fn examine(&mut self, position: Position) -> Result<Step> {
+        let height = position.height();
+        // The ledger's own index of accounts runs only from newest to oldest, and can be turned off.
+        if let Some(account) = self.filter.account().filter(|_| self.reverse) {
+            let after = position.step(false);
+            if let Ok(found) = self.query.reader.history(account, Some((after.height(), after.index())), 1) {
+                match found.first().map(|(height, index)| Position::new(*height, *index)) {
+                    None => return Ok(Step::End),
+                    Some(earlier) if earlier != position => return Ok(Step::Skip(earlier)),
+                    Some(_) => {}
+                }
+            }
+        }
+        let block = match self.block.take().filter(|block| block.block.header.height == height) {
+            Some(block) => block,
+            None => self.query.reader.block(height)?.ok_or_else(|| self.query.pruned(None))?,
+        };
+        let block = self.block.insert(block);
+        let index = position.index() as usize;
+        let Some((transaction, receipt)) = block.block.transactions.get(index).zip(block.receipts.get(index))
+        else {
+            let count = block.block.header.transaction_count;
+            let next = if self.reverse { Position::new(height, count) } else { Position::end_of(height) };
+            return Ok(Step::Skip(next.step(self.reverse)));
+        };
+        let row = TransactionRow::new(&block.block.header, position.index(), transaction, receipt);
+        let terms = Term::all_of(&row, transaction, receipt);
+        let has_all = self.filter.terms.iter().all(|term| terms.binary_search(term).is_ok());
+        Ok(if has_all { Step::Found(row) } else { Step::Skip(position.step(self.reverse)) })
+    }
+}
+
+impl Query<'_> {
+    /// Lists the transactions that match all conditions of a request.
+    ///
+    /// # Errors
+    /// Fails if a parameter is invalid, or if the period or the cursor lies in pruned history.
+    pub fn list_transactions(&self, call: &ListTransactions) -> Result<Page<TransactionRow>> {
+        let limit = page_size(call.limit)?;
+        let reverse = is_reverse(call.order, Order::Desc);
+        let filter = Filter::new(call)?;
+        // An index that was built from a snapshot can start later than the stored blocks.
+        let index = self.past().ok().filter(|store| self.floor(Some(store)) == self.floor(None));
+        let period = self.period(index, call.from, call.to)?;
+        let (mut low, mut high) = (Position::new(period.opening.next(), 0), Position::end_of(period.closing));
+        if let Some(cursor) = &call.cursor {
+            let cursor: Cursor = cursor.parse().map_err(|_| invalid_cursor())?;
+            let next = Position::new(cursor.height, cursor.index.unwrap_or(u32::MAX)).step(reverse);
+            self.check_kept(index, if reverse { cursor.height } else { next.height().previous() })?;
+            if reverse {
+                high = high.min(next);
+            } else {
+                low = low.max(next);
+            }
+        }
+        let (mut position, end) = if reverse { (high, low) } else { (low, high) };
+        let mut intersection = index.map(|store| Intersection::new(store, &filter.terms, end, reverse));
+        let mut scan = Scan { query: self, filter: &filter, reverse, block: None };
+
+        let deadline = Instant::now() + self.search_time;
+        let mut page = Page::new(Vec::new(), None, self.height);
+        let start = position;
+        while (low..=high).contains(&position) {
+            let is_late = position != start && Instant::now() >= deadline;
+            // With an index it is cheap to look for one more match, which avoids an empty last page.
+            if is_late || (page.items.len() == limit && index.is_none()) {
+                page.next = Some(cursor_before(position, reverse));
+                break;
+            }
+            match intersection
+                .as_mut()
+                .map_or_else(|| scan.examine(position), |lists| lists.examine(position))?
+            {
+                Step::End => break,
+                Step::Skip(next) => position = next,
+                Step::Found(row) if !filter.accepts(&row) => position = position.step(reverse),
+                Step::Found(_) if page.items.len() == limit => {
+                    page.next = Some(cursor_before(position, reverse));
+                    break;
+                }
+                Step::Found(row) => {
+                    page.items.push(row);
+                    position = position.step(reverse);
+                }
+            }
+        }
+        // The node may have pruned during the search. That matters only if the search came near the pruned blocks.
+        if reverse && call.from.is_none() {
+            page.first_block = Some(self.floor(index)).filter(|floor| floor.0 > 0).map(|floor| floor.next());
+        } else {
+            self.check_kept(index, low.height().previous())?;
+            page.first_block = period.first_block;
+        }
+        Ok(page)
+    }
+}
+
+/// Returns the cursor from which a search continues at `position`.
+fn cursor_before(position: Position, reverse: bool) -> String {
+    let last = position.step(!reverse);
+    Cursor { height: last.height(), index: Some(last.index()).filter(|index| *index != u32::MAX) }.to_string()
+}

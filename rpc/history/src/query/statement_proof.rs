@@ -1,0 +1,130 @@
+//! Collects the evidence with which a statement can be verified offline.
+
+use super::Query;
+use crate::error::{HistoryError, Result};
+use crate::keys::{Position, damaged};
+use crate::terms::{Postings, Term};
+use quorate_rpc_types::movements::TransactionRow;
+use quorate_rpc_types::statement::{
+    BlockEvidence, Boundary, Evidence, PROVEN_TRANSACTIONS_MAX, Statement, StatementAnswer, StatementOf,
+    balance_of,
+};
+use quorate_types::codec::encode;
+use quorate_types::proof::{Content, Proof};
+use quorate_types::receipt::receipts_root;
+use quorate_types::state::{StateKey, StateReader};
+use quorate_types::{BlockResult, CertifiedHeader, Epoch, Height};
+use std::collections::BTreeSet;
+use std::time::{Duration, Instant};
+
+/// The maximum size of a proof's blocks, transactions and movements in their binary encoding. As JSON they take up to
+/// three times as much, which still fits into a response.
+const EVIDENCE_BYTES_MAX: usize = 10 * 1024 * 1024;
+/// The time after which the collection of evidence is given up. It is below the time limit of a request.
+const EVIDENCE_TIME: Duration = Duration::from_secs(15);
+
+fn too_large() -> HistoryError {
+    HistoryError::Invalid(format!(
+        "the statement is too large to be proven in one file, which holds at most {PROVEN_TRANSACTIONS_MAX} \
+         transactions. Split the period. The closing balance of each part is the opening balance of the next"
+    ))
+}
+
+impl Query<'_> {
+    pub(super) fn certified(&self, height: Height) -> Result<CertifiedHeader> {
+        self.reader.certified(height)?.ok_or_else(|| self.pruned(None))
+    }
+
+    pub(super) fn proven_statement(&self, call: &StatementOf) -> Result<StatementAnswer> {
+        if call.cursor.is_some() || call.limit.is_some() {
+            let reason = "a statement with a proof is not divided into pages. Remove `cursor` and `limit`";
+            return Err(HistoryError::Invalid(reason.to_owned()));
+        }
+        let mut statement = self.balances(call, None)?;
+        let mut evidence = Evidence::default();
+        evidence.opening = self.boundary(&statement, statement.opening.height)?;
+        evidence.closing = self.boundary(&statement, statement.closing.height)?;
+        let Some(latest) = evidence.latest().cloned() else {
+            let reason = "no proof is available, because no block has been committed yet";
+            return Err(HistoryError::Invalid(reason.to_owned()));
+        };
+        evidence.blocks = self.prove_movements(&mut statement)?;
+        let mut answer = StatementAnswer::default();
+        answer.statement = statement;
+        answer.proof = Some(Box::new(Proof { block: latest, content: Content::Header }));
+        answer.evidence = Some(Box::new(evidence));
+        Ok(answer)
+    }
+
+    fn boundary(&self, statement: &Statement, height: Height) -> Result<Boundary> {
+        let state = self.state_at(height)?;
+        state.get(&StateKey::Account(statement.account))?;
+        state.get(&StateKey::Asset(statement.asset))?;
+        balance_of(&state, statement.account, statement.asset)?;
+        let mut boundary = Boundary::default();
+        boundary.next = (height < self.height).then(|| self.certified(height.next())).transpose()?;
+        let state_root = if height == Height::ZERO {
+            let validators = self.reader.validators_of(Epoch::ZERO)?.ok_or_else(|| self.pruned(None))?;
+            let (state_root, next_set_hash) = (state.root()?, validators.hash());
+            boundary.genesis =
+                Some(BlockResult { state_root, receipts_root: receipts_root(&[]), next_set_hash });
+            state_root
+        } else {
+            boundary.block.insert(self.certified(height)?).result.state_root
+        };
+        boundary.entries = state.entry_proofs(state_root)?;
+        Ok(boundary)
+    }
+
+    /// Returns the transactions of the period that changed the balance or that the account sent.
+    fn positions(&self, statement: &Statement) -> Result<Vec<Position>> {
+        let store = self.past()?;
+        let mut positions = BTreeSet::new();
+        for term in [Term::holding(statement.account, statement.asset), Term::sender(statement.account)] {
+            let mut postings =
+                Postings::new(store, Some(term), Position::end_of(statement.closing.height), false);
+            let mut next = Position::new(statement.opening.height.next(), 0);
+            while let Some(position) = postings.seek(next)? {
+                positions.insert(position);
+                if positions.len() > PROVEN_TRANSACTIONS_MAX {
+                    return Err(too_large());
+                }
+                next = position.step(false);
+            }
+        }
+        self.check_kept(Some(store), statement.opening.height)?;
+        Ok(positions.into_iter().collect())
+    }
+
+    /// Appends the movements to the statement, and returns their proofs.
+    fn prove_movements(&self, statement: &mut Statement) -> Result<Vec<BlockEvidence>> {
+        let store = self.past()?;
+        let mismatch = || damaged("the indexed movements of a statement do not match the blocks");
+        let deadline = Instant::now() + EVIDENCE_TIME;
+        let mut balance = statement.opening.balance;
+        let mut blocks = Vec::new();
+        let mut bytes = 0;
+        for positions in self.positions(statement)?.chunk_by(|one, other| one.height() == other.height()) {
+            let committed = self.reader.block(positions[0].height())?.ok_or_else(|| self.pruned(None))?;
+            let mut evidence = BlockEvidence::new(committed.certified(), Vec::new());
+            bytes += encode(&evidence.block).len();
+            for position in positions {
+                let proof =
+                    store.note_damage(committed.prove_transaction(position.index()).ok_or_else(mismatch))?;
+                let (transaction, receipt) = (&proof.transaction.0, &proof.receipt.0);
+                let row =
+                    TransactionRow::new(&committed.block.header, position.index(), transaction, receipt);
+                balance = store.note_damage(statement.append(&row, balance).ok_or_else(mismatch))?;
+                bytes += transaction.bytes().len();
+                bytes +=
+                    encode(&(receipt, &proof.transaction_path, &proof.receipt_path, &row.movements)).len();
+                if bytes > EVIDENCE_BYTES_MAX || Instant::now() >= deadline {
+                    return Err(too_large());
+                }
+                evidence.transactions.push(proof);
+            }
+            blocks.push(evidence);
+        }
+        store.note_damage((balance == statement.closing.balance).then_some(blocks).ok_or_else(mismatch))
+    }
+}

@@ -1,0 +1,127 @@
+//! Search terms, under which transactions are indexed, and the intersection of their posting lists.
+
+use crate::error::Result;
+use crate::keys::{Position, Table, damaged, decoded, short_hash};
+use crate::store::Store;
+use quorate_ledger::accounts_of;
+use quorate_rpc_types::movements::TransactionRow;
+use quorate_types::receipt::{Event, Receipt};
+use quorate_types::{AccountId, AssetId, Digest, Transaction};
+use std::collections::VecDeque;
+
+/// The number of positions that are read from a posting list at a time.
+const BATCH: usize = 128;
+
+/// A property by which transactions can be found.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Term([u8; 16]);
+
+impl Term {
+    /// The account is involved in any way.
+    pub(crate) fn account(account: AccountId) -> Self {
+        Self(short_hash(1, &[&account.0]))
+    }
+
+    /// The account sent the transaction or was debited.
+    pub(crate) fn sender(account: AccountId) -> Self {
+        Self(short_hash(2, &[&account.0]))
+    }
+
+    /// The account was credited.
+    pub(crate) fn receiver(account: AccountId) -> Self {
+        Self(short_hash(3, &[&account.0]))
+    }
+
+    /// The account was debited or credited in this asset.
+    pub(crate) fn holding(account: AccountId, asset: AssetId) -> Self {
+        Self(short_hash(4, &[&account.0, &asset.0]))
+    }
+
+    pub(crate) fn asset(asset: AssetId) -> Self {
+        Self(short_hash(5, &[&asset.0]))
+    }
+
+    pub(crate) fn word(word: &str) -> Self {
+        Self(short_hash(6, &[word.as_bytes()]))
+    }
+
+    pub(crate) fn document(digest: Digest) -> Self {
+        Self(short_hash(7, &[&digest.0]))
+    }
+
+    /// Returns the terms of a transaction, sorted and without duplicates.
+    pub(crate) fn all_of(row: &TransactionRow, transaction: &Transaction, receipt: &Receipt) -> Vec<Self> {
+        let mut terms = vec![Self::sender(row.sender)];
+        terms.extend(accounts_of(transaction, receipt).into_iter().map(Self::account));
+        terms.extend(receipt.events.iter().filter_map(Event::asset).map(Self::asset));
+        terms.extend(row.documents.iter().copied().map(Self::document));
+        for movement in &row.movements {
+            terms.extend(movement.from.filter(|from| *from != row.sender).map(Self::sender));
+            terms.extend(movement.to.map(Self::receiver));
+            let parties = movement.from.into_iter().chain(movement.to);
+            terms.extend(parties.map(|account| Self::holding(account, movement.asset)));
+            terms.extend(words(&movement.memo).iter().map(|word| Self::word(word)));
+        }
+        terms.sort_unstable();
+        terms.dedup();
+        terms
+    }
+
+    pub(crate) fn key(self, position: Position) -> Vec<u8> {
+        Table::Postings.key(&[&self.0, &position.bytes()])
+    }
+}
+
+/// Splits a memo into its runs of letters and digits, in lower case. A memo that is not text is one word in hexadecimal.
+pub(crate) fn words(memo: &[u8]) -> Vec<String> {
+    let Ok(text) = std::str::from_utf8(memo) else { return vec![hex::encode_prefixed(memo)] };
+    let words = text.split(|character: char| !character.is_alphanumeric());
+    words.filter(|word| !word.is_empty()).map(str::to_lowercase).collect()
+}
+
+/// Reads the summary of an indexed transaction. Returns `None` if it has been pruned.
+pub(crate) fn row(store: &Store, position: Position) -> Result<Option<TransactionRow>> {
+    let key = Table::Rows.key(&[&position.bytes()]);
+    match store.find(&key, key.len(), position.height())? {
+        Some(bytes) => decoded(store, &bytes).map(Some),
+        None if position.height() <= store.coverage().floor => Ok(None),
+        None => store.note_damage(Err(damaged("an indexed transaction is missing"))),
+    }
+}
+
+/// The positions of the transactions with one term, or of all transactions, in one direction.
+pub(crate) struct Postings<'a> {
+    store: &'a Store,
+    term: Option<Term>,
+    /// The last position to return.
+    end: Position,
+    reverse: bool,
+    ahead: VecDeque<Position>,
+    exhausted: bool,
+}
+
+impl<'a> Postings<'a> {
+    pub(crate) const fn new(store: &'a Store, term: Option<Term>, end: Position, reverse: bool) -> Self {
+        Self { store, term, end, reverse, ahead: VecDeque::new(), exhausted: false }
+    }
+
+    /// Returns the first position at or after `target`, which must never move backwards.
+    pub(crate) fn seek(&mut self, target: Position) -> Result<Option<Position>> {
+        let is_passed =
+            |position: &Position| if self.reverse { *position > target } else { *position < target };
+        while self.ahead.front().is_some_and(is_passed) {
+            self.ahead.pop_front();
+        }
+        if self.ahead.is_empty() && !self.exhausted {
+            let key = |position: Position| match self.term {
+                Some(term) => term.key(position),
+                None => Table::Rows.key(&[&position.bytes()]),
+            };
+            let (low, high) = if self.reverse { (self.end, target) } else { (target, self.end) };
+            let entries = self.store.scan(&key(low), &key(high), self.reverse, BATCH)?;
+            self.exhausted = entries.len() < BATCH;
+            self.ahead.extend(entries.iter().map(|(key, _)| Position::of_key(key)));
+        }
+        Ok(self.ahead.front().copied())
+    }
+}

@@ -1,0 +1,111 @@
+//! The rows of consecutive blocks, which are written in one database transaction.
+
+use crate::store::Change;
+use crate::tables::{Row, Table, Value};
+use quorate_types::{AccountId, AssetId, BlockHash, Height, ResultHash};
+use std::collections::BTreeMap;
+
+/// A block together with the hashes by which the next block refers to it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Link {
+    pub(crate) height: Height,
+    pub(crate) block: BlockHash,
+    pub(crate) result: ResultHash,
+}
+
+/// A transfer, mint, burn or genesis balance. Its resulting balances are computed when it is written.
+#[derive(Debug)]
+pub(crate) struct Movement {
+    pub(crate) height: Height,
+    /// The indexes of the transaction and of its event, or `None` for a genesis balance.
+    pub(crate) place: Option<(usize, usize)>,
+    pub(crate) kind: &'static str,
+    pub(crate) asset: AssetId,
+    pub(crate) sender: Option<AccountId>,
+    pub(crate) recipient: Option<AccountId>,
+    pub(crate) amount: u128,
+    pub(crate) memo: Option<Vec<u8>>,
+}
+
+/// The net changes to the tables of current state, with at most one for each row.
+#[derive(Debug, Default)]
+pub(crate) struct Changes(BTreeMap<(&'static Table, Row), (Change, Row)>);
+
+impl Changes {
+    fn add(&mut self, table: &'static Table, change: Change, row: Row) {
+        let key = (table, row[..table.key_length].to_vec());
+        match self.0.get_mut(&key) {
+            Some((_, earlier)) if change == Change::Update => {
+                let set = earlier.iter_mut().zip(row).filter(|(_, new)| *new != Value::Null);
+                set.for_each(|(old, new)| *old = new);
+            }
+            _ => drop(self.0.insert(key, (change, row))),
+        }
+    }
+
+    /// Inserts or replaces a row.
+    pub(crate) fn put(&mut self, table: &'static Table, row: Row) {
+        self.add(table, Change::Put, row);
+    }
+
+    /// Sets columns of an existing row to values that are not null.
+    pub(crate) fn update(&mut self, table: &'static Table, mut key: Row, columns: &[(&str, Value)]) {
+        let value =
+            |column: &&str| columns.iter().find(|(name, _)| name == column).map(|(_, value)| value.clone());
+        key.extend(table.other_columns().iter().map(|column| value(column).unwrap_or(Value::Null)));
+        self.add(table, Change::Update, key);
+    }
+
+    pub(crate) fn delete(&mut self, table: &'static Table, key: Row) {
+        self.add(table, Change::Delete, key);
+    }
+
+    /// Groups the rows by table and kind of change. The groups can be applied in any order.
+    pub(crate) fn into_groups(self) -> BTreeMap<(&'static Table, Change), Vec<Row>> {
+        let mut groups = BTreeMap::<_, Vec<_>>::new();
+        for ((table, _), (change, row)) in self.0 {
+            groups.entry((table, change)).or_default().push(row);
+        }
+        groups
+    }
+}
+
+/// The rows that blocks or the genesis state add or change.
+#[derive(Debug, Default)]
+pub(crate) struct Rows {
+    pub(crate) blocks: Vec<Row>,
+    pub(crate) transactions: Vec<Row>,
+    pub(crate) events: Vec<Row>,
+    pub(crate) movements: Vec<Movement>,
+    pub(crate) changes: Changes,
+}
+
+/// The rows of the blocks after `parent`, up to and including `last`.
+#[derive(Debug)]
+pub(crate) struct Batch {
+    pub(crate) parent: Link,
+    pub(crate) last: Link,
+    /// The encoded size of the blocks' transactions.
+    pub(crate) bytes: usize,
+    pub(crate) rows: Rows,
+}
+
+impl Batch {
+    /// Creates a batch without blocks.
+    pub(crate) fn after(parent: Link) -> Self {
+        Self { parent, last: parent, bytes: 0, rows: Rows::default() }
+    }
+
+    /// Appends the batch that directly follows this one.
+    pub(crate) fn extend(&mut self, next: Self) {
+        self.last = next.last;
+        self.bytes += next.bytes;
+        self.rows.blocks.extend(next.rows.blocks);
+        self.rows.transactions.extend(next.rows.transactions);
+        self.rows.events.extend(next.rows.events);
+        self.rows.movements.extend(next.rows.movements);
+        for ((table, _), (change, row)) in next.rows.changes.0 {
+            self.rows.changes.add(table, change, row);
+        }
+    }
+}

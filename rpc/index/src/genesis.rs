@@ -1,0 +1,108 @@
+//! Converts the state at height 0 into rows. After a disaster recovery, that is the whole last state of the old chain.
+
+use crate::batch::{Movement, Rows};
+use crate::error::IndexError;
+use crate::rows::{account_row, asset_row, data_row, document_row, organisation_row};
+use crate::tables::Value::{self, Id, Integer, Null, Text};
+use crate::tables::{ACCOUNTS, ASSETS, CHAIN, DATA_ENTRIES, DOCUMENTS, FROZEN_HOLDERS, ORGANISATIONS};
+use quorate_genesis::Genesis;
+use quorate_types::genesis::GenesisState;
+use quorate_types::state::{DataEntry, StateKey, StateValue};
+use quorate_types::{AccountId, Amount, AssetId, Height};
+
+/// The rows of a large state are written in parts of this many entries, to limit memory.
+const ENTRIES_PER_PART: usize = 5_000;
+
+/// Passes all rows of height 0 to `write`, in several parts.
+pub(crate) fn write_rows(
+    genesis: &Genesis,
+    state: &GenesisState,
+    mut write: impl FnMut(Rows) -> Result<(), IndexError>,
+) -> Result<(), IndexError> {
+    // Assets come first, because each balance adds to the supply of its asset.
+    let is_asset = |(key, _): &(&StateKey, &StateValue)| matches!(key, StateKey::Asset(_));
+    let entries =
+        state.entries.iter().filter(is_asset).chain(state.entries.iter().filter(|entry| !is_asset(entry)));
+    let mut rows = Rows::default();
+    for (count, (key, value)) in (1_usize..).zip(entries) {
+        add_entry(&mut rows, state, key, value);
+        if count.is_multiple_of(ENTRIES_PER_PART) {
+            write(std::mem::take(&mut rows))?;
+        }
+    }
+    for account in genesis.accounts() {
+        if let Some(name) = &account.name {
+            rows.changes.update(&ACCOUNTS, vec![Id(account.address.0)], &[("name", Text(name.to_string()))]);
+        }
+    }
+    let result = state.result().map_err(|error| IndexError::Inconsistent(error.to_string()))?;
+    let (chain, time) = (Id(state.chain.0), Value::integer(state.timestamp_ms.0));
+    rows.blocks.push(vec![
+        Integer(0),
+        chain.clone(),
+        Id(result.hash().0),
+        time,
+        Integer(0),
+        Null,
+        Integer(0),
+    ]);
+    let predecessor = Value::optional_id(genesis.predecessor().map(|old| old.chain.0));
+    let name = Text(genesis.name().to_owned());
+    rows.changes.put(&CHAIN, vec![chain, name, predecessor, Integer(0), Integer(0), Integer(0), Integer(0)]);
+    write(rows)
+}
+
+fn add_holding(rows: &mut Rows, account: AccountId, asset: AssetId, amount: Amount, frozen: bool) {
+    if frozen {
+        rows.changes.put(&FROZEN_HOLDERS, vec![Id(account.0), Id(asset.0), Integer(0)]);
+    }
+    if amount.0 > 0 {
+        rows.movements.push(Movement {
+            height: Height::ZERO,
+            place: None,
+            kind: "genesis",
+            asset,
+            sender: None,
+            recipient: Some(account),
+            amount: amount.0,
+            memo: None,
+        });
+    }
+}
+
+fn add_entry(rows: &mut Rows, state: &GenesisState, key: &StateKey, value: &StateValue) {
+    let height = Height::ZERO;
+    match (key, value) {
+        (StateKey::Organisation(id), StateValue::Organisation(organisation)) => {
+            rows.changes.put(&ORGANISATIONS, organisation_row(*id, organisation, height));
+        }
+        (StateKey::Account(address), StateValue::Account(account)) => {
+            rows.changes.put(&ACCOUNTS, account_row(*address, account, height));
+            add_holding(rows, *address, AssetId::NATIVE, account.balance, false);
+        }
+        (StateKey::Balance(account, asset), StateValue::Balance(holding)) => {
+            add_holding(rows, *account, *asset, holding.amount, holding.frozen);
+        }
+        (StateKey::HoldingNote(account, asset), StateValue::HoldingNote(note)) => {
+            add_holding(rows, *account, *asset, Amount(0), note.frozen);
+        }
+        (StateKey::Asset(id), StateValue::Asset(asset)) => {
+            rows.changes.put(&ASSETS, asset_row(*id, asset, height))
+        }
+        (StateKey::Data(namespace, key), StateValue::Data(entry)) => {
+            rows.changes.put(&DATA_ENTRIES, data_row(*namespace, key, entry));
+        }
+        (StateKey::DataValue(namespace, key), StateValue::DataValue(value)) => {
+            if let Some(StateValue::DataHead(head)) =
+                state.entries.get(&StateKey::Data(*namespace, key.clone()))
+            {
+                let entry = DataEntry { owner: head.owner, payer: head.payer, value: value.clone(), height };
+                rows.changes.put(&DATA_ENTRIES, data_row(*namespace, key, &entry));
+            }
+        }
+        (StateKey::Document(account, digest), StateValue::Document(document)) => {
+            rows.changes.put(&DOCUMENTS, document_row(*account, *digest, document));
+        }
+        _ => {}
+    }
+}

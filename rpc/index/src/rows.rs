@@ -1,0 +1,283 @@
+//! Converts a block into rows.
+//!
+//! Events record what took effect, but omit details such as a memo. Those come from the instruction that emitted the event,
+//! which is the next instruction of its kind, because events are in the order of their instructions.
+
+use crate::batch::{Batch, Changes, Link, Movement, Rows};
+use crate::tables::Value::{self, Bool, Bytes, Id, Null, Number, Text};
+use crate::tables::{ACCOUNTS, ASSETS, DATA_ENTRIES, DOCUMENTS, FROZEN_HOLDERS, ORGANISATIONS, Row};
+use quorate_types::receipt::{Event, Receipt, ReceiptStatus};
+use quorate_types::state::{Account, AccountStatus, Asset, DataEntry, Document, Organisation, Roles};
+use quorate_types::{
+    AccountId, AssetId, CertifiedHeader, Digest, Header, Height, Instruction, OrganisationId, Step,
+    Transaction,
+};
+
+fn role_columns(roles: Roles) -> [(&'static str, Value); 4] {
+    let names = [
+        ("is_admin", Roles::ADMIN),
+        ("is_issuer", Roles::ISSUER),
+        ("is_member", Roles::MEMBER),
+        ("is_auditor", Roles::AUDITOR),
+    ];
+    names.map(|(column, role)| (column, Bool(roles.has(role))))
+}
+
+pub(crate) fn organisation_row(id: OrganisationId, organisation: &Organisation, height: Height) -> Row {
+    vec![
+        Id(id.0),
+        Text(organisation.name.to_string()),
+        Value::name(&organisation.status),
+        Value::height(height),
+    ]
+}
+
+pub(crate) fn account_row(address: AccountId, account: &Account, height: Height) -> Row {
+    let organisation = Value::optional_id(account.organisation.map(|id| id.0));
+    let mut row = vec![Id(address.0), Null, organisation, Value::name(&account.status)];
+    row.extend(role_columns(account.roles).map(|(_, value)| value));
+    row.extend([Value::json(&account.keys), Value::integer(account.threshold), Value::height(height)]);
+    row
+}
+
+/// Returns an asset's row with a supply of zero. Movements add the supply.
+pub(crate) fn asset_row(id: AssetId, asset: &Asset, height: Height) -> Row {
+    vec![
+        Id(id.0),
+        Value::optional_id(asset.issuer.map(|issuer| issuer.0)),
+        Text(asset.symbol.to_string()),
+        Value::integer(asset.decimals),
+        Bool(asset.rules.mint),
+        Bool(asset.rules.burn),
+        Bool(asset.rules.freeze),
+        asset.supply_max.map_or(Null, |amount| Number(amount.0)),
+        Number(0),
+        Value::height(height),
+    ]
+}
+
+pub(crate) fn data_row(namespace: AccountId, key: &[u8], entry: &DataEntry) -> Row {
+    vec![
+        Id(namespace.0),
+        Bytes(key.to_vec()),
+        Value::text_of(key),
+        Id(entry.owner.0),
+        Bytes(entry.value.to_vec()),
+        Value::text_of(&entry.value),
+        Value::height(entry.height),
+    ]
+}
+
+pub(crate) fn document_row(account: AccountId, digest: Digest, document: &Document) -> Row {
+    vec![
+        Id(account.0),
+        Id(digest.0),
+        Number(document.size.into()),
+        Bytes(document.metadata.to_vec()),
+        Value::text_of(&document.metadata),
+        Value::height(document.height),
+        Value::integer(document.timestamp_ms.0),
+    ]
+}
+
+/// Returns a block's rows, or `None` if a receipt does not belong to its transaction.
+pub(crate) fn of_block<'a>(
+    block: &CertifiedHeader,
+    executed: impl Iterator<Item = (&'a Transaction, &'a Receipt)>,
+) -> Option<Batch> {
+    let header = &block.header;
+    let parent =
+        Link { height: header.height.previous(), block: header.parent, result: header.parent_result };
+    let last = Link { height: header.height, block: header.hash(), result: block.result.hash() };
+    let mut batch = Batch { last, ..Batch::after(parent) };
+    batch.rows.blocks.push(vec![
+        Value::height(header.height),
+        Id(last.block.0),
+        Id(last.result.0),
+        Value::integer(header.timestamp_ms.0),
+        Value::integer(header.epoch.0),
+        Value::integer(header.proposer.0),
+        Value::integer(header.transaction_count),
+    ]);
+    for (index, (transaction, receipt)) in executed.enumerate() {
+        batch.bytes += transaction.bytes().len();
+        add_transaction(&mut batch.rows, header, index, transaction, receipt)?;
+    }
+    Some(batch)
+}
+
+fn add_transaction(
+    rows: &mut Rows,
+    header: &Header,
+    index: usize,
+    transaction: &Transaction,
+    receipt: &Receipt,
+) -> Option<()> {
+    if receipt.transaction != transaction.id() {
+        return None;
+    }
+    let (body, height) = (transaction.body(), header.height);
+    let (error, failed_instruction) = match &receipt.status {
+        ReceiptStatus::Success => (Null, Null),
+        ReceiptStatus::Failed { instruction, error } => (Value::name(error), Value::integer(*instruction)),
+    };
+    rows.transactions.push(vec![
+        Value::height(height),
+        Value::integer(index),
+        Id(transaction.id().0),
+        Id(body.account.0),
+        Value::integer(body.nonce.0),
+        Value::optional_id(body.sponsor.map(|sponsor| sponsor.0)),
+        Bool(receipt.status == ReceiptStatus::Success),
+        error,
+        failed_instruction,
+        Value::json(&body.instructions),
+    ]);
+    let mut steps = body.instructions.iter();
+    for (event_index, event) in receipt.events.iter().enumerate() {
+        rows.events.push(vec![
+            Value::height(height),
+            Value::integer(index),
+            Value::integer(event_index),
+            Value::Word(event.name()),
+            Value::json(event),
+        ]);
+        let step = if needs_instruction(event) { Some(steps.find(|step| emits(step, event))?) } else { None };
+        rows.movements.extend(movement(event, step, height, (index, event_index)));
+        match step {
+            Some(step) => {
+                apply_instruction(&mut rows.changes, header, body.actor(step), event, &step.instruction)
+            }
+            None => apply_event(&mut rows.changes, height, event),
+        }
+    }
+    Some(())
+}
+
+/// Checks whether the tables need details that only the event's instruction has.
+fn needs_instruction(event: &Event) -> bool {
+    // There is no wildcard, so that a new kind of event cannot be overlooked.
+    match event {
+        Event::Transferred { .. }
+        | Event::OrganisationRegistered { .. }
+        | Event::AccountKeysSet { .. }
+        | Event::AssetCreated { .. }
+        | Event::DataPut { .. }
+        | Event::DocumentAnchored { .. } => true,
+        Event::OrganisationStatusSet { .. }
+        | Event::AccountRegistered { .. }
+        | Event::AccountRolesSet { .. }
+        | Event::AccountStatusSet { .. }
+        | Event::AccountOrganisationSet { .. }
+        | Event::Minted { .. }
+        | Event::Burned { .. }
+        | Event::HolderFrozen { .. }
+        | Event::DataDeleted { .. }
+        | Event::DataTransferred { .. }
+        | Event::SeatChanged { .. }
+        | Event::ParametersSet { .. }
+        | Event::AdminNamed { .. } => false,
+    }
+}
+
+fn emits(step: &Step, event: &Event) -> bool {
+    matches!(
+        (&step.instruction, event),
+        (Instruction::Transfer { .. }, Event::Transferred { .. })
+            | (Instruction::RegisterOrganisation { .. }, Event::OrganisationRegistered { .. })
+            | (Instruction::SetAccountKeys { .. }, Event::AccountKeysSet { .. })
+            | (Instruction::CreateAsset { .. }, Event::AssetCreated { .. })
+            | (Instruction::PutData { .. }, Event::DataPut { .. })
+            | (Instruction::AnchorDocument { .. }, Event::DocumentAnchored { .. })
+    )
+}
+
+fn movement(event: &Event, step: Option<&Step>, height: Height, place: (usize, usize)) -> Option<Movement> {
+    let (kind, asset, sender, recipient, amount) = match *event {
+        Event::Transferred { from, to, asset, amount } => ("transfer", asset, Some(from), Some(to), amount),
+        Event::Minted { asset, to, amount } => ("mint", asset, None, Some(to), amount),
+        Event::Burned { asset, from, amount } => ("burn", asset, Some(from), None, amount),
+        _ => return None,
+    };
+    let memo = match step.map(|step| &step.instruction) {
+        Some(Instruction::Transfer { memo, .. }) => Some(memo.to_vec()),
+        _ => None,
+    };
+    Some(Movement { height, place: Some(place), kind, asset, sender, recipient, amount: amount.0, memo })
+}
+
+fn apply_instruction(
+    changes: &mut Changes,
+    header: &Header,
+    actor: AccountId,
+    event: &Event,
+    instruction: &Instruction,
+) {
+    let Header { height, timestamp_ms, .. } = *header;
+    match (instruction, event) {
+        (Instruction::RegisterOrganisation { organisation, name }, _) => {
+            changes.put(
+                &ORGANISATIONS,
+                organisation_row(*organisation, &Organisation::new(name.clone()), height),
+            );
+        }
+        (Instruction::SetAccountKeys { account, keys, threshold }, _) => {
+            let columns = [("keys", Value::json(keys)), ("threshold", Value::integer(*threshold))];
+            changes.update(&ACCOUNTS, vec![Id(account.0)], &columns);
+        }
+        (
+            &Instruction::CreateAsset { ref symbol, decimals, rules, supply_max, supply },
+            Event::AssetCreated { asset, .. },
+        ) => {
+            let created =
+                Asset { issuer: Some(actor), symbol: symbol.clone(), decimals, rules, supply_max, supply };
+            changes.put(&ASSETS, asset_row(*asset, &created, height));
+        }
+        (Instruction::PutData { namespace, key, value }, _) => {
+            let entry = DataEntry { owner: actor, payer: actor, value: value.clone(), height };
+            changes.put(&DATA_ENTRIES, data_row(*namespace, key, &entry));
+        }
+        (Instruction::AnchorDocument { digest, size, metadata }, _) => {
+            let document = Document { size: *size, metadata: metadata.clone(), height, timestamp_ms };
+            changes.put(&DOCUMENTS, document_row(actor, *digest, &document));
+        }
+        _ => {}
+    }
+}
+
+fn apply_event(changes: &mut Changes, height: Height, event: &Event) {
+    match event {
+        Event::OrganisationStatusSet { organisation, status } => {
+            changes.update(&ORGANISATIONS, vec![Id(organisation.0)], &[("status", Value::name(status))]);
+        }
+        Event::AccountRegistered { account, organisation, roles } => {
+            changes.put(&ACCOUNTS, account_row(*account, &Account::new(*organisation, *roles), height));
+        }
+        Event::AccountRolesSet { account, roles } => {
+            changes.update(&ACCOUNTS, vec![Id(account.0)], &role_columns(*roles));
+        }
+        Event::AccountStatusSet { account, status } => {
+            changes.update(&ACCOUNTS, vec![Id(account.0)], &[("status", Value::name(status))]);
+        }
+        Event::AccountOrganisationSet { account, organisation } => {
+            changes.update(&ACCOUNTS, vec![Id(account.0)], &[("organisation", Id(organisation.0))]);
+        }
+        Event::AdminNamed { account } => {
+            let columns = [("is_admin", Bool(true)), ("status", Value::name(&AccountStatus::Active))];
+            changes.update(&ACCOUNTS, vec![Id(account.0)], &columns);
+        }
+        Event::HolderFrozen { asset, holder, frozen: true } => {
+            changes.put(&FROZEN_HOLDERS, vec![Id(holder.0), Id(asset.0), Value::height(height)]);
+        }
+        Event::HolderFrozen { asset, holder, frozen: false } => {
+            changes.delete(&FROZEN_HOLDERS, vec![Id(holder.0), Id(asset.0)]);
+        }
+        Event::DataDeleted { namespace, key } => {
+            changes.delete(&DATA_ENTRIES, vec![Id(namespace.0), Bytes(key.to_vec())]);
+        }
+        Event::DataTransferred { namespace, key, to, .. } => {
+            changes.update(&DATA_ENTRIES, vec![Id(namespace.0), Bytes(key.to_vec())], &[("owner", Id(to.0))]);
+        }
+        _ => {}
+    }
+}

@@ -1,0 +1,45 @@
+//! The operations that each database provides.
+
+use crate::error::IndexError;
+use crate::tables::{Row, Table};
+
+/// A change to rows that are identified by their primary key.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Change {
+    /// Inserts the row, or replaces it.
+    Put,
+    /// Sets the columns whose new value is not null.
+    Update,
+    Delete,
+}
+
+/// A connection. After an error it must be dropped, which rolls back its transaction.
+///
+/// SQL text comes only from this crate. Values from the chain are always passed as parameters or bulk data.
+pub(crate) trait Store {
+    /// Returns the statements of all migrations, starting with version 1.
+    fn migrations(&self) -> &'static [&'static str];
+
+    /// Starts a transaction, and waits until no other indexer has one.
+    fn begin(&mut self) -> Result<(), IndexError>;
+
+    /// Runs statements that have no parameters.
+    fn execute(&mut self, sql: &str) -> Result<(), IndexError>;
+
+    /// Returns a query's first row as text, or nothing if there is no row. The values must not be null.
+    fn first_row(&mut self, sql: &str) -> Result<Vec<String>, IndexError>;
+
+    /// Inserts new rows.
+    fn append(&mut self, table: &Table, rows: &[Row]) -> Result<(), IndexError>;
+
+    /// Applies a change to rows with distinct keys, and returns how many rows it affected.
+    fn change(&mut self, table: &Table, change: Change, rows: &[Row]) -> Result<usize, IndexError>;
+
+    /// Returns a column as text for each key, in the same order, or `None` where there is no such row.
+    fn look_up(
+        &mut self,
+        table: &Table,
+        column: &str,
+        keys: &[Row],
+    ) -> Result<Vec<Option<String>>, IndexError>;
+}

@@ -1,0 +1,82 @@
+"""Account statements with exact amounts."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Any
+
+from . import api
+from ._values import Address, Amount, Asset
+
+
+@dataclass(frozen=True)
+class Movement:
+    """One line of a statement."""
+
+    #: The timestamp of the block, in Unix milliseconds.
+    timestamp_ms: int
+    height: int
+    #: The id of the transaction.
+    transaction: str
+    #: Whether the amount was added to the balance. Otherwise it was subtracted.
+    credit: bool
+    #: The other account of a transfer, or `None` if the amount was minted or burned.
+    counterparty: Address | None
+    amount: Amount
+    #: The balance after the movement.
+    balance: Amount
+    #: The memo as text. Bytes that are not UTF-8 are replaced.
+    memo: str
+
+    @staticmethod
+    def from_json(line: api.Line, asset: Asset) -> Movement:
+        """Converts a movement as the API returns it."""
+        return Movement(
+            timestamp_ms=line["timestamp_ms"],
+            height=line["height"],
+            transaction=line["transaction"],
+            credit=line["credit"],
+            counterparty=Address(line["counterparty"]) if line["counterparty"] else None,
+            amount=asset.units(int(line["amount"])),
+            balance=asset.units(int(line["balance"])),
+            memo=bytes.fromhex(line["memo"]).decode(errors="replace"),
+        )
+
+
+@dataclass(frozen=True)
+class Statement:
+    """The balances and movements of one asset on one account in a period."""
+
+    account: Address
+    asset: Asset
+    #: The first millisecond of the period, or `None` if it starts at genesis.
+    from_ms: int | None
+    #: The first millisecond after the period, or `None` if it ends with the latest block.
+    to_ms: int | None
+    #: Whether the chain has a block after the period. If not, the statement is provisional.
+    period_ended: bool
+    opening: Amount
+    closing: Amount
+    #: The movements, oldest first.
+    movements: list[Movement]
+    #: Whether the statement was verified against the genesis document.
+    verified: bool
+    #: A sentence for each claim that is not proven. Show these wherever you show the statement.
+    unproven: list[str]
+
+    @staticmethod
+    def from_json(whole: dict[str, Any]) -> Statement:
+        """Converts a whole statement as the core returns it."""
+        asset = Asset.from_json({**whole, "id": whole["asset"]})
+        return Statement(
+            account=Address(whole["account"]),
+            asset=asset,
+            from_ms=whole["from_ms"],
+            to_ms=whole["to_ms"],
+            period_ended=whole["period_ended"],
+            opening=asset.units(int(whole["opening"]["balance"])),
+            closing=asset.units(int(whole["closing"]["balance"])),
+            movements=[Movement.from_json(line, asset) for line in whole["movements"]],
+            verified=whole["verified"],
+            unproven=whole["unproven"],
+        )

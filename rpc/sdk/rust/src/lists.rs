@@ -1,0 +1,163 @@
+//! Reads all pages of a list, and whole account statements.
+
+use crate::client::Client;
+use crate::error::{Error, ErrorKind};
+use quorate_rpc_types::lists::{
+    AccountRow, BlockRow, DataRow, HolderRow, ListAccounts, ListAssets, ListBlocks, ListData, ListHolders,
+    ListOrganisations, ListTransactions, Page,
+};
+use quorate_rpc_types::movements::TransactionRow;
+use quorate_rpc_types::state::{AssetView, OrganisationView};
+use quorate_rpc_types::statement::{Line, STATEMENT_PAGE_MAX, Statement, StatementAnswer, StatementOf};
+use quorate_rpc_types::{Call, RpcError};
+use quorate_types::Height;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+/// The code of the API's error `pruned`.
+const PRUNED: i32 = 1011;
+
+/// A method whose results are divided into pages.
+pub trait ListCall: Call {
+    /// The type of the items.
+    type Item;
+
+    /// Returns the request's cursor.
+    fn cursor(&mut self) -> &mut Option<String>;
+
+    /// Converts a response into a page of items.
+    fn page(answer: Self::Answer) -> Page<Self::Item>;
+}
+
+macro_rules! list_calls {
+    ($($call:ty => $item:ty),*) => {$(
+        impl ListCall for $call {
+            type Item = $item;
+
+            fn cursor(&mut self) -> &mut Option<String> {
+                &mut self.cursor
+            }
+
+            fn page(answer: Self::Answer) -> Page<$item> {
+                answer
+            }
+        }
+    )*};
+}
+
+list_calls!(
+    ListAccounts => AccountRow,
+    ListAssets => AssetView,
+    ListBlocks => BlockRow,
+    ListData => DataRow,
+    ListHolders => HolderRow,
+    ListOrganisations => OrganisationView,
+    ListTransactions => TransactionRow
+);
+
+impl ListCall for StatementOf {
+    type Item = Line;
+
+    fn cursor(&mut self) -> &mut Option<String> {
+        &mut self.cursor
+    }
+
+    fn page(answer: StatementAnswer) -> Page<Line> {
+        Page::new(answer.statement.movements, answer.next, answer.statement.closing.height)
+    }
+}
+
+/// The items of a list, which are fetched one page at a time. [`Client::list`] creates it.
+#[derive(Debug)]
+pub struct Items<C: ListCall> {
+    client: Client,
+    call: C,
+    page: std::vec::IntoIter<C::Item>,
+    has_more: bool,
+    first_block: Option<Height>,
+}
+
+impl<C: ListCall> Items<C> {
+    /// Returns the next item, or `None` at the end of the list. After an error, another call repeats the request.
+    ///
+    /// # Errors
+    /// Fails if no node returns the next page. If pruned blocks are missing from the list, it fails after the last
+    /// item with the reason `pruned`. Set `from` to a time that the node still has to avoid that.
+    pub async fn next(&mut self) -> Result<Option<C::Item>, Error> {
+        loop {
+            if let Some(item) = self.page.next() {
+                return Ok(Some(item));
+            }
+            if !self.has_more {
+                return self.first_block.map_or(Ok(None), |first| Err(incomplete(first)));
+            }
+            let page = C::page(self.client.ask(&self.call).await?);
+            self.has_more = advance(self.call.cursor(), page.next)?;
+            self.first_block = self.first_block.max(page.first_block);
+            self.page = page.items.into_iter();
+        }
+    }
+}
+
+/// Moves a cursor to the next page, and returns whether there is one.
+fn advance(cursor: &mut Option<String>, next: Option<String>) -> Result<bool, Error> {
+    if next.is_some() && next == *cursor {
+        return Err(Error::new(ErrorKind::Unavailable, "the node returned the same cursor again"));
+    }
+    *cursor = next;
+    Ok(cursor.is_some())
+}
+
+fn incomplete(first: Height) -> Error {
+    let message = format!(
+        "the list is incomplete, because the node has no blocks before height {first}. Set `from`, or use an \
+         archive node"
+    );
+    RpcError { code: PRUNED, message, data: json!({ "reason": "pruned", "first": first }) }.into()
+}
+
+/// A statement with all its movements.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct WholeStatement {
+    /// The balances and movements.
+    #[serde(flatten)]
+    pub statement: Statement,
+    /// Whether the statement was verified against the genesis document.
+    pub verified: bool,
+    /// A sentence for each claim that is not proven. Show these wherever you show the statement.
+    pub unproven: Vec<&'static str>,
+}
+
+impl Client {
+    /// Returns the items of all pages of a list, or the movements of a statement. They are not verified.
+    #[must_use]
+    pub fn list<C: ListCall>(&self, call: C) -> Items<C> {
+        Items { client: self.clone(), call, page: Vec::new().into_iter(), has_more: true, first_block: None }
+    }
+
+    /// Returns a whole statement, which is verified if the client has a genesis document. The fields `cursor`, `limit`
+    /// and `prove` are ignored. To read a long statement in constant memory, use [`Self::list`].
+    ///
+    /// # Errors
+    /// Fails if no node has the history of the whole period. A verifying client also fails if the period has more
+    /// transactions than [one proof](quorate_rpc_types::statement::PROVEN_TRANSACTIONS_MAX) can hold.
+    pub async fn statement(&self, mut call: StatementOf) -> Result<WholeStatement, Error> {
+        (call.cursor, call.limit, call.prove) = (None, None, false);
+        if self.is_verifying() {
+            // Verification has shown that the readable part of the response is the proven statement.
+            let saved = json!(self.proof(StatementOf::METHOD, json!(call)).await?);
+            let statement = Statement::deserialize(&saved["result"]).map_err(Error::unverified)?;
+            return Ok(WholeStatement { verified: true, unproven: statement.unproven(), statement });
+        }
+        call.limit = Some(STATEMENT_PAGE_MAX);
+        let StatementAnswer { mut statement, mut next, .. } = self.ask(&call).await?;
+        while advance(&mut call.cursor, next)? {
+            let page = self.ask(&call).await?;
+            statement.movements.extend(page.statement.movements);
+            next = page.next;
+        }
+        let unproven = vec!["Nothing is verified, because the client has no genesis document."];
+        Ok(WholeStatement { statement, verified: false, unproven })
+    }
+}

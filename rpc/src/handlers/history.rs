@@ -1,0 +1,67 @@
+//! Runs queries of the index for lists, searches, statements and historical state.
+
+use super::Api;
+use crate::errors::ApiError;
+use quorate_history::{History, HistoryError, Query};
+use quorate_types::Height;
+use std::time::Duration;
+
+/// The longest time for which a request waits for the index to reach the latest block.
+const INDEX_WAIT: Duration = Duration::from_secs(3);
+
+impl Api {
+    /// Runs a query as of the latest block, so that a client sees every transaction that it knows to be committed.
+    pub(crate) async fn indexed<T: Send + 'static>(
+        self,
+        query: impl FnOnce(&Query<'_>) -> Result<T, HistoryError> + Send + 'static,
+    ) -> Result<T, ApiError> {
+        let height = self.view.reader.tip().height;
+        self.indexed_at(height, true, query).await
+    }
+
+    /// Runs a query of blocks or transactions, which needs the index only if that has the history.
+    pub(crate) async fn searched_or_scanned<T: Send + 'static>(
+        self,
+        query: impl FnOnce(&Query<'_>) -> Result<T, HistoryError> + Send + 'static,
+    ) -> Result<T, ApiError> {
+        let (height, wait) = (self.view.reader.tip().height, self.has_history());
+        self.indexed_at(height, wait, query).await
+    }
+
+    pub(super) fn has_history(&self) -> bool {
+        self.history.get().is_some_and(History::has_history)
+    }
+
+    pub(super) async fn indexed_at<T: Send + 'static>(
+        &self,
+        height: Height,
+        wait: bool,
+        query: impl FnOnce(&Query<'_>) -> Result<T, HistoryError> + Send + 'static,
+    ) -> Result<T, ApiError> {
+        let history = self.history.get().cloned();
+        if let Some(history) = history.as_ref().filter(|_| wait)
+            && let Ok(_waiting) = self.waiting.try_acquire()
+        {
+            history.wait_for(height, INDEX_WAIT).await;
+        }
+        let began = self.began.unwrap_or_default();
+        self.reads.run(move |reader| Ok(query(&Query::new(reader, history.as_ref(), height, began))?)).await
+    }
+}
+
+impl From<HistoryError> for ApiError {
+    fn from(error: HistoryError) -> Self {
+        match error {
+            HistoryError::Invalid(message) => Self::BadParameters(message),
+            HistoryError::NotFound { what, height } => Self::NotFound { what, height, proof: None },
+            HistoryError::NotIndexed(message) => Self::NotIndexed(message.to_owned()),
+            HistoryError::Behind { wanted, height } => Self::Behind { wanted, height },
+            HistoryError::Pruned { first, last } => Self::Pruned { first, last },
+            HistoryError::Ledger(error) => error.into(),
+            error => {
+                tracing::error!(%error, "cannot read the index for an API request");
+                Self::Internal
+            }
+        }
+    }
+}

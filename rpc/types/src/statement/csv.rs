@@ -1,0 +1,138 @@
+//! Writes statements as CSV for spreadsheets.
+
+use super::{Line, Statement};
+use crate::movements::display_text;
+use quorate_types::{Amount, Height, TimestampMs};
+
+/// A CSV dialect for statements. Write [`Self::opening`], then [`Self::movements`] for each page, then [`Self::closing`].
+///
+/// The text is UTF-8 with a byte order mark. Text that users wrote cannot become a formula or a number.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Csv {
+    decimal_comma: bool,
+}
+
+const COLUMNS: &str = "date,time_utc,type,counterparty,memo,amount,balance,symbol,exact_amount,exact_balance,height,\
+                       transaction,account,asset";
+
+impl Csv {
+    /// Creates a dialect with decimal points and commas between fields, or with decimal commas and semicolons between
+    /// fields, as spreadsheets in German and many other languages expect.
+    #[must_use]
+    pub const fn new(decimal_comma: bool) -> Self {
+        Self { decimal_comma }
+    }
+
+    /// Returns the column names and the row with the opening balance.
+    #[must_use]
+    pub fn opening(self, statement: &Statement) -> String {
+        let opening = &statement.opening;
+        let row =
+            self.row(statement, "opening balance", statement.from_ms, opening.height, opening.balance, None);
+        format!("\u{feff}{}\r\n{row}", COLUMNS.replace(',', self.separator()))
+    }
+
+    /// Returns one row for each movement on a page.
+    #[must_use]
+    pub fn movements(self, page: &Statement) -> String {
+        let row = |line: &Line| {
+            self.row(page, line.kind(), Some(line.timestamp_ms), line.height, line.balance, Some(line))
+        };
+        page.movements.iter().map(row).collect()
+    }
+
+    /// Returns the row with the closing balance. A file without this row is incomplete.
+    #[must_use]
+    pub fn closing(self, statement: &Statement) -> String {
+        let closing = &statement.closing;
+        let (kind, time) = match statement.to_ms.filter(|_| statement.period_ended) {
+            Some(end) => ("closing balance", Some(TimestampMs(end.0.saturating_sub(1)))),
+            None => ("closing balance (provisional)", closing.timestamp_ms),
+        };
+        self.row(statement, kind, time, closing.height, closing.balance, None)
+    }
+
+    const fn separator(self) -> &'static str {
+        if self.decimal_comma { ";" } else { "," }
+    }
+
+    fn row(
+        self,
+        statement: &Statement,
+        kind: &str,
+        time: Option<TimestampMs>,
+        height: Height,
+        balance: Amount,
+        line: Option<&Line>,
+    ) -> String {
+        let time = time.map(TimestampMs::utc).unwrap_or_default();
+        let symbol = display_text(statement.symbol.as_bytes());
+        let number = |amount| self.number(amount, statement.decimals);
+        let amount =
+            line.map(|line| format!("{}{}", if line.credit { "" } else { "-" }, number(line.amount)));
+        // Spreadsheets round numbers to 15 digits, so the amounts are repeated as text.
+        let exact = |number: &str| text(&format!("{symbol} {number}"));
+        let fields = [
+            time.get(..10).unwrap_or_default().to_owned(),
+            time.get(11..19).unwrap_or_default().to_owned(),
+            kind.to_owned(),
+            line.and_then(|line| line.counterparty).map(|other| other.bech32m()).unwrap_or_default(),
+            line.map(|line| text(&display_text(&line.memo))).unwrap_or_default(),
+            amount.clone().unwrap_or_default(),
+            number(balance),
+            text(&symbol),
+            amount.as_deref().map(exact).unwrap_or_default(),
+            exact(&number(balance)),
+            height.to_string(),
+            line.map(|line| identifier(&line.transaction.to_string())).unwrap_or_default(),
+            statement.account.bech32m(),
+            identifier(&statement.asset.to_string()),
+        ];
+        fields.join(self.separator()) + "\r\n"
+    }
+
+    fn number(self, amount: Amount, decimals: u8) -> String {
+        let decimals = usize::from(decimals);
+        let digits = format!("{:0>width$}", amount.0, width = decimals + 1);
+        let (whole, fraction) = digits.split_at(digits.len() - decimals);
+        let mark = if self.decimal_comma { ',' } else { '.' };
+        match decimals {
+            0 => whole.to_owned(),
+            // With the wrong locale, a spreadsheet would read 1.500 as fifteen hundred. It leaves 1.5000 as text.
+            3 => format!("{whole}{mark}{fraction}0"),
+            _ => format!("{whole}{mark}{fraction}"),
+        }
+    }
+}
+
+/// Returns a hexadecimal id. One that looks like a number, as the native asset's does, is marked as text.
+fn identifier(hex: &str) -> String {
+    if hex.bytes().all(|digit| digit.is_ascii_digit() || digit == b'e') {
+        format!("'{hex}")
+    } else {
+        hex.to_owned()
+    }
+}
+
+/// Quotes a user's text. An apostrophe precedes text that does not start with a letter, because a spreadsheet could
+/// take it for a formula, a number or a date.
+fn text(text: &str) -> String {
+    let mut field = String::from('"');
+    if text.chars().next().is_some_and(|first| !first.is_alphabetic()) {
+        field.push('\'');
+    }
+    // A spreadsheet that expects the other separator ignores the quotes and starts a new cell after it.
+    let mut after_separator = false;
+    for character in text.chars() {
+        if after_separator && matches!(character, '=' | '+' | '-' | '@') {
+            field.push('\'');
+        }
+        after_separator =
+            matches!(character, ',' | ';') || (after_separator && matches!(character, ' ' | '"'));
+        if character == '"' {
+            field.push('"');
+        }
+        field.push(character);
+    }
+    field + "\""
+}

@@ -1,0 +1,217 @@
+//! The proof of a statement, and its verification. `docs/adr/0031-statements-prove-themselves.md` explains the design.
+//!
+//! The verifier builds the statement itself from two proven states and the proven transactions between them. An omitted
+//! movement shows in the closing balance. An omitted transaction that the account sent also shows in its nonce.
+
+use super::{BalanceAt, Statement, StatementOf, balance_of};
+use crate::movements::TransactionRow;
+use quorate_types::codec::List;
+use quorate_types::proof::{
+    Content, EntryProof, LightClient, Proof, ProofError, ProvenState, TransactionProof,
+};
+use quorate_types::state::{StateError, StateReader};
+use quorate_types::{BlockResult, CertifiedHeader, Height, TimestampMs};
+use serde::{Deserialize, Serialize};
+
+/// The maximum number of transactions in the proof of a statement.
+pub const PROVEN_TRANSACTIONS_MAX: usize = 5_000;
+
+/// The proofs from which a verifier rebuilds a statement.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct Evidence {
+    /// The state before the period.
+    pub opening: Boundary,
+    /// The state at the end of the period.
+    pub closing: Boundary,
+    /// The transactions that changed the balance or that the account sent, grouped by block and oldest first.
+    pub blocks: Vec<BlockEvidence>,
+}
+
+/// The proof of the state at a point in time.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct Boundary {
+    /// The last block before that time, or `null` for genesis.
+    pub block: Option<CertifiedHeader>,
+    /// The execution result of genesis, to which the first block commits. It is present only if `block` is `null`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub genesis: Option<BlockResult>,
+    /// The following block, which proves that no later block falls before that time, or `null` if there is none yet.
+    pub next: Option<CertifiedHeader>,
+    /// The state entries of the account, its balance and the asset.
+    pub entries: Vec<EntryProof>,
+}
+
+/// The proofs of some transactions in one block.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct BlockEvidence {
+    /// The block's header and result with their commit certificate.
+    pub block: CertifiedHeader,
+    /// The transactions with their receipts and Merkle paths, in order.
+    pub transactions: Vec<TransactionProof>,
+}
+
+impl BlockEvidence {
+    /// Groups proofs of transactions in `block`.
+    #[must_use]
+    pub const fn new(block: CertifiedHeader, transactions: Vec<TransactionProof>) -> Self {
+        Self { block, transactions }
+    }
+}
+
+#[inline(never)]
+fn require(holds: bool, otherwise: &str) -> Result<(), ProofError> {
+    if holds { Ok(()) } else { Err(incomplete(otherwise)) }
+}
+
+#[inline(never)]
+fn incomplete(what: &str) -> ProofError {
+    ProofError::Incomplete(what.to_owned())
+}
+
+#[allow(clippy::needless_pass_by_value, reason = "it is passed to map_err")]
+fn unreadable(error: StateError) -> ProofError {
+    incomplete(&error.to_string())
+}
+
+impl Boundary {
+    fn height(&self) -> Height {
+        self.block.as_ref().map_or(Height::ZERO, |block| block.header.height)
+    }
+
+    fn time(&self) -> Option<TimestampMs> {
+        self.block.as_ref().map(|block| block.header.timestamp_ms)
+    }
+
+    /// Returns whether the next block proves that this is the last state before `time`.
+    fn is_last_before(&self, time: TimestampMs) -> bool {
+        self.next.as_ref().is_some_and(|next| next.header.timestamp_ms >= time)
+    }
+
+    /// Verifies the blocks and entries, and returns the entries as a proof that [`ProvenState`] can read.
+    fn verify(&self, trusted: &LightClient, before: Option<TimestampMs>) -> Result<Proof, ProofError> {
+        if let Some(next) = &self.next {
+            trusted.verify(next)?;
+            require(next.header.height == self.height().next(), "the block after a balance")?;
+        }
+        let block = match (&self.block, &self.genesis, &self.next) {
+            (Some(block), None, _) => {
+                trusted.verify(block)?;
+                block.clone()
+            }
+            (None, Some(result), Some(first)) if first.header.parent_result == result.hash() => {
+                CertifiedHeader { result: *result, ..first.clone() }
+            }
+            _ => return Err(incomplete("the block of a balance")),
+        };
+        let is_early = self.time().zip(before).is_none_or(|(time, before)| time < before);
+        require(is_early, "a balance from before the start or end of the period")?;
+        let entries = List::new(self.entries.clone()).map_err(|_| incomplete("the entries of a balance"))?;
+        let proof = Proof { block, content: Content::State(entries) };
+        proof.verify_content()?;
+        Ok(proof)
+    }
+
+    fn balance(&self, state: &ProvenState<'_>, statement: &Statement) -> Result<BalanceAt, ProofError> {
+        let balance = balance_of(state, statement.account, statement.asset).map_err(unreadable)?;
+        Ok(BalanceAt { height: self.height(), timestamp_ms: self.time(), balance })
+    }
+}
+
+impl Evidence {
+    /// Returns the highest block that the evidence contains.
+    #[must_use]
+    pub fn latest(&self) -> Option<&CertifiedHeader> {
+        self.closing.next.as_ref().or(self.closing.block.as_ref())
+    }
+
+    /// Verifies the evidence, and returns the statement that it proves for `call`. [`Statement::unproven`] lists the
+    /// limits of the proof.
+    ///
+    /// # Errors
+    /// Fails if a proof is invalid, if the balances are not those of the period, or if transactions are missing.
+    pub fn verify(&self, call: &StatementOf, trusted: &LightClient) -> Result<Statement, ProofError> {
+        let from = call.from.map(crate::Time::start);
+        let to = call.to.map(crate::Time::end);
+        let opening = self.opening.verify(trusted, from)?;
+        let closing = self.closing.verify(trusted, to)?;
+        let (opening, closing) = (ProvenState::of(&opening)?, ProvenState::of(&closing)?);
+        let statement = Statement::new(call, &closing).map_err(unreadable)?;
+        let mut statement = statement.ok_or_else(|| incomplete("the asset"))?;
+        statement.period_ended = to.is_some_and(|to| self.closing.is_last_before(to));
+        statement.opening = self.opening.balance(&opening, &statement)?;
+        statement.closing = self.closing.balance(&closing, &statement)?;
+
+        let (first, last) = (self.opening.height(), self.closing.height());
+        let is_opening = match from {
+            None => first == Height::ZERO,
+            // The last case is a period in which the chain has no block yet.
+            Some(from) => self.opening.is_last_before(from) || (first == last && !statement.period_ended),
+        };
+        require(is_opening && first <= last, "the balance at the start of the period")?;
+
+        let nonce = |state: &ProvenState<'_>| {
+            let account = state.account_entry(call.address).map_err(unreadable)?;
+            Ok::<_, ProofError>(account.map_or(0, |account| account.nonce.0))
+        };
+        let sent = self.append_movements(&mut statement, trusted)?;
+        require(
+            nonce(&opening)?.checked_add(sent) == Some(nonce(&closing)?),
+            "a transaction that the account sent in the period is omitted",
+        )?;
+        Ok(statement)
+    }
+
+    /// Appends the proven movements, checks that they lead to the closing balance, and returns the number of
+    /// transactions that the account sent.
+    fn append_movements(&self, statement: &mut Statement, trusted: &LightClient) -> Result<u64, ProofError> {
+        const UNBALANCED: &str = "a movement is omitted, so the movements do not lead to the closing balance";
+        let mut balance = statement.opening.balance;
+        let mut previous = (statement.opening.height, u32::MAX);
+        let mut sent = 0;
+        for BlockEvidence { block, transactions } in &self.blocks {
+            trusted.verify(block)?;
+            let mut proof = Proof { block: block.clone(), content: Content::Header };
+            for one in transactions {
+                proof.content = Content::Transaction(Box::new(one.clone()));
+                proof.verify_content()?;
+                let position = (block.header.height, one.transaction_path.index);
+                if position <= previous || position.0 > statement.closing.height {
+                    let what = "a transaction that is repeated, out of order or outside the period";
+                    return Err(ProofError::Other(what.to_owned()));
+                }
+                previous = position;
+                let row = TransactionRow::new(&block.header, position.1, &one.transaction.0, &one.receipt.0);
+                sent += u64::from(row.sender == statement.account);
+                balance = statement.append(&row, balance).ok_or_else(|| incomplete(UNBALANCED))?;
+            }
+        }
+        require(balance == statement.closing.balance, UNBALANCED)?;
+        Ok(sent)
+    }
+}
+
+impl Statement {
+    /// Returns a sentence for each claim of this statement that its evidence cannot prove.
+    #[must_use]
+    pub fn unproven(&self) -> Vec<&'static str> {
+        let mut limits = Vec::new();
+        if self.opening.height < self.closing.height {
+            limits.push(
+                "A debit in a transaction that this account co-signed but did not send could be missing, but only \
+                 together with credits of exactly the same total.",
+            );
+        }
+        if !self.period_ended {
+            limits.push(
+                "The statement is provisional. It ends with its closing block, and later blocks may fall in the period.",
+            );
+        }
+        limits
+    }
+}

@@ -1,0 +1,225 @@
+//! Account statements, which list every movement of one asset on one account between an opening and a closing balance.
+//!
+//! [`Csv`] writes a statement for spreadsheets. With `prove`, a statement has [`Evidence`], and a
+//! [`SavedProof`](crate::SavedProof) of it can be verified offline.
+
+mod csv;
+mod evidence;
+
+pub use csv::Csv;
+pub use evidence::{BlockEvidence, Boundary, Evidence, PROVEN_TRANSACTIONS_MAX};
+
+use crate::call::call;
+use crate::movements::TransactionRow;
+use crate::time::Time;
+use quorate_types::codec::Bytes;
+use quorate_types::instruction::MEMO_BYTES_MAX;
+use quorate_types::proof::Proof;
+use quorate_types::state::{StateError, StateKey, StateReader, StateValue};
+use quorate_types::{AccountId, Amount, AssetId, Height, TimestampMs, TransactionId};
+use serde::{Deserialize, Serialize};
+
+/// The maximum number of transactions on one page of a statement.
+pub const STATEMENT_PAGE_MAX: u32 = 1_000;
+
+call! {
+    /// Returns an account's opening balance, movements and closing balance for one asset and period. The node must have
+    /// `history` turned on.
+    #[derive(Default)]
+    #[non_exhaustive]
+    StatementOf = "statement" -> StatementAnswer {
+        /// The account's address.
+        address: AccountId,
+        /// The asset. The default is the native asset.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        asset: Option<AssetId>,
+        /// The start of the period. The default is the start of the chain.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        from: Option<Time>,
+        /// The end of the period. A year, month or day is included, and an instant is excluded. The default is now.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        to: Option<Time>,
+        /// The value of `next` in the previous response. The default is the first page.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        cursor: Option<String>,
+        /// The maximum number of transactions on the page, from 1 to 1,000. The default is 100.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        limit: Option<u32>,
+        /// Whether to return the whole statement with its proof. It cannot be combined with `cursor` or `limit`.
+        #[serde(default, skip_serializing_if = "crate::call::is_false")]
+        prove: bool,
+    }
+}
+
+/// One page of a statement.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct StatementAnswer {
+    /// The statement. Its balances are those of the whole period on every page.
+    #[serde(flatten)]
+    pub statement: Statement,
+    /// The cursor of the next page. It is absent on the last page.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next: Option<String>,
+    /// The proof of the latest block in `evidence`. It is present only if the request set `prove`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub proof: Option<Box<Proof>>,
+    /// The proofs of the balances and movements. They are present only if the request set `prove`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub evidence: Option<Box<Evidence>>,
+}
+
+/// The balances and movements of one asset on one account in a period.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct Statement {
+    /// The account's address.
+    pub account: AccountId,
+    /// The asset's id.
+    pub asset: AssetId,
+    /// The asset's symbol. Different issuers can use the same symbol.
+    pub symbol: String,
+    /// The number of decimals with which amounts are displayed.
+    pub decimals: u8,
+    /// The account that issues the asset, or `null` for the native asset.
+    pub issuer: Option<AccountId>,
+    /// The first millisecond of the period, or `null` if it starts at genesis.
+    pub from_ms: Option<TimestampMs>,
+    /// The first millisecond after the period, or `null` if it ends with the latest block.
+    pub to_ms: Option<TimestampMs>,
+    /// Whether the chain has a block after the period. If not, the statement is provisional, because it covers only the
+    /// time up to the closing block.
+    pub period_ended: bool,
+    /// The balance after the last block before the period.
+    pub opening: BalanceAt,
+    /// The balance after the last block before the end of the period.
+    pub closing: BalanceAt,
+    /// The movements, oldest first. A transfer from the account to itself appears as a debit and a credit.
+    pub movements: Vec<Line>,
+}
+
+/// A balance after a block.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct BalanceAt {
+    /// The block's height, or 0 for genesis.
+    pub height: Height,
+    /// The block's time in Unix milliseconds, or `null` for genesis.
+    pub timestamp_ms: Option<TimestampMs>,
+    /// The balance in the asset's smallest unit.
+    pub balance: Amount,
+}
+
+/// A movement in a statement.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct Line {
+    /// The time of the block, in Unix milliseconds.
+    pub timestamp_ms: TimestampMs,
+    /// The height of the block.
+    pub height: Height,
+    /// The position of the transaction in the block.
+    pub index: u32,
+    /// The transaction's id.
+    pub transaction: TransactionId,
+    /// `true` if the amount was added to the balance, and `false` if it was subtracted.
+    pub credit: bool,
+    /// The other account of a transfer, or `null` if the amount was minted or burned.
+    pub counterparty: Option<AccountId>,
+    /// The amount in the asset's smallest unit.
+    pub amount: Amount,
+    /// The balance after the movement.
+    pub balance: Amount,
+    /// The memo of a transfer, in hexadecimal. It is empty if there is none.
+    pub memo: Bytes<MEMO_BYTES_MAX>,
+}
+
+impl Line {
+    /// Returns the kind of movement in one word: `received`, `sent`, `minted` or `burned`.
+    #[must_use]
+    pub const fn kind(&self) -> &'static str {
+        match (self.counterparty, self.credit) {
+            (Some(_), true) => "received",
+            (Some(_), false) => "sent",
+            (None, true) => "minted",
+            (None, false) => "burned",
+        }
+    }
+}
+
+impl Statement {
+    /// Creates a statement without balances and movements. `closing` is the state at the end of the period. Returns
+    /// `None` if the asset does not exist in it.
+    ///
+    /// # Errors
+    /// Fails if the state cannot be read.
+    pub fn new(call: &StatementOf, closing: &impl StateReader) -> Result<Option<Self>, StateError> {
+        let id = call.asset.unwrap_or(AssetId::NATIVE);
+        let Some(StateValue::Asset(asset)) = closing.get(&StateKey::Asset(id))? else { return Ok(None) };
+        Ok(Some(Self {
+            account: call.address,
+            asset: id,
+            symbol: asset.symbol.to_string(),
+            decimals: asset.decimals,
+            issuer: asset.issuer,
+            from_ms: call.from.map(Time::start),
+            to_ms: call.to.map(Time::end),
+            ..Self::default()
+        }))
+    }
+
+    /// Appends the movements of a transaction that concern this statement, given the balance before it. Returns the
+    /// balance after it, or `None` if that would be negative or overflow.
+    #[must_use]
+    pub fn append(&mut self, row: &TransactionRow, mut balance: Amount) -> Option<Amount> {
+        for movement in row.movements.iter().filter(|movement| movement.asset == self.asset) {
+            for (credit, own, counterparty) in
+                [(false, movement.from, movement.to), (true, movement.to, movement.from)]
+            {
+                if own != Some(self.account) {
+                    continue;
+                }
+                let amount = movement.amount;
+                balance.0 = if credit {
+                    balance.0.checked_add(amount.0)?
+                } else {
+                    balance.0.checked_sub(amount.0)?
+                };
+                self.movements.push(Line {
+                    timestamp_ms: row.timestamp_ms,
+                    height: row.height,
+                    index: row.index,
+                    transaction: row.id,
+                    credit,
+                    counterparty,
+                    amount,
+                    balance,
+                    memo: movement.memo.clone(),
+                });
+            }
+        }
+        Some(balance)
+    }
+}
+
+/// Reads an account's balance of an asset, which is zero if the account does not exist.
+///
+/// # Errors
+/// Fails if the state cannot be read.
+pub fn balance_of(
+    state: &impl StateReader,
+    account: AccountId,
+    asset: AssetId,
+) -> Result<Amount, StateError> {
+    let key =
+        if asset == AssetId::NATIVE { StateKey::Account(account) } else { StateKey::Balance(account, asset) };
+    Ok(match state.get(&key)? {
+        Some(StateValue::Account(account)) => account.balance,
+        Some(StateValue::Balance(holding)) => holding.amount,
+        _ => Amount(0),
+    })
+}

@@ -1,0 +1,100 @@
+//! The id and JSON body of a webhook request.
+
+use quorate_ledger::CommittedBlock;
+use quorate_rpc_types::block::TransactionAnswer;
+use quorate_rpc_types::query_language::Filter;
+use quorate_rpc_types::search::{Cursor, Notice};
+use quorate_types::{ChainId, TimestampMs};
+use serde::Serialize;
+use serde_json::json;
+
+/// A webhook request before it is signed. All attempts to deliver it have the same id and body.
+#[derive(Clone, Debug)]
+pub struct Message {
+    pub(crate) id: String,
+    pub(crate) body: Vec<u8>,
+}
+
+#[derive(Serialize)]
+struct Payload<'a, T> {
+    #[serde(rename = "type")]
+    kind: &'static str,
+    timestamp: String,
+    chain_id: ChainId,
+    data: &'a T,
+}
+
+impl Message {
+    /// Creates the message for a committed transaction or block. Its id depends only on the chain and the cursor, so it
+    /// is the same after a restart and on every node.
+    ///
+    /// # Errors
+    /// Fails if the notice cannot be written as JSON.
+    pub fn of_notice(chain: ChainId, notice: &Notice) -> Result<Self, serde_json::Error> {
+        let (kind, time) = match notice {
+            Notice::Transaction { transaction, .. } => ("transaction.committed", transaction.timestamp_ms),
+            Notice::Block { timestamp_ms, .. } => ("block.committed", *timestamp_ms),
+        };
+        // The specification forbids full stops in an id, because they separate the signed fields.
+        let position = notice.cursor().to_string().replace('.', "_");
+        Self::new(chain, &position, kind, time, notice)
+    }
+
+    /// Creates a message of the type `webhook.test`, which describes no event on the chain.
+    ///
+    /// # Errors
+    /// Fails if the message cannot be written as JSON.
+    pub fn test(chain: ChainId, name: &str, now: TimestampMs) -> Result<Self, serde_json::Error> {
+        Self::new(chain, &format!("test_{}", now.0), "webhook.test", now, &json!({ "webhook": name }))
+    }
+
+    fn new(
+        chain_id: ChainId,
+        position: &str,
+        kind: &'static str,
+        time: TimestampMs,
+        data: &impl Serialize,
+    ) -> Result<Self, serde_json::Error> {
+        let timestamp = time.utc().replace(" UTC", "Z").replace(' ', "T");
+        let body = serde_json::to_vec(&Payload { kind, timestamp, chain_id, data })?;
+        Ok(Self { id: format!("msg_{:.16}_{position}", chain_id.to_string()), body })
+    }
+
+    /// Returns the value of the `webhook-id` header.
+    pub fn id(&self) -> &str {
+        &self.id
+    }
+
+    /// Returns the JSON body.
+    pub fn body(&self) -> &[u8] {
+        &self.body
+    }
+}
+
+/// Returns the notices of a block that match a filter and come after a cursor. Each is built when it is requested.
+pub(crate) fn notices<'a>(
+    block: &'a CommittedBlock,
+    filter: &'a Filter,
+    after: Cursor,
+) -> impl Iterator<Item = Notice> + 'a {
+    let header = &block.block.header;
+    let height = header.height;
+    let whole_block = filter.blocks.then(|| Notice::Block {
+        cursor: Cursor { height, index: None },
+        height,
+        hash: block.block.hash(),
+        timestamp_ms: header.timestamp_ms,
+        transactions: header.transaction_count,
+    });
+    let last_seen = after.index.filter(|_| after.height == height);
+    let transactions = (0..)
+        .zip(block.block.transactions.iter().zip(&block.receipts))
+        .filter(move |(index, (transaction, receipt))| {
+            !filter.blocks && Some(*index) > last_seen && filter.matches(transaction, receipt)
+        })
+        .map(move |(index, (transaction, receipt))| Notice::Transaction {
+            cursor: Cursor { height, index: Some(index) },
+            transaction: Box::new(TransactionAnswer::new(header, index, transaction, receipt)),
+        });
+    whole_block.into_iter().chain(transactions)
+}

@@ -1,0 +1,114 @@
+//! Signs a message and posts it to a target.
+
+use crate::message::Message;
+use crate::retry::Failure;
+use crate::secret::Secret;
+use crate::target::Target;
+use quorate_platform::clock::now;
+use std::io::{self, Read};
+use std::net::SocketAddr;
+use std::sync::{Mutex, PoisonError};
+use std::time::{Duration, Instant, SystemTime};
+use ureq::Agent;
+use ureq::config::Config;
+use ureq::http::Uri;
+use ureq::tls::{RootCerts, TlsConfig};
+use ureq::unversioned::resolver::{DefaultResolver, ResolvedSocketAddrs, Resolver};
+use ureq::unversioned::transport::{DefaultConnector, NextTimeout};
+
+/// The time limit of a whole attempt. The specification recommends 15 to 30 seconds.
+const TIMEOUT: Duration = Duration::from_secs(20);
+/// The maximum size of a response's headers, and the most that is read of its body, in bytes.
+pub const RESPONSE_BYTES_MAX: usize = 64 * 1024;
+/// How long the addresses of a receiver are reused.
+const ADDRESSES_FRESH_FOR: Duration = Duration::from_secs(5);
+
+/// An HTTP client for one target. It keeps its connection open between messages.
+pub struct Sender {
+    agent: Agent,
+    uri: Uri,
+    secrets: Vec<Secret>,
+}
+
+impl Sender {
+    /// Creates the client. It connects when the first message is sent.
+    pub fn new(target: &Target) -> Self {
+        let authorities = target.authorities.clone().unwrap_or(RootCerts::WebPki);
+        let config = Agent::config_builder()
+            .timeout_global(Some(TIMEOUT))
+            .http_status_as_error(false)
+            .max_redirects(0)
+            .max_response_header_size(RESPONSE_BYTES_MAX)
+            // Only the target's settings decide where events go, so a proxy in the environment is ignored.
+            .proxy(None)
+            .user_agent(concat!("quorate/", env!("CARGO_PKG_VERSION")))
+            .tls_config(TlsConfig::builder().root_certs(authorities).build())
+            .build();
+        let agent = Agent::with_parts(config, DefaultConnector::default(), CachingResolver::default());
+        Self { agent, uri: target.uri.clone(), secrets: target.secrets.clone() }
+    }
+
+    /// Makes one attempt with a fresh timestamp and signature, and returns the HTTP status. Blocks for up to 20 seconds.
+    ///
+    /// # Errors
+    /// Fails unless the receiver responds with a status from 200 to 299.
+    pub fn send(&self, message: &Message) -> Result<u16, Failure> {
+        let timestamp_s = now().0 / 1_000;
+        let sign = |secret: &Secret| secret.sign(&message.id, timestamp_s, &message.body);
+        let signatures: Vec<_> = self.secrets.iter().map(sign).collect();
+        let request = self
+            .agent
+            .post(self.uri.clone())
+            .header("content-type", "application/json")
+            .header("webhook-id", &message.id)
+            .header("webhook-timestamp", timestamp_s)
+            .header("webhook-signature", signatures.join(" "));
+        let (head, body) = request.send(&message.body[..]).map_err(describe)?.into_parts();
+        // The status alone decides. The body is read only so that the connection can be used again.
+        let _ = io::copy(&mut body.into_reader().take(RESPONSE_BYTES_MAX as u64), &mut io::sink());
+        if head.status.is_success() {
+            return Ok(head.status.as_u16());
+        }
+        let retry_after = head.headers.get("retry-after").and_then(|value| value.to_str().ok());
+        Err(Failure::of_response(head.status.as_u16(), retry_after, SystemTime::now()))
+    }
+}
+
+fn describe(error: ureq::Error) -> Failure {
+    Failure::new(match error {
+        ureq::Error::Timeout(_) => format!("the receiver did not respond within {} s", TIMEOUT.as_secs()),
+        ureq::Error::HostNotFound => "the receiver's host name was not found".to_owned(),
+        ureq::Error::Io(error) => format!("the connection to the receiver failed: {error}"),
+        // These messages can quote the URL or the response.
+        ureq::Error::BadUri(_) => "the URL is invalid".to_owned(),
+        ureq::Error::Protocol(_) => "the receiver's response is not valid HTTP/1.1".to_owned(),
+        error => format!("the request failed: {error}"),
+    })
+}
+
+/// Remembers the addresses of one host. Otherwise `ureq` starts a thread to look them up before every request, even on an
+/// open connection.
+#[derive(Debug, Default)]
+struct CachingResolver {
+    system: DefaultResolver,
+    last: Mutex<Option<(Instant, Vec<SocketAddr>)>>,
+}
+
+impl Resolver for CachingResolver {
+    fn resolve(
+        &self,
+        uri: &Uri,
+        config: &Config,
+        timeout: NextTimeout,
+    ) -> Result<ResolvedSocketAddrs, ureq::Error> {
+        let mut last = self.last.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some((_, known)) = last.as_ref().filter(|(at, _)| at.elapsed() < ADDRESSES_FRESH_FOR) {
+            let mut addresses = self.empty();
+            known.iter().for_each(|address| addresses.push(*address));
+            return Ok(addresses);
+        }
+        let addresses = self.system.resolve(uri, config, timeout)?;
+        *last = Some((Instant::now(), addresses.to_vec()));
+        Ok(addresses)
+    }
+}

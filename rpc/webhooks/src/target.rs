@@ -1,0 +1,222 @@
+//! The settings of a webhook target as the operator writes them, and their validation.
+
+use crate::error::WebhookError;
+use crate::secret::Secret;
+use quorate_input::pem;
+use quorate_rpc_types::query_language::Filter;
+use quorate_rpc_types::search::Cursor;
+use quorate_types::ChainId;
+use rustls::RootCertStore;
+use serde::{Deserialize, Serialize};
+use std::fmt;
+use ureq::http::Uri;
+use ureq::tls::{Certificate, RootCerts};
+use url::{Host, Url};
+
+/// The maximum number of targets of one node. Each takes a thread, a connection and one of the ledger's consumer slots.
+pub const TARGETS_MAX: usize = 16;
+/// The maximum number of secrets of one target. Every request is signed with each of them.
+pub const SECRETS_MAX: usize = 4;
+/// The maximum length of a target's name, in bytes.
+pub const NAME_BYTES_MAX: usize = 32;
+
+const _: () = assert!(TARGETS_MAX < quorate_ledger::CONSUMERS_MAX);
+
+/// One `[[webhook]]` table of `webhooks.toml`.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct TargetSettings {
+    /// The name that identifies the target in commands, logs and metrics.
+    pub name: String,
+    /// The address to which events are posted. It is treated as a secret, because its path may contain a token.
+    pub url: String,
+    /// The query that selects the events. An empty query selects all transactions.
+    #[serde(default)]
+    pub query: String,
+    /// The cursor after which delivery starts. Changing it restarts delivery there.
+    pub since: Cursor,
+    /// The chain to which `since` refers. On any other chain, the target is stopped.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub chain_id: Option<ChainId>,
+    /// Any number. Changing it restarts delivery at `since`, also for a stopped target.
+    #[serde(default)]
+    pub revision: u64,
+    /// The signing secrets, newest first.
+    pub secrets: Vec<String>,
+    /// Whether an unencrypted `http` URL may name a host other than this one.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub allow_http: bool,
+    /// The PEM certificates of the authorities that may sign the receiver's certificate, instead of the public ones.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ca: Option<String>,
+}
+
+impl TargetSettings {
+    /// Creates the settings of a target that receives all transactions after `since`.
+    pub fn new(name: &str, url: &str, since: Cursor, secret: &Secret) -> Self {
+        Self {
+            name: name.to_owned(),
+            url: url.to_owned(),
+            query: String::new(),
+            since,
+            chain_id: None,
+            revision: 0,
+            secrets: vec![secret.reveal().to_owned()],
+            allow_http: false,
+            ca: None,
+        }
+    }
+}
+
+impl fmt::Debug for TargetSettings {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("TargetSettings").field("name", &self.name).finish_non_exhaustive()
+    }
+}
+
+/// A receiver of webhooks whose settings are valid.
+#[derive(Clone)]
+pub struct Target {
+    pub(crate) settings: TargetSettings,
+    pub(crate) uri: Uri,
+    origin: String,
+    pub(crate) filter: Filter,
+    pub(crate) secrets: Vec<Secret>,
+    pub(crate) authorities: Option<RootCerts>,
+}
+
+impl Target {
+    /// Validates the settings of one target.
+    ///
+    /// # Errors
+    /// The error names the target and the first invalid setting.
+    pub fn new(settings: TargetSettings) -> Result<Self, WebhookError> {
+        let name = settings.name.clone();
+        let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"-_".contains(&byte);
+        if !(1..=NAME_BYTES_MAX).contains(&name.len()) || !name.bytes().all(is_allowed) {
+            return Err(WebhookError(format!(
+                "a webhook's name is invalid. Use 1 to {NAME_BYTES_MAX} ASCII letters, digits, hyphens and \
+                 underscores"
+            )));
+        }
+        Self::parse(settings).map_err(|error| WebhookError(format!("webhook {name:?}: {error}")))
+    }
+
+    /// Validates all targets of a node.
+    ///
+    /// # Errors
+    /// Fails if a target is invalid, if two have the same name, or if there are more than [`TARGETS_MAX`].
+    pub fn list(settings: Vec<TargetSettings>) -> Result<Vec<Self>, WebhookError> {
+        if settings.len() > TARGETS_MAX {
+            return Err(WebhookError(format!(
+                "a node can have at most {TARGETS_MAX} webhooks. Remove one, or add it to another node"
+            )));
+        }
+        let mut targets: Vec<Self> = Vec::new();
+        for settings in settings {
+            let target = Self::new(settings)?;
+            if targets.iter().any(|other| other.name() == target.name()) {
+                return Err(WebhookError(format!(
+                    "a webhook named {:?} already exists. Choose another name",
+                    target.name()
+                )));
+            }
+            targets.push(target);
+        }
+        Ok(targets)
+    }
+
+    fn parse(settings: TargetSettings) -> Result<Self, WebhookError> {
+        let url = parse_url(&settings.url, settings.allow_http)?;
+        if !(1..=SECRETS_MAX).contains(&settings.secrets.len()) {
+            return Err(WebhookError(format!(
+                "it must have 1 to {SECRETS_MAX} secrets. To remove old ones, run `quorate webhook \
+                 rotate-secret --finish`"
+            )));
+        }
+        if settings.ca.is_some() && url.scheme() != "https" {
+            return Err(WebhookError::new(
+                "a certificate authority is set, so the URL must start with https://",
+            ));
+        }
+        if settings.since.height.0 >= u64::MAX / 2 {
+            return Err(WebhookError::new(
+                "`since` is too high. Use the cursor of an event or a block height",
+            ));
+        }
+        Ok(Self {
+            uri: url
+                .as_str()
+                .parse()
+                .map_err(|error| WebhookError(format!("the URL is invalid: {error}")))?,
+            origin: url.origin().ascii_serialization(),
+            filter: settings.query.parse().map_err(|error| WebhookError(format!("{error}")))?,
+            secrets: settings.secrets.iter().map(|secret| secret.parse()).collect::<Result<_, _>>()?,
+            authorities: settings.ca.as_deref().map(parse_authorities).transpose()?,
+            settings,
+        })
+    }
+
+    /// Returns the target's name.
+    pub fn name(&self) -> &str {
+        &self.settings.name
+    }
+
+    /// Returns the scheme, host and port of the target's URL. Unlike the whole URL, they are safe to print.
+    pub fn origin(&self) -> &str {
+        &self.origin
+    }
+
+    /// Returns the settings from which the target was made.
+    pub const fn settings(&self) -> &TargetSettings {
+        &self.settings
+    }
+}
+
+impl fmt::Debug for Target {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Target").field("name", &self.name()).finish_non_exhaustive()
+    }
+}
+
+fn parse_url(text: &str, allow_http: bool) -> Result<Url, WebhookError> {
+    let invalid = |cause: &dyn fmt::Display| {
+        WebhookError(format!("the URL is invalid: {cause}. Write it as in https://books.example/hooks"))
+    };
+    let url = Url::parse(text).map_err(|error| invalid(&error))?;
+    if !matches!(url.scheme(), "http" | "https") {
+        return Err(invalid(&"it must start with https:// or http://"));
+    }
+    if text.contains(char::is_whitespace) || url.fragment().is_some() {
+        return Err(invalid(&"it contains a space or a fragment"));
+    }
+    if !url.username().is_empty() || url.password().is_some() {
+        return Err(invalid(
+            &"it contains a user name or password, but requests are authenticated by signature",
+        ));
+    }
+    let is_loopback = match url.host() {
+        Some(Host::Ipv4(address)) => address.is_loopback(),
+        Some(Host::Ipv6(address)) => address.is_loopback(),
+        host => host == Some(Host::Domain("localhost")),
+    };
+    if url.scheme() == "http" && !is_loopback && !allow_http {
+        return Err(WebhookError::new(
+            "the URL would send ledger data to another host without encryption. Use https://, or pass \
+             --allow-http (`allow_http = true`) on a network that you trust",
+        ));
+    }
+    Ok(url)
+}
+
+/// Reads certificate authorities, and fails for one that the HTTP client would drop without an error.
+fn parse_authorities(text: &str) -> Result<RootCerts, WebhookError> {
+    let invalid =
+        |cause: &dyn fmt::Display| WebhookError(format!("the certificate authority is invalid: {cause}"));
+    let certificates = pem::certificates(text.as_bytes()).map_err(|error| invalid(&error))?;
+    for der in &certificates {
+        RootCertStore::empty().add(der.as_slice().into()).map_err(|error| invalid(&error))?;
+    }
+    Ok(certificates.iter().map(|der| Certificate::from_der(der).to_owned()).collect::<Vec<_>>().into())
+}

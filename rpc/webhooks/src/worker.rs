@@ -1,0 +1,168 @@
+//! The thread of one target. It reads durable blocks after the cursor and posts their events one at a time.
+
+use crate::message::{Message, notices};
+use crate::progress::{Pending, Progress, Stop};
+use crate::retry::Failure;
+use crate::sender::Sender;
+use crate::slot::Slot;
+use crate::target::Target;
+use quorate_ledger::{CommittedBlock, Reader};
+use quorate_rpc_types::query_language::Filter;
+use quorate_rpc_types::search::Cursor;
+use quorate_types::{ChainId, Height};
+use std::sync::{Arc, PoisonError, RwLock};
+use std::time::Duration;
+
+/// The interval at which a target that has caught up looks for new blocks. Polling keeps all work off the commit path.
+const POLL_EVERY: Duration = Duration::from_millis(50);
+/// The interval at which a stopped target's thread wakes up, if its settings do not change.
+const STOPPED_PAUSE: Duration = Duration::from_secs(60);
+
+/// The ledger, for as long as the node runs. A thread that waits for a receiver holds no [`Reader`], so it cannot keep the
+/// ledger open after the node has stopped.
+pub(crate) type SharedLedger = Arc<RwLock<Option<Reader>>>;
+
+/// What the ledger has for a target.
+enum Next {
+    Block(Arc<CommittedBlock>),
+    /// The query excludes all heights up to and including this one.
+    SkipTo(Height),
+    Lost(Stop),
+    Nothing,
+}
+
+/// Delivers events until the slot is closed.
+pub(crate) fn run(slot: &Slot, ledger: &SharedLedger, chain: ChainId) {
+    while let Some(target) = slot.target() {
+        let worker = Worker { slot, ledger, chain, sender: Sender::new(&target), target };
+        while let Some(progress) = slot.progress_of(&worker.target) {
+            let pause = worker.step(&progress).unwrap_or_else(|failure| worker.fail(&failure, &progress));
+            if !pause.is_zero() {
+                slot.pause(&worker.target, pause);
+            }
+        }
+    }
+}
+
+/// Delivery with one version of a target's settings.
+struct Worker<'a> {
+    slot: &'a Slot,
+    ledger: &'a SharedLedger,
+    chain: ChainId,
+    target: Arc<Target>,
+    sender: Sender,
+}
+
+impl Worker<'_> {
+    /// Handles the next block, and returns how long to pause afterwards.
+    fn step(&self, progress: &Progress) -> Result<Duration, Failure> {
+        if matches!(progress.stopped, Some(Stop::Gone | Stop::OtherChain)) {
+            return Ok(STOPPED_PAUSE);
+        }
+        let next = match &*self.ledger.read().unwrap_or_else(PoisonError::into_inner) {
+            Some(reader) => read(reader, &self.target.filter, progress.next_block())?,
+            None => Next::Nothing,
+        };
+        match next {
+            Next::Block(block) => self.deliver(&block, progress.cursor)?,
+            Next::SkipTo(height) => self.finish_block(height),
+            Next::Lost(stop) => {
+                // The range of missing blocks grows if pruning continues, so it is checked again.
+                self.stop(stop, progress);
+                return Ok(Duration::from_secs(1));
+            }
+            Next::Nothing => return Ok(POLL_EVERY),
+        }
+        Ok(Duration::ZERO)
+    }
+
+    fn deliver(&self, block: &CommittedBlock, after: Cursor) -> Result<(), Failure> {
+        let header = &block.block.header;
+        for notice in notices(block, &self.target.filter, after) {
+            let pending = Pending { cursor: notice.cursor(), timestamp_ms: header.timestamp_ms };
+            if !self.slot.record(&self.target, |status| status.progress.pending = Some(pending)) {
+                return Ok(());
+            }
+            let message = Message::of_notice(self.chain, &notice)
+                .map_err(|error| Failure::new(format!("cannot write the event as JSON: {error}")))?;
+            self.sender.send(&message)?;
+            let mut failures = 0;
+            self.slot.record(&self.target, |status| {
+                status.delivered += 1;
+                status.progress.cursor = pending.cursor;
+                status.progress.pending = None;
+                status.progress.last_error = None;
+                failures = std::mem::take(&mut status.progress.failures);
+            });
+            if failures > 0 {
+                tracing::info!(webhook = self.target.name(), failures, "webhook delivery works again");
+            }
+        }
+        self.finish_block(header.height);
+        Ok(())
+    }
+
+    fn finish_block(&self, height: Height) {
+        self.slot.record(&self.target, |status| {
+            let progress = &mut status.progress;
+            progress.cursor = Cursor { height, index: None };
+            progress.pending = None;
+            progress.failures = 0;
+            progress.last_error = None;
+        });
+    }
+
+    /// Records a failure, and returns the delay before the next attempt.
+    fn fail(&self, failure: &Failure, before: &Progress) -> Duration {
+        let mut failures = 1;
+        self.slot.record(&self.target, |status| {
+            status.failed += 1;
+            status.progress.failures = status.progress.failures.saturating_add(1);
+            status.progress.last_error = Some(failure.cause.clone());
+            failures = status.progress.failures;
+        });
+        if failure.is_gone() {
+            self.stop(Stop::Gone, before);
+        } else if failures == 1 {
+            tracing::warn!(
+                webhook = self.target.name(),
+                error = %failure,
+                "a webhook delivery failed, and is retried until it succeeds"
+            );
+        }
+        failure.delay(failures, getrandom::u32().unwrap_or(u32::MAX))
+    }
+
+    fn stop(&self, stop: Stop, before: &Progress) {
+        let is_current = self.slot.record(&self.target, |status| status.progress.stopped = Some(stop));
+        if is_current && before.stopped.is_none() {
+            log_stop(self.target.name(), stop);
+        }
+    }
+}
+
+pub(crate) fn log_stop(name: &str, stop: Stop) {
+    tracing::error!(webhook = name, "webhook delivery has stopped, because {stop}");
+}
+
+fn read(reader: &Reader, filter: &Filter, height: Height) -> Result<Next, Failure> {
+    let durable = reader.durable_height();
+    if height > durable {
+        return Ok(Next::Nothing);
+    }
+    if !filter.covers(height) {
+        let last_excluded = if height < filter.first { filter.first.previous() } else { durable };
+        return Ok(Next::SkipTo(last_excluded.min(durable)));
+    }
+    let block = reader.block(height);
+    // This comes after the read, because the block may be pruned while it is read.
+    let first = reader.first_block();
+    match block {
+        Ok(Some(block)) => Ok(Next::Block(block)),
+        _ if height < first => Ok(Next::Lost(Stop::BlocksLost { from: height, to: first.previous() })),
+        Ok(None) => {
+            Err(Failure::new(format!("cannot read block {height}, because the ledger does not return it")))
+        }
+        Err(error) => Err(Failure::new(format!("cannot read block {height}: {error}"))),
+    }
+}

@@ -1,0 +1,303 @@
+"""Checks that a node delivers every event in order through outages, kills and pruning. Run it with `check.sh`."""
+
+from __future__ import annotations
+
+import argparse
+import contextlib
+import json
+import random
+import shutil
+import socket
+import subprocess
+import tarfile
+import threading
+import time
+from pathlib import Path
+from typing import Any
+
+from node import Node, until
+from receiver import Receiver
+
+PRUNING = "retain_blocks = 1\nbase_distance_bytes = 10000"
+
+
+def certificates(directory: Path) -> tuple[Path, Path]:
+    """Creates a private certificate authority and a receiver's identity, and returns their files."""
+    new = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 1"
+    leaf = "-addext subjectAltName=IP:127.0.0.1 -addext basicConstraints=CA:FALSE -CA ca.pem -CAkey ca.key"
+    for options in ("-subj /CN=ca -keyout ca.key -out ca.pem", f"-subj /CN=books -keyout key.pem -out leaf.pem {leaf}"):
+        subprocess.run(f"{new} {options}".split(), cwd=directory, check=True, capture_output=True)
+    identity = directory / "identity.pem"
+    identity.write_text((directory / "leaf.pem").read_text() + (directory / "key.pem").read_text())
+    return directory / "ca.pem", identity
+
+
+def add(node: Node, name: str, receiver: Receiver, *options: str | Path) -> None:
+    """Adds a webhook, and gives the receiver its secret."""
+    receiver.secret = node.cli("webhook", "add", name, "--url", receiver.url, *options)["secret"]
+
+
+class Checks:
+    """The scenarios. They run in order on one chain."""
+
+    def __init__(self, node: Node, directory: Path, long: bool) -> None:
+        self.node, self.directory, self.long = node, directory, long
+        self.ca, identity = certificates(directory)
+        self.books = Receiver(node.port + 4, identity)
+        self.blocks = Receiver(node.port + 5)
+        self.other = Receiver(node.port + 6)
+        #: A receiver that accepts connections and never responds.
+        self.silent = socket.create_server(("127.0.0.1", node.port + 7))
+        self.kills = 0
+
+    def setup(self) -> None:
+        """Adds webhooks to a stopped node, and tries the commands with bad input."""
+        node = self.node
+        add(node, "books", self.books, "--since", "0", "--receiver-ca", self.ca)
+        add(node, "blocks", self.blocks, "--since", "0", "--query", "type = block")
+        node.cli("webhook", "add", "silent", "--since", "0", "--url", f"http://127.0.0.1:{node.port + 7}")
+        assert node.cli("webhook", "test", "books")["status"] == 204
+        assert node.status("books")["status"] == "not_applied"
+        file = node.home / "webhooks.toml"
+        assert file.stat().st_mode & 0o777 == 0o600
+
+        again = ("webhook", "add", "--url", self.books.url)
+        assert "already exists" in node.error(*again, "books", "--since", "0")
+        assert "unknown type" in node.error(*again, "new", "--query", "type = sold")
+        assert "--since" in node.error(*again, "new")
+        assert "no webhook named" in node.error("webhook", "remove", "new")
+        node.cli(*again, "untrusted", "--since", "0")
+        assert "certificate" in node.error("webhook", "test", "untrusted")
+        node.cli("webhook", "remove", "untrusted")
+
+        valid, secret = file.read_text(), self.books.secret
+        for wrong in (f'["{secret}"', f'"{secret}"', f'["{secret}"]\n"{secret}" = 1', f'["{secret}!"]'):
+            file.write_text(valid.replace(f'["{secret}"]', wrong))
+            error = node.error("node")
+            assert "webhooks.toml" in error and secret[6:] not in error, error
+        file.write_text(valid)
+        node.start()
+
+    def kill_during_a_delivery(self) -> None:
+        """Kills the node after the receiver has got a request, and before it responds."""
+        killed = threading.Event()
+        requests = iter(range(random.randrange(1, 100), -1, -1))
+
+        def respond() -> int:
+            if next(requests, None) != 0:
+                return 204
+            self.node.kill()
+            killed.set()
+            return 500
+
+        self.books.respond = respond
+        until("the node is killed", killed.is_set)
+        self.kills += 1
+        self.node.start()
+
+    def outage_and_kills(self) -> None:
+        """Stops the receiver and kills the node under load. Pruning, if it is on, must wait for the receiver."""
+        node = self.node
+        with node.under_load():
+            seen = len(self.books.requests)
+            until("events arrive", lambda: len(self.books.requests) > seen + 20)
+            self.books.stop()
+            up_again = time.monotonic() + (60 if self.long else 3)
+            until("the lag is visible", lambda: (node.metric("lag_seconds", "books") or 0) >= 1)
+            assert node.metric("lag_blocks", "books") and node.metric("failures_total", "books")
+            node.reaches("books", "retrying")
+            node.kill()
+            self.kills += 1
+            # Proactive recovery deletes this directory too.
+            shutil.rmtree(node.home / "data/consumers")
+            node.start()
+            height = node.height()
+            until("another webhook is not delayed", lambda: self.blocks.events()[-1]["height"] > height)
+            time.sleep(max(0, up_again - time.monotonic()))
+            assert node.first_block() <= self.books.events()[-1]["height"] + 1
+            self.books.start()
+            for _ in range(10 if self.long else 1):
+                self.kill_during_a_delivery()
+        self.check_completeness()
+
+    def check_completeness(self) -> None:
+        """Compares the deliveries with the blocks' sizes and with the nonces in the state, which pruning does not affect."""
+        height = self.node.pay()
+        until("the last block arrives", lambda: self.blocks.events()[-1]["height"] >= height)
+        until("the last event arrives", lambda: self.books.events()[-1]["height"] >= height)
+        blocks, events = self.blocks.events(), self.books.events()
+        assert [block["height"] for block in blocks] == list(range(1, len(blocks) + 1))
+        cursors = [f"{block['height']}.{index}" for block in blocks for index in range(block["transactions"])]
+        assert [event["cursor"] for event in events] == cursors
+        nonces: dict[str, list[int]] = {}
+        for event in events:
+            nonces.setdefault(event["transaction"]["account"], []).append(int(event["transaction"]["nonce"]))
+        for account, used in nonces.items():
+            assert used == list(range(int(self.node.get(f"/v1/accounts/{account}")["nonce"]))), account
+        assert self.books.invalid == self.blocks.invalid == 0
+        requests = [request for request in self.books.requests if request.payload["type"] != "webhook.test"]
+        assert len(self.books.connections) < len(requests) / 10, "connections are not reused"
+        print(
+            f"   {len(events)} transactions in {len(blocks)} blocks, none missed or out of order; {len(requests)} requests "
+            f"verified, {len(requests) - len(events)} of them repeats; {self.kills} kills; "
+            f"first stored block {self.node.first_block()}"
+        )
+
+    def poll(self, query: str) -> list[Any]:
+        """Returns all notices of the API's event stream that match a query."""
+        notices, cursor, end = [], "0", str(self.node.height())
+        while cursor != end:
+            page = self.node.get(f"/v1/events/poll?query={query}&since={cursor}")
+            notices += page["notices"]
+            cursor = page["cursor"]
+        return notices
+
+    def archive_node(self) -> None:
+        """Delivers through an outage and kills, and compares the payloads with the API's event stream."""
+        self.outage_and_kills()
+        assert self.books.events() == self.poll("")
+        assert self.blocks.events() == self.poll("type%3Dblock")
+
+    def responses(self) -> None:
+        """Adds a webhook to the running node, and tries Retry-After, 410, a replay and a secret rotation."""
+        node, other = self.node, self.other
+        statuses = iter([503, 410])
+        other.respond = lambda: next(statuses, 200)
+        add(node, "other", other, "--query", "type = transferred")
+        height = node.pay()
+        node.reaches("other", "gone")
+        first, second = other.requests
+        assert first.id == second.id and first.timestamp < second.timestamp
+        assert node.stop() == 0, "a silent receiver must not keep the node from stopping"
+        node.start()
+        assert node.metric("stopped", "other") == 1 and len(other.requests) == 2
+
+        new_secret = node.cli("webhook", "rotate-secret", "other")["secret"]
+        node.cli("webhook", "resume", "other")
+        until("delivery resumes", other.events)
+        assert [event["height"] for event in other.events()] == [height] and other.requests[-1].signatures == 2
+        other.secret = new_secret
+        other.requests.clear()
+        node.cli("webhook", "rotate-secret", "other", "--finish")
+        node.cli("webhook", "resume", "other", "--since", "0")
+        transfers = self.poll("type%3Dtransferred")
+        until("the replay ends", lambda: len(other.events()) >= len(transfers))
+        assert other.events() == transfers and other.requests[-1].signatures == 1 and other.invalid == 0
+        node.cli("webhook", "remove", "other")
+        until("the metrics are gone", lambda: node.metric("stopped", "other") is None)
+
+    def pruning_node(self) -> None:
+        """Repeats the outage and the kills with pruning, which a removed webhook no longer holds."""
+        node = self.node
+        node.stop()
+        node.configure(PRUNING)
+        node.start()
+        with node.under_load():
+            until("there are two snapshots", lambda: len(node.get("/v1/sync")["bases"]) >= 2)
+            assert node.first_block() == 1, "the silent webhook holds all blocks"
+            node.cli("webhook", "remove", "silent")
+            until("blocks are pruned", lambda: node.first_block() > 1)
+        self.outage_and_kills()
+        first = node.first_block()
+        until("pruning continues", lambda: node.pay() and node.first_block() > first)
+
+    def expect_loss(self, node: Node) -> None:
+        """Checks that the webhook `late` reports missing blocks, and continues only when the operator skips them."""
+        node.reaches("late", "blocks_lost")
+        lost = node.status("late")["stopped"]
+        assert lost["from"] == 1 and lost["to"] == node.first_block() - 1
+        until("the metric shows the stop", lambda: node.metric("stopped", "late") == 1)
+        assert "webhook delivery has stopped, because blocks 1 to" in node.log.read_text()
+        assert f"--since {lost['to']}" in node.error("webhook", "resume", "late")
+        assert not self.other.requests
+        node.cli("webhook", "resume", "late", "--since", str(lost["to"]))
+        height = self.node.pay()
+        until("delivery continues", lambda: any(block["height"] >= height for block in self.other.events()))
+        assert self.other.events()[0]["height"] == lost["to"] + 1
+        node.cli("webhook", "remove", "late")
+        until("the webhook is removed", lambda: node.status("late") is None)
+
+    def lost_blocks(self) -> None:
+        """Asks for blocks that are pruned already."""
+        self.other.requests.clear()
+        add(self.node, "late", self.other, "--since", "0", "--query", "type = block")
+        self.expect_loss(self.node)
+
+    def state_sync(self) -> None:
+        """Starts an observer whose webhook needs blocks that no peer has. The observer must catch up nevertheless."""
+        observer = Node(self.node.program, self.node.home.with_name("observer"), self.node.port + 2)
+        key = observer.cli("keys", "new", "--observer")["network"]
+        shutil.copy(self.node.home / "genesis.json", observer.home)
+        observer.configure(f'rpc_listen = "127.0.0.1:{observer.port}"\np2p_listen = "127.0.0.1:{observer.port + 1}"')
+        observer.configure("state_transfer = true")
+        self.node.stop()
+        self.node.configure(f'peers = ["{key}"]')
+        self.node.start()
+        self.other.requests.clear()
+        add(observer, "late", self.other, "--since", "0", "--query", "type = block")
+        with contextlib.ExitStack() as stack:
+            stack.callback(observer.stop)
+            observer.start()
+            self.expect_loss(observer)
+
+    def supervisor(self) -> None:
+        """Checks that only accepted webhooks are used, and that the cursors survive a proactive recovery."""
+        node = self.node
+        node.stop()
+        identity = node.home / "keys/identity.json"
+        node.start(node.program, "supervise", "--every", "10y", "--identity", identity, "--key", node.key, "--")
+        supervise = ("supervise", "--dir", f"{node.home}.supervisor")
+        self.books.stop()
+        node.pay()
+        assert node.cli(*supervise, "--now")["last"]["found"] == []
+        self.books.start()
+        self.check_completeness()
+
+        self.other.requests.clear()
+        add(node, "other", self.other)
+        height = node.pay()
+        node.stop()
+        node.start(node.program, "supervise", "--every", "10y", "--identity", identity, "--key", node.key, "--")
+        assert node.metric("stopped", "other") is None and node.status("other")["status"] == "not_applied"
+        assert list(node.cli(*supervise, "--accept", "webhooks")["changed"]) == ["webhooks.toml"]
+        until("the accepted webhook gets the earlier event", self.other.events)
+        assert self.other.events()[0]["height"] == height
+
+    def secrets(self) -> None:
+        """Checks that no secret and no URL path is in the log, the status or the support bundle."""
+        bundle = self.directory / "bundle.tar.gz"
+        self.node.cli("support-bundle", "--out", bundle)
+        with tarfile.open(bundle) as archive:
+            files = [archive.extractfile(member) for member in archive]
+            texts = [file.read().decode() for file in files if file]
+        assert any("quorate_webhook_lag_blocks{" in text for text in texts)
+        texts += [self.node.log.read_text(), self.node.run("webhook", "list").stdout, json.dumps(self.node.status("books"))]
+        assert not any(secret in text for text in texts for secret in ("whsec_", self.books.secret[6:], "path-token"))
+
+
+def main() -> None:
+    """Runs the scenarios."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("program")
+    parser.add_argument("directory", type=Path)
+    parser.add_argument("--long", action="store_true", help="outages of a minute, more kills and more scenarios")
+    parser.add_argument("--port", type=int, default=8940, help="the first of 8 free ports")
+    options = parser.parse_args()
+    node = Node.create(options.program, options.directory, options.port)
+    checks = Checks(node, options.directory, options.long)
+    scenarios = [checks.setup, checks.archive_node, checks.responses, checks.pruning_node, checks.lost_blocks]
+    scenarios += [checks.state_sync, checks.supervisor] if options.long else []
+    try:
+        for scenario in [*scenarios, checks.secrets]:
+            started = time.monotonic()
+            scenario()
+            print(f"ok {scenario.__name__} ({time.monotonic() - started:.1f} s)", flush=True)
+    except BaseException:
+        print(node.log.read_text()[-6000:], node.run("webhook", "list").stdout, sep="\n")
+        raise
+    finally:
+        node.stop()
+
+
+if __name__ == "__main__":
+    main()
