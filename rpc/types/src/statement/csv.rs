@@ -72,14 +72,17 @@ impl Csv {
             line.map(|line| format!("{}{}", if line.credit { "" } else { "-" }, number(line.amount)));
         // Spreadsheets round numbers to 15 digits, so the amounts are repeated as text.
         let exact = |number: &str| text(&format!("{symbol} {number}"));
+        // LibreOffice splits at both commas and semicolons by default, so a decimal comma needs quotes.
+        let cell =
+            |number: &str| if self.decimal_comma { format!("\"{number}\"") } else { number.to_owned() };
         let fields = [
             time.get(..10).unwrap_or_default().to_owned(),
             time.get(11..19).unwrap_or_default().to_owned(),
             kind.to_owned(),
             line.and_then(|line| line.counterparty).map(|other| other.bech32m()).unwrap_or_default(),
             line.map(|line| text(&display_text(&line.memo))).unwrap_or_default(),
-            amount.clone().unwrap_or_default(),
-            number(balance),
+            amount.as_deref().map(cell).unwrap_or_default(),
+            cell(&number(balance)),
             text(&symbol),
             amount.as_deref().map(exact).unwrap_or_default(),
             exact(&number(balance)),
