@@ -206,6 +206,31 @@ fn by_hand(paths: &mut Map<String, Value>) {
     );
 }
 
+/// Describes the routes that download a whole statement. They take the period and account of the method `statement`.
+fn statement_downloads(paths: &mut Map<String, Value>) {
+    let paged = paths.get("/v1/accounts/{address}/statement").map(|path| &path["get"]["parameters"]);
+    let mut parameters = paged.and_then(Value::as_array).cloned().unwrap_or_default();
+    parameters.retain(|one| ["address", "asset", "from", "to"].iter().any(|name| one["name"] == *name));
+    let json = json!({ "get": {
+        "operationId": "statement_json", "tags": ["read"],
+        "summary": "Streams a whole statement as one JSON document, without proofs.",
+        "parameters": parameters,
+        "responses": responses(&json!({ "application/json": { "schema": reference("StatementAnswer") } }))
+    } });
+    parameters.push(json!({
+        "name": "decimal_comma", "in": "query", "required": false, "schema": { "type": "boolean" },
+        "description": "Whether to write decimal commas, and semicolons between the fields."
+    }));
+    let csv = json!({ "get": {
+        "operationId": "statement_csv", "tags": ["read"],
+        "summary": "Streams a whole statement as CSV for spreadsheets.",
+        "parameters": parameters,
+        "responses": responses(&json!({ "text/csv": { "schema": { "type": "string" } } }))
+    } });
+    paths.insert("/v1/accounts/{address}/statement.csv".to_owned(), csv);
+    paths.insert("/v1/accounts/{address}/statement.json".to_owned(), json);
+}
+
 fn open_api(calls: &Calls, version: &str) -> Value {
     let (mut paths, mut schemas) = (Map::new(), calls.schemas.clone());
     for entry in calls.entries.values() {
@@ -213,6 +238,7 @@ fn open_api(calls: &Calls, version: &str) -> Value {
         path[if entry.posted { "post" } else { "get" }] = operation(entry, &mut schemas);
     }
     by_hand(&mut paths);
+    statement_downloads(&mut paths);
     schemas.extend(other_schemas().as_object().cloned().unwrap_or_default());
     let schemas = for_generators(schemas);
     let required = "An API token. It is required only if the node's operator has enabled tokens.";

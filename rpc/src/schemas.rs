@@ -51,7 +51,6 @@ pub(crate) fn for_generators(mut schemas: Map<String, Value>) -> Map<String, Val
     let content = "The proven data: the string `header`, or an object with one of the fields `state`, `transaction`, \
                    `transactions` and `receipts`. Pass it to a verifier unchanged.";
     schemas.insert("Content".to_owned(), json!({ "description": content }));
-    schemas.retain(|name, _| !["EntryProof", "TransactionProof", "MerkleProof"].contains(&name.as_str()));
     let mut variants = Map::new();
     for (name, schema) in &mut schemas {
         simplify(schema);

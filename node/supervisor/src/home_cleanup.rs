@@ -25,6 +25,14 @@ pub(crate) fn tidy(home: &Path) -> Result<Vec<String>, SupervisorError> {
     cards.iter().try_for_each(|card| remove(card))?;
     // An intruder may have read or chosen this token. The node generates a new one.
     remove(&home.join("admin.token"))?;
+    // Nothing proves that the lists in the index are complete, so the node rebuilds it from the verified ledger.
+    let index = home.join("data/history");
+    if index.is_dir() && !index.is_symlink() {
+        // The directory itself stays, because it may be a mount point.
+        listed(&index).iter().try_for_each(|file| remove(file))?;
+    } else {
+        remove(&index)?;
+    }
     // A supervised node has no consumers, and a planted one would block pruning and state transfer.
     let consumers = home.join("data/consumers");
     let had_consumers = consumers.symlink_metadata().is_ok();
@@ -164,6 +172,22 @@ mod tests {
         let consumers = home.path().join("data/consumers");
         fs::create_dir_all(&consumers).unwrap();
         assert!(tidy(home.path()).unwrap().concat().contains("data/consumers") && !consumers.exists());
+    }
+
+    #[test]
+    fn the_index_is_discarded_and_a_link_in_its_place_is_not_followed() {
+        let home = tempfile::tempdir().unwrap();
+        HotKeys::make(home.path()).unwrap();
+        let index = home.path().join("data/history");
+        fs::create_dir_all(&index).unwrap();
+        fs::write(index.join("manifest"), "planted").unwrap();
+        assert_eq!(tidy(home.path()).unwrap(), [""; 0]);
+        assert!(listed(&index).is_empty());
+
+        fs::remove_dir(&index).unwrap();
+        std::os::unix::fs::symlink(home.path().join("keys"), &index).unwrap();
+        tidy(home.path()).unwrap();
+        assert!(!index.is_symlink() && !listed(&home.path().join("keys")).is_empty());
     }
 
     #[test]

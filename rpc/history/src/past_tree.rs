@@ -31,7 +31,7 @@ impl Leaves<'_> {
         let (low, high) = prefix.range();
         let high = Table::Current.key(&[&high.0]);
         let mut next = Some(Table::Current.key(&[&low.0]));
-        let mut batch = move || -> Option<Result<Vec<Pair>>> {
+        let batch = move || -> Option<Result<Vec<Pair>>> {
             let entries = match self.0.scan(&next.take()?, &high, false, BATCH) {
                 Ok(entries) => entries,
                 Err(error) => return Some(Err(error)),
@@ -42,7 +42,7 @@ impl Leaves<'_> {
             };
             Some(Ok(entries.iter().filter_map(pair).collect()))
         };
-        std::iter::from_fn(move || batch()).flat_map(|pairs| match pairs {
+        std::iter::from_fn(batch).flat_map(|pairs| match pairs {
             Ok(pairs) => pairs.into_iter().map(Ok).collect(),
             Err(error) => vec![Err(tree::Error::source(error))],
         })

@@ -5,8 +5,11 @@ use crate::error::EngineError;
 use crate::runtime::failure::Fatal;
 use quorate_config::NodeConfig;
 use quorate_governance::disaster_recovery::last_block;
+use quorate_history::{Follower, Options};
+use quorate_ledger::Reader;
 use quorate_rpc::{Diagnosis, NodeView, Recoveries, Server as RpcServer};
 use std::net::SocketAddr;
+use std::sync::Arc;
 use tokio::runtime::Handle;
 use tokio::sync::watch;
 
@@ -17,21 +20,34 @@ pub(crate) struct Servers {
     tasks: Vec<tokio::task::JoinHandle<()>>,
     /// The servers stop when this is dropped.
     stop: watch::Sender<()>,
+    index: Follower,
 }
 
 impl Servers {
-    /// Stops the servers and waits for their open requests.
-    pub(crate) async fn stop(self) {
+    /// Stops the servers and waits for their open requests. Returns the task that saves the index.
+    pub(crate) async fn stop(self) -> tokio::task::JoinHandle<()> {
         drop(self.stop);
         for task in self.tasks {
             let _ = task.await;
         }
+        tokio::task::spawn_blocking(move || drop(self.index))
     }
+}
+
+/// Starts the index for lists and history.
+fn start_index(config: &Arc<NodeConfig>, reader: Reader) -> Result<Follower, EngineError> {
+    let shared = Arc::clone(config);
+    let genesis = move || shared.genesis_state().map_err(|error| error.to_string());
+    let mut options = Options::new(config.home.join("data/history"), genesis);
+    options.history = config.history;
+    options.reserve_bytes = config.disk_reserve_bytes;
+    Follower::start(reader, options)
+        .map_err(|error| EngineError::Stopped(format!("cannot start the thread of the index: {error}")))
 }
 
 /// Starts the servers on the runtime `clients`.
 pub(crate) async fn start(
-    config: &NodeConfig,
+    config: &Arc<NodeConfig>,
     view: NodeView,
     (recoveries, diagnosis, mempool): (
         watch::Receiver<Recoveries>,
@@ -49,6 +65,8 @@ pub(crate) async fn start(
     });
     let server = clients.spawn(RpcServer::bind_with(config.rpc.clone(), view.clone(), before, recoveries));
     let server = server.await.map_err(ended)??.with_diagnosis(diagnosis).with_mempool(mempool);
+    let index = start_index(config, view.reader.clone())?;
+    let server = server.with_history(index.history());
     let rpc_address = server.local_addr();
     tracing::info!(rpc = %rpc_address, "listening for clients");
     clients.spawn(super::token_reload::start(config.token_watcher.clone(), server.tokens(), stopped.clone()));
@@ -68,5 +86,5 @@ pub(crate) async fn start(
         let stop = async move { while stopped.changed().await.is_ok() {} };
         clients.spawn(fatal.task("rpc", server.run(stop)))
     };
-    Ok(Servers { rpc_address, tasks: servers.into_iter().map(run).collect(), stop })
+    Ok(Servers { rpc_address, tasks: servers.into_iter().map(run).collect(), stop, index })
 }

@@ -18,12 +18,13 @@ pub(super) async fn stop(
 ) -> Result<(), EngineError> {
     tracing::info!("stopping the node");
     let stop = async {
-        servers.stop().await;
+        let index_saved = servers.stop().await;
         if planned {
             tasks.core.hand_over(&tasks.network).await;
             tasks.core.give_lease_back().await;
         }
         tasks.stop(config.keep_pool.then(|| config.pool_file())).await;
+        let _ = index_saved.await;
     };
     if host.dedicated {
         stop.await;
@@ -45,6 +46,7 @@ impl Tasks {
         let (bases, executor) = self.threads;
         bases.stop().await;
         self.recovery.stop().await;
+        self.webhooks.stop().await;
         let _ = self.executor.send(Job::Stop(keep_pool));
         let _ = tokio::task::spawn_blocking(move || executor.join()).await;
         self.network.shutdown().await;
