@@ -1,4 +1,4 @@
-//! Reloads the API tokens and the `peers` setting while the node runs.
+//! Reloads the API tokens, the webhooks and the `peers` setting while the node runs.
 //!
 //! A file is loaded only when two looks in a row find it unchanged. A file that is invalid, empty or missing leaves the
 //! previous state in force and is logged once. A supervised node watches the supervisor's clean copies, so a change takes
@@ -8,7 +8,9 @@ use crate::api_tokens;
 use crate::config_file::ConfigFile;
 use crate::error::ConfigError;
 use crate::peers::{PeerConfig, configured};
+use crate::webhooks;
 use quorate_rpc::Tokens;
+use quorate_webhooks::Target;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
@@ -89,6 +91,25 @@ impl TokenWatcher {
         let tokens = self.file.poll(advice, || api_tokens::list(&self.folder))?;
         tracing::info!(tokens = tokens.len(), "reloaded the API tokens");
         Some(Tokens::only(&tokens))
+    }
+}
+
+/// A watcher of `webhooks.toml`.
+#[derive(Clone, Debug)]
+pub struct WebhookWatcher {
+    folder: PathBuf,
+    file: WatchedFile,
+}
+
+impl WebhookWatcher {
+    /// Starts watching. Call it before the targets are first loaded, so that no change is missed.
+    pub(crate) fn new(folder: &Path) -> Self {
+        Self { folder: folder.to_owned(), file: WatchedFile::new(folder.join(webhooks::FILE)) }
+    }
+
+    /// Looks at the file, and returns the targets if they are to replace the current ones.
+    pub fn poll(&mut self) -> Option<Vec<Target>> {
+        self.file.poll("To remove all webhooks, write `webhook = []`", || webhooks::load(&self.folder))
     }
 }
 

@@ -5,15 +5,17 @@ use crate::config_file::ConfigFile;
 use crate::error::ConfigError;
 use crate::home::load_genesis;
 use crate::peers::{PeerConfig, configured};
-use crate::reload::{PeerWatcher, TokenWatcher};
+use crate::reload::{PeerWatcher, TokenWatcher, WebhookWatcher};
 use crate::retention::{DISK_RESERVE_BYTES, Retention};
 use crate::supervisor_notice::Notice;
+use crate::webhooks;
 use quorate_genesis::{Genesis, OwnKeys, member};
 use quorate_ledger::{GenesisState, LedgerOptions};
 use quorate_rpc::{ServerConfig, Token, Tokens};
 use quorate_signer::SignerAddress;
 use quorate_types::proof::Pin;
 use quorate_types::validator::Card;
+use quorate_webhooks::Target;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -63,6 +65,10 @@ pub struct NodeConfig {
     pub peer_watcher: Option<PeerWatcher>,
     /// Reloads the API tokens while the node runs.
     pub token_watcher: TokenWatcher,
+    /// The webhook targets at the time when the configuration was loaded.
+    pub webhooks: Vec<Target>,
+    /// Reloads the webhook targets while the node runs.
+    pub webhook_watcher: WebhookWatcher,
 }
 
 impl NodeConfig {
@@ -127,6 +133,8 @@ impl NodeConfig {
             configured: configured(settings)?,
             peer_watcher: PeerWatcher::new(clean.unwrap_or(home), settings),
             token_watcher,
+            webhook_watcher: WebhookWatcher::new(clean.unwrap_or(home)),
+            webhooks: webhooks::load(clean.unwrap_or(home))?,
             genesis_json: json.into(),
             signer,
             trust: told.into_iter().chain(settings.trust).max_by_key(|pin| pin.epoch),

@@ -35,9 +35,9 @@ const LOOK_EVERY: Duration = Duration::from_millis(50);
 /// At regular intervals, the supervisor restarts the node from clean copies, has its ledger verified and
 /// rotates its keys. This removes an attacker who has compromised the node without being noticed.
 ///
-/// At its first start, the supervisor copies the program, configuration, genesis document, API tokens and TLS
-/// files. The node runs only from these clean copies. Validators recover in turn, so all members should use
-/// the same --every.
+/// At its first start, the supervisor copies the program, configuration, genesis document, API tokens,
+/// webhooks and TLS files. The node runs only from these clean copies. Validators recover in turn, so all
+/// members should use the same --every.
 #[derive(Debug, Args)]
 #[command(
     arg_required_else_help = true,
@@ -92,12 +92,12 @@ pub(crate) struct SuperviseArgs {
     /// Show the last and the next recovery, without contacting the node.
     #[arg(long)]
     show: bool,
-    /// Replace the clean copies of the program, config.toml, tokens.toml or the files that settings name with
-    /// their current versions.
+    /// Replace the clean copies of the program, config.toml, tokens.toml, webhooks.toml or the files that
+    /// settings name with their current versions.
     ///
-    /// A new program must pass a trial run. Tokens, the `peers` setting and TLS files take effect while the
-    /// node runs. Everything else takes effect when the supervisor is restarted.
-    #[arg(long, value_name = "WHAT", value_parser = ["program", "config", "tokens", "files"], value_delimiter = ',')]
+    /// A new program must pass a trial run. Tokens, webhooks, the `peers` setting and TLS files take effect
+    /// while the node runs. Everything else takes effect when the supervisor is restarted.
+    #[arg(long, value_name = "WHAT", value_parser = ["program", "config", "tokens", "webhooks", "files"], value_delimiter = ',')]
     accept: Vec<String>,
     /// The command that runs the node, such as `quorate node --home DIR`.
     #[arg(last = true, value_name = "NODE", requires_all = ["every", "signs", "key"])]
@@ -167,6 +167,8 @@ pub(crate) fn run(args: SuperviseArgs, output: Output) -> Result<(), CliError> {
             "Nothing has changed."
         } else if args.accept == ["tokens"] {
             "A running node applies added, changed and revoked tokens within a second."
+        } else if args.accept == ["webhooks"] {
+            "A running node applies added, changed and removed webhooks within a second."
         } else {
             "A running node reloads tokens, the `peers` setting and TLS files. For any other change, restart the supervisor."
         };

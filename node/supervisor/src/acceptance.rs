@@ -63,7 +63,7 @@ impl Directory {
         staged.commit()
     }
 
-    /// Accepts the current `program`, `config`, `tokens` or `files` as clean, and returns the files that changed. Each must
+    /// Accepts the current `program`, `config`, `tokens`, `webhooks` or `files` as clean, and returns the files that changed. Each must
     /// be named, so that an upgrade cannot also accept an intruder's tokens.
     ///
     /// # Errors

@@ -2,7 +2,7 @@
 //!
 //! | Entry | Content |
 //! | --- | --- |
-//! | `clean/` | copies of the program, configuration, tokens, genesis document and named files, and the notice. The node reads nothing else here |
+//! | `clean/` | copies of the program, configuration, tokens, webhooks, genesis document and named files, and the notice. The node reads nothing else here |
 //! | `digests.json` | the source path and BLAKE3 hash of each copy |
 //! | `launch.json` | how the node is started, for `--accept` (`acceptance.rs`) |
 //! | `memory.json` | the supervisor's state (`saved_state.rs`) |
@@ -11,7 +11,7 @@
 use crate::error::SupervisorError;
 use quorate_config::ConfigError;
 use quorate_config::ConfigFile;
-use quorate_config::api_tokens;
+use quorate_config::{api_tokens, webhooks};
 use quorate_platform::ErrorContext;
 use quorate_platform::PlatformError;
 use quorate_platform::files::{read_if_there, replace};
@@ -29,7 +29,7 @@ use tempfile::TempDir;
 /// The program's name among the copies.
 pub(crate) const PROGRAM: &str = "quorate";
 /// What an operator may change.
-pub(crate) const CHANGING: [&str; 3] = [PROGRAM, "config.toml", "tokens.toml"];
+pub(crate) const CHANGING: [&str; 4] = [PROGRAM, "config.toml", "tokens.toml", webhooks::FILE];
 /// What is copied once: it says which chain this is.
 pub(crate) const LASTING: [&str; 2] = ["genesis.json", "genesis.state"];
 /// The start of the name of each copy of a file that a setting names.
@@ -305,8 +305,10 @@ impl Staged<'_> {
             }
             self.put(name, file, if name == PROGRAM { 0o555 } else { 0o444 })?;
         }
-        // Before the node can read them: either may have been a link to one of the supervisor's secrets.
-        let loaded = api_tokens::load(self.path()).and_then(|_| ConfigFile::load(self.path()));
+        // Before the node can read them: each may have been a link to one of the supervisor's secrets.
+        let loaded = api_tokens::load(self.path())
+            .and_then(|_| webhooks::load(self.path()))
+            .and_then(|_| ConfigFile::load(self.path()));
         loaded.map_err(|error| match error {
             ConfigError::Platform(PlatformError::InvalidFile { path, message }) => SupervisorError::in_file(
                 &self.digests.home.join(path.file_name().unwrap_or_default()),
@@ -340,7 +342,7 @@ mod tests {
     #[test]
     fn r54_only_what_was_accepted_is_started() {
         let place = tempfile::tempdir().unwrap();
-        let [program, config, tokens] = CHANGING.map(|name| place.path().join(name));
+        let [program, config, tokens, _] = CHANGING.map(|name| place.path().join(name));
         let folder = Directory::make(&place.path().join("supervisor")).unwrap();
         assert!(Directory::make(place.path()).is_err(), "it has other things");
         fs::write(&program, "good").unwrap();

@@ -1,7 +1,7 @@
 //! Removes anything from the node's directory that could block a clean start or let an intruder back in.
 
 use crate::error::SupervisorError;
-use quorate_config::newcomers_folder;
+use quorate_config::{newcomers_folder, webhooks};
 use quorate_genesis::{HotKeys, KeyFile, KeyKind, SecretFile, member};
 use quorate_ledger::LedgerError;
 use quorate_platform::ErrorContext;
@@ -14,8 +14,8 @@ use std::path::{Path, PathBuf};
 /// How deep the node's own files lie in its folder, with room to spare.
 const LEVELS: usize = 6;
 
-/// Gives what it has found.
-pub(crate) fn tidy(home: &Path) -> Result<Vec<String>, SupervisorError> {
+/// Cleans up the node's directory, and returns the findings. `clean` is the directory of the clean copies.
+pub(crate) fn tidy(home: &Path, clean: &Path) -> Result<Vec<String>, SupervisorError> {
     let mut trapped = false;
     for path in ["keys", "data", "peers", "card.json", "admin.token"].map(|name| home.join(name)) {
         trapped |= clear_traps(&path, LEVELS).map_err(SupervisorError::file("clean up", &path))?;
@@ -33,9 +33,10 @@ pub(crate) fn tidy(home: &Path) -> Result<Vec<String>, SupervisorError> {
     } else {
         remove(&index)?;
     }
-    // A supervised node has no consumers, and a planted one would block pruning and state transfer.
+    // A planted consumer would block pruning and state transfer. The only genuine ones belong to webhooks, and the node
+    // registers those again from the cursors in data/webhooks.json.
     let consumers = home.join("data/consumers");
-    let had_consumers = consumers.symlink_metadata().is_ok();
+    let had_consumers = consumers.symlink_metadata().is_ok() && !clean.join(webhooks::FILE).exists();
     remove(&consumers)?;
     let found = [
         (
@@ -171,7 +172,10 @@ mod tests {
         HotKeys::make(home.path()).unwrap();
         let consumers = home.path().join("data/consumers");
         fs::create_dir_all(&consumers).unwrap();
-        assert!(tidy(home.path()).unwrap().concat().contains("data/consumers") && !consumers.exists());
+        assert!(
+            tidy(home.path(), home.path()).unwrap().concat().contains("data/consumers")
+                && !consumers.exists()
+        );
     }
 
     #[test]
@@ -181,12 +185,12 @@ mod tests {
         let index = home.path().join("data/history");
         fs::create_dir_all(&index).unwrap();
         fs::write(index.join("manifest"), "planted").unwrap();
-        assert_eq!(tidy(home.path()).unwrap(), [""; 0]);
+        assert_eq!(tidy(home.path(), home.path()).unwrap(), [""; 0]);
         assert!(listed(&index).is_empty());
 
         fs::remove_dir(&index).unwrap();
         std::os::unix::fs::symlink(home.path().join("keys"), &index).unwrap();
-        tidy(home.path()).unwrap();
+        tidy(home.path(), home.path()).unwrap();
         assert!(!index.is_symlink() && !listed(&home.path().join("keys")).is_empty());
     }
 
@@ -197,7 +201,7 @@ mod tests {
         fs::set_permissions(key, Permissions::from_mode(0o400)).unwrap();
         let token = home.path().join("admin.token");
         fs::write(&token, "chosen by an intruder").unwrap();
-        assert_eq!(tidy(home.path()).unwrap(), [""; 0]);
+        assert_eq!(tidy(home.path(), home.path()).unwrap(), [""; 0]);
         assert!(!token.exists());
     }
 
@@ -220,7 +224,7 @@ mod tests {
         for (number, (harm, left)) in harms.into_iter().enumerate() {
             let home = tempfile::tempdir().unwrap();
             harm(&HotKeys::make(home.path()).unwrap());
-            assert_eq!(tidy(home.path()).unwrap().len(), number.min(1), "harm {number}");
+            assert_eq!(tidy(home.path(), home.path()).unwrap().len(), number.min(1), "harm {number}");
             assert_eq!(OwnKeys::load(home.path()).unwrap().hot().len(), left, "harm {number}");
         }
     }

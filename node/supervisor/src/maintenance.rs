@@ -6,7 +6,7 @@
 use crate::error::SupervisorError;
 use crate::home_cleanup::tidy;
 use crate::ledger_repair::{Doubt, mend};
-use quorate_config::{ConfigFile, api_tokens, load_genesis};
+use quorate_config::{ConfigFile, api_tokens, load_genesis, webhooks};
 use quorate_genesis::{HotKeys, member};
 use quorate_platform::files::replace;
 use quorate_types::PublicKey;
@@ -47,10 +47,11 @@ pub fn work(home: &Path, clean: &Path) -> Result<Value, SupervisorError> {
             Chore::Trial => {
                 ConfigFile::load(clean)?.validate()?;
                 api_tokens::load(clean)?;
+                webhooks::load(clean)?;
                 load_genesis(clean)?;
                 json!(true)
             }
-            Chore::Tidy => json!(tidy(home)?),
+            Chore::Tidy => json!(tidy(home, clean)?),
             Chore::Mend(doubt) => json!(mend(home, clean, doubt)?),
             Chore::MakeKeys => {
                 let keys = HotKeys::make(home)?;

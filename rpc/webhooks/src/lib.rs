@@ -17,6 +17,7 @@ mod error;
 mod holds;
 mod message;
 mod progress;
+mod read_budget;
 mod retry;
 mod secret;
 mod sender;

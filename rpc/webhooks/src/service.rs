@@ -2,6 +2,7 @@
 
 use crate::holds;
 use crate::progress::{Progress, SavedProgress};
+use crate::read_budget::ReadBudget;
 use crate::slot::{Slot, Status};
 use crate::target::Target;
 use crate::worker::{self, SharedLedger, log_stop};
@@ -53,6 +54,7 @@ pub struct Webhooks {
     home: PathBuf,
     reader: Reader,
     ledger: SharedLedger,
+    budget: Arc<ReadBudget>,
     running: BTreeMap<String, Running>,
     monitor: Monitor,
     /// The content of the file, if there is a usable one.
@@ -74,6 +76,7 @@ impl Webhooks {
         let mut webhooks = Self {
             home: home.to_owned(),
             ledger: Arc::new(RwLock::new(Some(reader.clone()))),
+            budget: Arc::default(),
             reader,
             running: BTreeMap::new(),
             monitor,
@@ -190,9 +193,10 @@ impl Webhooks {
             if running.thread.as_ref().is_none_or(JoinHandle::is_finished) {
                 let slot = Arc::clone(&running.slot);
                 let ledger = Arc::clone(&self.ledger);
+                let budget = Arc::clone(&self.budget);
                 let thread = std::thread::Builder::new()
                     .name("webhook".into())
-                    .spawn(move || worker::run(&slot, &ledger, chain))
+                    .spawn(move || worker::run(&slot, &ledger, &budget, chain))
                     .map_err(|error| format!("cannot start the thread of a webhook: {error}"))?;
                 running.thread = Some(thread);
             }

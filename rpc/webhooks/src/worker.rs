@@ -2,6 +2,7 @@
 
 use crate::message::{Message, notices};
 use crate::progress::{Pending, Progress, Stop};
+use crate::read_budget::ReadBudget;
 use crate::retry::Failure;
 use crate::sender::Sender;
 use crate::slot::Slot;
@@ -11,7 +12,7 @@ use quorate_rpc_types::query_language::Filter;
 use quorate_rpc_types::search::Cursor;
 use quorate_types::{ChainId, Height};
 use std::sync::{Arc, PoisonError, RwLock};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// The interval at which a target that has caught up looks for new blocks. Polling keeps all work off the commit path.
 const POLL_EVERY: Duration = Duration::from_millis(50);
@@ -32,9 +33,9 @@ enum Next {
 }
 
 /// Delivers events until the slot is closed.
-pub(crate) fn run(slot: &Slot, ledger: &SharedLedger, chain: ChainId) {
+pub(crate) fn run(slot: &Slot, ledger: &SharedLedger, budget: &ReadBudget, chain: ChainId) {
     while let Some(target) = slot.target() {
-        let worker = Worker { slot, ledger, chain, sender: Sender::new(&target), target };
+        let worker = Worker { slot, ledger, budget, chain, sender: Sender::new(&target), target };
         while let Some(progress) = slot.progress_of(&worker.target) {
             let pause = worker.step(&progress).unwrap_or_else(|failure| worker.fail(&failure, &progress));
             if !pause.is_zero() {
@@ -48,6 +49,7 @@ pub(crate) fn run(slot: &Slot, ledger: &SharedLedger, chain: ChainId) {
 struct Worker<'a> {
     slot: &'a Slot,
     ledger: &'a SharedLedger,
+    budget: &'a ReadBudget,
     chain: ChainId,
     target: Arc<Target>,
     sender: Sender,
@@ -59,12 +61,16 @@ impl Worker<'_> {
         if matches!(progress.stopped, Some(Stop::Gone | Stop::OtherChain)) {
             return Ok(STOPPED_PAUSE);
         }
+        let started = Instant::now();
         let next = match &*self.ledger.read().unwrap_or_else(PoisonError::into_inner) {
             Some(reader) => read(reader, &self.target.filter, progress.next_block())?,
             None => Next::Nothing,
         };
         match next {
-            Next::Block(block) => self.deliver(&block, progress.cursor)?,
+            Next::Block(block) => {
+                self.slot.pause(&self.target, self.budget.charge(started, Instant::now()));
+                self.deliver(&block, progress.cursor)?;
+            }
             Next::SkipTo(height) => self.finish_block(height),
             Next::Lost(stop) => {
                 // The range of missing blocks grows if pruning continues, so it is checked again.

@@ -5,3 +5,4 @@ mod mempool_pages;
 pub(crate) mod queries;
 pub(crate) mod servers;
 mod token_reload;
+pub(crate) mod webhooks;

@@ -4,6 +4,7 @@ use super::startup;
 use super::startup::Stored;
 use crate::api::mempool_access::MempoolQueries;
 use crate::api::queries::Questions;
+use crate::api::webhooks::WebhookThread;
 use crate::consensus::compact_proposals::{Filler, Sources};
 use crate::consensus::core_queue;
 use crate::consensus::driver::{Clock, Core, RunningCore, StartGate};
@@ -73,6 +74,7 @@ pub(crate) struct Tasks {
     /// Those that hold the ledger: the bases', and the executor's.
     pub(super) threads: (RunningBases, JoinHandle<()>),
     pub(super) recovery: Recovery,
+    pub(super) webhooks: WebhookThread,
     metrics: Metrics,
 }
 
@@ -135,6 +137,7 @@ impl Tasks {
             core_status.clone(),
             neighbours.clone(),
         );
+        let webhooks = WebhookThread::start(config, reader.clone(), metrics.webhooks.clone(), fatal)?;
         let bases = Bases::new(upkeep, reader.clone(), neighbours.clone(), &fetcher).start(config, fatal)?;
         let (report, reported) = watch::channel(None);
         let server = Server::new(reader.clone(), executor.clone(), known.clone()).reporting(reported);
@@ -214,6 +217,7 @@ impl Tasks {
             executor,
             threads,
             recovery,
+            webhooks,
             metrics,
         })
     }

@@ -2,6 +2,7 @@
 //!
 //! `docs/reference/metrics.md` is generated from this file and from the API server's metrics.
 
+use super::webhook_metrics::WebhookMetrics;
 use prometheus_client::collector::Collector;
 use prometheus_client::encoding::{DescriptorEncoder, EncodeLabelSet, EncodeLabelValue, EncodeMetric, text};
 use prometheus_client::metrics::MetricType;
@@ -13,6 +14,7 @@ use prometheus_client::registry::{Registry, Unit};
 use quorate_ledger::Consumer;
 use quorate_p2p::{Network, Stats};
 use quorate_types::Height;
+use quorate_webhooks::Monitor;
 use std::fmt;
 use std::sync::Arc;
 use std::time::Instant;
@@ -117,6 +119,8 @@ pub(crate) struct Metrics {
     /// Free bytes of the disk below which the node stops taking part.
     pub(crate) disk_reserve: Gauge,
     consumer_lag: Family<OfConsumer, Gauge>,
+    /// The status of the webhook targets.
+    pub(crate) webhooks: Monitor,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, EncodeLabelSet)]
@@ -158,6 +162,7 @@ impl Metrics {
             disk_free: Gauge::default(),
             disk_reserve: Gauge::default(),
             consumer_lag: Family::default(),
+            webhooks: Monitor::default(),
         };
         Self { registry: Arc::new(metrics.registered()), ..metrics }
     }
@@ -221,6 +226,7 @@ impl Metrics {
         let lag = "Committed blocks that a registered consumer of an embedded node has not acknowledged";
         registry.register("consumer_lag_blocks", lag, self.consumer_lag.clone());
         self.register_congestion(&mut registry);
+        registry.register_collector(Box::new(WebhookMetrics(self.webhooks.clone())));
         registry
     }
 
@@ -262,7 +268,7 @@ impl Metrics {
     /// Records how far each registered consumer is behind the tip.
     pub(crate) fn consumers(&self, consumers: &[Consumer], tip: Height) {
         self.consumer_lag.clear();
-        for consumer in consumers {
+        for consumer in consumers.iter().filter(|consumer| !quorate_webhooks::is_webhook(consumer)) {
             let lag = i64::try_from(tip.next().0.saturating_sub(consumer.next.0)).unwrap_or(i64::MAX);
             self.consumer_lag.get_or_create(&OfConsumer { consumer: consumer.name.clone() }).set(lag);
         }

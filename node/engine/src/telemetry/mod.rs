@@ -3,3 +3,4 @@
 pub(crate) mod commit_latency;
 pub(crate) mod metrics;
 pub(crate) mod transaction_trace;
+mod webhook_metrics;

@@ -61,7 +61,7 @@ impl Thread {
         let (shelf, known) = (self.with.reader.shelf(), (tip.epoch, &*tip.validators));
         let witnesses = self.sources.witnesses(known);
         let mut offers = self.sources.offers(&witnesses, &self.rest);
-        let consumers = self.with.upkeep.consumers_needing(Height(u64::MAX));
+        let consumers = self.consumers_to_wait_for(need, &offers, &witnesses);
         if let Err(other_way) = restrict_offers(offers.values_mut(), &consumers, tip.height) {
             self.stuck = stranded_because(&offers, tip.height, &other_way);
             return false;
@@ -93,6 +93,17 @@ impl Thread {
         shelf.first() > self.with.reader.tip().height.next()
     }
 
+    /// Returns the consumers whose blocks state sync must not skip. Webhooks do not count if the next block cannot be
+    /// obtained, because they must not keep a validator out of consensus. They then stop and report the missing blocks.
+    fn consumers_to_wait_for(&self, need: Need, offers: &Offers, witnesses: &Witnesses) -> Vec<Consumer> {
+        let mut consumers = self.with.upkeep.consumers_needing(Height(u64::MAX));
+        let tip = self.with.reader.tip().height;
+        if witnesses.is_stranded(offers, tip, need == Need::Stuck(tip)) {
+            consumers.retain(|consumer| !quorate_webhooks::is_webhook(consumer));
+        }
+        consumers
+    }
+
     /// Decides again during a download, by the current tip, consumers and offers.
     fn is_still_wanted(
         &self,
@@ -105,7 +116,7 @@ impl Thread {
         let choices = witnesses.choices(self.with.reader.shelf(), need, &offers);
         let is_outdone = !witnesses.vouch_for(choice)
             && choices.iter().any(|other| other.id != choice.id && witnesses.vouch_for(other));
-        let consumers = self.with.upkeep.consumers_needing(Height(u64::MAX));
+        let consumers = self.consumers_to_wait_for(need, &offers, witnesses);
         !is_outdone
             && consumers.iter().all(|consumer| choice.id.height < consumer.next)
             && self.may_leap(choice, header, (need, &offers, witnesses))

@@ -1,0 +1,52 @@
+//! The thread that owns the node's webhook delivery and applies changes of `webhooks.toml`.
+
+use crate::error::EngineError;
+use crate::runtime::cpu_throttle::Rest;
+use crate::runtime::failure::Fatal;
+use quorate_config::NodeConfig;
+use quorate_ledger::Reader;
+use quorate_webhooks::{Monitor, Webhooks};
+use std::sync::mpsc::Sender;
+use std::thread::JoinHandle;
+use std::time::Duration;
+
+/// The interval between two looks at the file. A change takes effect at the second look.
+const LOOK_EVERY: Duration = Duration::from_millis(250);
+
+/// The running thread. It also ends when this is dropped.
+pub(crate) struct WebhookThread {
+    stop: Sender<()>,
+    thread: JoinHandle<()>,
+}
+
+impl WebhookThread {
+    /// Starts delivery. When it returns, the targets' undelivered blocks are protected, so call it before the snapshot
+    /// thread can prune or skip them.
+    pub(crate) fn start(
+        config: &NodeConfig,
+        reader: Reader,
+        monitor: Monitor,
+        fatal: &Fatal,
+    ) -> Result<Self, EngineError> {
+        let mut watcher = config.webhook_watcher.clone();
+        // The file may have changed while the ledger was being opened.
+        let targets = watcher.poll().or_else(|| watcher.poll()).unwrap_or_else(|| config.webhooks.clone());
+        let mut webhooks = Webhooks::start(&config.home, reader, targets, monitor);
+        let (stop, mut rest) = Rest::new();
+        let thread = fatal.thread("webhooks", move || {
+            while rest.sleep(LOOK_EVERY).is_continue() {
+                if let Some(targets) = watcher.poll() {
+                    webhooks.configure(targets);
+                }
+                webhooks.tick();
+            }
+        })?;
+        Ok(Self { stop, thread })
+    }
+
+    /// Waits until the cursors are saved and the ledger is released, but not for any receiver.
+    pub(crate) async fn stop(self) {
+        drop(self.stop);
+        let _ = tokio::task::spawn_blocking(move || self.thread.join()).await;
+    }
+}

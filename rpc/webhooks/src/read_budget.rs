@@ -1,0 +1,46 @@
+//! Limits the time that all targets together spend reading blocks, so that a replay leaves the CPU and disk to consensus.
+
+use std::sync::{Mutex, PoisonError};
+use std::time::{Duration, Instant};
+
+/// Each read is followed by a pause, so that reading takes at most one part in this many of the time.
+const PARTS: u32 = 2;
+/// Shorter pauses are added up, because the operating system cannot sleep for a few microseconds.
+const SHORTEST_PAUSE: Duration = Duration::from_millis(5);
+
+/// The reading time that the targets of one node share.
+#[derive(Debug, Default)]
+pub(crate) struct ReadBudget {
+    /// The moment at which all reads so far are paid for.
+    paid_at: Mutex<Option<Instant>>,
+}
+
+impl ReadBudget {
+    /// Records a read, and returns how long its thread must pause.
+    pub(crate) fn charge(&self, started: Instant, ended: Instant) -> Duration {
+        let mut paid_at = self.paid_at.lock().unwrap_or_else(PoisonError::into_inner);
+        let until = paid_at.map_or(started, |at| at.max(started)) + (ended - started) * PARTS;
+        *paid_at = Some(until);
+        Some(until.saturating_duration_since(ended))
+            .filter(|pause| *pause >= SHORTEST_PAUSE)
+            .unwrap_or_default()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn all_reads_together_take_half_of_the_time() {
+        let (budget, start) = (ReadBudget::default(), Instant::now());
+        let at = |ms| start + Duration::from_millis(ms);
+        let pause = |from, to| budget.charge(at(from), at(to)).as_millis();
+        assert_eq!([pause(0, 10), pause(0, 10)], [10, 30], "two targets read at the same time");
+        assert_eq!(
+            [pause(100, 103), pause(103, 106)],
+            [0, 6],
+            "short pauses add up, and idle time is no credit"
+        );
+    }
+}
