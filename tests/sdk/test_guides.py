@@ -31,6 +31,7 @@ def fresh(tmp_path_factory, node_project):
         ("first-transaction-typescript.md", "js", ["node", "guide.mjs"]),
         ("first-transaction-curl.md", "sh", ["bash", "-euo", "pipefail", "guide.sh"]),
         ("payments-backend.md", "python", [sys.executable, "guide.py"]),
+        ("statements.md", "python", [sys.executable, "guide.py"]),
         ("delivery-versus-payment.md", "js", ["node", "guide.mjs"]),
     ],
 )

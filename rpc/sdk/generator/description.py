@@ -11,7 +11,7 @@ from typing import Any, Literal
 Schema = dict[str, Any]
 
 #: Routes that are no JSON-RPC methods, and methods that would bypass the SDKs' handling of lost responses.
-LEFT_OUT = {"broadcast_many", "broadcast_tx_async", "broadcast_tx_commit", "broadcast_tx_sync", "events", "outcomes"}
+LEFT_OUT = {"broadcast_many", "broadcast_tx_async", "broadcast_tx_commit", "broadcast_tx_sync", "events", "outcomes", "statement_csv", "statement_json"}
 #: The SDKs set this parameter themselves.
 PROVE = "prove"
 

@@ -88,7 +88,7 @@ def methods(api: Api) -> str:
 from __future__ import annotations
 
 from collections.abc import AsyncIterator
-from typing import Any, cast
+from typing import Any, Literal, cast
 
 from . import api
 from ._async_driver import AsyncDriver
@@ -159,4 +159,5 @@ def blocking(source: str, origin: str) -> str:
     source = source.removeprefix(HEAD)
     for pattern, replacement in [(r"\b(async|await) ", ""), (r"\bAsync(?=[A-Z])", ""), (r"\._async_", "._"), (r"__a(?=enter|exit)", "__")]:
         source = re.sub(pattern, replacement, source)
+    source = re.sub(r"for (\w+) in (.+):\n +yield \1\n", r"yield from \2\n", source)
     return BANNER.format(source=origin) + source

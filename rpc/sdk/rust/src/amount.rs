@@ -2,7 +2,7 @@
 
 use crate::client::Client;
 use crate::error::{Error, ErrorKind};
-use quorate_rpc_types::state;
+use quorate_rpc_types::{At, state};
 use quorate_types::codec::Text;
 use quorate_types::genesis::NATIVE_SYMBOL;
 use quorate_types::state::asset_id;
@@ -113,7 +113,20 @@ impl Client {
     /// # Errors
     /// Fails with [`ErrorKind::NotFound`] if the account does not exist, and otherwise as [`Self::state`] does.
     pub async fn balance(&self, address: AccountId, asset: &Asset) -> Result<AssetAmount, Error> {
-        let account = self.state(state::Account::new(address)).await?.value;
+        self.balance_at(address, asset, At::Latest).await
+    }
+
+    /// Returns an account's balance of an asset after a block. [`Self::height_at`] finds the block for a time.
+    ///
+    /// # Errors
+    /// Fails as [`Self::balance`] does, and with the reason `pruned` if no node has the state at that height.
+    pub async fn balance_at(
+        &self,
+        address: AccountId,
+        asset: &Asset,
+        height: At,
+    ) -> Result<AssetAmount, Error> {
+        let account = self.state(state::Account { height, ..state::Account::new(address) }).await?.value;
         let account = account.ok_or_else(|| {
             Error::new(ErrorKind::NotFound, format_args!("there is no account {}", address.bech32m()))
         })?;
@@ -124,7 +137,8 @@ impl Client {
         let mut units = Amount(0);
         if asset.id != AssetId::NATIVE && account.holdings as usize >= account.balances.len() {
             let key = quorate_types::proof::Hexed(quorate_types::state::StateKey::Balance(address, asset.id));
-            let entry = self.state(state::QueryState::new(key)).await?.value.and_then(|entry| entry.value);
+            let call = state::QueryState { height, ..state::QueryState::new(key) };
+            let entry = self.state(call).await?.value.and_then(|entry| entry.value);
             if let Some(quorate_types::state::StateValue::Balance(holding)) = entry.map(|value| value.0) {
                 units = holding.amount;
             }

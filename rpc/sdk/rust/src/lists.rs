@@ -1,7 +1,9 @@
-//! Reads all pages of a list, and whole account statements.
+//! Reads all pages of a list and whole account statements, and finds the block at a time.
 
 use crate::client::Client;
 use crate::error::{Error, ErrorKind};
+use quorate_rpc_types::block::HeaderAt;
+use quorate_rpc_types::history::BlockAt;
 use quorate_rpc_types::lists::{
     AccountRow, BlockRow, DataRow, HolderRow, ListAccounts, ListAssets, ListBlocks, ListData, ListHolders,
     ListOrganisations, ListTransactions, Page,
@@ -9,7 +11,7 @@ use quorate_rpc_types::lists::{
 use quorate_rpc_types::movements::TransactionRow;
 use quorate_rpc_types::state::{AssetView, OrganisationView};
 use quorate_rpc_types::statement::{Line, STATEMENT_PAGE_MAX, Statement, StatementAnswer, StatementOf};
-use quorate_rpc_types::{Call, RpcError};
+use quorate_rpc_types::{At, Call, RpcError, Time};
 use quorate_types::Height;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -134,6 +136,30 @@ impl Client {
     #[must_use]
     pub fn list<C: ListCall>(&self, call: C) -> Items<C> {
         Items { client: self.clone(), call, page: Vec::new().into_iter(), has_more: true, first_block: None }
+    }
+
+    /// Returns the height of the last block at or before a time. A year, month or day stands for its end in UTC.
+    ///
+    /// A client with a genesis document verifies the times of that block and the next one. If the node reports no next
+    /// block, nothing proves that there is none.
+    ///
+    /// # Errors
+    /// Fails if the time is before genesis or in pruned history, or if the block is not the last one before it.
+    pub async fn height_at(&self, time: Time) -> Result<Height, Error> {
+        let mut call = BlockAt::default();
+        call.time = time;
+        let found = self.ask(&call).await?;
+        let before = (found.height > Height::ZERO).then_some((found.height, false));
+        let after = (!found.latest).then(|| (Height(found.height.0.saturating_add(1)), true));
+        for (height, is_later) in [before, after].into_iter().flatten().filter(|_| self.is_verifying()) {
+            let header = self.block(HeaderAt { height: At::Height(height), prove: true }).await?;
+            if (header.timestamp_ms > time.last()) != is_later {
+                return Err(Error::unverified(
+                    "its block is not the last one at or before the requested time",
+                ));
+            }
+        }
+        Ok(found.height)
     }
 
     /// Returns a whole statement, which is verified if the client has a genesis document. The fields `cursor`, `limit`

@@ -489,6 +489,38 @@ export type Signature = string;
 /** The proven data: the string `header`, or an object with one of the fields `state`, `transaction`, `transactions` and `receipts`. Pass it to a verifier unchanged. */
 export type Content = unknown;
 
+/** A Merkle proof of a state entry's value, or of its absence. */
+export interface EntryProof {
+  /** The entry's key, canonically encoded. */
+  key: string;
+  /** The entry's value, canonically encoded, or null if the entry does not exist. */
+  value: string | null;
+  /** The Merkle path from the entry to the state root, canonically encoded. */
+  path: string;
+}
+
+/** A Merkle proof that a block contains a transaction and its receipt. */
+export interface TransactionProof {
+  /** The transaction, canonically encoded. */
+  transaction: string;
+  /** The transaction's receipt, canonically encoded. */
+  receipt: string;
+  /** The Merkle path from the transaction's id to `transactions_root` in the block header. */
+  transaction_path: MerkleProof;
+  /** The Merkle path from the receipt's hash to `receipts_root` in the execution result. */
+  receipt_path: MerkleProof;
+}
+
+/** A Merkle proof that an item is at a given position in a list. */
+export interface MerkleProof {
+  /** The item's position in the list, starting at 0. */
+  index: number;
+  /** The number of items in the list. */
+  count: number;
+  /** The hashes of the sibling nodes on the path from the item to the root, starting at the item. */
+  siblings: Array<MerkleRoot>;
+}
+
 /** The response to a state query. */
 export interface RulesViewAnswer {
   /** The protocol version that the next block uses. */
@@ -1235,6 +1267,366 @@ export interface NumUnconfirmedView {
   trust: Trust;
 }
 
+/** One page of a list. */
+export interface BlockRowPage {
+  /** The items. A page can be short or empty although more follow. */
+  items: Array<BlockRow>;
+  /** The cursor of the next page, or `null` if this is the last one. */
+  next: string | null;
+  /** The height of the latest block that the page takes into account. */
+  height: Height;
+  /** The first block that the node can search. It is present only if earlier blocks are missing from the results, because they are pruned or not indexed. */
+  first_block?: Height | null;
+  /** Always `node`, because nothing proves that the list is correct and complete. */
+  trust: Trust;
+}
+
+/** A block in a list. */
+export interface BlockRow {
+  /** The block's height. */
+  height: Height;
+  /** The block's hash. */
+  hash: BlockHash;
+  /** The block's time, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The epoch whose validators certified the block. */
+  epoch: Epoch;
+  /** The number of transactions in the block. */
+  transaction_count: number;
+}
+
+/** One page of a list. */
+export interface TransactionRowPage {
+  /** The items. A page can be short or empty although more follow. */
+  items: Array<TransactionRow>;
+  /** The cursor of the next page, or `null` if this is the last one. */
+  next: string | null;
+  /** The height of the latest block that the page takes into account. */
+  height: Height;
+  /** The first block that the node can search. It is present only if earlier blocks are missing from the results, because they are pruned or not indexed. */
+  first_block?: Height | null;
+  /** Always `node`, because nothing proves that the list is correct and complete. */
+  trust: Trust;
+}
+
+/** A committed transaction in a list. */
+export interface TransactionRow {
+  /** The transaction's id. */
+  id: TransactionId;
+  /** The height of its block. */
+  height: Height;
+  /** Its position in the block, counted from 0. */
+  index: number;
+  /** The time of its block, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The account that sent the transaction. */
+  sender: AccountId;
+  /** Whether the transaction succeeded. A failed one has no movements and no documents. */
+  success: boolean;
+  /** The type of each instruction, such as `transfer`. */
+  instructions: Array<string>;
+  /** The amounts that the transaction transferred, minted or burned, in order. */
+  movements: Array<Movement>;
+  /** The digests of the documents that the transaction anchored. */
+  documents: Array<Digest>;
+}
+
+/** An amount that was transferred, minted or burned. */
+export interface Movement {
+  /** The account that was debited, or `null` if the amount was minted. */
+  from: AccountId | null;
+  /** The account that was credited, or `null` if the amount was burned. */
+  to: AccountId | null;
+  /** The asset. */
+  asset: AssetId;
+  /** The amount in the asset's smallest unit. */
+  amount: Amount;
+  /** The memo of a transfer, in hexadecimal. It is empty if there is none. */
+  memo: string;
+}
+
+/** The last block at or before a time. */
+export interface BlockAtView {
+  /** The block's height, or 0 if the time is between genesis and the first block. */
+  height: Height;
+  /** The block's time, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** Whether this is the node's latest block, in which case a later one may still fall before the time. */
+  latest: boolean;
+  /** Always `node`. To verify the response, get proofs of this header and the next one. */
+  trust: Trust;
+}
+
+/** One page of a list. */
+export interface AssetViewPage {
+  /** The items. A page can be short or empty although more follow. */
+  items: Array<AssetView>;
+  /** The cursor of the next page, or `null` if this is the last one. */
+  next: string | null;
+  /** The height of the latest block that the page takes into account. */
+  height: Height;
+  /** The first block that the node can search. It is present only if earlier blocks are missing from the results, because they are pruned or not indexed. */
+  first_block?: Height | null;
+  /** Always `node`, because nothing proves that the list is correct and complete. */
+  trust: Trust;
+}
+
+/** An asset, as returned by `asset`. */
+export interface AssetView {
+  /** The id of the asset. */
+  id: AssetId;
+  /** The account that created the asset and may mint it, or `null` for the native asset. */
+  issuer: AccountId | null;
+  /** The asset's ticker symbol, such as `EUR`. */
+  symbol: string;
+  /** The number of decimal places with which amounts of the asset are displayed. */
+  decimals: number;
+  /** The rules that determine which operations are allowed on the asset. */
+  rules: AssetRules;
+  /** The maximum supply in the asset's smallest unit, or `null` if there is no limit. */
+  supply_max: Amount | null;
+  /** The current total supply, in the asset's smallest unit. */
+  supply: Amount;
+}
+
+/** One page of a list. */
+export interface HolderRowPage {
+  /** The items. A page can be short or empty although more follow. */
+  items: Array<HolderRow>;
+  /** The cursor of the next page, or `null` if this is the last one. */
+  next: string | null;
+  /** The height of the latest block that the page takes into account. */
+  height: Height;
+  /** The first block that the node can search. It is present only if earlier blocks are missing from the results, because they are pruned or not indexed. */
+  first_block?: Height | null;
+  /** Always `node`, because nothing proves that the list is correct and complete. */
+  trust: Trust;
+}
+
+/** An account that holds an asset. */
+export interface HolderRow {
+  /** The holder's address. */
+  address: AccountId;
+  /** The balance in the asset's smallest unit. */
+  amount: Amount;
+  /** Whether the issuer has frozen the balance. */
+  frozen: boolean;
+}
+
+/** One page of a list. */
+export interface OrganisationViewPage {
+  /** The items. A page can be short or empty although more follow. */
+  items: Array<OrganisationView>;
+  /** The cursor of the next page, or `null` if this is the last one. */
+  next: string | null;
+  /** The height of the latest block that the page takes into account. */
+  height: Height;
+  /** The first block that the node can search. It is present only if earlier blocks are missing from the results, because they are pruned or not indexed. */
+  first_block?: Height | null;
+  /** Always `node`, because nothing proves that the list is correct and complete. */
+  trust: Trust;
+}
+
+/** An organisation, as returned by `organisation`. */
+export interface OrganisationView {
+  /** The id of the organisation, which is its identity key. */
+  id: OrganisationId;
+  /** The name of the organisation. */
+  name: string;
+  /** The status of the organisation, which determines whether its accounts may send transactions. */
+  status: AccountStatus;
+  /** The total number of bytes of state that are charged to the organisation's accounts. */
+  state_bytes: number;
+}
+
+/** Values at regular times, oldest first. */
+export interface ActivityPointSeries {
+  /** The points. They cover only the part of the period from genesis to the latest block. */
+  points: Array<ActivityPoint>;
+  /** The first block that the series covers. It is present only if earlier blocks are pruned or not indexed. */
+  first_block?: Height | null;
+  /** Always `node`, because a series has no proof. */
+  trust: Trust;
+}
+
+/** The activity of an organisation in one interval. */
+export interface ActivityPoint {
+  /** The first millisecond of the interval. */
+  from_ms: TimestampMs;
+  /** The first millisecond after the interval. */
+  to_ms: TimestampMs;
+  /** The number of committed transactions, including failed ones. */
+  transactions: number;
+}
+
+/** One page of a list. */
+export interface AccountRowPage {
+  /** The items. A page can be short or empty although more follow. */
+  items: Array<AccountRow>;
+  /** The cursor of the next page, or `null` if this is the last one. */
+  next: string | null;
+  /** The height of the latest block that the page takes into account. */
+  height: Height;
+  /** The first block that the node can search. It is present only if earlier blocks are missing from the results, because they are pruned or not indexed. */
+  first_block?: Height | null;
+  /** Always `node`, because nothing proves that the list is correct and complete. */
+  trust: Trust;
+}
+
+/** An account in a list. */
+export interface AccountRow {
+  /** The account's address. */
+  address: AccountId;
+  /** The organisation to which the account belongs, if any. */
+  organisation: OrganisationId | null;
+  /** Whether the account is active, frozen or closed. */
+  status: AccountStatus;
+  /** The account's roles. */
+  roles: Roles;
+  /** The balance of the native asset. */
+  balance: Amount;
+}
+
+/** Values at regular times, oldest first. */
+export interface BalancePointSeries {
+  /** The points. They cover only the part of the period from genesis to the latest block. */
+  points: Array<BalancePoint>;
+  /** The first block that the series covers. It is present only if earlier blocks are pruned or not indexed. */
+  first_block?: Height | null;
+  /** Always `node`, because a series has no proof. */
+  trust: Trust;
+}
+
+/** A balance at the start or end of an interval. */
+export interface BalancePoint {
+  /** The time, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The last block before that time. */
+  height: Height;
+  /** The balance after that block, in the asset's smallest unit. */
+  balance: Amount;
+}
+
+/** One page of a statement. */
+export interface StatementAnswer {
+  /** The account's address. */
+  account: AccountId;
+  /** The asset's id. */
+  asset: AssetId;
+  /** The asset's symbol. Different issuers can use the same symbol. */
+  symbol: string;
+  /** The number of decimals with which amounts are displayed. */
+  decimals: number;
+  /** The account that issues the asset, or `null` for the native asset. */
+  issuer: AccountId | null;
+  /** The first millisecond of the period, or `null` if it starts at genesis. */
+  from_ms: TimestampMs | null;
+  /** The first millisecond after the period, or `null` if it ends with the latest block. */
+  to_ms: TimestampMs | null;
+  /** Whether the chain has a block after the period. If not, the statement is provisional, because it covers only the time up to the closing block. */
+  period_ended: boolean;
+  /** The balance after the last block before the period. */
+  opening: BalanceAt;
+  /** The balance after the last block before the end of the period. */
+  closing: BalanceAt;
+  /** The movements, oldest first. A transfer from the account to itself appears as a debit and a credit. */
+  movements: Array<Line>;
+  /** The cursor of the next page. It is absent on the last page. */
+  next?: string | null;
+  /** The proof of the latest block in `evidence`. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+  /** The proofs of the balances and movements. They are present only if the request set `prove`. */
+  evidence?: Evidence | null;
+}
+
+/** A balance after a block. */
+export interface BalanceAt {
+  /** The block's height, or 0 for genesis. */
+  height: Height;
+  /** The block's time in Unix milliseconds, or `null` for genesis. */
+  timestamp_ms: TimestampMs | null;
+  /** The balance in the asset's smallest unit. */
+  balance: Amount;
+}
+
+/** A movement in a statement. */
+export interface Line {
+  /** The time of the block, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The height of the block. */
+  height: Height;
+  /** The position of the transaction in the block. */
+  index: number;
+  /** The transaction's id. */
+  transaction: TransactionId;
+  /** `true` if the amount was added to the balance, and `false` if it was subtracted. */
+  credit: boolean;
+  /** The other account of a transfer, or `null` if the amount was minted or burned. */
+  counterparty: AccountId | null;
+  /** The amount in the asset's smallest unit. */
+  amount: Amount;
+  /** The balance after the movement. */
+  balance: Amount;
+  /** The memo of a transfer, in hexadecimal. It is empty if there is none. */
+  memo: string;
+}
+
+/** The proofs from which a verifier rebuilds a statement. */
+export interface Evidence {
+  /** The state before the period. */
+  opening: Boundary;
+  /** The state at the end of the period. */
+  closing: Boundary;
+  /** The transactions that changed the balance or that the account sent, grouped by block and oldest first. */
+  blocks: Array<BlockEvidence>;
+}
+
+/** The proof of the state at a point in time. */
+export interface Boundary {
+  /** The last block before that time, or `null` for genesis. */
+  block: CertifiedHeader | null;
+  /** The execution result of genesis, to which the first block commits. It is present only if `block` is `null`. */
+  genesis?: BlockResult | null;
+  /** The following block, which proves that no later block falls before that time, or `null` if there is none yet. */
+  next: CertifiedHeader | null;
+  /** The state entries of the account, its balance and the asset. */
+  entries: Array<EntryProof>;
+}
+
+/** The proofs of some transactions in one block. */
+export interface BlockEvidence {
+  /** The block's header and result with their commit certificate. */
+  block: CertifiedHeader;
+  /** The transactions with their receipts and Merkle paths, in order. */
+  transactions: Array<TransactionProof>;
+}
+
+/** One page of a list. */
+export interface DataRowPage {
+  /** The items. A page can be short or empty although more follow. */
+  items: Array<DataRow>;
+  /** The cursor of the next page, or `null` if this is the last one. */
+  next: string | null;
+  /** The height of the latest block that the page takes into account. */
+  height: Height;
+  /** The first block that the node can search. It is present only if earlier blocks are missing from the results, because they are pruned or not indexed. */
+  first_block?: Height | null;
+  /** Always `node`, because nothing proves that the list is correct and complete. */
+  trust: Trust;
+}
+
+/** A data entry in a list. */
+export interface DataRow {
+  /** The entry's key within its namespace. */
+  key: string;
+  /** The account that can overwrite, delete or transfer the entry. */
+  owner: AccountId;
+  /** The length of the value in bytes. */
+  size: number;
+  /** The height at which the entry was last written. */
+  written: Height;
+}
+
 /** An attestation with the signature of the validator that made it. */
 export interface SignedAttestation {
   /** The signed statement. */
@@ -1432,7 +1824,7 @@ export interface DataManyRequest {
   namespace: string;
   /** The entries' keys within the namespace, in hexadecimal. */
   keys: Array<string>;
-  /** The height of the block whose resulting state is read. The default is the latest block. A node keeps only the most recent states. */
+  /** The height of the block whose resulting state is read. The default is the latest block. A node keeps only the most recent states, unless it has `history` turned on. */
   height?: number | "latest";
   /** Whether to include a proof in the response. */
   prove?: boolean;
@@ -2301,8 +2693,12 @@ export interface Methods {
   attest: { params: { challenge: string }; result: SignedAttestation };
   /** Waits until the blocks that this validator is voting on are committed, and then responds like `attest`. The responses of a quorum cover every block that was committed before the request. */
   attest_settled: { params: { challenge: string }; result: SignedAttestation };
+  /** Returns an account's balance at regular times in a period. The node must have `history` turned on. */
+  balance_history: { params: { address: AddressLike; asset?: string; from?: string; to?: string; points?: number }; result: BalancePointSeries };
   /** Returns the block at a height, with its transactions. */
   block: { params: { height: number | "latest" }; result: BlockViewAnswer };
+  /** Returns the last block at or before a time. Pass its height to a state query to read the state at that time. */
+  block_at: { params: { time: string }; result: BlockAtView };
   /** Returns the block with a given hash, with its transactions. */
   block_by_hash: { params: { hash: string }; result: BlockViewAnswer };
   /** Returns the receipts of all transactions in a block. */
@@ -2343,12 +2739,28 @@ export interface Methods {
   light: { params: { from: number }; result: LightView };
   /** Lists the round trip, queue and throughput of the connection to each peer. Peers of older releases are not measured. */
   links: { params: Record<string, never>; result: LinksView };
+  /** Lists all accounts, or those of one organisation, by address. */
+  list_accounts: { params: { organisation?: string; order?: "asc" | "desc" | null; cursor?: string; limit?: number }; result: AccountRowPage };
+  /** Lists the assets by id. */
+  list_assets: { params: { symbol?: string; order?: "asc" | "desc" | null; cursor?: string; limit?: number }; result: AssetViewPage };
+  /** Lists the blocks of a period. */
+  list_blocks: { params: { from?: string; to?: string; order?: "asc" | "desc" | null; cursor?: string; limit?: number }; result: BlockRowPage };
+  /** Lists the data entries in an account's namespace by key, without their values. */
+  list_data: { params: { namespace: AddressLike; prefix?: string; order?: "asc" | "desc" | null; cursor?: string; limit?: number }; result: DataRowPage };
+  /** Lists the accounts that hold an asset, by address. */
+  list_holders: { params: { id: string; order?: "asc" | "desc" | null; cursor?: string; limit?: number }; result: HolderRowPage };
+  /** Lists the organisations by id. */
+  list_organisations: { params: { order?: "asc" | "desc" | null; cursor?: string; limit?: number }; result: OrganisationViewPage };
+  /** Lists committed transactions with their amounts and memos, by period, account, asset, memo or document. */
+  list_transactions: { params: { account?: AddressLike; sender?: AddressLike; receiver?: AddressLike; asset?: string; memo?: string; digest?: string; from?: string; to?: string; order?: "asc" | "desc" | null; cursor?: string; limit?: number }; result: TransactionRowPage };
   /** Lists the peers that the node is connected to. */
   net_info: { params: Record<string, never>; result: NetInfoView };
   /** Returns the number of transactions in the node's mempool. */
   num_unconfirmed_txs: { params: Record<string, never>; result: NumUnconfirmedView };
   /** Returns an organisation's name, status and state usage. */
   organisation: { params: { id: string; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: OrganisationViewAnswer };
+  /** Counts the transactions that an organisation's accounts sent in each interval of a period. The node must have `history` turned on. */
+  organisation_activity: { params: { id: string; from?: string; to?: string; points?: number }; result: ActivityPointSeries };
   /** Reports the status of the payment that an account made with an idempotency key. Only a successful transaction counts as committed, because a failed one leaves the key unused. */
   payment_status: { params: { address: AddressLike; idempotency_key: string; min_height?: number }; result: TxStatusView };
   /** Returns the nonce for an account's next transaction, counting those in this node's mempool, and the nonces that hold up its pending transactions. */
@@ -2371,6 +2783,8 @@ export interface Methods {
   signed_tx_status: { params: { tx: string; wait_ms?: number }; result: TxStatusView };
   /** Simulates a transaction on the current state and returns its receipt, without checking its signatures or nonce. */
   simulate_tx: { params: { tx: string }; result: SimulatedView };
+  /** Returns an account's opening balance, movements and closing balance for one asset and period. The node must have `history` turned on. */
+  statement: { params: { address: AddressLike; asset?: string; from?: string; to?: string; cursor?: string; limit?: number }; result: StatementAnswer };
   /** Returns the node's identity, latest block and consensus status. */
   status: { params: Record<string, never>; result: Status };
   /** Returns the range of blocks and the state snapshots that the node stores, and its sync progress. */
@@ -2385,4 +2799,16 @@ export interface Methods {
   unconfirmed_txs: { params: { page?: number; per_page?: number }; result: UnconfirmedView };
   /** Returns a page of the validator set that signs the next block. */
   validators: { params: { page?: number; per_page?: number; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: ValidatorsViewAnswer };
+}
+
+/** The type of the items of each method that has pages. */
+export interface Lists {
+  list_accounts: AccountRow;
+  list_assets: AssetView;
+  list_blocks: BlockRow;
+  list_data: DataRow;
+  list_holders: HolderRow;
+  list_organisations: OrganisationView;
+  list_transactions: TransactionRow;
+  statement: Line;
 }

@@ -134,9 +134,18 @@ export class Client {
     return new Asset((await this.#driver.run("asset_by_id", { id })) as AssetJson);
   }
 
-  /** Returns an account's balance of an asset. */
-  async balance(address: AddressLike, asset: Asset): Promise<Amount> {
-    return new Amount(asset, BigInt((await this.#driver.run("balance", { address, asset })) as string));
+  /** Returns an account's balance of an asset, now or after the block at `height`. */
+  async balance(address: AddressLike, asset: Asset, options: { height?: number } = {}): Promise<Amount> {
+    checkNames(options, ["height"]);
+    return new Amount(asset, BigInt((await this.#driver.run("balance", { address, asset, ...options })) as string));
+  }
+
+  /**
+   * Returns the height of the last block at or before a time. A year, month or day stands for its end in UTC. A client with a
+   * genesis document verifies the times of that block and, if the node reports one, of the next.
+   */
+  async heightAt(time: string | Date): Promise<number> {
+    return (await this.#driver.run("height_at", { time })) as number;
   }
 
   /** Reports what became of a transaction, which is given by its id or, more conclusively, by its signed bytes. */

@@ -44,6 +44,7 @@ function stringify(value: unknown): string {
   if (typeof value === "number" && !Number.isSafeInteger(value)) throw new InvalidInput(`${value} is not an exact whole number`);
   if (typeof value !== "object" || value === null) return JSON.stringify(value) ?? "null";
   if (Array.isArray(value)) return `[${value.map(stringify).join(",")}]`;
+  if (value instanceof Date) return JSON.stringify(value.toJSON() ?? "Invalid Date");
   if (value instanceof Promise) throw new InvalidInput("an argument is a promise. Put `await` before it");
   const digits = (value as { address?: { hex?: string } }).address?.hex;
   if (digits !== undefined && Object.getPrototypeOf(value) !== Object.prototype) return JSON.stringify(digits);

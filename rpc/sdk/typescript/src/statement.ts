@@ -7,9 +7,9 @@ export interface StatementOptions {
   /** The default is the native asset. */
   asset?: Asset;
   /** The start of the period, as a year, month, day or instant such as `"2026-03"`. The default is the start of the chain. */
-  from?: string;
+  from?: string | Date;
   /** The end of the period. A year, month or day is included, and an instant is excluded. The default is now. */
-  to?: string;
+  to?: string | Date;
 }
 
 /** A whole statement as the core returns it. */

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { after, test } from "node:test";
-import { Client, InvalidInput, NotFound, Signer, SignerFailed, TransactionFailed, steps } from "quorate";
+import { Client, InvalidInput, NotFound, Proof, Signer, SignerFailed, TransactionFailed, Unverified, steps } from "quorate";
 
 const home = process.env.QUORATE_DEVNET;
 const client = new Client(process.env.QUORATE_RPC, { genesis: `${home}/genesis.json` });
@@ -63,4 +63,27 @@ test("an encrypted key file needs its passphrase", async () => {
   signer.save(`${directory}/key.json`, "secret");
   assert.ok((await Signer.fromFile(`${directory}/key.json`, { passphrase: "secret" })).address.equals(signer));
   await assert.rejects(Signer.fromFile(`${directory}/key.json`, { passphrase: "wrong" }), SignerFailed);
+});
+
+test("a statement is verified online and offline, and lists have all their pages", async () => {
+  const me = await funded();
+  const receipts = [await me.transfer(admin, unit("5"), { memo: "Zürich" }), await me.transfer(admin, unit("7"))];
+  const whole = await client.statement(me);
+  assert.deepEqual(whole.movements.map((line) => [line.credit, line.balance.decimal, line.memo]), [[true, "100", ""], [false, "95", "Zürich"], [false, "88", ""]]);
+  assert.deepEqual([whole.verified, whole.periodEnded, whole.unproven.length], [true, false, 2]);
+
+  const [from, to] = whole.movements.slice(1).map((line) => new Date(line.timestampMs));
+  const part = await client.statement(me, { from, to });
+  assert.deepEqual([part.opening.decimal, part.closing.decimal, part.periodEnded], ["100", "95", true]);
+  const proof = await client.proof("statement", { address: me, from: from.toISOString(), to: to.toISOString() });
+  assert.deepEqual(proof.verifyStatement(`${home}/genesis.json`), part);
+  const forged = new Proof(new TextEncoder().encode(String(proof).replace('"amount": "5"', '"amount": "4"')));
+  assert.throws(() => forged.verifyStatement(`${home}/genesis.json`), Unverified);
+  assert.equal((await client.balance(me, client.native, { height: await client.heightAt(from) })).decimal, "95");
+  await assert.rejects(client.statement(me, { since: from }), InvalidInput);
+  await assert.rejects(client.statement(me, { from: new Date("soon") }), InvalidInput);
+
+  const ids = [];
+  for await (const row of client.list("list_transactions", { sender: me, order: "asc", limit: 1 })) ids.push(row.id);
+  assert.deepEqual(ids, receipts.map((receipt) => receipt.id));
 });

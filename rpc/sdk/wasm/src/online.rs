@@ -41,12 +41,11 @@ pub(crate) async fn run(operation: &str, arguments: &Value) -> Outcome {
         "statement" => json!(client.statement(argument(arguments, "params")?).await?),
         "asset" => json!(client.asset(&text("symbol")?, argument(arguments, "issuer")?).await?),
         "asset_by_id" => json!(client.asset_by_id(argument(arguments, "id")?).await?),
-        "balance" => json!(
-            client
-                .balance(argument(arguments, "address")?, &argument::<Asset>(arguments, "asset")?)
-                .await?
-                .units
-        ),
+        "balance" => {
+            let (address, asset) = (argument(arguments, "address")?, argument::<Asset>(arguments, "asset")?);
+            json!(client.balance_at(address, &asset, argument(arguments, "height")?).await?.units)
+        }
+        "height_at" => json!(client.height_at(argument(arguments, "time")?).await?),
         "poll_events" => json!(client.poll_events(&text("query")?, argument(arguments, "since")?).await?),
         "review" => json!(client.review(&transaction_file(arguments)?).await?),
         "submit" => json!(client.submit(&transaction_file(arguments)?).await?),

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import ssl
 from collections.abc import AsyncIterator, Iterable, Sequence
+from datetime import date
 from typing import Any, cast
 
 from typing_extensions import Self
@@ -92,11 +93,18 @@ class AsyncClient:
         """Looks up an asset by its id."""
         return Asset.from_json(await self._driver.run("asset_by_id", {"id": asset_id}))
 
-    async def balance(self, address: AddressLike, asset: Asset) -> Amount:
-        """Returns an account's balance of an asset."""
+    async def balance(self, address: AddressLike, asset: Asset, *, height: int | None = None) -> Amount:
+        """Returns an account's balance of an asset, now or after the block at `height`."""
         if not isinstance(asset, Asset):
             raise InvalidInput(f"{asset!r} is not an asset. Look it up with client.asset(SYMBOL, issuer=ADDRESS)")
-        return Amount(asset, int(await self._driver.run("balance", {"address": address, "asset": vars(asset)})))
+        return Amount(asset, int(await self._driver.run("balance", {"address": address, "asset": vars(asset), "height": height})))
+
+    async def height_at(self, time: str | date) -> int:
+        """Returns the height of the last block at or before a time. A year, month or day stands for its end in UTC.
+
+        A client with a genesis document verifies the times of that block and, if the node reports one, of the next.
+        """
+        return int(await self._driver.run("height_at", {"time": time}))
 
     async def status(self, transaction: str | bytes) -> api.TxStatusView:
         """Reports what became of a transaction, which is given by its id or, more conclusively, by its signed bytes."""
@@ -105,12 +113,12 @@ class AsyncClient:
         return await self.api.tx_status(transaction)
 
     async def statement(
-        self, address: AddressLike, asset: Asset | None = None, *, from_: str | None = None, to: str | None = None
+        self, address: AddressLike, asset: Asset | None = None, *, from_: str | date | None = None, to: str | date | None = None
     ) -> Statement:
         """Returns a whole account statement, which is verified if the client has a genesis document.
 
-        The times are a year, month, day or instant, such as `2026-03`. A verified period can have at most 5,000
-        transactions. To read a long statement in constant memory, use `api.iter_statement`.
+        The times are a year, month, day or instant, such as `2026-03`, or a `date` or `datetime`. A verified period
+        can have at most 5,000 transactions. To read a long statement in constant memory, use `api.iter_statement`.
         """
         params = {"address": address, "asset": None if asset is None else asset_id(asset), "from": from_, "to": to}
         return Statement.from_json(await self._driver.run("statement", {"params": params}))

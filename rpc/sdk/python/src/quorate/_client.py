@@ -6,6 +6,7 @@ from __future__ import annotations
 import os
 import ssl
 from collections.abc import Iterator, Iterable, Sequence
+from datetime import date
 from typing import Any, cast
 
 from typing_extensions import Self
@@ -21,8 +22,9 @@ from ._http import Node
 from ._proofs import Proof, genesis_hex
 from ._records import Committed, Event, Payment
 from ._signers import Signer
+from ._statements import Statement
 from ._transaction_file import Description, TransactionFile
-from ._values import Address, AddressLike, Amount, Asset
+from ._values import Address, AddressLike, Amount, Asset, asset_id
 from .errors import InvalidInput, QuorateError, from_core
 
 
@@ -92,11 +94,18 @@ class Client:
         """Looks up an asset by its id."""
         return Asset.from_json(self._driver.run("asset_by_id", {"id": asset_id}))
 
-    def balance(self, address: AddressLike, asset: Asset) -> Amount:
-        """Returns an account's balance of an asset."""
+    def balance(self, address: AddressLike, asset: Asset, *, height: int | None = None) -> Amount:
+        """Returns an account's balance of an asset, now or after the block at `height`."""
         if not isinstance(asset, Asset):
             raise InvalidInput(f"{asset!r} is not an asset. Look it up with client.asset(SYMBOL, issuer=ADDRESS)")
-        return Amount(asset, int(self._driver.run("balance", {"address": address, "asset": vars(asset)})))
+        return Amount(asset, int(self._driver.run("balance", {"address": address, "asset": vars(asset), "height": height})))
+
+    def height_at(self, time: str | date) -> int:
+        """Returns the height of the last block at or before a time. A year, month or day stands for its end in UTC.
+
+        A client with a genesis document verifies the times of that block and, if the node reports one, of the next.
+        """
+        return int(self._driver.run("height_at", {"time": time}))
 
     def status(self, transaction: str | bytes) -> api.TxStatusView:
         """Reports what became of a transaction, which is given by its id or, more conclusively, by its signed bytes."""
@@ -104,8 +113,23 @@ class Client:
             return self.api.signed_tx_status(transaction.hex())
         return self.api.tx_status(transaction)
 
+    def statement(
+        self, address: AddressLike, asset: Asset | None = None, *, from_: str | date | None = None, to: str | date | None = None
+    ) -> Statement:
+        """Returns a whole account statement, which is verified if the client has a genesis document.
+
+        The times are a year, month, day or instant, such as `2026-03`, or a `date` or `datetime`. A verified period
+        can have at most 5,000 transactions. To read a long statement in constant memory, use `api.iter_statement`.
+        """
+        params = {"address": address, "asset": None if asset is None else asset_id(asset), "from": from_, "to": to}
+        return Statement.from_json(self._driver.run("statement", {"params": params}))
+
     def proof(self, method: str, **params: Any) -> Proof:
-        """Calls a method such as `account`, and returns the response with everything that is needed to verify it offline."""
+        """Calls a method such as `account`, and returns the response with everything that is needed to verify it offline.
+
+        Write `from_` for the parameter `from`, which is a keyword in Python.
+        """
+        params = {"from" if name == "from_" else name: value for name, value in params.items()}
         return Proof((self._driver.run("proof", {"method": method, "params": params})).encode())
 
     def review(self, file: TransactionFile) -> Description:

@@ -10,6 +10,7 @@ import os
 import struct
 import threading
 import time
+from datetime import date, datetime
 from importlib import resources
 from typing import Any, cast
 
@@ -31,7 +32,11 @@ def _module() -> tuple[wasmtime.Engine, wasmtime.Module]:
 
 
 def _as_json(value: object) -> str:
-    """Converts addresses, and everything that has one, for the JSON encoder."""
+    """Converts dates, addresses, and everything that has an address, for the JSON encoder."""
+    if isinstance(value, datetime) and value.utcoffset() is None:
+        raise InvalidInput(f"the time {value} has no time zone. Set its `tzinfo`")
+    if isinstance(value, date):
+        return value.isoformat()
     digits = getattr(getattr(value, "address", None), "hex", None)
     if not isinstance(digits, str):
         raise InvalidInput(f"a value of type {type(value).__name__} is not allowed here")

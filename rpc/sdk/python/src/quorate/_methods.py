@@ -3,15 +3,17 @@
 
 from __future__ import annotations
 
-from typing import Any, cast
+from collections.abc import Iterator
+from typing import Any, Literal, cast
 
 from . import api
 from ._driver import Driver
+from ._pages import Position
 from ._values import AddressLike
 
 
 class Methods:
-    """The methods of a node's API. Those that have proofs are verified if the client has a genesis document."""
+    """The methods of a node's API. Those that have proofs, except `statement`, are verified if the client has a genesis document."""
 
     def __init__(self, driver: Driver) -> None:
         self._driver = driver
@@ -19,6 +21,14 @@ class Methods:
     def _call(self, method: str, params: dict[str, Any]) -> Any:
         given = {name: value for name, value in params.items() if value is not None}
         return self._driver.run("call", {"method": method, "params": given})
+
+    def _items(self, method: str, field: str, params: dict[str, Any]) -> Iterator[Any]:
+        position = Position(params["cursor"])
+        while True:
+            page = self._call(method, {**params, "cursor": position.cursor})
+            yield from page[field]
+            if not position.advance(page):
+                return
 
     def account(self, address: AddressLike, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.AccountViewAnswer:
         """Returns an account's balances, nonce, keys, roles and quota."""
@@ -42,9 +52,18 @@ class Methods:
         responses of a quorum cover every block that was committed before the request."""
         return cast("api.SignedAttestation", self._call("attest_settled", {"challenge": challenge}))
 
+    def balance_history(self, address: AddressLike, asset: str | None = None, from_: str | None = None, to: str | None = None, points: int | None = None) -> api.BalancePointSeries:
+        """Returns an account's balance at regular times in a period. The node must have `history` turned on."""
+        return cast("api.BalancePointSeries", self._call("balance_history", {"address": address, "asset": asset, "from": from_, "to": to, "points": points}))
+
     def block(self, height: int | str) -> api.BlockViewAnswer:
         """Returns the block at a height, with its transactions."""
         return cast("api.BlockViewAnswer", self._call("block", {"height": height}))
+
+    def block_at(self, time: str) -> api.BlockAtView:
+        """Returns the last block at or before a time. Pass its height to a state query to read the state at that
+        time."""
+        return cast("api.BlockAtView", self._call("block_at", {"time": time}))
 
     def block_by_hash(self, hash: str) -> api.BlockViewAnswer:
         """Returns the block with a given hash, with its transactions."""
@@ -128,6 +147,62 @@ class Methods:
         measured."""
         return cast("api.LinksView", self._call("links", {}))
 
+    def list_accounts(self, organisation: str | None = None, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> api.AccountRowPage:
+        """Lists all accounts, or those of one organisation, by address."""
+        return cast("api.AccountRowPage", self._call("list_accounts", {"organisation": organisation, "order": order, "cursor": cursor, "limit": limit}))
+
+    def iter_accounts(self, organisation: str | None = None, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> Iterator[api.AccountRow]:
+        """Yields the items of all pages of `list_accounts`, without verifying them."""
+        return self._items("list_accounts", "items", {"organisation": organisation, "order": order, "cursor": cursor, "limit": limit})
+
+    def list_assets(self, symbol: str | None = None, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> api.AssetViewPage:
+        """Lists the assets by id."""
+        return cast("api.AssetViewPage", self._call("list_assets", {"symbol": symbol, "order": order, "cursor": cursor, "limit": limit}))
+
+    def iter_assets(self, symbol: str | None = None, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> Iterator[api.AssetView]:
+        """Yields the items of all pages of `list_assets`, without verifying them."""
+        return self._items("list_assets", "items", {"symbol": symbol, "order": order, "cursor": cursor, "limit": limit})
+
+    def list_blocks(self, from_: str | None = None, to: str | None = None, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> api.BlockRowPage:
+        """Lists the blocks of a period."""
+        return cast("api.BlockRowPage", self._call("list_blocks", {"from": from_, "to": to, "order": order, "cursor": cursor, "limit": limit}))
+
+    def iter_blocks(self, from_: str | None = None, to: str | None = None, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> Iterator[api.BlockRow]:
+        """Yields the items of all pages of `list_blocks`, without verifying them."""
+        return self._items("list_blocks", "items", {"from": from_, "to": to, "order": order, "cursor": cursor, "limit": limit})
+
+    def list_data(self, namespace: AddressLike, prefix: str | None = None, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> api.DataRowPage:
+        """Lists the data entries in an account's namespace by key, without their values."""
+        return cast("api.DataRowPage", self._call("list_data", {"namespace": namespace, "prefix": prefix, "order": order, "cursor": cursor, "limit": limit}))
+
+    def iter_data(self, namespace: AddressLike, prefix: str | None = None, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> Iterator[api.DataRow]:
+        """Yields the items of all pages of `list_data`, without verifying them."""
+        return self._items("list_data", "items", {"namespace": namespace, "prefix": prefix, "order": order, "cursor": cursor, "limit": limit})
+
+    def list_holders(self, id: str, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> api.HolderRowPage:
+        """Lists the accounts that hold an asset, by address."""
+        return cast("api.HolderRowPage", self._call("list_holders", {"id": id, "order": order, "cursor": cursor, "limit": limit}))
+
+    def iter_holders(self, id: str, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> Iterator[api.HolderRow]:
+        """Yields the items of all pages of `list_holders`, without verifying them."""
+        return self._items("list_holders", "items", {"id": id, "order": order, "cursor": cursor, "limit": limit})
+
+    def list_organisations(self, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> api.OrganisationViewPage:
+        """Lists the organisations by id."""
+        return cast("api.OrganisationViewPage", self._call("list_organisations", {"order": order, "cursor": cursor, "limit": limit}))
+
+    def iter_organisations(self, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> Iterator[api.OrganisationView]:
+        """Yields the items of all pages of `list_organisations`, without verifying them."""
+        return self._items("list_organisations", "items", {"order": order, "cursor": cursor, "limit": limit})
+
+    def list_transactions(self, account: AddressLike | None = None, sender: AddressLike | None = None, receiver: AddressLike | None = None, asset: str | None = None, memo: str | None = None, digest: str | None = None, from_: str | None = None, to: str | None = None, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> api.TransactionRowPage:
+        """Lists committed transactions with their amounts and memos, by period, account, asset, memo or document."""
+        return cast("api.TransactionRowPage", self._call("list_transactions", {"account": account, "sender": sender, "receiver": receiver, "asset": asset, "memo": memo, "digest": digest, "from": from_, "to": to, "order": order, "cursor": cursor, "limit": limit}))
+
+    def iter_transactions(self, account: AddressLike | None = None, sender: AddressLike | None = None, receiver: AddressLike | None = None, asset: str | None = None, memo: str | None = None, digest: str | None = None, from_: str | None = None, to: str | None = None, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> Iterator[api.TransactionRow]:
+        """Yields the items of all pages of `list_transactions`, without verifying them."""
+        return self._items("list_transactions", "items", {"account": account, "sender": sender, "receiver": receiver, "asset": asset, "memo": memo, "digest": digest, "from": from_, "to": to, "order": order, "cursor": cursor, "limit": limit})
+
     def net_info(self) -> api.NetInfoView:
         """Lists the peers that the node is connected to."""
         return cast("api.NetInfoView", self._call("net_info", {}))
@@ -139,6 +214,11 @@ class Methods:
     def organisation(self, id: str, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.OrganisationViewAnswer:
         """Returns an organisation's name, status and state usage."""
         return cast("api.OrganisationViewAnswer", self._call("organisation", {"id": id, "height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
+
+    def organisation_activity(self, id: str, from_: str | None = None, to: str | None = None, points: int | None = None) -> api.ActivityPointSeries:
+        """Counts the transactions that an organisation's accounts sent in each interval of a period. The node must have
+        `history` turned on."""
+        return cast("api.ActivityPointSeries", self._call("organisation_activity", {"id": id, "from": from_, "to": to, "points": points}))
 
     def payment_status(self, address: AddressLike, idempotency_key: str, min_height: int | None = None) -> api.TxStatusView:
         """Reports the status of the payment that an account made with an idempotency key. Only a successful transaction
@@ -190,6 +270,15 @@ class Methods:
         """Simulates a transaction on the current state and returns its receipt, without checking its signatures or
         nonce."""
         return cast("api.SimulatedView", self._call("simulate_tx", {"tx": tx}))
+
+    def statement(self, address: AddressLike, asset: str | None = None, from_: str | None = None, to: str | None = None, cursor: str | None = None, limit: int | None = None) -> api.StatementAnswer:
+        """Returns an account's opening balance, movements and closing balance for one asset and period. The node must
+        have `history` turned on."""
+        return cast("api.StatementAnswer", self._call("statement", {"address": address, "asset": asset, "from": from_, "to": to, "cursor": cursor, "limit": limit}))
+
+    def iter_statement(self, address: AddressLike, asset: str | None = None, from_: str | None = None, to: str | None = None, cursor: str | None = None, limit: int | None = None) -> Iterator[api.Line]:
+        """Yields the movements of all pages of `statement`, without verifying them."""
+        return self._items("statement", "movements", {"address": address, "asset": asset, "from": from_, "to": to, "cursor": cursor, "limit": limit})
 
     def status(self) -> api.Status:
         """Returns the node's identity, latest block and consensus status."""

@@ -543,6 +543,41 @@ class ParametersAnswer(TypedDict):
     """The proof of the data. It is present only if the request set `prove`."""
 
 
+class EntryProof(TypedDict):
+    """A Merkle proof of a state entry's value, or of its absence."""
+
+    key: str
+    """The entry's key, canonically encoded."""
+    value: str | None
+    """The entry's value, canonically encoded, or null if the entry does not exist."""
+    path: str
+    """The Merkle path from the entry to the state root, canonically encoded."""
+
+
+class MerkleProof(TypedDict):
+    """A Merkle proof that an item is at a given position in a list."""
+
+    index: int
+    """The item's position in the list, starting at 0."""
+    count: int
+    """The number of items in the list."""
+    siblings: list[MerkleRoot]
+    """The hashes of the sibling nodes on the path from the item to the root, starting at the item."""
+
+
+class TransactionProof(TypedDict):
+    """A Merkle proof that a block contains a transaction and its receipt."""
+
+    transaction: str
+    """The transaction, canonically encoded."""
+    receipt: str
+    """The transaction's receipt, canonically encoded."""
+    transaction_path: MerkleProof
+    """The Merkle path from the transaction's id to `transactions_root` in the block header."""
+    receipt_path: MerkleProof
+    """The Merkle path from the receipt's hash to `receipts_root` in the execution result."""
+
+
 class RulesViewAnswer(TypedDict):
     """The response to a state query."""
 
@@ -1926,6 +1961,394 @@ class NumUnconfirmedView(TypedDict):
     """Always `node`, because this response has no proof and you must trust the node."""
 
 
+class BlockRow(TypedDict):
+    """A block in a list."""
+
+    height: Height
+    """The block's height."""
+    hash: BlockHash
+    """The block's hash."""
+    timestamp_ms: TimestampMs
+    """The block's time, in Unix milliseconds."""
+    epoch: Epoch
+    """The epoch whose validators certified the block."""
+    transaction_count: int
+    """The number of transactions in the block."""
+
+
+class BlockRowPage(TypedDict):
+    """One page of a list."""
+
+    items: list[BlockRow]
+    """The items. A page can be short or empty although more follow."""
+    next: str | None
+    """The cursor of the next page, or `null` if this is the last one."""
+    height: Height
+    """The height of the latest block that the page takes into account."""
+    first_block: NotRequired[Height | None]
+    """The first block that the node can search. It is present only if earlier blocks are missing from the results,
+    because they are pruned or not indexed."""
+    trust: Trust
+    """Always `node`, because nothing proves that the list is correct and complete."""
+
+
+Movement = TypedDict("Movement", {
+    "from": AccountId | None,
+    "to": AccountId | None,
+    "asset": AssetId,
+    "amount": Amount,
+    "memo": str,
+})
+
+
+class TransactionRow(TypedDict):
+    """A committed transaction in a list."""
+
+    id: TransactionId
+    """The transaction's id."""
+    height: Height
+    """The height of its block."""
+    index: int
+    """Its position in the block, counted from 0."""
+    timestamp_ms: TimestampMs
+    """The time of its block, in Unix milliseconds."""
+    sender: AccountId
+    """The account that sent the transaction."""
+    success: bool
+    """Whether the transaction succeeded. A failed one has no movements and no documents."""
+    instructions: list[str]
+    """The type of each instruction, such as `transfer`."""
+    movements: list[Movement]
+    """The amounts that the transaction transferred, minted or burned, in order."""
+    documents: list[Digest]
+    """The digests of the documents that the transaction anchored."""
+
+
+class TransactionRowPage(TypedDict):
+    """One page of a list."""
+
+    items: list[TransactionRow]
+    """The items. A page can be short or empty although more follow."""
+    next: str | None
+    """The cursor of the next page, or `null` if this is the last one."""
+    height: Height
+    """The height of the latest block that the page takes into account."""
+    first_block: NotRequired[Height | None]
+    """The first block that the node can search. It is present only if earlier blocks are missing from the results,
+    because they are pruned or not indexed."""
+    trust: Trust
+    """Always `node`, because nothing proves that the list is correct and complete."""
+
+
+class BlockAtView(TypedDict):
+    """The last block at or before a time."""
+
+    height: Height
+    """The block's height, or 0 if the time is between genesis and the first block."""
+    timestamp_ms: TimestampMs
+    """The block's time, in Unix milliseconds."""
+    latest: bool
+    """Whether this is the node's latest block, in which case a later one may still fall before the time."""
+    trust: Trust
+    """Always `node`. To verify the response, get proofs of this header and the next one."""
+
+
+class AssetView(TypedDict):
+    """An asset, as returned by `asset`."""
+
+    id: AssetId
+    """The id of the asset."""
+    issuer: AccountId | None
+    """The account that created the asset and may mint it, or `null` for the native asset."""
+    symbol: str
+    """The asset's ticker symbol, such as `EUR`."""
+    decimals: int
+    """The number of decimal places with which amounts of the asset are displayed."""
+    rules: AssetRules
+    """The rules that determine which operations are allowed on the asset."""
+    supply_max: Amount | None
+    """The maximum supply in the asset's smallest unit, or `null` if there is no limit."""
+    supply: Amount
+    """The current total supply, in the asset's smallest unit."""
+
+
+class AssetViewPage(TypedDict):
+    """One page of a list."""
+
+    items: list[AssetView]
+    """The items. A page can be short or empty although more follow."""
+    next: str | None
+    """The cursor of the next page, or `null` if this is the last one."""
+    height: Height
+    """The height of the latest block that the page takes into account."""
+    first_block: NotRequired[Height | None]
+    """The first block that the node can search. It is present only if earlier blocks are missing from the results,
+    because they are pruned or not indexed."""
+    trust: Trust
+    """Always `node`, because nothing proves that the list is correct and complete."""
+
+
+class HolderRow(TypedDict):
+    """An account that holds an asset."""
+
+    address: AccountId
+    """The holder's address."""
+    amount: Amount
+    """The balance in the asset's smallest unit."""
+    frozen: bool
+    """Whether the issuer has frozen the balance."""
+
+
+class HolderRowPage(TypedDict):
+    """One page of a list."""
+
+    items: list[HolderRow]
+    """The items. A page can be short or empty although more follow."""
+    next: str | None
+    """The cursor of the next page, or `null` if this is the last one."""
+    height: Height
+    """The height of the latest block that the page takes into account."""
+    first_block: NotRequired[Height | None]
+    """The first block that the node can search. It is present only if earlier blocks are missing from the results,
+    because they are pruned or not indexed."""
+    trust: Trust
+    """Always `node`, because nothing proves that the list is correct and complete."""
+
+
+class OrganisationView(TypedDict):
+    """An organisation, as returned by `organisation`."""
+
+    id: OrganisationId
+    """The id of the organisation, which is its identity key."""
+    name: str
+    """The name of the organisation."""
+    status: AccountStatus
+    """The status of the organisation, which determines whether its accounts may send transactions."""
+    state_bytes: int
+    """The total number of bytes of state that are charged to the organisation's accounts."""
+
+
+class OrganisationViewPage(TypedDict):
+    """One page of a list."""
+
+    items: list[OrganisationView]
+    """The items. A page can be short or empty although more follow."""
+    next: str | None
+    """The cursor of the next page, or `null` if this is the last one."""
+    height: Height
+    """The height of the latest block that the page takes into account."""
+    first_block: NotRequired[Height | None]
+    """The first block that the node can search. It is present only if earlier blocks are missing from the results,
+    because they are pruned or not indexed."""
+    trust: Trust
+    """Always `node`, because nothing proves that the list is correct and complete."""
+
+
+class ActivityPoint(TypedDict):
+    """The activity of an organisation in one interval."""
+
+    from_ms: TimestampMs
+    """The first millisecond of the interval."""
+    to_ms: TimestampMs
+    """The first millisecond after the interval."""
+    transactions: int
+    """The number of committed transactions, including failed ones."""
+
+
+class ActivityPointSeries(TypedDict):
+    """Values at regular times, oldest first."""
+
+    points: list[ActivityPoint]
+    """The points. They cover only the part of the period from genesis to the latest block."""
+    first_block: NotRequired[Height | None]
+    """The first block that the series covers. It is present only if earlier blocks are pruned or not indexed."""
+    trust: Trust
+    """Always `node`, because a series has no proof."""
+
+
+class AccountRow(TypedDict):
+    """An account in a list."""
+
+    address: AccountId
+    """The account's address."""
+    organisation: OrganisationId | None
+    """The organisation to which the account belongs, if any."""
+    status: AccountStatus
+    """Whether the account is active, frozen or closed."""
+    roles: Roles
+    """The account's roles."""
+    balance: Amount
+    """The balance of the native asset."""
+
+
+class AccountRowPage(TypedDict):
+    """One page of a list."""
+
+    items: list[AccountRow]
+    """The items. A page can be short or empty although more follow."""
+    next: str | None
+    """The cursor of the next page, or `null` if this is the last one."""
+    height: Height
+    """The height of the latest block that the page takes into account."""
+    first_block: NotRequired[Height | None]
+    """The first block that the node can search. It is present only if earlier blocks are missing from the results,
+    because they are pruned or not indexed."""
+    trust: Trust
+    """Always `node`, because nothing proves that the list is correct and complete."""
+
+
+class BalancePoint(TypedDict):
+    """A balance at the start or end of an interval."""
+
+    timestamp_ms: TimestampMs
+    """The time, in Unix milliseconds."""
+    height: Height
+    """The last block before that time."""
+    balance: Amount
+    """The balance after that block, in the asset's smallest unit."""
+
+
+class BalancePointSeries(TypedDict):
+    """Values at regular times, oldest first."""
+
+    points: list[BalancePoint]
+    """The points. They cover only the part of the period from genesis to the latest block."""
+    first_block: NotRequired[Height | None]
+    """The first block that the series covers. It is present only if earlier blocks are pruned or not indexed."""
+    trust: Trust
+    """Always `node`, because a series has no proof."""
+
+
+class BalanceAt(TypedDict):
+    """A balance after a block."""
+
+    height: Height
+    """The block's height, or 0 for genesis."""
+    timestamp_ms: TimestampMs | None
+    """The block's time in Unix milliseconds, or `null` for genesis."""
+    balance: Amount
+    """The balance in the asset's smallest unit."""
+
+
+class Line(TypedDict):
+    """A movement in a statement."""
+
+    timestamp_ms: TimestampMs
+    """The time of the block, in Unix milliseconds."""
+    height: Height
+    """The height of the block."""
+    index: int
+    """The position of the transaction in the block."""
+    transaction: TransactionId
+    """The transaction's id."""
+    credit: bool
+    """`true` if the amount was added to the balance, and `false` if it was subtracted."""
+    counterparty: AccountId | None
+    """The other account of a transfer, or `null` if the amount was minted or burned."""
+    amount: Amount
+    """The amount in the asset's smallest unit."""
+    balance: Amount
+    """The balance after the movement."""
+    memo: str
+    """The memo of a transfer, in hexadecimal. It is empty if there is none."""
+
+
+class Boundary(TypedDict):
+    """The proof of the state at a point in time."""
+
+    block: CertifiedHeader | None
+    """The last block before that time, or `null` for genesis."""
+    genesis: NotRequired[BlockResult | None]
+    """The execution result of genesis, to which the first block commits. It is present only if `block` is `null`."""
+    next: CertifiedHeader | None
+    """The following block, which proves that no later block falls before that time, or `null` if there is none yet."""
+    entries: list[EntryProof]
+    """The state entries of the account, its balance and the asset."""
+
+
+class BlockEvidence(TypedDict):
+    """The proofs of some transactions in one block."""
+
+    block: CertifiedHeader
+    """The block's header and result with their commit certificate."""
+    transactions: list[TransactionProof]
+    """The transactions with their receipts and Merkle paths, in order."""
+
+
+class Evidence(TypedDict):
+    """The proofs from which a verifier rebuilds a statement."""
+
+    opening: Boundary
+    """The state before the period."""
+    closing: Boundary
+    """The state at the end of the period."""
+    blocks: list[BlockEvidence]
+    """The transactions that changed the balance or that the account sent, grouped by block and oldest first."""
+
+
+class StatementAnswer(TypedDict):
+    """One page of a statement."""
+
+    account: AccountId
+    """The account's address."""
+    asset: AssetId
+    """The asset's id."""
+    symbol: str
+    """The asset's symbol. Different issuers can use the same symbol."""
+    decimals: int
+    """The number of decimals with which amounts are displayed."""
+    issuer: AccountId | None
+    """The account that issues the asset, or `null` for the native asset."""
+    from_ms: TimestampMs | None
+    """The first millisecond of the period, or `null` if it starts at genesis."""
+    to_ms: TimestampMs | None
+    """The first millisecond after the period, or `null` if it ends with the latest block."""
+    period_ended: bool
+    """Whether the chain has a block after the period. If not, the statement is provisional, because it covers only the
+    time up to the closing block."""
+    opening: BalanceAt
+    """The balance after the last block before the period."""
+    closing: BalanceAt
+    """The balance after the last block before the end of the period."""
+    movements: list[Line]
+    """The movements, oldest first. A transfer from the account to itself appears as a debit and a credit."""
+    next: NotRequired[str | None]
+    """The cursor of the next page. It is absent on the last page."""
+    proof: NotRequired[Proof | None]
+    """The proof of the latest block in `evidence`. It is present only if the request set `prove`."""
+    evidence: NotRequired[Evidence | None]
+    """The proofs of the balances and movements. They are present only if the request set `prove`."""
+
+
+class DataRow(TypedDict):
+    """A data entry in a list."""
+
+    key: str
+    """The entry's key within its namespace."""
+    owner: AccountId
+    """The account that can overwrite, delete or transfer the entry."""
+    size: int
+    """The length of the value in bytes."""
+    written: Height
+    """The height at which the entry was last written."""
+
+
+class DataRowPage(TypedDict):
+    """One page of a list."""
+
+    items: list[DataRow]
+    """The items. A page can be short or empty although more follow."""
+    next: str | None
+    """The cursor of the next page, or `null` if this is the last one."""
+    height: Height
+    """The height of the latest block that the page takes into account."""
+    first_block: NotRequired[Height | None]
+    """The first block that the node can search. It is present only if earlier blocks are missing from the results,
+    because they are pruned or not indexed."""
+    trust: Trust
+    """Always `node`, because nothing proves that the list is correct and complete."""
+
+
 class Attestation(TypedDict):
     """A validator's statement of its latest committed block, made in response to a client's challenge. It shows that
     the validator knew of no later block after the challenge was created. It does not prove that the block is final,
@@ -2503,7 +2926,7 @@ class DataManyRequest(TypedDict):
     """The entries' keys within the namespace, in hexadecimal."""
     height: NotRequired[int | str]
     """The height of the block whose resulting state is read. The default is the latest block. A node keeps only the
-    most recent states."""
+    most recent states, unless it has `history` turned on."""
     prove: NotRequired[bool]
     """Whether to include a proof in the response."""
     min_height: NotRequired[int | None]

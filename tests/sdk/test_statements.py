@@ -1,0 +1,113 @@
+"""Lists, earlier balances and account statements in the SDKs."""
+
+import asyncio
+import json
+from datetime import datetime, timedelta, timezone
+from types import SimpleNamespace
+
+import pytest
+from quorate import AsyncClient, Client, Proof, errors, steps
+
+from network import PROGRAM, Proxy, run
+
+
+@pytest.fixture(scope="module")
+def books(devnet):
+    """An account that has received 12.50 and 0.05 CHF, and has then sent 2.00 CHF."""
+    with devnet.client() as client:
+        admin, me = client.account(devnet.admin), client.account(devnet.fund())
+        admin.send([steps.create_asset("CHF", 2, 100_000)])
+        chf = client.asset("CHF", issuer=admin)
+        receipts = [admin.transfer(me, chf("12.50"), memo="Zürich"), admin.transfer(me, chf("0.05")), me.transfer(admin, chf("2"), memo=b"\xff")]
+        times = [client.api.header(height=receipt.height)["header"]["timestamp_ms"] for receipt in receipts]
+        return SimpleNamespace(me=me.address, chf=chf, receipts=receipts, times=times, url=devnet.urls[0])
+
+
+def test_a_statement_is_verified_online_and_offline(devnet, client, books, tmp_path):
+    whole = client.statement(books.me, books.chf)
+    assert [(one.credit, one.amount.units, one.balance.units, one.memo) for one in whole.movements] == [
+        (True, 1250, 1250, "Zürich"),
+        (True, 5, 1255, ""),
+        (False, 200, 1055, "\ufffd"),
+    ]
+    assert (whole.verified, whole.period_ended, whole.closing, len(whole.unproven)) == (True, False, books.chf("10.55"), 2)
+    with Client(devnet.urls) as trusting:
+        claimed = trusting.statement(books.me, books.chf)
+    assert (claimed.verified, claimed.movements) == (False, whole.movements)
+
+    start, end = (datetime.fromtimestamp(0, timezone.utc) + timedelta(milliseconds=time) for time in books.times[1:])
+    part = client.statement(books.me, books.chf, from_=start, to=end)
+    assert (part.opening.units, part.movements, part.period_ended) == (1250, whole.movements[1:2], True)
+    client.proof("statement", address=books.me, asset=books.chf.id, from_=start, to=end).save(tmp_path / "part.proof")
+    assert Proof.load(tmp_path / "part.proof").verify_statement(devnet.genesis) == part
+    printed = devnet.cli("proof", "verify", tmp_path / "part.proof", "--genesis", devnet.genesis, "--format", "json").stdout
+    assert json.loads(printed)["unproven"] == part.unproven
+
+
+def test_mistakes_with_statements_are_rejected(devnet, client, books):
+    for mistake in [
+        lambda: client.statement(books.me, from_="31.03.2026"),
+        lambda: client.statement(books.me, from_=datetime.fromisoformat("2026-03-31T17:00")),
+        lambda: client.statement(books.me, from_="2026-04", to="2026-03"),
+        lambda: client.statement(books.me, "CHF"),
+        lambda: client.proof("account", address=books.me).verify_statement(devnet.genesis),
+    ]:
+        with pytest.raises(errors.InvalidInput):
+            mistake()
+
+
+@pytest.mark.parametrize("omitted", range(3))
+def test_a_node_cannot_omit_a_movement(devnet, books, omitted):
+    def omit(request, forward):
+        response = forward()
+        if request["method"] == "statement":
+            del response["result"]["movements"][omitted], response["result"]["evidence"]["blocks"][omitted]
+        return response
+
+    with Proxy(books.url, omit) as proxy, devnet.client([proxy.url]) as fooled, pytest.raises(errors.Unverified, match="omitted"):
+        fooled.statement(books.me, books.chf)
+
+
+def test_a_balance_is_read_at_a_height_or_time(devnet, client, books):
+    assert [client.balance(books.me, books.chf, height=receipt.height).units for receipt in books.receipts] == [1250, 1255, 1055]
+    time = str(books.times[1])
+    assert client.height_at(time) == books.receipts[1].height
+
+    for shift in (-1, 1):
+
+        def move(request, forward, shift=shift):
+            response = forward()
+            if request["method"] == "block_at":
+                response["result"].update(height=response["result"]["height"] + shift, latest=shift > 0)
+            return response
+
+        with Proxy(books.url, move) as proxy, devnet.client([proxy.url]) as fooled, pytest.raises(errors.Unverified):
+            fooled.height_at(time)
+
+
+def test_iterators_read_all_pages(devnet, client, books):
+    ids = [receipt.id for receipt in books.receipts]
+    assert [row["id"] for row in client.api.iter_transactions(account=books.me, asset=books.chf.id, limit=1)] == ids[::-1]
+    assert [row["amount"] for row in client.api.iter_holders(books.chf.id, limit=1) if row["address"] == books.me.hex] == ["1055"]
+
+    async def movements():
+        async with AsyncClient(devnet.urls) as q:
+            return [line["transaction"] async for line in q.api.iter_statement(books.me, asset=books.chf.id, limit=2)]
+
+    assert asyncio.run(movements()) == ids
+
+
+@pytest.mark.parametrize(("change", "error"), [({"first_block": 7}, errors.Rejected), ({"next": "1"}, errors.Unavailable)])
+def test_an_incomplete_or_endless_list_ends_with_an_error(books, change, error):
+    def alter(_request, _forward):
+        return {"jsonrpc": "2.0", "id": 1, "result": {"items": [], "next": None, "height": 9, "trust": "node", **change}}
+
+    with Proxy(books.url, alter) as proxy, Client([proxy.url]) as client, pytest.raises(error, match=r"incomplete|same cursor"):
+        list(client.api.iter_blocks())
+
+
+def test_the_rust_example_prints_a_statement_and_a_list(devnet, books):
+    printed = run(PROGRAM.parent / "examples/statement", books.me, cwd=devnet.directory, env=devnet.environment()).stdout
+    assert "received 1000, balance 1000" in printed
+    assert "not proven: " in printed
+    assert all(receipt.id in printed for receipt in books.receipts)
