@@ -4,10 +4,12 @@
 mod lists;
 mod moment;
 mod paging;
+mod pruned;
 mod text_output;
 
 pub(super) use lists::{ADDRESS_COLUMNS, Period};
 pub(super) use paging::{bad_response, fetch};
+pub(super) use pruned::explain_pruned;
 
 use super::node_address::NodeAddress;
 use super::trust::Trust;
@@ -328,9 +330,10 @@ fn state<C: StateCall + Clone>(
     text: fn(&C::Value, &Units) -> String,
     output: Output,
 ) -> Result<(), CliError> {
-    let selected = moment.map_or_else(|| Ok(Selected::default()), |moment| moment.select(node, trust))?;
+    let selected = moment.map_or_else(|| Ok(Selected::default()), |moment| moment.select(node, trust));
+    let selected = selected.map_err(|error| explain_pruned(error, node))?;
     let call = call(selected.height);
-    let mut read = read(node, trust, call.clone())?;
+    let mut read = read(node, trust, call.clone()).map_err(|error| explain_pruned(error, node))?;
     if read.is_proven && selected.note.is_some() {
         read.json["time_proven"] = json!(selected.is_proven);
     }

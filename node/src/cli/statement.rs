@@ -7,7 +7,7 @@ pub(super) use writer::{Assurance, Export};
 use super::amounts::AssetArg;
 use super::node_address::NodeAddress;
 use super::proof::{ended_epoch, save_to, verified_statement};
-use super::query::{Period, bad_response, fetch};
+use super::query::{Period, bad_response, explain_pruned, fetch};
 use super::trust::Trust;
 use crate::error::CliError;
 use clap::Args;
@@ -46,6 +46,10 @@ pub(crate) struct StatementArgs {
 
 pub(crate) fn run(args: &StatementArgs, output: Output) -> Result<(), CliError> {
     args.export.check(output)?;
+    export(args, output).map_err(|error| explain_pruned(error, &args.node))
+}
+
+fn export(args: &StatementArgs, output: Output) -> Result<(), CliError> {
     let client = args.node.client()?;
     let mut call = StatementOf::default();
     call.address = args.address;

@@ -47,7 +47,8 @@ pub(super) fn as_response(
     let is_own_format =
         |json: &serde_json::Value| json.get("quorate_proof").or(json.get("quorate_fork")).is_some();
     let Some(json) = strict::parse(text).ok().filter(|json| !is_own_format(json)) else { return Ok(None) };
-    let mut saved = as_statement(response::body(&json)).map_or_else(|| response::to_saved(&json), Ok)
+    let mut saved = as_statement(response::body(&json))
+        .map_or_else(|| response::to_saved(&json), Ok)
         .map_err(|why| CliError::in_file(path, format_args!("not a saved proof: {why}")))?;
     for path in light {
         let page = strict::parse(&read_as(path, FileKind::PROOF)?)

@@ -1,5 +1,6 @@
 //! The options `--order`, `--cursor`, `--limit` and `--all`, and the loop that prints the pages of a list.
 
+use super::explain_pruned;
 use crate::cli::node_address::NodeAddress;
 use crate::error::CliError;
 use clap::Args;
@@ -75,7 +76,8 @@ impl Paging {
         }
         let mut is_empty = true;
         loop {
-            let json: Value = fetch(&client, C::METHOD, &params)?;
+            let json: Value =
+                fetch(&client, C::METHOD, &params).map_err(|error| explain_pruned(error, &self.node))?;
             let page: Page<T> = serde::Deserialize::deserialize(&json).map_err(bad_response)?;
             if output.is_json() {
                 output.answer("", &json)?;
