@@ -13,7 +13,10 @@ use quorate_types::{AccountId, AssetId, ChainId, Height};
 use std::collections::{BTreeMap, HashMap};
 use std::hash::Hash;
 use std::str::FromStr;
-use std::time::{SystemTime, UNIX_EPOCH};
+use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+
+/// How long an indexer waits for another one to disconnect. PostgreSQL notices a killed client only after its statement.
+const CLAIM_WAIT: Duration = Duration::from_secs(3);
 
 /// The chain and the last block of an index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,9 +36,16 @@ fn parsed<T: FromStr>(text: Option<&String>) -> Result<T, IndexError> {
 }
 
 impl Database {
-    /// Connects, and applies the migrations that the database lacks in one transaction.
+    /// Connects as the only indexer, and applies the migrations that the database lacks in one transaction.
     pub(crate) fn open(location: &Location) -> Result<Self, IndexError> {
         let mut database = Self { store: location.open()? };
+        let started = Instant::now();
+        while !database.store.claim()? {
+            if started.elapsed() >= CLAIM_WAIT {
+                return Err(IndexError::InUse(location.to_string()));
+            }
+            std::thread::sleep(Duration::from_millis(50));
+        }
         database.store.begin()?;
         database
             .store

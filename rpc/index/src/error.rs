@@ -22,6 +22,9 @@ pub enum IndexError {
         /// Whether a later attempt may succeed.
         transient: bool,
     },
+    /// Another indexer is connected to the database, which is described without a password.
+    #[error("another `quorate index` is writing to {0}. Stop it first, or use another database")]
+    InUse(String),
     /// A newer release has migrated the database.
     #[error(
         "the database has schema version {found}, but this release supports only versions up to {supported}. \
@@ -89,6 +92,8 @@ impl IndexError {
     pub(crate) fn is_transient(&self) -> bool {
         match self {
             Self::Database { transient, .. } => *transient,
+            // After a lost connection, the server may still have this indexer's previous session.
+            Self::InUse(_) => true,
             // Behind a load balancer, the node that is asked for a block may not have it yet.
             Self::Client(error) => error.is_transient() || error.reason() == Some("not_found"),
             _ => false,

@@ -93,8 +93,9 @@ struct Indexer<'a> {
 /// Indexes the node's chain until `stop` is set or, if the options say so, until the index has caught up.
 ///
 /// # Errors
-/// Fails at once if the node or the database is unavailable at the start. Later outages are retried. Also fails if the
-/// database belongs to another chain or a newer release, if the node lacks a block, or if a block cannot be verified.
+/// Fails at once if the node or the database is unavailable at the start, or if another indexer uses the database. Later
+/// outages are retried. Also fails if the database belongs to another chain or a newer release, if the node lacks a block,
+/// or if a block cannot be verified.
 pub fn run(
     node: &Client,
     options: &Options,

@@ -6,7 +6,8 @@
 //! ```
 //!
 //! Each batch of blocks is committed in one database transaction together with the height that it reaches. That
-//! transaction holds a lock and first checks the stored height, so a crash or a second indexer cannot apply a block twice.
+//! transaction holds a lock and first checks the stored height, so a crash cannot apply a block twice. A second indexer
+//! on the same database is rejected when it connects.
 //!
 //! ```no_run
 //! use quorate_index::{Location, Options, run};

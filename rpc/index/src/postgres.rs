@@ -14,6 +14,10 @@ const MIGRATIONS: [&str; 2] =
 /// The advisory lock's key is "quorate" in ASCII. The timeouts keep a hanging indexer from blocking another one for ever.
 const BEGIN: &str = "BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL idle_in_transaction_session_timeout = '60s'; \
     SET LOCAL lock_timeout = '10s'; SET LOCAL jit = off; SELECT pg_advisory_xact_lock(31935793889113189)";
+/// Takes a lock for the session, whose key is "quor" in ASCII and the schema. The keep-alive settings make the server
+/// release it within a minute if the indexer's host fails.
+const CLAIM: &str = "SET tcp_keepalives_idle = 30; SET tcp_keepalives_interval = 10; SET tcp_keepalives_count = 3; \
+    SELECT pg_try_advisory_lock(1903521650, hashtext(coalesce(current_schema(), '')))";
 /// The signature, flags and extension length that start a binary `COPY`.
 const COPY_HEADER: &[u8] = b"PGCOPY\n\xff\r\n\0\0\0\0\0\0\0\0\0";
 /// Rows are sent in pieces, so that the server inserts one piece while the next is encoded.
@@ -151,6 +155,10 @@ impl Postgres {
 impl Store for Postgres {
     fn migrations(&self) -> &'static [&'static str] {
         &MIGRATIONS
+    }
+
+    fn claim(&mut self) -> Result<bool, IndexError> {
+        Ok(self.first_row(CLAIM)? == ["t"])
     }
 
     fn begin(&mut self) -> Result<(), IndexError> {

@@ -5,7 +5,8 @@ use crate::store::{Change, Store};
 use crate::tables::{Row, Table, Value, joined};
 use rusqlite::types::ValueRef;
 use rusqlite::{Connection, ErrorCode, OptionalExtension, Statement};
-use std::path::Path;
+use std::fs::{File, TryLockError};
+use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 const MIGRATIONS: [&str; 2] =
@@ -20,6 +21,9 @@ const SETTINGS: &str = "PRAGMA page_size = 8192; PRAGMA journal_mode = WAL; PRAG
 pub(crate) struct Sqlite {
     connection: Connection,
     description: String,
+    path: PathBuf,
+    /// The locked file beside the database, once this indexer has claimed it.
+    lock: Option<File>,
 }
 
 fn failure(database: &str, error: &rusqlite::Error) -> IndexError {
@@ -81,7 +85,7 @@ impl Sqlite {
         // Without the leading directory, SQLite gives names such as `:memory:` a special meaning.
         let connection =
             Connection::open(Path::new(".").join(path)).map_err(|error| failure(&description, &error))?;
-        let mut store = Self { connection, description };
+        let mut store = Self { connection, description, path: path.to_owned(), lock: None };
         store.with(|connection| connection.busy_timeout(LOCK_WAIT))?;
         // SQLite does not wait for locks while it switches a new file to the write-ahead log.
         let started = Instant::now();
@@ -114,6 +118,28 @@ impl Sqlite {
 impl Store for Sqlite {
     fn migrations(&self) -> &'static [&'static str] {
         &MIGRATIONS
+    }
+
+    fn claim(&mut self) -> Result<bool, IndexError> {
+        // The lock needs its own file, because closing a second handle of the database would release SQLite's locks.
+        let locked = self.path.canonicalize().and_then(|path| {
+            let mut name = path.into_os_string();
+            name.push("-lock");
+            let file = File::options().create(true).append(true).open(name)?;
+            match file.try_lock() {
+                Ok(()) => Ok(Some(file)),
+                Err(TryLockError::WouldBlock) => Ok(None),
+                Err(TryLockError::Error(error)) => Err(error),
+            }
+        });
+        self.lock = locked.map_err(|error| IndexError::Database {
+            database: self.description.clone(),
+            cause: format!(
+                "cannot lock its -lock file: {error}. Check that its directory is local and writable"
+            ),
+            transient: false,
+        })?;
+        Ok(self.lock.is_some())
     }
 
     fn begin(&mut self) -> Result<(), IndexError> {

@@ -20,6 +20,9 @@ pub(crate) trait Store {
     /// Returns the statements of all migrations, starting with version 1.
     fn migrations(&self) -> &'static [&'static str];
 
+    /// Tries to become the database's only indexer until this connection ends. Returns `false` if there is another one.
+    fn claim(&mut self) -> Result<bool, IndexError>;
+
     /// Starts a transaction, and waits until no other indexer has one.
     fn begin(&mut self) -> Result<(), IndexError>;
 
