@@ -7,7 +7,7 @@ use crate::store::{Coverage, Store};
 use crate::{History, Indexed, Options};
 use quorate_ledger::Reader;
 use quorate_types::state::Changes;
-use quorate_types::{Height, TimestampMs};
+use quorate_types::{BlockHash, Height, TimestampMs};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
@@ -19,8 +19,6 @@ use tokio::sync::watch;
 const POLL: Duration = Duration::from_millis(100);
 /// The longest time for which indexed blocks stay in memory only. After a crash, they are indexed again.
 const FLUSH_EVERY: Duration = Duration::from_secs(60);
-/// Indexing pauses at this number of runs until a merge has finished.
-const RUNS_MAX: usize = 64;
 /// The longest pause after a failure. Pauses start at [`POLL`] and double.
 const LONGEST_PAUSE: Duration = Duration::from_secs(300);
 /// The number of genesis entries that are indexed at a time.
@@ -102,10 +100,15 @@ impl Worker {
         }
     }
 
+    fn block_hash(&self, height: Option<Height>) -> Result<Option<BlockHash>> {
+        let Some(height) = height.filter(|height| *height > Height::ZERO) else { return Ok(None) };
+        Ok(self.reader.header(height)?.map(|header| header.hash()))
+    }
+
     /// Opens the index if it fits the ledger and the settings.
     fn open(&self) -> Result<Store> {
         let store = Store::open(&self.options.directory, self.options.reserve_bytes)?;
-        let Coverage { chain, history, floor, durable } = store.coverage();
+        let Coverage { chain, history, floor, durable, block } = store.coverage();
         let first = self.reader.first_block().previous();
         let problem = match durable {
             _ if chain != self.reader.chain() => "it belongs to another chain",
@@ -113,6 +116,9 @@ impl Worker {
             None => "it was not completed",
             Some(height) if height > self.reader.tip().height => "it is ahead of the ledger",
             Some(height) if height < first => "its next block is no longer stored",
+            Some(_) if block.zip(self.block_hash(durable)?).is_some_and(|(own, other)| own != other) => {
+                "its last block differs from the ledger's"
+            }
             Some(_) if history && first == Height::ZERO && floor > first => "the ledger has earlier blocks",
             Some(_) => return Ok(store),
         };
@@ -133,8 +139,13 @@ impl Worker {
             ));
         }
         let floor = snapshot.map_or(Height::ZERO, |header| header.height);
-        let coverage =
-            Coverage { chain: self.reader.chain(), history: self.options.history, floor, durable: None };
+        let coverage = Coverage {
+            chain: self.reader.chain(),
+            history: self.options.history,
+            floor,
+            durable: None,
+            block: None,
+        };
         Store::create(&self.options.directory, self.options.reserve_bytes, coverage)
     }
 
@@ -194,13 +205,13 @@ impl Pass<'_> {
     }
 
     fn flush(&self, height: Option<Height>) -> Result<()> {
-        while self.store.run_count() >= RUNS_MAX {
+        while self.store.is_crowded() {
             if (self.is_over)() {
                 return Ok(());
             }
             thread::park_timeout(POLL);
         }
-        self.store.flush(height)?;
+        self.store.flush(height, self.worker.block_hash(height)?)?;
         self.merger.unpark();
         Ok(())
     }

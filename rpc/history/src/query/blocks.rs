@@ -89,7 +89,7 @@ impl Query<'_> {
     /// # Errors
     /// Fails if the time is before genesis or in pruned history.
     pub fn block_at(&self, call: &BlockAt) -> Result<BlockAtView> {
-        let index = self.past().ok();
+        let index = self.block_index();
         self.check_begun(TimestampMs(call.time.last().0 + 1))?;
         let mut view = BlockAtView::default();
         view.height = self.last_before(index, TimestampMs(call.time.last().0 + 1))?;
@@ -116,7 +116,7 @@ impl Query<'_> {
     pub fn list_blocks(&self, call: &ListBlocks) -> Result<Page<BlockRow>> {
         let limit = page_size(call.limit)?;
         let reverse = is_reverse(call.order, Order::Desc);
-        let period = self.period(self.past().ok(), call.from, call.to)?;
+        let period = self.period(self.block_index(), call.from, call.to)?;
         let (mut low, mut high) = (period.opening.next(), period.closing);
         if let Some(cursor) = &call.cursor {
             let cursor = Height(cursor.parse().map_err(|_| invalid_cursor())?);

@@ -74,6 +74,11 @@ impl<'a> Query<'a> {
         self.lists()
     }
 
+    /// Returns the index if it covers all stored blocks. One that was built from a snapshot can start later.
+    fn block_index(&self) -> Option<&Store> {
+        self.past().ok().filter(|store| self.floor(Some(store)) == self.floor(None))
+    }
+
     /// Returns the lowest height whose state can be read from `index`. The blocks above it can be searched. The floor
     /// rises when the node prunes, so check it after reading.
     fn floor(&self, index: Option<&Store>) -> Height {

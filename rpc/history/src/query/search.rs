@@ -145,8 +145,7 @@ impl Query<'_> {
         let limit = page_size(call.limit)?;
         let reverse = is_reverse(call.order, Order::Desc);
         let filter = Filter::new(call)?;
-        // An index that was built from a snapshot can start later than the stored blocks.
-        let index = self.past().ok().filter(|store| self.floor(Some(store)) == self.floor(None));
+        let index = self.block_index();
         let period = self.period(index, call.from, call.to)?;
         let (mut low, mut high) = (Position::new(period.opening.next(), 0), Position::end_of(period.closing));
         if let Some(cursor) = &call.cursor {

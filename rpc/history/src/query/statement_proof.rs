@@ -41,6 +41,11 @@ impl Query<'_> {
             return Err(HistoryError::Invalid(reason.to_owned()));
         }
         let mut statement = self.balances(call, None)?;
+        let (opening, first) = (statement.opening.height, self.reader.first_block());
+        if opening > Height::ZERO && self.reader.certified(opening)?.is_none() {
+            // The proof of the opening balance needs the block before the period.
+            return Err(HistoryError::Pruned { first: first.next(), last: self.reader.tip().height });
+        }
         let mut evidence = Evidence::default();
         evidence.opening = self.boundary(&statement, statement.opening.height)?;
         evidence.closing = self.boundary(&statement, statement.closing.height)?;

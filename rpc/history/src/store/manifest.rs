@@ -3,7 +3,7 @@
 use super::run::{RunId, seal, unseal};
 use crate::error::{HistoryError, Result};
 use borsh::{BorshDeserialize, BorshSerialize};
-use quorate_types::{ChainId, Height};
+use quorate_types::{BlockHash, ChainId, Height};
 use std::fs::{self, File};
 use std::io::{ErrorKind, Write};
 use std::path::Path;
@@ -22,6 +22,8 @@ pub(crate) struct Coverage {
     pub(crate) floor: Height,
     /// The last height whose entries are all in runs, or `None` while the initial state is imported.
     pub(crate) durable: Option<Height>,
+    /// The hash of the block at that height, if the ledger still had it.
+    pub(crate) block: Option<BlockHash>,
 }
 
 pub(super) fn read(directory: &Path) -> Result<(Coverage, Vec<RunId>)> {

@@ -11,7 +11,7 @@ pub(crate) use manifest::Coverage;
 
 use crate::error::{HistoryError, Result};
 use merge::Merged;
-use quorate_types::Height;
+use quorate_types::{BlockHash, Height};
 use run::{Run, RunCursor, RunId, RunWriter};
 use std::collections::BTreeMap;
 use std::ops::Bound::{Included, Unbounded};
@@ -21,6 +21,8 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError, RwLock, RwLockReadGuard};
 
 /// The memory that the table uses for an entry in addition to its key and value.
 const ENTRY_OVERHEAD_BYTES: usize = 96;
+/// Indexing pauses at this number of runs until a merge has finished.
+const RUNS_MAX: usize = 64;
 
 /// A key and its value. A value of `None` is a deletion.
 pub(crate) type Entry = (Vec<u8>, Option<Vec<u8>>);
@@ -85,8 +87,9 @@ impl Store {
         Arc::clone(&read(&self.committed).1)
     }
 
-    pub(crate) fn run_count(&self) -> usize {
-        self.runs().len()
+    /// Returns whether flushes must wait for a merge.
+    pub(crate) fn is_crowded(&self) -> bool {
+        self.runs().len() >= RUNS_MAX
     }
 
     pub(crate) fn disk_bytes(&self) -> u64 {
@@ -121,8 +124,8 @@ impl Store {
         }
     }
 
-    /// Writes the table in memory as a run, and records that the store is complete up to `height`.
-    pub(crate) fn flush(&self, height: Option<Height>) -> Result<()> {
+    /// Writes the table in memory as a run, and records that the store is complete up to `height` and `block`.
+    pub(crate) fn flush(&self, height: Option<Height>, block: Option<BlockHash>) -> Result<()> {
         let memory = read(&self.memory);
         let mut run = None;
         if !memory.entries.is_empty() {
@@ -137,7 +140,7 @@ impl Store {
         }
         drop(memory);
         self.commit(|coverage, runs| {
-            coverage.durable = height;
+            (coverage.durable, coverage.block) = (height, block);
             runs.extend(run);
         })?;
         // The entries are freed after the lock is released.
@@ -214,5 +217,36 @@ impl Store {
         entries.dedup_by(|one, other| one.0 == other.0);
         entries.truncate(limit);
         Ok(entries)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_crowded_store_is_merged_without_reviving_deleted_entries() {
+        let directory = tempfile::tempdir().unwrap();
+        let chain = quorate_types::ChainId([0; 32]);
+        let coverage = Coverage { chain, history: false, floor: Height::ZERO, durable: None, block: None };
+        let store = Store::create(directory.path(), 0, coverage).unwrap();
+        for number in 0..RUNS_MAX as u8 {
+            assert!(!store.is_crowded());
+            store.write(vec![(vec![1, number], None), (vec![1, number + 1], Some(vec![number]))]);
+            store.flush(Some(Height(number.into())), None).unwrap();
+        }
+        assert!(store.is_crowded() && store.merge(Height::ZERO, &|| false).unwrap() && !store.is_crowded());
+        assert_eq!(store.scan(&[0], &[2], false, 100).unwrap(), [(vec![1, 64], Some(vec![63]))]);
+    }
+
+    #[test]
+    fn the_store_leaves_the_reserve_to_the_ledger() {
+        let directory = tempfile::tempdir().unwrap();
+        let chain = quorate_types::ChainId([0; 32]);
+        let coverage = Coverage { chain, history: false, floor: Height::ZERO, durable: None, block: None };
+        let store = Store::create(directory.path(), u64::MAX, coverage).unwrap();
+        store.write(vec![(vec![1], Some(Vec::new()))]);
+        assert!(store.flush(Some(Height(1)), None).unwrap_err().to_string().contains("disk_reserve_bytes"));
+        assert_eq!((store.coverage(), store.disk_bytes()), (coverage, 0));
     }
 }

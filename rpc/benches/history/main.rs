@@ -1,0 +1,105 @@
+//! Measures lists, searches, historical balances and statements through the HTTP API of a large chain.
+//!
+//! ```console
+//! $ cargo bench -p quorate-rpc --bench history -- --directory /tmp/large
+//! $ cargo bench -p quorate-rpc --bench history -- --directory /tmp/small --transactions 1000000 --accounts 100000
+//! ```
+//!
+//! The first run in a directory generates the chain and its index, and the second one measures it. This way the memory
+//! that is measured is only that of a node which serves requests.
+
+#![allow(clippy::unwrap_used, clippy::expect_used, reason = "a benchmark stops at the first failure")]
+
+mod chain;
+mod requests;
+
+use clap::Parser;
+use quorate_history::{Follower, History, Options};
+use quorate_ledger::{Ledger, Reader};
+use quorate_rpc::{MoreMetrics, NodeStatus, NodeView, Server, ServerConfig};
+use std::net::Ipv4Addr;
+use std::path::PathBuf;
+use std::time::{Duration, Instant};
+use tokio::sync::{mpsc, watch};
+
+/// The allocator of the node.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
+/// Measures the API for lists and history. Pass the same sizes to every run in a directory.
+#[derive(Clone, Debug, Parser)]
+struct Arguments {
+    /// The directory of the ledger and the index.
+    #[arg(long)]
+    directory: PathBuf,
+    /// The number of transactions.
+    #[arg(long, default_value_t = 10_000_000)]
+    transactions: u64,
+    /// The number of accounts.
+    #[arg(long, default_value_t = 1_000_000)]
+    accounts: u64,
+    /// The number of transactions in a block.
+    #[arg(long, default_value_t = 1_000)]
+    block: u64,
+    /// The number of requests of each kind in each of the five rounds.
+    #[arg(long, default_value_t = 200)]
+    requests: usize,
+    /// Cargo passes this option.
+    #[arg(long, hide = true)]
+    bench: bool,
+}
+
+/// Starts an index and waits until it has all blocks.
+fn index(arguments: &Arguments, reader: &Reader, history: bool) -> Follower {
+    let (name, accounts) = (if history { "history" } else { "lists" }, arguments.accounts);
+    let mut options = Options::new(arguments.directory.join(name), move || Ok(chain::genesis(accounts)));
+    options.history = history;
+    let started = Instant::now();
+    let follower = Follower::start(reader.clone(), options).unwrap();
+    while follower.history().height() != Some(reader.tip().height) {
+        std::thread::sleep(Duration::from_millis(50));
+    }
+    let (seconds, bytes) = (started.elapsed().as_secs_f64(), follower.history().disk_bytes());
+    println!("The index of {name} was ready after {seconds:.1} s, and takes {} MB.", bytes / 1_000_000);
+    follower
+}
+
+fn measure(arguments: &Arguments, reader: Reader, history: History) {
+    let (committed, status) =
+        (watch::Sender::new(reader.tip().height), watch::Sender::new(NodeStatus::default()));
+    let view = NodeView {
+        reader,
+        committed: committed.subscribe(),
+        status: status.subscribe(),
+        submit: mpsc::channel(1).0,
+        ask: mpsc::channel(1).0,
+        genesis_json: format!("{{\"timestamp_ms\": {}}}", chain::START_MS).into(),
+        name: "benchmark".into(),
+        version: env!("CARGO_PKG_VERSION"),
+        build: "benchmark",
+        metrics: MoreMetrics::default(),
+    };
+    let runtime = tokio::runtime::Runtime::new().unwrap();
+    let mut config = ServerConfig::new((Ipv4Addr::LOCALHOST, 0).into());
+    config.requests_per_second = u32::MAX;
+    let server = runtime.block_on(Server::bind(config, view)).unwrap().with_history(history);
+    let client = requests::Client::new(server.local_addr(), arguments);
+    runtime.spawn(server.run(std::future::pending()));
+    client.stream_statements();
+    client.time_requests();
+}
+
+fn main() {
+    let arguments = Arguments::parse();
+    std::fs::create_dir_all(&arguments.directory).unwrap();
+    let mut opened = Ledger::open(&arguments.directory, &chain::genesis(arguments.accounts)).unwrap();
+    if opened.ledger.tip().height.0 == 0 {
+        chain::generate(&mut opened.ledger, &arguments);
+        drop(index(&arguments, &opened.reader, false));
+        drop(index(&arguments, &opened.reader, true));
+        println!("The chain is generated. Run the same command again to measure it.");
+    } else {
+        let follower = index(&arguments, &opened.reader, true);
+        measure(&arguments, opened.reader, follower.history());
+    }
+}

@@ -1,0 +1,139 @@
+//! The index after damage, a changed setting, pruning, and a start from a snapshot.
+
+use crate::chain::{Chain, id, until};
+use crate::model::{check_lists, check_searches, check_states, request, time};
+use crate::statements::check_statements;
+use quorate_history::HistoryError;
+use quorate_types::Height;
+use serde_json::json;
+use std::fs;
+use std::path::PathBuf;
+
+fn runs(chain: &Chain) -> Vec<PathBuf> {
+    let files = fs::read_dir(chain.index_directory()).unwrap().map(|entry| entry.unwrap().path());
+    files.filter(|path| path.extension().is_some_and(|extension| extension == "run")).collect()
+}
+
+#[test]
+fn a_damaged_index_is_rebuilt_and_never_gives_a_wrong_result() {
+    let mut chain = Chain::new(20);
+    chain.start_index(true);
+    chain.grow(30);
+    let harms: [fn(&Chain); 4] = [
+        |chain| fs::write(chain.index_directory().join("manifest"), "damaged").unwrap(),
+        |chain| fs::remove_file(&runs(chain)[0]).unwrap(),
+        |chain| fs::write(&runs(chain)[0], [0xff; 100]).unwrap(),
+        |chain| {
+            for path in runs(chain) {
+                let mut bytes = fs::read(&path).unwrap();
+                bytes[40] ^= 1;
+                fs::write(path, bytes).unwrap();
+            }
+        },
+    ];
+    for harm in harms {
+        let expected = chain.query().list_assets(&request(json!({}))).unwrap();
+        chain.stop_index();
+        harm(&chain);
+        chain.start_index(true);
+        until("the index is rebuilt", || {
+            chain.query().list_assets(&request(json!({}))).map(|found| assert_eq!(found, expected)).is_ok()
+        });
+        check_lists(&chain);
+        check_states(&chain, 0);
+    }
+}
+
+#[test]
+fn the_index_of_another_ledger_or_setting_is_replaced() {
+    let (mut longer, mut chain) = (Chain::new(21), Chain::new(22));
+    longer.start_index(false);
+    longer.grow(30);
+    check_lists(&longer);
+    longer.stop_index();
+    chain.grow(20);
+    fs::rename(longer.index_directory(), chain.index_directory()).unwrap();
+    chain.start_index(false);
+    check_lists(&chain);
+    chain.start_index(true);
+    check_states(&chain, 0);
+    chain.start_index(false);
+    check_lists(&chain);
+}
+
+#[test]
+fn an_index_of_a_different_history_of_the_same_chain_is_replaced() {
+    for history in [false, true] {
+        let (mut other, mut chain) = (Chain::new(25), Chain::new(26));
+        other.start_index(history);
+        other.grow(20);
+        check_lists(&other);
+        other.stop_index();
+        chain.grow(20);
+        fs::rename(other.index_directory(), chain.index_directory()).unwrap();
+        chain.start_index(history);
+        check_lists(&chain);
+    }
+}
+
+/// Returns the first height that a request for pruned history names.
+fn check_pruned(chain: &Chain) -> u64 {
+    let query = chain.query();
+    let Err(HistoryError::Pruned { first, .. }) = query.state_at(Height(1)) else {
+        panic!("height 1 is kept")
+    };
+    let period = json!({ "from": time(first.0 - 1, 0) });
+    let of_account = |from| json!({ "address": id(0), "from": from });
+    let refusals = [
+        query.list_blocks(&request(json!({ "from": time(2, 0) }))).map(drop),
+        query.statement(&request(of_account(period["from"].clone()))).map(drop),
+        query.statement(&request(of_account(json!(null)))).map(drop),
+        query.balance_history(&request(of_account(period["from"].clone()))).map(drop),
+        query.list_transactions(&request(json!({ "from": time(2, 0) }))).map(drop),
+        query.list_transactions(&request(json!({ "cursor": "2.0", "order": "asc" }))).map(drop),
+        query.block_at(&request(json!({ "time": time(2, 0) }))).map(drop),
+    ];
+    for (number, refusal) in refusals.into_iter().enumerate() {
+        assert!(matches!(refusal, Err(HistoryError::Pruned { .. })), "{number}: {refusal:?}");
+    }
+    for order in ["asc", "desc"] {
+        let page = query.list_transactions(&request(json!({ "order": order }))).unwrap();
+        assert_eq!(page.first_block, Some(chain.reader.first_block()));
+    }
+    first.0
+}
+
+#[test]
+fn pruned_history_is_refused_and_the_rest_is_served() {
+    let mut chain = Chain::pruning(23);
+    chain.start_index(true);
+    for _ in 0..15 {
+        chain.grow(10);
+        chain.query();
+    }
+    let first = check_pruned(&chain);
+    assert_eq!(first, chain.reader.first_block().0);
+    check_lists(&chain);
+    check_searches(&chain, &chain.query(), first);
+    check_states(&chain, first);
+    check_statements(&mut chain, first + 1);
+}
+
+#[test]
+fn lists_are_complete_when_the_index_starts_from_a_snapshot() {
+    let mut chain = Chain::pruning(24);
+    chain.start_index(false);
+    chain.grow(5);
+    check_lists(&chain);
+    chain.stop_index();
+    chain.grow(145);
+    assert!(chain.reader.first_block() > Height(50));
+    chain.start_index(false);
+    check_lists(&chain);
+    chain.start_index(true);
+    check_lists(&chain);
+    let first = check_pruned(&chain);
+    check_searches(&chain, &chain.query(), chain.reader.first_block().0 + 1);
+    check_states(&chain, first);
+    check_statements(&mut chain, first + 1);
+}

@@ -1,0 +1,11 @@
+//! Compares the index with a model, on a real ledger with a random workload.
+
+// Functions beside the tests may fail like them.
+#![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic)]
+
+mod chain;
+mod formats;
+mod lifecycle;
+mod limits;
+mod model;
+mod statements;
