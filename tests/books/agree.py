@@ -1,0 +1,101 @@
+#!/usr/bin/env python3
+"""Checks that statements, the SQL index and proven balances agree after a random workload with every kind of instruction.
+
+    tests/books/agree.py PROGRAM           SQLite, one validator and 4 kills of the indexer
+    tests/books/agree.py PROGRAM --long    also PostgreSQL, four validators, and 50 kills of each indexer and of PostgreSQL
+
+It also runs the queries of docs/building/sql-index.md, and checks the indexer's errors. It needs the `sqlite3` shell, and
+with --long the PostgreSQL server, which it starts itself (Debian: apt-get install sqlite3 postgresql).
+"""
+
+from __future__ import annotations
+
+import argparse
+import contextlib
+import random
+import tempfile
+import time
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from compare import Periods, check_blocks, check_manual, check_records, check_state, read_tables, same
+from databases import Database, Sqlite, postgres_server
+from devnet import free_ports, started
+from index_failures import check_failures, fails, index
+from kills import Indexer, kill_repeatedly
+from workload import Workload
+
+STARTED = time.monotonic()
+
+
+def report(text: str) -> None:
+    print(f"{time.monotonic() - STARTED:5.0f} s  {text}", flush=True)
+
+
+def listed(counts: Counter[str]) -> str:
+    return ", ".join(f"{count} {what}" for what, count in counts.items())
+
+
+def follow_with_kills(workload: Workload, indexers: list[Indexer], rounds: int, kills: int, seed: int) -> None:
+    """Runs the workload, and extends it until all kills are done. Leaves the databases at the chain's height."""
+    net = workload.net
+    with ThreadPoolExecutor(len(indexers)) as pool:
+        killers = [pool.submit(kill_repeatedly, one, kills, random.Random(f"{seed} {one.database.name}")) for one in indexers]
+        workload.run(rounds, pause=0.05)
+        while not all(killer.done() for killer in killers):
+            workload.round()
+            time.sleep(0.15)
+        for killer in killers:
+            report(listed(killer.result()))
+    for indexer in indexers:
+        indexer.wait_for(net.height())
+        fails(index(net, indexer.database.location), "another `quorate index` is writing")
+        indexer.stop()
+        same("the verified height", indexer.database.rows("SELECT verified_height FROM chain")[0]["verified_height"], net.height())
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("program", type=Path)
+    parser.add_argument("--long", action="store_true")
+    parser.add_argument("--kills", type=int, help="the number of kills of each process")
+    parser.add_argument("--seed", type=int, default=random.randrange(10**6))
+    parser.add_argument("--port", type=int, default=21100, help="the first port to try")
+    options = parser.parse_args()
+    validators, rounds, kills, periods = (4, 200, 50, 3) if options.long else (1, 25, 4, 1)
+    report(f"seed {options.seed}")
+    with contextlib.ExitStack() as stack:
+        directory = Path(stack.enter_context(tempfile.TemporaryDirectory()))
+        net = stack.enter_context(started(options.program.resolve(), directory / "net", validators, free_ports(options.port, 8)))
+        databases: list[Database] = [Sqlite(directory / "index.sqlite")]
+        server = None
+        if options.long:
+            # With asynchronous commits, a kill also loses transactions that the indexer has seen succeed.
+            server = stack.enter_context(postgres_server(free_ports(options.port + 10, 1), "synchronous_commit=off"))
+            databases.append(server.create("books"))
+        indexers = [Indexer(net, database, directory / f"{database.name}.log") for database in databases]
+        for indexer in indexers:
+            stack.callback(indexer.kill)
+        workload = Workload(net, options.seed, hostile=True)
+        follow_with_kills(workload, indexers, rounds, kills if options.kills is None else options.kills, options.seed)
+
+        tables = read_tables(databases[0])
+        kinds = check_blocks(net, tables)
+        check_state(net, tables)
+        check_records(workload, tables)
+        sizes = Counter({name: len(tables[name]) for name in ("blocks", "transactions", "events", "movements", "accounts", "assets")})
+        report(f"the tables match the node and the workload: {listed(sizes)}, all {kinds} kinds of instruction")
+        others = databases[1:] + check_failures(net, directory, server, options.port + 20)
+        report("false blocks, another chain, a pruned node, other schemas and unusable databases are rejected")
+        for database in others:
+            for name, rows in read_tables(database).items():
+                same(f"the table {name} in {database.name}", rows, tables[name])
+        report(f"{1 + len(others)} databases, indexed with and without kills, have identical rows")
+        report(f"{check_manual(databases, tables)} queries of the manual return rows")
+        counts = Periods(net, databases, tables, random.Random(options.seed)).check_all(periods)
+        report(f"statements, {' and '.join(one.name for one in databases)} and proofs agree: {listed(counts)}")
+
+
+if __name__ == "__main__":
+    main()
