@@ -125,6 +125,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The last proactive recovery of validator {{ $labels.validator }} ({{ $labels.name }}) found changed or damaged data. Run `quorate validator status` for the findings."
+      - alert: IndexBehind
+        expr: quorate_index_lag_blocks > 100 and delta(quorate_index_lag_blocks[10m]) >= 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The index of lists and history on {{ $labels.instance }} is far behind the chain. Its log gives the cause."
       - alert: WebhookBehind
         expr: quorate_webhook_lag_seconds > 300 and quorate_webhook_stopped == 0
         for: 5m

@@ -271,6 +271,18 @@ tests:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations: { summary: "a has configured peers with an outdated key or address. Run `quorate why` to list them." }
 
+  - name: one index is stuck, and another is catching up
+    interval: 1m
+    input_series:
+      - { series: 'quorate_index_lag_blocks{instance="a"}', values: "500+10x30" }
+      - { series: 'quorate_index_lag_blocks{instance="b"}', values: "90000-100x30" }
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: IndexBehind
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations: { summary: "The index of lists and history on a is far behind the chain. Its log gives the cause." }
+
   - name: one webhook falls behind, and another has stopped
     interval: 1m
     input_series:

@@ -96,6 +96,10 @@ pub(crate) struct NodeArgs {
     /// The number of recent heights whose state can be queried, from 2 to 4096 [default: 32].
     #[arg(long, env = "QUORATE_RETAIN_STATES", value_name = "HEIGHTS")]
     retain_states: Option<u32>,
+    /// Index the history of all kept blocks, for statements, charts, fast searches and the state at any height
+    /// [default: false].
+    #[arg(long, env = "QUORATE_HISTORY", value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
+    history: Option<bool>,
     /// Prune old blocks, but keep at least this many [default: no pruning].
     #[arg(long, env = "QUORATE_RETAIN_BLOCKS", value_name = "BLOCKS")]
     retain_blocks: Option<u64>,
@@ -212,6 +216,7 @@ pub(super) fn flags(args: NodeArgs) -> ConfigFile {
     settings.signer_identity = args.signer_identity;
     settings.signer_ca = args.signer_ca;
     settings.retain_states = args.retain_states;
+    settings.history = args.history;
     settings.retain_blocks = args.retain_blocks;
     settings.retain_time = args.retain_time;
     settings.state_transfer = args.state_transfer;
