@@ -10,7 +10,7 @@ use crate::handlers::recent_activity::{Second, Signers, VIEWS_MAX};
 use crate::handlers::{Api, PAGE_TIME_MAX, SEARCH_TIME_MAX, not_found, now};
 use crate::permission::{Allowed, Scope};
 use crate::previous_chain::Before;
-use crate::route_table::{Calls, Entry};
+use crate::route_table::{Calls, Entry, Params};
 use crate::saved_proof;
 use crate::view::Question;
 use axum::Router;
@@ -137,6 +137,15 @@ impl Backend for ApiBackend {
 
     fn search(&self, call: TxSearch, time: Duration) -> Pending<'_, FoundTransactions> {
         pending(self.api.clone().search_within(call, time))
+    }
+
+    fn query(&self, method: &'static str, params: serde_json::Value) -> Pending<'_, String> {
+        pending(async move {
+            let entry = self.calls.entries.get(method).filter(|entry| entry.scope == Scope::Read);
+            let entry = entry.ok_or_else(|| ApiError::UnknownMethod(format!("method {method:?}")))?;
+            let answer = entry.run(self.api.clone(), Params::Text(&params.to_string()));
+            Ok(answer.await?.get().to_owned())
+        })
     }
 
     fn account(&self, call: Account) -> Pending<'_, <Account as Call>::Answer> {

@@ -121,6 +121,23 @@ function follow(live) {
   addEventListener("pageshow", (event) => { if (event.persisted) open(); });
 }
 
+// Reloads the page of a pending transaction once the node reports another status.
+async function awaitOutcome(url) {
+  try {
+    const { status } = document.hidden ? {} : await (await fetch(url, { cache: "no-store" })).json();
+    if (status && status !== "pending") return location.reload();
+  } catch {
+    // The node is unreachable, so try again later.
+  }
+  setTimeout(awaitOutcome, 2000, url);
+}
+
+for (const button of document.querySelectorAll("[data-print]")) {
+  button.hidden = false;
+  button.addEventListener("click", () => print());
+}
+const pending = document.querySelector("[data-pending]");
+if (pending) setTimeout(awaitOutcome, 1000, pending.dataset.pending);
 addCopyButtons(document);
 renewAges();
 setInterval(renewAges, 1000);

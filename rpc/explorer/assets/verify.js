@@ -20,12 +20,90 @@
     word.textContent = title;
     line.append(word, `: ${why}`);
     at("verdict").replaceChildren(line);
+    at("statement").hidden = true;
+    at("statement").replaceChildren();
     at("value").hidden = !detail;
     at("value").textContent = detail ?? "";
   }
 
   function add(tag, properties) {
     at("verdict").append(Object.assign(document.createElement(tag), properties));
+  }
+
+  // Strings among the children become text nodes, so nothing from a file is parsed as markup.
+  function element(tag, className, ...children) {
+    const node = document.createElement(tag);
+    if (className) node.className = className;
+    node.append(...children);
+    return node;
+  }
+
+  const utc = (ms) => `${new Date(ms).toISOString().replace("T", " ").replace(/(\.000)?Z/, "")} UTC`;
+  const visible = (text) => text.replace(/[\p{C}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]/gu, (one) => `\\u{${one.codePointAt(0).toString(16)}}`);
+
+  function memoText(hex) {
+    const bytes = Uint8Array.from(hex.match(/../g) ?? [], (pair) => parseInt(pair, 16));
+    try {
+      return visible(new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes));
+    } catch {
+      return `0x${hex}`;
+    }
+  }
+
+  // Amounts stay strings, because they can be too large for JavaScript's numbers.
+  function decimal(amount, decimals) {
+    const digits = amount.padStart(decimals + 1, "0");
+    const point = digits.length - decimals;
+    const [first, ...groups] = digits.slice(0, point).split(/(?=(?:\d{3})+$)/);
+    return element("span", "", first, ...groups.map((group) => element("span", "group", group)), decimals ? `.${digits.slice(point)}` : "");
+  }
+
+  function movementTable({ movements, opening, closing, decimals }) {
+    const columns = ["Time", "Counterparty", "Memo", "Debit", "Credit", "Balance"];
+    const hash = (hex) => Object.assign(element("code", "hash", `${hex.slice(0, 8)}…${hex.slice(-8)}`), { title: hex });
+    const row = (tag, cells) => element("tr", "", ...cells.map((content, index) => {
+      const cell = element(tag, index >= 3 ? "number" : "", content);
+      if (tag === "td") cell.dataset.column = columns[index];
+      return cell;
+    }));
+    const balance = (name, { balance }) => row("td", [element("strong", "", name), "", "", "", "", element("strong", "", decimal(balance, decimals))]);
+    const body = element("tbody", "", balance("Opening balance", opening));
+    for (const line of movements) {
+      const amount = decimal(line.amount, decimals);
+      body.append(row("td", [
+        element("span", "moment", utc(line.timestamp_ms).slice(0, 19), element("small", "line", hash(line.transaction))),
+        line.counterparty ? hash(line.counterparty) : line.credit ? "Minted" : "Burned",
+        line.memo && element("bdi", "memo", memoText(line.memo)),
+        line.credit ? "" : amount,
+        line.credit ? amount : "",
+        decimal(line.balance, decimals),
+      ]));
+    }
+    body.append(balance("Closing balance", closing));
+    const caption = element("caption", "", "Verified movements, oldest first. Times are in UTC.");
+    return element("div", "ledger", element("table", "", caption, element("thead", "", row("th", columns)), body));
+  }
+
+  // Shows only what the verifier has rebuilt from the proofs. Names are not proven, so accounts appear as addresses.
+  function showStatement(statement) {
+    const { account, asset, symbol, issuer, from_ms: from, to_ms: to, opening, closing, unproven } = statement;
+    const exceptions = unproven.length ? ", except as listed below" : "";
+    show("ok", `the balances and every movement shown are valid, and no movement is missing${exceptions}.`);
+    if (unproven.length) {
+      const list = element("ul", "", ...unproven.map((sentence) => element("li", "", sentence)));
+      at("verdict").append(element("div", "badge warn unproven", element("strong", "", "⚠ Not proven"), list));
+    }
+    const id = (hex) => element("code", "hash", hex);
+    const block = ({ height }) => (height ? `block ${height}` : "genesis");
+    const facts = [
+      ["Account", id(account)],
+      ["Period", `From ${from === null ? "genesis" : utc(from)} until ${to === null ? block(closing) : `before ${utc(to)}`}`],
+      ["Asset", element("bdi", "", visible(symbol)), ...(issuer ? [", issued by ", id(issuer)] : [" (native asset)"])],
+      ["Asset id", id(asset)],
+      ["Balances", `The opening balance is as of ${block(opening)}, and the closing balance as of ${block(closing)}.`],
+    ].map(([name, ...value]) => element("div", "", element("dt", "", name), element("dd", "", ...value)));
+    at("statement").append(element("h2", "", "Statement"), element("dl", "facts", ...facts), movementTable(statement));
+    at("statement").hidden = false;
   }
 
   // Verifies by all that is known of the chain, and keeps what that teaches.
@@ -57,7 +135,8 @@
     const { prove, ...asked } = found.params;
     const question = [found.method, ...Object.entries(asked).map(([name, value]) => `${name} ${value}`)].join(", ");
     const answer = found.value === null ? "the requested item does not exist" : "the result below is valid";
-    show("ok", `${answer}, as of block ${found.height} (${time}). Query: ${question}.`, found.value && found.text);
+    if (found.method === "statement") showStatement(found.value);
+    else show("ok", `${answer}, as of block ${found.height} (${time}). Query: ${question}.`, found.value && found.text);
     if (found.ended === undefined) return;
     const textContent = `⚠ This proof was signed in epoch ${found.ended}, which has ended. An attacker who has since stolen that epoch's validator keys could have forged it.`;
     add("p", { className: "badge warn", textContent });

@@ -2,12 +2,16 @@
 
 use quorate_types::AccountId;
 use serde::Deserialize;
+use std::collections::BTreeMap;
 
 /// Names by account.
 #[derive(Debug, Default, Deserialize)]
 pub(crate) struct Names {
     #[serde(default)]
     accounts: Vec<Named>,
+    /// The position of each account in `accounts`.
+    #[serde(skip)]
+    positions: BTreeMap<AccountId, usize>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -20,11 +24,13 @@ struct Named {
 impl Names {
     /// Of a genesis document.
     pub(crate) fn of(genesis: &str) -> Self {
-        serde_json::from_str(genesis).unwrap_or_default()
+        let mut names: Self = serde_json::from_str(genesis).unwrap_or_default();
+        names.positions = names.accounts().zip(0..).collect();
+        names
     }
 
     pub(crate) fn of_account(&self, account: AccountId) -> Option<&str> {
-        self.accounts.iter().find(|one| one.address == account)?.name.as_deref()
+        self.accounts.get(*self.positions.get(&account)?)?.name.as_deref()
     }
 
     /// The account with a name, whatever its case.

@@ -66,6 +66,13 @@ pub trait Backend: Send + Sync + 'static {
     /// Searches committed transactions, newest first. After `time` it returns the results so far and a cursor to resume.
     fn search(&self, call: TxSearch, time: Duration) -> Pending<'_, FoundTransactions>;
 
+    /// Runs an API method that returns a list, a series, a statement or the block at a time, and returns its result as
+    /// JSON. The default fails with [`ExplorerError::UnknownPage`], so the explorer shows only what the other methods
+    /// provide.
+    fn query(&self, method: &'static str, _params: serde_json::Value) -> Pending<'_, String> {
+        Box::pin(async move { Err(ExplorerError::UnknownPage(format!("method {method} on this server"))) })
+    }
+
     /// Reads an account from the state.
     fn account(&self, call: Account) -> Pending<'_, <Account as Call>::Answer>;
 

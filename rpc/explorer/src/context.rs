@@ -2,13 +2,24 @@
 
 use crate::account_names::Names;
 use crate::backend::Backend;
+use crate::components::labels::Labels;
 use crate::config::ExplorerConfig;
 use crate::error::ExplorerError;
 use crate::live_pages::Renderings;
+use maud::Markup;
 use quorate_ledger::Reader;
 use quorate_ledger::tools::{History, HistoryError};
+use quorate_rpc_types::Call;
+use quorate_rpc_types::lists::ListAssets;
+use quorate_rpc_types::state::PER_PAGE_MAX;
+use quorate_types::AssetId;
 use std::sync::Arc;
 use tokio::sync::oneshot;
+
+/// The number of items on a page of a list.
+pub(crate) const PER_PAGE: u32 = 25;
+/// The number of intervals in a chart that fills the page's width.
+pub(crate) const CHART_INTERVALS: u32 = 60;
 
 /// The shared state of the explorer. Cloning it is cheap.
 #[derive(Clone)]
@@ -28,6 +39,38 @@ impl Explorer {
     /// Returns the ledger, for reads that take microseconds. Use [`Self::read`] for longer ones.
     pub(crate) fn reader(&self) -> &Reader {
         self.backend.reader()
+    }
+
+    /// Returns the names of accounts, organisations and assets for one page. Use [`Self::render`] for a long list.
+    pub(crate) fn labels(&self) -> Labels<'_> {
+        Labels::new(self.reader(), &self.names)
+    }
+
+    /// Renders a list that may need hundreds of names on a blocking thread.
+    pub(crate) async fn render(
+        &self,
+        render: impl FnOnce(&Labels<'_>) -> Markup + Send + 'static,
+    ) -> Result<Markup, ExplorerError> {
+        let names = Arc::clone(&self.names);
+        self.read(move |reader| Ok(render(&Labels::new(reader, &names)))).await
+    }
+
+    /// Runs an API method through [`Backend::query`].
+    pub(crate) async fn call<C: Call + Sync>(&self, call: &C) -> Result<C::Answer, ExplorerError> {
+        let internal = |error: serde_json::Error| {
+            tracing::error!(%error, method = C::METHOD, "cannot convert a query of an explorer page");
+            ExplorerError::Internal
+        };
+        let params = serde_json::to_value(call).map_err(internal)?;
+        serde_json::from_str(&self.backend.query(C::METHOD, params).await?).map_err(internal)
+    }
+
+    /// Returns all assets for a menu, or `None` if the node cannot list them on one page.
+    pub(crate) async fn asset_ids(&self) -> Option<Vec<AssetId>> {
+        let mut call = ListAssets::default();
+        call.limit = Some(PER_PAGE_MAX);
+        let page = self.call(&call).await.ok().filter(|page| page.next.is_none())?;
+        Some(page.items.iter().map(|asset| asset.id).collect())
     }
 
     /// Runs a ledger read on a blocking thread.

@@ -26,6 +26,7 @@ mod config;
 mod context;
 mod error;
 mod extractors;
+mod filters;
 mod live_pages;
 mod live_updates;
 mod pages;

@@ -7,9 +7,10 @@ use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::Segment;
 use crate::pages::{
-    account, api_reference, asset, block, consensus, data_entry, epochs, mempool, network, organisation,
-    overview, parameters, previous_chain, recovery, search, send_transfer, shared_folder, transaction_list,
-    validators, verify,
+    account, account_list, api_reference, asset, asset_list, block, block_list, consensus, data_entry,
+    data_list, epochs, mempool, network, organisation, organisation_list, overview, parameters,
+    previous_chain, recovery, search, send_transfer, shared_folder, statement, transaction_list, validators,
+    verify,
 };
 use crate::static_files::{LIVE, MODULE, STYLE, VERIFIER, VERIFY};
 use crate::{live_updates, security_headers};
@@ -43,15 +44,22 @@ pub fn router<S>(backend: Arc<dyn Backend>, config: ExplorerConfig) -> Router<S>
     tokio::spawn(live_updates::render_while_watched(explorer.clone()));
     let mut routes = Router::new()
         .route("/", get(overview::page))
+        .route("/blocks", get(block_list::page))
         .route("/blocks/{height}", get(block::page))
         .route("/transactions", get(transaction_list::page))
         .route("/transactions/{id}", get(previous_chain::any_transaction))
         .route("/before", get(previous_chain::page))
         .route("/before/blocks/{height}", get(previous_chain::block))
         .route("/before/transactions/{id}", get(previous_chain::old_transaction))
+        .route("/accounts", get(account_list::page))
         .route("/accounts/{address}", get(account::page))
+        .route("/accounts/{address}/statement", get(statement::page))
+        .route("/accounts/{address}/data", get(data_list::page))
+        .route("/organisations", get(organisation_list::page))
         .route("/organisations/{id}", get(organisation::page))
+        .route("/assets", get(asset_list::page))
         .route("/assets/{id}", get(asset::page))
+        .route("/assets/{id}/holders", get(asset::holders))
         .route("/data/{namespace}/{key}", get(data_entry::page))
         .route("/data/{namespace}/", get(data_entry::page_for_empty_key))
         .route("/folders/{address}", get(shared_folder::page))

@@ -44,9 +44,10 @@ impl Asset {
         format!("/explorer/assets/{}/{}", self.version, self.name)
     }
 
-    /// Returns the route of the file below `/explorer`.
+    /// Returns the route of the file below `/explorer`. The version is named `id` because the pages of assets share the
+    /// segment.
     pub(crate) fn route(&self) -> String {
-        format!("/assets/{{version}}/{}", self.name)
+        format!("/assets/{{id}}/{}", self.name)
     }
 
     /// Returns the file. A request for another version comes from a page of an older or newer node. It receives this

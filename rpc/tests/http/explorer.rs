@@ -5,10 +5,10 @@ use crate::node::{
     CHAIN, LAST_OF_EPOCH, NAUGHTY, Node, alice, bob, body, key, payment, transfer, validators,
 };
 use quorate_rpc_client::SavedProof;
-use quorate_types::Transaction;
 use quorate_types::codec::Bytes;
 use quorate_types::instruction::Instruction;
 use quorate_types::proof::LightClient;
+use quorate_types::{Nonce, Transaction, TransactionBody};
 use serde_json::json;
 use std::io::{BufRead, BufReader};
 
@@ -124,7 +124,10 @@ fn a_transaction_says_what_it_did() {
 #[test]
 fn an_account_shows_what_it_holds() {
     let node = Node::start();
-    contains(&page(&node, &format!("/explorer/accounts/{}", alice()), 200), &["1000", "native", "genesis"]);
+    contains(
+        &page(&node, &format!("/explorer/accounts/{}", alice()), 200),
+        &["1<span class=\"group\">000</span>", "native", "genesis"],
+    );
     commit(&node, &payment(0, 5));
     contains(
         &page(&node, &format!("/explorer/accounts/{}", bob()), 200),
@@ -132,6 +135,35 @@ fn an_account_shows_what_it_holds() {
     );
     page(&node, &format!("/explorer/accounts/{}", "ee".repeat(32)), 404);
     page(&node, "/explorer/nothing", 404);
+}
+
+#[test]
+fn a_list_shows_four_movements_of_a_transaction_and_links_to_the_rest() {
+    let node = Node::start();
+    for (nonce, count) in [(0, 4), (1, 5)] {
+        let steps = (0..count).map(|_| transfer(bob(), 7, NAUGHTY.as_bytes())).collect();
+        let body = TransactionBody::new(CHAIN, alice(), Nonce(nonce), steps).unwrap();
+        let transaction = Transaction::sign(body, CHAIN, &[&key(1)]).unwrap();
+        commit(&node, &transaction);
+        let memos = |html: &str| html.matches("\"memo\">&lt;script&gt;alert(1)").count();
+        let block = page(&node, "/explorer/blocks/latest", 200);
+        assert_eq!((memos(&block), block.contains("1 more movement")), (4, count == 5));
+        assert_eq!(memos(&page(&node, &format!("/explorer/transactions/{}", transaction.id()), 200)), count);
+    }
+    contains(&page(&node, &format!("/explorer/accounts/{}", alice()), 200), &[">Out<", "−7"]);
+    contains(&page(&node, &format!("/explorer/accounts/{}", bob()), 200), &[">In<", "+7"]);
+}
+
+#[test]
+fn a_server_without_an_index_says_what_it_cannot_show() {
+    let node = Node::start();
+    commit(&node, &payment(0, 5));
+    let account = format!("/explorer/accounts/{}", bob());
+    contains(&page(&node, &account, 200), &["Cannot draw the balance over time", "+5"]);
+    contains(&page(&node, &format!("{account}/statement"), 501), &["history = true"]);
+    contains(&page(&node, "/explorer/assets", 501), &["has no index"]);
+    contains(&page(&node, "/explorer/search?q=EUR", 404), &["Cannot search all assets"]);
+    contains(&page(&node, "/explorer/blocks?from=2025-06-01", 200), &["/explorer/blocks/1\""]);
 }
 
 #[test]

@@ -1,9 +1,10 @@
-//! Renders an error as an HTML page with the matching HTTP status.
+//! Renders an error as an HTML page with the matching HTTP status, or as a notice within a page.
 
 use crate::components::layout;
 use crate::error::ExplorerError;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
+use maud::{Markup, html};
 
 /// The error type of page handlers.
 pub(crate) struct PageError(pub(crate) ExplorerError);
@@ -24,4 +25,29 @@ impl IntoResponse for PageError {
         };
         (status, layout::message_page(title, &self.0.to_string())).into_response()
     }
+}
+
+/// Explains in place why a part of a page is missing.
+pub(crate) fn notice(failure: &str, error: &ExplorerError) -> Markup {
+    html! {
+        p.badge.warn {
+            "⚠ " (failure) ": " (error) "."
+            @if error.status() == StatusCode::GONE {
+                " Choose a later period, or use an archive node that has " code { "history" } " turned on."
+            }
+        }
+    }
+}
+
+/// Returns a part of a page, or a [`notice`] in its place.
+pub(crate) fn section(failure: &str, part: Result<Markup, ExplorerError>) -> Markup {
+    part.unwrap_or_else(|error| notice(failure, &error))
+}
+
+/// Builds a page from its heading and form, followed by the results. After an error the form is still shown, so that the
+/// visitor can correct it, and the response has the error's status.
+pub(crate) fn with_form(title: &str, top: &Markup, results: Result<Markup, ExplorerError>) -> Response {
+    let status = results.as_ref().map_or_else(ExplorerError::status, |_| StatusCode::OK);
+    (status, layout::page(title, &html! { (top) (section("Cannot show the results", results)) }))
+        .into_response()
 }

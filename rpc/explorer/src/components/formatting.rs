@@ -2,13 +2,9 @@
 
 use maud::{Markup, html};
 use quorate_ledger::Reader;
-use quorate_types::genesis::NATIVE_SYMBOL;
-use quorate_types::state::{StateKey, StateValue};
+use quorate_rpc_types::movements::display_text;
 use quorate_types::text::{shown, shown_lines};
-use quorate_types::{
-    AccountId, Amount, AssetId, Height, OrganisationId, TimestampMs, TransactionId, ValidatorIndex,
-    ValidatorSet,
-};
+use quorate_types::{Amount, Height, TimestampMs, TransactionId, ValidatorIndex, ValidatorSet};
 
 /// Digits of a hash that are shown at each end.
 const ENDS: usize = 8;
@@ -32,11 +28,6 @@ fn shortened(hash: &str) -> String {
     }
 }
 
-pub(crate) fn account_link(account: AccountId) -> Markup {
-    let address = account.to_string();
-    html! { a href={ "/explorer/accounts/" (address) } { (short(&address)) } }
-}
-
 pub(crate) fn transaction_link(id: TransactionId) -> Markup {
     let id = id.to_string();
     html! { a href={ "/explorer/transactions/" (id) } { (short(&id)) } }
@@ -54,40 +45,22 @@ pub(crate) fn as_of(height: Height) -> Markup {
     }
 }
 
-/// An asset, as opposed to an amount of it.
-pub(crate) fn asset_link(asset: AssetId) -> Markup {
-    let id = asset.to_string();
+/// Shows an amount with its decimals. The stylesheet separates the groups of three digits, so a copied amount has no
+/// separators.
+pub(crate) fn decimal(amount: Amount, decimals: u8) -> Markup {
+    let text = amount.with_decimals(decimals);
+    let whole = text.find('.').unwrap_or(text.len());
+    let (first, rest) = text[..whole].split_at((whole + 2) % 3 + 1);
     html! {
-        a href={ "/explorer/assets/" (id) } {
-            @if asset == AssetId::NATIVE { "the native asset" } @else { (short(&id)) }
-        }
+        (first)
+        @for start in (0..rest.len()).step_by(3) { span.group { (rest[start..start + 3]) } }
+        (text[whole..])
     }
 }
 
-/// Shows an amount with its asset's decimals, symbol and issuer. Different issuers can use the same symbol.
-pub(crate) fn amount(reader: &Reader, amount: Amount, asset: AssetId) -> Markup {
-    match reader.get(&StateKey::Asset(asset)) {
-        Ok(Some(StateValue::Asset(known))) => html! {
-            strong { (amount.with_decimals(known.decimals)) } " " a href={ "/explorer/assets/" (asset) } { (shown(&known.symbol)) }
-            @if let Some(issuer) = known.issuer { " (issued by " (account_link(issuer)) ")" }
-        },
-        _ if asset == AssetId::NATIVE => html! { strong { (amount) } " " (NATIVE_SYMBOL) },
-        // Nothing is there of it.
-        _ => html! { strong { (amount) } " base units of the asset " (asset_link(asset)) },
-    }
-}
-
-pub(crate) fn organisation_link(organisation: OrganisationId) -> Markup {
-    let id = organisation.to_string();
-    html! { a href={ "/explorer/organisations/" (id) } { (short(&id)) } }
-}
-
-/// A data entry: its key, and the account whose namespace it is in.
-pub(crate) fn data_link(namespace: AccountId, key: &[u8]) -> Markup {
-    html! {
-        a href={ "/explorer/data/" (namespace) "/" (hex::encode(key)) } { q.bytes { (readable(key)) } }
-        " in the namespace of " (account_link(namespace))
-    }
+/// Shows a memo as text, or nothing if it is empty.
+pub(crate) fn memo(bytes: &[u8]) -> Markup {
+    html! { @if !bytes.is_empty() { bdi.memo { (display_text(bytes)) } } }
 }
 
 /// A sentence that has commands between backticks.
@@ -106,11 +79,14 @@ pub(crate) fn time(at: TimestampMs) -> Markup {
     html! { time datetime=(text.replacen(' ', "T", 1).replace(" UTC", "Z")) { (text) } }
 }
 
-/// The same to the second, for tables.
+/// Formats a time in UTC to the second, as plain text.
+pub(crate) fn second(at: TimestampMs) -> String {
+    at.utc().split('.').next().unwrap_or_default().to_owned()
+}
+
+/// Shows a time in UTC to the second, for tables.
 pub(crate) fn moment(at: TimestampMs) -> Markup {
-    let text = at.utc();
-    let second = text.split_once('.').map_or(text.as_str(), |(second, _)| second);
-    html! { time datetime=(text.replacen(' ', "T", 1).replace(" UTC", "Z")) { (second) } }
+    html! { time datetime=(at.utc().replacen(' ', "T", 1).replace(" UTC", "Z")) { (second(at)) } }
 }
 
 /// A validator by its name where the set of its epoch is at hand, by its seat otherwise.

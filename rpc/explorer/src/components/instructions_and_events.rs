@@ -2,11 +2,9 @@
 //!
 //! A new variant of `Instruction` or `Event` needs its description here.
 
-use crate::components::formatting::{
-    account_link, amount as sum, asset_link, count, data_link, full, organisation_link, readable,
-};
+use crate::components::formatting::{count, full, readable, short};
+use crate::components::labels::Labels;
 use maud::{Markup, html};
-use quorate_ledger::Reader;
 use quorate_types::instruction::Instruction;
 use quorate_types::receipt::Event;
 use quorate_types::state::{AccountKey, AccountStatus, AssetRules, Roles};
@@ -42,79 +40,98 @@ pub(crate) const fn kind(instruction: &Instruction) -> &'static str {
     }
 }
 
-/// What an instruction asks for in the name of `actor`; the reader knows what assets are called.
+/// Returns the same words as [`kind`] for an instruction's type in the API, such as `put_data`.
+pub(crate) fn kind_of_type(name: &str) -> String {
+    let words = match name {
+        "set_parameters" => "set chain parameters",
+        "name_admin" => "appoint admin",
+        "change_seat" => "validator set change",
+        "freeze_holder" => "freeze or unfreeze holder",
+        "put_data" => "write data",
+        "transfer_data" => "transfer data entry",
+        name if name.starts_with("require_") => "condition",
+        name => name,
+    };
+    let mut words = words.replace('_', " ");
+    if let Some(initial) = words.get_mut(..1) {
+        initial.make_ascii_uppercase();
+    }
+    words
+}
+
+/// What an instruction asks for in the name of `actor`.
 #[expect(clippy::too_many_lines, reason = "one short arm for each variant")]
-pub(crate) fn instruction(reader: &Reader, actor: AccountId, instruction: &Instruction) -> Markup {
+pub(crate) fn instruction(labels: &Labels<'_>, actor: AccountId, instruction: &Instruction) -> Markup {
     match instruction {
         Instruction::RegisterOrganisation { organisation: id, name } => html! {
-            "Register the organisation " strong { (shown(name)) } " with the id " (organisation_link(*id))
+            "Register the organisation " strong { (shown(name)) } " with the id " a href={ "/explorer/organisations/" (id) } { (short(&id.to_string())) }
         },
         Instruction::SetOrganisationStatus { organisation: id, status } => html! {
-            (verb(*status)) " the organisation " (organisation_link(*id))
+            (verb(*status)) " the organisation " (labels.organisation(*id))
         },
         Instruction::RegisterAccount { account, organisation: of, roles } => html! {
-            "Register the account " (account_link(*account)) (of_organisation(*of)) " with the roles: " (role_names(*roles))
+            "Register the account " (labels.account(*account)) (of_organisation(labels, *of)) " with the roles: " (role_names(*roles))
         },
         Instruction::SetAccountKeys { account, keys, threshold } => html! {
-            "Set the signing keys of " (account_link(*account)) " to " (acting_keys(keys, *threshold))
+            "Set the signing keys of " (labels.account(*account)) " to " (acting_keys(keys, *threshold))
         },
         Instruction::SetAccountRoles { account, roles } => html! {
-            "Set the roles of " (account_link(*account)) " to: " (role_names(*roles))
+            "Set the roles of " (labels.account(*account)) " to: " (role_names(*roles))
         },
         Instruction::SetAccountStatus { account, status } => html! {
-            (verb(*status)) " the account " (account_link(*account))
+            (verb(*status)) " the account " (labels.account(*account))
         },
         Instruction::SetAccountOrganisation { account, organisation: id } => html! {
-            "Assign the account " (account_link(*account)) " to the organisation " (organisation_link(*id))
+            "Assign the account " (labels.account(*account)) " to the organisation " (labels.organisation(*id))
         },
         Instruction::SetParameters { parameters: _, rules, approvals } => html! {
             "Set the " a href="/explorer/parameters" { "chain parameters" } " and protocol version " (rules)
             (approved(approvals.len()))
         },
         Instruction::NameAdmin { account, approvals } => html! {
-            "Appoint " (account_link(*account)) " as a chain admin" (approved(approvals.len()))
+            "Appoint " (labels.account(*account)) " as a chain admin" (approved(approvals.len()))
         },
         Instruction::ChangeSeat { leaves, card, approvals, presence: _ } => html! {
             (seat_change(*leaves, card.as_deref())) (approved(approvals.len()))
         },
         Instruction::Transfer { to, asset: of, amount, memo } => html! {
-            "Transfer " (sum(reader, *amount, *of)) " from " (account_link(actor)) " to " (account_link(*to))
+            "Transfer " (labels.amount(*amount, *of)) " from " (labels.account(actor)) " to " (labels.account(*to))
             @if !memo.is_empty() { " with the memo " q.bytes { (readable(memo)) } }
         },
         Instruction::CreateAsset { symbol, decimals, rules: allowed, supply_max, supply } => html! {
             "Create the asset " strong { (shown(symbol)) } " (" (rules(*allowed)) ") with the issuer "
-            (account_link(actor)) ", " (count(usize::from(*decimals), "decimal")) " and an initial supply of "
+            (labels.account(actor)) ", " (count(usize::from(*decimals), "decimal")) " and an initial supply of "
             (supply.with_decimals(*decimals))
             @if let Some(most) = supply_max { ", capped at " (most.with_decimals(*decimals)) }
         },
         Instruction::Mint { asset: of, to, amount } => html! {
-            "Mint " (sum(reader, *amount, *of)) " to " (account_link(*to))
+            "Mint " (labels.amount(*amount, *of)) " to " (labels.account(*to))
         },
         Instruction::Burn { asset: of, amount } => html! {
-            "Burn " (sum(reader, *amount, *of)) " held by " (account_link(actor))
+            "Burn " (labels.amount(*amount, *of)) " held by " (labels.account(actor))
         },
         Instruction::FreezeHolder { asset: of, holder, frozen } => html! {
-            (if *frozen { "Freeze" } else { "Unfreeze" }) " the balance of " (asset_link(*of)) " held by " (account_link(*holder))
+            (if *frozen { "Freeze" } else { "Unfreeze" }) " the balance of " (labels.asset(*of)) " held by " (labels.account(*holder))
         },
         Instruction::PutData { namespace, key, value } => html! {
-            "Write " (count(value.len(), "byte")) " to the data entry " (data_link(*namespace, key))
+            "Write " (count(value.len(), "byte")) " to the data entry " (labels.data(*namespace, key))
             @if !value.is_empty() { ": " q.bytes { (readable(value)) } }
         },
         Instruction::DeleteData { namespace, key } => {
-            html! { "Delete the data entry " (data_link(*namespace, key)) }
+            html! { "Delete the data entry " (labels.data(*namespace, key)) }
         }
         Instruction::TransferData { namespace, key, to } => html! {
-            "Transfer ownership of the data entry " (data_link(*namespace, key)) " to " (account_link(*to))
+            "Transfer ownership of the data entry " (labels.data(*namespace, key)) " to " (labels.account(*to))
         },
         Instruction::AnchorDocument { digest, size, metadata } => html! {
             "Anchor a document of " (size) " bytes with the digest " (full(&digest.to_string()))
             @if !metadata.is_empty() { " and the metadata " q.bytes { (readable(metadata)) } }
         },
         Instruction::RequireBalance { account, asset: of, at_least } => html! {
-            "Require that " (account_link(*account)) " holds at least " (sum(reader, *at_least, *of))
+            "Require that " (labels.account(*account)) " holds at least " (labels.amount(*at_least, *of))
         },
         Instruction::RequireData { namespace, key, digest } => {
-            html! { "Require that " (has_digest(data_link(*namespace, key), digest.as_ref())) }
+            html! { "Require that " (has_digest(labels.data(*namespace, key), digest.as_ref())) }
         }
         Instruction::RequireHeightBelow { height } => {
             html! { "Require that the block height is below " (height) }
@@ -165,58 +182,58 @@ fn has_digest(entry: Markup, digest: Option<&Digest>) -> Markup {
 
 /// What an event says.
 #[expect(clippy::too_many_lines, reason = "one short arm for each variant")]
-pub(crate) fn event(reader: &Reader, event: &Event) -> Markup {
+pub(crate) fn event(labels: &Labels<'_>, event: &Event) -> Markup {
     match event {
         Event::OrganisationRegistered { organisation: id } => html! {
-            "The organisation " (organisation_link(*id)) " was registered"
+            "The organisation " (labels.organisation(*id)) " was registered"
         },
         Event::OrganisationStatusSet { organisation: id, status } => html! {
-            "The organisation " (organisation_link(*id)) " is now " (state(*status))
+            "The organisation " (labels.organisation(*id)) " is now " (state(*status))
         },
         Event::AccountRegistered { account, organisation: of, roles } => html! {
-            "The account " (account_link(*account)) " was registered" (of_organisation(*of))
+            "The account " (labels.account(*account)) " was registered" (of_organisation(labels, *of))
             " with the roles: " (role_names(*roles))
         },
         Event::AccountKeysSet { account } => {
-            html! { "The signing keys of " (account_link(*account)) " were replaced" }
+            html! { "The signing keys of " (labels.account(*account)) " were replaced" }
         }
         Event::AccountRolesSet { account, roles } => html! {
-            "The roles of " (account_link(*account)) " were set to: " (role_names(*roles))
+            "The roles of " (labels.account(*account)) " were set to: " (role_names(*roles))
         },
         Event::AccountStatusSet { account, status } => html! {
-            "The account " (account_link(*account)) " is now " (state(*status))
+            "The account " (labels.account(*account)) " is now " (state(*status))
         },
         Event::Transferred { from, to, asset: of, amount } => html! {
-            (sum(reader, *amount, *of)) " was transferred from " (account_link(*from)) " to " (account_link(*to))
+            (labels.amount(*amount, *of)) " was transferred from " (labels.account(*from)) " to " (labels.account(*to))
         },
         Event::AssetCreated { asset: id, issuer } => html! {
-            "The asset " (asset_link(*id)) " was created by " (account_link(*issuer))
+            "The asset " (labels.asset(*id)) " was created by " (labels.account(*issuer))
         },
         Event::Minted { asset: of, to, amount } => html! {
-            (sum(reader, *amount, *of)) " was minted to " (account_link(*to))
+            (labels.amount(*amount, *of)) " was minted to " (labels.account(*to))
         },
         Event::Burned { asset: of, from, amount } => html! {
-            (sum(reader, *amount, *of)) " held by " (account_link(*from)) " was burned"
+            (labels.amount(*amount, *of)) " held by " (labels.account(*from)) " was burned"
         },
         Event::HolderFrozen { asset: of, holder, frozen } => html! {
-            "The balance of " (asset_link(*of)) " held by " (account_link(*holder)) " was "
+            "The balance of " (labels.asset(*of)) " held by " (labels.account(*holder)) " was "
             (if *frozen { "frozen" } else { "unfrozen" })
         },
         Event::DataPut { namespace, key } => html! {
-            "The data entry " (data_link(*namespace, key)) " was written"
+            "The data entry " (labels.data(*namespace, key)) " was written"
         },
         Event::DataDeleted { namespace, key } => html! {
-            "The data entry " (data_link(*namespace, key)) " was deleted"
+            "The data entry " (labels.data(*namespace, key)) " was deleted"
         },
         Event::DataTransferred { namespace, key, from, to } => html! {
-            "Ownership of the data entry " (data_link(*namespace, key)) " was transferred from "
-            (account_link(*from)) " to " (account_link(*to))
+            "Ownership of the data entry " (labels.data(*namespace, key)) " was transferred from "
+            (labels.account(*from)) " to " (labels.account(*to))
         },
         Event::DocumentAnchored { account, digest } => html! {
-            "The document with the digest " (full(&digest.to_string())) " was anchored by " (account_link(*account))
+            "The document with the digest " (full(&digest.to_string())) " was anchored by " (labels.account(*account))
         },
         Event::AccountOrganisationSet { account, organisation: id } => html! {
-            "The account " (account_link(*account)) " was assigned to the organisation " (organisation_link(*id))
+            "The account " (labels.account(*account)) " was assigned to the organisation " (labels.organisation(*id))
         },
         Event::ParametersSet { rules } => html! {
             "The " a href="/explorer/parameters" { "chain parameters" } " were set, with protocol version " (rules)
@@ -237,13 +254,13 @@ pub(crate) fn event(reader: &Reader, event: &Event) -> Markup {
             }
         },
         Event::AdminNamed { account } => html! {
-            "The validators appointed " (account_link(*account)) " as a chain admin"
+            "The validators appointed " (labels.account(*account)) " as a chain admin"
         },
     }
 }
 
-fn of_organisation(id: Option<OrganisationId>) -> Markup {
-    html! { @if let Some(id) = id { " in the organisation " (organisation_link(id)) } }
+fn of_organisation(labels: &Labels<'_>, id: Option<OrganisationId>) -> Markup {
+    html! { @if let Some(id) = id { " in the organisation " (labels.organisation(id)) } }
 }
 
 /// Roles by name.
@@ -259,6 +276,11 @@ pub(crate) const fn state(status: AccountStatus) -> &'static str {
         AccountStatus::Frozen => "frozen",
         AccountStatus::Closed => "closed",
     }
+}
+
+/// Shows the status of an account or organisation.
+pub(crate) fn status_tag(status: AccountStatus) -> Markup {
+    html! { span.tag.(if status == AccountStatus::Active { "ok" } else { "warn" }) { (state(status)) } }
 }
 
 const fn verb(status: AccountStatus) -> &'static str {

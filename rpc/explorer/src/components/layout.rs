@@ -6,16 +6,20 @@ use maud::{DOCTYPE, Markup, html};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 /// The pages that each page leads to: title and path. A page marks its own.
-const PLACES: [(&str, &str); 10] = [
+const PLACES: [(&str, &str); 14] = [
     ("Overview", "/explorer"),
+    ("Blocks", "/explorer/blocks"),
     ("Transactions", "/explorer/transactions"),
+    ("Accounts", "/explorer/accounts"),
+    ("Assets", "/explorer/assets"),
+    ("Organisations", "/explorer/organisations"),
+    ("Verify", "/explorer/verify"),
     ("Validators", "/explorer/validators"),
     ("Consensus", "/explorer/consensus"),
     ("Mempool", "/explorer/mempool"),
     ("Network", "/explorer/network"),
     ("Recovery", "/explorer/recovery"),
     ("Parameters", "/explorer/parameters"),
-    ("Verify", "/explorer/verify"),
     ("API", "/explorer/api"),
 ];
 
@@ -40,7 +44,7 @@ pub(crate) fn page(title: &str, body: &Markup) -> Markup {
                     form role="search" action="/explorer/search" method="get" {
                         input type="search" name="q" required maxlength="128" autocomplete="off"
                             spellcheck="false" aria-label="Search"
-                            placeholder="Block height, hash, address, asset or name";
+                            placeholder="Address, hash, height, name, symbol or memo";
                         button { "Search" }
                     }
                     nav aria-label="Explorer" { ul { @for (name, path) in PLACES { li {
@@ -110,12 +114,29 @@ pub(crate) fn table<const N: usize>(
     html! {
         table {
             @if !caption.is_empty() { caption { (caption) } }
-            thead { tr { @for column in columns { th scope="col" class=[column.class] { (column.name) } } } }
-            tbody { @for row in rows { tr {
-                @for (column, cell) in columns.iter().zip(row) {
-                    td class=[column.class] data-column=(column.name) { (cell) }
-                }
-            } } }
+            thead { tr { (head(&columns)) } }
+            tbody { @for row in rows { tr { (cells(&columns, row)) } } }
         }
+    }
+}
+
+/// Renders the header cells of a table.
+pub(crate) fn head(columns: &[Column]) -> Markup {
+    html! { @for column in columns { th scope="col" class=[column.class] { (column.name) } } }
+}
+
+/// Renders the cells of a table row.
+pub(crate) fn cells<const N: usize>(columns: &[Column; N], row: [Markup; N]) -> Markup {
+    html! {
+        @for (column, cell) in columns.iter().zip(row) { td class=[column.class] data-column=(column.name) { (cell) } }
+    }
+}
+
+/// Links to the pages about one subject, given as names and paths, and marks the one that is named `current`.
+pub(crate) fn tabs(subject: &str, places: &[(&str, String)], current: &str) -> Markup {
+    html! {
+        nav.tabs aria-label=(subject) { @for (name, path) in places {
+            a href=(path) aria-current=[(*name == current).then_some("page")] { (name) }
+        } }
     }
 }

@@ -1,72 +1,167 @@
 //! The account page, `/explorer/accounts/{address}`.
 //!
-//! It shows the account's keys, roles, quota, balances and transaction history.
+//! It shows the account's keys, roles and quota, its balances now or in the past, a chart of one balance, and its
+//! transaction history.
 
-use crate::components::error_page::PageError;
-use crate::components::formatting::{amount, as_of, asset_link, full, organisation_link};
-use crate::components::instructions_and_events::{role_names, state};
+use crate::components::account_header::account_header;
+use crate::components::error_page::{PageError, notice, section};
+use crate::components::formatting::{as_of, decimal, full, moment};
+use crate::components::forms::{asset_field, date_field, form, order_field, period_fields, text_field};
+use crate::components::history_charts;
+use crate::components::instructions_and_events::{role_names, status_tag};
+use crate::components::labels::Labels;
 use crate::components::layout::{self, number, table, text};
-use crate::context::Explorer;
+use crate::context::{CHART_INTERVALS, Explorer};
+use crate::error::ExplorerError;
 use crate::extractors::{Segment, UrlQuery, parse_id};
-use crate::pages::transaction_list::{PageQuery, history};
-use crate::pages::{shared_folder, verify};
+use crate::filters::Filters;
+use crate::pages::{shared_folder, transaction_list, verify};
 use axum::extract::State;
 use maud::{Markup, html};
-use quorate_ledger::Reader;
-use quorate_rpc_types::state::{Account, AccountView, BalanceView};
-use quorate_types::text::shown;
-use quorate_types::{AccountId, Height};
+use quorate_rpc_types::At;
+use quorate_rpc_types::history::{BalanceHistory, BlockAt};
+use quorate_rpc_types::lists::Page;
+use quorate_rpc_types::movements::TransactionRow;
+use quorate_rpc_types::state::{Account, AccountView, BalanceView, StateAnswer};
+use quorate_types::{AccountId, AssetId, Height};
 
 pub(crate) async fn page(
     State(explorer): State<Explorer>,
     Segment(address): Segment,
-    UrlQuery(query): UrlQuery<PageQuery>,
+    UrlQuery(filters): UrlQuery<Filters>,
 ) -> Result<Markup, PageError> {
     let address: AccountId = parse_id("address", &address)?;
     let answer = explorer.backend.account(Account::new(address)).await?;
-    let account = &answer.value;
     let path = format!("/explorer/accounts/{address}");
-    let held = balances(explorer.reader(), account);
-    let data = format!("account = {address} AND type = 'data_put'");
-    let data = serde_urlencoded::to_string([("query", data)]).unwrap_or_default();
-    let past = history(&explorer, &path, &format!("account = {address}"), query.before).await?;
-    Ok(layout::page(
-        "Account",
-        &html! {
-            h1 { "Account" @if let Some(name) = explorer.names.of_account(address) { " " q { (shown(name)) } } }
-            @if shared_folder::is_folder(explorer.reader(), address) {
-                p { "This account is a shared folder. " a href={ "/explorer/folders/" (address) } { "Browse its files" } "." }
+    let held = match past_state(&explorer, address, &filters).await {
+        Ok(past) => {
+            let shown = past.unwrap_or_else(|| answer.clone());
+            explorer.render(move |labels| balances(labels, &shown)).await?
+        }
+        Err(ExplorerError::NotFound { height, .. }) => {
+            html! { p { "This account did not exist at " (as_of(height)) "." } }
+        }
+        Err(error) => notice("Cannot show the past balances", &error),
+    };
+    let found = transaction_list::search(&explorer, &filters.clone().with("account", address)).await;
+    let chart = match filters.cursor() {
+        Some(_) => html! {},
+        None => {
+            let recent = found.as_ref().ok().and_then(|page| first_moved_asset(page, address));
+            chart(&explorer, address, filters.parse("asset")?.or(recent).unwrap_or(AssetId::NATIVE), &filters)
+                .await?
+        }
+    };
+    let query = format!("account = {address}");
+    let past = transaction_list::history(&explorer, &path, &filters, found, &query, Some(address)).await?;
+    let assets = explorer.asset_ids().await;
+    let labels = explorer.labels();
+    let when = html! { (date_field(&filters, "at", "At the end of")) (text_field(&filters, "height", "Or after block", "Height")) };
+    let fields = html! {
+        (asset_field(&labels, &filters, assets.as_deref(), Some("All assets")))
+        (period_fields(&filters)) (text_field(&filters, "memo", "Memo", "Whole words")) (order_field(&filters))
+    };
+    let body = html! {
+        (account_header(&labels, address, "Account"))
+        @if shared_folder::is_folder(explorer.reader(), address) {
+            p { "This account is a shared folder. " a href={ "/explorer/folders/" (address) } { "Browse its files" } "." }
+        }
+        @if filters.cursor().is_none() {
+            div.columns {
+                section #balances { h2 { "Balances" } (held) (form(&path, "Show balances", &when)) }
+                section { h2 { "Details" } (facts(&labels, &answer)) }
             }
-            (facts(account, answer.height))
-            p.neighbours {
-                a href={ "/v1/accounts/" (address) } { "JSON" }
-                (verify::links("account", &format!("address={address}")))
-                a href={ "/explorer/transactions?" (data) } { "Transactions that wrote data" }
-            }
-            h2 { "Balances" }
-            (held)
-            h2 { "Transaction history" }
-            (past)
-        },
-    ))
+        }
+        h2 #history { "Transaction history" }
+        (form(&format!("{path}#history"), "Filter", &fields))
+        (chart)
+        (past)
+    };
+    Ok(layout::page("Account", &body))
 }
 
-fn facts(account: &AccountView, height: Height) -> Markup {
-    let mut rows = vec![
-        ("Address", full(&account.address.to_string())),
+/// Reads the account at the height or time that the visitor chose. Returns `None` if they chose neither.
+async fn past_state(
+    explorer: &Explorer,
+    address: AccountId,
+    filters: &Filters,
+) -> Result<Option<StateAnswer<AccountView>>, ExplorerError> {
+    let height = match (filters.parse("height")?, filters.parse("at")?) {
+        (None, None) => return Ok(None),
+        (Some(height), None) => Height(height),
+        (None, Some(time)) => {
+            let mut call = BlockAt::default();
+            call.time = time;
+            explorer.call(&call).await?.height
+        }
+        (Some(_), Some(_)) => {
+            return Err(ExplorerError::BadParameters("enter either a date or a block height".to_owned()));
+        }
+    };
+    explorer.backend.account(Account { height: At::Height(height), ..Account::new(address) }).await.map(Some)
+}
+
+/// Returns the asset of the account's first movement on a page. It is charted if the visitor has not chosen an asset.
+fn first_moved_asset(page: &Page<TransactionRow>, address: AccountId) -> Option<AssetId> {
+    let mut movements = page.items.iter().flat_map(|row| &row.movements);
+    movements.find(|one| [one.from, one.to].contains(&Some(address))).map(|one| one.asset)
+}
+
+async fn chart(
+    explorer: &Explorer,
+    address: AccountId,
+    asset: AssetId,
+    filters: &Filters,
+) -> Result<Markup, ExplorerError> {
+    let mut call = BalanceHistory::default();
+    call.address = address;
+    call.asset = Some(asset);
+    call.from = filters.parse("from")?;
+    call.to = filters.parse("to")?;
+    call.points = Some(CHART_INTERVALS);
+    let series = explorer.call(&call).await;
+    let labels = explorer.labels();
+    let statement = filters
+        .only(&["from", "to"])
+        .with("asset", asset)
+        .url(&format!("/explorer/accounts/{address}/statement"));
+    let chart = series.map(|series| {
+        html! {
+            section.card #chart {
+                div.heading {
+                    h3 { "Balance of " (labels.asset(asset)) }
+                    a href=(statement) { "Statement and CSV for this period" }
+                }
+                (history_charts::balance(&labels, asset, &series))
+            }
+        }
+    });
+    Ok(section("Cannot draw the balance over time", chart))
+}
+
+fn facts(labels: &Labels<'_>, answer: &StateAnswer<AccountView>) -> Markup {
+    let account = &answer.value;
+    let address = account.address;
+    let rows = [
+        ("Organisation", account.organisation.map_or_else(|| html! { "none" }, |id| labels.organisation(id))),
         ("Address (bech32m)", full(&account.bech32m)),
-        ("Status", html! { (state(account.status)) }),
+        ("Status", status_tag(account.status)),
         ("Roles", html! { (role_names(account.roles)) }),
         ("Signing keys", keys(account)),
         ("Remaining quota", html! { (account.quota.work_left) " work units" }),
         ("State storage used", html! { (account.quota.state_bytes) " bytes" }),
         ("Next nonce", html! { (account.nonce) }),
-        ("As of", as_of(height)),
+        ("As of", as_of(answer.height)),
     ];
-    if let Some(organisation) = account.organisation {
-        rows.push(("Organisation", organisation_link(organisation)));
+    let writes = Filters::default().with("query", format!("account = {address} AND type = 'data_put'"));
+    html! {
+        (layout::facts(&rows))
+        p.neighbours {
+            a href={ "/v1/accounts/" (address) } { "JSON" }
+            (verify::links("account", &format!("address={address}")))
+            a href=(writes.url("/explorer/transactions")) { "Transactions that wrote data" }
+        }
     }
-    layout::facts(&rows)
 }
 
 fn keys(account: &AccountView) -> Markup {
@@ -79,22 +174,36 @@ fn keys(account: &AccountView) -> Markup {
     }
 }
 
-/// What it holds, each asset by its symbol and with its decimals.
-fn balances(reader: &Reader, account: &AccountView) -> Markup {
-    if account.balances.is_empty() {
-        return html! { p { "This account holds no assets." } };
-    }
+fn balances(labels: &Labels<'_>, answer: &StateAnswer<AccountView>) -> Markup {
+    let account = &answer.value;
+    let path = format!("/explorer/accounts/{}", account.address);
     let row = |balance: &BalanceView| {
-        let frozen = if balance.frozen { " (frozen)" } else { "" };
-        [asset_link(balance.asset), html! { (amount(reader, balance.amount, balance.asset)) (frozen) }]
+        [
+            html! { (labels.symbol(balance.asset)) (labels.issuer_line(balance.asset)) },
+            html! {
+                strong { (decimal(balance.amount, labels.unit(balance.asset).decimals)) }
+                @if balance.frozen { " " span.tag.warn { "frozen" } }
+                " " small.line {
+                    a href={ (path) "?asset=" (balance.asset) "#history" } { "History" } " · "
+                    a href={ (path) "/statement?asset=" (balance.asset) } { "Statement" }
+                }
+            },
+        ]
     };
-    let rows = account.balances.iter().map(row);
     html! {
-        (table("Assets held by this account", [text("Asset"), number("Amount")], rows))
+        @if account.balances.is_empty() { p { "This account holds no assets." } } @else {
+            div.pairs { (table("", [text("Asset"), number("Amount")], account.balances.iter().map(row))) }
+        }
         @if account.holdings as usize > account.balances.len() {
             p {
                 "This account holds " (account.holdings) " assets in addition to the native asset. Only the first "
                 (account.balances.len()) " balances are shown."
+            }
+        }
+        p.note {
+            "Balances as of " (as_of(answer.height)) ", " (moment(answer.timestamp_ms)) ". "
+            @if answer.height > Height::ZERO {
+                span.actions { (verify::links("account", &format!("address={}&height={}", account.address, answer.height))) }
             }
         }
     }

@@ -1,59 +1,107 @@
-//! The asset page, `/explorer/assets/{id}`.
-//!
-//! It shows the asset's issuer, supply, rules and transaction history.
+//! The asset page, `/explorer/assets/{id}`, and the list of the asset's holders, `/explorer/assets/{id}/holders`.
 
-use crate::components::error_page::PageError;
-use crate::components::formatting::{account_link, as_of, full};
+use crate::components::error_page::{PageError, with_form};
+use crate::components::formatting::{as_of, decimal, full};
+use crate::components::forms::{form, order_field, pager, period_fields, text_field};
 use crate::components::instructions_and_events::rules;
-use crate::components::layout;
-use crate::context::Explorer;
+use crate::components::labels::Labels;
+use crate::components::layout::{self, number, table, tabs, text};
+use crate::context::{Explorer, PER_PAGE};
+use crate::error::ExplorerError;
 use crate::extractors::{Segment, UrlQuery, parse_id};
-use crate::pages::transaction_list::{PageQuery, history};
-use crate::pages::verify;
+use crate::filters::Filters;
+use crate::pages::{transaction_list, verify};
 use axum::extract::State;
+use axum::response::Response;
 use maud::{Markup, html};
-use quorate_rpc_types::state::Asset;
+use quorate_rpc_types::lists::{HolderRow, ListHolders};
+use quorate_rpc_types::state::{Asset, AssetView, StateAnswer};
 use quorate_types::AssetId;
 use quorate_types::text::shown;
 
 pub(crate) async fn page(
     State(explorer): State<Explorer>,
     Segment(id): Segment,
-    UrlQuery(query): UrlQuery<PageQuery>,
-) -> Result<Markup, PageError> {
+    UrlQuery(filters): UrlQuery<Filters>,
+) -> Result<Response, PageError> {
     let id: AssetId = parse_id("id", &id)?;
     let answer = explorer.backend.asset(Asset::new(id)).await?;
-    let asset = &answer.value;
     let path = format!("/explorer/assets/{id}");
-    let past = history(&explorer, &path, &format!("asset = {id}"), query.before).await?;
+    let found = transaction_list::search(&explorer, &filters.clone().with("asset", id)).await;
+    let past =
+        transaction_list::history(&explorer, &path, &filters, found, &format!("asset = {id}"), None).await;
+    let fields = html! { (period_fields(&filters)) (text_field(&filters, "memo", "Memo", "Whole words")) (order_field(&filters)) };
+    let top = html! { (header(&explorer.labels(), &answer, "Transaction history")) (form(&path, "Filter", &fields)) };
+    Ok(with_form("Asset", &top, past))
+}
+
+pub(crate) async fn holders(
+    State(explorer): State<Explorer>,
+    Segment(id): Segment,
+    UrlQuery(filters): UrlQuery<Filters>,
+) -> Result<Response, PageError> {
+    let answer = explorer.backend.asset(Asset::new(parse_id("id", &id)?)).await?;
+    let list = holder_list(&explorer, &answer.value, &filters).await;
+    Ok(with_form("Holders", &header(&explorer.labels(), &answer, "Holders"), list))
+}
+
+fn header(labels: &Labels<'_>, answer: &StateAnswer<AssetView>, current: &str) -> Markup {
+    let asset = &answer.value;
+    let path = format!("/explorer/assets/{}", asset.id);
+    let supply = html! {
+        (decimal(asset.supply, asset.decimals)) " " bdi { (shown(&asset.symbol)) }
+        @if let Some(most) = asset.supply_max { ", capped at " (decimal(most, asset.decimals)) }
+    };
     let rows = [
-        ("Asset id", full(&id.to_string())),
+        ("Asset id", full(&asset.id.to_string())),
         (
             "Issuer",
-            html! { @match asset.issuer { Some(issuer) => (account_link(issuer)), None => "none (created at genesis)" } },
+            asset
+                .issuer
+                .map_or_else(|| html! { "none (created at genesis)" }, |issuer| labels.account(issuer)),
         ),
-        (
-            "Total supply",
-            html! {
-                (asset.supply.with_decimals(asset.decimals)) " " (shown(&asset.symbol))
-                @if let Some(most) = asset.supply_max { ", capped at " (most.with_decimals(asset.decimals)) }
-            },
-        ),
+        ("Total supply", supply),
         ("Decimals", html! { (asset.decimals) }),
         ("Properties", html! { (rules(asset.rules)) }),
         ("As of", as_of(answer.height)),
     ];
-    Ok(layout::page(
-        "Asset",
-        &html! {
-            h1 { "Asset " q { (shown(&asset.symbol)) } }
-            (layout::facts(&rows))
-            p.neighbours {
-                a href={ "/v1/assets/" (id) } { "JSON" }
-                (verify::links("asset", &format!("id={id}")))
-            }
-            h2 { "Transaction history" }
-            (past)
-        },
-    ))
+    html! {
+        h1 { "Asset · " bdi { (labels.asset_text(asset.id)) } }
+        (layout::facts(&rows))
+        p.neighbours {
+            a href={ "/v1/assets/" (asset.id) } { "JSON" }
+            (verify::links("asset", &format!("id={}", asset.id)))
+        }
+        (tabs("Asset", &[("Transaction history", path.clone()), ("Holders", format!("{path}/holders"))], current))
+    }
+}
+
+async fn holder_list(
+    explorer: &Explorer,
+    asset: &AssetView,
+    filters: &Filters,
+) -> Result<Markup, ExplorerError> {
+    let mut call = ListHolders::default();
+    call.id = asset.id;
+    call.order = filters.order()?;
+    call.cursor = filters.cursor();
+    call.limit = Some(PER_PAGE);
+    let page = explorer.call(&call).await?;
+    let labels = explorer.labels();
+    let columns = [text("Holder"), number("Balance"), number("Share"), text("Statement")];
+    let row = |holder: &HolderRow| {
+        let percent = format!("{:.2}", 100.0 * holder.amount.0 as f64 / asset.supply.0.max(1) as f64);
+        [
+            html! { (labels.account(holder.address)) @if holder.frozen { " " span.tag.warn { "frozen" } } },
+            html! { strong { (decimal(holder.amount, asset.decimals)) } },
+            html! { (percent) " % " meter max="100" value=(percent) aria-hidden="true" {} },
+            html! { a href={ "/explorer/accounts/" (holder.address) "/statement?asset=" (asset.id) } { "Show statement" } },
+        ]
+    };
+    Ok(html! {
+        @if page.items.is_empty() { p { "No holders found." } } @else {
+            (table("Holders by address, with their share of the total supply", columns, page.items.iter().map(row)))
+        }
+        (pager(&format!("/explorer/assets/{}/holders", asset.id), filters, &page))
+    })
 }

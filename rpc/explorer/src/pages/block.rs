@@ -2,12 +2,11 @@
 //!
 //! It shows the block's header, commit certificate, execution result and transactions.
 
-use crate::components::block_and_transaction_lists as lists;
 use crate::components::error_page::PageError;
-use crate::components::formatting::{
-    account_link, block_link, count, full, short, time, transaction_link, validator,
-};
-use crate::components::layout::{self, number, table, text};
+use crate::components::formatting::{block_link, count, full, short, time, validator};
+use crate::components::labels::Labels;
+use crate::components::layout;
+use crate::components::transaction_table::{self, Summary};
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::Segment;
@@ -20,6 +19,7 @@ use quorate_rpc_types::block::TransactionAnswer;
 use quorate_types::Height;
 use quorate_types::text::shown;
 use quorate_types::validator::ValidatorSet;
+use std::sync::Arc;
 
 /// Transactions on the page; the API has all of them.
 const TRANSACTIONS_MAX: usize = 500;
@@ -35,18 +35,20 @@ pub(crate) async fn page(
     let sets = explorer.backend.validator_sets([epoch].into()).await?;
     let set = sets.get(&epoch).ok_or(ExplorerError::Internal)?;
     let height = committed.block.header.height;
+    let shared = Arc::clone(&committed);
+    let list = explorer.render(move |labels| transactions(labels, &shared)).await?;
     Ok(layout::page(
         &format!("Block {height}"),
         &html! {
             h1 { "Block " (height) }
             (neighbours(height, explorer.reader().first_block(), tip.height))
             (header(&committed, set))
+            h2 { (count(committed.block.transactions.len(), "transaction")) }
+            (list)
             h2 { "Commit certificate" }
             (certificate(&committed, set))
             h2 { "Execution result" }
             (result(&committed))
-            h2 { (count(committed.block.transactions.len(), "transaction")) }
-            (transactions(&committed))
         },
     ))
 }
@@ -109,26 +111,18 @@ fn result(committed: &CommittedBlock) -> Markup {
     ])
 }
 
-fn transactions(committed: &CommittedBlock) -> Markup {
+fn transactions(labels: &Labels<'_>, committed: &CommittedBlock) -> Markup {
     let all = &committed.block.transactions;
     if all.is_empty() {
         return html! { p { "This block is empty. The chain produces empty blocks as heartbeats and at the start of an epoch." } };
     }
-    let columns = [number("Position"), text("Transaction"), text("Type"), text("Sender"), text("Status")];
     let header = &committed.block.header;
     let pairs = (0..).zip(all.iter().zip(&committed.receipts)).take(TRANSACTIONS_MAX);
     let row = |(index, (transaction, receipt))| {
-        let one = TransactionAnswer::new(header, index, transaction, receipt);
-        [
-            html! { (index) },
-            transaction_link(one.committed.id),
-            lists::what(&one.transaction),
-            account_link(one.transaction.account),
-            lists::outcome(&one.committed.receipt),
-        ]
+        Summary::in_block(&TransactionAnswer::new(header, index, transaction, receipt))
     };
     html! {
-        (table("Transactions in execution order", columns, pairs.map(row)))
+        (transaction_table::transactions(labels, "Transactions in execution order", None, pairs.map(row)))
         @if all.len() > TRANSACTIONS_MAX {
             p { "Only the first " (TRANSACTIONS_MAX) " transactions are shown. Use the JSON link above for the full list." }
         }

@@ -3,12 +3,13 @@
 //! It shows the entry's value, owner and history. The key in the URL is hex-encoded and may be empty.
 
 use crate::components::error_page::PageError;
-use crate::components::formatting::{account_link, as_of, readable};
+use crate::components::formatting::{as_of, readable};
 use crate::components::layout;
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::{UrlQuery, parse_id};
-use crate::pages::transaction_list::{PageQuery, history};
+use crate::filters::Filters;
+use crate::pages::transaction_list::query_results;
 use crate::pages::verify;
 use axum::extract::rejection::PathRejection;
 use axum::extract::{Path, State};
@@ -21,7 +22,7 @@ use quorate_types::codec::Bytes;
 pub(crate) async fn page_for_empty_key(
     explorer: State<Explorer>,
     path: Result<Path<String>, PathRejection>,
-    query: UrlQuery<PageQuery>,
+    query: UrlQuery<Filters>,
 ) -> Result<Markup, PageError> {
     page(explorer, path.map(|Path(namespace)| Path((namespace, String::new()))), query).await
 }
@@ -29,7 +30,7 @@ pub(crate) async fn page_for_empty_key(
 pub(crate) async fn page(
     State(explorer): State<Explorer>,
     path: Result<Path<(String, String)>, PathRejection>,
-    UrlQuery(query): UrlQuery<PageQuery>,
+    UrlQuery(query): UrlQuery<Filters>,
 ) -> Result<Markup, PageError> {
     let Path((namespace, key)) = path.map_err(|error| ExplorerError::BadParameters(error.body_text()))?;
     let namespace: AccountId = parse_id("namespace", &namespace)?;
@@ -38,15 +39,15 @@ pub(crate) async fn page(
     let bytes = Bytes::new(bytes).map_err(|error| ExplorerError::BadParameters(format!("key: {error}")))?;
     let answer = explorer.backend.data(Data::new(namespace, bytes)).await;
     let path = format!("/explorer/data/{namespace}/{key}");
-    let past =
-        history(&explorer, &path, &format!("account = {namespace} AND data = {key}"), query.before).await?;
+    let conditions = format!("account = {namespace} AND data = {key}");
+    let past = query_results(&explorer, &path, &query, &conditions, None).await?;
     let now = match answer {
         Ok(answer) => layout::facts(&[
             (
                 "Value",
                 html! { q.bytes { (readable(&answer.value.value)) } " (" (answer.value.value.len()) " bytes)" },
             ),
-            ("Owner", account_link(answer.value.owner)),
+            ("Owner", explorer.labels().account(answer.value.owner)),
             ("Last written", html! { "in " (as_of(answer.value.written)) }),
             ("As of", as_of(answer.height)),
         ]),
@@ -57,11 +58,12 @@ pub(crate) async fn page(
         "Data entry",
         &html! {
             h1 { "Data entry " q.bytes { (shown) } }
-            p { "This key is in the namespace of the account " (account_link(namespace)) "." }
+            p { "This key is in the namespace of the account " (explorer.labels().account(namespace)) "." }
             (now)
             p.neighbours {
                 a href={ "/v1/data/" (namespace) "/" (key) } { "JSON" }
                 (verify::links("data", &format!("namespace={namespace}&key={key}")))
+                a href={ "/explorer/accounts/" (namespace) "/data" } { "All entries in this namespace" }
             }
             h2 { "Transaction history" }
             p.note { "The list also includes transactions for longer keys that start with this key." }

@@ -2,17 +2,16 @@
 //!
 //! It lists pending transactions, oldest first. Only the first page is updated live.
 
-use crate::components::block_and_transaction_lists as lists;
 use crate::components::error_page::PageError;
-use crate::components::formatting::{account_link, count, transaction_link};
-use crate::components::layout::{self, number, part, table, text};
+use crate::components::formatting::count;
+use crate::components::layout::{self, part};
+use crate::components::transaction_table::{Summary, transactions};
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::UrlQuery;
 use crate::live_pages::Live;
 use axum::extract::State;
 use maud::{Markup, html};
-use quorate_rpc_types::block::TransactionView;
 use quorate_rpc_types::node::UnconfirmedTxs;
 use serde::Deserialize;
 
@@ -37,15 +36,12 @@ pub(crate) async fn page(
 
 pub(crate) async fn parts(explorer: &Explorer, page: u32) -> Result<Markup, ExplorerError> {
     let waiting = explorer.backend.mempool(UnconfirmedTxs { page, per_page: PER_PAGE }).await?;
-    let row = |one: &TransactionView| {
-        [transaction_link(one.id), lists::what(one), account_link(one.account), html! { (one.nonce) }]
-    };
-    let columns = [text("Transaction"), text("Type"), text("Sender"), number("Nonce")];
+    let summaries = waiting.transactions.iter().map(Summary::pending);
     let more = waiting.total > page as usize * PER_PAGE as usize;
     let body = html! {
         p { "This node's mempool holds " (count(waiting.total, "pending transaction")) "." }
         @if !waiting.transactions.is_empty() {
-            (table("Pending transactions, oldest first", columns, waiting.transactions.iter().map(row)))
+            (transactions(&explorer.labels(), "Pending transactions, oldest first", None, summaries))
         }
         p.neighbours {
             @if page > 1 { a href="/explorer/mempool" { "← First page" } }

@@ -1,15 +1,18 @@
 //! The organisation page, `/explorer/organisations/{id}`.
 //!
-//! It shows the organisation's status, validators and use of state.
+//! It shows the organisation's status, validators and use of state, its activity over time, and its accounts.
 
-use crate::components::error_page::PageError;
+use crate::components::error_page::{PageError, section};
 use crate::components::formatting::{as_of, full};
-use crate::components::instructions_and_events::state;
+use crate::components::forms::{form, period_fields};
+use crate::components::history_charts;
+use crate::components::instructions_and_events::status_tag;
 use crate::components::layout;
-use crate::context::Explorer;
+use crate::context::{CHART_INTERVALS, Explorer};
 use crate::error::ExplorerError;
-use crate::extractors::{Segment, parse_id};
-use crate::pages::verify;
+use crate::extractors::{Segment, UrlQuery, parse_id};
+use crate::filters::Filters;
+use crate::pages::{account_list, organisation_list, verify};
 use axum::extract::State;
 use maud::{Markup, html};
 use quorate_rpc_types::state::Organisation;
@@ -19,6 +22,7 @@ use quorate_types::text::shown;
 pub(crate) async fn page(
     State(explorer): State<Explorer>,
     Segment(id): Segment,
+    UrlQuery(filters): UrlQuery<Filters>,
 ) -> Result<Markup, PageError> {
     let id: OrganisationId = parse_id("id", &id)?;
     let tip = explorer.reader().tip();
@@ -36,10 +40,14 @@ pub(crate) async fn page(
         }
         answer => answer?,
     };
+    let path = format!("/explorer/organisations/{id}");
+    let activity = organisation_list::activity(&explorer, id, &filters, CHART_INTERVALS).await;
+    let activity = activity.map(|series| html! { div.card #chart { (history_charts::activity(&series)) } });
+    let accounts = account_list::list(&explorer, &path, &filters, Some(id)).await;
     let organisation = &answer.value;
     let rows = [
         ("Organisation id", full(&id.to_string())),
-        ("Status", html! { (state(organisation.status)) }),
+        ("Status", status_tag(organisation.status)),
         ("Validators", html! { @if names.is_empty() { "none" } @else { (names.join(", ")) } }),
         ("State storage used", html! { (organisation.state_bytes) " bytes, across all its accounts" }),
         ("As of", as_of(answer.height)),
@@ -47,12 +55,17 @@ pub(crate) async fn page(
     Ok(layout::page(
         "Organisation",
         &html! {
-            h1 { "Organisation " q { (shown(&organisation.name)) } }
+            h1 { "Organisation · " bdi { (shown(&organisation.name)) } }
             (layout::facts(&rows))
             p.neighbours {
                 a href={ "/v1/organisations/" (id) } { "JSON" }
                 (verify::links("organisation", &format!("id={id}")))
             }
+            h2 { "Activity" }
+            (form(&path, "Show activity", &period_fields(&filters)))
+            (section("Cannot show the activity", activity))
+            h2 { "Accounts" }
+            (section("Cannot list the accounts", accounts))
         },
     ))
 }

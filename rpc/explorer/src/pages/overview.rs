@@ -2,11 +2,13 @@
 //!
 //! This live page shows the chain's health, throughput, commit latency, validators, and latest blocks and transactions.
 
-use crate::components::block_and_transaction_lists as lists;
+use crate::components::block_table;
 use crate::components::charts::bars;
 use crate::components::error_page::PageError;
-use crate::components::formatting::{count, full, moment, organisation_link, validator, with_commands};
+use crate::components::formatting::{count, full, moment, validator, with_commands};
+use crate::components::labels::Labels;
 use crate::components::layout::{self, part, table, text};
+use crate::components::transaction_table::{self, Summary};
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::live_pages::Live;
@@ -16,7 +18,6 @@ use maud::{Markup, html};
 use quorate_ledger::{CommittedBlock, Reader, Tip};
 use quorate_rpc_types::block::TransactionAnswer;
 use quorate_rpc_types::node::{Health, HealthStatus, Status};
-use quorate_types::state::{StateKey, StateValue};
 use quorate_types::text::shown;
 use quorate_types::validator::Validator;
 use quorate_types::{Height, ValidatorIndex};
@@ -37,15 +38,15 @@ pub(crate) async fn parts(explorer: &Explorer) -> Result<Markup, ExplorerError> 
     let (tip, blocks) = latest(explorer.reader())?;
     let sets =
         explorer.backend.validator_sets(blocks.iter().map(|one| one.block.header.epoch).collect()).await?;
-    let organisations = organisations(explorer.reader(), &tip)?;
+    let labels = explorer.labels();
     let (status, health) = (explorer.backend.status(&tip), explorer.backend.health());
     Ok(html! {
         section #health aria-label="Health" { (sentence(&health, tip.validators.validators().len())) }
         @if let Some(old) = &explorer.config.previous_chain { section #before aria-label="Previous chain" { (previous_chain::mention(old)) } }
         (part("now", "Current activity", &figures(explorer, &status)))
-        (part("validators", "Validators", &validators(explorer, &health, &tip, &organisations)))
-        (part("blocks", "Latest blocks", &lists::blocks(&blocks, &sets)))
-        (part("transactions", "Latest transactions", &transactions(&blocks, !explorer.config.demo_accounts.is_empty())))
+        (part("validators", "Validators", &validators(explorer, &health, &tip, &labels)))
+        (part("blocks", "Latest blocks", &block_table::blocks(&blocks, &sets)))
+        (part("transactions", "Latest transactions", &transactions(&labels, &blocks, !explorer.config.demo_accounts.is_empty())))
         (part("node", "This node", &node(&status, &tip)))
     })
 }
@@ -118,21 +119,7 @@ fn chart(unit: &str, values: &[u64]) -> Markup {
     html! { (bars(&label, values, most)) small { "peak in the last minute: " (most) } }
 }
 
-/// Links to the validators' organisations, in the order of the seats.
-fn organisations(reader: &Reader, tip: &Tip) -> Result<Vec<Markup>, ExplorerError> {
-    let link = |seat: &Validator| {
-        let id = seat.organisation;
-        Ok(match reader.get(&StateKey::Organisation(id))? {
-            Some(StateValue::Organisation(known)) => {
-                html! { a href={ "/explorer/organisations/" (id) } { (shown(&known.name)) } }
-            }
-            _ => organisation_link(id),
-        })
-    };
-    tip.validators.validators().iter().map(link).collect()
-}
-
-fn validators(explorer: &Explorer, health: &Health, tip: &Tip, organisations: &[Markup]) -> Markup {
+fn validators(explorer: &Explorer, health: &Health, tip: &Tip, labels: &Labels<'_>) -> Markup {
     let recent = explorer.backend.recent_signers().into_iter();
     let blocks: Vec<_> = recent.filter(|block| block.epoch == tip.epoch).take(SIGNED_MAX).collect();
     let columns = [text("Validator"), text("Organisation"), text("Status"), text("Blocks signed")];
@@ -144,7 +131,7 @@ fn validators(explorer: &Explorer, health: &Health, tip: &Tip, organisations: &[
         let label = format!("signed {count} of the last {} blocks", signed.len());
         [
             html! { (shown(&seat.name)) },
-            organisations.get(usize::from(index.0)).cloned().unwrap_or_default(),
+            labels.organisation(seat.organisation),
             html! { @if absent { span.bad { "✗ not participating" } } @else { span.ok { "✓ participating" } } },
             html! { span.strip { (bars(&label, &signed, 1)) (count) " of " (signed.len()) } },
         ]
@@ -159,7 +146,7 @@ fn validators(explorer: &Explorer, health: &Health, tip: &Tip, organisations: &[
     }
 }
 
-fn transactions(blocks: &[Arc<CommittedBlock>], can_send: bool) -> Markup {
+fn transactions(labels: &Labels<'_>, blocks: &[Arc<CommittedBlock>], can_send: bool) -> Markup {
     let of = |committed: &Arc<CommittedBlock>| {
         let header = &committed.block.header;
         let pairs = committed.block.transactions.iter().zip(&committed.receipts);
@@ -169,7 +156,9 @@ fn transactions(blocks: &[Arc<CommittedBlock>], can_send: bool) -> Markup {
     };
     let latest: Vec<_> = blocks.iter().flat_map(of).take(TRANSACTIONS_MAX).collect();
     html! {
-        @if latest.is_empty() { p { "The latest blocks contain no transactions." } } @else { (lists::transactions(&latest)) }
+        @if latest.is_empty() { p { "The latest blocks contain no transactions." } } @else {
+            (transaction_table::transactions(labels, "Transactions, newest first", None, latest.iter().map(Summary::from)))
+        }
         p.neighbours {
             a href="/explorer/transactions" { "All transactions" }
             @if can_send { a href="/explorer/send" { "Send a transfer" } }

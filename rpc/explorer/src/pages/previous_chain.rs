@@ -2,10 +2,11 @@
 //!
 //! They show where the previous chain ended, and read its blocks and transactions from the `genesis.history` file.
 
-use crate::components::block_and_transaction_lists as lists;
 use crate::components::error_page::PageError;
-use crate::components::formatting::{account_link, count, full, moment, short, time};
+use crate::components::formatting::{count, full, moment, short, time};
+use crate::components::labels::Labels;
 use crate::components::layout::{self, number, table, text};
+use crate::components::transaction_table::{Summary, transactions};
 use crate::config::PreviousChain;
 use crate::context::Explorer;
 use crate::error::ExplorerError;
@@ -176,13 +177,18 @@ pub(crate) async fn block(
         .map_err(|_| ExplorerError::BadParameters("the block height must be a whole number".to_owned()))?;
     let (last, from) =
         (predecessor(&explorer)?.last.height, query.from.unwrap_or(0).try_into().unwrap_or(usize::MAX));
-    let body =
-        read(&explorer, move |history| Ok(history.block(height)?.map(|past| block_body(&past, last, from))))
-            .await?;
+    let shared = explorer.clone();
+    let render = move |past| block_body(&shared.labels(), &past, last, from);
+    let body = read(&explorer, move |history| Ok(history.block(height)?.map(render))).await?;
     Ok(answer(&format!("Block {height} of the previous chain"), body))
 }
 
-fn block_body(PastBlock { block, result, receipts }: &PastBlock, last: Height, from: usize) -> Markup {
+fn block_body(
+    labels: &Labels<'_>,
+    PastBlock { block, result, receipts }: &PastBlock,
+    last: Height,
+    from: usize,
+) -> Markup {
     let (header, height, next) = (&block.header, block.header.height, from.saturating_add(ROWS));
     let facts = layout::facts(&[
         ("Hash", full(&block.hash().to_string())),
@@ -191,17 +197,10 @@ fn block_body(PastBlock { block, result, receipts }: &PastBlock, last: Height, f
         ("Epoch", html! { (header.epoch) }),
         ("State root", full(&result.state_root.to_string())),
     ]);
-    let columns = [number("Position"), text("Transaction"), text("Type"), text("Sender"), text("Status")];
     let row = |((transaction, receipt), index)| {
-        let one = TransactionAnswer::new(header, index, transaction, receipt);
-        let id = one.committed.id.to_string();
-        [
-            html! { (index) },
-            html! { a href={ "/explorer/before/transactions/" (id) } { (short(&id)) } },
-            lists::what(&one.transaction),
-            account_link(one.transaction.account),
-            lists::outcome(&one.committed.receipt),
-        ]
+        let mut summary = Summary::in_block(&TransactionAnswer::new(header, index, transaction, receipt));
+        summary.directory = "/explorer/before/transactions";
+        summary
     };
     let rows = block.transactions.iter().zip(receipts).zip(0..).skip(from).take(ROWS).map(row);
     html! {
@@ -211,7 +210,7 @@ fn block_body(PastBlock { block, result, receipts }: &PastBlock, last: Height, f
         }
         (facts)
         h2 { (count(receipts.len(), "transaction")) }
-        @if from < receipts.len() { (table("Transactions in execution order", columns, rows)) }
+        @if from < receipts.len() { (transactions(labels, "Transactions in execution order", None, rows)) }
         @if next < receipts.len() { p.neighbours { a href={ "?from=" (next) } { "Next transactions" } } }
     }
 }
@@ -221,13 +220,13 @@ pub(crate) async fn old_transaction(
     Segment(id): Segment,
 ) -> Result<Response, PageError> {
     let id: TransactionId = parse_id("id", &id)?;
-    let reader = explorer.reader().clone();
+    let shared = explorer.clone();
     let body = move |PastBlock { block, receipts, .. }| {
         let (height, at) = (block.header.height, block.header.timestamp_ms);
         let mut all = (0..).zip(block.transactions.into_inner().into_iter().zip(receipts));
         let (index, (transaction, receipt)) = all.find(|(_, (transaction, _))| transaction.id() == id)?;
         Some(transaction::body(
-            &reader,
+            &shared.labels(),
             &TransactionRecord { height, index, transaction, receipt },
             Some(at),
             block_link,

@@ -1,6 +1,6 @@
 //! The target of the search box, `/explorer/search?q=`.
 //!
-//! It resolves a height, hash, address or name and redirects to the matching page.
+//! It resolves a height, hash, address or name and redirects to the matching page. If several items match, it lists them.
 
 use crate::account_names::Names;
 use crate::components::error_page::PageError;
@@ -9,10 +9,12 @@ use crate::components::layout;
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::UrlQuery;
+use crate::pages::search_results::Results;
 use crate::pages::{epochs, previous_chain, uncommitted_transaction};
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Redirect, Response};
+use maud::html;
 use quorate_ledger::{LedgerError, Reader};
 use quorate_types::codec::Text;
 use quorate_types::state::{StateKey, StateValue, asset_id};
@@ -43,19 +45,53 @@ pub(crate) async fn page(
             None => previous_chain::place(&explorer, hash).await,
         };
     }
-    match found {
-        Some(place) => Ok(Redirect::to(&format!("/explorer/{place}")).into_response()),
-        None => {
-            let shown: String = text.chars().take(SHOWN_MAX).collect();
-            let mut message = format!(
-                "No block, transaction, account, asset, organisation or validator matches “{shown}”. \
-                 You can search for a block height, or for a hash, id or address of 64 hex digits. You can \
-                 also enter the name of a validator, a validator's organisation or a genesis account, or the \
-                 symbol of an asset that a genesis account issued."
-            );
-            message.extend(looked_from(explorer.reader()).map(|note| format!(" {note}")));
-            Ok((StatusCode::NOT_FOUND, layout::message_page("No results", &message)).into_response())
+    let is_id = text.to_ascii_lowercase().parse::<AccountId>().is_ok();
+    let redirect = |place: &str| Ok(Redirect::to(&format!("/explorer/{place}")).into_response());
+    let mut results = Results::default();
+    if !is_id && !text.is_empty() && !found.as_ref().is_some_and(|place| place.starts_with("blocks/")) {
+        results.add_assets(&explorer, &text).await;
+        results.add_organisations(&explorer, &text).await;
+    }
+    let other = found.filter(|place| !results.places.contains(place));
+    match (&other, results.places.as_slice()) {
+        (Some(place), []) | (None, [place]) => return redirect(place),
+        (None, []) if !text.is_empty() => results.add_transactions(&explorer, &text).await,
+        _ => {}
+    }
+    let shown: String = text.chars().take(SHOWN_MAX).collect();
+    let (status, title) = if results.places.is_empty() {
+        (StatusCode::NOT_FOUND, "No results")
+    } else {
+        (StatusCode::OK, "Search results")
+    };
+    let body = html! {
+        h1 { (title) }
+        @if results.places.is_empty() {
+            p {
+                "Nothing was found for “" bdi { (shown) } "”. You can search for a block height, for a hash, id, address or "
+                "document digest of 64 hex digits, for an asset's symbol, for the name of an organisation, a validator or "
+                "a genesis account, or for whole words in a memo."
+            }
+            @if let Some(note) = looked_from(explorer.reader()) { p.badge.warn { "⚠ " (note) } }
+        } @else {
+            p { "These items match “" bdi { (shown) } "”." }
         }
+        @for section in &results.sections { (section) }
+        @if let Some(place) = other {
+            h2 { "Other matches" }
+            p { a href={ "/explorer/" (place) } { "Show the " (kind(&place)) " with this name" } }
+        }
+    };
+    Ok((status, layout::page(title, &body)).into_response())
+}
+
+/// Names the kind of item whose page is at `place`.
+fn kind(place: &str) -> &'static str {
+    match place.split('/').next() {
+        Some("accounts") => "account",
+        Some("assets") => "asset",
+        Some("organisations") => "organisation",
+        _ => "validator",
     }
 }
 

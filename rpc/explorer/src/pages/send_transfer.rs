@@ -3,7 +3,6 @@
 //! It exists only on nodes that are configured with demo accounts, such as those of a devnet.
 
 use crate::components::error_page::PageError;
-use crate::components::formatting::account_link;
 use crate::components::layout;
 use crate::config::DemoAccount;
 use crate::context::Explorer;
@@ -63,7 +62,7 @@ pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Markup, Pag
                 button { "Sign and send" }
             }
             h2 { "Demo accounts" }
-            ul { @for one in accounts { li { (one.name) ": " (account_link(address(one))) } } }
+            ul { @for one in accounts { li { (one.name) ": " (explorer.labels().account(address(one))) } } }
         },
     ))
 }

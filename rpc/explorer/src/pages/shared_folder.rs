@@ -3,9 +3,7 @@
 //! They list directories, show each file's versions and signers, and serve file downloads.
 
 use crate::components::error_page::PageError;
-use crate::components::formatting::{
-    account_link, block_link, full, looked_from, moment, short, transaction_link,
-};
+use crate::components::formatting::{block_link, full, looked_from, moment, short, transaction_link};
 use crate::components::layout::{self, number, table, text};
 use crate::context::Explorer;
 use crate::error::ExplorerError;
@@ -116,7 +114,7 @@ pub(crate) async fn page(
         title,
         &html! {
             h1 { (title) " " q { (shown(path.names().last().map_or("/", Name::as_str))) } }
-            p { a href=(link(folder, "/")) { "Shared folder" } " of the account " (account_link(folder)) @for one in above { (one) } }
+            p { a href=(link(folder, "/")) { "Shared folder" } " of the account " (explorer.labels().account(folder)) @for one in above { (one) } }
             (top) (past)
         },
     ))

@@ -3,15 +3,17 @@
 //! It shows one committed transaction with its outcome, instructions and events.
 
 use crate::components::error_page::PageError;
-use crate::components::formatting::{account_link, block_link, full, time};
+use crate::components::formatting::{block_link, full, time};
 use crate::components::instructions_and_events::{event, instruction};
+use crate::components::labels::Labels;
 use crate::components::layout;
+use crate::components::transaction_table::{movements, requested_movements};
 use crate::context::Explorer;
 use crate::extractors::{Segment, parse_id};
 use crate::pages::{uncommitted_transaction, verify};
 use axum::extract::State;
 use maud::{Markup, html};
-use quorate_ledger::{Reader, TransactionRecord};
+use quorate_ledger::TransactionRecord;
 use quorate_rpc_types::idempotency::IdempotencyKey;
 use quorate_types::receipt::ReceiptStatus;
 use quorate_types::{Height, TimestampMs, TransactionId};
@@ -28,12 +30,12 @@ pub(crate) async fn page(
             return Ok(uncommitted_transaction::page(&explorer, id, &status));
         }
     };
-    let reader = explorer.reader();
+    let labels = explorer.labels();
     Ok(layout::page(
         "Transaction",
         &html! {
             h1 { "Transaction" }
-            (body(reader, &record, at, block_link))
+            (body(&labels, &record, at, block_link))
             p.neighbours {
                 a href={ "/v1/transactions/" (id) } { "JSON" }
                 (verify::links("tx", &format!("id={id}")))
@@ -44,23 +46,30 @@ pub(crate) async fn page(
 
 /// What it asked for and did, on this chain or the one before; `link` leads to its block.
 pub(crate) fn body(
-    reader: &Reader,
+    labels: &Labels<'_>,
     record: &TransactionRecord,
     at: Option<TimestampMs>,
     link: fn(Height) -> Markup,
 ) -> Markup {
+    let body = record.transaction.body();
+    let moved = requested_movements(body.account, &body.instructions);
     html! {
         (status(record))
-        (origin(record, at, link))
+        @if record.receipt.status == ReceiptStatus::Success && !moved.is_empty() {
+            h2 { "Amounts moved" }
+            (movements(labels, &moved))
+            h2 { "Details" }
+        }
+        (origin(labels, record, at, link))
         h2 { "Instructions" }
         p.note { "What it asked for: the transaction's instructions run in this order, and either all or none take effect." }
         ol.steps start="0" {
-            @for step in record.transaction.body().instructions.iter() {
-                li { (instruction(reader, record.transaction.body().actor(step), &step.instruction)) }
+            @for step in body.instructions.iter() {
+                li { (instruction(labels, body.actor(step), &step.instruction)) }
             }
         }
         h2 { "Events" }
-        (events(reader, record))
+        (events(labels, record))
     }
 }
 
@@ -76,7 +85,12 @@ fn status(record: &TransactionRecord) -> Markup {
     }
 }
 
-fn origin(record: &TransactionRecord, at: Option<TimestampMs>, link: fn(Height) -> Markup) -> Markup {
+fn origin(
+    labels: &Labels<'_>,
+    record: &TransactionRecord,
+    at: Option<TimestampMs>,
+    link: fn(Height) -> Markup,
+) -> Markup {
     let (transaction, body) = (&record.transaction, record.transaction.body());
     let until = match body.valid_until {
         Height::ZERO => html! { "no expiry" },
@@ -85,7 +99,7 @@ fn origin(record: &TransactionRecord, at: Option<TimestampMs>, link: fn(Height) 
     let mut rows = vec![
         ("Transaction id", full(&transaction.id().to_string())),
         ("Block", html! { (link(record.height)) ", position " (record.index) }),
-        ("Sender", account_link(body.account)),
+        ("Sender", labels.account(body.account)),
         ("Nonce", html! { (body.nonce) }),
         ("Valid until", until),
         ("Signed by", html! { @for key in transaction.signers() { div { (full(&key.to_string())) } } }),
@@ -98,14 +112,14 @@ fn origin(record: &TransactionRecord, at: Option<TimestampMs>, link: fn(Height) 
         rows.push(("Idempotency key", html! { code { (key) } }));
     }
     if let Some(sponsor) = body.sponsor {
-        rows.push(("Quota sponsor", account_link(sponsor)));
+        rows.push(("Quota sponsor", labels.account(sponsor)));
     }
     layout::facts(&rows)
 }
 
-fn events(reader: &Reader, record: &TransactionRecord) -> Markup {
+fn events(labels: &Labels<'_>, record: &TransactionRecord) -> Markup {
     if record.receipt.events.is_empty() {
         return html! { p { "This transaction emitted no events." } };
     }
-    html! { ul.steps { @for one in record.receipt.events.iter() { li { (event(reader, one)) } } } }
+    html! { ul.steps { @for one in record.receipt.events.iter() { li { (event(labels, one)) } } } }
 }

@@ -1,92 +1,183 @@
-//! The list of committed transactions, `/explorer/transactions?query=`, newest first.
+//! The transaction search, `/explorer/transactions`.
 //!
-//! The account, asset and data entry pages embed this list as their history.
+//! It takes either the filters of `list_transactions` or, in `query`, a query of `tx_search`. The account, asset and data
+//! entry pages embed the same lists as their history.
 
-use crate::components::error_page::PageError;
+use crate::components::error_page::{notice, with_form};
 use crate::components::formatting::looked_from;
-use crate::components::{block_and_transaction_lists as lists, layout};
-use crate::context::Explorer;
+use crate::components::forms::{asset_field, form, missing_history, order_field, text_field, time_pager};
+use crate::components::transaction_table::{Summary, transactions};
+use crate::context::{Explorer, PER_PAGE};
 use crate::error::ExplorerError;
 use crate::extractors::UrlQuery;
+use crate::filters::Filters;
 use axum::extract::State;
+use axum::response::Response;
 use maud::{Markup, html};
-use quorate_rpc_types::search::{Cursor, TxSearch};
-use serde::Deserialize;
+use quorate_rpc_types::lists::{ListTransactions, Page};
+use quorate_rpc_types::movements::TransactionRow;
+use quorate_rpc_types::search::TxSearch;
+use quorate_types::AccountId;
 
-/// Transactions on a page.
-const PER_PAGE: u32 = 25;
+const PATH: &str = "/explorer/transactions";
+const FILTERS: [&str; 9] =
+    ["account", "sender", "receiver", "asset", "memo", "digest", "from", "to", "order"];
 
-/// Which page.
-#[derive(Debug, Default, Deserialize)]
-pub(crate) struct PageQuery {
-    #[serde(default)]
-    query: String,
-    pub(crate) before: Option<Cursor>,
-}
-
-pub(crate) async fn page(
-    State(explorer): State<Explorer>,
-    UrlQuery(PageQuery { query, before }): UrlQuery<PageQuery>,
-) -> Result<Markup, PageError> {
-    let found = history(&explorer, "/explorer/transactions", &query, before).await?;
-    Ok(layout::page(
-        "Transactions",
-        &html! {
-            h1 { "Transactions" }
-            form.query action="/explorer/transactions" method="get" {
-                label for="query" { "Query" }
-                input #query name="query" value=(query) maxlength="1024" autocomplete="off" spellcheck="false"
-                    placeholder="type = 'transferred' AND height > 100" aria-describedby="conditions";
-                button { "Filter" }
+pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): UrlQuery<Filters>) -> Response {
+    let found = match filters.get("query") {
+        Some(_) if FILTERS.iter().any(|name| filters.get(name).is_some()) => {
+            Err(ExplorerError::BadParameters(
+                "a query cannot be combined with the other filters. Use only one of the two forms".to_owned(),
+            ))
+        }
+        Some(query) => query_results(&explorer, PATH, &filters, query, None).await,
+        None => match search(&explorer, &filters).await {
+            Ok(page) => Ok(results(&explorer, PATH, &filters, &page, None)),
+            Err(error @ ExplorerError::UnknownPage(_)) => {
+                history(&explorer, PATH, &filters, Err(error), "", None).await
             }
-            p.note #conditions {
+            Err(error) => Err(error),
+        },
+    };
+    let assets = explorer.asset_ids().await;
+    let is_filtered = FILTERS.iter().any(|name| filters.get(name).is_some());
+    let fields = html! {
+        (text_field(&filters, "memo", "Memo", "Whole words"))
+        (text_field(&filters, "sender", "Sender", "Address"))
+        (text_field(&filters, "receiver", "Receiver", "Address"))
+        (text_field(&filters, "account", "Any party", "Address"))
+        (asset_field(&explorer.labels(), &filters, assets.as_deref(), Some("All assets")))
+        (text_field(&filters, "digest", "Document digest", "64 hex digits"))
+        (text_field(&filters, "from", "From (UTC)", "2026-03"))
+        (text_field(&filters, "to", "To (UTC)", "2026-03-31 17:00"))
+        (order_field(&filters))
+    };
+    let forms = html! {
+        h1 { "Transactions" }
+        details open[is_filtered] {
+            summary { "Filter by date, party, asset, memo or document" }
+            (form(PATH, "Search", &fields))
+            p.note { "A time is a year, month, day or instant. The period includes the whole of its last year, month or day." }
+        }
+        details open[filters.get("query").is_some()] {
+            summary { "Filter with a query" }
+            (form(PATH, "Filter", &text_field(&filters, "query", "Query", "type = 'transferred' AND height > 100")))
+            p.note {
                 "You can filter by " code { "account" } ", " code { "asset" } ", " code { "data" } ", " code { "type" } ", "
                 code { "status" } " and " code { "height" } ". Combine conditions with " code { "AND" } "."
             }
-            (found)
-        },
-    ))
+        }
+    };
+    with_form("Transactions", &forms, found)
 }
 
-/// A page of what a query finds, with the way to the next.
-pub(crate) async fn history(
+/// Returns one page of the transactions that match the filters.
+pub(crate) async fn search(
+    explorer: &Explorer,
+    filters: &Filters,
+) -> Result<Page<TransactionRow>, ExplorerError> {
+    let account = |name| match filters.get(name).and_then(|text| explorer.names.account(text)) {
+        Some(named) => Ok(Some(named)),
+        None => filters.parse(name),
+    };
+    let mut call = ListTransactions::default();
+    call.account = account("account")?;
+    call.sender = account("sender")?;
+    call.receiver = account("receiver")?;
+    call.asset = filters.parse("asset")?;
+    call.memo = filters.get("memo").map(str::to_owned);
+    call.digest = filters.parse("digest")?;
+    call.from = filters.parse("from")?;
+    call.to = filters.parse("to")?;
+    call.order = filters.order()?;
+    call.cursor = filters.cursor();
+    call.limit = Some(PER_PAGE);
+    explorer.call(&call).await
+}
+
+/// Shows a page of a search, with the links to the other pages at `path`.
+pub(crate) fn results(
     explorer: &Explorer,
     path: &str,
+    filters: &Filters,
+    page: &Page<TransactionRow>,
+    viewpoint: Option<AccountId>,
+) -> Markup {
+    let summaries = page.items.iter().map(Summary::from).collect();
+    html! {
+        (missing_history(page.first_block))
+        (list(explorer, path, filters, summaries, page.next.as_deref(), viewpoint))
+    }
+}
+
+fn list(
+    explorer: &Explorer,
+    path: &str,
+    filters: &Filters,
+    summaries: Vec<Summary>,
+    next: Option<&str>,
+    viewpoint: Option<AccountId>,
+) -> Markup {
+    let is_full = summaries.len() == PER_PAGE as usize;
+    let caption =
+        if filters.is_oldest_first() { "Transactions, oldest first" } else { "Transactions, newest first" };
+    html! {
+        @if summaries.is_empty() {
+            p {
+                @if next.is_some() { "No transactions found in the blocks searched so far." }
+                @else { "No transactions found." }
+            }
+        } @else {
+            (transactions(&explorer.labels(), caption, viewpoint, summaries))
+        }
+        (time_pager(path, filters, next, is_full))
+    }
+}
+
+/// Shows a page of the transactions that match a query of `tx_search`.
+pub(crate) async fn query_results(
+    explorer: &Explorer,
+    path: &str,
+    filters: &Filters,
     query: &str,
-    before: Option<Cursor>,
+    viewpoint: Option<AccountId>,
 ) -> Result<Markup, ExplorerError> {
+    let filters = filters.only(&["query", "before"]);
+    let before = filters.parse("before")?;
     let call = TxSearch { query: query.to_owned(), page: 1, per_page: PER_PAGE, before };
-    // Who wants to see more waits for it.
+    // A visitor who asks for a further page accepts a longer wait.
     let time =
         if before.is_some() { explorer.config.search_time } else { explorer.config.first_page_search_time };
     let found = match explorer.backend.search(call, time).await {
         Ok(found) => found,
         Err(error @ ExplorerError::BadParameters(_)) => return Err(error),
-        // A node need not have an index for it; what else the page has is shown.
-        Err(error) => return Ok(html! { p { "Cannot load the transactions: " (error) } }),
+        // The node may lack the index. The rest of the page is still shown.
+        Err(error) => return Ok(notice("Cannot load the transactions", &error)),
     };
-    let whole = found.transactions.len() == PER_PAGE as usize;
-    let link = |before: Option<Cursor>| {
-        let before = before.map(|before| ("before", before.to_string()));
-        let query = (path == "/explorer/transactions").then(|| ("query", query.to_owned()));
-        let pairs: Vec<_> = query.into_iter().chain(before).collect();
-        format!("{path}?{}", serde_urlencoded::to_string(pairs).unwrap_or_default())
-    };
+    let summaries = found.transactions.iter().map(Summary::from).collect();
+    let next = found.next.map(|next| next.to_string());
     Ok(html! {
-        @if found.transactions.is_empty() {
-            p {
-                @if found.next.is_some() { "No transactions found in the blocks searched so far." }
-                @else { "No transactions found." }
-            }
-        } @else {
-            (lists::transactions(&found.transactions))
-        }
-        @if let Some(note) = looked_from(explorer.reader()) { p.note { (note) } }
-        p.neighbours {
-            @if before.is_some() { a href=(link(None)) { "← Newest" } }
-            @if let Some(next) = found.next {
-                a rel="next" href=(link(Some(next))) { @if whole { "Older →" } @else { "Search older blocks →" } }
-            }
-        }
+        @if let Some(note) = looked_from(explorer.reader()) { p.badge.warn { "⚠ " (note) } }
+        (list(explorer, path, &filters, summaries, next.as_deref(), viewpoint))
     })
+}
+
+/// Shows the result of [`search`] as the history of an account or asset. If the backend has no lists, it shows the
+/// results of the equivalent `query` instead.
+pub(crate) async fn history(
+    explorer: &Explorer,
+    path: &str,
+    filters: &Filters,
+    found: Result<Page<TransactionRow>, ExplorerError>,
+    query: &str,
+    viewpoint: Option<AccountId>,
+) -> Result<Markup, ExplorerError> {
+    match found {
+        Ok(page) => Ok(results(explorer, path, filters, &page, viewpoint)),
+        Err(error @ ExplorerError::BadParameters(_)) => Err(error),
+        Err(ExplorerError::UnknownPage(_)) if FILTERS.iter().all(|name| filters.get(name).is_none()) => {
+            query_results(explorer, path, filters, query, viewpoint).await
+        }
+        Err(error) => Ok(notice("Cannot load the transactions", &error)),
+    }
 }

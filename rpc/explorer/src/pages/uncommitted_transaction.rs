@@ -1,8 +1,9 @@
 //! The page of a transaction that is in no block under its id, because it is pending or can never be committed.
 
-use crate::components::formatting::{account_link, full, transaction_link, with_commands};
+use crate::components::formatting::{full, transaction_link, with_commands};
 use crate::components::instructions_and_events::instruction;
 use crate::components::layout;
+use crate::components::transaction_table::{movements, requested_movements};
 use crate::context::Explorer;
 use maud::{Markup, html};
 use quorate_rpc_types::status::{TxState, TxStatusView};
@@ -15,9 +16,10 @@ pub(crate) async fn status(explorer: &Explorer, id: TransactionId) -> Option<TxS
 }
 
 pub(crate) fn page(explorer: &Explorer, id: TransactionId, status: &TxStatusView) -> Markup {
+    let labels = explorer.labels();
     let (class, title) = match status.status {
         TxState::Committed => ("badge", "Committed"),
-        TxState::Pending => ("badge", "Pending"),
+        TxState::Pending => ("badge warn", "Pending"),
         TxState::Never => ("badge bad", "✗ Can never be committed"),
         TxState::Unknown => ("badge", "Outcome unknown"),
     };
@@ -30,21 +32,30 @@ pub(crate) fn page(explorer: &Explorer, id: TransactionId, status: &TxStatusView
             Height::ZERO => html! { "no expiry" },
             height => html! { "block height " (height) },
         };
-        let sender = account_link(transaction.account);
+        let sender = labels.account(transaction.account);
         rows.extend([("Sender", sender), ("Nonce", html! { (transaction.nonce) }), ("Valid until", until)]);
     }
+    // The script reloads the page once the transaction is no longer pending.
+    let poll = (status.status == TxState::Pending).then(|| format!("/v1/transactions/{id}/status"));
+    let requested =
+        status.transaction.iter().flat_map(|one| requested_movements(one.account, &one.instructions));
+    let requested: Vec<_> = requested.collect();
     layout::page(
         "Transaction",
         &html! {
             h1 { "Transaction" }
-            p class=(class) { (title) }
-            p { (with_commands(&status.message)) }
+            p class=(class) data-pending=[poll] { strong { (title) } ": " (with_commands(&status.message)) }
+            @if !requested.is_empty() {
+                h2 { "Amounts requested" }
+                (movements(&labels, &requested))
+                h2 { "Details" }
+            }
             (layout::facts(&rows))
             @if let Some(transaction) = &status.transaction {
                 h2 { "Instructions" }
                 ol.steps start="0" {
                     @for step in &transaction.instructions {
-                        li { (instruction(explorer.reader(), step.actor.unwrap_or(transaction.account), &step.instruction)) }
+                        li { (instruction(&labels, step.actor.unwrap_or(transaction.account), &step.instruction)) }
                     }
                 }
             }

@@ -5,7 +5,8 @@
 use crate::backend::{BlockSigners, ValidatorSets, ValidatorStatus};
 use crate::components::charts::bars;
 use crate::components::error_page::PageError;
-use crate::components::formatting::{count, full, moment, organisation_link, short, validator};
+use crate::components::formatting::{count, full, moment, short, validator};
+use crate::components::labels::Labels;
 use crate::components::layout::{self, number, part, table, text};
 use crate::context::Explorer;
 use crate::error::ExplorerError;
@@ -33,7 +34,7 @@ pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Markup, Pag
 pub(crate) async fn parts(explorer: &Explorer) -> Result<Markup, ExplorerError> {
     let node = explorer.backend.validator_status();
     let tip = &node.tip;
-    let seats = seats(explorer.reader(), &node, explorer.config.genesis_time)?;
+    let seats = seats(explorer.reader(), &explorer.labels(), &node, explorer.config.genesis_time)?;
     let history = epochs::history(explorer, None).await?;
     let evidence = explorer.backend.evidence().await?;
     let blocks = explorer.backend.recent_signers();
@@ -110,6 +111,7 @@ fn strip(blocks: &[bool], most: usize, each: usize) -> Markup {
 
 fn seats(
     reader: &Reader,
+    labels: &Labels<'_>,
     node: &ValidatorStatus,
     began: Option<TimestampMs>,
 ) -> Result<Markup, ExplorerError> {
@@ -130,7 +132,7 @@ fn seats(
         Ok([
             html! { (index) },
             html! { (shown(&seat.name)) },
-            organisation_link(seat.organisation),
+            labels.organisation(seat.organisation),
             short(&seat.consensus.to_string()),
             since.map_or_else(|| html! { "genesis" }, moment),
             html! {

@@ -17,13 +17,19 @@ use maud::{DOCTYPE, Markup, PreEscaped, html};
 use serde_json::json;
 use std::sync::LazyLock;
 
-/// The ways to an answer's proof.
-pub(crate) fn links(method: &str, query: &str) -> Markup {
+/// Returns the URL that downloads the proof of a call, and the URL of the page that verifies that proof.
+pub(crate) fn urls(method: &str, query: &str) -> (String, String) {
     let proof = format!("/explorer/proofs/{method}?{query}");
     let verify = serde_urlencoded::to_string([("proof", &proof)]).unwrap_or_default();
+    (proof, format!("/explorer/verify?{verify}"))
+}
+
+/// Links to the proof of a call and to its verification.
+pub(crate) fn links(method: &str, query: &str) -> Markup {
+    let (proof, verify) = urls(method, query);
     html! {
         a href=(proof) download={ "quorate-" (method) ".json" } { "Proof" }
-        a href={ "/explorer/verify?" (verify) } { "Verify" }
+        a href=(verify) { "Verify" }
     }
 }
 
@@ -51,7 +57,7 @@ pub(crate) async fn page() -> impl IntoResponse {
     let content = html! {
         h1 { "Verify" }
         p {
-            "This page verifies a Merkle proof in your browser against a genesis document that you trust. It runs the same "
+            "This page verifies a Merkle proof or an account statement in your browser against a genesis document that you trust. It runs the same "
             "verification code as the nodes. "
             strong { "The page comes from the node that you are checking, so a dishonest node could falsify the result." }
             " If you do not trust this node, get the "
@@ -80,10 +86,11 @@ fn form() -> Markup {
             input #epoch type="text" placeholder="EPOCH:HASH" autocomplete="off" spellcheck="false";
             p.note #known role="status" {}
             button #forget type="button" hidden { "Forget the verified validator sets" }
-            label for="proof" { "Proof file or fork evidence file" }
+            label for="proof" { "Proof file, statement with proofs or fork evidence file" }
             input #proof type="file" accept=".json,.proof,application/json";
         }
         div #verdict role="status" {}
+        section #statement hidden aria-label="Verified statement" {}
         pre #value hidden tabindex="0" aria-label="Verified result" {}
     }
 }

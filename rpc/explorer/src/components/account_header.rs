@@ -1,0 +1,22 @@
+//! The heading and the tabs that the pages of an account share.
+
+use crate::components::formatting::full;
+use crate::components::labels::Labels;
+use crate::components::layout::tabs;
+use maud::{Markup, html};
+use quorate_types::AccountId;
+
+/// Shows an account's name and address, and marks the tab that is named `current`.
+pub(crate) fn account_header(labels: &Labels<'_>, address: AccountId, current: &str) -> Markup {
+    let path = format!("/explorer/accounts/{address}");
+    let places = [
+        ("Account", path.clone()),
+        ("Statement", format!("{path}/statement")),
+        ("Data entries", format!("{path}/data")),
+    ];
+    html! {
+        h1 { (current) @if let Some(name) = labels.account_name(address) { " · " bdi { (name) } } }
+        p.subtitle { (full(&address.to_string())) }
+        (tabs("Account", &places, current))
+    }
+}

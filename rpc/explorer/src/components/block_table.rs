@@ -1,0 +1,29 @@
+//! The table of the latest blocks with their proposers.
+
+use crate::backend::ValidatorSets;
+use crate::components::formatting::{block_link, moment, short, validator};
+use crate::components::layout::{Column, number, table, text};
+use maud::{Markup, html};
+use quorate_ledger::CommittedBlock;
+use std::sync::Arc;
+
+const BLOCKS: [Column; 5] =
+    [number("Height"), text("Hash"), number("Transactions"), text("Time"), text("Proposer")];
+
+/// Blocks; `sets` names the validators of their epochs.
+pub(crate) fn blocks(blocks: &[Arc<CommittedBlock>], sets: &ValidatorSets) -> Markup {
+    if blocks.is_empty() {
+        return html! { p { "No block has been committed yet. Submit a transaction to produce the first one." } };
+    }
+    let row = |committed: &Arc<CommittedBlock>| {
+        let header = &committed.block.header;
+        [
+            block_link(header.height),
+            short(&committed.block.hash().to_string()),
+            html! { (header.transaction_count) },
+            moment(header.timestamp_ms),
+            validator(header.proposer, sets.get(&header.epoch)),
+        ]
+    };
+    table("Blocks, newest first", BLOCKS, blocks.iter().map(row))
+}

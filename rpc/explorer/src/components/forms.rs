@@ -1,0 +1,105 @@
+//! The fields of filter forms, and the links between the pages of a list.
+
+use crate::components::labels::Labels;
+use crate::filters::Filters;
+use maud::{Markup, html};
+use quorate_rpc_types::Time;
+use quorate_rpc_types::lists::Page;
+use quorate_types::{AssetId, Height};
+
+/// Wraps fields in a form that loads `action` with their values.
+pub(crate) fn form(action: &str, button: &str, fields: &Markup) -> Markup {
+    html! { form.filters action=(action) method="get" { (fields) button { (button) } } }
+}
+
+pub(crate) fn text_field(filters: &Filters, name: &str, label: &str, example: &str) -> Markup {
+    html! {
+        label { (label) input name=(name) value=(filters.raw(name)) placeholder=(example) maxlength="1024"
+            autocomplete="off" autocapitalize="off" spellcheck="false"; }
+    }
+}
+
+/// Shows a date picker. A value from the URL that is not a day, such as a month or an instant, gets a text field.
+pub(crate) fn date_field(filters: &Filters, name: &str, label: &str) -> Markup {
+    let value = filters.raw(name);
+    if value.is_empty() || (value.len() == "2026-03-31".len() && value.parse::<Time>().is_ok()) {
+        return html! { label { (label) input type="date" name=(name) value=(value); } };
+    }
+    text_field(filters, name, label, "2026-03-31")
+}
+
+pub(crate) fn period_fields(filters: &Filters) -> Markup {
+    html! { (date_field(filters, "from", "From")) (date_field(filters, "to", "To (inclusive)")) }
+}
+
+pub(crate) fn order_field(filters: &Filters) -> Markup {
+    html! {
+        label { "Order" select name="order" {
+            option value="" { "Newest first" }
+            option value="asc" selected[filters.is_oldest_first()] { "Oldest first" }
+        } }
+    }
+}
+
+/// Shows a menu of all `assets` of the chain, or a field for an id if they are unknown or too many. `any` names the
+/// choice of no particular asset, if the form offers it.
+pub(crate) fn asset_field(
+    labels: &Labels<'_>,
+    filters: &Filters,
+    assets: Option<&[AssetId]>,
+    any: Option<&str>,
+) -> Markup {
+    let chosen = filters.parse::<AssetId>("asset").ok().flatten();
+    let is_listed = |assets: &&[AssetId]| chosen.is_none_or(|chosen| assets.contains(&chosen));
+    let Some(assets) = assets.filter(is_listed) else {
+        return text_field(filters, "asset", "Asset id", any.unwrap_or("Native asset"));
+    };
+    let chosen = chosen.or_else(|| any.is_none().then_some(AssetId::NATIVE));
+    let mut options: Vec<_> = assets.iter().map(|id| (labels.asset_text(*id), *id)).collect();
+    options.sort();
+    html! {
+        label { "Asset" select name="asset" {
+            @if let Some(any) = any { option value="" { (any) } }
+            @for (name, id) in options { option value=(id) selected[chosen == Some(id)] { (name) } }
+        } }
+    }
+}
+
+/// Warns that the results start at `first_block`, if earlier blocks are missing from them.
+pub(crate) fn missing_history(first_block: Option<Height>) -> Markup {
+    html! {
+        @if let Some(first) = first_block {
+            p.badge.warn {
+                "⚠ Incomplete: this node has the history only from height " (first) " onwards. Use an archive node for "
+                "earlier blocks."
+            }
+        }
+    }
+}
+
+/// Links to the first and the next page of a list that is sorted by id or key.
+pub(crate) fn pager<T>(path: &str, filters: &Filters, page: &Page<T>) -> Markup {
+    page_links(path, filters, ("after", page.next.as_deref()), ["← First page", "Next page →"])
+}
+
+/// Links to the first and the next page of a list that is sorted by time. `is_full` is false if the search ran out of
+/// time before it filled the page.
+pub(crate) fn time_pager(path: &str, filters: &Filters, next: Option<&str>, is_full: bool) -> Markup {
+    let (name, labels) = match (filters.is_oldest_first(), is_full) {
+        (true, true) => ("after", ["← Oldest", "Newer →"]),
+        (true, false) => ("after", ["← Oldest", "Search newer blocks →"]),
+        (false, true) => ("before", ["← Newest", "Older →"]),
+        (false, false) => ("before", ["← Newest", "Search older blocks →"]),
+    };
+    page_links(path, filters, (name, next), labels)
+}
+
+fn page_links(path: &str, filters: &Filters, cursor: (&str, Option<&str>), labels: [&str; 2]) -> Markup {
+    let first = filters.without_cursor();
+    html! {
+        p.neighbours.pager {
+            @if filters.cursor().is_some() { a href=(first.url(path)) { (labels[0]) } }
+            @if let (name, Some(next)) = cursor { a rel="next" href=(first.with(name, next).url(path)) { (labels[1]) } }
+        }
+    }
+}

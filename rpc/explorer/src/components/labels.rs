@@ -1,0 +1,152 @@
+//! Links to accounts, organisations and assets under their names, and amounts with their symbols and issuers.
+//!
+//! Names and symbols are not unique, so an account's name is always followed by digits of its address, and a symbol by
+//! its issuer.
+
+use crate::account_names::Names;
+use crate::components::formatting::{decimal, readable, short};
+use maud::{Markup, html};
+use quorate_ledger::Reader;
+use quorate_types::genesis::NATIVE_SYMBOL;
+use quorate_types::state::{StateKey, StateValue};
+use quorate_types::text::shown;
+use quorate_types::{AccountId, Amount, AssetId, OrganisationId};
+use std::collections::BTreeMap;
+use std::sync::{Mutex, PoisonError};
+
+/// Looks up names in the latest state while one page is rendered. It reads each state entry once.
+pub(crate) struct Labels<'a> {
+    reader: &'a Reader,
+    names: &'a Names,
+    entries: Mutex<BTreeMap<StateKey, Option<StateValue>>>,
+}
+
+/// The properties of an asset that are needed to display its amounts.
+pub(crate) struct Unit {
+    /// The symbol, with invisible characters escaped.
+    pub(crate) symbol: String,
+    pub(crate) decimals: u8,
+    pub(crate) issuer: Option<AccountId>,
+}
+
+impl<'a> Labels<'a> {
+    pub(crate) fn new(reader: &'a Reader, names: &'a Names) -> Self {
+        Self { reader, names, entries: Mutex::default() }
+    }
+
+    fn entry(&self, key: StateKey) -> Option<StateValue> {
+        let mut entries = self.entries.lock().unwrap_or_else(PoisonError::into_inner);
+        entries.entry(key).or_insert_with_key(|key| self.reader.get(key).ok().flatten()).clone()
+    }
+
+    fn organisation_name(&self, id: OrganisationId) -> Option<String> {
+        let StateValue::Organisation(known) = self.entry(StateKey::Organisation(id))? else { return None };
+        Some(shown(&known.name).into_owned())
+    }
+
+    /// Returns an account's name in the genesis document, or else the name of its organisation.
+    pub(crate) fn account_name(&self, id: AccountId) -> Option<String> {
+        if let Some(name) = self.names.of_account(id) {
+            return Some(shown(name).into_owned());
+        }
+        let StateValue::Account(account) = self.entry(StateKey::Account(id))? else { return None };
+        self.organisation_name(account.organisation?)
+    }
+
+    pub(crate) fn account(&self, id: AccountId) -> Markup {
+        html! {
+            a href={ "/explorer/accounts/" (id) } {
+                @if let Some(name) = self.account_name(id) { bdi.name { (name) } " " }
+                (short(&id.to_string()))
+            }
+        }
+    }
+
+    pub(crate) fn organisation(&self, id: OrganisationId) -> Markup {
+        html! {
+            a href={ "/explorer/organisations/" (id) } {
+                @match self.organisation_name(id) {
+                    Some(name) => bdi title=(id) { (name) },
+                    None => (short(&id.to_string())),
+                }
+            }
+        }
+    }
+
+    /// Links to a data entry, and to the account in whose namespace it is.
+    pub(crate) fn data(&self, namespace: AccountId, key: &[u8]) -> Markup {
+        html! {
+            a href={ "/explorer/data/" (namespace) "/" (hex::encode(key)) } { q.bytes { (readable(key)) } }
+            " in the namespace of " (self.account(namespace))
+        }
+    }
+
+    /// Returns an asset's symbol, decimals and issuer. An unknown asset is counted in base units.
+    pub(crate) fn unit(&self, id: AssetId) -> Unit {
+        match self.entry(StateKey::Asset(id)) {
+            Some(StateValue::Asset(asset)) => Unit {
+                symbol: shown(&asset.symbol).into_owned(),
+                decimals: asset.decimals,
+                issuer: asset.issuer,
+            },
+            _ if id == AssetId::NATIVE => {
+                Unit { symbol: NATIVE_SYMBOL.to_owned(), decimals: 0, issuer: None }
+            }
+            _ => Unit { symbol: format!("base units of the asset {id}"), decimals: 0, issuer: None },
+        }
+    }
+
+    /// Links to an asset under its symbol.
+    pub(crate) fn symbol(&self, id: AssetId) -> Markup {
+        let symbol = self.unit(id).symbol;
+        html! {
+            @if id == AssetId::NATIVE && self.entry(StateKey::Asset(id)).is_none() { (symbol) } @else {
+                a.symbol href={ "/explorer/assets/" (id) } { (symbol) }
+            }
+        }
+    }
+
+    fn issuer_name(&self, issuer: AccountId) -> String {
+        let digits: String = issuer.to_string().chars().take(8).collect();
+        self.account_name(issuer).map_or_else(|| digits.clone(), |name| format!("{name} {digits}"))
+    }
+
+    /// Names an asset in plain text, for a menu or the description of a chart.
+    pub(crate) fn asset_text(&self, id: AssetId) -> String {
+        let unit = self.unit(id);
+        let origin = unit.issuer.map_or_else(|| "native".to_owned(), |issuer| self.issuer_name(issuer));
+        format!("{} ({origin})", unit.symbol)
+    }
+
+    /// Shows an asset's symbol and issuer in a sentence.
+    pub(crate) fn asset(&self, id: AssetId) -> Markup {
+        html! {
+            (self.symbol(id))
+            @if let Some(issuer) = self.unit(id).issuer { " (issued by " (self.account(issuer)) ")" }
+        }
+    }
+
+    /// Shows an amount with its symbol and issuer in a sentence.
+    pub(crate) fn amount(&self, amount: Amount, asset: AssetId) -> Markup {
+        html! { strong { (decimal(amount, self.unit(asset).decimals)) } " " (self.asset(asset)) }
+    }
+
+    /// Shows an asset's issuer as the second line of a table cell.
+    pub(crate) fn issuer_line(&self, asset: AssetId) -> Markup {
+        html! {
+            @if let Some(issuer) = self.unit(asset).issuer {
+                " " small.line {
+                    "issued by " a href={ "/explorer/accounts/" (issuer) } { bdi { (self.issuer_name(issuer)) } }
+                }
+            } @else if asset == AssetId::NATIVE { " " small.line { "native asset" } }
+        }
+    }
+
+    /// Shows an amount after its `sign`, with its symbol and issuer, in a table cell.
+    pub(crate) fn amount_cell(&self, sign: &str, amount: Amount, asset: AssetId) -> Markup {
+        html! {
+            strong { (sign) (decimal(amount, self.unit(asset).decimals)) } " " (self.symbol(asset))
+            (self.issuer_line(asset))
+        }
+    }
+}

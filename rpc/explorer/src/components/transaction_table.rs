@@ -1,0 +1,224 @@
+//! The table that every list of transactions uses. It has one row for each amount that a transaction moves.
+
+use crate::components::formatting::{block_link, count, memo, moment, short};
+use crate::components::instructions_and_events::{kind, kind_of_type};
+use crate::components::labels::Labels;
+use crate::components::layout::{Column, cells, head, number, table, text};
+use maud::{Markup, html};
+use quorate_rpc_types::block::{Outcome, TransactionAnswer, TransactionView};
+use quorate_rpc_types::movements::{Movement, TransactionRow};
+use quorate_types::instruction::{Instruction, Step};
+use quorate_types::state::asset_id;
+use quorate_types::{AccountId, Digest, Height, TimestampMs, TransactionId};
+
+/// The maximum number of movements that a list shows for one transaction. The transaction's page shows all.
+const MOVEMENTS_MAX: usize = 4;
+
+const PARTIES: [Column; 4] = [text("From"), text("To"), number("Amount"), text("Memo")];
+const COUNTERPARTY: [Column; 4] = [text("Direction"), text("Counterparty"), number("Amount"), text("Memo")];
+
+/// A committed or pending transaction in a list.
+pub(crate) struct Summary {
+    id: TransactionId,
+    /// The path below which the transaction's page is.
+    pub(crate) directory: &'static str,
+    /// The transaction's block, unless it is pending or the list belongs to one block.
+    block: Option<(Height, TimestampMs)>,
+    sender: AccountId,
+    kinds: Vec<String>,
+    status: Markup,
+    movements: Vec<Movement>,
+    documents: Vec<Digest>,
+}
+
+impl Summary {
+    /// Summarises a pending transaction with the movements that it requests.
+    pub(crate) fn pending(transaction: &TransactionView) -> Self {
+        let steps = &transaction.instructions;
+        let digest = |step: &Step| match step.instruction {
+            Instruction::AnchorDocument { digest, .. } => Some(digest),
+            _ => None,
+        };
+        Self {
+            id: transaction.id,
+            directory: "/explorer/transactions",
+            block: None,
+            sender: transaction.account,
+            kinds: steps.iter().map(|step| kind(&step.instruction).to_owned()).collect(),
+            status: html! { span.warn { "pending" } ", nonce " (transaction.nonce) },
+            movements: requested_movements(transaction.account, steps),
+            documents: steps.iter().filter_map(digest).collect(),
+        }
+    }
+
+    /// Summarises a transaction for the page of its block, which shows its position instead of its time.
+    pub(crate) fn in_block(answer: &TransactionAnswer) -> Self {
+        let summary = Self::from(answer);
+        Self {
+            block: None,
+            status: html! { (summary.status) ", position " (answer.committed.index) },
+            ..summary
+        }
+    }
+
+    fn link(&self, label: &Markup) -> Markup {
+        html! { a href={ (self.directory) "/" (self.id) } { (label) } }
+    }
+
+    fn leading_cells(&self) -> [Markup; 2] {
+        let more = self.kinds.len().saturating_sub(1);
+        [
+            html! {
+                (self.link(&short(&self.id.to_string())))
+                @if let Some((_, time)) = self.block { " " small.line { (moment(time)) } }
+            },
+            html! {
+                (self.kinds.first().map_or("", String::as_str)) @if more > 0 { " and " (more) " more" }
+                " " small.line {
+                    (self.status)
+                    @if let Some((height, _)) = self.block { ", block " (block_link(height)) }
+                }
+            },
+        ]
+    }
+
+    /// Returns the cells of each row. With a `viewpoint`, only that account's movements are shown.
+    fn rows(&self, labels: &Labels<'_>, viewpoint: Option<AccountId>) -> Vec<[Markup; 4]> {
+        let concerns = |one: &&Movement| viewpoint.is_none() || one.from == viewpoint || one.to == viewpoint;
+        let movements: Vec<_> = self.movements.iter().filter(concerns).collect();
+        let row = |one: &&Movement| match viewpoint {
+            Some(account) => directed_cells(labels, account, one),
+            None => party_cells(labels, one),
+        };
+        let mut rows: Vec<_> = movements.iter().take(MOVEMENTS_MAX).map(row).collect();
+        let note = |note: Markup| [html! {}, html! {}, html! {}, note];
+        if movements.len() > MOVEMENTS_MAX {
+            rows.push(note(self.link(&html! { (count(movements.len() - MOVEMENTS_MAX, "more movement")) })));
+        }
+        if rows.is_empty() {
+            let mut row = note(html! {
+                @if let Some(digest) = self.documents.first() { "Document " (short(&digest.to_string())) }
+            });
+            match viewpoint {
+                Some(account) if account == self.sender => {}
+                Some(_) => row[1] = labels.account(self.sender),
+                None => row[0] = labels.account(self.sender),
+            }
+            rows.push(row);
+        }
+        rows
+    }
+}
+
+impl From<&TransactionAnswer> for Summary {
+    fn from(answer: &TransactionAnswer) -> Self {
+        let receipt = &answer.committed.receipt;
+        let mut summary = Self::pending(&answer.transaction);
+        summary.block = Some((answer.committed.height, answer.timestamp_ms));
+        summary.status = outcome(receipt.status == Outcome::Success, receipt.error);
+        if receipt.status != Outcome::Success {
+            summary.movements.clear();
+            summary.documents.clear();
+        }
+        summary
+    }
+}
+
+impl From<&TransactionRow> for Summary {
+    fn from(row: &TransactionRow) -> Self {
+        Self {
+            id: row.id,
+            directory: "/explorer/transactions",
+            block: Some((row.height, row.timestamp_ms)),
+            sender: row.sender,
+            kinds: row.instructions.iter().map(|name| kind_of_type(name)).collect(),
+            status: outcome(row.success, None),
+            movements: row.movements.clone(),
+            documents: row.documents.clone(),
+        }
+    }
+}
+
+fn outcome(success: bool, error: Option<quorate_types::receipt::ExecutionError>) -> Markup {
+    html! {
+        @if success { span.ok { "✓ success" } } @else {
+            span.bad { "✗ failed" @if let Some(error) = error { ": " (error) } }
+        }
+    }
+}
+
+/// Returns the movements that the instructions of a transaction from `sender` cause if it succeeds.
+pub(crate) fn requested_movements(sender: AccountId, steps: &[Step]) -> Vec<Movement> {
+    let requested = |step: &Step| {
+        let actor = Some(step.actor.unwrap_or(sender));
+        let mut movement = Movement::default();
+        (movement.from, movement.to, movement.asset, movement.amount) = match &step.instruction {
+            Instruction::Transfer { to, asset, amount, memo } => {
+                movement.memo = memo.clone();
+                (actor, Some(*to), *asset, *amount)
+            }
+            Instruction::Mint { asset, to, amount } => (None, Some(*to), *asset, *amount),
+            Instruction::Burn { asset, amount } => (actor, None, *asset, *amount),
+            Instruction::CreateAsset { symbol, supply, .. } if supply.0 > 0 => {
+                (None, actor, asset_id(actor?, symbol), *supply)
+            }
+            _ => return None,
+        };
+        Some(movement)
+    };
+    steps.iter().filter_map(requested).collect()
+}
+
+/// Links to one side of a movement, or shows `otherwise` if the amount was minted or burned.
+pub(crate) fn party(labels: &Labels<'_>, account: Option<AccountId>, otherwise: &str) -> Markup {
+    account.map_or_else(|| html! { span.tag { (otherwise) } }, |account| labels.account(account))
+}
+
+fn party_cells(labels: &Labels<'_>, movement: &Movement) -> [Markup; 4] {
+    [
+        party(labels, movement.from, "Minted"),
+        party(labels, movement.to, "Burned"),
+        labels.amount_cell("", movement.amount, movement.asset),
+        memo(&movement.memo),
+    ]
+}
+
+fn directed_cells(labels: &Labels<'_>, account: AccountId, movement: &Movement) -> [Markup; 4] {
+    let (class, direction, sign, other) = match (movement.from == Some(account), movement.to == Some(account))
+    {
+        (true, true) => ("tag", "Self", "", party(labels, movement.to, "")),
+        (true, false) => ("tag warn", "Out", "−", party(labels, movement.to, "Burned")),
+        (false, _) => ("tag ok", "In", "+", party(labels, movement.from, "Minted")),
+    };
+    let amount = labels.amount_cell(sign, movement.amount, movement.asset);
+    [html! { span class=(class) { (direction) } }, other, amount, memo(&movement.memo)]
+}
+
+/// Shows all movements of one transaction.
+pub(crate) fn movements(labels: &Labels<'_>, movements: &[Movement]) -> Markup {
+    table("", PARTIES, movements.iter().map(|movement| party_cells(labels, movement)))
+}
+
+/// Shows a list of transactions. With a `viewpoint`, it shows directions and counterparties for that account.
+pub(crate) fn transactions(
+    labels: &Labels<'_>,
+    caption: &str,
+    viewpoint: Option<AccountId>,
+    summaries: impl IntoIterator<Item = Summary>,
+) -> Markup {
+    let columns = if viewpoint.is_some() { COUNTERPARTY } else { PARTIES };
+    html! {
+        table.transactions {
+            caption { (caption) }
+            thead { tr { (head(&[text("Transaction"), text("Type")])) (head(&columns)) } }
+            @for summary in summaries {
+                @let rows = summary.rows(labels, viewpoint);
+                @let span = rows.len();
+                tbody { @for (position, row) in rows.into_iter().enumerate() { tr {
+                    @if position == 0 { @for cell in summary.leading_cells() { td.lead rowspan=(span) { (cell) } } }
+                    (cells(&columns, row))
+                } } }
+            }
+        }
+    }
+}

@@ -1,0 +1,58 @@
+//! The list of all accounts, `/explorer/accounts`. The organisation page embeds it for its own accounts.
+
+use crate::components::error_page::with_form;
+use crate::components::formatting::decimal;
+use crate::components::forms::pager;
+use crate::components::instructions_and_events::{role_names, status_tag};
+use crate::components::layout::{number, table, text};
+use crate::context::{Explorer, PER_PAGE};
+use crate::error::ExplorerError;
+use crate::extractors::UrlQuery;
+use crate::filters::Filters;
+use axum::extract::State;
+use axum::response::Response;
+use maud::{Markup, html};
+use quorate_rpc_types::lists::{AccountRow, ListAccounts};
+use quorate_types::{AssetId, OrganisationId};
+
+pub(crate) async fn page(State(explorer): State<Explorer>, UrlQuery(filters): UrlQuery<Filters>) -> Response {
+    with_form(
+        "Accounts",
+        &html! { h1 { "Accounts" } },
+        list(&explorer, "/explorer/accounts", &filters, None).await,
+    )
+}
+
+/// Shows a page of all accounts or of an organisation's accounts, with the links to the other pages at `path`.
+pub(crate) async fn list(
+    explorer: &Explorer,
+    path: &str,
+    filters: &Filters,
+    organisation: Option<OrganisationId>,
+) -> Result<Markup, ExplorerError> {
+    let mut call = ListAccounts::default();
+    call.organisation = organisation;
+    call.order = filters.order()?;
+    call.cursor = filters.cursor();
+    call.limit = Some(PER_PAGE);
+    let page = explorer.call(&call).await?;
+    let labels = explorer.labels();
+    let native = labels.unit(AssetId::NATIVE);
+    let columns =
+        [text("Account"), text("Organisation"), text("Roles"), text("Status"), number("Native balance")];
+    let row = |account: &AccountRow| {
+        [
+            labels.account(account.address),
+            account.organisation.map(|id| labels.organisation(id)).unwrap_or_default(),
+            html! { (role_names(account.roles)) },
+            status_tag(account.status),
+            html! { (decimal(account.balance, native.decimals)) " " (native.symbol) },
+        ]
+    };
+    Ok(html! {
+        @if page.items.is_empty() { p { "No accounts found." } } @else {
+            (table("Accounts by address", columns, page.items.iter().map(row)))
+        }
+        (pager(path, filters, &page))
+    })
+}
