@@ -26,7 +26,8 @@ const EVIDENCE_TIME: Duration = Duration::from_secs(15);
 fn too_large() -> HistoryError {
     HistoryError::Invalid(format!(
         "the statement is too large to be proven in one file, which holds at most {PROVEN_TRANSACTIONS_MAX} \
-         transactions. Split the period. The closing balance of each part is the opening balance of the next"
+         transactions, and fewer if they are large. Split the period. The closing balance of each part is the opening \
+         balance of the next"
     ))
 }
 
