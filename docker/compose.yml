@@ -1,10 +1,13 @@
-# Runs four validators, an observer and Prometheus on one machine. Each validator is set up as a separate member would do it.
+# Runs four validators, an observer, Prometheus and an SQL index in PostgreSQL on one machine. Each validator is set up as a
+# separate member would do it.
 #
 #   docker compose -f docker/compose.yml up          (or docker-compose)
 #
 # Explorer: http://localhost:26600/explorer    Prometheus: http://localhost:9090
 #
-# The nodes use ports 26600 to 26608. To use 28000 to 28008 instead:  QUORATE_PORTS=280 docker compose …
+# SQL:  docker compose -f docker/compose.yml exec postgres psql
+#
+# The nodes use ports 26600 to 26608, and PostgreSQL uses 26632. To use 280xx instead:  QUORATE_PORTS=280 docker compose …
 #
 # Each validator keeps its keys in its own volume. The shared volume holds only public data: the validator descriptors, the
 # observer's public key and the genesis document.
@@ -119,6 +122,38 @@ services:
     volumes: ["prometheus:/var/lib/prometheus"]
     ports: ["127.0.0.1:9090:9090"]
 
+  # Holds the SQL index (docs/building/sql-index.md). Reports connect to the database `quorate` as the user `reports`, whose
+  # password this command prints:  docker compose -f docker/compose.yml exec postgres cat /passwords/reports
+  postgres:
+    build: postgres
+    image: quorate-postgres
+    init: true
+    read_only: true
+    cap_drop: [ALL]
+    security_opt: ["no-new-privileges:true"]
+    logging: { driver: json-file, options: { max-size: 10m, max-file: "3" } }
+    restart: unless-stopped
+    stop_grace_period: 30s
+    mem_limit: 1g
+    shm_size: 256m
+    command: [-c, shared_buffers=256MB, -c, max_wal_size=4GB]
+    volumes: ["postgres:/database", "postgres-passwords:/passwords"]
+    ports: ["127.0.0.1:${QUORATE_PORTS:-266}32:5432"]
+
+  # Verifies the observer's blocks and writes them to PostgreSQL.
+  indexer:
+    <<: *node
+    restart: unless-stopped
+    mem_limit: 1g
+    healthcheck: { disable: true }
+    depends_on: { observer: { condition: service_healthy }, postgres: { condition: service_healthy } }
+    environment: { QUORATE_RPC: "http://observer:26600", QUORATE_DATABASE: "postgres://indexer@postgres/quorate" }
+    volumes: ["consortium:/consortium:ro", "postgres-passwords:/passwords:ro"]
+    entrypoint: [sh, -ec]
+    command:
+      - |
+        PGPASSWORD=$$(cat /passwords/indexer) exec quorate index --genesis /consortium/genesis.json
+
   # A command-line client for the demo account:  docker compose -f docker/compose.yml run --rm client tx transfer …
   client:
     <<: *node
@@ -136,3 +171,5 @@ volumes:
   observer:
   client:
   prometheus:
+  postgres:
+  postgres-passwords:
