@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import contextlib
 import json
 import random
 import shutil
@@ -15,7 +14,7 @@ import time
 from pathlib import Path
 from typing import Any
 
-from node import Node, until
+from node_process import Node, until
 from receiver import Receiver
 
 PRUNING = "retain_blocks = 1\nbase_distance_bytes = 10000"
@@ -48,6 +47,7 @@ class Checks:
         self.other = Receiver(node.port + 6)
         #: A receiver that accepts connections and never responds.
         self.silent = socket.create_server(("127.0.0.1", node.port + 7))
+        self.observer = Node(node.program, node.home.with_name("observer"), node.port + 2)
         self.kills = 0
 
     def setup(self) -> None:
@@ -108,8 +108,6 @@ class Checks:
             node.reaches("books", "retrying")
             node.kill()
             self.kills += 1
-            # Proactive recovery deletes this directory too.
-            shutil.rmtree(node.home / "data/consumers")
             node.start()
             height = node.height()
             until("another webhook is not delayed", lambda: self.blocks.events()[-1]["height"] > height)
@@ -186,47 +184,81 @@ class Checks:
         node.cli("webhook", "remove", "other")
         until("the metrics are gone", lambda: node.metric("stopped", "other") is None)
 
+    def make_prunable(self, height: int) -> None:
+        """Brings the node to a state in which only a webhook can keep it from pruning the block at `height`."""
+        node = self.node
+
+        def snapshots() -> int:
+            return sum(int(base["height"]) > height for base in node.get("/v1/sync")["bases"])
+
+        with node.under_load():
+            until("there are two newer snapshots", lambda: snapshots() >= 2)
+        # Pruning also waits for a checkpoint of the state store, which a node writes when it stops.
+        node.stop()
+        # Proactive recovery deletes this directory too.
+        shutil.rmtree(node.home / "data/consumers")
+        node.start()
+
     def pruning_node(self) -> None:
-        """Repeats the outage and the kills with pruning, which a removed webhook no longer holds."""
+        """Checks that pruning waits for a webhook until it is removed or has caught up, and repeats the outage."""
         node = self.node
         node.stop()
         node.configure(PRUNING)
         node.start()
-        with node.under_load():
-            until("there are two snapshots", lambda: len(node.get("/v1/sync")["bases"]) >= 2)
-            assert node.first_block() == 1, "the silent webhook holds all blocks"
-            node.cli("webhook", "remove", "silent")
-            until("blocks are pruned", lambda: node.first_block() > 1)
+        self.books.stop()
+        wanted = node.pay()
+        self.make_prunable(wanted)
+        assert node.first_block() == 1, "the silent webhook holds all blocks"
+        node.cli("webhook", "remove", "silent")
+        until("the webhook is removed", lambda: node.status("silent") is None)
+        assert node.first_block() <= wanted
+        self.books.start()
+        node.cli("webhook", "resume", "books")
+        until("pruning continues", lambda: node.first_block() > wanted)
         self.outage_and_kills()
-        first = node.first_block()
-        until("pruning continues", lambda: node.pay() and node.first_block() > first)
 
-    def expect_loss(self, node: Node) -> None:
+    def expect_loss(self, node: Node, first_missing: int) -> None:
         """Checks that the webhook `late` reports missing blocks, and continues only when the operator skips them."""
         node.reaches("late", "blocks_lost")
         lost = node.status("late")["stopped"]
-        assert lost["from"] == 1 and lost["to"] == node.first_block() - 1
+        assert lost["from"] == first_missing and lost["to"] == node.first_block() - 1, lost
         until("the metric shows the stop", lambda: node.metric("stopped", "late") == 1)
-        assert "webhook delivery has stopped, because blocks 1 to" in node.log.read_text()
+        assert f"webhook delivery has stopped, because blocks {first_missing} to" in node.log.read_text()
         assert f"--since {lost['to']}" in node.error("webhook", "resume", "late")
         assert not self.other.requests
         node.cli("webhook", "resume", "late", "--since", str(lost["to"]))
+        self.expect_blocks(lost["to"] + 1)
+
+    def expect_blocks(self, first: int) -> None:
+        """Commits a block, and checks that the webhook `late` has received all blocks from `first` up to it."""
         height = self.node.pay()
         until("delivery continues", lambda: any(block["height"] >= height for block in self.other.events()))
-        assert self.other.events()[0]["height"] == lost["to"] + 1
-        node.cli("webhook", "remove", "late")
-        until("the webhook is removed", lambda: node.status("late") is None)
+        heights = [block["height"] for block in self.other.events()]
+        assert heights == list(range(first, heights[-1] + 1)), heights
 
     def lost_blocks(self) -> None:
         """Asks for blocks that are pruned already."""
+        node = self.node
         self.other.requests.clear()
-        add(self.node, "late", self.other, "--since", "0", "--query", "type = block")
-        self.expect_loss(self.node)
+        add(node, "late", self.other, "--since", "0", "--query", "type = block")
+        self.expect_loss(node, 1)
+        node.cli("webhook", "remove", "late")
+        until("the webhook is removed", lambda: node.status("late") is None)
+
+    def leave_observer_behind(self) -> int:
+        """Stops the observer until the validator has pruned its next block, and returns its webhook's next block."""
+        self.observer.stop()
+        wanted = int(self.observer.status("late")["cursor"]) + 1
+        height = self.node.pay()
+        self.make_prunable(height)
+        until("the validator prunes the observer's next block", lambda: self.node.first_block() > height)
+        self.other.requests.clear()
+        return wanted
 
     def state_sync(self) -> None:
-        """Starts an observer whose webhook needs blocks that no peer has. The observer must catch up nevertheless."""
-        observer = Node(self.node.program, self.node.home.with_name("observer"), self.node.port + 2)
-        key = observer.cli("keys", "new", "--observer")["network"]
+        """Runs an observer whose webhook needs blocks that no peer has. The observer must catch up nevertheless."""
+        observer = self.observer
+        key = observer.cli("keys", "new", "--observer", "--home", observer.home)["network"]
         shutil.copy(self.node.home / "genesis.json", observer.home)
         observer.configure(f'rpc_listen = "127.0.0.1:{observer.port}"\np2p_listen = "127.0.0.1:{observer.port + 1}"')
         observer.configure("state_transfer = true")
@@ -235,10 +267,36 @@ class Checks:
         self.node.start()
         self.other.requests.clear()
         add(observer, "late", self.other, "--since", "0", "--query", "type = block")
-        with contextlib.ExitStack() as stack:
-            stack.callback(observer.stop)
-            observer.start()
-            self.expect_loss(observer)
+        observer.start()
+        self.expect_loss(observer, 1)
+        first_missing = self.leave_observer_behind()
+        observer.start()
+        self.expect_loss(observer, first_missing)
+
+    def backups(self) -> None:
+        """Replaces the observer's ledger with a backup that is older than its webhook's cursor, and with a newer one."""
+        observer, older, newer = self.observer, self.directory / "older.backup", self.directory / "newer.backup"
+        first = self.other.events()[0]["height"]
+        self.node.cli("backup", "create", "--to", older)
+        self.expect_blocks(first)
+        observer.stop()
+        observer.restore(older)
+        observer.start()
+        self.expect_blocks(first)
+
+        first_missing = self.leave_observer_behind()
+        self.node.cli("backup", "create", "--to", newer)
+        observer.restore(newer)
+        observer.start()
+        self.expect_loss(observer, first_missing)
+
+        observer.stop()
+        (observer.home / "data/webhooks.json").write_text("{")
+        self.other.requests.clear()
+        observer.start()
+        assert "cannot load the webhook cursors" in observer.log.read_text()
+        self.expect_blocks(observer.first_block())
+        observer.stop()
 
     def supervisor(self) -> None:
         """Checks that only accepted webhooks are used, and that the cursors survive a proactive recovery."""
@@ -249,7 +307,7 @@ class Checks:
         supervise = ("supervise", "--dir", f"{node.home}.supervisor")
         self.books.stop()
         node.pay()
-        assert node.cli(*supervise, "--now")["last"]["found"] == []
+        assert node.cli(*supervise, "--now")["last"]["mended"] == []
         self.books.start()
         self.check_completeness()
 
@@ -286,7 +344,7 @@ def main() -> None:
     node = Node.create(options.program, options.directory, options.port)
     checks = Checks(node, options.directory, options.long)
     scenarios = [checks.setup, checks.archive_node, checks.responses, checks.pruning_node, checks.lost_blocks]
-    scenarios += [checks.state_sync, checks.supervisor] if options.long else []
+    scenarios += [checks.state_sync, checks.backups, checks.supervisor] if options.long else []
     try:
         for scenario in [*scenarios, checks.secrets]:
             started = time.monotonic()
@@ -296,6 +354,7 @@ def main() -> None:
         print(node.log.read_text()[-6000:], node.run("webhook", "list").stdout, sep="\n")
         raise
     finally:
+        checks.observer.stop()
         node.stop()
 
 

@@ -3,8 +3,8 @@
 #
 #   tests/webhooks/check.sh PROGRAM [--long] [--port PORT]     PROGRAM: the binary `quorate`
 #
-# With --long, the receiver is down for a minute, the node is killed more often, and state sync and proactive recovery
-# are tested too. Exits with 77 if Python, its packages or OpenSSL are not available.
+# With --long, the receiver is down for a minute, the node is killed more often, and state sync, backups and proactive
+# recovery are tested too. Exits with 77 if Python, its packages or OpenSSL are not available.
 set -uo pipefail
 program=$(realpath "$1")
 shift

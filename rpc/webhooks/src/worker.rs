@@ -121,7 +121,7 @@ impl Worker<'_> {
     /// Records a failure, and returns the delay before the next attempt.
     fn fail(&self, failure: &Failure, before: &Progress) -> Duration {
         let mut failures = 1;
-        self.slot.record(&self.target, |status| {
+        let is_current = self.slot.record(&self.target, |status| {
             status.failed += 1;
             status.progress.failures = status.progress.failures.saturating_add(1);
             status.progress.last_error = Some(failure.cause.clone());
@@ -129,7 +129,7 @@ impl Worker<'_> {
         });
         if failure.is_gone() {
             self.stop(Stop::Gone, before);
-        } else if failures == 1 {
+        } else if is_current && failures == 1 {
             tracing::warn!(
                 webhook = self.target.name(),
                 error = %failure,

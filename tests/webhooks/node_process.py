@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import json
 import os
+import shutil
 import subprocess
 import threading
 import time
@@ -76,6 +77,13 @@ class Node:
         """Adds lines to `config.toml`."""
         with (self.home / "config.toml").open("a") as config:
             config.write(settings + "\n")
+
+    def restore(self, backup: Path) -> None:
+        """Replaces the ledger of the stopped node with a backup."""
+        (self.home / "data/chain").unlink()
+        for part in ("state", "journal/chain"):
+            shutil.rmtree(self.home / "data" / part)
+        self.cli("backup", "restore", "--from", backup)
 
     def run(self, *arguments: str | Path) -> subprocess.CompletedProcess[str]:
         """Runs a command of the program against this node."""
