@@ -177,6 +177,8 @@ def test_a_time_out_is_unsafe_without_a_key_and_verification_follows_a_key_rotat
         receipt.proof().save(path := tmp_path / "receipt.proof")
         assert Proof.load(path).verify(devnet.genesis)["value"]["id"] == receipt.id
         assert "proven" in devnet.cli("proof", "verify", path, "--genesis", devnet.genesis).stdout
+        assert "stolen" in client.statement(devnet.other).unproven[-1]
+        assert "stolen" in client.proof("statement", address=devnet.other).verify_statement(devnet.genesis).unproven[-1]
         set_hash = client.api.validators()["set_hash"]
         with devnet.client(trusted_checkpoint=f"1:{set_hash}") as pinned:
             assert pinned.balance(devnet.other, client.native).units == 999_998

@@ -10,9 +10,12 @@ use quorate_rpc_types::lists::{
 };
 use quorate_rpc_types::movements::TransactionRow;
 use quorate_rpc_types::state::{AssetView, OrganisationView};
-use quorate_rpc_types::statement::{Line, STATEMENT_PAGE_MAX, Statement, StatementAnswer, StatementOf};
-use quorate_rpc_types::{At, Call, RpcError, Time};
-use quorate_types::Height;
+use quorate_rpc_types::statement::{
+    Boundary, Line, STATEMENT_PAGE_MAX, Statement, StatementAnswer, StatementOf,
+};
+use quorate_rpc_types::{At, Call, RpcError, SavedProof, Time};
+use quorate_types::proof::LightClient;
+use quorate_types::{Epoch, Height};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
@@ -131,6 +134,39 @@ pub struct WholeStatement {
     pub unproven: Vec<&'static str>,
 }
 
+impl WholeStatement {
+    /// Verifies the proof file of a statement offline. Check that its account, asset and period are the expected ones.
+    ///
+    /// # Errors
+    /// Fails if the file is the proof of something else, or with [`ErrorKind::Unverified`] if it is not valid.
+    pub fn verify(saved: &SavedProof, mut trusted: LightClient) -> Result<Self, Error> {
+        if saved.method != StatementOf::METHOD {
+            let method = &saved.method;
+            return Err(Error::invalid(format_args!(
+                "this is a proof of the method {method:?}, and not of a statement"
+            )));
+        }
+        saved.verify_learning(&mut trusted).map_err(|error| Error::new(ErrorKind::Unverified, error))?;
+        Self::read_verified(saved, trusted.epoch())
+    }
+
+    /// Reads a proof file whose verification has shown that its readable part is the proven statement.
+    fn read_verified(saved: &SavedProof, known: Epoch) -> Result<Self, Error> {
+        let result = &json!(saved)["result"];
+        let statement = Statement::deserialize(result).map_err(Error::unverified)?;
+        let opening = Boundary::deserialize(&result["evidence"]["opening"]).map_err(Error::unverified)?;
+        let latest = saved.proof().map_err(Error::unverified)?.block.header.epoch.max(known);
+        let mut unproven = statement.unproven();
+        if opening.block.or(opening.next).is_some_and(|block| block.header.epoch < latest) {
+            unproven.push(
+                "An epoch whose validators signed part of this proof has ended. An attacker who has stolen their keys \
+                 since then could have forged that part.",
+            );
+        }
+        Ok(Self { statement, verified: true, unproven })
+    }
+}
+
 impl Client {
     /// Returns the items of all pages of a list, or the movements of a statement. They are not verified.
     #[must_use]
@@ -170,11 +206,9 @@ impl Client {
     /// transactions than [one proof](quorate_rpc_types::statement::PROVEN_TRANSACTIONS_MAX) can hold.
     pub async fn statement(&self, mut call: StatementOf) -> Result<WholeStatement, Error> {
         (call.cursor, call.limit, call.prove) = (None, None, false);
-        if self.is_verifying() {
-            // Verification has shown that the readable part of the response is the proven statement.
-            let saved = json!(self.proof(StatementOf::METHOD, json!(call)).await?);
-            let statement = Statement::deserialize(&saved["result"]).map_err(Error::unverified)?;
-            return Ok(WholeStatement { verified: true, unproven: statement.unproven(), statement });
+        if let Some(light) = self.light_client() {
+            let saved = self.proof(StatementOf::METHOD, json!(call)).await?;
+            return WholeStatement::read_verified(&saved, light.epoch());
         }
         call.limit = Some(STATEMENT_PAGE_MAX);
         let StatementAnswer { mut statement, mut next, .. } = self.ask(&call).await?;

@@ -1,7 +1,6 @@
 /** Proofs that can be saved and verified offline. */
 import { decoder, toBytes, toHex } from "./bytes.js";
 import { shared } from "./core.js";
-import { InvalidInput } from "./errors.js";
 import { MIB, files } from "./platform.js";
 import { Statement, type StatementJson } from "./statement.js";
 
@@ -50,9 +49,8 @@ export class Proof {
 
   /** Verifies the proof of a statement as {@link verify} does. Check that its account, asset and period are the expected ones. */
   verifyStatement(genesis: GenesisSource, trustedCheckpoint?: string): Statement {
-    const { method, value } = this.verify(genesis, trustedCheckpoint);
-    if (method !== "statement") throw new InvalidInput(`this is a proof of the method ${method}, and not of a statement`);
-    return new Statement({ ...(value as StatementJson), verified: true });
+    const args = { proof: toHex(this.content), genesis: genesisHex(genesis), trusted_checkpoint: trustedCheckpoint };
+    return new Statement(shared().run("verify_statement", args) as StatementJson);
   }
 
   toString(): string {

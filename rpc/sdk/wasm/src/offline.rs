@@ -10,10 +10,10 @@ use quorate_sdk::keys::{AccountKeyFile, EncryptedKey, KeySource, import_pkcs8};
 use quorate_sdk::types::codec::{List, Text, decode, encode};
 use quorate_sdk::types::crypto::SecretKey;
 use quorate_sdk::types::execution::check_form;
-use quorate_sdk::types::proof::Pin;
+use quorate_sdk::types::proof::{LightClient, Pin};
 use quorate_sdk::types::state::asset_id;
 use quorate_sdk::types::{AccountId, ChainId, Height, Step, Transaction, TransactionBody};
-use quorate_sdk::{Asset, Error, ErrorKind, TransactionFile};
+use quorate_sdk::{Asset, Error, ErrorKind, TransactionFile, WholeStatement};
 use serde_json::{Value, json};
 
 /// Runs the operation, or returns `None` if it is not one of this module.
@@ -46,6 +46,10 @@ pub(crate) fn run(operation: &str, arguments: &Value) -> Option<Outcome> {
         "assemble" => assemble,
         "decode" => decode_transaction,
         "verify_proof" => verify_proof,
+        "verify_statement" => |arguments| {
+            let (saved, trusted) = proof_file(arguments)?;
+            Ok(json!(WholeStatement::verify(&saved, trusted)?))
+        },
         "public_key" => |arguments| Ok(json!(secret_key(arguments)?.public())),
         "sign" => sign,
         "import_pkcs8" => {
@@ -104,7 +108,8 @@ fn decode_transaction(arguments: &Value) -> Outcome {
     )))
 }
 
-fn verify_proof(arguments: &Value) -> Outcome {
+/// Reads a proof file, and the light client with which to verify it.
+fn proof_file(arguments: &Value) -> Result<(SavedProof, LightClient), Error> {
     let unverified = |cause: &dyn std::fmt::Display| Error::new(ErrorKind::Unverified, cause);
     let genesis = Genesis::from_json(&text_file(arguments, "genesis")?);
     let mut trusted = genesis
@@ -114,8 +119,12 @@ fn verify_proof(arguments: &Value) -> Outcome {
         trusted = trusted.pinned(checkpoint).map_err(Error::invalid)?;
     }
     let text = text_file(arguments, "proof").map_err(|error| unverified(&error))?;
-    let saved = SavedProof::from_json(&text).map_err(|error| unverified(&error))?;
-    let verified = saved.verify(trusted).map_err(|error| unverified(&error))?;
+    Ok((SavedProof::from_json(&text).map_err(|error| unverified(&error))?, trusted))
+}
+
+fn verify_proof(arguments: &Value) -> Outcome {
+    let (saved, trusted) = proof_file(arguments)?;
+    let verified = saved.verify(trusted).map_err(|error| Error::new(ErrorKind::Unverified, error))?;
     Ok(
         json!({ "method": saved.method, "params": saved.params, "value": verified.value, "height": verified.height, "timestamp_ms": verified.timestamp_ms }),
     )

@@ -8,7 +8,6 @@ from typing import Any, cast
 from . import _files
 from ._core import shared
 from ._statements import Statement
-from .errors import InvalidInput
 
 GENESIS_BYTES = 32 * _files.MIB
 
@@ -44,7 +43,5 @@ class Proof:
 
     def verify_statement(self, genesis: _files.PathLike | bytes, *, trusted_checkpoint: str | None = None) -> Statement:
         """Verifies the proof of a statement as `verify` does. Check that its account, asset and period are the expected ones."""
-        proven = self.verify(genesis, trusted_checkpoint=trusted_checkpoint)
-        if proven["method"] != "statement":
-            raise InvalidInput(f"this is a proof of the method {proven['method']}, and not of a statement")
-        return Statement.from_json({**proven["value"], "verified": True})
+        arguments = {"proof": self.content.hex(), "genesis": genesis_hex(genesis), "trusted_checkpoint": trusted_checkpoint}
+        return Statement.from_json(shared().run("verify_statement", **arguments))
