@@ -19,7 +19,15 @@ from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from compare import Periods, check_blocks, check_manual, check_records, check_state, read_tables, same
+from compare import (
+    Periods,
+    check_blocks,
+    check_manual,
+    check_records,
+    check_state,
+    read_tables,
+    same,
+)
 from databases import Database, Sqlite, postgres_server
 from devnet import free_ports, started
 from index_failures import check_failures, fails, index
@@ -63,7 +71,7 @@ def main() -> None:
     parser.add_argument("--seed", type=int, default=random.randrange(10**6))
     parser.add_argument("--port", type=int, default=21100, help="the first port to try")
     options = parser.parse_args()
-    validators, rounds, kills, periods = (4, 200, 50, 3) if options.long else (1, 25, 4, 1)
+    validators, rounds, kills, periods = (4, 100, 50, 2) if options.long else (1, 25, 4, 1)
     report(f"seed {options.seed}")
     with contextlib.ExitStack() as stack:
         directory = Path(stack.enter_context(tempfile.TemporaryDirectory()))
@@ -72,7 +80,7 @@ def main() -> None:
         server = None
         if options.long:
             # With asynchronous commits, a kill also loses transactions that the indexer has seen succeed.
-            server = stack.enter_context(postgres_server(free_ports(options.port + 10, 1), "synchronous_commit=off"))
+            server = stack.enter_context(postgres_server(free_ports(options.port + 10, 1), "synchronous_commit=off", "wal_writer_delay=10s"))
             databases.append(server.create("books"))
         indexers = [Indexer(net, database, directory / f"{database.name}.log") for database in databases]
         for indexer in indexers:

@@ -95,7 +95,7 @@ def check_blocks(net: Devnet, tables: Tables) -> int:
 
 def check_state(net: Devnet, tables: Tables) -> None:
     """Compares the tables of the current state with the node."""
-    columns = ("id", "name", "status")
+    columns: tuple[str, ...] = ("id", "name", "status")
     listed = [picked(one, *columns) for one in pages(net, "list_organisations")]
     same("organisations", [picked(row, *columns) for row in tables["organisations"]], listed)
     columns = ("id", "issuer", "symbol", "decimals", "supply", "supply_max")
@@ -171,7 +171,7 @@ class Periods:
         """Returns an account's balances after a block, which the command line has verified."""
         if height == 0:
             founders = json.loads(self.net.genesis.read_text())["accounts"]
-            return Counter({NATIVE: int(one["balance"]) for one in founders if one["address"] == account})
+            return Counter({NATIVE: sum(int(one["balance"]) for one in founders if one["address"] == account)})
         answer = json.loads(self.net.cli("query", "account", account, "--height", height, "--genesis", self.net.genesis, "--json").stdout)
         same("the proven height and time", picked(answer, "height", "timestamp_ms"), (height, self.times[height]))
         self.counts["proven account states"] += 1
@@ -185,7 +185,7 @@ class Periods:
     def statement(self, account: str, asset: str, period: dict[str, str], verify: bool) -> Any:
         """Returns a statement, after checking that all of its forms agree."""
         whole = json.loads(self.download("json", account, asset=asset, **period))
-        limit = self.choices.choice([3, 20, 1000])
+        limit = min(1000, 1 + len(whole["movements"]) // self.choices.randint(1, 3))
         paged = pages(self.net, "statement", "movements", address=account, asset=asset, limit=limit, **period)
         same("the pages of a statement", list(paged), whole["movements"])
         unit = 10 ** self.assets[asset]["decimals"]

@@ -100,6 +100,9 @@ def kill_repeatedly(indexer: Indexer, kills: int, choices: random.Random) -> Cou
         if isinstance(database, Postgres):
             # An indexer only retries a database that it has reached before.
             indexer.wait_for(0)
+            if number == 0:
+                # The checks need the tables, so their creation must not be among the lost commits.
+                database.execute("CHECKPOINT")
             choose_moment(number, "PostgreSQL")
             before = indexed_height(database)
             database.server.kill()

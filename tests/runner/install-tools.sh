@@ -9,6 +9,7 @@ unavailable=()
 packages=()
 command -v bwrap >/dev/null 2>&1 || packages+=(bubblewrap)
 command -v curl >/dev/null 2>&1 || packages+=(curl)
+command -v sqlite3 >/dev/null 2>&1 || packages+=(sqlite3)
 command -v shellcheck >/dev/null 2>&1 || packages+=(shellcheck)
 python3 -c 'import ensurepip' 2>/dev/null || packages+=(python3-venv)
 if [ ${#packages[@]} -gt 0 ]; then

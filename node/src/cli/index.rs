@@ -100,6 +100,7 @@ fn lag(progress: Progress) -> u64 {
 fn position(progress: Progress) -> String {
     match lag(progress) {
         0 => format!("height {}, caught up", progress.height),
+        1 => format!("height {} of {}, 1 block behind", progress.height, progress.node_height),
         lag => format!("height {} of {}, {lag} blocks behind", progress.height, progress.node_height),
     }
 }
