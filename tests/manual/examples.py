@@ -195,7 +195,8 @@ def main() -> int:
     # Exiting by an exception stops the devnet and removes its directory.
     for number in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, lambda *_: sys.exit(130))
-    pages = options.pages or [ROOT / "README.md", *sorted(ROOT.glob("docs/getting-started/*.md"))]
+    tutorials = [*sorted(ROOT.glob("docs/getting-started/*.md")), ROOT / "docs/building/statements.md"]
+    pages = options.pages or [ROOT / "README.md", *tutorials]
     examples = {page: parse(page.read_text(encoding="utf-8")) for page in pages}
     results = [check_page(options.program.resolve(), page, found) for page, found in examples.items() if found]
     if not results:

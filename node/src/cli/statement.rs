@@ -46,6 +46,9 @@ pub(crate) struct StatementArgs {
 
 pub(crate) fn run(args: &StatementArgs, output: Output) -> Result<(), CliError> {
     args.export.check(output)?;
+    if args.proof.as_deref().is_some_and(|proof| args.export.writes_to(proof)) {
+        return Err(CliError::Usage("--proof and --out name the same file. Give two names".to_owned()));
+    }
     export(args, output).map_err(|error| explain_pruned(error, &args.node))
 }
 

@@ -11,7 +11,7 @@
 //! | `browser.rs` | headless Chromium, for `explorer.rs` |
 //! | `light.rs` | proofs of before and after a change of seats, true and forged, and the commands that check them |
 //! | `load.rs` | clients that send until the nodes are killed, and what must be there afterwards |
-//! | `agreement.rs` `api.rs` `events.rs` `again.rs` `bases.rs` `bench.rs` `outages.rs` `command_checks.rs` `crashes.rs` `decisions.rs` `disks.rs` `explorer.rs` `files.rs` `power.rs` `rejections.rs` `refusals.rs` `recovery.rs` `reload.rs` `observer.rs` `guard.rs` `health_reports.rs` `instructions.rs` `keep.rs` `monitoring.rs` `payments.rs` `seats.rs` `signer.rs` `succession.rs` `last_blocks.rs` `tools.rs` `way.rs` | the tests |
+//! | `agreement.rs` `api.rs` `events.rs` `again.rs` `bases.rs` `bench.rs` `outages.rs` `command_checks.rs` `crashes.rs` `decisions.rs` `disks.rs` `explorer.rs` `files.rs` `power.rs` `rejections.rs` `refusals.rs` `recovery.rs` `reload.rs` `observer.rs` `guard.rs` `health_reports.rs` `instructions.rs` `keep.rs` `monitoring.rs` `payments.rs` `seats.rs` `signer.rs` `statements.rs` `succession.rs` `last_blocks.rs` `tools.rs` `way.rs` | the tests |
 //!
 //! Within one test process the devnets run one at a time. `tests/run` starts a process for each test, and runs a few of
 //! them side by side. `QUORATE_PROGRAM` names the binary to test. The default is the one built beside these tests.
@@ -54,6 +54,7 @@ mod rejections;
 mod reload;
 mod seats;
 mod signer;
+mod statements;
 mod succession;
 mod tools;
 mod wallet;

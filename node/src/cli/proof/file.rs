@@ -10,7 +10,7 @@ use quorate_rpc_client::SavedProof;
 use quorate_rpc_client::types::block::LightView;
 use quorate_rpc_client::types::fetched_response as response;
 use quorate_rpc_client::types::json as strict;
-use quorate_rpc_client::types::statement::{Statement, StatementOf};
+use quorate_rpc_client::types::statement::{Evidence, Statement, StatementOf};
 use quorate_rpc_client::types::{Call, Time};
 use quorate_types::proof::{LightClient, Proof};
 use serde::de::IgnoredAny;
@@ -28,6 +28,14 @@ struct Outline {
 #[derive(Serialize, Deserialize)]
 struct Answer {
     proof: Option<Proof>,
+    evidence: Option<Evidence>,
+}
+
+/// The request and the readable response in the saved proof of a statement.
+#[derive(Serialize, Deserialize)]
+struct SavedStatement {
+    params: StatementOf,
+    result: Option<Statement>,
 }
 
 /// Returns the text of a file that is well formed. Nothing is verified.
@@ -47,6 +55,11 @@ pub(super) fn as_response(
     let is_own_format =
         |json: &serde_json::Value| json.get("quorate_proof").or(json.get("quorate_fork")).is_some();
     let Some(json) = strict::parse(text).ok().filter(|json| !is_own_format(json)) else { return Ok(None) };
+    if response::body(&json).get("movements").is_some() && response::body(&json).get("evidence").is_none() {
+        let cause =
+            "this statement has no proofs. Save it with `quorate statement --proof FILE`, or with prove=true";
+        return Err(CliError::in_file(path, cause));
+    }
     let mut saved = as_statement(response::body(&json))
         .map_or_else(|| response::to_saved(&json), Ok)
         .map_err(|why| CliError::in_file(path, format_args!("not a saved proof: {why}")))?;
@@ -85,8 +98,10 @@ fn as_statement(result: &serde_json::Value) -> Option<SavedProof> {
 }
 
 fn check(text: &str) -> Result<(), Invalid> {
-    if json::parse_extensible::<Outline>(text, FileKind::PROOF)?.quorate_proof.is_some() {
-        json::parse_extensible::<SavedProof>(text, FileKind::PROOF)?;
+    if json::parse_extensible::<Outline>(text, FileKind::PROOF)?.quorate_proof.is_some()
+        && json::parse_extensible::<SavedProof>(text, FileKind::PROOF)?.method == StatementOf::METHOD
+    {
+        json::parse_extensible::<SavedStatement>(text, FileKind::PROOF)?;
     }
     Ok(())
 }

@@ -35,11 +35,13 @@ impl Moment {
     /// Finds the height. With a genesis document, it verifies the headers on both sides of the time.
     pub(super) fn select(&self, node: &NodeAddress, trust: &Trust) -> Result<Selected, CliError> {
         let Some(time) = self.at else {
+            self.height.map_or(Ok(()), |height| check_provable(Height(height), trust))?;
             return Ok(Selected { height: self.height.map(Height).into(), ..Selected::default() });
         };
         let mut call = BlockAt::default();
         call.time = time;
         let found = node.client()?.ask(&call)?;
+        check_provable(found.height, trust)?;
         let mut client = trust.client(node)?;
         if let Some(client) = &mut client {
             trust.ask(client, |client| verify_boundary(client, found.height, !found.latest, time))?;
@@ -62,6 +64,15 @@ impl Moment {
             is_proven: client.is_some() && !found.latest,
         })
     }
+}
+
+fn check_provable(height: Height, trust: &Trust) -> Result<(), CliError> {
+    if height == Height::ZERO && trust.genesis().is_some() {
+        let message = "the state before the first block has no proof, because no validator has signed it. Read it \
+                       in the genesis document, or remove --genesis";
+        return Err(CliError::Usage(message.to_owned()));
+    }
+    Ok(())
 }
 
 fn verify_boundary(

@@ -15,7 +15,10 @@ use quorate_types::text::{is_hidden, shown};
 use quorate_types::{AccountId, Amount, TimestampMs};
 use serde_json::json;
 use std::io::{ErrorKind, Write};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
+
+/// Extensions of formats that users may expect, and that a text file must not pretend to have.
+const UNSUPPORTED: [&str; 5] = ["html", "ods", "pdf", "xls", "xlsx"];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum Format {
@@ -88,8 +91,19 @@ impl Export {
         }
     }
 
+    /// Returns whether `--out` names this file.
+    pub(crate) fn writes_to(&self, path: &Path) -> bool {
+        self.out.as_deref() == Some(path)
+    }
+
     fn format(&self, output: Output) -> Result<Format, CliError> {
         let extension = self.out.as_ref().and_then(|path| path.extension()?.to_str());
+        let is_unsupported = |found: &&str| UNSUPPORTED.iter().any(|known| found.eq_ignore_ascii_case(known));
+        if let Some(extension) = extension.filter(is_unsupported).filter(|_| self.format.is_none()) {
+            return Err(CliError::Usage(format!(
+                "cannot write a statement as .{extension}. Use .csv for a spreadsheet, or print the explorer's page"
+            )));
+        }
         let format = self.format.or_else(|| Format::from_str(extension?, true).ok());
         let prints_json = output.is_json() && self.out.is_none();
         let default = match (self.decimal_comma, output.is_json()) {
@@ -283,7 +297,8 @@ fn heading(statement: &Statement) -> String {
     let from = statement.from_ms.map_or_else(|| "the start of the chain".to_owned(), TimestampMs::utc);
     let to = match (statement.to_ms, statement.closing.timestamp_ms) {
         (Some(end), _) => TimestampMs(end.0.saturating_sub(1)).utc(),
-        (None, closing) => closing.map_or_else(|| "genesis".to_owned(), TimestampMs::utc),
+        (None, Some(closing)) if statement.from_ms <= Some(closing) => closing.utc(),
+        (None, _) => "an open end".to_owned(),
     };
     let (opening, closing) = (statement.opening.height, statement.closing.height);
     table(&[
