@@ -132,7 +132,7 @@ class Checks:
             nonces.setdefault(event["transaction"]["account"], []).append(int(event["transaction"]["nonce"]))
         for account, used in nonces.items():
             assert used == list(range(int(self.node.get(f"/v1/accounts/{account}")["nonce"]))), account
-        assert self.books.invalid == self.blocks.invalid == 0
+        assert not self.books.invalid and not self.blocks.invalid, self.books.invalid + self.blocks.invalid
         requests = [request for request in self.books.requests if request.payload["type"] != "webhook.test"]
         assert len(self.books.connections) < len(requests) / 10, "connections are not reused"
         print(
@@ -180,7 +180,7 @@ class Checks:
         node.cli("webhook", "resume", "other", "--since", "0")
         transfers = self.poll("type%3Dtransferred")
         until("the replay ends", lambda: len(other.events()) >= len(transfers))
-        assert other.events() == transfers and other.requests[-1].signatures == 1 and other.invalid == 0
+        assert other.events() == transfers and other.requests[-1].signatures == 1 and not other.invalid
         node.cli("webhook", "remove", "other")
         until("the metrics are gone", lambda: node.metric("stopped", "other") is None)
 

@@ -142,7 +142,7 @@ class Node:
         done = threading.Event()
 
         def submit() -> None:
-            options = ["--rate", "150", "--duration", "1", "--accounts", "5", "--settle", "1", "--mix", "transfer,data"]
+            options = ["--rate", "100", "--duration", "1", "--accounts", "5", "--settle", "1", "--mix", "transfer,data"]
             while not done.wait(0.05):
                 self.run("bench", "--rpc", self.url, "--key", self.key, *options)
 

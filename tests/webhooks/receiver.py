@@ -36,7 +36,8 @@ class Receiver:
         #: Returns the status of the next response.
         self.respond: Callable[[], int] = lambda: 204
         self.requests: list[Request] = []
-        self.invalid = 0
+        #: The error and the start of the body of each request that the library rejected.
+        self.invalid: list[str] = []
         self.connections: list[socket.socket] = []
         self.start()
 
@@ -77,14 +78,15 @@ class Receiver:
         self.server.server_close()
         for connection in self.connections:
             with contextlib.suppress(OSError):
-                connection.shutdown(socket.SHUT_RDWR)
+                # SSLSocket.shutdown also ends decryption, so a handler could read ciphertext as the body of its request.
+                socket.socket.shutdown(connection, socket.SHUT_RDWR)
 
     def receive(self, body: bytes, headers: dict[str, str]) -> int:
         """Verifies and records a request, and returns the status of the response."""
         try:
             payload = Webhook(self.secret).verify(body, headers)
-        except WebhookVerificationError:
-            self.invalid += 1
+        except WebhookVerificationError as error:
+            self.invalid.append(f"{error}: {body[:80]!r}")
             return 401
         status = self.respond()
         signatures = len(headers["webhook-signature"].split())
