@@ -123,6 +123,7 @@ def check_lists(net: Devnet, workload: Workload) -> None:
     for asset in workload.issuers:
         holders = {row["Holder"].last_id(): row["Balance"].units() for row in all_rows(net, f"assets/{asset}/holders", "Holder")}
         assert holders == {account: amount for (account, held), amount in workload.balances.items() if held == asset and amount}
+        assert list(holders.values()) == sorted(holders.values(), reverse=True)
     Page(net, "organisations").says(*COMPANIES, "=cmd|'<i>")
     for number, organisation in enumerate(workload.organisations):
         page = Page(net, f"organisations/{organisation}")
@@ -151,7 +152,7 @@ def check_accounts(net: Devnet, workload: Workload) -> None:
             assert shown == [change[1:] for change in expected], (path, asset)
             assert (opening["Balance"].units(), closing["Balance"].units()) == (0, workload.balances[member.address, asset])
         asset = next(iter(workload.issuers))
-        rows = [row for row in all_rows(net, f"{path}?order=asc", "Direction") if row["Amount"].last_id() == asset]
+        rows = [row for row in all_rows(net, f"{path}?order=asc&asset={asset}", "Direction") if row["Amount"].text]
         shown = [(row["Amount"].units(), row["Counterparty"].last_id()) for row in rows if row["Direction"].text != "Self"]
         assert shown == [change[1:] for change in changes(workload, member.address, asset) if change[2] != member.address]
         assert all(f"issued by {COMPANIES[0]}" in row["Amount"].text for row in rows)
@@ -166,7 +167,8 @@ def check_search(net: Devnet, workload: Workload) -> None:
     payer, payee = workload.members[0], workload.members[4]
     digest = "d1" * 32
     pay = step("transfer", to=payee, asset=NATIVE, amount=1, memo=MARKUP)
-    workload.must(payer, pay, step("anchor_document", digest=digest, size=1, metadata=b""))
+    others = [step("transfer", to=payee, asset=NATIVE, amount=1, memo=b"hay")] * 5
+    workload.must(payer, *others, pay, step("anchor_document", digest=digest, size=1, metadata=b""))
     newest = transaction_ids(net)
     assert newest[::-1] == transaction_ids(net, order="asc") and len(set(newest)) == len(newest) > 50
     time = str(net.call("tx", id=newest[0])["timestamp_ms"])
@@ -175,8 +177,8 @@ def check_search(net: Devnet, workload: Workload) -> None:
         assert transaction_ids(net, **filters) == newest[:1], filters
     assert transaction_ids(net, to=time) == newest[1:]
     assert not transaction_ids(net, sender=payee.address, memo="needle")
-    for text in ("NEEDLE", digest):
-        Page(net, f"search?q={text}").says(MARKUP.decode())
+    assert [cell.text for cell in Page(net, "search?q=NEEDLE").column("Memo")] == [MARKUP.decode()]
+    assert Page(net, f"search?q={digest}").column("lead 0")[0].last_id() == newest[0]
     euro, _, pallet, other_euro, *_ = workload.issuers
     assert {cell.last_id() for cell in Page(net, "search?q=eur").column("Asset")} == {euro, other_euro}
     carrier = f"organisations/{workload.organisations[1]}"

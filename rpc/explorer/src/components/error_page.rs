@@ -39,15 +39,19 @@ pub(crate) fn notice(failure: &str, error: &ExplorerError) -> Markup {
     }
 }
 
-/// Returns a part of a page, or a [`notice`] in its place.
+/// Returns a part of a page, or a [`notice`] in its place. A missing index is a setting and no fault, so it gets a plain
+/// note.
 pub(crate) fn section(failure: &str, part: Result<Markup, ExplorerError>) -> Markup {
-    part.unwrap_or_else(|error| notice(failure, &error))
+    part.unwrap_or_else(|error| match error.status() {
+        StatusCode::NOT_IMPLEMENTED => html! { p.note { (failure) ": " (error) "." } },
+        _ => notice(failure, &error),
+    })
 }
 
 /// Builds a page from its heading and form, followed by the results. After an error the form is still shown, so that the
 /// visitor can correct it, and the response has the error's status.
 pub(crate) fn with_form(title: &str, top: &Markup, results: Result<Markup, ExplorerError>) -> Response {
     let status = results.as_ref().map_or_else(ExplorerError::status, |_| StatusCode::OK);
-    (status, layout::page(title, &html! { (top) (section("Cannot show the results", results)) }))
-        .into_response()
+    let results = results.unwrap_or_else(|error| notice("Cannot show the results", &error));
+    (status, layout::page(title, &html! { (top) (results) })).into_response()
 }

@@ -58,7 +58,7 @@ pub(crate) fn asset_field(
     let mut options: Vec<_> = assets.iter().map(|id| (labels.asset_text(*id), *id)).collect();
     options.sort();
     html! {
-        label { "Asset" select name="asset" {
+        label.wide { "Asset" select name="asset" {
             @if let Some(any) = any { option value="" { (any) } }
             @for (name, id) in options { option value=(id) selected[chosen == Some(id)] { (name) } }
         } }

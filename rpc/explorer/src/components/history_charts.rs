@@ -21,6 +21,15 @@ fn axis_top(largest: u128) -> u128 {
     largest.max(1).checked_next_multiple_of(step).unwrap_or(largest)
 }
 
+/// Shows a value on the vertical axis without trailing zeros after the decimal point.
+fn axis_label(mut value: u128, mut decimals: u8) -> Markup {
+    while decimals > 0 && value.is_multiple_of(10) {
+        value /= 10;
+        decimals -= 1;
+    }
+    decimal(Amount(value), decimals)
+}
+
 /// Returns the distance of a value from the top of the chart.
 fn y(value: u128, top: u128) -> f64 {
     HEIGHT - HEIGHT * value as f64 / top as f64
@@ -45,7 +54,7 @@ impl Chart {
         html! {
             figure.plot {
                 div.y aria-hidden="true" {
-                    @for value in [self.top, self.top / 2, 0] { span { (decimal(Amount(value), self.decimals)) } }
+                    @for value in [self.top, self.top / 2, 0] { span { (axis_label(value, self.decimals)) } }
                 }
                 svg viewBox={ "0 0 " (width) " " (HEIGHT) } preserveAspectRatio="none" role="img" aria-label=(self.description) {
                     path.grid d={ "M0 0h" (width) "M0 " (HEIGHT / 2.0) "h" (width) "M0 " (HEIGHT) "h" (width) } {}

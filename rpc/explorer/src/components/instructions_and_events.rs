@@ -12,6 +12,9 @@ use quorate_types::text::shown;
 use quorate_types::validator::Card;
 use quorate_types::{AccountId, Digest, OrganisationId, PublicKey};
 
+/// The kind of the instructions that only check the state or the height.
+pub(crate) const CONDITION: &str = "Condition";
+
 /// What a transaction asks for, in two words.
 pub(crate) const fn kind(instruction: &Instruction) -> &'static str {
     match instruction {
@@ -36,7 +39,7 @@ pub(crate) const fn kind(instruction: &Instruction) -> &'static str {
         Instruction::AnchorDocument { .. } => "Anchor document",
         Instruction::RequireBalance { .. }
         | Instruction::RequireData { .. }
-        | Instruction::RequireHeightBelow { .. } => "Condition",
+        | Instruction::RequireHeightBelow { .. } => CONDITION,
     }
 }
 
@@ -49,7 +52,7 @@ pub(crate) fn kind_of_type(name: &str) -> String {
         "freeze_holder" => "freeze or unfreeze holder",
         "put_data" => "write data",
         "transfer_data" => "transfer data entry",
-        name if name.starts_with("require_") => "condition",
+        name if name.starts_with("require_") => CONDITION,
         name => name,
     };
     let mut words = words.replace('_', " ");

@@ -1,13 +1,14 @@
 //! The table that every list of transactions uses. It has one row for each amount that a transaction moves.
 
 use crate::components::formatting::{block_link, count, memo, moment, short};
-use crate::components::instructions_and_events::{kind, kind_of_type};
+use crate::components::instructions_and_events::{CONDITION, kind, kind_of_type};
 use crate::components::labels::Labels;
 use crate::components::layout::{Column, cells, head, number, table, text};
 use maud::{Markup, html};
 use quorate_rpc_types::block::{Outcome, TransactionAnswer, TransactionView};
 use quorate_rpc_types::movements::{Movement, TransactionRow};
 use quorate_types::instruction::{Instruction, Step};
+use quorate_types::receipt::ExecutionError;
 use quorate_types::state::asset_id;
 use quorate_types::{AccountId, Digest, Height, TimestampMs, TransactionId};
 
@@ -27,6 +28,8 @@ pub(crate) struct Summary {
     sender: AccountId,
     kinds: Vec<String>,
     status: Markup,
+    /// The reason why the transaction failed, if the list has it.
+    error: Option<ExecutionError>,
     movements: Vec<Movement>,
     documents: Vec<Digest>,
 }
@@ -46,6 +49,7 @@ impl Summary {
             sender: transaction.account,
             kinds: steps.iter().map(|step| kind(&step.instruction).to_owned()).collect(),
             status: html! { span.warn { "pending" } ", nonce " (transaction.nonce) },
+            error: None,
             movements: requested_movements(transaction.account, steps),
             documents: steps.iter().filter_map(digest).collect(),
         }
@@ -66,14 +70,17 @@ impl Summary {
     }
 
     fn leading_cells(&self) -> [Markup; 2] {
-        let more = self.kinds.len().saturating_sub(1);
+        // Clients add conditions to most transactions, so they are not counted.
+        let mut kinds = self.kinds.iter().map(String::as_str).filter(|kind| *kind != CONDITION);
+        let first = kinds.next().unwrap_or(CONDITION);
+        let more = kinds.count();
         [
             html! {
                 (self.link(&short(&self.id.to_string())))
                 @if let Some((_, time)) = self.block { " " small.line { (moment(time)) } }
             },
             html! {
-                (self.kinds.first().map_or("", String::as_str)) @if more > 0 { " and " (more) " more" }
+                (first) @if more > 0 { " and " (more) " more" }
                 " " small.line {
                     (self.status)
                     @if let Some((height, _)) = self.block { ", block " (block_link(height)) }
@@ -97,6 +104,7 @@ impl Summary {
         }
         if rows.is_empty() {
             let mut row = note(html! {
+                @if let Some(error) = self.error { small.bad { "The transaction failed: " (error) "." } }
                 @if let Some(digest) = self.documents.first() { "Document " (short(&digest.to_string())) }
             });
             match viewpoint {
@@ -115,7 +123,8 @@ impl From<&TransactionAnswer> for Summary {
         let receipt = &answer.committed.receipt;
         let mut summary = Self::pending(&answer.transaction);
         summary.block = Some((answer.committed.height, answer.timestamp_ms));
-        summary.status = outcome(receipt.status == Outcome::Success, receipt.error);
+        summary.status = outcome(receipt.status == Outcome::Success);
+        summary.error = receipt.error;
         if receipt.status != Outcome::Success {
             summary.movements.clear();
             summary.documents.clear();
@@ -132,19 +141,16 @@ impl From<&TransactionRow> for Summary {
             block: Some((row.height, row.timestamp_ms)),
             sender: row.sender,
             kinds: row.instructions.iter().map(|name| kind_of_type(name)).collect(),
-            status: outcome(row.success, None),
+            status: outcome(row.success),
+            error: None,
             movements: row.movements.clone(),
             documents: row.documents.clone(),
         }
     }
 }
 
-fn outcome(success: bool, error: Option<quorate_types::receipt::ExecutionError>) -> Markup {
-    html! {
-        @if success { span.ok { "✓ success" } } @else {
-            span.bad { "✗ failed" @if let Some(error) = error { ": " (error) } }
-        }
-    }
+fn outcome(success: bool) -> Markup {
+    html! { @if success { span.ok { "✓ success" } } @else { span.bad { "✗ failed" } } }
 }
 
 /// Returns the movements that the instructions of a transaction from `sender` cause if it succeeds.

@@ -1,12 +1,12 @@
 //! The asset page, `/explorer/assets/{id}`, and the list of the asset's holders, `/explorer/assets/{id}/holders`.
 
 use crate::components::error_page::{PageError, with_form};
-use crate::components::formatting::{as_of, decimal, full};
+use crate::components::formatting::{as_of, count, decimal, full};
 use crate::components::forms::{form, order_field, pager, period_fields, text_field};
 use crate::components::instructions_and_events::rules;
 use crate::components::labels::Labels;
 use crate::components::layout::{self, number, table, tabs, text};
-use crate::context::{Explorer, PER_PAGE};
+use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::{Segment, UrlQuery, parse_id};
 use crate::filters::Filters;
@@ -15,9 +15,10 @@ use axum::extract::State;
 use axum::response::Response;
 use maud::{Markup, html};
 use quorate_rpc_types::lists::{HolderRow, ListHolders};
-use quorate_rpc_types::state::{Asset, AssetView, StateAnswer};
+use quorate_rpc_types::state::{Asset, AssetView, PER_PAGE_MAX, StateAnswer};
 use quorate_types::AssetId;
 use quorate_types::text::shown;
+use std::cmp::Reverse;
 
 pub(crate) async fn page(
     State(explorer): State<Explorer>,
@@ -85,10 +86,18 @@ async fn holder_list(
     call.id = asset.id;
     call.order = filters.order()?;
     call.cursor = filters.cursor();
-    call.limit = Some(PER_PAGE);
-    let page = explorer.call(&call).await?;
+    call.limit = Some(PER_PAGE_MAX);
+    let mut page = explorer.call(&call).await?;
+    // The index has no order by balance, so only a list that fits on one page can be ranked.
+    let is_ranked = call.order.is_none() && call.cursor.is_none() && page.next.is_none();
+    let caption = if is_ranked {
+        page.items.sort_by_key(|holder| Reverse(holder.amount));
+        format!("{}, largest balance first", count(page.items.len(), "holder"))
+    } else {
+        "Holders by address".to_owned()
+    };
     let labels = explorer.labels();
-    let columns = [text("Holder"), number("Balance"), number("Share"), text("Statement")];
+    let columns = [text("Holder"), number("Balance"), number("Share of supply"), text("Statement")];
     let row = |holder: &HolderRow| {
         let percent = format!("{:.2}", 100.0 * holder.amount.0 as f64 / asset.supply.0.max(1) as f64);
         [
@@ -100,7 +109,7 @@ async fn holder_list(
     };
     Ok(html! {
         @if page.items.is_empty() { p { "No holders found." } } @else {
-            (table("Holders by address, with their share of the total supply", columns, page.items.iter().map(row)))
+            (table(&caption, columns, page.items.iter().map(row)))
         }
         (pager(&format!("/explorer/assets/{}/holders", asset.id), filters, &page))
     })

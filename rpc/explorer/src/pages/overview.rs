@@ -45,8 +45,8 @@ pub(crate) async fn parts(explorer: &Explorer) -> Result<Markup, ExplorerError> 
         @if let Some(old) = &explorer.config.previous_chain { section #before aria-label="Previous chain" { (previous_chain::mention(old)) } }
         (part("now", "Current activity", &figures(explorer, &status)))
         (part("validators", "Validators", &validators(explorer, &health, &tip, &labels)))
-        (part("blocks", "Latest blocks", &block_table::blocks(&blocks, &sets)))
         (part("transactions", "Latest transactions", &transactions(&labels, &blocks, !explorer.config.demo_accounts.is_empty())))
+        (part("blocks", "Latest blocks", &block_table::blocks(&blocks, &sets)))
         (part("node", "This node", &node(&status, &tip)))
     })
 }

@@ -210,6 +210,6 @@ fn movements(labels: &Labels<'_>, statement: &Statement, is_first: bool, is_last
     } else {
         statement.movements.last().map(|line| balance_row("Carried forward", line.balance))
     };
-    let caption = format!("Movements in {}, oldest first", labels.unit(statement.asset).symbol);
+    let caption = format!("Movements of {}, oldest first", labels.asset_text(statement.asset));
     table(&caption, COLUMNS, top.into_iter().chain(statement.movements.iter().map(row)).chain(bottom))
 }

@@ -15,7 +15,7 @@ use axum::extract::State;
 use axum::response::Response;
 use maud::{Markup, html};
 use quorate_rpc_types::lists::{ListTransactions, Page};
-use quorate_rpc_types::movements::TransactionRow;
+use quorate_rpc_types::movements::{Movement, TransactionRow};
 use quorate_rpc_types::search::TxSearch;
 use quorate_types::AccountId;
 
@@ -92,7 +92,30 @@ pub(crate) async fn search(
     call.order = filters.order()?;
     call.cursor = filters.cursor();
     call.limit = Some(PER_PAGE);
-    explorer.call(&call).await
+    let mut page = explorer.call(&call).await?;
+    page.items.iter_mut().for_each(|row| keep_matching_movements(&call, row));
+    Ok(page)
+}
+
+/// Removes the movements that the visitor did not search for, so that a match in a large batch is visible. If no movement
+/// matches, for example because an account only signed the transaction, all movements of the asset remain.
+fn keep_matching_movements(call: &ListTransactions, row: &mut TransactionRow) {
+    let words = |text: &str| -> Vec<String> {
+        let parts = text.split(|character: char| !character.is_alphanumeric());
+        parts.filter(|word| !word.is_empty()).map(str::to_lowercase).collect()
+    };
+    let wanted = words(call.memo.as_deref().unwrap_or_default());
+    let matches = |movement: &Movement| {
+        let memo = words(&String::from_utf8_lossy(&movement.memo));
+        call.account.is_none_or(|account| [movement.from, movement.to].contains(&Some(account)))
+            && call.sender.is_none_or(|sender| movement.from.unwrap_or(row.sender) == sender)
+            && call.receiver.is_none_or(|receiver| movement.to == Some(receiver))
+            && wanted.iter().all(|word| memo.contains(word))
+    };
+    row.movements.retain(|movement| call.asset.is_none_or(|asset| movement.asset == asset));
+    if row.movements.iter().any(matches) {
+        row.movements.retain(matches);
+    }
 }
 
 /// Shows a page of a search, with the links to the other pages at `path`.
