@@ -23,5 +23,6 @@ mod node;
 mod proofs;
 mod reads;
 mod seats;
+mod statements;
 mod submissions;
 mod tls;

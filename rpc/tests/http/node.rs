@@ -1,5 +1,6 @@
 //! A node of one thread behind a real server.
 
+use quorate_history::{Follower, Options};
 use quorate_ledger::fixture::{block_by, commit, next_block};
 use quorate_ledger::{GenesisState, Ledger, Reader};
 use quorate_rpc::{
@@ -52,6 +53,13 @@ pub(crate) enum Conduct {
     Quit,
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Kind {
+    Clients,
+    Operator,
+    Indexed { history: bool },
+}
+
 /// The server, the node behind it and its ledger; all end when it is dropped.
 pub(crate) struct Node {
     pub(crate) address: SocketAddr,
@@ -61,6 +69,7 @@ pub(crate) struct Node {
     stop: Option<oneshot::Sender<()>>,
     server: Option<tokio::task::JoinHandle<()>>,
     runtime: Runtime,
+    index: Option<Follower>,
     _folder: TempDir,
 }
 
@@ -141,7 +150,7 @@ impl Node {
 
     /// One whose first block has these transactions; none make no block.
     pub(crate) fn with_block(change: impl FnOnce(&mut ServerConfig), first: Vec<Transaction>) -> Self {
-        Self::serving(false, change, |worker| {
+        Self::serving(Kind::Clients, change, |worker| {
             if !first.is_empty() {
                 worker.commit(first);
             }
@@ -151,7 +160,7 @@ impl Node {
     /// One whose ledger has a past.
     pub(crate) fn after(past: impl FnOnce(&mut Ledger)) -> Self {
         let node = Self::serving(
-            false,
+            Kind::Clients,
             |_| {},
             |worker| {
                 past(&mut worker.ledger);
@@ -162,18 +171,41 @@ impl Node {
         node
     }
 
-    /// Its server is the operator's.
-    pub(crate) fn for_operator(change: impl FnOnce(&mut ServerConfig)) -> Self {
-        Self::serving(true, change, |_| {})
+    /// Starts a node with past blocks and an index, and waits until the index has them.
+    pub(crate) fn indexed(
+        history: bool,
+        change: impl FnOnce(&mut ServerConfig),
+        past: impl FnOnce(&mut Ledger),
+    ) -> Self {
+        let node = Self::serving(Kind::Indexed { history }, change, |worker| {
+            past(&mut worker.ledger);
+            worker.committed.send_replace(worker.ledger.tip().height);
+        });
+        while node.index.as_ref().unwrap().history().height() != Some(node.reader.tip().height) {
+            std::thread::sleep(Duration::from_millis(5));
+        }
+        node
     }
 
-    fn serving(
-        operator: bool,
-        change: impl FnOnce(&mut ServerConfig),
-        past: impl FnOnce(&mut Worker),
-    ) -> Self {
+    /// Its server is the operator's.
+    pub(crate) fn for_operator(change: impl FnOnce(&mut ServerConfig)) -> Self {
+        Self::serving(Kind::Operator, change, |_| {})
+    }
+
+    fn serving(kind: Kind, change: impl FnOnce(&mut ServerConfig), past: impl FnOnce(&mut Worker)) -> Self {
         let folder = tempfile::tempdir().unwrap();
-        let opened = Ledger::open(folder.path(), &genesis()).unwrap();
+        let mut genesis = genesis();
+        if matches!(kind, Kind::Indexed { .. }) {
+            // A statement needs the entry of the native asset, which this adds.
+            genesis = GenesisState::new(
+                CHAIN,
+                genesis.timestamp_ms,
+                validators(),
+                Parameters::default(),
+                genesis.entries,
+            );
+        }
+        let opened = Ledger::open(folder.path(), &genesis).unwrap();
         let mut config = ServerConfig::new((Ipv4Addr::LOCALHOST, 0).into());
         change(&mut config);
         let (submit, submissions) = mpsc::channel(QUEUE_MAX);
@@ -196,9 +228,19 @@ impl Node {
         };
         let runtime = Runtime::new().unwrap();
         let server = runtime.block_on(async {
-            if operator { Server::bind_admin(config, view).await } else { Server::bind(config, view).await }
+            if kind == Kind::Operator {
+                Server::bind_admin(config, view).await
+            } else {
+                Server::bind(config, view).await
+            }
         });
-        let server = server.unwrap();
+        let (mut server, mut index) = (server.unwrap(), None);
+        if let Kind::Indexed { history } = kind {
+            let mut options = Options::new(folder.path().join("history"), move || Ok(genesis.clone()));
+            options.history = history;
+            let follower = index.insert(Follower::start(opened.reader.clone(), options).unwrap());
+            server = server.with_history(follower.history());
+        }
         let address = server.local_addr();
         let (stop, stopped) = oneshot::channel();
         let server = runtime.spawn(server.run(async move {
@@ -209,7 +251,17 @@ impl Node {
         past(&mut worker);
         std::thread::spawn(move || worker.run(submissions));
         let (stop, server) = (Some(stop), Some(server));
-        Self { address, reader: opened.reader, status, conduct, stop, server, runtime, _folder: folder }
+        Self {
+            address,
+            reader: opened.reader,
+            status,
+            conduct,
+            stop,
+            server,
+            runtime,
+            index,
+            _folder: folder,
+        }
     }
 
     pub(crate) fn conduct(&self, conduct: Conduct) {
