@@ -32,11 +32,12 @@ def peak_rate(net: Devnet, options: argparse.Namespace) -> float:
         arguments = ["--rate", int(rate), "--duration", seconds, "--accounts", options.accounts, "--clients", 4]
         return float(json.loads(net.cli("bench", "--network", net.directory, "--json", *arguments).stdout)["committed_per_s"])
 
-    # The first runs fund the accounts, and find a rate that the chain cannot sustain.
+    # The first run funds the accounts. The next ones find a rate that the chain cannot sustain.
+    bench(100, 1)
     offered = options.rate
     while (committed := bench(offered, 2)) > 0.7 * offered:
         offered *= 2
-    offered = min(offered, 1.6 * committed)
+    offered = max(offered / 2, min(offered, 1.6 * committed))
     rates = [bench(offered, options.seconds) for _ in range(options.runs)]
     assert median(rates) < 0.9 * offered, f"the chain sustained {offered:.0f} transactions/s, so its peak is higher"
     print(f"peak: {median(rates):,.0f} transactions/s ({min(rates):,.0f} to {max(rates):,.0f}), with {offered:,.0f} offered", flush=True)
