@@ -71,7 +71,7 @@ STEPS = {
     "transcript": Step("quick", "the parser of examples", "python3 -B -m unittest discover -s tests/manual", "tests"),
     "sim": Step("full", "200 simulated seeds", "{sim} --seeds 200 --from 1", "tests", needs_build=True, nice=10),
     "test": Step("quick", "the tier's Rust tests, or those of both tiers when it is named", needs_build=True),
-    "tools": Step("full", "installs bubblewrap, curl, ShellCheck and the Wasm target", "tests/runner/install-tools.sh"),
+    "tools": Step("full", "installs bubblewrap, curl, sqlite3, ShellCheck and the Wasm target", "tests/runner/install-tools.sh"),
     "scripts": Step("full", "Ruff, mypy and ShellCheck", "python3 -B tests/runner/lint_scripts.py"),
     # The deadline allows for compiling mdBook and lychee where they cannot be installed from conda-forge.
     "manual": Step(
@@ -135,6 +135,12 @@ STEPS = {
     ),
     "proxy": Step("full", "a node behind nginx", "tests/proxy/check.sh {quorate}", needs_build=True),
     "webhooks": Step("full", "webhooks through outages and kills", "tests/webhooks/check.sh {quorate}", needs_build=True),
+    "books": Step(
+        "full",
+        "statements, the SQL index and proven balances agree",
+        "python3 -B tests/books/agree.py {quorate}",
+        needs_build=True,
+    ),
     "alerts": Step("full", "Prometheus alert rules", "tests/alerts/check.sh"),
     "kubernetes": Step("full", "Kubernetes manifests", "tests/kubernetes/check.sh {quorate}", needs_build=True),
     "files": Step(
@@ -172,6 +178,18 @@ STEPS = {
         "named",
         "webhooks through outages of a minute, 22 kills, state sync and proactive recovery",
         "tests/webhooks/check.sh {quorate} --long",
+        needs_build=True,
+    ),
+    "spreadsheet": Step(
+        "named",
+        "CSV statements in LibreOffice, in an English and a German locale",
+        "python3 -B tests/statements/spreadsheet.py {quorate}",
+        needs_build=True,
+    ),
+    "books-long": Step(
+        "named",
+        "statements, SQLite, PostgreSQL and proofs agree after 50 kills of each indexer and of PostgreSQL",
+        "python3 -B tests/books/agree.py {quorate} --long",
         needs_build=True,
     ),
     "otel": Step(

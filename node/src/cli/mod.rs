@@ -12,6 +12,7 @@ mod events;
 mod files;
 mod genesis;
 mod help;
+mod index;
 mod keys;
 mod ledger;
 mod node_address;
@@ -31,6 +32,7 @@ mod token;
 mod trust;
 mod tx;
 mod validator;
+mod webhook;
 mod why;
 
 use crate::error::CliError;
@@ -84,6 +86,7 @@ enum Command {
     #[command(subcommand)]
     Query(query::QueryCommand),
     Statement(statement::StatementArgs),
+    Index(index::IndexArgs),
     /// Report whether the chain can commit blocks, and if not, why.
     ///
     /// The command exits with code 0 whenever the node responds, even if the chain has stopped. In scripts,
@@ -107,6 +110,9 @@ enum Command {
     /// Manage the API tokens of a node.
     #[command(subcommand)]
     Token(token::TokenCommand),
+    /// Manage the webhooks to which a node delivers events.
+    #[command(subcommand, visible_alias = "webhooks")]
+    Webhook(webhook::WebhookCommand),
     /// Print a shell completion script.
     #[command(visible_alias = "completion")]
     Completions(help::completions::CompletionsArgs),
@@ -180,11 +186,13 @@ pub(crate) fn run() -> ExitCode {
         Command::Tx(command) => tx::run(command, output),
         Command::Query(command) => query::run(&command, output),
         Command::Statement(args) => statement::run(&args, output),
+        Command::Index(args) => index::run(&args, output),
         Command::Why(args) => why::run(&args, output),
         Command::Events(command) => events::run(&command, output),
         Command::Proof(command) => proof::run(&command, output),
         Command::Files(command) => files::run(&command, output),
         Command::Token(command) => token::run(&command, output),
+        Command::Webhook(command) => webhook::run(&command, output),
         Command::Validator(command) => validator::run(&command, output),
         Command::Completions(args) => help::completions::run(&args, &command_tree(), output),
         Command::Man(args) => help::man::run(&args, command_tree(), output),
