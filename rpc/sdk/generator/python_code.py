@@ -7,7 +7,16 @@ import keyword
 import re
 import textwrap
 
-from description import Api, Argument, Field, Method, Schema, fields, referenced, summary
+from description import (
+    Api,
+    Argument,
+    Field,
+    Method,
+    Schema,
+    fields,
+    referenced,
+    summary,
+)
 
 BANNER = "# Generated from {source} by rpc/sdk/build.sh. Do not edit.\n"
 HEAD = BANNER.format(source="openapi.json")
