@@ -141,6 +141,9 @@ def check_lists(net: Devnet, workload: Workload) -> None:
 
 def check_accounts(net: Devnet, workload: Workload) -> None:
     middle = net.height() // 3
+    # In this batch, the second member takes part, but only others move the first asset.
+    payees = {NATIVE: workload.members[1], next(iter(workload.issuers)): workload.members[2]}
+    workload.must(workload.members[0], *(step("transfer", to=to, asset=asset, amount=1, memo=b"") for asset, to in payees.items()))
     for member in workload.members[1::4]:
         path = f"accounts/{member.address}"
         past = {row["Asset"].last_id(): row["Amount"].units() for row in Page(net, f"{path}?height={middle}").rows if "Asset" in row}
@@ -152,7 +155,8 @@ def check_accounts(net: Devnet, workload: Workload) -> None:
             assert shown == [change[1:] for change in expected], (path, asset)
             assert (opening["Balance"].units(), closing["Balance"].units()) == (0, workload.balances[member.address, asset])
         asset = next(iter(workload.issuers))
-        rows = [row for row in all_rows(net, f"{path}?order=asc&asset={asset}", "Direction") if row["Amount"].text]
+        history = all_rows(net, f"{path}?order=asc&asset={asset}", "Direction")
+        rows = [row for row in history if not row.get("lead 1", Cell()).text.startswith("Freeze")]
         shown = [(row["Amount"].units(), row["Counterparty"].last_id()) for row in rows if row["Direction"].text != "Self"]
         assert shown == [change[1:] for change in changes(workload, member.address, asset) if change[2] != member.address]
         assert all(f"issued by {COMPANIES[0]}" in row["Amount"].text for row in rows)

@@ -74,6 +74,15 @@ impl Scene {
             ("organisation", format!("/explorer/organisations/{organisation}")),
             ("asset", format!("/explorer/assets/{asset}")),
             ("data", format!("/explorer/data/{alice}/{}", hex::encode(NAUGHTY))),
+            ("blocks", "/explorer/blocks".to_owned()),
+            ("filtered", "/explorer/transactions?memo=taken".to_owned()),
+            ("accounts", "/explorer/accounts".to_owned()),
+            ("statement", format!("/explorer/accounts/{alice}/statement")),
+            ("data-list", format!("/explorer/accounts/{alice}/data")),
+            ("assets", "/explorer/assets".to_owned()),
+            ("holders", format!("/explorer/assets/{asset}/holders")),
+            ("organisations", "/explorer/organisations".to_owned()),
+            ("search", "/explorer/search?q=validator".to_owned()),
             ("validators", "/explorer/validators".to_owned()),
             ("epochs", "/explorer/epochs".to_owned()),
             ("consensus", "/explorer/consensus".to_owned()),
@@ -202,7 +211,7 @@ fn pages_are_live_and_can_be_read_without_scripts() {
     scene.open(&format!("/explorer/accounts/{}", scene.wallets[0].address()));
     scene.browser.click("a[rel=next]");
     wait_until("the older page comes", || scene.browser.url().contains("before="));
-    let oldest = scene.browser.text("main > table:last-of-type tbody tr:last-child td").unwrap();
+    let oldest = scene.browser.text("table.transactions tbody:last-child td").unwrap();
     assert!(oldest.contains(&shown[..8]), "{oldest}");
     scene.browser.run_scripts(true);
     assert!(scene.browser.complaints().is_empty());
@@ -293,6 +302,39 @@ fn a_visitor_verifies_in_the_browser_and_from_a_file_of_their_own() {
         scene.browser.wait_for_text("#verdict", verdict);
     }
     assert!(scene.browser.complaints().is_empty());
+}
+
+#[test]
+#[ignore = "needs Chromium and axe-core: tests/run browser"]
+fn a_visitor_verifies_a_statement_and_sees_what_is_not_proven() {
+    let mut scene = Scene::new();
+    scene.transfer(NAUGHTY);
+    scene.transfer(b"rent");
+    let (browser, payee) = (&scene.browser, scene.wallets[1].address());
+    scene.open(&format!("/explorer/accounts/{payee}/statement"));
+    let proof = browser.download("a[href^='/explorer/proofs/']", "quorate-statement.json");
+    browser.click("main a[href^='/explorer/verify']");
+    browser.wait_for_text("#verdict", "Not verified yet");
+    browser.click("#verify button");
+    assert_says(
+        &browser.wait_for_text("#verdict", "✓ Verified"),
+        &["Not proven", "co-signed", "provisional"],
+    );
+    let shown = browser.text("#statement").unwrap();
+    assert_says(&shown, &[&payee.to_string(), "Opening balance", "<script>", "rent", "Closing balance"]);
+    for look in [PHONE, WIDE] {
+        browser.look(look);
+        browser.keep_screenshot(&format!("verified-statement-{}", look.name));
+        scene.check("verified-statement", look);
+    }
+
+    let mut saved: Value = serde_json::from_str(&std::fs::read_to_string(proof).unwrap()).unwrap();
+    saved["result"]["movements"].as_array_mut().unwrap().pop().unwrap();
+    let forged = scene.devnet.beside("forged.json").display().to_string();
+    std::fs::write(&forged, saved.to_string()).unwrap();
+    browser.fill("#proof", &forged);
+    browser.wait_for_text("#verdict", "✗ Verification failed");
+    assert_eq!(browser.text("#statement").unwrap_or_default(), "");
 }
 
 #[test]

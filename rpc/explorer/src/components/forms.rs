@@ -82,10 +82,10 @@ pub(crate) fn pager<T>(path: &str, filters: &Filters, page: &Page<T>) -> Markup 
     page_links(path, filters, ("after", page.next.as_deref()), ["← First page", "Next page →"])
 }
 
-/// Links to the first and the next page of a list that is sorted by time. `is_full` is false if the search ran out of
-/// time before it filled the page.
-pub(crate) fn time_pager(path: &str, filters: &Filters, next: Option<&str>, is_full: bool) -> Markup {
-    let (name, labels) = match (filters.is_oldest_first(), is_full) {
+/// Links to the first and the next page of a list that is sorted by time. `has_matches` is false if the search
+/// stopped before it found anything.
+pub(crate) fn time_pager(path: &str, filters: &Filters, next: Option<&str>, has_matches: bool) -> Markup {
+    let (name, labels) = match (filters.is_oldest_first(), has_matches) {
         (true, true) => ("after", ["← Oldest", "Newer →"]),
         (true, false) => ("after", ["← Oldest", "Search newer blocks →"]),
         (false, true) => ("before", ["← Newest", "Older →"]),

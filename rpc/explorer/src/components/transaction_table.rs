@@ -109,7 +109,10 @@ impl Summary {
             });
             match viewpoint {
                 Some(account) if account == self.sender => {}
-                Some(_) => row[1] = labels.account(self.sender),
+                Some(_) => {
+                    row[0] = html! { small { "Sent by" } };
+                    row[1] = labels.account(self.sender);
+                }
                 None => row[0] = labels.account(self.sender),
             }
             rows.push(row);

@@ -94,6 +94,11 @@ pub(crate) async fn search(
     call.limit = Some(PER_PAGE);
     let mut page = explorer.call(&call).await?;
     page.items.iter_mut().for_each(|row| keep_matching_movements(&call, row));
+    if let Some(account) = call.account.filter(|_| call.asset.is_some()) {
+        // The API also returns batches in which the account takes part, but only others move the asset.
+        let involves = |movement: &Movement| [movement.from, movement.to].contains(&Some(account));
+        page.items.retain(|row| row.movements.is_empty() || row.movements.iter().any(involves));
+    }
     Ok(page)
 }
 
@@ -141,7 +146,7 @@ fn list(
     next: Option<&str>,
     viewpoint: Option<AccountId>,
 ) -> Markup {
-    let is_full = summaries.len() == PER_PAGE as usize;
+    let has_matches = !summaries.is_empty();
     let caption =
         if filters.is_oldest_first() { "Transactions, oldest first" } else { "Transactions, newest first" };
     html! {
@@ -153,7 +158,7 @@ fn list(
         } @else {
             (transactions(&explorer.labels(), caption, viewpoint, summaries))
         }
-        (time_pager(path, filters, next, is_full))
+        (time_pager(path, filters, next, has_matches))
     }
 }
 
