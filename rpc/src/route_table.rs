@@ -239,7 +239,7 @@ impl Growing {
         self.read("/organisations/{id}/activity", Never, |api, call: OrganisationActivity| api.indexed(move |query| query.organisation_activity(&call)));
         self.read("/accounts", Never, |api, call: ListAccounts| api.indexed(move |query| query.list_accounts(&call)));
         self.read("/accounts/{address}/balance_history", Never, |api, call: BalanceHistory| api.indexed(move |query| query.balance_history(&call)));
-        self.read("/accounts/{address}/statement", Never, |api, call: StatementOf| api.indexed(move |query| query.statement(&call)));
+        self.read("/accounts/{address}/statement", Never, |api, call: StatementOf| api.statement(call));
         self.read("/lists/data/{namespace}", Never, |api, call: ListData| api.indexed(move |query| query.list_data(&call)));
     }
 

@@ -3,7 +3,8 @@
 mod file;
 mod statement;
 
-pub(super) use statement::{ended_epoch, verified_statement};
+use statement::ended_epoch;
+pub(super) use statement::verified_statement;
 
 use super::amounts::Units;
 use super::node_address::NodeAddress;
@@ -182,7 +183,7 @@ fn verify(args: &VerifyArgs, output: Output) -> Result<(), CliError> {
     }
     let ended = ended_epoch(&saved, &trusted);
     if is_statement && (args.export.is_requested() || !output.is_json()) {
-        let (statement, assurance) = verified_statement(&verified.value, ended)?;
+        let (statement, assurance) = verified_statement(&verified.value)?;
         return args.export.write(statement, || Ok(None), &assurance, output);
     }
     print_verified(args, &saved, &verified, ended, output)

@@ -6,7 +6,7 @@ pub(super) use writer::{Assurance, Export};
 
 use super::amounts::AssetArg;
 use super::node_address::NodeAddress;
-use super::proof::{ended_epoch, save_to, verified_statement};
+use super::proof::{save_to, verified_statement};
 use super::query::{Period, bad_response, explain_pruned, fetch};
 use super::trust::Trust;
 use crate::error::CliError;
@@ -69,7 +69,7 @@ fn export(args: &StatementArgs, output: Output) -> Result<(), CliError> {
         Some(mut verifying) => {
             let mut trusted = verifying.trusted().clone();
             let verified = args.trust.ask(&mut verifying, |_| Ok(saved.verify_learning(&mut trusted)?))?;
-            let proven = verified_statement(&verified.value, ended_epoch(&saved, &trusted))?;
+            let proven = verified_statement(&verified.value)?;
             args.asset.iter().try_for_each(|asset| asset.check_symbol(&proven.0.symbol))?;
             proven
         }

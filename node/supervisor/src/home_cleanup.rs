@@ -28,8 +28,11 @@ pub(crate) fn tidy(home: &Path, clean: &Path) -> Result<Vec<String>, SupervisorE
     // Nothing proves that the lists in the index are complete, so the node rebuilds it from the verified ledger.
     let index = home.join("data/history");
     if index.is_dir() && !index.is_symlink() {
-        // The directory itself stays, because it may be a mount point.
-        listed(&index).iter().try_for_each(|file| remove(file))?;
+        // The directory may be a mount point, whose lost+found belongs to root.
+        listed(&index)
+            .iter()
+            .filter(|file| !file.ends_with("lost+found"))
+            .try_for_each(|file| remove(file))?;
     } else {
         remove(&index)?;
     }

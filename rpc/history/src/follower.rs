@@ -205,6 +205,9 @@ impl Pass<'_> {
     }
 
     fn flush(&self, height: Option<Height>) -> Result<()> {
+        if self.store.is_crowded() {
+            tracing::warn!("the index of lists and history waits for a merge, which needs free disk space");
+        }
         while self.store.is_crowded() {
             if (self.is_over)() {
                 return Ok(());

@@ -3,7 +3,11 @@
 use super::Api;
 use crate::errors::ApiError;
 use quorate_history::{History, HistoryError, Query};
+use quorate_ledger::Reader;
+use quorate_rpc_types::statement::{StatementAnswer, StatementOf};
 use quorate_types::Height;
+use quorate_types::rejection::Rejection;
+use std::sync::Arc;
 use std::time::Duration;
 
 /// The longest time for which a request waits for the index to reach the latest block.
@@ -28,6 +32,21 @@ impl Api {
         self.indexed_at(height, wait, query).await
     }
 
+    /// Returns a statement. A proof can take seconds, so only one is built at a time, and the others wait without holding
+    /// up ledger reads.
+    pub(crate) async fn statement(self, call: StatementOf) -> Result<StatementAnswer, ApiError> {
+        let mut turn = None;
+        if call.prove {
+            let _waiting = self.waiting.try_acquire().map_err(|_| Rejection::Busy)?;
+            turn = Some(Arc::clone(&self.proving).acquire_owned().await.map_err(|_| ApiError::Stopping)?);
+        }
+        self.indexed(move |query| {
+            let _turn = turn;
+            query.statement(&call)
+        })
+        .await
+    }
+
     pub(super) fn has_history(&self) -> bool {
         self.history.get().is_some_and(History::has_history)
     }
@@ -44,8 +63,11 @@ impl Api {
         {
             history.wait_for(height, INDEX_WAIT).await;
         }
-        let began = self.began.unwrap_or_default();
-        self.reads.run(move |reader| Ok(query(&Query::new(reader, history.as_ref(), height, began))?)).await
+        let (began, has_predecessor) = (self.began.unwrap_or_default(), self.has_predecessor);
+        let read = move |reader: &Reader| {
+            Ok(query(&Query::new(reader, history.as_ref(), height, began).with_predecessor(has_predecessor))?)
+        };
+        self.reads.run(read).await
     }
 }
 

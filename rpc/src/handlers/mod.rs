@@ -78,6 +78,10 @@ pub(crate) struct Shared {
     genesis: Arc<RawValue>,
     /// The time of genesis.
     pub(crate) began: Option<TimestampMs>,
+    /// Whether the chain replaced another one in a disaster recovery.
+    has_predecessor: bool,
+    /// Held while the proof of a statement is built.
+    proving: Arc<Semaphore>,
     recoveries: watch::Receiver<Recoveries>,
     /// The source of the node's findings, if the node has set one.
     pub(crate) diagnosis: Arc<OnceLock<watch::Receiver<Diagnosis>>>,
@@ -93,6 +97,7 @@ pub(crate) struct Shared {
 #[derive(serde::Deserialize)]
 struct Began {
     timestamp_ms: TimestampMs,
+    predecessor: Option<serde::de::IgnoredAny>,
 }
 
 impl Api {
@@ -104,6 +109,7 @@ impl Api {
         recoveries: watch::Receiver<Recoveries>,
         stopping: watch::Receiver<bool>,
     ) -> Result<Self, serde_json::Error> {
+        let began: Option<Began> = serde_json::from_str(&view.genesis_json).ok();
         Ok(Self(Arc::new(Shared {
             reads: Reads::new(view.reader.clone(), config.reads_max),
             waiting: Arc::new(Semaphore::new(config.waiting_max)),
@@ -116,7 +122,9 @@ impl Api {
                 || config.tls.as_ref().is_some_and(|tls| tls.client_ca.is_some()),
             stopping,
             genesis: RawValue::from_string(view.genesis_json.to_string())?.into(),
-            began: serde_json::from_str(&view.genesis_json).ok().map(|began: Began| began.timestamp_ms),
+            began: began.as_ref().map(|began| began.timestamp_ms),
+            has_predecessor: began.is_some_and(|began| began.predecessor.is_some()),
+            proving: Arc::new(Semaphore::new(1)),
             recoveries,
             diagnosis: Arc::default(),
             mempool: Arc::default(),

@@ -221,7 +221,9 @@ impl SavedProof {
         let value = serde_json::to_value(&statement).map_err(unsound)?;
         let mut proven = self.agreed(Verified::new(value, &proof), false)?;
         if let Some(fields) = proven.value.as_object_mut() {
-            fields.insert("unproven".to_owned(), statement.unproven().into());
+            let mut limits = statement.unproven();
+            limits.extend(evidence.opening.unproven(trusted.epoch()));
+            fields.insert("unproven".to_owned(), limits.into());
         }
         Ok(proven)
     }

@@ -23,18 +23,9 @@ pub(crate) fn ended_epoch(saved: &SavedProof, trusted: &LightClient) -> Option<E
     Some(earliest.header.epoch).filter(|epoch| *epoch < trusted.epoch())
 }
 
-/// Converts the value of a verified proof. `ended` is the result of [`ended_epoch`].
-pub(crate) fn verified_statement(
-    value: &Value,
-    ended: Option<Epoch>,
-) -> Result<(Statement, Assurance), CliError> {
+/// Converts the value of a verified proof.
+pub(crate) fn verified_statement(value: &Value) -> Result<(Statement, Assurance), CliError> {
     let statement = Statement::deserialize(value).map_err(bad_response)?;
-    let mut unproven: Vec<_> = statement.unproven().into_iter().map(str::to_owned).collect();
-    unproven.extend(ended.map(|epoch| {
-        format!(
-            "Epoch {epoch}, whose validators signed part of this proof, has ended. An attacker who has stolen \
-             their keys since then could have forged that part."
-        )
-    }));
+    let unproven = Vec::deserialize(&value["unproven"]).map_err(bad_response)?;
     Ok((statement, Assurance::Verified(unproven)))
 }

@@ -264,14 +264,14 @@ impl Writer<'_> {
             Format::Json => "]}\n".to_owned(),
             Format::Text => {
                 let balance = statement.closing.balance.with_decimals(statement.decimals);
-                let note = if statement.period_ended {
-                    ""
-                } else {
-                    "provisional, because the period has not ended on the chain"
+                let note = match statement.closing.timestamp_ms {
+                    _ if statement.period_ended => String::new(),
+                    Some(time) => format!("provisional, as of {}", time.utc()),
+                    None => "provisional, as of genesis".to_owned(),
                 };
                 format!(
                     "{}\n{}\n",
-                    self.row(["closing balance", "", "", &balance, note]),
+                    self.row(["closing balance", "", "", &balance, &note]),
                     self.assurance.in_words()
                 )
             }

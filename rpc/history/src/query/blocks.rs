@@ -78,6 +78,13 @@ impl Query<'_> {
                 "the period from {from} to {to} is empty. Its end must be later than its start"
             )));
         }
+        if self.has_predecessor && from.is_some_and(|from| from.start() < self.genesis_time) {
+            return Err(HistoryError::Invalid(format!(
+                "the period starts before {}, when this chain replaced another one in a disaster recovery. Start \
+                 the period at that time or later. Earlier movements are in the history of the previous chain",
+                self.genesis_time.utc()
+            )));
+        }
         let opening = from.map_or(Ok(self.floor(index)), |from| self.last_before(index, from.start()))?;
         let closing = to.map_or(Ok(self.height), |to| self.last_before(index, to.end()))?;
         let first_block = (from.is_none() && opening > Height::ZERO).then_some(opening.next());

@@ -2,6 +2,7 @@
 
 mod blocks;
 mod lists;
+mod merkle_paths;
 mod past_state;
 mod search;
 mod series;
@@ -34,6 +35,7 @@ pub struct Query<'a> {
     indexed: Option<Indexed>,
     height: Height,
     genesis_time: TimestampMs,
+    has_predecessor: bool,
     search_time: Duration,
 }
 
@@ -48,7 +50,22 @@ impl<'a> Query<'a> {
         genesis_time: TimestampMs,
     ) -> Self {
         let indexed = history.and_then(|history| history.indexed.borrow().clone());
-        Self { reader, history, indexed, height, genesis_time, search_time: SEARCH_TIME }
+        Self {
+            reader,
+            history,
+            indexed,
+            height,
+            genesis_time,
+            has_predecessor: false,
+            search_time: SEARCH_TIME,
+        }
+    }
+
+    /// Sets whether the chain replaced another one in a disaster recovery. If so, a period must not start before genesis.
+    #[must_use]
+    pub const fn with_predecessor(mut self, has_predecessor: bool) -> Self {
+        self.has_predecessor = has_predecessor;
+        self
     }
 
     /// Sets the time after which a search returns a short page. The default is 250 ms.

@@ -1,6 +1,7 @@
 //! Collects the evidence with which a statement can be verified offline.
 
 use super::Query;
+use super::merkle_paths::MerklePaths;
 use crate::error::{HistoryError, Result};
 use crate::keys::{Position, damaged};
 use crate::terms::{Postings, Term};
@@ -10,8 +11,8 @@ use quorate_rpc_types::statement::{
     balance_of,
 };
 use quorate_types::codec::encode;
-use quorate_types::proof::{Content, Proof};
-use quorate_types::receipt::receipts_root;
+use quorate_types::proof::{Content, Hexed, Proof, TransactionProof};
+use quorate_types::receipt::{Receipt, receipts_root};
 use quorate_types::state::{StateKey, StateReader};
 use quorate_types::{BlockResult, CertifiedHeader, Epoch, Height};
 use std::collections::BTreeSet;
@@ -43,6 +44,11 @@ impl Query<'_> {
         }
         let mut statement = self.balances(call, None)?;
         let (opening, first) = (statement.opening.height, self.reader.first_block());
+        if opening == self.height {
+            let reason = "no proof is available, because the chain has no block at or after the start of the period. \
+                          Try again after the next transaction";
+            return Err(HistoryError::Invalid(reason.to_owned()));
+        }
         if opening > Height::ZERO && self.reader.certified(opening)?.is_none() {
             // The proof of the opening balance needs the block before the period.
             return Err(HistoryError::Pruned { first: first.next(), last: self.reader.tip().height });
@@ -50,10 +56,7 @@ impl Query<'_> {
         let mut evidence = Evidence::default();
         evidence.opening = self.boundary(&statement, statement.opening.height)?;
         evidence.closing = self.boundary(&statement, statement.closing.height)?;
-        let Some(latest) = evidence.latest().cloned() else {
-            let reason = "no proof is available, because no block has been committed yet";
-            return Err(HistoryError::Invalid(reason.to_owned()));
-        };
+        let latest = evidence.latest().cloned().ok_or_else(|| self.pruned(None))?;
         evidence.blocks = self.prove_movements(&mut statement)?;
         let mut answer = StatementAnswer::default();
         answer.statement = statement;
@@ -114,9 +117,19 @@ impl Query<'_> {
             let committed = self.reader.block(positions[0].height())?.ok_or_else(|| self.pruned(None))?;
             let mut evidence = BlockEvidence::new(committed.certified(), Vec::new());
             bytes += encode(&evidence.block).len();
+            let mut ids = MerklePaths::new(committed.block.transactions.iter().map(|one| one.id().0));
+            let mut receipts = MerklePaths::new(committed.receipts.iter().map(Receipt::hash));
+            let mut prove = |index| {
+                let record = committed.transaction(index)?;
+                Some(TransactionProof {
+                    transaction: Hexed(record.transaction),
+                    receipt: Hexed(record.receipt),
+                    transaction_path: ids.prove(index)?,
+                    receipt_path: receipts.prove(index)?,
+                })
+            };
             for position in positions {
-                let proof =
-                    store.note_damage(committed.prove_transaction(position.index()).ok_or_else(mismatch))?;
+                let proof = store.note_damage(prove(position.index()).ok_or_else(mismatch))?;
                 let (transaction, receipt) = (&proof.transaction.0, &proof.receipt.0);
                 let row =
                     TransactionRow::new(&committed.block.header, position.index(), transaction, receipt);

@@ -1,7 +1,7 @@
 //! Reads several runs as one, and merges runs of similar size so that their number stays logarithmic.
 
-use super::Store;
 use super::run::{Run, RunCursor, RunId, RunWriter};
+use super::{RUNS_MAX, Store};
 use crate::error::Result;
 use crate::keys::Pruner;
 use quorate_types::Height;
@@ -47,9 +47,10 @@ impl<'a> Merged<'a> {
     }
 }
 
-/// Finds neighbouring runs that include [`FAN_IN`] of one tier and none of a higher one.
-fn choose(runs: &[Arc<Run>]) -> Option<Range<usize>> {
-    let tiers: Vec<_> = runs.iter().map(|run| (run.bytes / TIER_BYTES).max(1).ilog(FAN_IN as u64)).collect();
+/// Finds neighbouring runs that include [`FAN_IN`] of one tier and none of a higher one. Runs of alternating sizes can
+/// have no such group, so beyond a certain number the smallest neighbours are merged instead.
+fn choose(sizes: &[u64]) -> Option<Range<usize>> {
+    let tiers: Vec<_> = sizes.iter().map(|bytes| (bytes / TIER_BYTES).max(1).ilog(FAN_IN as u64)).collect();
     for tier in 0..=*tiers.iter().max()? {
         let mut start = 0;
         for group in tiers.split(|other| *other > tier) {
@@ -59,7 +60,8 @@ fn choose(runs: &[Arc<Run>]) -> Option<Range<usize>> {
             start += group.len() + 1;
         }
     }
-    None
+    let groups = sizes.windows(FAN_IN).enumerate().filter(|_| sizes.len() >= RUNS_MAX / 2);
+    groups.min_by_key(|(_, group)| group.iter().sum::<u64>()).map(|(start, _)| start..start + FAN_IN)
 }
 
 impl Store {
@@ -67,7 +69,8 @@ impl Store {
     /// Only one thread may call this.
     pub(crate) fn merge(&self, floor: Height, is_stopping: &dyn Fn() -> bool) -> Result<bool> {
         let runs = self.runs();
-        let Some(chosen) = choose(&runs) else { return Ok(false) };
+        let sizes: Vec<_> = runs.iter().map(|run| run.bytes).collect();
+        let Some(chosen) = choose(&sizes) else { return Ok(false) };
         let inputs = &runs[chosen.clone()];
         if !self.has_room(inputs.iter().map(|run| run.bytes).sum())? {
             return Ok(false);
@@ -83,8 +86,11 @@ impl Store {
             let keep = value.map_or(chosen.start > 0, |value| pruner.keeps(key, value));
             if keep { writer.push(key, value) } else { Ok(()) }
         };
+        let mut count = 0_u64;
         while entries.next(&mut copy)?.transpose()?.is_some() {
-            if is_stopping() {
+            count += 1;
+            // The ledger fills the disk too while a long merge runs.
+            if is_stopping() || (count.is_multiple_of(100_000) && !self.has_room(0)?) {
                 return Ok(false);
             }
         }
@@ -97,5 +103,23 @@ impl Store {
             std::fs::remove_file(run.id.path(&self.directory))?;
         }
         Ok(true)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn runs_of_alternating_sizes_are_merged_before_the_store_is_crowded() {
+        let mut sizes = Vec::new();
+        for number in 1..=256_u64 {
+            sizes.push(TIER_BYTES << (number.trailing_zeros() / 2 * 2));
+            while let Some(chosen) = choose(&sizes) {
+                let merged = sizes[chosen.clone()].iter().sum();
+                sizes.splice(chosen, [merged]);
+            }
+            assert!(sizes.len() < RUNS_MAX / 2);
+        }
     }
 }

@@ -51,6 +51,13 @@ fn read<T>(lock: &RwLock<T>) -> RwLockReadGuard<'_, T> {
     lock.read().unwrap_or_else(PoisonError::into_inner)
 }
 
+/// Returns the free space that an index of `size` bytes needs in order to write `bytes` more. The node stops voting at
+/// `reserve`, so the index stops well before that. A small index needs only a small margin, because it takes little.
+fn free_bytes_needed(reserve: u64, size: u64, bytes: u64) -> u64 {
+    let margin = size.saturating_add(bytes).saturating_mul(7).min(reserve.saturating_mul(7));
+    reserve.saturating_add(margin).saturating_add(bytes)
+}
+
 impl Store {
     /// Opens an existing store, and removes the files that an interrupted flush or merge has left.
     pub(crate) fn open(directory: &Path, reserve_bytes: u64) -> Result<Self> {
@@ -130,7 +137,9 @@ impl Store {
         let mut run = None;
         if !memory.entries.is_empty() {
             if !self.has_room(memory.bytes as u64)? {
-                return Err(std::io::Error::other("the free disk space is near disk_reserve_bytes").into());
+                return Err(
+                    std::io::Error::other("too little disk space is free above disk_reserve_bytes").into()
+                );
             }
             let first_height = self.coverage().durable.map_or(0, |durable| durable.next().0);
             let id = RunId { number: self.next_number(), first_height };
@@ -164,7 +173,8 @@ impl Store {
 
     fn has_room(&self, bytes: u64) -> Result<bool> {
         let disk = rustix::fs::statvfs(&self.directory).map_err(std::io::Error::from)?;
-        Ok(disk.f_bavail.saturating_mul(disk.f_frsize) >= self.reserve_bytes.saturating_add(bytes))
+        let needed = free_bytes_needed(self.reserve_bytes, self.disk_bytes(), bytes);
+        Ok(disk.f_bavail.saturating_mul(disk.f_frsize) >= needed)
     }
 
     /// Returns the value of the first key at or after `key` that shares its first `shared` bytes, in the newest run that
@@ -241,6 +251,7 @@ mod tests {
 
     #[test]
     fn the_store_leaves_the_reserve_to_the_ledger() {
+        assert_eq!((free_bytes_needed(500, 0, 1), free_bytes_needed(500, 9_000, 30)), (508, 4_030));
         let directory = tempfile::tempdir().unwrap();
         let chain = quorate_types::ChainId([0; 32]);
         let coverage = Coverage { chain, history: false, floor: Height::ZERO, durable: None, block: None };

@@ -208,3 +208,53 @@ fn the_pages_of_a_statement_end_at_the_same_block_while_the_chain_grows() {
     call.address = id(1);
     assert!(matches!(chain.query().statement(&call), Err(HistoryError::Invalid(_))));
 }
+
+#[test]
+fn an_old_balance_is_not_accepted_as_the_opening_balance_of_a_later_period() {
+    let mut chain = Chain::new(13);
+    chain.start_index(true);
+    chain.grow(5);
+    let query = chain.query();
+    let mut parameters = json!({ "address": id(0), "from": time(2, 1), "to": time(2, 2) });
+    let (_, mut answer) = proven(&query, parameters.clone());
+    (parameters["from"], parameters["to"], parameters["prove"]) =
+        (json!(time(5, 0)), json!(null), json!(true));
+    (answer["from_ms"], answer["to_ms"]) = (json!(time(5, 0).start()), json!(null));
+    answer["period_ended"] = json!(false);
+    assert!(verify(&parameters, &answer).unwrap_err().contains("start of the period"));
+    (answer["evidence"]["opening"]["next"], answer["evidence"]["closing"]["next"]) =
+        (json!(null), json!(null));
+    answer["proof"]["block"] = answer["evidence"]["closing"]["block"].clone();
+    assert!(verify(&parameters, &answer).unwrap_err().contains("start of the period"));
+
+    // An honest node cannot prove a period after its last block either.
+    parameters["from"] = json!(time(5, 1));
+    let refused = query.statement(&request(parameters)).unwrap_err();
+    assert!(refused.to_string().contains("no block at or after the start"), "{refused}");
+}
+
+#[test]
+fn a_period_before_genesis_is_reported_and_on_a_successor_chain_refused() {
+    let mut chain = Chain::new(14);
+    chain.start_index(true);
+    chain.grow(5);
+    let (parameters, answer) = proven(&chain.query(), json!({ "address": id(0), "from": "2025" }));
+    assert!(verify(&parameters, &answer).unwrap()["unproven"].to_string().contains("disaster recovery"));
+    let query = chain.query().with_predecessor(true);
+    let refused = query.statement(&request(parameters)).unwrap_err();
+    assert!(refused.to_string().contains("2026-01-01 00:00:00"), "{refused}");
+    query.list_transactions(&request(json!({ "from": "2025" }))).unwrap_err();
+    query.statement(&request(json!({ "address": id(0), "from": "2026" }))).unwrap();
+}
+
+#[test]
+fn transactions_at_every_position_of_a_block_are_proven() {
+    let mut chain = Chain::new(0);
+    chain.start_index(true);
+    for count in [1, 2, 3, 5, 8, 13] {
+        (0..count).for_each(|_| chain.send(0, vec![pay(1, AssetId::NATIVE, 1, "")]));
+        chain.commit();
+    }
+    let (parameters, answer) = proven(&chain.query(), json!({ "address": id(1) }));
+    assert_eq!(verify(&parameters, &answer).unwrap()["movements"].as_array().unwrap().len(), 32);
+}

@@ -157,12 +157,7 @@ impl WholeStatement {
         let opening = Boundary::deserialize(&result["evidence"]["opening"]).map_err(Error::unverified)?;
         let latest = saved.proof().map_err(Error::unverified)?.block.header.epoch.max(known);
         let mut unproven = statement.unproven();
-        if opening.block.or(opening.next).is_some_and(|block| block.header.epoch < latest) {
-            unproven.push(
-                "An epoch whose validators signed part of this proof has ended. An attacker who has stolen their keys \
-                 since then could have forged that part.",
-            );
-        }
+        unproven.extend(opening.unproven(latest));
         Ok(Self { statement, verified: true, unproven })
     }
 }

@@ -10,7 +10,7 @@ use quorate_types::proof::{
     Content, EntryProof, LightClient, Proof, ProofError, ProvenState, TransactionProof,
 };
 use quorate_types::state::{StateError, StateReader};
-use quorate_types::{BlockResult, CertifiedHeader, Height, TimestampMs};
+use quorate_types::{BlockResult, CertifiedHeader, Epoch, Height, TimestampMs};
 use serde::{Deserialize, Serialize};
 
 /// The maximum number of transactions in the proof of a statement.
@@ -88,6 +88,15 @@ impl Boundary {
         self.block.as_ref().map(|block| block.header.timestamp_ms)
     }
 
+    /// Returns a warning if the validators who signed this state are from an epoch before `latest`.
+    #[must_use]
+    pub fn unproven(&self, latest: Epoch) -> Option<&'static str> {
+        self.block.as_ref().or(self.next.as_ref()).filter(|block| block.header.epoch < latest).map(|_| {
+            "An epoch whose validators signed part of this proof has ended. An attacker who has stolen their keys \
+             since then could have forged that part."
+        })
+    }
+
     /// Returns whether the next block proves that this is the last state before `time`.
     fn is_last_before(&self, time: TimestampMs) -> bool {
         self.next.as_ref().is_some_and(|next| next.header.timestamp_ms >= time)
@@ -148,11 +157,7 @@ impl Evidence {
         statement.closing = self.closing.balance(&closing, &statement)?;
 
         let (first, last) = (self.opening.height(), self.closing.height());
-        let is_opening = match from {
-            None => first == Height::ZERO,
-            // The last case is a period in which the chain has no block yet.
-            Some(from) => self.opening.is_last_before(from) || (first == last && !statement.period_ended),
-        };
+        let is_opening = from.map_or(first == Height::ZERO, |from| self.opening.is_last_before(from));
         require(is_opening && first <= last, "the balance at the start of the period")?;
 
         let nonce = |state: &ProvenState<'_>| {
@@ -205,6 +210,12 @@ impl Statement {
             limits.push(
                 "A debit in a transaction that this account co-signed but did not send could be missing, but only \
                  together with credits of exactly the same total.",
+            );
+        }
+        if self.opening.height == Height::ZERO && self.from_ms.is_some() {
+            limits.push(
+                "The period starts before the first block, so the opening balance is that of genesis. If this chain \
+                 replaced another in a disaster recovery, the movements on that chain are missing.",
             );
         }
         if !self.period_ended {
