@@ -91,13 +91,13 @@ class Devnet:
 
 
 @contextlib.contextmanager
-def started(program: Path, directory: Path, validators: int, port: int) -> Iterator[Devnet]:
-    """Runs a devnet for the duration of a `with` block."""
+def started(program: Path, directory: Path, validators: int, port: int, **variables: str) -> Iterator[Devnet]:
+    """Runs a devnet for the duration of a `with` block, with additional environment variables."""
     log = directory.with_suffix(".log")
     command = [program, "devnet", "--dir", directory, "--validators", validators, "--base-port", port]
     with log.open("w") as output:
         process = subprocess.Popen(
-            list(map(str, command)), stdin=subprocess.DEVNULL, stdout=output, stderr=output, env=ENVIRONMENT
+            list(map(str, command)), stdin=subprocess.DEVNULL, stdout=output, stderr=output, env=ENVIRONMENT | variables
         )
     try:
         until("the devnet is ready", lambda: "\nready" in log.read_text() or process.poll() is not None)

@@ -3,7 +3,7 @@
 
     tests/books/index_speed.py [--binary target/release/quorate]
 
-The peak is the rate at which four validators commit transfers when they are offered more than they can take. The indexer
+The peak is the rate at which four validators without `history` commit transfers under overload. The indexer
 then reads the whole chain from one of the idle validators into an empty database. Its time includes its start-up and exit.
 Each figure is a median. The script starts PostgreSQL with the settings of docker/compose.yml, and uses TMPDIR for all data.
 """
@@ -75,7 +75,7 @@ def main() -> None:
     print(f"{os.cpu_count()} cores, load {os.getloadavg()[0]:.1f}, medians of {options.runs}", flush=True)
     with contextlib.ExitStack() as stack:
         directory = Path(stack.enter_context(tempfile.TemporaryDirectory()))
-        net = stack.enter_context(started(options.binary.resolve(), directory / "net", 4, free_ports(options.port, 8)))
+        net = stack.enter_context(started(options.binary.resolve(), directory / "net", 4, free_ports(options.port, 8), QUORATE_HISTORY="false"))
         peak = peak_rate(net, options)
         postgres = stack.enter_context(postgres_server(free_ports(options.port + 10, 1), "shared_buffers=256MB", "max_wal_size=4GB"))
         for name, server in (("SQLite", None), ("PostgreSQL", postgres)):

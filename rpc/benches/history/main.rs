@@ -64,6 +64,21 @@ fn index(arguments: &Arguments, reader: &Reader, history: bool) -> Follower {
     follower
 }
 
+/// Waits until the merges that an earlier run has left are done, which shows in the CPU time of the process.
+fn wait_until_idle() {
+    let ticks = || {
+        let stat = std::fs::read_to_string("/proc/self/stat").unwrap();
+        stat.rsplit(')').next().unwrap().split_whitespace().nth(11).unwrap().parse::<u64>().unwrap()
+    };
+    loop {
+        let before = ticks();
+        std::thread::sleep(Duration::from_secs(3));
+        if ticks() - before < 15 {
+            return;
+        }
+    }
+}
+
 fn measure(arguments: &Arguments, reader: Reader, history: History) {
     let (committed, status) =
         (watch::Sender::new(reader.tip().height), watch::Sender::new(NodeStatus::default()));
@@ -100,6 +115,7 @@ fn main() {
         println!("The chain is generated. Run the same command again to measure it.");
     } else {
         let follower = index(&arguments, &opened.reader, true);
+        wait_until_idle();
         measure(&arguments, opened.reader, follower.history());
     }
 }

@@ -100,7 +100,8 @@ impl<'a> Client<'a> {
     /// Downloads a tenth of the long statement and then all of it, and prints how far the memory grows.
     pub(crate) fn stream_statements(&self) {
         let blocks = self.arguments.transactions / self.arguments.block;
-        for share in [10, 1] {
+        // The first downloads also start the server's threads, each of which has its own heap.
+        for share in [10, 10, 1] {
             let path = format!(
                 "/accounts/{}/statement.csv?to={}",
                 account(0),

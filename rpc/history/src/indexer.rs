@@ -1,7 +1,7 @@
 //! Turns state entries and blocks into entries of the index.
 
 use crate::error::{HistoryError, Result};
-use crate::keys::{Position, Table, decoded, symbol_hash};
+use crate::keys::{Position, Table, symbol_hash};
 use crate::past_tree::PastTree;
 use crate::store::{Entry, Store};
 use crate::terms::Term;
@@ -53,6 +53,7 @@ impl<'a> Indexer<'a> {
         self.index_state(header.height, header.timestamp_ms, &block.changes)?;
         if self.tree.is_some() {
             self.check_root(header.height, block.committed.result.state_root)?;
+            self.entries.push((Table::Headers.versioned(&[], header.height), Some(encode(header))));
             self.index_transactions(&block.committed);
             self.count_activity(block)?;
         }
@@ -144,5 +145,5 @@ impl<'a> Indexer<'a> {
 
 /// Returns the number of indexed transactions that an organisation's accounts sent up to `height`.
 pub(crate) fn activity(store: &Store, organisation: OrganisationId, height: Height) -> Result<u64> {
-    Table::Activity.version(store, &organisation.0, height)?.map_or(Ok(0), |bytes| decoded(store, &bytes))
+    store.version(Table::Activity, &organisation.0, height)?.map_or(Ok(0), |bytes| store.decode(&bytes))
 }

@@ -3,9 +3,7 @@
 //! The keys of a *versioned* table end with an inverted height, so the first key at or after a height is the version
 //! that was valid then. The keys of a *positional* table end with a transaction's height and index.
 
-use crate::error::{HistoryError, Result};
-use crate::store::Store;
-use borsh::BorshDeserialize;
+use crate::error::HistoryError;
 use quorate_types::Height;
 use quorate_types::state::tree::Prefix;
 
@@ -43,6 +41,8 @@ pub(crate) enum Table {
     Activity = 35,
     /// Versioned. The value is the block's time.
     Blocks = 36,
+    /// Versioned. The value is the block's header, which the journal can read only together with the whole block.
+    Headers = 37,
     /// Positional. The value is the transaction's summary.
     Rows = 48,
     /// Positional by search term.
@@ -60,16 +60,6 @@ impl Table {
     pub(crate) fn versioned(self, id: &[u8], height: Height) -> Vec<u8> {
         self.key(&[id, &(!height.0).to_be_bytes()])
     }
-
-    /// Reads the version of `id` that was valid after the block at `height`.
-    pub(crate) fn version(self, store: &Store, id: &[u8], height: Height) -> Result<Option<Vec<u8>>> {
-        store.find(&self.versioned(id, height), 1 + id.len(), height)
-    }
-}
-
-/// Decodes a stored value.
-pub(crate) fn decoded<T: BorshDeserialize>(store: &Store, bytes: &[u8]) -> Result<T> {
-    store.note_damage(T::try_from_slice(bytes).map_err(|_| damaged("an entry cannot be decoded")))
 }
 
 pub(crate) fn damaged(what: &str) -> HistoryError {

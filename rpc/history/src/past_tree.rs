@@ -1,7 +1,7 @@
 //! Records every version of the state and of its Merkle tree, and builds proofs from those records.
 
 use crate::error::{HistoryError, Result};
-use crate::keys::{Table, damaged, decoded, node_id};
+use crate::keys::{Table, damaged, node_id};
 use crate::store::{Entry, Store};
 use quorate_types::codec::encode;
 use quorate_types::state::tree::{self, Digest, KeyHash, LeafSource, Pair, Prefix, Proof, Tree, ValueHash};
@@ -104,13 +104,13 @@ impl<'a> PastTree<'a> {
 
 /// Reads a state entry with its value hash as of `height`.
 pub(crate) fn entry(store: &Store, key: &KeyHash, height: Height) -> Result<Option<(Digest, StateValue)>> {
-    let version = Table::State.version(store, &key.0, height)?;
-    version.filter(|bytes| !bytes.is_empty()).map(|bytes| decoded(store, &bytes)).transpose()
+    let version = store.version(Table::State, &key.0, height)?;
+    version.filter(|bytes| !bytes.is_empty()).map(|bytes| store.decode(&bytes)).transpose()
 }
 
 /// Reads the digest of a node as of `height`, and whether it has children.
 pub(crate) fn node(store: &Store, prefix: &Prefix, height: Height) -> Result<(Digest, bool)> {
-    decoded(store, &Table::Nodes.version(store, &node_id(prefix), height)?.ok_or_else(incomplete)?)
+    store.decode(&store.version(Table::Nodes, &node_id(prefix), height)?.ok_or_else(incomplete)?)
 }
 
 fn incomplete() -> HistoryError {
@@ -129,7 +129,7 @@ pub(crate) fn prove(store: &Store, key: &KeyHash, height: Height) -> Result<Proo
         path.push(children);
         prefix = Prefix::of(key, path.len());
     }
-    let keys = Table::Leaves.version(store, &node_id(&prefix), height)?.ok_or_else(incomplete)?;
+    let keys = store.version(Table::Leaves, &node_id(&prefix), height)?.ok_or_else(incomplete)?;
     let mut pairs = Vec::new();
     for key in keys.as_chunks().0.iter().copied().map(KeyHash) {
         pairs.push((key, ValueHash(entry(store, &key, height)?.ok_or_else(incomplete)?.0)));

@@ -1,7 +1,7 @@
 //! Search terms, under which transactions are indexed, and the intersection of their posting lists.
 
 use crate::error::Result;
-use crate::keys::{Position, Table, damaged, decoded, short_hash};
+use crate::keys::{Position, Table, damaged, short_hash};
 use crate::store::Store;
 use quorate_ledger::accounts_of;
 use quorate_rpc_types::movements::TransactionRow;
@@ -83,7 +83,7 @@ pub(crate) fn words(memo: &[u8]) -> Vec<String> {
 pub(crate) fn row(store: &Store, position: Position) -> Result<Option<TransactionRow>> {
     let key = Table::Rows.key(&[&position.bytes()]);
     match store.find(&key, key.len(), position.height())? {
-        Some(bytes) => decoded(store, &bytes).map(Some),
+        Some(bytes) => store.decode(&bytes).map(Some),
         None if position.height() <= store.coverage().floor => Ok(None),
         None => store.note_damage(Err(damaged("an indexed transaction is missing"))),
     }

@@ -80,7 +80,8 @@ pub enum ApiError {
     },
     /// A height that is not reached.
     #[error(
-        "this node is at height {height}, and has not reached height {wanted}. Retry later, or use another node"
+        "this node, or the index that the request needs, is at height {height} and has not reached height {wanted}. \
+         Retry later, or use another node"
     )]
     Behind {
         /// What was asked for.

@@ -65,7 +65,15 @@ impl Api {
         }
         let (began, has_predecessor) = (self.began.unwrap_or_default(), self.has_predecessor);
         let read = move |reader: &Reader| {
-            Ok(query(&Query::new(reader, history.as_ref(), height, began).with_predecessor(has_predecessor))?)
+            match query(
+                &Query::new(reader, history.as_ref(), height, began).with_predecessor(has_predecessor),
+            ) {
+                // The index is rebuilt after it has found damage.
+                Err(HistoryError::Unusable(_)) => {
+                    Err(ApiError::Behind { wanted: height, height: Height::ZERO })
+                }
+                result => Ok(result?),
+            }
         };
         self.reads.run(read).await
     }

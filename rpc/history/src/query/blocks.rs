@@ -2,7 +2,7 @@
 
 use super::{Query, invalid_cursor, is_reverse, page_size};
 use crate::error::{HistoryError, Result};
-use crate::keys::{Table, decoded};
+use crate::keys::Table;
 use crate::store::Store;
 use quorate_rpc_types::Time;
 use quorate_rpc_types::history::{BlockAt, BlockAtView};
@@ -25,13 +25,18 @@ impl Query<'_> {
         self.reader.header(height)?.ok_or_else(|| self.pruned(None))
     }
 
+    fn indexed_header(&self, store: &Store, height: Height) -> Result<Header> {
+        let header = store.version(Table::Headers, &[], height)?.map(|bytes| store.decode::<Header>(&bytes));
+        header.transpose()?.filter(|header| header.height == height).ok_or_else(|| self.pruned(Some(store)))
+    }
+
     /// Returns the time of the block at `height`, or of genesis.
     pub(super) fn time_of(&self, index: Option<&Store>, height: Height) -> Result<TimestampMs> {
         match index {
             _ if height == Height::ZERO => Ok(self.genesis_time),
             None => Ok(self.header(height)?.timestamp_ms),
             Some(store) => {
-                decoded(store, &Table::Blocks.version(store, &[], height)?.ok_or_else(|| self.pruned(index))?)
+                store.decode(&store.version(Table::Blocks, &[], height)?.ok_or_else(|| self.pruned(index))?)
             }
         }
     }
@@ -42,7 +47,7 @@ impl Query<'_> {
             Some(store) => {
                 let key = Table::Times.key(&[&(!time.0.saturating_sub(1)).to_be_bytes()]);
                 let found =
-                    store.find(&key, 1, self.height)?.map(|bytes| decoded(store, &bytes)).transpose()?;
+                    store.find(&key, 1, self.height)?.map(|bytes| store.decode(&bytes)).transpose()?;
                 found.map_or(Height::ZERO, |(height, _): (Height, TimestampMs)| height)
             }
             None => self.search_headers(time)?,
@@ -123,7 +128,8 @@ impl Query<'_> {
     pub fn list_blocks(&self, call: &ListBlocks) -> Result<Page<BlockRow>> {
         let limit = page_size(call.limit)?;
         let reverse = is_reverse(call.order, Order::Desc);
-        let period = self.period(self.block_index(), call.from, call.to)?;
+        let index = self.block_index();
+        let period = self.period(index, call.from, call.to)?;
         let (mut low, mut high) = (period.opening.next(), period.closing);
         if let Some(cursor) = &call.cursor {
             let cursor = Height(cursor.parse().map_err(|_| invalid_cursor())?);
@@ -139,7 +145,9 @@ impl Query<'_> {
         while items.len() < limit
             && let Some(height) = if reverse { heights.next_back() } else { heights.next() }
         {
-            let header = self.header(Height(height))?;
+            let height = Height(height);
+            let header =
+                index.map_or_else(|| self.header(height), |store| self.indexed_header(store, height))?;
             let mut row = BlockRow::default();
             row.height = header.height;
             row.hash = header.hash();

@@ -6,6 +6,7 @@
 mod manifest;
 mod merge;
 mod run;
+mod values;
 
 pub(crate) use manifest::Coverage;
 
