@@ -13,7 +13,7 @@ use tokio::process::{Child, ChildStdin, Command};
 /// How much of the log's end is shown when a validator does not start, bytes.
 const LOG_TAIL_BYTES: u64 = 1500;
 /// The environment that validators share with the devnet; the rest of `QUORATE_…` is for single nodes.
-const SHARED_ENVIRONMENT: [&str; 2] = ["QUORATE_LOG", "QUORATE_LOG_JSON"];
+const SHARED_ENVIRONMENT: [&str; 3] = ["QUORATE_HISTORY", "QUORATE_LOG", "QUORATE_LOG_JSON"];
 
 /// Whether the allocator may use large pages.
 const LARGE_PAGES: &str = "MIMALLOC_ALLOW_THP";
