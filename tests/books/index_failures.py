@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import shutil
 import subprocess
 import threading
 from collections.abc import Callable, Iterator
@@ -13,7 +14,7 @@ from typing import Any
 
 from databases import PASSWORD, Database, Server, Sqlite
 from devnet import ENVIRONMENT, Devnet, free_ports, post, started, until
-from kills import indexed_height
+from kills import Indexer, indexed_height
 
 
 def index(net: Devnet, location: str, *options: object) -> subprocess.CompletedProcess[str]:
@@ -102,8 +103,29 @@ def check_unusable_databases(net: Devnet, directory: Path, server: Server | None
         missing = server.connect("missing").location
         fails(index(net, missing), "createdb")
         fails(index(net, missing.replace(PASSWORD, PASSWORD + "-not")), "Check the user, the password")
+        fails(index(net, missing.replace(f":{PASSWORD}", "")), "Set PGPASSWORD")
         fails(index(net, missing + "?sslmode=require"), "TLS")
         fails(index(net, server.create("latin", "ENCODING LATIN1 TEMPLATE template0").location), "its encoding is LATIN1")
+
+
+def check_removed_files(net: Devnet, directory: Path, other: Path) -> None:
+    """Checks that a running indexer fails if its SQLite files are deleted or replaced, and that it can start again."""
+    file, copy = directory / "removed.sqlite", directory / "copy.sqlite"
+    database = Sqlite(file)
+    shutil.copy(other, copy)
+    for change in (file.unlink, lambda: copy.replace(file), Path(f"{file}-wal").unlink):
+        indexer = Indexer(net, database, directory / "removed.log")
+        try:
+            indexer.wait_for(net.height())
+            change()
+            assert indexer.process.wait(60) == 1 and "was deleted, moved or replaced" in indexer.log.read_text()
+        finally:
+            indexer.kill()
+        succeeds(index(net, database.location))
+        assert database.rows("PRAGMA integrity_check") == [{"integrity_check": "ok"}]
+        assert indexed_height(database) == net.height()
+        for suffix in ("", "-wal", "-shm"):
+            Path(f"{file}{suffix}").unlink(missing_ok=True)
 
 
 def check_other_chain(net: Devnet, databases: list[Database], directory: Path, port: int) -> Devnet:
@@ -145,6 +167,7 @@ def check_failures(net: Devnet, directory: Path, server: Server | None, port: in
         check_schemas(net, database)
         succeeds(index(net, database.location))
         assert database.rows("SELECT verified_height FROM chain") == [{"verified_height": 3}]
+    check_removed_files(net, directory, directory / "failures.sqlite")
     check_unusable_databases(net, directory, server, port)
     other = check_other_chain(net, databases, directory, port)
     if server:

@@ -68,6 +68,11 @@ impl Database {
         if found > supported { Err(IndexError::NewerSchema { found, supported }) } else { Ok(found) }
     }
 
+    /// Fails if the database was deleted, moved or replaced since it was opened.
+    pub(crate) fn check_in_place(&mut self) -> Result<(), IndexError> {
+        self.store.check_in_place()
+    }
+
     /// Returns how far the index has come, or `None` if it is empty.
     pub(crate) fn position(&mut self) -> Result<Option<Position>, IndexError> {
         // A newer release may have migrated the database since it was opened.
@@ -117,6 +122,7 @@ impl Database {
         verified: bool,
         node_height: Height,
     ) -> Result<bool, IndexError> {
+        self.check_in_place()?;
         self.store.begin()?;
         let continues = self.position()? == Some(Position { chain, last: batch.parent });
         if continues {

@@ -154,6 +154,7 @@ impl Indexer<'_> {
     fn follow(&mut self) -> Result<(), IndexError> {
         let mut database = Database::open(&self.options.database)?;
         loop {
+            database.check_in_place()?;
             let position = database.position()?;
             let (status, sync) = (self.status()?, self.node.ask(&SyncOf {})?);
             let first_height = *self.first_height.get_or_insert(status.height);

@@ -48,6 +48,9 @@ fn failure(database: &str, error: &postgres::Error) -> IndexError {
                 TRANSIENT_STATES.iter().any(|prefix| state.starts_with(prefix)),
             )
         }
+        None if error.source().is_some_and(|source| source.to_string() == "password missing") => {
+            ("the server requires a password. Set PGPASSWORD to the user's password".to_owned(), false)
+        }
         None => {
             let cause =
                 error.source().map_or_else(|| error.to_string(), |source| format!("{error}: {source}"));

@@ -6,6 +6,7 @@ use crate::tables::{Row, Table, Value, joined};
 use rusqlite::types::ValueRef;
 use rusqlite::{Connection, ErrorCode, OptionalExtension, Statement};
 use std::fs::{File, TryLockError};
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
@@ -24,6 +25,22 @@ pub(crate) struct Sqlite {
     path: PathBuf,
     /// The locked file beside the database, once this indexer has claimed it.
     lock: Option<File>,
+    /// The database file and its write-ahead log, with their identities at the time of the claim.
+    files: Vec<(PathBuf, Option<FileIdentity>)>,
+}
+
+/// A file's device and inode numbers.
+type FileIdentity = (u64, u64);
+
+fn identity(path: &Path) -> Option<FileIdentity> {
+    path.metadata().ok().map(|file| (file.dev(), file.ino()))
+}
+
+/// Returns the path of a file that accompanies the database, such as `-wal`. SQLite resolves symbolic links in the same way.
+fn companion(database: &Path, suffix: &str) -> std::io::Result<PathBuf> {
+    let mut name = database.canonicalize()?.into_os_string();
+    name.push(suffix);
+    Ok(name.into())
 }
 
 fn failure(database: &str, error: &rusqlite::Error) -> IndexError {
@@ -85,7 +102,8 @@ impl Sqlite {
         // Without the leading directory, SQLite gives names such as `:memory:` a special meaning.
         let connection =
             Connection::open(Path::new(".").join(path)).map_err(|error| failure(&description, &error))?;
-        let mut store = Self { connection, description, path: path.to_owned(), lock: None };
+        let mut store =
+            Self { connection, description, path: path.to_owned(), lock: None, files: Vec::new() };
         store.with(|connection| connection.busy_timeout(LOCK_WAIT))?;
         // SQLite does not wait for locks while it switches a new file to the write-ahead log.
         let started = Instant::now();
@@ -122,9 +140,7 @@ impl Store for Sqlite {
 
     fn claim(&mut self) -> Result<bool, IndexError> {
         // The lock needs its own file, because closing a second handle of the database would release SQLite's locks.
-        let locked = self.path.canonicalize().and_then(|path| {
-            let mut name = path.into_os_string();
-            name.push("-lock");
+        let locked = companion(&self.path, "-lock").and_then(|name| {
             let file = File::options().create(true).append(true).open(name)?;
             match file.try_lock() {
                 Ok(()) => Ok(Some(file)),
@@ -139,7 +155,32 @@ impl Store for Sqlite {
             ),
             transient: false,
         })?;
+        if self.lock.is_some() {
+            // The first read opens the write-ahead log, which then stays in place for as long as this connection.
+            self.first_row("SELECT count(*) FROM sqlite_schema")?;
+            let paths = [self.path.clone()].into_iter().chain(companion(&self.path, "-wal"));
+            self.files = paths.map(|path| (path.clone(), identity(&path))).collect();
+        }
         Ok(self.lock.is_some())
+    }
+
+    fn check_in_place(&mut self) -> Result<(), IndexError> {
+        let Some((path, _)) = self.files.iter().find(|(path, claimed)| identity(path) != *claimed) else {
+            return Ok(());
+        };
+        let cause = format!(
+            "{} was deleted, moved or replaced while the indexer was running. Start the indexer again, and stop it \
+             before you change its files",
+            path.display()
+        );
+        // SQLite would apply the remaining log to a replacement file and corrupt it, so empty the log into the old file.
+        let cause = match self.first_row("PRAGMA wal_checkpoint(TRUNCATE)") {
+            Ok(row) if row.first().is_some_and(|busy| busy == "0") => cause,
+            _ => format!(
+                "{cause}. First close all programs that read the database, and delete its -wal and -shm files"
+            ),
+        };
+        Err(IndexError::Database { database: self.description.clone(), cause, transient: false })
     }
 
     fn begin(&mut self) -> Result<(), IndexError> {
