@@ -30,7 +30,7 @@ use quorate_rpc_types::state::{Account, Asset, ConsensusParams, Data, Organisati
 use quorate_rpc_types::status::{TxStatus, TxStatusView};
 use quorate_rpc_types::submit::EvidenceView;
 use quorate_rpc_types::sync::SyncView;
-use quorate_rpc_types::{At, Call, SavedProof};
+use quorate_rpc_types::{At, Call, SavedProof, Time};
 use quorate_types::rejection::Rejection;
 use quorate_types::{Epoch, TimestampMs, Transaction, TransactionId};
 use std::collections::BTreeSet;
@@ -97,6 +97,19 @@ fn pending<'a, T>(answer: impl Future<Output = Result<T, ApiError>> + Send + 'a)
     Box::pin(async move { answer.await.map_err(explorer_error) })
 }
 
+impl ApiBackend {
+    /// Converts an API error. One about pruned history also gets the earliest available time, because forms take dates.
+    async fn with_earliest_time(&self, error: ApiError) -> ExplorerError {
+        let ApiError::Pruned { first, .. } = error else { return explorer_error(error) };
+        let header = self.api.reads.run(move |reader| Ok(reader.header(first)?)).await;
+        let Ok(Some(header)) = header else { return explorer_error(error) };
+        // The proof of a statement needs a block before its period.
+        let start = Time::from(TimestampMs(header.timestamp_ms.0.saturating_add(1)));
+        let message = format!("{error}. Its history starts at {start}");
+        ExplorerError::Other { status: error.kind().status(), message }
+    }
+}
+
 impl Backend for ApiBackend {
     fn reader(&self) -> &Reader {
         &self.api.view.reader
@@ -140,11 +153,14 @@ impl Backend for ApiBackend {
     }
 
     fn query(&self, method: &'static str, params: serde_json::Value) -> Pending<'_, String> {
-        pending(async move {
+        Box::pin(async move {
             let entry = self.calls.entries.get(method).filter(|entry| entry.scope == Scope::Read);
-            let entry = entry.ok_or_else(|| ApiError::UnknownMethod(format!("method {method:?}")))?;
+            let entry = entry.ok_or_else(|| ExplorerError::UnknownPage(format!("method {method:?}")))?;
             let answer = entry.run(self.api.clone(), Params::Text(&params.to_string()));
-            Ok(answer.await?.get().to_owned())
+            match answer.await {
+                Ok(answer) => Ok(answer.get().to_owned()),
+                Err(error) => Err(self.with_earliest_time(error).await),
+            }
         })
     }
 

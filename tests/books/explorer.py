@@ -58,6 +58,7 @@ class Page(HTMLParser):
             connection.request("GET", path if path.startswith("/") else f"/explorer/{path}")
             response = connection.getresponse()
             self.source, self.location = response.read().decode(), response.getheader("location")
+            self.disposition = response.getheader("content-disposition", "")
         assert response.status == status, (path, response.status, self.source[-1500:])
         if "html" in response.getheader("content-type", ""):
             assert "\u202e" not in self.source and "\x00" not in self.source, f"{path} has an invisible character"
@@ -155,11 +156,12 @@ def check_accounts(net: Devnet, workload: Workload) -> None:
             assert shown == [change[1:] for change in expected], (path, asset)
             assert (opening["Balance"].units(), closing["Balance"].units()) == (0, workload.balances[member.address, asset])
         asset = next(iter(workload.issuers))
+        issuer = net.call("asset", id=asset)["issuer"]
         history = all_rows(net, f"{path}?order=asc&asset={asset}", "Direction")
         rows = [row for row in history if not row.get("lead 1", Cell()).text.startswith("Freeze")]
         shown = [(row["Amount"].units(), row["Counterparty"].last_id()) for row in rows if row["Direction"].text != "Self"]
         assert shown == [change[1:] for change in changes(workload, member.address, asset) if change[2] != member.address]
-        assert all(f"issued by {COMPANIES[0]}" in row["Amount"].text for row in rows)
+        assert all(f"issued by account of {COMPANIES[0]} {issuer[:8]}…{issuer[-8:]}" in row["Amount"].text for row in rows)
         assert all((row["Direction"].text == "Out") == (row["Amount"].units() < 0) for row in rows)
         chart = Page(net, f"{path}?asset={asset}").column("Balance")
         assert (chart[0].units(), chart[-1].units()) == (0, workload.balances[member.address, asset])
@@ -189,6 +191,8 @@ def check_search(net: Devnet, workload: Workload) -> None:
     for text, place in {"pallet": f"assets/{pallet}", euro: f"assets/{euro}", "nordHAFEN": carrier}.items():
         assert Page(net, f"search?q={text}", 303).location == f"/explorer/{place}"
     Page(net, "search?q=haystack", 404).says("Nothing was found")
+    address = net.call("account", address=payer.address)["bech32m"]
+    Page(net, f"search?q={address[:-1]}{'p' if address.endswith('q') else 'q'}", 404).says("its checksum is wrong")
     statement = f"accounts/{payer.address}/statement"
     for path, name in (("transactions", "sender"), ("blocks", "from"), ("accounts", "after"), (statement, "to")):
         Page(net, f"{path}?{name}={quote(MARKUP)}", 400).says("Cannot show the results")
@@ -210,6 +214,22 @@ def check_long_statement(net: Devnet, workload: Workload) -> None:
     saved.write_text(Page(net, proof).source)
     assert len(json.loads(saved.read_text())["result"]["movements"]) == 2100
     net.cli("proof", "verify", saved, "--genesis", net.genesis)
+
+
+def check_statement_periods(net: Devnet, workload: Workload) -> None:
+    """Checks the offered periods, the warning for a future one, and the name of the file with proofs."""
+    account = workload.members[0].address
+    path, address = f"accounts/{account}/statement", net.call("account", address=account)["bech32m"]
+    page = Page(net, f"{path}?from=2001&to=9000-03-31")
+    page.says(account, address)
+    assert "has not begun" not in page.text
+    Page(net, f"{path}?from=9000").says("This period has not begun")
+    offered = [link for link in page.links if re.search(r"/statement\?from=", link)]
+    assert len(offered) >= 2
+    for link in offered:
+        Page(net, link).says("Closing balance")
+    proof = next(link for link in page.links if link.startswith("/explorer/proofs/"))
+    assert f'"statement-{address[:16]}-2001-9000-03-31-proof.json"' in Page(net, proof).disposition
 
 
 def check_pending(net: Devnet, workload: Workload) -> None:
@@ -236,7 +256,7 @@ def check_missing_history(net: Devnet, workload: Workload) -> None:
         Page(net, path).says("Incomplete: this node has the history only from height")
     for path in (f"{account}/statement?asset={asset}", "transactions?from=2001", "blocks?from=2001"):
         page = Page(net, path, 410)
-        page.says("only for heights", "archive node")
+        page.says("only for heights", "Its history starts at 20", "archive node")
         assert not page.rows
     page = Page(net, f"{account}?height=0")
     page.says("Cannot show the past balances", "only for heights")
@@ -258,7 +278,7 @@ def main() -> None:
             workload.administer()
             for _ in range(20):
                 workload.round()
-            for check in (check_lists, check_accounts, check_search, check_long_statement, check_pending):
+            for check in (check_lists, check_accounts, check_search, check_long_statement, check_statement_periods, check_pending):
                 check(net, workload)
                 print(f"ok  {check.__name__}", flush=True)
         settings = home / "validator-0/config.toml"

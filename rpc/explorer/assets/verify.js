@@ -39,7 +39,21 @@
   }
 
   const utc = (ms) => `${new Date(ms).toISOString().replace("T", " ").replace(/(\.000)?Z/, "")} UTC`;
-  const visible = (text) => text.replace(/[\p{C}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]/gu, (one) => `\\u{${one.codePointAt(0).toString(16)}}`);
+  const ESCAPES = { "\n": "\\n", "\r": "\\r", "\t": "\\t" };
+  const visible = (text) => text.replace(/[\p{C}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]/gu, (one) => ESCAPES[one] ?? `\\u{${one.codePointAt(0).toString(16)}}`);
+
+  // Converts a hexadecimal address to the form that starts with quorate1 (BIP 350).
+  function bech32m(hex) {
+    const prefix = [..."quorate"].map((letter) => letter.charCodeAt(0));
+    const bits = [...hex].map((digit) => parseInt(digit, 16).toString(2).padStart(4, "0")).join("");
+    const data = bits.match(/.{1,5}/g).map((group) => parseInt(group.padEnd(5, "0"), 2));
+    const generator = [0x3b6a57b2, 0x26508e6d, 0x1ea119fa, 0x3d4233dd, 0x2a1462b3];
+    const step = (sum, value) => generator.reduce((next, term, bit) => ((sum >> (25 + bit)) & 1 ? next ^ term : next), ((sum & 0x1ffffff) << 5) ^ value);
+    const values = [...prefix.map((code) => code >> 5), 0, ...prefix.map((code) => code & 31), ...data, 0, 0, 0, 0, 0, 0];
+    const checksum = values.reduce(step, 1) ^ 0x2bc830a3;
+    data.push(...[25, 20, 15, 10, 5, 0].map((shift) => (checksum >> shift) & 31));
+    return `quorate1${data.map((value) => "qpzry9x8gf2tvdw0s3jn54khce6mua7l"[value]).join("")}`;
+  }
 
   function memoText(hex) {
     const bytes = Uint8Array.from(hex.match(/../g) ?? [], (pair) => parseInt(pair, 16));
@@ -95,12 +109,14 @@
     }
     const id = (hex) => element("code", "hash", hex);
     const block = ({ height }) => (height ? `block ${height}` : "genesis");
+    const closingTime = statement.period_ended || closing.timestamp_ms === null ? "" : ` (${utc(closing.timestamp_ms)})`;
     const facts = [
       ["Account", id(account)],
+      ["Address (bech32m)", id(bech32m(account))],
       ["Period", `From ${from === null ? "genesis" : utc(from)} until ${to === null ? block(closing) : `before ${utc(to)}`}`],
       ["Asset", element("bdi", "", visible(symbol)), ...(issuer ? [", issued by ", id(issuer)] : [" (native asset)"])],
       ["Asset id", id(asset)],
-      ["Balances", `The opening balance is as of ${block(opening)}, and the closing balance as of ${block(closing)}.`],
+      ["Balances", `The opening balance is as of ${block(opening)}, and the closing balance as of ${block(closing)}${closingTime}.`],
     ].map(([name, ...value]) => element("div", "", element("dt", "", name), element("dd", "", ...value)));
     at("statement").append(element("h2", "", "Statement"), element("dl", "facts", ...facts), movementTable(statement));
     at("statement").hidden = false;
@@ -125,11 +141,23 @@
     add("a", { href, download: "quorate-fork.json", textContent: "Download the evidence of the fork, and send it to the network's members" });
   }
 
+  // Recognises the plain JSON download of a statement, which is easily mistaken for the one with proofs.
+  function isStatementWithoutProofs(text) {
+    try {
+      const json = JSON.parse(text);
+      const body = json.result ?? json;
+      return Array.isArray(body.movements) && body.evidence === undefined;
+    } catch {
+      return false;
+    }
+  }
+
   function check() {
     const found = genesis === null ? null : verify();
     if (saved === null) return;
     if (found === null) return show("warn", "select a genesis document that you trust.");
     if (found.forked) return showFork(found);
+    if (!found.valid && isStatementWithoutProofs(saved)) return show("bad", "this statement has no proofs. Download it as “JSON with proofs”, or save it with “quorate statement --proof FILE”.");
     if (!found.valid) return show("bad", found.reason);
     const time = new Date(found.timestamp_ms).toISOString().replace("T", " ").replace("Z", " UTC");
     const { prove, ...asked } = found.params;

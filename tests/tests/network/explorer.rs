@@ -309,10 +309,12 @@ fn a_visitor_verifies_in_the_browser_and_from_a_file_of_their_own() {
 fn a_visitor_verifies_a_statement_and_sees_what_is_not_proven() {
     let mut scene = Scene::new();
     scene.transfer(NAUGHTY);
-    scene.transfer(b"rent");
+    scene.transfer(b"rent\nMay");
     let (browser, payee) = (&scene.browser, scene.wallets[1].address());
     scene.open(&format!("/explorer/accounts/{payee}/statement"));
-    let proof = browser.download("a[href^='/explorer/proofs/']", "quorate-statement.json");
+    let name = format!("statement-{:.16}", payee.bech32m());
+    let proof = browser.download("a[href^='/explorer/proofs/']", &format!("{name}-proof.json"));
+    let plain = browser.download("a[href$='/statement.json']", &format!("{name}.json"));
     browser.click("main a[href^='/explorer/verify']");
     browser.wait_for_text("#verdict", "Not verified yet");
     browser.click("#verify button");
@@ -321,7 +323,11 @@ fn a_visitor_verifies_a_statement_and_sees_what_is_not_proven() {
         &["Not proven", "co-signed", "provisional"],
     );
     let shown = browser.text("#statement").unwrap();
-    assert_says(&shown, &[&payee.to_string(), "Opening balance", "<script>", "rent", "Closing balance"]);
+    assert_says(
+        &shown,
+        &[&payee.to_string(), "Opening balance", "<script>", "rent\\nMay", "Closing balance"],
+    );
+    assert_says(&shown, &[&payee.bech32m(), "closing balance as of block 2 (20"]);
     for look in [PHONE, WIDE] {
         browser.look(look);
         browser.keep_screenshot(&format!("verified-statement-{}", look.name));
@@ -335,6 +341,8 @@ fn a_visitor_verifies_a_statement_and_sees_what_is_not_proven() {
     browser.fill("#proof", &forged);
     browser.wait_for_text("#verdict", "✗ Verification failed");
     assert_eq!(browser.text("#statement").unwrap_or_default(), "");
+    browser.fill("#proof", &plain);
+    browser.wait_for_text("#verdict", "this statement has no proofs");
 }
 
 #[test]

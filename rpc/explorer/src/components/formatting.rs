@@ -21,7 +21,8 @@ pub(crate) fn full(hash: &str) -> Markup {
     html! { code.hash { (hash) } }
 }
 
-fn shortened(hash: &str) -> String {
+/// Returns both ends of a hash as plain text.
+pub(crate) fn shortened(hash: &str) -> String {
     match (hash.get(..ENDS), hash.len().checked_sub(ENDS).and_then(|from| hash.get(from..))) {
         (Some(head), Some(tail)) if hash.len() > 2 * ENDS + 1 => format!("{head}…{tail}"),
         _ => hash.to_owned(),

@@ -1,10 +1,10 @@
 //! Links to accounts, organisations and assets under their names, and amounts with their symbols and issuers.
 //!
-//! Names and symbols are not unique, so an account's name is always followed by digits of its address, and a symbol by
-//! its issuer.
+//! Names and symbols are not unique, so an account's name is always followed by both ends of its address, and a symbol
+//! by its issuer.
 
 use crate::account_names::Names;
-use crate::components::formatting::{decimal, readable, short};
+use crate::components::formatting::{decimal, readable, short, shortened};
 use maud::{Markup, html};
 use quorate_ledger::Reader;
 use quorate_types::genesis::NATIVE_SYMBOL;
@@ -44,13 +44,13 @@ impl<'a> Labels<'a> {
         Some(shown(&known.name).into_owned())
     }
 
-    /// Returns an account's name in the genesis document, or else the name of its organisation.
+    /// Returns an account's name in the genesis document, or else "account of" and the name of its organisation.
     pub(crate) fn account_name(&self, id: AccountId) -> Option<String> {
         if let Some(name) = self.names.of_account(id) {
             return Some(shown(name).into_owned());
         }
         let StateValue::Account(account) = self.entry(StateKey::Account(id))? else { return None };
-        self.organisation_name(account.organisation?)
+        self.organisation_name(account.organisation?).map(|name| format!("account of {name}"))
     }
 
     pub(crate) fn account(&self, id: AccountId) -> Markup {
@@ -107,7 +107,7 @@ impl<'a> Labels<'a> {
     }
 
     fn issuer_name(&self, issuer: AccountId) -> String {
-        let digits: String = issuer.to_string().chars().take(8).collect();
+        let digits = shortened(&issuer.to_string());
         self.account_name(issuer).map_or_else(|| digits.clone(), |name| format!("{name} {digits}"))
     }
 

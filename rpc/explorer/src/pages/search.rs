@@ -67,6 +67,11 @@ pub(crate) async fn page(
     let body = html! {
         h1 { (title) }
         @if results.places.is_empty() {
+            @if !is_id && text.to_ascii_lowercase().starts_with("quorate1") {
+                p.badge.warn {
+                    "⚠ This looks like an address, but its checksum is wrong. Check it for a mistyped or missing character."
+                }
+            }
             p {
                 "Nothing was found for “" bdi { (shown) } "”. You can search for a block height, for a hash, id, address or "
                 "document digest of 64 hex digits, for an asset's symbol, for the name of an organisation, a validator or "

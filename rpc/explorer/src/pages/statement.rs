@@ -9,6 +9,7 @@ use crate::components::forms::{asset_field, form, period_fields};
 use crate::components::labels::Labels;
 use crate::components::layout::{self, Column, number, table, text};
 use crate::components::transaction_table::party;
+use crate::config::ExplorerConfig;
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::{Segment, UrlQuery, parse_id};
@@ -43,22 +44,28 @@ pub(crate) async fn page(
     let top = html! {
         (account_header(&labels, address, "Statement"))
         (form(&path, "Show statement", &fields))
-        (usual_periods(&path, &filters, now))
+        (usual_periods(&explorer.config, &path, &filters, now))
     };
     Ok(with_form("Statement", &top, statement))
 }
 
-/// Links to the month and the year of the latest block, and to the month before.
-fn usual_periods(path: &str, filters: &Filters, now: TimestampMs) -> Markup {
+/// Links to the month and the year of the latest block, and to the month before, unless the chain is too young for them.
+fn usual_periods(config: &ExplorerConfig, path: &str, filters: &Filters, now: TimestampMs) -> Markup {
     let leading = |time: TimestampMs, characters| time.utc().chars().take(characters).collect::<String>();
     let month = leading(now, 7);
     let start = month.parse().map_or(now, Time::start);
     let periods = [leading(TimestampMs(start.0.saturating_sub(1)), 7), month, leading(now, 4)];
+    // After a disaster recovery, the node also rejects a period that only starts before the chain.
+    let is_available = |period: Time| {
+        config.genesis_time
+            <= Some(if config.previous_chain.is_some() { period.start() } else { period.last() })
+    };
+    let periods = periods.iter().filter(|period| period.parse().is_ok_and(is_available));
     let asset = filters.only(&["asset"]);
     html! {
         p.neighbours.screen {
             span.note { "Period:" }
-            @for period in &periods { a href=(asset.clone().with("from", period).with("to", period).url(path)) { (period) } }
+            @for period in periods { a href=(asset.clone().with("from", period).with("to", period).url(path)) { (period) } }
             a href=(asset.url(path)) { "Since genesis" }
         }
     }
@@ -95,6 +102,12 @@ fn document(
     html! {
         section #statement aria-label="Statement" {
             (facts(labels, chain, statement))
+            @if !statement.period_ended && statement.closing.timestamp_ms < statement.from_ms {
+                p.badge.warn {
+                    "⚠ This period has not begun on the chain, which has no block at or after its start. Both balances "
+                    "are the current balance."
+                }
+            }
             @if !statement.period_ended {
                 p.badge.warn {
                     "⚠ Provisional: this statement ends with " (as_of(statement.closing.height))
@@ -129,6 +142,7 @@ fn facts(labels: &Labels<'_>, chain: ChainId, statement: &Statement) -> Markup {
     let to =
         statement.to_ms.map_or_else(|| "the latest block".to_owned(), |to| format!("before {}", second(to)));
     layout::facts(&[
+        ("Address (bech32m)", full(&statement.account.bech32m())),
         ("Period", html! { "From " (from) " until " (to) }),
         ("Asset", labels.asset(statement.asset)),
         ("Asset id", full(&statement.asset.to_string())),

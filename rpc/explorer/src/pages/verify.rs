@@ -7,6 +7,7 @@ use crate::components::error_page::PageError;
 use crate::components::layout;
 use crate::context::Explorer;
 use crate::extractors::Segment;
+use crate::filters::Filters;
 use crate::security_headers::POLICY;
 use crate::static_files::{Asset, MODULE, STYLE, VERIFIER, VERIFY};
 use axum::extract::{RawQuery, State};
@@ -14,6 +15,9 @@ use axum::http::{HeaderName, header};
 use axum::response::{IntoResponse, Response};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use maud::{DOCTYPE, Markup, PreEscaped, html};
+use quorate_rpc_types::statement::StatementOf;
+use quorate_rpc_types::{Call, Time};
+use quorate_types::AccountId;
 use serde_json::json;
 use std::sync::LazyLock;
 
@@ -39,8 +43,20 @@ pub(crate) async fn proof(
     Segment(method): Segment,
     RawQuery(query): RawQuery,
 ) -> Result<Response, PageError> {
-    let saved = explorer.backend.proof(&method, query.as_deref().unwrap_or_default()).await?;
-    Ok(attachment(&format!("quorate-{method}.json"), "application/json", json!(saved).to_string()))
+    let query = query.unwrap_or_default();
+    let saved = explorer.backend.proof(&method, &query).await?;
+    let name = (method == StatementOf::METHOD).then(|| statement_file_name(&query)).flatten();
+    let name = name.unwrap_or_else(|| format!("quorate-{method}.json"));
+    Ok(attachment(&name, "application/json", json!(saved).to_string()))
+}
+
+/// Names a statement's proof file after its account and period, in the same way as the CSV and JSON downloads.
+fn statement_file_name(query: &str) -> Option<String> {
+    let filters: Filters = serde_urlencoded::from_str(query).ok()?;
+    let address = filters.parse::<AccountId>("address").ok()??.bech32m();
+    let days = ["from", "to"].into_iter().filter_map(|name| filters.parse::<Time>(name).ok()?);
+    let days: String = days.map(|time| format!("-{:.10}", time.to_string())).collect();
+    Some(format!("statement-{address:.16}{days}-proof.json"))
 }
 
 fn attachment(name: &str, kind: &'static str, content: String) -> Response {
