@@ -31,9 +31,11 @@ def certificates(directory: Path) -> tuple[Path, Path]:
     return directory / "ca.pem", identity
 
 
-def add(node: Node, name: str, receiver: Receiver, *options: str | Path) -> None:
-    """Adds a webhook, and gives the receiver its secret."""
-    receiver.secret = node.cli("webhook", "add", name, "--url", receiver.url, *options)["secret"]
+def add(node: Node, name: str, receiver: Receiver, *options: str | Path) -> str:
+    """Adds a webhook, and gives the receiver its secret. Returns the command's warning, or the empty string."""
+    added = node.cli("webhook", "add", name, "--url", receiver.url, *options)
+    receiver.secret = added["secret"]
+    return added["warning"] or ""
 
 
 class Checks:
@@ -66,6 +68,10 @@ class Checks:
         assert "unknown type" in node.error(*again, "new", "--query", "type = sold")
         assert "--since" in node.error(*again, "new")
         assert "no webhook named" in node.error("webhook", "remove", "new")
+        for home in (node.home.parent, node.home / "missing"):
+            assert "is not a node directory" in node.error(*again, "new", "--since", "0", "--home", home)
+            assert "Check --home" in node.error("webhook", "remove", "books", "--home", home)
+            assert not (home / "webhooks.toml").exists()
         node.cli(*again, "untrusted", "--since", "0")
         assert "certificate" in node.error("webhook", "test", "untrusted")
         node.cli("webhook", "remove", "untrusted")
@@ -237,10 +243,14 @@ class Checks:
         assert heights == list(range(first, heights[-1] + 1)), heights
 
     def lost_blocks(self) -> None:
-        """Asks for blocks that are pruned already."""
+        """Asks for blocks that do not exist yet, and for blocks that are pruned already."""
         node = self.node
         self.other.requests.clear()
-        add(node, "late", self.other, "--since", "0", "--query", "type = block")
+        for since, warning in ((10**9, "not a date"), (node.height(), "")):
+            done = node.run("webhook", "add", "trial", "--url", self.other.url, "--since", str(since))
+            assert done.returncode == 0 and warning in done.stderr and bool(done.stderr) == bool(warning), done.stderr
+            node.cli("webhook", "remove", "trial")
+        assert "blocks_lost" in add(node, "late", self.other, "--since", "0", "--query", "type = block")
         self.expect_loss(node, 1)
         node.cli("webhook", "remove", "late")
         until("the webhook is removed", lambda: node.status("late") is None)

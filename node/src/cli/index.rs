@@ -16,7 +16,7 @@ const REPORT_INTERVAL: Duration = Duration::from_secs(5);
 /// The default of `--retry-for` with `--exit-when-caught-up`.
 const RETRY_SECONDS: u32 = 60;
 
-/// Copy the chain into an SQLite or PostgreSQL database, and keep it up to date.
+/// Copy the chain into SQLite or PostgreSQL, and keep the copy up to date.
 ///
 /// The database gets tables of blocks, transactions, events, movements, balances, accounts, assets,
 /// organisations, data entries and documents. The node must have every block that the database lacks.

@@ -24,6 +24,7 @@ mod receipts;
 mod signer;
 mod start_node;
 mod statement;
+mod statement_output;
 mod supervise;
 mod support;
 #[cfg(test)]

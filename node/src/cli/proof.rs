@@ -1,15 +1,14 @@
 //! `quorate proof`.
 
+mod ended_epoch;
 mod file;
-mod statement;
 
-use statement::ended_epoch;
-pub(super) use statement::verified_statement;
+use ended_epoch::ended_epoch;
 
 use super::amounts::Units;
 use super::node_address::NodeAddress;
 use super::query::age;
-use super::statement::Export;
+use super::statement_output::{Export, verified_statement};
 use super::trust::Anchors;
 use crate::error::CliError;
 use clap::{Args, Subcommand};
@@ -26,6 +25,9 @@ use quorate_types::{Epoch, TimestampMs};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
+
+const EDITED_STATEMENT: &str = "the statement differs from its proofs, so it was edited or the node reported it falsely. \
+                                Do not rely on it, and get a new one with `quorate statement --proof FILE`";
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum ProofCommand {
@@ -162,8 +164,12 @@ fn verify(args: &VerifyArgs, output: Output) -> Result<(), CliError> {
     };
     let is_statement = saved.method == StatementOf::METHOD;
     args.check_export(is_statement)?;
-    let verified =
-        saved.verify_learning(&mut trusted).map_err(|error| args.refusal(&args.file, error, &trusted))?;
+    let verified = saved.verify_learning(&mut trusted).map_err(|error| match error {
+        Unproven::Proof(ProofError::Other(what)) if is_statement && what.starts_with("different data") => {
+            CliError::in_file(&args.file, EDITED_STATEMENT)
+        }
+        error => args.refusal(&args.file, error, &trusted),
+    })?;
     let block = saved.proof().map_err(ClientError::from)?.block;
     if let Some(path) = &args.against {
         let compared = SavedProof::from_json(&file::read(path)?).and_then(|other| {

@@ -15,10 +15,11 @@ use super::node_address::NodeAddress;
 use super::trust::Trust;
 use serde::Deserialize;
 
-use super::amounts::Units;
+use super::amounts::{AssetArg, Units};
 use crate::error::CliError;
 use clap::Subcommand;
 use moment::{Moment, Selected};
+use pruned::explain_missing_state;
 use quorate_platform::output::Output;
 use quorate_rpc_client::Verified;
 use quorate_rpc_client::types::block::{Block, BlockCall, BlockView, TransactionAnswer, Tx};
@@ -99,8 +100,8 @@ pub(crate) enum QueryCommand {
     },
     /// Show an asset's symbol, issuer and supply.
     Asset {
-        /// The asset's id.
-        id: AssetId,
+        /// The asset's id, or its symbol if no other asset has it.
+        asset: AssetArg,
         #[command(flatten)]
         moment: Moment,
         #[command(flatten)]
@@ -228,8 +229,9 @@ pub(crate) fn run(command: &QueryCommand, output: Output) -> Result<(), CliError
             let call = |height| Account { height, ..Account::new(*address) };
             state(node, trust, Some(moment), call, text_output::account, output)
         }
-        QueryCommand::Asset { id, moment, node, trust } => {
-            let call = |height| Asset { height, ..Asset::new(*id) };
+        QueryCommand::Asset { asset, moment, node, trust } => {
+            let id = find_asset(asset, node, trust)?;
+            let call = |height| Asset { height, ..Asset::new(id) };
             state(node, trust, Some(moment), call, text_output::asset, output)
         }
         QueryCommand::Data { namespace, key, moment, node, trust } => {
@@ -257,6 +259,18 @@ pub(crate) fn run(command: &QueryCommand, output: Output) -> Result<(), CliError
             Ok(output.answer(&serde_json::to_string_pretty(&answer).unwrap_or_default(), &answer)?)
         }
     }
+}
+
+/// Returns the id of an asset. With a genesis document, it verifies that the asset has the given symbol.
+fn find_asset(asset: &AssetArg, node: &NodeAddress, trust: &Trust) -> Result<AssetId, CliError> {
+    let id = asset.find(&node.client()?)?;
+    if trust.genesis().is_some() && matches!(asset, AssetArg::Symbol(_)) {
+        let proven = read(node, trust, Asset::new(id))?.value;
+        asset.check_symbol(
+            &proven.ok_or_else(|| bad_response("it lists an asset that does not exist"))?.symbol,
+        )?;
+    }
+    Ok(id)
 }
 
 fn mempool(node: &NodeAddress, output: Output) -> Result<(), CliError> {
@@ -333,7 +347,8 @@ fn state<C: StateCall + Clone>(
     let selected = moment.map_or_else(|| Ok(Selected::default()), |moment| moment.select(node, trust));
     let selected = selected.map_err(|error| explain_pruned(error, node))?;
     let call = call(selected.height);
-    let mut read = read(node, trust, call.clone()).map_err(|error| explain_pruned(error, node))?;
+    let mut read = read(node, trust, call.clone())
+        .map_err(|error| explain_missing_state(error, node, selected.height))?;
     if read.is_proven && selected.note.is_some() {
         read.json["time_proven"] = json!(selected.is_proven);
     }

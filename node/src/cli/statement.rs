@@ -1,13 +1,10 @@
 //! `quorate statement`, which prints or saves an account statement.
 
-mod writer;
-
-pub(super) use writer::{Assurance, Export};
-
 use super::amounts::AssetArg;
 use super::node_address::NodeAddress;
-use super::proof::{save_to, verified_statement};
+use super::proof::save_to;
 use super::query::{Period, bad_response, explain_pruned, fetch};
+use super::statement_output::{Assurance, Export, verified_statement};
 use super::trust::Trust;
 use crate::error::CliError;
 use clap::Args;
@@ -93,6 +90,16 @@ fn stream(
 ) -> Result<(), CliError> {
     call.limit = Some(STATEMENT_PAGE_MAX);
     let first: StatementAnswer = fetch(client, StatementOf::METHOD, &json!(call))?;
+    if let Some(start) =
+        first.statement.from_ms.filter(|start| first.statement.closing.timestamp_ms < Some(*start))
+        && !first.statement.period_ended
+    {
+        output.progress(&format!(
+            "warning: the period has not begun on the chain, which has no block at or after {}. Both balances are \
+             the current balance. Check --from",
+            start.utc()
+        ));
+    }
     call.cursor = first.next;
     let next_page = || {
         if call.cursor.is_none() {

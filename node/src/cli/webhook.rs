@@ -12,13 +12,19 @@ use quorate_platform::clock::now;
 use quorate_platform::files::read_as;
 use quorate_platform::output::{Output, table};
 use quorate_rpc_client::types::search::Cursor;
-use quorate_types::ChainId;
+use quorate_rpc_client::types::sync::SyncOf;
+use quorate_types::{ChainId, Height};
 use quorate_webhooks::{Message, SavedProgress, Secret, Sender, Stop, Target, TargetSettings};
 use serde_json::json;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 const APPLIED: &str = "a running node applies this within a second. Under a supervisor, also run `quorate \
                        supervise --accept webhooks`";
+/// A node directory has at least one of these entries beside its genesis document.
+const NODE_ENTRIES: [&str; 3] = ["config.toml", "data", "keys"];
+/// How long the check of `--since` waits for the node, which may be stopped.
+const NODE_WAIT: Duration = Duration::from_secs(2);
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum WebhookCommand {
@@ -26,10 +32,11 @@ pub(crate) enum WebhookCommand {
     ///
     /// The node posts every matching event to the URL, in order and at least once, signed as the Standard
     /// Webhooks specification describes. Without --since, the command asks the node at --rpc for its height,
-    /// and delivery starts with the next block.
+    /// and delivery starts with the next block. With --since, it warns if that node has not reached the cursor or
+    /// has pruned the blocks after it.
     #[command(visible_alias = "create")]
     Add(Box<AddArgs>),
-    /// List the webhook targets with their status and lag, without their secrets.
+    /// List the webhook targets with their status and lag, without secrets.
     ///
     /// The status is the one that the node last saved, so the command also works while the node is stopped.
     #[command(visible_alias = "status")]
@@ -38,11 +45,11 @@ pub(crate) enum WebhookCommand {
         #[arg(long, env = "QUORATE_HOME", value_name = "DIR")]
         home: PathBuf,
     },
-    /// Send a signed event of the type webhook.test to a target, and report the response.
+    /// Send a signed webhook.test event to a target, and report the response.
     ///
     /// The command sends the request itself, so the node need not run and the target's cursor does not move.
     Test(Named),
-    /// Restart a stopped or failing target at once, or move its cursor to repeat or skip events.
+    /// Restart a stopped or failing target at once, or repeat or skip events.
     Resume {
         #[command(flatten)]
         target: Named,
@@ -65,7 +72,9 @@ pub(crate) enum WebhookCommand {
         #[arg(long, value_name = "FILE")]
         secret_file: Option<PathBuf>,
     },
-    /// Remove a target. Its undelivered events are dropped, and pruning no longer waits for it.
+    /// Remove a webhook target.
+    ///
+    /// Its undelivered events are dropped, and pruning no longer waits for it.
     Remove(Named),
 }
 
@@ -107,6 +116,7 @@ pub(crate) struct AddArgs {
 }
 
 pub(crate) fn run(command: &WebhookCommand, output: Output) -> Result<(), CliError> {
+    check_node_directory(command.home())?;
     match command {
         WebhookCommand::Add(args) => add(args, output),
         WebhookCommand::List { home } => list::run(home, chain_of(home)?, output),
@@ -130,6 +140,44 @@ pub(crate) fn run(command: &WebhookCommand, output: Output) -> Result<(), CliErr
             Ok(output.answer(&table(&rows), &json!({ "removed": target.name }))?)
         }
     }
+}
+
+impl WebhookCommand {
+    fn home(&self) -> &Path {
+        match self {
+            Self::Add(args) => &args.target.home,
+            Self::List { home } => home,
+            Self::Test(target)
+            | Self::Remove(target)
+            | Self::Resume { target, .. }
+            | Self::RotateSecret { target, .. } => &target.home,
+        }
+    }
+}
+
+/// Rejects a directory from which no node would read `webhooks.toml`, such as the top directory of a devnet.
+fn check_node_directory(home: &Path) -> Result<(), CliError> {
+    // An entry that cannot be examined causes a more precise error when it is read.
+    let lacks = |name: &str| matches!(home.join(name).try_exists(), Ok(false));
+    let cause = if lacks(".") {
+        "it does not exist"
+    } else if lacks("genesis.json") {
+        "it has no genesis.json"
+    } else if NODE_ENTRIES.into_iter().all(lacks) {
+        "it has no config.toml, data or keys"
+    } else {
+        return Ok(());
+    };
+    let devnet_node = home.join("validator-0");
+    let example = if devnet_node.is_dir() {
+        format!(". The devnet's first node is in {}", devnet_node.display())
+    } else {
+        String::new()
+    };
+    Err(CliError::Usage(format!(
+        "{} is not a node directory, because {cause}. Check --home{example}",
+        home.display()
+    )))
 }
 
 impl Named {
@@ -177,7 +225,7 @@ fn add(args: &AddArgs, output: Output) -> Result<(), CliError> {
     let Named { name, home } = &args.target;
     let chain = chain_of(home)?;
     let secret = new_secret(args.secret_file.as_deref())?;
-    let start = Cursor { height: quorate_types::Height::ZERO, index: None };
+    let start = Cursor { height: Height::ZERO, index: None };
     let mut settings = TargetSettings::new(name, &args.url, start, &secret);
     settings.query = args.query.clone().unwrap_or_default();
     settings.chain_id = Some(chain);
@@ -193,11 +241,44 @@ fn add(args: &AddArgs, output: Output) -> Result<(), CliError> {
         all.push(settings);
         Ok::<_, CliError>(())
     })?;
+    let warning = args.since.and_then(|since| start_warning(&args.node, chain, since));
+    if let Some(warning) = &warning {
+        output.progress(&format!(
+            "warning: {warning}. To move the start, run `quorate webhook resume {name} --since CURSOR`"
+        ));
+    }
     let generated = args.secret_file.is_none().then(|| secret.reveal());
     let mut rows = vec![("webhook", name.clone())];
     rows.extend(generated.map(|secret| ("secret", secret.to_owned())));
     rows.extend([("starts", format!("after cursor {since}")), ("next", APPLIED.to_owned())]);
-    Ok(output.answer(&table(&rows), &json!({ "name": name, "secret": generated, "since": since }))?)
+    let json = json!({ "name": name, "secret": generated, "since": since, "warning": warning });
+    Ok(output.answer(&table(&rows), &json)?)
+}
+
+/// Explains why delivery cannot start at `since` now. Returns `None` if it can, or if no node of the chain responds.
+///
+/// This is no error, because a restored node can be behind a valid cursor, and `--rpc` can name another node than `--home`.
+fn start_warning(node: &NodeAddress, chain: ChainId, since: Cursor) -> Option<String> {
+    let client = node.client().ok()?.within(NODE_WAIT).ok()?;
+    client.status().ok().filter(|status| status.chain_id == chain)?;
+    let sync = client.ask(&SyncOf {}).ok()?;
+    let needed = if since.index.is_some() { since.height.max(Height(1)) } else { since.height.next() };
+    if since.height > sync.height {
+        Some(format!(
+            "the node is at height {}, so nothing is delivered until it has passed block {}. --since takes a block \
+             height, not a date",
+            sync.height, since.height
+        ))
+    } else if needed < sync.first_block {
+        Some(format!(
+            "the node has no blocks before {}, so the webhook will stop with the status blocks_lost. The earliest \
+             possible --since is {}",
+            sync.first_block,
+            sync.first_block.previous()
+        ))
+    } else {
+        None
+    }
 }
 
 fn latest_block(node: &NodeAddress, chain: ChainId) -> Result<Cursor, CliError> {

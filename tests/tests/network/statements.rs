@@ -101,6 +101,11 @@ fn lists_have_pages_and_filters_and_earlier_states_are_verified() {
         &fail(&books.online(&format!("query account {payee} --height 0 {GENESIS}"))),
         &["has no proof"],
     );
+    assert_says(
+        &books.run(&format!("query asset eur --at {time} {GENESIS}")),
+        &["1000.00 EUR", payer, "proven"],
+    );
+    assert_says(&fail(&books.online("query asset USD")), &["no asset has the symbol"]);
     assert_says(&fail(&books.online("query holders USD")), &["no asset has the symbol"]);
     assert_says(&fail(&books.online("query blocks --cursor x")), &["cursor"]);
     assert_says(
@@ -122,6 +127,11 @@ fn a_statement_is_the_same_in_every_format_and_a_changed_proof_is_rejected() {
     assert_eq!(part["movements"], books.json(&period)["movements"]);
 
     let whole = format!("statement {} --asset EUR", books.payee);
+    let warns = |options: &str| {
+        String::from_utf8_lossy(&run(&books.online(&format!("{whole} {options}"))).stderr)
+            .contains("has not begun")
+    };
+    assert!(warns("--from 9000") && !warns("") && !warns(&format!("--from {}", payments[2].1)));
     books.run(&format!("{whole} --out @streamed.csv --decimal-comma"));
     assert_says(
         &books.read("streamed.csv"),
@@ -149,7 +159,8 @@ fn a_statement_is_the_same_in_every_format_and_a_changed_proof_is_rejected() {
         let copy = list[1].clone();
         list.as_array_mut().unwrap().insert(1, copy);
     };
-    rejection(&|result| result["movements"][0]["amount"] = json!("1251"));
+    let edited = rejection(&|result| result["movements"][0]["amount"] = json!("1251"));
+    assert_says(&edited, &["changed.proof", "the statement differs from its proofs"]);
     rejection(&|result| remove(&mut result["movements"]));
     assert_says(&rejection(&|result| result["decimals"] = Value::Null), &["result.decimals at line 1"]);
     assert_says(&rejection(&|result| remove(&mut result["evidence"]["blocks"])), &["omitted"]);
@@ -160,14 +171,21 @@ fn a_statement_is_the_same_in_every_format_and_a_changed_proof_is_rejected() {
 fn pruned_or_missing_history_is_reported_and_leaves_no_file() {
     let mut books = Books::start();
     let (payee, first_payment) = (books.payee.clone(), books.payments()[0]);
+    let original = fs::read_to_string(books.devnet.home(0).join("config.toml")).unwrap();
     let restart_with = |books: &mut Books, settings: &str| {
         books.devnet.stop();
         let file = books.devnet.home(0).join("config.toml");
-        fs::write(&file, fs::read_to_string(&file).unwrap().replace("history = true", settings)).unwrap();
+        fs::write(&file, original.replace("history = true", settings)).unwrap();
         books.devnet.start_again();
     };
+    restart_with(&mut books, "history = false");
+    // The ledger keeps the states of its 32 latest blocks.
+    (0..40).for_each(|_| books.devnet.pay());
+    let old_state = format!("query account {payee} --height {}", first_payment.0);
+    assert_says(&fail(&books.online(&old_state)), &["does not index history", "history = true"]);
+    assert_says(&fail(&books.online(&format!("{old_state} --json"))), &["pruned", "history = true"]);
+
     restart_with(&mut books, "history = true\nretain_blocks = 1\nbase_distance_bytes = 10000");
-    // The ledger also keeps the states of its 32 latest blocks.
     (0..40).for_each(|_| books.devnet.pay());
     wait_until("blocks are pruned", || {
         books.devnet.node(0).ask(&SyncOf {}).unwrap().first_block > Height(10)
@@ -175,7 +193,7 @@ fn pruned_or_missing_history_is_reported_and_leaves_no_file() {
     for line in [
         format!("statement {payee} --out @old.csv"),
         format!("statement {payee} --from {} --proof @old.proof", first_payment.1),
-        format!("query account {payee} --height {}", first_payment.0),
+        old_state.clone(),
         format!("query transactions --to {}", first_payment.1),
     ] {
         assert_says(&fail(&books.online(&line)), &["only for heights", "archive node"]);
@@ -191,5 +209,6 @@ fn pruned_or_missing_history_is_reported_and_leaves_no_file() {
 
     restart_with(&mut books, "history = false");
     assert_says(&fail(&books.online(&format!("statement {payee}"))), &["history = true"]);
+    assert_says(&fail(&books.online(&old_state)), &["only for heights", "archive node"]);
     assert_says(&books.run("query holders EUR"), &["112.55 EUR"]);
 }

@@ -13,7 +13,8 @@ use quorate_rpc_client::types::movements::display_text;
 use quorate_rpc_client::types::statement::{Csv, Line, Statement};
 use quorate_types::text::{is_hidden, shown};
 use quorate_types::{AccountId, Amount, TimestampMs};
-use serde_json::json;
+use serde::Deserialize;
+use serde_json::{Value, json};
 use std::io::{ErrorKind, Write};
 use std::path::{Path, PathBuf};
 
@@ -49,6 +50,13 @@ pub(crate) enum Assurance {
     Verified(Vec<String>),
 }
 
+/// Converts the value of a verified proof into its statement and the limits of that proof.
+pub(crate) fn verified_statement(value: &Value) -> Result<(Statement, Assurance), CliError> {
+    let statement = Statement::deserialize(value).map_err(bad_response)?;
+    let unproven = Vec::deserialize(&value["unproven"]).map_err(bad_response)?;
+    Ok((statement, Assurance::Verified(unproven)))
+}
+
 impl Assurance {
     fn in_words(&self) -> String {
         match self {
@@ -67,7 +75,7 @@ impl Assurance {
         }
     }
 
-    fn add_to(&self, json: &mut serde_json::Value) {
+    fn add_to(&self, json: &mut Value) {
         json["verified"] = json!(matches!(self, Self::Verified(_)));
         if let Self::Verified(unproven) = self {
             json["unproven"] = json!(unproven);
