@@ -209,7 +209,8 @@ class Periods:
         ever_held = {row["asset"] for row in self.tables["postings"] if row["account"] == account}
         # There is no statement for an asset that did not exist yet.
         assets = sorted(asset for asset in {NATIVE, *ever_held, *opening, *closing} if self.assets[asset]["height"] <= last)
-        verified = self.choices.choice(assets) if last else None
+        # A statement can be proven only if the chain has a block at or after the start of its period.
+        verified = self.choices.choice(assets) if last and first < len(self.times) - 1 else None
         for asset in assets:
             what = f"account {account}, asset {asset}, period {period}"
             statement = self.statement(account, asset, period, asset == verified)
@@ -236,6 +237,7 @@ class Periods:
             self.check(account, None, None)
             for _ in range(periods):
                 start, end = sorted(self.choices.choice(self.choices.choice([own, self.times])) + self.choices.randint(-1, 1) for _ in range(2))
-                self.check(account, start, max(end, start + 1))
+                # A node rejects a period that ends before the chain began.
+                self.check(account, start, max(end, start + 1, self.times[0] + 1))
             self.counts.update({"accounts": 1, "periods": 1 + periods})
         return self.counts

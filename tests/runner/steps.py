@@ -149,6 +149,12 @@ STEPS = {
         "tests/files/check.sh {quorate}",
         needs_build=True,
     ),
+    "explorer": Step(
+        "full",
+        "the explorer's lists and statements against a hostile workload",
+        "python3 -B tests/books/explorer.py {quorate}",
+        needs_build=True,
+    ),
     "browser": Step(
         "full", "the explorer in Chromium", "tests/browser/check.sh", needs_build=True, environment=LINTED
     ),
