@@ -15,7 +15,7 @@ mod requests;
 
 use clap::Parser;
 use quorate_history::{Follower, History, Options};
-use quorate_ledger::{Ledger, Reader};
+use quorate_ledger::{LedgerOptions, Reader};
 use quorate_rpc::{MoreMetrics, NodeStatus, NodeView, Server, ServerConfig};
 use std::net::Ipv4Addr;
 use std::path::PathBuf;
@@ -107,8 +107,14 @@ fn measure(arguments: &Arguments, reader: Reader, history: History) {
 fn main() {
     let arguments = Arguments::parse();
     std::fs::create_dir_all(&arguments.directory).unwrap();
-    let mut opened = Ledger::open(&arguments.directory, &chain::genesis(arguments.accounts)).unwrap();
-    if opened.ledger.tip().height.0 == 0 {
+    let is_new = !arguments.directory.join("journal").exists();
+    let mut options = LedgerOptions::default();
+    if is_new {
+        // This only makes the generation faster. The measurement uses the default cache.
+        options.cache_bytes *= 16;
+    }
+    let mut opened = options.open(&arguments.directory, &chain::genesis(arguments.accounts)).unwrap();
+    if is_new {
         chain::generate(&mut opened.ledger, &arguments);
         drop(index(&arguments, &opened.reader, false));
         drop(index(&arguments, &opened.reader, true));
