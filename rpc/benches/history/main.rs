@@ -44,6 +44,12 @@ struct Arguments {
     /// The number of requests of each kind in each of the five rounds.
     #[arg(long, default_value_t = 200)]
     requests: usize,
+    /// Measures only the requests whose name contains one of these texts.
+    #[arg(long, value_delimiter = ',', default_value = "")]
+    only: Vec<String>,
+    /// The ledger's `cache_bytes` during the measurement.
+    #[arg(long, default_value_t = LedgerOptions::default().cache_bytes)]
+    cache_bytes: u64,
     /// Cargo passes this option.
     #[arg(long, hide = true)]
     bench: bool,
@@ -108,11 +114,9 @@ fn main() {
     let arguments = Arguments::parse();
     std::fs::create_dir_all(&arguments.directory).unwrap();
     let is_new = !arguments.directory.join("journal").exists();
-    let mut options = LedgerOptions::default();
-    if is_new {
-        // This only makes the generation faster. The measurement uses the default cache.
-        options.cache_bytes *= 16;
-    }
+    // A large cache makes the generation faster.
+    let cache_bytes = if is_new { 8 << 30 } else { arguments.cache_bytes };
+    let options = LedgerOptions { cache_bytes, ..LedgerOptions::default() };
     let mut opened = options.open(&arguments.directory, &chain::genesis(arguments.accounts)).unwrap();
     if is_new {
         chain::generate(&mut opened.ledger, &arguments);

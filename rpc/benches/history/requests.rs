@@ -52,7 +52,7 @@ impl<'a> Client<'a> {
         let (bank, asset) = (organisation(height % ORGANISATIONS), asset(popular_asset(height)));
         let prefix = hex::encode(format!("order/{:02}/", height % 100));
         let search = |conditions: String| format!("/lists/transactions?limit=100&{conditions}");
-        vec![
+        let mut requests = vec![
             ("Blocks up to a time", format!("/lists/blocks?limit=100&to={time}")),
             ("Transactions from a time on", search(format!("from={time}&order=asc"))),
             ("Transactions by sender", search(format!("sender={who}"))),
@@ -71,7 +71,9 @@ impl<'a> Client<'a> {
             ("Past balance with a proof", format!("/accounts/{who}?height={height}&prove=true")),
             ("Page of a statement", format!("/accounts/{busy}/statement?from={time}")),
             ("Balance chart", format!("/accounts/{who}/balance_history")),
-        ]
+        ];
+        requests.retain(|(name, _)| self.arguments.only.iter().any(|text| name.contains(text)));
+        requests
     }
 
     pub(crate) fn time_requests(&self) {
