@@ -29,7 +29,8 @@ impl Reader {
         let file = self.shelf().file(&base)?;
         let rows = base.judge(file.table())?;
         Ok(rows.into_iter().map(move |row| {
-            let damaged = |_| LedgerError::Damaged { height, what: "a snapshot entry cannot be decoded".into() };
+            let damaged =
+                |_| LedgerError::Damaged { height, what: "a snapshot entry cannot be decoded".into() };
             base.judge(file.items(&row))?.iter().map(|item| decode(&item.bytes).map_err(damaged)).collect()
         }))
     }

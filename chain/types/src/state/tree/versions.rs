@@ -72,7 +72,8 @@ impl Proof {
     /// the pairs of its leaf. Returns `None` if either list is too long. The result is not verified.
     #[must_use]
     pub fn from_nodes(key: &KeyHash, path: &[[Digest; 16]], leaf: Vec<Pair>) -> Option<Self> {
-        let levels = path.iter().zip(0..super::DEPTH_MAX).map(|(node, depth)| siblings(node, key.nibble(depth)));
+        let levels =
+            path.iter().zip(0..super::DEPTH_MAX).map(|(node, depth)| siblings(node, key.nibble(depth)));
         Self::new(levels.collect(), leaf).filter(|proof| proof.depth() == path.len())
     }
 }
