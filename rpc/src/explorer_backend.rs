@@ -315,7 +315,10 @@ mod tests {
 
         let first = get(&router, path).await;
         assert!(first.contains("in the blocks searched so far."), "{first}");
-        assert!(first.contains(&format!("{before}\">Search older blocks")), "{first}");
+        assert!(
+            first.contains(&format!("{before}&amp;query=status%3D%27failed%27\">Search older blocks")),
+            "{first}"
+        );
 
         let second = get(&router, &format!("{path}&{before}")).await;
         assert!(

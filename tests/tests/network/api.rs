@@ -133,7 +133,7 @@ fn cases(
     ]);
     let plain = ["health", "status", "links", "net_info", "recovery", "sync", "genesis"];
     all.extend(plain.map(|method| (method, case(json!({}), no(), "bad_parameters"))));
-    all.extend(of_members(node));
+    all.extend(of_members(node).into_iter().chain(of_lists(node, address)));
     all.extend(of_folders(address).into_iter().chain(of_applications(sent)));
     all
 }
@@ -156,6 +156,28 @@ fn of_applications(sent: &Transaction) -> [(&'static str, Case); 8] {
         ("prepare_tx", case(prepare(json!(sent.body().instructions)), prepare(json!([])), "bad_parameters")),
         ("assemble_tx", case(assemble(&encode(sent.body())), assemble(&[0]), "undecodable")),
         ("decode_tx", case(hex_of(sent), invalid(), "undecodable")),
+    ]
+}
+
+/// Returns the cases of the methods for lists, history and statements.
+fn of_lists(node: &Client, address: AccountId) -> [(&'static str, Case); 11] {
+    let organisation = node.ask(&Validators::default()).unwrap().value.validators[0].validator.organisation;
+    let missing =
+        |name: &str, good: Value| case(json!({ name: good }), json!({ name: "ee".repeat(32) }), "not_found");
+    let invalid =
+        |name: &str, good: &str| case(json!({ name: good }), json!({ name: "-" }), "bad_parameters");
+    [
+        ("block_at", invalid("time", "9999")),
+        ("list_blocks", invalid("from", "2020-03")),
+        ("list_transactions", invalid("memo", "invoice")),
+        ("list_assets", invalid("order", "desc")),
+        ("list_organisations", invalid("order", "asc")),
+        ("list_accounts", missing("organisation", json!(organisation))),
+        ("list_holders", missing("id", json!("00".repeat(32)))),
+        ("list_data", missing("namespace", json!(address))),
+        ("organisation_activity", missing("id", json!(organisation))),
+        ("balance_history", missing("address", json!(address))),
+        ("statement", missing("address", json!(address))),
     ]
 }
 
