@@ -1,12 +1,14 @@
 //! One value of every kind of an enum.
 
 /// Makes a function with one value of every variant. A variant without a value does not compile.
+/// The variants after `since_version_3` have their golden bytes in `chain/evm/tests/contracts/encoding.rs`.
 macro_rules! every {
-    ($(#[$doc:meta])* $name:ident: $enum:ident { $($variant:ident $fields:tt)* }) => {
+    ($(#[$doc:meta])* $name:ident: $enum:ident { $($variant:ident $fields:tt)* } $(since_version_3 $($later:ident)*)?) => {
         $(#[$doc])*
         pub(crate) fn $name() -> Vec<$enum> {
             let listed = |value: &$enum| match value {
                 $($enum::$variant { .. } => (),)*
+                $($(#[cfg(feature = "v0_5")] $enum::$later { .. } => (),)*)?
             };
             let all = vec![$($enum::$variant $fields,)*];
             all.iter().for_each(listed);

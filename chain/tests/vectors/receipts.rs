@@ -20,6 +20,7 @@ every! {
         UnknownData {} DocumentExists {} StateQuota {} ConditionBalance {} ConditionData {} ConditionHeight {}
         LastAdmin {}
     }
+    since_version_3 Reverted Halted EngineFault AddressTaken ConditionTime
 }
 
 every! {
@@ -50,6 +51,7 @@ every! {
         AdminNamed { account: account(5) }
         SeatChanged { left: None, joined: Some(identity_key(4).public()) }
     }
+    since_version_3 ContractsSet ContractRan ContractFailed AddressLinked
 }
 
 every! {

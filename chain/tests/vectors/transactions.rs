@@ -82,6 +82,7 @@ every! {
             presence: Some(renewal(&card(2, 7)).attend(CHAIN, TIME, &consensus_key(7))),
         }
     }
+    since_version_3 RequireTimeBefore RequireTimeFrom SetContracts Ethereum CallContract LinkAddress
 }
 
 /// Member 2 gets the keys of number 7.

@@ -5,6 +5,8 @@
 // Protocol rules R52, R53.
 
 use crate::codec::List;
+#[cfg(feature = "v0_5")]
+use crate::contracts::ContractSettings;
 use crate::crypto::{Domain, SecretKey, verify_strict};
 use crate::ids::{AccountId, ChainId, Signature, TimestampMs, ValidatorIndex};
 use crate::mistakes::Mistake;
@@ -65,6 +67,9 @@ pub enum Decision<'a> {
     Admin(AccountId),
     /// A proposal to add, remove or replace a validator, or to rotate its keys.
     Seat(SeatChange<'a>),
+    /// A proposal to set the contract mode and the EVM chain id.
+    #[cfg(feature = "v0_5")]
+    Contracts(ContractSettings),
 }
 
 /// The reason why a governance proposal is rejected.
@@ -136,6 +141,8 @@ impl Decision<'_> {
                 identity.sign(Domain::Parameters, chain, &(parameters, rules, time_ms))
             }
             Self::Admin(account) => identity.sign(Domain::Admin, chain, &(account, time_ms)),
+            #[cfg(feature = "v0_5")]
+            Self::Contracts(settings) => identity.sign(Domain::Contracts, chain, &(settings, time_ms)),
             Self::Seat(change) => identity.sign(Domain::Seat, chain, &change.payload(time_ms)),
         };
         Approval { seat, time_ms, signature }
@@ -172,6 +179,10 @@ impl Decision<'_> {
                 verify_strict(key, Domain::Parameters, chain, &(parameters, rules, time_ms), signature)
             }
             Self::Admin(account) => verify_strict(key, Domain::Admin, chain, &(account, time_ms), signature),
+            #[cfg(feature = "v0_5")]
+            Self::Contracts(settings) => {
+                verify_strict(key, Domain::Contracts, chain, &(settings, time_ms), signature)
+            }
             Self::Seat(change) => {
                 verify_strict(key, Domain::Seat, chain, &change.payload(*time_ms), signature)
             }

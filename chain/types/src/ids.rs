@@ -21,6 +21,12 @@
 //! assert_eq!(address.parse::<AccountId>(), Ok(account));
 //! ```
 
+#[cfg(feature = "v0_5")]
+pub(crate) mod ethereum;
+
+#[cfg(feature = "v0_5")]
+pub use ethereum::{Address, ParseHexError, Word};
+
 use borsh::{BorshDeserialize, BorshSerialize};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::fmt;
@@ -33,7 +39,10 @@ pub enum ParseIdError {
     #[error("expected exactly 64 lower-case hex digits (the text has {0} characters)")]
     Hex(usize),
     /// The text is not an account address in hexadecimal or bech32m form.
-    #[error("invalid account address: expected 64 lower-case hex digits, or quorate1… with a valid checksum")]
+    #[error(
+        "invalid account address: expected 64 lower-case hex digits, or quorate1… or a wallet's 0x… with a valid \
+         checksum"
+    )]
     Account,
 }
 
@@ -140,10 +149,15 @@ fn parse_hex(text: &str) -> Result<[u8; 32], ParseIdError> {
 /// What the bech32m form of an account begins with.
 const ACCOUNT_PREFIX: bech32::Hrp = bech32::Hrp::parse_unchecked("quorate");
 
-/// Decodes an account from hex or bech32m.
+/// Decodes an account from hex, bech32m or the Ethereum address of a wallet account.
 fn parse_account(text: &str) -> Result<[u8; 32], ParseIdError> {
     if let Ok(bytes) = parse_hex(text) {
         return Ok(bytes);
+    }
+    #[cfg(feature = "v0_5")]
+    if text.starts_with("0x") {
+        let address = text.parse::<Address>().ok().filter(|address| !address.is_reserved());
+        return address.map(|address| address.account().0).ok_or(ParseIdError::Account);
     }
     let checked = bech32::primitives::decode::CheckedHrpstring::new::<bech32::Bech32m>(text);
     let checked = checked.ok().filter(|checked| checked.hrp() == ACCOUNT_PREFIX);

@@ -11,8 +11,12 @@ pub use crate::limits::{
 };
 
 use crate::codec::{Bytes, List, Text};
+#[cfg(feature = "v0_5")]
+use crate::contracts::{ContractSettings, INPUT_BYTES_MAX, LinkKind};
 use crate::decision::{Approvals, Decision};
 use crate::ids::{AccountId, Amount, AssetId, Digest, Height, OrganisationId, PublicKey};
+#[cfg(feature = "v0_5")]
+use crate::ids::{Address, TimestampMs};
 use crate::parameters::Parameters;
 use crate::state::{ACCOUNT_KEYS_MAX, AccountKey, AccountStatus, AssetRules, Roles};
 use crate::validator::{Card, NAME_BYTES_MAX, Presence, SeatChange};
@@ -78,7 +82,7 @@ pub enum Instruction {
         account: AccountId,
         /// The organisation to which the new account belongs, if any.
         organisation: Option<OrganisationId>,
-        /// The new account's roles. Only a chain admin can grant `issuer`.
+        /// The new account's roles. Only a chain admin can grant `issuer` or `deployer`.
         roles: Roles,
     } = 16,
     /// Replaces an account's keys and threshold. The actor must be the account itself or an admin that
@@ -93,7 +97,7 @@ pub enum Instruction {
         threshold: u16,
     } = 17,
     /// Replaces an account's roles. The actor must be an admin that manages the account. Only a chain admin
-    /// can grant or revoke `issuer`.
+    /// can grant or revoke `issuer` or `deployer`.
     SetAccountRoles {
         /// The account whose roles are replaced.
         account: AccountId,
@@ -230,6 +234,18 @@ pub enum Instruction {
         /// The lowest height at which the transaction fails.
         height: Height,
     } = 66,
+    /// Fails the transaction unless the time of its block is earlier than the given time.
+    #[cfg(feature = "v0_5")]
+    RequireTimeBefore {
+        /// The earliest block time at which the transaction fails, in Unix milliseconds.
+        time_ms: TimestampMs,
+    } = 68,
+    /// Fails the transaction if the time of its block is earlier than the given time.
+    #[cfg(feature = "v0_5")]
+    RequireTimeFrom {
+        /// The earliest block time at which the transaction succeeds, in Unix milliseconds.
+        time_ms: TimestampMs,
+    } = 69,
     /// Adds, removes or replaces a validator, or rotates its keys, with effect from the next block. A key
     /// rotation needs the approval of that validator, and any other change needs a quorum. The instruction
     /// must be alone in its block.
@@ -264,6 +280,45 @@ pub enum Instruction {
         /// The validators' approvals, in ascending order of validator index.
         approvals: Approvals,
     } = 82,
+    /// Sets the contract mode and the EVM chain id, with effect from the next block. The instruction needs
+    /// approvals from a quorum of the validators and must be alone in its block.
+    #[cfg(feature = "v0_5")]
+    SetContracts {
+        /// The new contract mode and EVM chain id.
+        settings: ContractSettings,
+        /// The validators' approvals, in ascending order of validator index.
+        approvals: Approvals,
+    } = 83,
+    /// Executes a signed Ethereum transaction. It is the only step of a wrapper transaction, which the node
+    /// creates for `eth_sendRawTransaction`.
+    #[cfg(feature = "v0_5")]
+    Ethereum {
+        /// The gas limit, which must equal that of the Ethereum transaction.
+        gas: u64,
+        /// The Ethereum transaction, of type 0, 1 or 2.
+        raw: Bytes<INPUT_BYTES_MAX>,
+    } = 96,
+    /// Calls a contract, with the actor as sender and origin. To create a contract, call the CREATE2 factory.
+    #[cfg(feature = "v0_5")]
+    CallContract {
+        /// The address to call.
+        address: Address,
+        /// The amount of the native asset to send with the call. One unit is one wei.
+        value: Amount,
+        /// The gas limit, including the base cost of 21,000.
+        gas: u64,
+        /// The call data, which is usually a function selector and ABI-encoded arguments.
+        input: Bytes<INPUT_BYTES_MAX>,
+    } = 97,
+    /// Permanently links a native account or an asset to its reserved Ethereum address, so that contracts can
+    /// use that address. Any actor can link an account, but only its issuer can link an asset.
+    #[cfg(feature = "v0_5")]
+    LinkAddress {
+        /// Whether `id` names an account or an asset.
+        kind: LinkKind,
+        /// The id of the account or asset, in hexadecimal.
+        id: Digest,
+    } = 98,
 }
 
 impl Instruction {
@@ -279,15 +334,53 @@ impl Instruction {
             Self::ChangeSeat { leaves, card, approvals, .. } => {
                 Some((Decision::Seat(SeatChange { leaves: *leaves, card: card.as_deref() }), approvals))
             }
+            #[cfg(feature = "v0_5")]
+            Self::SetContracts { settings, approvals } => Some((Decision::Contracts(*settings), approvals)),
             _ => None,
         }
     }
 
+    /// Returns the gas limit of an instruction that runs the EVM, or `None` for any other instruction.
+    #[cfg(feature = "v0_5")]
+    #[must_use]
+    pub const fn gas_limit(&self) -> Option<u64> {
+        match self {
+            Self::Ethereum { gas, .. } | Self::CallContract { gas, .. } => Some(*gas),
+            _ => None,
+        }
+    }
+
+    /// Returns the lowest protocol version whose blocks can contain the instruction.
+    #[must_use]
+    pub const fn protocol_version(&self) -> u16 {
+        match self {
+            Self::SetAccountOrganisation { .. } => 2,
+            #[cfg(feature = "v0_5")]
+            Self::RegisterAccount { roles, .. } | Self::SetAccountRoles { roles, .. }
+                if roles.has(Roles::DEPLOYER) =>
+            {
+                3
+            }
+            #[cfg(feature = "v0_5")]
+            Self::RequireTimeBefore { .. }
+            | Self::RequireTimeFrom { .. }
+            | Self::SetContracts { .. }
+            | Self::Ethereum { .. }
+            | Self::CallContract { .. }
+            | Self::LinkAddress { .. } => 3,
+            // The other governance proposals are valid in every version, because they lead from one to the next.
+            _ => 1,
+        }
+    }
+
     /// Returns the oldest generation of releases that can decode the instruction: 1 for all releases, 2 for
-    /// 0.2.0 and later, and 3 for 0.3.0 and later. Older releases treat it as damaged data.
+    /// 0.2.0 and later, 3 for 0.3.0 and later, and 4 for 0.5.0 and later. Older releases treat it as damaged data.
+    /// This number counts releases, so do not compare it with a protocol version.
     #[must_use]
     pub const fn readable_since(&self) -> u16 {
         match self {
+            _ if self.protocol_version() >= 3 => 4,
+            Self::SetParameters { rules: 3.., .. } => 4,
             Self::ChangeSeat { .. } => 3,
             Self::SetAccountOrganisation { .. } | Self::SetParameters { .. } | Self::NameAdmin { .. } => 2,
             _ => 1,
@@ -295,65 +388,4 @@ impl Instruction {
     }
 }
 
-/// Validator set changes for tests, based on the keys of [`crate::validator::fixture`].
-pub mod fixture {
-    use super::{Decision, Instruction, List, SeatChange};
-    use crate::crypto::SecretKey;
-    use crate::ids::{ChainId, TimestampMs};
-    use crate::validator::fixture::{card, consensus_key, identity_key};
-    use crate::validator::{Validator, ValidatorSet};
-
-    /// Creates an approved validator set change that is signed at the time `at`.
-    ///
-    /// `leaves` is the number of the test validator to remove. `joins` contains the numbers of the identity
-    /// key and the hot keys of the validator to add.
-    ///
-    /// # Panics
-    /// Panics if an approver in `present` is not a test validator.
-    #[must_use]
-    #[allow(clippy::expect_used)]
-    pub fn change_seat(
-        chain: ChainId,
-        present: &ValidatorSet,
-        leaves: Option<u16>,
-        joins: Option<(u16, u16)>,
-        at: TimestampMs,
-    ) -> Instruction {
-        let card = joins.map(|(identity, keys)| card(identity, keys));
-        let change =
-            SeatChange { leaves: leaves.map(|number| identity_key(number).public()), card: card.as_ref() };
-        let identity = |seat: &Validator| {
-            let number = seat.name.strip_prefix("validator-").and_then(|number| number.parse().ok());
-            identity_key(number.expect("a member of the fixture"))
-        };
-        agreed(chain, present, change, at, identity, joins.map(|(_, keys)| consensus_key(keys)).as_ref())
-    }
-
-    /// Creates the instruction for `change` with the required approvals, signed with the keys that `identity`
-    /// returns. If `consensus` is given, it signs as the new consensus key.
-    ///
-    /// # Panics
-    /// Panics if `present` is empty.
-    #[must_use]
-    #[allow(clippy::expect_used)]
-    pub fn agreed(
-        chain: ChainId,
-        present: &ValidatorSet,
-        change: SeatChange<'_>,
-        at: TimestampMs,
-        identity: impl Fn(&Validator) -> SecretKey,
-        consensus: Option<&SecretKey>,
-    ) -> Instruction {
-        let decision = Decision::Seat(change);
-        let own = decision.own_seat(present);
-        let approvers = present.seats().filter(|(index, _)| own.is_none_or(|own| own == *index));
-        let approvers = approvers.take(decision.approvers(present));
-        let approvals = approvers.map(|(index, seat)| decision.approve(chain, index, at, &identity(seat)));
-        Instruction::ChangeSeat {
-            leaves: change.leaves,
-            card: change.card.cloned().map(Box::new),
-            approvals: List::new(approvals.collect()).expect("one at least"),
-            presence: consensus.map(|key| change.attend(chain, at, key)),
-        }
-    }
-}
+pub mod fixture;

@@ -53,11 +53,17 @@
 //! - `random` enables the functions that need the operating system's random numbers: key generation,
 //!   randomised signing, batch verification of signatures, and block validation, which uses batch verification.
 //! - `schema` implements `schemars::JsonSchema` for the types that appear in the API.
+//! - `v0_5` adds protocol version 3: the module `contracts`, ECDSA keys and passkeys, and new variants of the
+//!   released enums. Without it, data of that version fails to decode. Enable it on every Quorate crate that
+//!   your program depends on.
+//! - `libsecp256k1` verifies secp256k1 signatures with the faster C library.
 //! - `mistakes` lets Quorate's own tests inject bugs. Never enable it in production.
 
 pub mod block;
 pub mod certificate;
 pub mod codec;
+#[cfg(feature = "v0_5")]
+pub mod contracts;
 pub mod crypto;
 pub mod execution;
 mod formatting;
@@ -87,6 +93,8 @@ pub use ids::{
     AccountId, Amount, AssetId, BlockHash, ChainId, Digest, Epoch, Height, Nonce, OrganisationId, PublicKey,
     ResultHash, ShortId, Signature, StateRoot, TimestampMs, TransactionId, ValidatorIndex, View,
 };
+#[cfg(feature = "v0_5")]
+pub use ids::{Address, Word};
 pub use instruction::{Instruction, Step};
 pub use rejection::Rejection;
 pub use transaction::{Transaction, TransactionBody};

@@ -18,8 +18,8 @@ pub const METADATA_BYTES_MAX: usize = 1024;
 pub const SYMBOL_BYTES_MAX: usize = 16;
 /// Maximum number of decimals of an asset.
 pub const DECIMALS_MAX: u8 = 38;
-/// Upper bound on the cost of any transaction, in work units. A quota of this size can pay for every
-/// transaction.
+/// Upper bound on the cost of any transaction that calls no contract, in work units. A quota of this size can pay
+/// for every such transaction.
 pub const TRANSACTION_WORK_MAX: u64 = 16_000;
 
 #[cfg(test)]

@@ -135,6 +135,26 @@ pub enum ExecutionError {
          send the transaction, or appoint one first"
     )]
     LastAdmin = 29,
+    /// The contract reverted. The `contract_failed` event has its revert data.
+    #[cfg(feature = "v0_5")]
+    #[error("the contract reverted")]
+    Reverted = 30,
+    /// The EVM stopped with an exception, such as running out of gas or reaching an invalid opcode.
+    #[cfg(feature = "v0_5")]
+    #[error("the contract ran out of gas, or stopped with another exception")]
+    Halted = 31,
+    /// The EVM crashed or returned an impossible result, so its changes were discarded.
+    #[cfg(feature = "v0_5")]
+    #[error("the contract engine failed. Report this transaction to the operators")]
+    EngineFault = 32,
+    /// The reserved address is already linked to another account or asset.
+    #[cfg(feature = "v0_5")]
+    #[error("the address is already linked to another account or asset")]
+    AddressTaken = 33,
+    /// A `require_time_before` or `require_time_from` condition is not met.
+    #[cfg(feature = "v0_5")]
+    #[error("the block time does not meet the require_time_before or require_time_from step")]
+    ConditionTime = 68,
 }
 
 /// The success or failure of a committed transaction.
@@ -159,7 +179,8 @@ pub struct Receipt {
     pub transaction: TransactionId,
     /// Whether the transaction succeeded or failed.
     pub status: ReceiptStatus,
-    /// The events that the transaction caused. The list is empty if it failed.
+    /// The events that the transaction caused. If it failed, the list is empty, except that a failed
+    /// contract call leaves one `contract_failed` event.
     pub events: List<Event, 0, EVENTS_MAX>,
 }
 
@@ -179,10 +200,33 @@ pub fn accounts_of(transaction: &Transaction, receipt: &Receipt) -> Vec<AccountI
     let mut accounts = vec![body.account];
     accounts.extend(body.sponsor);
     accounts.extend(body.parties());
-    accounts.extend(receipt.events.iter().flat_map(Event::accounts));
+    accounts.extend(receipt.events.iter().flat_map(Event::all_accounts));
     accounts.sort_unstable();
     accounts.dedup();
     accounts
+}
+
+/// Returns the accounts other than the sender that a transaction debited, sorted and without duplicates. From
+/// protocol version 3, the state counts these transactions for each account, so that a statement cannot omit one.
+#[cfg(feature = "v0_5")]
+#[must_use]
+pub fn debited_by_others(sender: AccountId, events: &[Event]) -> Vec<AccountId> {
+    let mut debited = Vec::new();
+    for event in events {
+        match event {
+            Event::Transferred { from, .. } | Event::Burned { from, .. } if *from != sender => {
+                debited.push(*from)
+            }
+            Event::ContractRan { balances, .. } => {
+                let lowered = balances.iter().filter(|change| change.after < change.before);
+                debited.extend(lowered.map(|change| change.account).filter(|account| *account != sender));
+            }
+            _ => {}
+        }
+    }
+    debited.sort_unstable();
+    debited.dedup();
+    debited
 }
 
 /// Computes the Merkle root of the hashes of the given receipts.

@@ -104,8 +104,12 @@ pub enum Rejection {
          node"
     )]
     DiskLow,
-    /// The chain's protocol version does not support one of the instructions.
-    #[error("the chain uses protocol version {rules}, which does not support this instruction")]
+    /// The chain's protocol version does not support an instruction, role or signature in the transaction, or
+    /// its size.
+    #[error(
+        "the chain uses protocol version {rules}, which does not support this instruction, role, kind of key or \
+         transaction size"
+    )]
     NotYet {
         /// The chain's protocol version.
         rules: u16,
@@ -117,6 +121,10 @@ pub enum Rejection {
     /// client.
     #[error("the node could not check the transaction because of an internal error: {0}")]
     Internal(String),
+    /// The transaction calls or creates a contract, and cannot run on this chain.
+    #[cfg(feature = "v0_5")]
+    #[error("{0}")]
+    Contract(crate::contracts::ContractRejection),
 }
 
 fn wrong_nonce(expected: Nonce, found: Nonce) -> String {
@@ -177,6 +185,8 @@ impl From<InvalidTransaction> for Rejection {
             InvalidTransaction::Expired { valid_until, height } => Self::Expired { valid_until, height },
             InvalidTransaction::NotYet { rules } => Self::NotYet { rules },
             InvalidTransaction::Undecided(error) => Self::Undecided(error),
+            #[cfg(feature = "v0_5")]
+            InvalidTransaction::Contract(reason) => Self::Contract(reason),
             InvalidTransaction::State(error) => Self::Internal(error.to_string()),
         }
     }

@@ -5,6 +5,8 @@ use crate::ids::{
     AccountId, Amount, AssetId, BlockHash, ChainId, Digest, MerkleRoot, OrganisationId, PublicKey,
     ResultHash, Signature, StateRoot, TransactionId, ValidatorSetHash,
 };
+#[cfg(feature = "v0_5")]
+use crate::ids::{Address, Word};
 use crate::proof::Hexed;
 use crate::state::Roles;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
@@ -52,9 +54,17 @@ text! {
         "The hash of a validator set, in hexadecimal.";
     Signature: "^[0-9a-f]{128}$",
         "An Ed25519 signature, in hexadecimal.";
-    AccountId: "^([0-9a-f]{64}|quorate1[02-9ac-hj-np-z]{58})$",
+    AccountId: "^([0-9a-f]{64}|quorate1[02-9ac-hj-np-z]{58}|0x[0-9a-fA-F]{40})$",
         "The address of an account, which is its first public key, in hexadecimal. Requests can also use \
-         the bech32m form (quorate1…).";
+         the bech32m form (quorate1…), or the Ethereum address of a wallet account.";
+}
+
+#[cfg(feature = "v0_5")]
+text! {
+    Address: "^0x[0-9a-fA-F]{40}$",
+        "A 20-byte Ethereum address.";
+    Word: "^0x[0-9a-fA-F]{64}$",
+        "A 32-byte big-endian EVM word.";
 }
 
 impl<T: JsonSchema, const MIN: usize, const MAX: usize> JsonSchema for List<T, MIN, MAX> {
@@ -124,7 +134,7 @@ impl JsonSchema for Roles {
     }
 
     fn json_schema(_: &mut SchemaGenerator) -> Schema {
-        let names: Vec<_> = Self::ALL.names().collect();
+        let names: Vec<_> = Self::KNOWN.names().collect();
         json_schema!({ "type": "array", "items": { "type": "string", "enum": names } })
     }
 }

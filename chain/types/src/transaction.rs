@@ -9,6 +9,22 @@
 //! the encoded body. A witness omits its key if that key is the sender's address. Witnesses are in strictly
 //! ascending order of key, so the same body and signatures always give the same id.
 
+#[cfg(feature = "v0_5")]
+mod ethereum_wrapper;
+#[cfg(feature = "v0_5")]
+mod key_witness;
+#[cfg(feature = "random")]
+mod signatures;
+mod stored_witness;
+
+#[cfg(feature = "v0_5")]
+pub use key_witness::{
+    AUTHENTICATOR_DATA_BYTES_MAX, CLIENT_DATA_BYTES_MAX, KeyWitness, passkey_challenge, signing_digest,
+    wallet_message, wallet_message_hash,
+};
+#[cfg(feature = "random")]
+pub use signatures::verify_transactions;
+
 use crate::codec::{Bytes, DecodeError, List, decode, encode};
 use crate::crypto::{Domain, SecretKey, SignedMessage, signed_bytes};
 use crate::ids::{AccountId, ChainId, Height, Nonce, PublicKey, Signature, TransactionId};
@@ -16,9 +32,14 @@ use crate::instruction::{INSTRUCTIONS_MAX, Instruction, Step};
 use borsh::io::{Read, Result as IoResult, Write};
 use borsh::{BorshDeserialize, BorshSerialize};
 use std::sync::Arc;
+use stored_witness::StoredWitness;
 
-/// Maximum size of an encoded transaction, in bytes. Two transactions of this size fit into one gossip batch.
-pub const TRANSACTION_BYTES_MAX: usize = 30 * 1024;
+/// Maximum size of an encoded transaction, in bytes. One transaction of this size fits into a gossip batch. A chain
+/// accepts more than [`TRANSACTION_BYTES_BEFORE_V3`] only from protocol version 3.
+pub const TRANSACTION_BYTES_MAX: usize =
+    if cfg!(feature = "v0_5") { 60_000 } else { TRANSACTION_BYTES_BEFORE_V3 };
+/// Maximum size of an encoded transaction in protocol versions 1 and 2, in bytes.
+pub const TRANSACTION_BYTES_BEFORE_V3: usize = 30 * 1024;
 /// Maximum number of signatures on a transaction.
 pub const WITNESSES_MAX: usize = 16;
 /// The first four bytes of a chain id. The tag lets a node report that a transaction is for another chain,
@@ -88,7 +109,7 @@ impl TransactionBody {
     }
 }
 
-/// A signature on a transaction body, with the key that made it.
+/// An Ed25519 signature on a transaction body, with the key that made it.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Witness {
     /// The signer's public key, or `None` if the key is the sender's address.
@@ -101,7 +122,7 @@ pub struct Witness {
 #[derive(Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 struct Parts {
     body: TransactionBody,
-    witnesses: List<Witness, 1, WITNESSES_MAX>,
+    witnesses: List<StoredWitness, 1, WITNESSES_MAX>,
 }
 
 #[derive(Debug)]
@@ -134,17 +155,19 @@ impl Transaction {
 
     fn from_parts(parts: Parts, bytes: Vec<u8>) -> Result<Self, DecodeError> {
         let account = PublicKey(parts.body.account.0);
-        if parts.witnesses.iter().any(|w| w.key == Some(account)) {
+        if parts.witnesses.iter().any(|w| w.ed25519().is_some_and(|w| w.key == Some(account))) {
             return Err(DecodeError(
                 "a signature includes the sender's own key, which the encoding must omit".into(),
             ));
         }
-        let keys: Vec<_> = parts.witnesses.iter().map(|w| w.key.unwrap_or(account)).collect();
+        let keys: Vec<_> = parts.witnesses.iter().map(|w| w.name(account)).collect();
         if !keys.is_sorted_by(|a, b| a < b) {
             return Err(DecodeError(
                 "the signatures are not sorted by key, or a key has signed twice".into(),
             ));
         }
+        #[cfg(feature = "v0_5")]
+        ethereum_wrapper::check_form(&parts)?;
         let id = TransactionId(*blake3::hash(&bytes).as_bytes());
         Ok(Self(Arc::new(Inner { parts, bytes, id })))
     }
@@ -173,10 +196,11 @@ impl Transaction {
         let account = PublicKey(body.account.0);
         signatures.sort_unstable_by_key(|(key, _)| *key);
         let witness = |(key, signature)| Witness { key: Some(key).filter(|key| *key != account), signature };
-        let witnesses = signatures.into_iter().map(witness).collect();
-        let parts = Parts { body, witnesses: List::new(witnesses)? };
-        let bytes = encode(&parts);
-        Self::from_bytes(&bytes)
+        Self::assemble(body, signatures.into_iter().map(witness).map(StoredWitness::Ed25519).collect())
+    }
+
+    fn assemble(body: TransactionBody, witnesses: Vec<StoredWitness>) -> Result<Self, DecodeError> {
+        Self::from_bytes(&encode(&Parts { body, witnesses: List::new(witnesses)? }))
     }
 
     /// Returns the transaction id, which is the hash of the body and the signatures.
@@ -226,13 +250,36 @@ impl Transaction {
     #[must_use]
     pub fn readable_since(&self) -> u16 {
         let steps = self.body().instructions.iter();
-        steps.map(|step| step.instruction.readable_since()).max().unwrap_or(1)
+        let least = if self.has_form_of_version_3() { 4 } else { 1 };
+        steps.map(|step| step.instruction.readable_since()).fold(least, u16::max)
     }
 
-    /// Returns the public keys of the signers in ascending order.
+    /// Returns the lowest protocol version whose blocks can contain the transaction.
+    #[must_use]
+    pub fn protocol_version(&self) -> u16 {
+        let steps = self.body().instructions.iter();
+        let least = if self.has_form_of_version_3() { 3 } else { 1 };
+        steps.map(|step| step.instruction.protocol_version()).fold(least, u16::max)
+    }
+
+    fn has_form_of_version_3(&self) -> bool {
+        self.bytes().len() > TRANSACTION_BYTES_BEFORE_V3 || !self.has_only_ed25519()
+    }
+
+    fn has_only_ed25519(&self) -> bool {
+        self.0.parts.witnesses.iter().all(|witness| witness.ed25519().is_some())
+    }
+
+    /// Returns the cost of verifying the signatures in work units, if an Ed25519 signature costs `ed25519`.
+    #[must_use]
+    pub fn signature_work(&self, ed25519: u64) -> u64 {
+        self.0.parts.witnesses.iter().map(|witness| witness.work(ed25519)).sum()
+    }
+
+    /// Returns the names of the signers' keys in ascending order. The name of an Ed25519 key is the public key.
     pub fn signers(&self) -> impl Iterator<Item = PublicKey> + '_ {
         let account = PublicKey(self.body().account.0);
-        self.0.parts.witnesses.iter().map(move |w| w.key.unwrap_or(account))
+        self.0.parts.witnesses.iter().map(move |w| w.name(account))
     }
 
     /// Returns the bytes that each signer must have signed for the given chain.
@@ -243,11 +290,15 @@ impl Transaction {
 
     /// Returns each signature with its key and message, for verification in a batch. Pass the result of
     /// [`Self::signed_bytes`] as `message`.
+    ///
+    /// A witness that is not Ed25519 yields an invalid signature. Use [`Self::verify_signatures`] or
+    /// `verify_transactions` to verify all kinds.
     pub fn signed_messages<'a>(&'a self, message: &'a [u8]) -> impl Iterator<Item = SignedMessage<'a>> {
         self.signers().zip(self.0.parts.witnesses.iter()).map(move |(key, witness)| SignedMessage {
             key,
             message,
-            signature: witness.signature,
+            // The scalar of this signature is out of range, so no key accepts it.
+            signature: witness.ed25519().map_or(Signature([0xff; 64]), |witness| witness.signature),
         })
     }
 
@@ -256,7 +307,8 @@ impl Transaction {
     #[must_use]
     pub fn verify_signatures(&self, chain: ChainId) -> bool {
         let message = self.signed_bytes(chain);
-        self.signed_messages(&message).all(crate::crypto::verify_zip215)
+        let mut witnesses = self.signed_messages(&message).zip(self.0.parts.witnesses.iter());
+        witnesses.all(|(signed, witness)| witness.verify(signed, self.body()))
     }
 }
 
@@ -283,141 +335,4 @@ impl BorshDeserialize for Transaction {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::codec::Bytes;
-    use crate::ids::Digest;
-    use crate::ids::{Amount, AssetId};
-    use crate::instruction::{DATA_KEY_BYTES_MAX, DATA_VALUE_BYTES_MAX, MEMO_BYTES_MAX, METADATA_BYTES_MAX};
-
-    fn body(account: AccountId) -> TransactionBody {
-        let transfer = Instruction::Transfer {
-            to: AccountId([9; 32]),
-            asset: AssetId::NATIVE,
-            amount: Amount(5),
-            memo: Bytes::default(),
-        };
-        TransactionBody {
-            chain: ChainTag([1; 4]),
-            account,
-            nonce: Nonce(7),
-            valid_until: Height(100),
-            sponsor: None,
-            instructions: List::new(vec![transfer.into()]).unwrap(),
-        }
-    }
-
-    const CHAIN: ChainId = ChainId([1; 32]);
-
-    #[test]
-    fn golden_bytes() {
-        let key = SecretKey::from_seed(&[5; 32]);
-        let transaction = Transaction::sign(body(key.public().into()), CHAIN, &[&key]).unwrap();
-        let expected = [
-            &[1; 4][..],
-            &key.public().0,
-            &7u64.to_le_bytes(),
-            &100u64.to_le_bytes(),
-            &[0],
-            &[1, 0, 0, 0, 0, 32],
-            &[9; 32],
-            &[0; 32],
-            &5u128.to_le_bytes(),
-            &[0; 4],
-            &[1, 0, 0, 0, 0],
-        ]
-        .concat();
-        assert_eq!(&transaction.bytes()[..expected.len()], expected);
-        assert_eq!(transaction.bytes().len(), expected.len() + 64);
-        assert_eq!(transaction.id().0, *blake3::hash(transaction.bytes()).as_bytes());
-        assert!(transaction.verify_signatures(CHAIN));
-        assert!(!transaction.verify_signatures(ChainId([2; 32])));
-    }
-
-    #[test]
-    fn one_body_and_signature_have_one_id() {
-        let (first, second) = (SecretKey::from_seed(&[5; 32]), SecretKey::from_seed(&[6; 32]));
-        let body = body(first.public().into());
-        let signed = Transaction::sign(body.clone(), CHAIN, &[&second, &first]).unwrap();
-        assert!(signed.verify_signatures(CHAIN));
-        let witness = |key, secret: &SecretKey| Witness {
-            key,
-            signature: secret.sign(Domain::Transaction, CHAIN, &body),
-        };
-        let form = |witnesses| {
-            let parts = Parts { body: body.clone(), witnesses: List::new(witnesses).unwrap() };
-            Transaction::from_bytes(&encode(&parts))
-        };
-        assert!(form(vec![witness(None, &first)]).is_ok());
-        assert!(form(vec![witness(Some(first.public()), &first)]).is_err(), "named though left out");
-        assert!(form(vec![witness(None, &first), witness(None, &first)]).is_err(), "twice");
-        let other = witness(Some(second.public()), &second);
-        let orders = [vec![witness(None, &first), other.clone()], vec![other, witness(None, &first)]];
-        assert_eq!(orders.into_iter().filter(|w| form(w.clone()).is_ok()).count(), 1, "one order");
-    }
-
-    #[test]
-    fn parties_are_whoever_acts_beside_the_account() {
-        let own = AccountId([5; 32]);
-        let pay = body(own).instructions[0].instruction.clone();
-        let steps = vec![
-            pay.clone().by(AccountId([7; 32])),
-            pay.clone().into(),
-            pay.clone().by(own),
-            pay.clone().by(AccountId([6; 32])),
-            pay.by(AccountId([7; 32])),
-        ];
-        let body = TransactionBody { instructions: List::new(steps).unwrap(), ..body(own) };
-        assert_eq!(body.parties(), [AccountId([6; 32]), AccountId([7; 32])]);
-        assert_eq!(body.actor(&body.instructions[1]), own);
-        assert_eq!(body.actor(&body.instructions[3]), AccountId([6; 32]));
-        let json = serde_json::to_value(&body.instructions[1]).unwrap();
-        assert_eq!(json["type"], "transfer");
-        assert!(json.get("actor").is_none());
-        let json = serde_json::to_value(&body.instructions[0]).unwrap();
-        assert_eq!(serde_json::from_value::<Step>(json).unwrap(), body.instructions[0]);
-    }
-
-    #[test]
-    fn limits_hold_when_decoding() {
-        let key = SecretKey::from_seed(&[5; 32]);
-        let bytes = Transaction::sign(body(key.public().into()), CHAIN, &[&key]).unwrap().bytes().to_vec();
-        for cut in 0..bytes.len() {
-            assert!(Transaction::from_bytes(&bytes[..cut]).is_err());
-        }
-        assert!(Transaction::from_bytes(&[&bytes[..], &[0]].concat()).is_err());
-        assert!(Transaction::from_bytes(&vec![0; TRANSACTION_BYTES_MAX + 1]).is_err());
-    }
-
-    #[test]
-    fn everything_that_a_transaction_lists_is_filled_and_takes_no_more() {
-        let keys: Vec<_> = (1..=17).map(|i| SecretKey::from_seed(&[i; 32])).collect();
-        let plain = body(keys[0].public().into());
-        let round_trip = |instructions, signers: &[&SecretKey]| {
-            let body = TransactionBody::new(CHAIN, plain.account, plain.nonce, instructions)?;
-            let signed = Transaction::sign(body, CHAIN, signers)?;
-            assert_eq!(Transaction::from_bytes(signed.bytes())?, signed);
-            Ok::<_, DecodeError>(())
-        };
-        let pay = plain.instructions[0].instruction.clone();
-        assert_eq!(round_trip(vec![pay.clone(); INSTRUCTIONS_MAX], &[&keys[0]]), Ok(()));
-        assert!(round_trip(vec![pay.clone(); INSTRUCTIONS_MAX + 1], &[&keys[0]]).is_err());
-        let signers: Vec<_> = keys.iter().collect();
-        assert_eq!(round_trip(vec![pay.clone()], &signers[..WITNESSES_MAX]), Ok(()));
-        assert!(round_trip(vec![pay], &signers).is_err());
-        let memo = Bytes::new(vec![1; MEMO_BYTES_MAX]).unwrap();
-        let (to, asset, amount) = (AccountId([9; 32]), AssetId::NATIVE, Amount(5));
-        assert_eq!(round_trip(vec![Instruction::Transfer { to, asset, amount, memo }], &[&keys[0]]), Ok(()));
-        assert!(Bytes::<MEMO_BYTES_MAX>::new(vec![1; MEMO_BYTES_MAX + 1]).is_err());
-        let key = Bytes::new(vec![1; DATA_KEY_BYTES_MAX]).unwrap();
-        let value = Bytes::new(vec![1; DATA_VALUE_BYTES_MAX]).unwrap();
-        let put = Instruction::PutData { namespace: plain.account, key, value };
-        assert_eq!(round_trip(vec![put], &[&keys[0]]), Ok(()));
-        let metadata = Bytes::new(vec![1; METADATA_BYTES_MAX]).unwrap();
-        let anchor = Instruction::AnchorDocument { digest: Digest([1; 32]), size: u64::MAX, metadata };
-        assert_eq!(round_trip(vec![anchor], &[&keys[0]]), Ok(()));
-        assert!(Bytes::<METADATA_BYTES_MAX>::new(vec![1; METADATA_BYTES_MAX + 1]).is_err());
-        assert!(Bytes::<DATA_KEY_BYTES_MAX>::new(vec![1; DATA_KEY_BYTES_MAX + 1]).is_err());
-        assert!(Bytes::<DATA_VALUE_BYTES_MAX>::new(vec![1; DATA_VALUE_BYTES_MAX + 1]).is_err());
-    }
-}
+mod tests;

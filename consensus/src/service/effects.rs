@@ -14,7 +14,7 @@ use crate::message::{Message, Outgoing, SealedBlock, Unsigned, Verified};
 use crate::record::{PersistId, Record};
 use crate::replica::{Effect, Input, Pending};
 use quorate_types::codec::{List, encode};
-use quorate_types::transaction::TRANSACTION_BYTES_MAX;
+use quorate_types::transaction::TRANSACTION_BYTES_BEFORE_V3;
 use quorate_types::{BlockHash, CertifiedHeader, CommitCertificate, Header, Nonce, merkle};
 
 /// Records after which the journal is written anew as one.
@@ -207,7 +207,7 @@ impl<S: Service, D: Storage> Host<S, D> {
         self.pool_changed = true;
         let operations = &block.block().transactions;
         let bytes: usize = operations.iter().map(|operation| operation.bytes().len()).sum();
-        if operations.len() < BLOCK.operations_max && bytes + TRANSACTION_BYTES_MAX <= BLOCK.bytes_max {
+        if operations.len() < BLOCK.operations_max && bytes + TRANSACTION_BYTES_BEFORE_V3 <= BLOCK.bytes_max {
             self.inputs.push_back(Input::Room(block.height()));
         }
         Ok(())

@@ -56,6 +56,7 @@ pub(super) fn read<'a>(
         && key.is_empty()
         && body.valid_until == Height::ZERO
         && body.sponsor.is_none()
+        && transaction.protocol_version() < 3
         && transaction.signers().eq([host]);
     let host = set.index_of(host).filter(|_| plain)?;
     Some(Operation { host, nonce: body.nonce, bytes: value })

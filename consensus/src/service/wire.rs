@@ -5,7 +5,7 @@ use crate::message::{Message, SealedBlock};
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::certificate::{PATH_HEADERS_MAX, ValidatorSignature};
 use quorate_types::codec::{List, decode, encode};
-use quorate_types::transaction::TRANSACTION_BYTES_MAX;
+use quorate_types::transaction::TRANSACTION_BYTES_BEFORE_V3;
 use quorate_types::validator::VALIDATORS_MAX;
 use quorate_types::{BlockHash, CommitCertificate, Header, Height, ResultHash, Transaction};
 
@@ -26,7 +26,7 @@ pub(super) const SYNC_BLOCKS_MAX: usize = 16;
 const PROOF_BYTES_MAX: usize =
     PATH_HEADERS_MAX * 256 + VALIDATORS_MAX * size_of::<ValidatorSignature>() + 1024;
 const _: () = assert!(BLOCK_BYTES_MAX + 4 * BLOCK_OPERATIONS_MAX + PROOF_BYTES_MAX < MESSAGE_BYTES_MAX);
-const _: () = assert!(TRANSACTION_BYTES_MAX <= RELAY_BYTES_MAX && RELAY_BYTES_MAX <= BLOCK_BYTES_MAX);
+const _: () = assert!(TRANSACTION_BYTES_BEFORE_V3 <= RELAY_BYTES_MAX && RELAY_BYTES_MAX <= BLOCK_BYTES_MAX);
 
 /// A committed block with what proves it; also how it is stored.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]

@@ -64,6 +64,12 @@ pub enum Domain {
     /// An identity key's approval of a new chain admin.
     // Protocol rule R52.
     Admin,
+    /// An identity key's approval of the contract mode and the EVM chain id.
+    #[cfg(feature = "v0_5")]
+    Contracts,
+    /// The hash of a native account's id, from which its Ethereum address is derived.
+    #[cfg(feature = "v0_5")]
+    Address,
 }
 
 impl Domain {
@@ -96,11 +102,15 @@ impl Domain {
             Self::Attest => b"quorate/attest/1\0",
             Self::Parameters => b"quorate/parameters/1\0",
             Self::Admin => b"quorate/admin/1\0",
+            #[cfg(feature = "v0_5")]
+            Self::Contracts => b"quorate/contracts/1\0",
+            #[cfg(feature = "v0_5")]
+            Self::Address => b"quorate/address/1\0",
         }
     }
 
     /// The list of all domains.
-    pub const ALL: [Self; 25] = [
+    pub const ALL: [Self; if cfg!(feature = "v0_5") { 27 } else { 25 }] = [
         Self::Header,
         Self::Result,
         Self::Receipt,
@@ -126,6 +136,10 @@ impl Domain {
         Self::Attest,
         Self::Parameters,
         Self::Admin,
+        #[cfg(feature = "v0_5")]
+        Self::Contracts,
+        #[cfg(feature = "v0_5")]
+        Self::Address,
     ];
 }
 

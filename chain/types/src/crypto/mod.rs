@@ -12,6 +12,10 @@
 mod batch;
 pub(crate) mod compress;
 mod domain;
+#[cfg(feature = "v0_5")]
+pub mod ecdsa;
+#[cfg(feature = "v0_5")]
+mod key_names;
 mod keys;
 #[cfg(feature = "random")]
 mod points;
@@ -21,6 +25,8 @@ mod transactions;
 #[cfg(feature = "random")]
 pub use batch::verify_batch;
 pub use domain::{Domain, hash, signed_bytes};
+#[cfg(feature = "v0_5")]
+pub use key_names::{KeyKind, check_key_name};
 pub use keys::{KeyError, SecretKey, check_registrable};
 pub use strict::{SignatureCheck, strict, verify_strict};
 pub use transactions::{SignedMessage, verify_zip215};

@@ -5,6 +5,7 @@ use super::ensure;
 use super::pending_state::{Draft, Outcome};
 use super::permission::{Act, Case, Who, acting, is_chain_admin, living, may, may_organise, permitted};
 use super::quota::Limits;
+use super::wallets::{check_name, is_contract, with_effective_keys};
 use crate::codec::{List, Text};
 use crate::crypto::check_registrable;
 use crate::ids::{AccountId, OrganisationId, PublicKey};
@@ -24,7 +25,7 @@ pub(super) fn register_organisation<R: StateReader>(
 ) -> Outcome {
     may_organise(draft, actor)?;
     ensure(draft.organisation_entry(organisation)?.is_none(), ExecutionError::OrganisationExists)?;
-    sound_key(PublicKey(organisation.0))?;
+    check_registrable(PublicKey(organisation.0)).map_err(|_| ExecutionError::WeakKey)?;
     draft.put_organisation(organisation, Organisation::new(name.clone()))?;
     draft.emit(Event::OrganisationRegistered { organisation });
     Ok(())
@@ -61,7 +62,7 @@ pub(super) fn register<R: StateReader>(
     // There is nobody yet who could agree or not.
     let standing = Standing { agreed: true, frozen_by_chain: false };
     let case = Case { actor: &acting, itself: false, account: &account, standing };
-    let issues = !roles.has(Roles::ISSUER) || permitted(Act::SetIssuer, |who| case.is(who));
+    let issues = !roles.has_restricted() || permitted(Act::SetIssuer, |who| case.is(who));
     let managed = permitted(Act::Register, |who| case.is(who)) && issues;
     ensure(plain || managed, ExecutionError::NotPermitted)?;
     open_organisation(draft, organisation)?;
@@ -95,7 +96,7 @@ pub(super) fn make<R: StateReader>(
     id: AccountId,
     mut account: Account,
 ) -> Outcome {
-    sound_key(PublicKey(id.0))?;
+    check_name(draft.rules.switches(), PublicKey(id.0))?;
     if draft.rules.switches().new_accounts_start_without_quota {
         // Else whoever makes accounts would have as many full buckets.
         account.quota = Limits::of_account(draft.parameters).empty(draft.timestamp_ms);
@@ -119,7 +120,8 @@ pub(super) fn set_organisation<R: StateReader>(
     admins::ensure_another(draft, actor, id)?;
     open_organisation(draft, Some(organisation))?;
     // Who has a transaction of its own is asked; who has none has its say before anybody has power over it.
-    let agreed = account.authorises(id, transaction.signers());
+    let agreed = with_effective_keys(draft.rules.switches(), id, account.clone())
+        .authorises(id, transaction.signers());
     ensure(agreed || account.nonce.0 == 0, ExecutionError::Unauthorised)?;
     account.organisation = Some(organisation);
     let bytes = account.quota.state_bytes;
@@ -143,7 +145,7 @@ pub(super) fn set_keys<R: StateReader>(
     let mut account = living(draft, id)?;
     may(draft, Act::SetKeys, actor, id, &account)?;
     check_keys(keys, threshold).map_err(|_| ExecutionError::BadKeys)?;
-    keys.iter().try_for_each(|key| sound_key(key.key))?;
+    keys.iter().try_for_each(|key| check_name(draft.rules.switches(), key.key))?;
     let before = std::mem::replace(&mut account.keys, keys.clone());
     account.threshold = threshold;
     put_managed(draft, id, account, Event::AccountKeysSet { account: id })?;
@@ -163,7 +165,7 @@ pub(super) fn set_roles<R: StateReader>(
 ) -> Outcome {
     let mut account = living(draft, id)?;
     may(draft, Act::SetRoles, actor, id, &account)?;
-    if account.roles.differing(roles).has(Roles::ISSUER) {
+    if account.roles.differing(roles).has_restricted() {
         may(draft, Act::SetIssuer, actor, id, &account)?;
     }
     if !roles.has(Roles::ADMIN) {
@@ -216,6 +218,7 @@ pub(super) fn name_admin<R: StateReader>(
         None => make(draft, actor, id, Account::new(None, Roles::ADMIN | Roles::MEMBER))?,
         Some(account) => {
             not_of_organisation(&account)?;
+            ensure(!is_contract(draft, id)?, ExecutionError::NotPermitted)?;
             let (status, roles) = (AccountStatus::Active, account.roles | Roles::ADMIN);
             draft.put_account(id, Account { status, roles, ..account })?;
         }
@@ -246,8 +249,4 @@ fn managed<R: StateReader>(draft: &mut Draft<'_, R>, event: Event) -> Outcome {
     draft.authority_changed = true;
     draft.emit(event);
     Ok(())
-}
-
-fn sound_key(key: PublicKey) -> Outcome {
-    check_registrable(key).map_err(|_| ExecutionError::WeakKey.into())
 }

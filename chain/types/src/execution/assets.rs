@@ -4,6 +4,7 @@ use super::accounts::make;
 use super::ensure;
 use super::pending_state::{Draft, Outcome};
 use super::permission::{Act, Who, acting, is_chain_admin, living, not_closed, permitted};
+use super::wallets::is_contract;
 use crate::ids::{AccountId, Amount, AssetId};
 use crate::instruction::DECIMALS_MAX;
 use crate::receipt::{Event, ExecutionError};
@@ -23,6 +24,8 @@ pub(super) fn transfer<R: StateReader>(
         ensure(draft.parameters.open, ExecutionError::UnknownReceiver)?;
         make(draft, from, to, Account::default())?;
     }
+    // A contract's code would not run, so it could not account for the amount (C13).
+    ensure(asset != AssetId::NATIVE || !is_contract(draft, to)?, ExecutionError::NotPermitted)?;
     give(draft, from, to, asset, amount)?;
     draft.emit(Event::Transferred { from, to, asset, amount });
     Ok(())

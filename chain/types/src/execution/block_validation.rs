@@ -2,6 +2,7 @@
 //!
 //! Who proposed it and whether its time is not ahead of the own clock is the consensus core's part.
 
+use super::policy::earliest_block_time;
 use super::protocol_versions::Rules;
 use super::transaction_validation::{Admission, InvalidTransaction, check_form};
 use crate::block::Block;
@@ -9,6 +10,7 @@ use crate::decision::DecisionError;
 use crate::ids::{BlockHash, ChainId, Epoch, Height, ResultHash, TimestampMs, TransactionId};
 use crate::parameters::Parameters;
 use crate::state::{StateError, StateReader};
+use crate::transaction::{Transaction, verify_transactions};
 
 /// The properties of a parent block against which its child's header is validated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -98,6 +100,10 @@ pub fn validate_block<R: StateReader>(
             return Err(invalid(DecisionError::NotAlone.into()));
         }
         admission.admit(transaction).map_err(invalid)?;
+        if rules.switches().approvals_apply_once {
+            check_approval_times(transaction, block.header.timestamp_ms)
+                .map_err(|error| invalid(error.into()))?;
+        }
     }
     if admission.work() > parameters.block_work_max {
         return Err(BlockError::TooLarge("work"));
@@ -138,23 +144,23 @@ fn check_signatures(
     block: &Block,
     authentic: impl Fn(TransactionId) -> bool,
 ) -> Result<(), BlockError> {
-    let unknown: Vec<_> = block
-        .transactions
-        .iter()
-        .filter(|t| !authentic(t.id()))
-        .map(|transaction| (transaction, transaction.signed_bytes(chain)))
-        .collect();
-    let mut owners = Vec::new();
-    let mut signed = Vec::new();
-    for (transaction, message) in &unknown {
-        for one in transaction.signed_messages(message) {
-            owners.push(transaction.id());
-            signed.push(one);
+    let unknown: Vec<_> = block.transactions.iter().filter(|t| !authentic(t.id())).collect();
+    match verify_transactions(chain, &unknown).iter().position(|ok| !ok) {
+        None => Ok(()),
+        Some(bad) => {
+            Err(BlockError::Transaction { id: unknown[bad].id(), error: InvalidTransaction::Signature })
         }
     }
-    let verdicts = crate::crypto::verify_batch(&signed);
-    match verdicts.iter().position(|ok| !ok) {
-        None => Ok(()),
-        Some(bad) => Err(BlockError::Transaction { id: owners[bad], error: InvalidTransaction::Signature }),
+}
+
+/// Rejects a proposal whose approvals would still be valid after this block. This is not part of [`Admission`],
+/// because a mempool keeps such a proposal until its time has come.
+fn check_approval_times(transaction: &Transaction, at: TimestampMs) -> Result<(), DecisionError> {
+    let latest = earliest_block_time(transaction);
+    if latest <= at {
+        return Ok(());
     }
+    let decisions = transaction.body().instructions.iter().filter_map(|step| step.instruction.decision());
+    let early = decisions.flat_map(|(_, approvals)| approvals.iter()).find(|one| one.time_ms == latest);
+    Err(DecisionError::Time { seat: early.map(|approval| approval.seat).unwrap_or_default() })
 }

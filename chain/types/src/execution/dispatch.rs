@@ -1,5 +1,7 @@
 //! Dispatches each kind of instruction to the function that executes it.
 
+#[cfg(feature = "v0_5")]
+use super::contract_steps;
 use super::pending_state::{Draft, Outcome};
 use super::{accounts, assets, data, ensure, governance_proposals};
 use crate::ids::AccountId;
@@ -10,6 +12,7 @@ use crate::transaction::Transaction;
 use crate::validator::SeatChange;
 
 /// Executes one instruction for the account `actor`.
+#[allow(clippy::too_many_lines, reason = "one short arm for each instruction")]
 pub(super) fn execute_step<R: StateReader>(
     draft: &mut Draft<'_, R>,
     actor: AccountId,
@@ -82,6 +85,24 @@ pub(super) fn execute_step<R: StateReader>(
         Instruction::NameAdmin { account, approvals: _ } => accounts::name_admin(draft, actor, *account),
         Instruction::ChangeSeat { leaves, card, approvals: _, presence: _ } => {
             governance_proposals::change_seat(draft, SeatChange { leaves: *leaves, card: card.as_deref() })
+        }
+        #[cfg(feature = "v0_5")]
+        Instruction::RequireTimeBefore { time_ms } => {
+            ensure(draft.timestamp_ms < *time_ms, ExecutionError::ConditionTime)
+        }
+        #[cfg(feature = "v0_5")]
+        Instruction::RequireTimeFrom { time_ms } => {
+            ensure(draft.timestamp_ms >= *time_ms, ExecutionError::ConditionTime)
+        }
+        #[cfg(feature = "v0_5")]
+        Instruction::SetContracts { settings, approvals: _ } => {
+            contract_steps::set_contracts(draft, *settings)
+        }
+        #[cfg(feature = "v0_5")]
+        Instruction::LinkAddress { kind, id } => contract_steps::link(draft, actor, *kind, *id),
+        #[cfg(feature = "v0_5")]
+        Instruction::Ethereum { .. } | Instruction::CallContract { .. } => {
+            contract_steps::run(draft, actor, instruction)
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use super::pending_state::{Draft, Outcome};
 use super::protocol_versions::{Rules, check_parameters};
+use super::switches::Switches;
 use super::transaction_validation::InvalidTransaction;
 use crate::decision::{Decision, DecisionError};
 use crate::ids::{ChainId, TimestampMs};
@@ -33,10 +34,17 @@ pub(super) fn check<R: StateReader>(
             return Err(DecisionError::Rules { now: now.version, wanted }.into());
         }
         check_parameters(wanted, parameters).map_err(DecisionError::from)?;
+        if Switches::of(wanted).parameter_bounds {
+            parameters.check_change(&state.parameters()?).map_err(DecisionError::from)?;
+        }
     }
     let last = match decision {
         Decision::Seat(change) => check_seat(state, change, &set)?,
         Decision::Parameters(..) | Decision::Admin(_) => now.decided,
+        #[cfg(feature = "v0_5")]
+        Decision::Contracts(settings) => {
+            settings.check().map(|()| now.decided).map_err(DecisionError::from)?
+        }
     };
     decision.check(approvals, chain, &set, last, at)?;
     if let (Decision::Seat(change), Instruction::ChangeSeat { presence, .. }) = (decision, instruction) {

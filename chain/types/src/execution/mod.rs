@@ -18,9 +18,17 @@ mod admins;
 mod assets;
 #[cfg(feature = "random")]
 mod block_validation;
+#[cfg(feature = "v0_5")]
+mod contract_steps;
 mod data;
 mod dispatch;
+#[cfg(feature = "v0_5")]
+mod engine;
+#[cfg(feature = "v0_5")]
+mod evm_accounts;
 pub mod fixture;
+#[cfg(feature = "v0_5")]
+mod gas;
 mod governance_proposals;
 mod parameter_bounds;
 mod pending_state;
@@ -30,10 +38,21 @@ mod protocol_versions;
 mod quota;
 mod switches;
 mod transaction_validation;
+mod wallets;
 mod write_accounting;
+#[cfg(feature = "v0_5")]
+mod write_back;
 
 #[cfg(feature = "random")]
 pub use block_validation::{BlockError, Parent, validate_block};
+#[cfg(feature = "v0_5")]
+pub use contract_steps::check_effects;
+#[cfg(feature = "v0_5")]
+pub use engine::{AccountChange, Call, ContractEngine, Effects, Environment, Run, RunResult};
+#[cfg(feature = "v0_5")]
+pub use evm_accounts::{EvmAccount, evm_account};
+#[cfg(feature = "v0_5")]
+pub use gas::{gas_work, intrinsic_gas};
 pub use parameter_bounds::{AHEAD_MS_MAX, REFILL_SECONDS_MAX, STATUS_MS_MIN, TIMEOUT_CAP_MS_MIN};
 pub use permission::{Act, RIGHTS, Right, Who};
 pub use policy::{check_policy, earliest_block_time};
@@ -41,6 +60,8 @@ pub use protocol_versions::{Costs, RULES_LATEST, Rules, check_parameters};
 pub use quota::{TRANSACTION_WORK, TRANSACTION_WORK_MAX, WITNESS_WORK, instruction_work, work, work_left};
 pub use transaction_validation::{Admission, InvalidTransaction, check_form};
 pub use write_accounting::{EXCESS_MAX, WRITTEN_PER_BYTE, excess};
+#[cfg(feature = "v0_5")]
+pub use write_back::preinstalled_entries;
 
 use crate::block::Block;
 use crate::codec::List;
@@ -66,16 +87,46 @@ pub struct Executed {
 ///
 /// # Errors
 /// Fails if the state cannot be read, or if this release does not support the block's protocol version. A
-/// failed transaction is not an error, and is reported in its receipt.
+/// failed transaction is not an error, and is reported in its receipt. This function has no EVM, so it also fails
+/// for a block that calls a contract. Use `execute_block_with` for those.
 pub fn execute_block<R: StateReader>(
     parent_state: &R,
     parameters: &Parameters,
     block: &Block,
 ) -> Result<Executed, StateError> {
+    execute_draft(draft_of(parent_state, parameters, block)?, block)
+}
+
+/// Executes a valid block as [`execute_block`] does, and runs its contract calls on `engine`.
+///
+/// # Errors
+/// Fails if the state cannot be read, or if this release does not support the block's protocol version.
+#[cfg(feature = "v0_5")]
+pub fn execute_block_with<R: StateReader>(
+    engine: &dyn ContractEngine,
+    parent_state: &R,
+    parameters: &Parameters,
+    block: &Block,
+) -> Result<Executed, StateError> {
+    let mut draft = draft_of(parent_state, parameters, block)?;
+    draft.contracts.engine = Some(engine);
+    execute_draft(draft, block)
+}
+
+fn draft_of<'a, R: StateReader>(
+    parent_state: &'a R,
+    parameters: &'a Parameters,
+    block: &Block,
+) -> Result<Draft<'a, R>, StateError> {
     let (header, count) = (&block.header, block.transactions.len());
     let rules = Rules::known(header.version)?;
-    let mut draft = Draft::new(parent_state, rules, parameters, header.height, header.timestamp_ms, count);
-    let mut receipts = Vec::with_capacity(count);
+    Ok(Draft::new(parent_state, rules, parameters, header.height, header.timestamp_ms, count))
+}
+
+fn execute_draft<R: StateReader>(mut draft: Draft<'_, R>, block: &Block) -> Result<Executed, StateError> {
+    #[cfg(feature = "v0_5")]
+    contract_steps::begin_block(&mut draft, &block.header)?;
+    let mut receipts = Vec::with_capacity(block.transactions.len());
     for transaction in block.transactions.iter() {
         receipts.push(execute_transaction(&mut draft, transaction)?);
     }
@@ -90,7 +141,10 @@ fn execute_transaction<R: StateReader>(
     if let Some(account) = draft.account_mut(body.account)? {
         account.nonce = body.nonce.next();
     }
-    draft.charge_work(payer(draft, transaction)?, draft.rules.work(transaction))?;
+    let (payer, work) = (payer(draft, transaction)?, draft.rules.work(transaction));
+    #[cfg(feature = "v0_5")]
+    let work = work - gas::refundable_work(transaction);
+    draft.charge_work(payer, work)?;
     draft.begin();
     let status = match execute_steps(draft, transaction)? {
         Ok(()) => ReceiptStatus::Success,
@@ -99,8 +153,32 @@ fn execute_transaction<R: StateReader>(
             ReceiptStatus::Failed { instruction: u8::try_from(position).unwrap_or(u8::MAX), error }
         }
     };
-    let events = List::new(draft.finish()).map_err(|error| StateError::Store(error.0))?;
+    let events = draft.finish();
+    #[cfg(feature = "v0_5")]
+    let events = {
+        count_debits(draft, body.account, &events)?;
+        contract_steps::end_transaction(draft, payer, events)?
+    };
+    let events = List::new(events).map_err(|error| StateError::Store(error.0))?;
     Ok(Receipt { transaction: transaction.id(), status, events })
+}
+
+/// Counts the transaction for each account that it debited, other than its sender (ADR 31). The counter is charged to
+/// nobody, because an account has at most one.
+#[cfg(feature = "v0_5")]
+fn count_debits<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    sender: AccountId,
+    events: &[crate::receipt::Event],
+) -> Result<(), StateError> {
+    use crate::state::{ContractReader, StateKey, StateValue};
+    if draft.rules.switches().count_debits_by_others {
+        for account in crate::receipt::debited_by_others(sender, events) {
+            let count = draft.debits_by_others(account)?.saturating_add(1);
+            draft.put(StateKey::DebitsByOthers(account), Some(StateValue::DebitsByOthers(count)))?;
+        }
+    }
+    Ok(())
 }
 
 /// Returns the account whose quota pays. With `recheck_sponsor`, a sponsor that has lost its authority in this block does not.

@@ -1,9 +1,9 @@
 //! Bounds that keep a chain's parameters reversible: a quorum must always be able to commit the next change.
 //!
-//! These are not consensus rules, because committed blocks must replay unchanged. The commands, the mempool and the primary
-//! enforce them, and a block that violates them is still valid.
+//! From protocol version 3 they are consensus rules, so they must not change.
+//! In earlier versions only the commands, the mempool and the primary enforce them.
 
-use super::protocol_versions::{RULES_LATEST, check_parameters};
+use super::protocol_versions::check_parameters;
 use crate::parameters::{ParameterError, Parameters};
 use crate::validator::PRESENCE_MS;
 
@@ -16,6 +16,8 @@ pub const STATUS_MS_MIN: u32 = 50;
 pub const AHEAD_MS_MAX: u32 = 30_000;
 /// The longest time that an exhausted work quota may take to refill at less than the default rate, in seconds.
 pub const REFILL_SECONDS_MAX: u64 = 86_400;
+/// The default rate of both work quotas, in work units per second. A later default must not change this bound.
+const DEFAULT_RATE: u64 = 1_000_000;
 const _: () = assert!(2 * AHEAD_MS_MAX as u64 <= PRESENCE_MS, "half of the tolerance is left for clock skew");
 
 /// A bound, and the parameters that it reads.
@@ -54,7 +56,7 @@ const TIMING: [Bound; 4] = [
     },
     // Protocol version 1 has no rule that a full block fits into the longest time-out.
     Bound {
-        check: |new, _| check_parameters(RULES_LATEST, new),
+        check: |new, _| check_parameters(2, new),
         inputs: |of| [of.block_work_max, of.timeout_max_ms.into()],
     },
 ];
@@ -66,7 +68,7 @@ const QUOTAS: [Bound; 2] = [
                 (new.account_work_per_second, new.account_work_max.max(old.account_work_max));
             let allowed = "rates that refill the old and the new account_work_max within a day, so that an \
                 account can still send the next change";
-            let refills = refills(rate, capacity, Parameters::default().account_work_per_second);
+            let refills = refills(rate, capacity, DEFAULT_RATE);
             require(refills, "account_work_per_second", rate, allowed)
         },
         inputs: |of| [of.account_work_per_second, of.account_work_max],
@@ -77,7 +79,7 @@ const QUOTAS: [Bound; 2] = [
             let capacity = new.organisation_work_max.max(old.organisation_work_max);
             let allowed = "rates that refill the old and the new organisation_work_max within a day, so that an \
                 account can still send the next change";
-            let refills = refills(rate, capacity, Parameters::default().organisation_work_per_second);
+            let refills = refills(rate, capacity, DEFAULT_RATE);
             require(refills, "organisation_work_per_second", rate, allowed)
         },
         inputs: |of| [of.organisation_work_per_second, of.organisation_work_max],

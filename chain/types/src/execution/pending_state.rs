@@ -68,6 +68,8 @@ pub(super) struct Draft<'a, R> {
     /// Whether a transaction of this block set keys, roles or a status: then those behind it are looked at
     /// once more, as their authority was checked against the parent's state.
     pub(super) authority_changed: bool,
+    #[cfg(feature = "v0_5")]
+    pub(super) contracts: super::engine::BlockContext<'a>,
 }
 
 impl<R: StateReader> StateReader for Draft<'_, R> {
@@ -101,6 +103,8 @@ impl<'a, R: StateReader> Draft<'a, R> {
             undo: Vec::new(),
             events: Vec::new(),
             authority_changed: false,
+            #[cfg(feature = "v0_5")]
+            contracts: super::engine::BlockContext::default(),
         }
     }
 
@@ -346,6 +350,6 @@ impl<'a, R: StateReader> Draft<'a, R> {
 }
 
 /// Bytes that an entry is charged for: its key and value as they are hashed.
-fn entry_bytes(key: &StateKey, value: &StateValue) -> u64 {
+pub(super) fn entry_bytes(key: &StateKey, value: &StateValue) -> u64 {
     (encode(key).len() + encode(value).len()) as u64
 }

@@ -7,6 +7,7 @@
 use super::admins;
 use super::ensure;
 use super::pending_state::{Draft, Outcome};
+use super::wallets::{is_contract, is_wallet};
 use crate::ids::{AccountId, OrganisationId};
 use crate::receipt::ExecutionError;
 use crate::state::{Account, AccountStatus, Roles, Standing, StateReader};
@@ -26,7 +27,7 @@ pub enum Act {
     SetKeys,
     /// Change an account's roles, except for `issuer`.
     SetRoles,
-    /// Grant or revoke the `issuer` role.
+    /// Grant or revoke the `issuer` or `deployer` role.
     SetIssuer,
     /// Freeze an account.
     Freeze,
@@ -63,7 +64,8 @@ pub enum Who {
     Issuer,
     /// An admin of the affected account's organisation, once the account has consented to that organisation.
     OrganisationAdmin,
-    /// An organisation admin as in [`Self::OrganisationAdmin`], unless the affected account is an issuer.
+    /// An organisation admin as in [`Self::OrganisationAdmin`], unless the affected account is an issuer or
+    /// a deployer.
     OrganisationAdminAbove,
     /// An organisation admin as in [`Self::OrganisationAdmin`], unless a chain admin froze the affected
     /// account.
@@ -193,7 +195,7 @@ impl Case<'_> {
             Who::Itself => self.itself,
             Who::ChainAdmin => is_chain_admin(self.actor),
             Who::OrganisationAdmin => organisation,
-            Who::OrganisationAdminAbove => organisation && !self.account.roles.has(Roles::ISSUER),
+            Who::OrganisationAdminAbove => organisation && !self.account.roles.has_restricted(),
             Who::OrganisationAdminWhoFroze => organisation && !self.standing.frozen_by_chain,
             _ => false,
         }
@@ -214,6 +216,10 @@ pub(super) fn may<R: StateReader>(
             permitted_in_version_1(act, &acting, actor == id, account.organisation),
             ExecutionError::NotPermitted,
         );
+    }
+    if is_wallet(draft.rules.switches(), id) {
+        let is_freeze = matches!(act, Act::Freeze | Act::Thaw);
+        ensure(is_freeze || (act != Act::SetKeys && !is_contract(draft, id)?), ExecutionError::NotPermitted)?;
     }
     let case = Case { actor: &acting, itself: actor == id, account, standing: draft.standing(id)? };
     ensure(permitted(act, |who| case.is(who)), ExecutionError::NotPermitted)?;

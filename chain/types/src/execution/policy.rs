@@ -1,7 +1,7 @@
-//! Limits on governance proposals that mempools and honest primaries enforce in addition to the consensus rules.
+//! Checks that mempools and honest primaries apply in addition to the consensus rules.
 //!
-//! A block that violates them is still valid, because committed blocks must replay unchanged and older primaries do not know
-//! these limits.
+//! Protocol version 3 makes the limits on governance proposals consensus rules. A block of an earlier version that
+//! violates them is still valid, because committed blocks must replay unchanged.
 
 use super::transaction_validation::InvalidTransaction;
 use crate::decision::{Decision, DecisionError};
@@ -10,10 +10,9 @@ use crate::parameters::Parameters;
 use crate::transaction::Transaction;
 
 /// Rejects a transaction that proposes parameters which could prevent the chain from changing them back.
-/// `current` are the chain's present parameters.
+/// `current` are the chain's present parameters. Also rejects a contract call that the EVM would refuse to start.
 ///
-/// Mempools and honest primaries apply this check. It is not a consensus rule, so a block that violates it is
-/// still valid.
+/// Mempools and honest primaries apply this check. A block that violates it can still be valid.
 ///
 /// # Errors
 /// Names the unsafe parameter. See [`Parameters::check_change`].
@@ -22,6 +21,8 @@ pub fn check_policy(transaction: &Transaction, current: &Parameters) -> Result<(
         if let Some((Decision::Parameters(wanted, _), _)) = step.instruction.decision() {
             wanted.check_change(current).map_err(DecisionError::from)?;
         }
+        #[cfg(feature = "v0_5")]
+        super::gas::check_intrinsic_gas(&step.instruction).map_err(InvalidTransaction::Contract)?;
     }
     Ok(())
 }

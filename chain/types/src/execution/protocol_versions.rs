@@ -8,10 +8,10 @@ use crate::instruction::{INSTRUCTIONS_MAX, Instruction};
 use crate::limits::TRANSACTION_WORK_MAX;
 use crate::parameters::{ParameterError, Parameters};
 use crate::state::{StateError, StateReader};
-use crate::transaction::{TRANSACTION_BYTES_MAX, Transaction, WITNESSES_MAX};
+use crate::transaction::{TRANSACTION_BYTES_BEFORE_V3, TRANSACTION_BYTES_MAX, Transaction, WITNESSES_MAX};
 
-/// The latest protocol version that this release supports. New chains start with it.
-pub const RULES_LATEST: u16 = 2;
+/// The latest protocol version that this release supports. It is 3 with the feature `v0_5`.
+pub const RULES_LATEST: u16 = if cfg!(feature = "v0_5") { 3 } else { 2 };
 
 /// A protocol version, which determines how blocks are validated and executed.
 #[derive(Debug)]
@@ -31,7 +31,7 @@ pub struct Rules {
 pub struct Costs {
     /// The base cost of each transaction.
     pub transaction: u64,
-    /// The cost of each signature.
+    /// The cost of each Ed25519 signature.
     pub witness: u64,
     /// The cost of each whole KiB of the encoded transaction.
     pub kib: u64,
@@ -60,8 +60,11 @@ static SECOND: Rules = Rules {
     costs: Costs { transaction: 5, witness: 15, kib: 1, actor: 7, instruction: second_instruction_work },
 };
 
+#[cfg(feature = "v0_5")]
+static THIRD: Rules = Rules { version: 3, costs: Costs { ..SECOND.costs } };
+
 /// By what it takes at its worst: `cargo bench -p quorate-chain --bench ledger -- --only instruction`.
-fn second_instruction_work(instruction: &Instruction) -> u64 {
+pub(super) fn second_instruction_work(instruction: &Instruction) -> u64 {
     match instruction {
         Instruction::RegisterOrganisation { .. } | Instruction::RegisterAccount { .. } => 10,
         Instruction::SetAccountKeys { keys, .. } => 12 + 5 * keys.len() as u64,
@@ -82,6 +85,16 @@ fn second_instruction_work(instruction: &Instruction) -> u64 {
             decision_work(approvals.len())
         }
         Instruction::ChangeSeat { approvals, .. } => decision_work(approvals.len() + CARD_SIGNATURES),
+        #[cfg(feature = "v0_5")]
+        Instruction::SetContracts { approvals, .. } => decision_work(approvals.len()),
+        #[cfg(feature = "v0_5")]
+        Instruction::RequireTimeBefore { .. } | Instruction::RequireTimeFrom { .. } => 2,
+        #[cfg(feature = "v0_5")]
+        Instruction::LinkAddress { .. } => 12,
+        #[cfg(feature = "v0_5")]
+        Instruction::Ethereum { gas, .. } | Instruction::CallContract { gas, .. } => {
+            super::gas::gas_work(*gas)
+        }
     }
 }
 
@@ -96,9 +109,9 @@ pub(super) const fn decision_work(approvals: usize) -> u64 {
 // Of a transaction that is full of the dearest steps, each for another account, with keys in all other bytes.
 const _: () = assert!(
     5 + 15 * WITNESSES_MAX as u64
-        + TRANSACTION_BYTES_MAX as u64 / 1024
+        + TRANSACTION_BYTES_BEFORE_V3 as u64 / 1024
         + INSTRUCTIONS_MAX as u64 * (38 + 7)
-        + 5 * (TRANSACTION_BYTES_MAX as u64 / 34)
+        + 5 * (TRANSACTION_BYTES_BEFORE_V3 as u64 / 34)
         <= TRANSACTION_WORK_MAX
 );
 const _: () = assert!(
@@ -133,6 +146,8 @@ impl Rules {
         match version {
             1 => Some(&FIRST),
             2 => Some(&SECOND),
+            #[cfg(feature = "v0_5")]
+            3 => Some(&THIRD),
             _ => None,
         }
     }
@@ -159,13 +174,14 @@ impl Rules {
         Switches::of(self.version)
     }
 
-    /// Whether blocks of this version may hold an instruction.
-    pub(super) fn know(&self, instruction: &Instruction) -> bool {
-        // What the validators decide is known to all versions: it leads from one to the next.
-        self.version >= instruction.readable_since() || instruction.decision().is_some()
+    /// Returns the maximum size of an encoded transaction under this version, in bytes.
+    #[must_use]
+    pub const fn transaction_bytes_max(&self) -> usize {
+        if self.version >= 3 { TRANSACTION_BYTES_MAX } else { TRANSACTION_BYTES_BEFORE_V3 }
     }
 
-    /// Returns a transaction's cost in work units. The cost depends only on the transaction's contents.
+    /// Returns a transaction's cost in work units. The cost depends only on the transaction's contents. For a
+    /// contract call, it is the work that the gas limit reserves, and execution may charge less.
     #[must_use]
     pub fn work(&self, transaction: &Transaction) -> u64 {
         let (body, costs) = (transaction.body(), &self.costs);
@@ -174,9 +190,6 @@ impl Rules {
             (costs.instruction)(&step.instruction) + if other { costs.actor } else { 0 }
         });
         let kib = transaction.bytes().len() as u64 / 1024;
-        costs.transaction
-            + costs.witness * transaction.signers().count() as u64
-            + costs.kib * kib
-            + steps.sum::<u64>()
+        costs.transaction + transaction.signature_work(costs.witness) + costs.kib * kib + steps.sum::<u64>()
     }
 }

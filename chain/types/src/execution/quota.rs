@@ -12,7 +12,7 @@ use crate::ids::TimestampMs;
 use crate::instruction::{INSTRUCTIONS_MAX, Instruction};
 use crate::parameters::Parameters;
 use crate::state::{Account, Organisation, Quota};
-use crate::transaction::{TRANSACTION_BYTES_MAX, Transaction, WITNESSES_MAX};
+use crate::transaction::{TRANSACTION_BYTES_BEFORE_V3, Transaction, WITNESSES_MAX};
 
 /// The base cost of a transaction in protocol version 1, in work units. It excludes signatures, size and
 /// instructions.
@@ -59,6 +59,14 @@ pub fn instruction_work(instruction: &Instruction) -> u64 {
             decision_work(approvals.len())
         }
         Instruction::ChangeSeat { approvals, .. } => decision_work(approvals.len() + CARD_SIGNATURES),
+        // Version 1 rejects these instructions.
+        #[cfg(feature = "v0_5")]
+        Instruction::SetContracts { .. }
+        | Instruction::RequireTimeBefore { .. }
+        | Instruction::RequireTimeFrom { .. }
+        | Instruction::LinkAddress { .. }
+        | Instruction::Ethereum { .. }
+        | Instruction::CallContract { .. } => super::protocol_versions::second_instruction_work(instruction),
     }
 }
 
@@ -66,9 +74,9 @@ pub fn instruction_work(instruction: &Instruction) -> u64 {
 const _: () = assert!(
     TRANSACTION_WORK
         + WITNESS_WORK * WITNESSES_MAX as u64
-        + TRANSACTION_BYTES_MAX as u64 / 1024
+        + TRANSACTION_BYTES_BEFORE_V3 as u64 / 1024
         + INSTRUCTIONS_MAX as u64 * (10 + KEY_WORK)
-        + KEY_WORK * (TRANSACTION_BYTES_MAX as u64 / 34)
+        + KEY_WORK * (TRANSACTION_BYTES_BEFORE_V3 as u64 / 34)
         <= TRANSACTION_WORK_MAX
 );
 

@@ -45,6 +45,23 @@ pub(super) struct Switches {
     pub(super) blame_unauthorised_step: bool,
     /// `block_work_max` must be low enough for a full block to execute within `timeout_max_ms`.
     pub(super) block_work_fits_timeout: bool,
+    /// Names with the prefix of an ECDSA key or passkey are valid account ids and keys, and no Ed25519 witness is
+    /// valid for them. Only the key of its address acts for a wallet account (C4, C12).
+    #[cfg_attr(not(feature = "v0_5"), allow(dead_code))]
+    pub(super) key_names: bool,
+    /// The state may hold contracts. Each block records its parent's hash while they are enabled (C13, C18).
+    #[cfg_attr(not(feature = "v0_5"), allow(dead_code))]
+    pub(super) contracts: bool,
+    /// The state counts the transactions that debit an account and that another account sent (ADR 31).
+    #[cfg_attr(not(feature = "v0_5"), allow(dead_code))]
+    pub(super) count_debits_by_others: bool,
+    /// A proposal must keep the parameters reversible ([`Parameters::check_change`](crate::parameters::Parameters)).
+    /// When off, only mempools and honest primaries check this.
+    pub(super) parameter_bounds: bool,
+    /// A block cannot apply approvals that are dated after it, so that no approval is applied twice. When off, only
+    /// honest primaries wait for that time.
+    #[cfg_attr(not(feature = "random"), allow(dead_code))]
+    pub(super) approvals_apply_once: bool,
 }
 
 const VERSION_1: Switches = Switches {
@@ -63,6 +80,11 @@ const VERSION_1: Switches = Switches {
     recheck_actor_before_each_step: false,
     blame_unauthorised_step: false,
     block_work_fits_timeout: false,
+    key_names: false,
+    contracts: false,
+    count_debits_by_others: false,
+    parameter_bounds: false,
+    approvals_apply_once: false,
 };
 
 const VERSION_2: Switches = Switches {
@@ -81,6 +103,20 @@ const VERSION_2: Switches = Switches {
     recheck_actor_before_each_step: true,
     blame_unauthorised_step: true,
     block_work_fits_timeout: true,
+    key_names: false,
+    contracts: false,
+    count_debits_by_others: false,
+    parameter_bounds: false,
+    approvals_apply_once: false,
+};
+
+const VERSION_3: Switches = Switches {
+    key_names: true,
+    contracts: true,
+    count_debits_by_others: true,
+    parameter_bounds: true,
+    approvals_apply_once: true,
+    ..VERSION_2
 };
 
 impl Switches {
@@ -91,7 +127,8 @@ impl Switches {
     pub(super) const fn of(version: u16) -> &'static Self {
         match version {
             ..=1 => &VERSION_1,
-            2.. => &VERSION_2,
+            2 => &VERSION_2,
+            3.. => &VERSION_3,
         }
     }
 }

@@ -1,7 +1,10 @@
 //! Whether transactions may execute: checks without their effects.
 
+use super::pending_state::Draft;
 use super::protocol_versions::Rules;
 use super::quota::Limits;
+use super::switches::Switches;
+use super::wallets::with_effective_keys;
 use crate::decision::DecisionError;
 use crate::ids::{AccountId, ChainId, Height, Nonce, OrganisationId, PublicKey, TimestampMs};
 use crate::instruction::Instruction;
@@ -74,8 +77,12 @@ pub enum InvalidTransaction {
         /// never will.
         retry_ms: Option<u64>,
     },
-    /// The chain's protocol version does not support one of the instructions.
-    #[error("the chain uses protocol version {rules}, which does not support this instruction")]
+    /// The chain's protocol version does not support an instruction, role or signature in the transaction, or
+    /// its size.
+    #[error(
+        "the chain uses protocol version {rules}, which does not support this instruction, role, kind of key or \
+         transaction size"
+    )]
     NotYet {
         /// The chain's protocol version.
         rules: u16,
@@ -86,6 +93,10 @@ pub enum InvalidTransaction {
     /// The node could not read its state. The transaction itself may be valid.
     #[error("{0}")]
     State(#[from] StateError),
+    /// The transaction calls or creates a contract, and cannot run in this block.
+    #[cfg(feature = "v0_5")]
+    #[error("{0}")]
+    Contract(#[from] crate::contracts::ContractRejection),
 }
 
 fn retry(after: Option<u64>) -> String {
@@ -146,6 +157,8 @@ pub struct Admission<'a, R> {
     places: HashMap<AccountId, usize>,
     organisations: HashMap<OrganisationId, Organisation>,
     work: u64,
+    #[cfg(feature = "v0_5")]
+    gas: super::gas::BlockGas,
 }
 
 /// Who is asked about a transaction, as places in `accounts`.
@@ -170,7 +183,19 @@ impl<'a, R: StateReader> Admission<'a, R> {
     pub fn new(state: &'a R, parameters: &'a Parameters, at: TimestampMs) -> Self {
         let (accounts, places, organisations) = (Vec::new(), HashMap::new(), HashMap::new());
         let (rules, chain) = (None, None);
-        Self { state, rules, chain, parameters, at, accounts, places, organisations, work: 0 }
+        Self {
+            state,
+            rules,
+            chain,
+            parameters,
+            at,
+            accounts,
+            places,
+            organisations,
+            work: 0,
+            #[cfg(feature = "v0_5")]
+            gas: super::gas::BlockGas::default(),
+        }
     }
 
     /// Sets the protocol version, which saves reading it from the state. `rules` must be the state's own
@@ -248,13 +273,22 @@ impl<'a, R: StateReader> Admission<'a, R> {
             Limits::of_organisation(self.parameters).charge(&mut organisation.quota, self.at, work);
         }
         self.work = self.work.saturating_add(work);
+        #[cfg(feature = "v0_5")]
+        self.gas.reserve(transaction);
         Ok(())
     }
 
     fn involved(&mut self, transaction: &Transaction) -> Result<Involved, InvalidTransaction> {
         let (body, rules) = (transaction.body(), self.rules()?);
-        if !body.instructions.iter().all(|step| rules.know(&step.instruction)) {
+        if transaction.protocol_version() > rules.version {
             return Err(InvalidTransaction::NotYet { rules: rules.version });
+        }
+        #[cfg(feature = "v0_5")]
+        {
+            if rules.switches().key_names && transaction.has_misnamed_witness() {
+                return Err(InvalidTransaction::Unauthorised(body.account));
+            }
+            self.gas.check(self.state, rules, self.parameters, transaction)?;
         }
         super::governance_proposals::check(self.state, self.chain, self.at, transaction)?;
         let parties = body.parties().into_iter().map(|id| self.place(id)).collect::<Result<_, _>>()?;
@@ -265,11 +299,12 @@ impl<'a, R: StateReader> Admission<'a, R> {
 
     /// Where an account is that may transact.
     fn place(&mut self, id: AccountId) -> Result<usize, InvalidTransaction> {
+        let switches = self.rules()?.switches();
         let vacant = match self.places.entry(id) {
             Entry::Occupied(place) => return Ok(*place.get()),
             Entry::Vacant(vacant) => vacant,
         };
-        let (account, organisation) = active(self.state, id)?;
+        let (account, organisation) = active(self.state, switches, id)?;
         if let Some((id, organisation)) = account.organisation.zip(organisation) {
             self.organisations.entry(id).or_insert(organisation);
         }
@@ -293,15 +328,16 @@ impl<'a, R: StateReader> Admission<'a, R> {
     /// Whether the transaction wants this key's agreement: version 2 lets whoever is registered for an organisation, or gets
     /// one, sign that.
     fn is_asked(&self, transaction: &Transaction, key: PublicKey) -> bool {
+        let Some(switches) = self.rules.map(Rules::switches) else { return false };
         let asked = |instruction: &Instruction| match instruction {
             Instruction::RegisterAccount { account, .. } => account.0 == key.0,
             Instruction::SetAccountOrganisation { account, .. } => {
                 let found = self.state.account_entry(*account).ok().flatten();
-                found.is_some_and(|found| found.acts(*account, key))
+                found.is_some_and(|found| with_effective_keys(switches, *account, found).acts(*account, key))
             }
             _ => false,
         };
-        self.rules.is_some_and(|rules| rules.switches().organisation_consent)
+        switches.organisation_consent
             && transaction.body().instructions.iter().any(|step| asked(&step.instruction))
     }
 
@@ -321,6 +357,7 @@ impl<'a, R: StateReader> Admission<'a, R> {
 /// An account that may transact, and its organisation.
 fn active<R: StateReader>(
     state: &R,
+    switches: &Switches,
     id: AccountId,
 ) -> Result<(Account, Option<Organisation>), InvalidTransaction> {
     let account = state.account_entry(id)?.ok_or(InvalidTransaction::UnknownAccount(id))?;
@@ -337,7 +374,7 @@ fn active<R: StateReader>(
         },
         None => None,
     };
-    Ok((account, organisation))
+    Ok((with_effective_keys(switches, id, account), organisation))
 }
 
 /// Whether the signers may act for all who are involved, the transaction's account first, and each of them for one
@@ -361,11 +398,11 @@ fn check_authority<'a, I: Iterator<Item = &'a (AccountId, Account)>>(
 /// Whether an account may still act by these signatures: it was admitted against the parent's state, and this is the state at
 /// its place in the block.
 pub(super) fn may_still_act<R: StateReader>(
-    state: &R,
+    draft: &Draft<'_, R>,
     transaction: &Transaction,
     id: AccountId,
 ) -> Result<bool, StateError> {
-    match active(state, id) {
+    match active(draft, draft.rules.switches(), id) {
         Ok((account, _)) => Ok(account.authorises(id, transaction.signers())),
         Err(InvalidTransaction::State(error)) => Err(error),
         Err(_) => Ok(false),
@@ -373,8 +410,8 @@ pub(super) fn may_still_act<R: StateReader>(
 }
 
 /// Whether an account may transact at all.
-pub(super) fn is_active<R: StateReader>(state: &R, id: AccountId) -> Result<bool, StateError> {
-    match active(state, id) {
+pub(super) fn is_active<R: StateReader>(draft: &Draft<'_, R>, id: AccountId) -> Result<bool, StateError> {
+    match active(draft, draft.rules.switches(), id) {
         Ok(_) => Ok(true),
         Err(InvalidTransaction::State(error)) => Err(error),
         Err(_) => Ok(false),

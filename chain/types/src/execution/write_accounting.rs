@@ -8,6 +8,8 @@
 //! Counted is what a transaction may change at most, by the state that its block starts from. What was sent in the same
 //! block is paid for by its own bytes, and an entry is written once a block however often it changes.
 
+#[cfg(feature = "v0_5")]
+use crate::contracts::{BASE_GAS, GAS_PER_BYTE};
 use crate::ids::{AccountId, AssetId};
 use crate::instruction::{DATA_KEY_BYTES_MAX, DATA_VALUE_BYTES_MAX, Instruction};
 use crate::state::{ACCOUNT_KEYS_MAX, StateError, StateKey, StateReader, StateValue};
@@ -45,6 +47,9 @@ const DOCUMENT: u64 = 65 + 29;
 /// All seats of the validators, as many as can be, and what is noted of one.
 const SEATS: u64 =
     entry(14 + VALIDATORS_MAX as u64 * (4 + NAME_BYTES_MAX as u64 + 129)) + entry(340) + entry(42);
+/// The link of a reserved address.
+#[cfg(feature = "v0_5")]
+const LINK: u64 = entry(21 + 33);
 /// A data entry without name and value.
 const DATA: u64 = 37 + 77;
 
@@ -229,5 +234,16 @@ fn by_step<E: Entries>(
         Instruction::RequireBalance { .. }
         | Instruction::RequireData { .. }
         | Instruction::RequireHeightBelow { .. } => 0,
+        #[cfg(feature = "v0_5")]
+        Instruction::RequireTimeBefore { .. } | Instruction::RequireTimeFrom { .. } => 0,
+        #[cfg(feature = "v0_5")]
+        Instruction::SetContracts { .. } => entry(5_000),
+        #[cfg(feature = "v0_5")]
+        Instruction::LinkAddress { .. } => LINK + entries.payer(actor)?,
+        #[cfg(feature = "v0_5")]
+        Instruction::Ethereum { gas, .. } | Instruction::CallContract { gas, .. } => {
+            // The base gas pays for the recipient's account.
+            gas.saturating_sub(BASE_GAS) / GAS_PER_BYTE + account(0) + LINK + entries.payer(actor)?
+        }
     })
 }

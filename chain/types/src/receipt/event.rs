@@ -1,6 +1,12 @@
 //! What instructions did, for whoever follows the chain.
 
 use crate::codec::Bytes;
+#[cfg(feature = "v0_5")]
+use crate::codec::List;
+#[cfg(feature = "v0_5")]
+use crate::contracts::{BalanceChange, ContractSettings, Log, OUTPUT_BOUND, REVERT_BYTES_MAX};
+#[cfg(feature = "v0_5")]
+use crate::ids::Address;
 use crate::ids::{AccountId, Amount, AssetId, Digest, OrganisationId, PublicKey};
 use crate::limits::DATA_KEY_BYTES_MAX;
 use crate::state::{AccountStatus, Roles};
@@ -156,11 +162,49 @@ pub enum Event {
         /// The account that became a chain admin.
         account: AccountId,
     } = 82,
+    /// The contract mode and the EVM chain id were set, with effect from the next block.
+    #[cfg(feature = "v0_5")]
+    ContractsSet {
+        /// The new contract mode and EVM chain id.
+        settings: ContractSettings,
+    } = 83,
+    /// An Ethereum transaction or a contract call succeeded.
+    #[cfg(feature = "v0_5")]
+    ContractRan {
+        /// The gas that the step used, after refunds.
+        gas_used: u64,
+        /// The address of the new contract, if the step was an Ethereum transaction without a recipient.
+        created: Option<Address>,
+        /// The addresses of all contracts that the step created, in ascending order. Each now has an account without
+        /// roles or an organisation.
+        contracts: List<Address, 0, OUTPUT_BOUND>,
+        /// The logs that contracts emitted, in order.
+        logs: List<Log, 0, OUTPUT_BOUND>,
+        /// The balances that the step changed, in ascending order of account. No `transferred` event reports
+        /// these movements.
+        balances: List<BalanceChange, 0, OUTPUT_BOUND>,
+    } = 96,
+    /// An Ethereum transaction or a contract call failed. This is the only event of its receipt.
+    #[cfg(feature = "v0_5")]
+    ContractFailed {
+        /// The gas that the step used.
+        gas_used: u64,
+        /// The first 1,024 bytes of the data with which the contract reverted, if it did.
+        revert_data: Bytes<REVERT_BYTES_MAX>,
+    } = 97,
+    /// A reserved Ethereum address was linked to a native account or an asset.
+    #[cfg(feature = "v0_5")]
+    AddressLinked {
+        /// The reserved address.
+        address: Address,
+        /// The id of the account or asset.
+        id: Digest,
+    } = 98,
 }
 
 impl Event {
     /// The names of all event types, as they appear in the JSON field `type`.
-    pub const NAMES: [&'static str; 19] = [
+    pub const NAMES: [&'static str; if cfg!(feature = "v0_5") { 23 } else { 19 }] = [
         "organisation_registered",
         "organisation_status_set",
         "account_registered",
@@ -180,6 +224,14 @@ impl Event {
         "parameters_set",
         "admin_named",
         "seat_changed",
+        #[cfg(feature = "v0_5")]
+        "contracts_set",
+        #[cfg(feature = "v0_5")]
+        "contract_ran",
+        #[cfg(feature = "v0_5")]
+        "contract_failed",
+        #[cfg(feature = "v0_5")]
+        "address_linked",
     ];
 
     /// Returns the name of the event's type, as it appears in the JSON field `type`.
@@ -205,11 +257,44 @@ impl Event {
             Self::ParametersSet { .. } => 16,
             Self::AdminNamed { .. } => 17,
             Self::SeatChanged { .. } => 18,
+            #[cfg(feature = "v0_5")]
+            Self::ContractsSet { .. } => 19,
+            #[cfg(feature = "v0_5")]
+            Self::ContractRan { .. } => 20,
+            #[cfg(feature = "v0_5")]
+            Self::ContractFailed { .. } => 21,
+            #[cfg(feature = "v0_5")]
+            Self::AddressLinked { .. } => 22,
         };
         Self::NAMES[place]
     }
 
-    /// Returns the accounts that the event names.
+    /// Returns all accounts that the event names, including those that a contract call created, credited or debited.
+    pub fn all_accounts(&self) -> impl Iterator<Item = AccountId> + '_ {
+        let named = self.accounts().into_iter();
+        #[cfg(feature = "v0_5")]
+        let named = named.chain(self.balance_changes().iter().map(|change| change.account));
+        #[cfg(feature = "v0_5")]
+        let named = named.chain(self.new_contracts().iter().map(|address| address.account()));
+        named
+    }
+
+    /// Returns the contracts that a `contract_ran` event reports as created. Other events have none.
+    #[cfg(feature = "v0_5")]
+    #[must_use]
+    pub fn new_contracts(&self) -> &[Address] {
+        if let Self::ContractRan { contracts, .. } = self { contracts } else { &[] }
+    }
+
+    /// Returns the balances that a `contract_ran` event reports. Other events have none.
+    #[cfg(feature = "v0_5")]
+    #[must_use]
+    pub fn balance_changes(&self) -> &[BalanceChange] {
+        if let Self::ContractRan { balances, .. } = self { balances } else { &[] }
+    }
+
+    /// Returns the accounts that the event names directly. [`Self::all_accounts`] adds those that a contract
+    /// call changed.
     #[must_use]
     pub fn accounts(&self) -> ArrayVec<AccountId, 3> {
         match self {
@@ -232,6 +317,18 @@ impl Event {
             | Self::DocumentAnchored { account, .. } => [*account].into_iter().collect(),
             Self::Transferred { from, to, .. } => [*from, *to].into_iter().collect(),
             Self::DataTransferred { namespace, from, to, .. } => [*namespace, *from, *to].into(),
+            #[cfg(feature = "v0_5")]
+            Self::ContractsSet { .. } | Self::ContractRan { .. } | Self::ContractFailed { .. } => {
+                ArrayVec::new()
+            }
+            #[cfg(feature = "v0_5")]
+            Self::AddressLinked { address, id } => {
+                let account = AccountId(id.0);
+                (crate::contracts::account_address(account) == *address)
+                    .then_some(account)
+                    .into_iter()
+                    .collect()
+            }
         }
     }
 

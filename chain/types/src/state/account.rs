@@ -30,15 +30,31 @@ impl Roles {
     /// sending transactions.
     pub const AUDITOR: Self = Self(8);
 
-    /// The set of all roles.
-    pub const ALL: Self = Self(15);
+    /// The role that creates contracts while the contract mode is `deployers`. It does not permit sending
+    /// transactions by itself, and requires protocol version 3.
+    #[cfg(feature = "v0_5")]
+    pub const DEPLOYER: Self = Self(16);
 
-    const NAMES: [(Self, &'static str); 4] = [
+    /// The roles that every protocol version supports, which excludes `deployer`.
+    pub const ALL: Self = Self(15);
+    /// The roles that this build can decode.
+    pub(crate) const KNOWN: Self = Self(if cfg!(feature = "v0_5") { 31 } else { 15 });
+    /// The roles that only a chain admin can grant or revoke.
+    const RESTRICTED: Self = Self(2 | 16);
+
+    const NAMES: &'static [(Self, &'static str)] = &[
         (Self::ADMIN, "admin"),
         (Self::ISSUER, "issuer"),
         (Self::MEMBER, "member"),
         (Self::AUDITOR, "auditor"),
+        #[cfg(feature = "v0_5")]
+        (Self::DEPLOYER, "deployer"),
     ];
+
+    /// Returns whether the set contains a role that only a chain admin can grant or revoke.
+    pub(crate) const fn has_restricted(self) -> bool {
+        self.0 & Self::RESTRICTED.0 != 0
+    }
 
     /// Returns whether this set contains all of `roles`.
     #[must_use]
@@ -58,15 +74,16 @@ impl Roles {
         self.0 & (Self::ADMIN.0 | Self::ISSUER.0 | Self::MEMBER.0) != 0
     }
 
-    /// Returns the names of the roles in the set, in the order `admin`, `issuer`, `member`, `auditor`.
+    /// Returns the names of the roles in the set, in the order `admin`, `issuer`, `member`, `auditor`,
+    /// `deployer`.
     pub fn names(self) -> impl Iterator<Item = &'static str> {
-        Self::NAMES.into_iter().filter(move |(role, _)| self.has(*role)).map(|(_, name)| name)
+        Self::NAMES.iter().copied().filter(move |(role, _)| self.has(*role)).map(|(_, name)| name)
     }
 
     /// Returns the role with this name, or `None` if the name is unknown.
     #[must_use]
     pub fn named(name: &str) -> Option<Self> {
-        Self::NAMES.into_iter().find(|(_, known)| *known == name).map(|(role, _)| role)
+        Self::NAMES.iter().copied().find(|(_, known)| *known == name).map(|(role, _)| role)
     }
 }
 
@@ -93,7 +110,7 @@ impl fmt::Debug for Roles {
 impl BorshDeserialize for Roles {
     fn deserialize_reader<R: Read>(reader: &mut R) -> IoResult<Self> {
         let bits = u16::deserialize_reader(reader)?;
-        if bits <= Self::ALL.0 {
+        if bits <= Self::KNOWN.0 {
             Ok(Self(bits))
         } else {
             Err(invalid("the set of roles contains an unknown role"))
@@ -113,7 +130,8 @@ impl<'de> Deserialize<'de> for Roles {
         names.iter().try_fold(Self::NONE, |roles, name| match Self::named(name) {
             Some(role) => Ok(roles | role),
             None => Err(serde::de::Error::custom(format!(
-                "unknown role {name:?}: expected admin, issuer, member or auditor"
+                "unknown role {name:?}: expected one of {}",
+                Self::KNOWN
             ))),
         })
     }
@@ -304,7 +322,7 @@ mod tests {
         assert_eq!(serde_json::from_str::<Roles>(&json).unwrap(), roles);
         assert!(serde_json::from_str::<Roles>(r#"["owner"]"#).is_err());
         assert_eq!(decode::<Roles>(&[5, 0]), Ok(roles));
-        assert!(decode::<Roles>(&[16, 0]).is_err());
+        assert!(decode::<Roles>(&[32, 0]).is_err());
         assert!(decode::<Roles>(&[0, 1]).is_err());
         let transact = [Roles::NONE, Roles::ADMIN, Roles::ISSUER, Roles::MEMBER, Roles::AUDITOR];
         assert_eq!(transact.map(Roles::transact), [false, true, true, true, false]);

@@ -4,8 +4,12 @@ use super::account::{Account, Organisation};
 use super::asset::{Asset, Holding};
 use super::tree::{KeyHash, ValueHash};
 use crate::codec::{Bytes, List, Text};
+#[cfg(feature = "v0_5")]
+use crate::contracts::{CODE_BYTES_MAX, ContractsEntry};
 use crate::crypto::{Domain, hash};
 use crate::ids::{AccountId, AssetId, Digest, Epoch, Height, OrganisationId, PublicKey, TimestampMs};
+#[cfg(feature = "v0_5")]
+use crate::ids::{Address, BlockHash, Word};
 use crate::limits::{DATA_KEY_BYTES_MAX, DATA_VALUE_BYTES_MAX, METADATA_BYTES_MAX};
 use crate::parameters::Parameters;
 use crate::validator::{ADDRESS_BYTES_MAX, ValidatorSet};
@@ -33,12 +37,19 @@ pub enum StateKey {
     Rules = 5,
     /// The key of the list of known chain admins, which is used to prevent the last one from resigning.
     Admins = 6,
+    /// The key of the contract settings. If the entry is absent, contracts are off.
+    #[cfg(feature = "v0_5")]
+    Contracts = 7,
     /// The key of an organisation.
     Organisation(OrganisationId) = 16,
     /// The key of an account.
     Account(AccountId) = 17,
     /// The key of an account's [`Standing`]. The entry is absent if it has the default value.
     Standing(AccountId) = 18,
+    /// The key of the number of transactions that debited an account and that another account sent, counted
+    /// from protocol version 3. The entry is absent while the number is 0.
+    #[cfg(feature = "v0_5")]
+    DebitsByOthers(AccountId) = 19,
     /// The key of an account's balance of an asset other than the native one.
     Balance(AccountId, AssetId) = 32,
     /// The key of an asset's definition.
@@ -52,6 +63,21 @@ pub enum StateKey {
     /// The key of a data entry's separately stored value, by namespace and key. From protocol version 2,
     /// values above 1 KiB are stored this way.
     DataValue(AccountId, Bytes<DATA_KEY_BYTES_MAX>) = 51,
+    /// The key of a contract's code hash. An address is a contract if it has this entry.
+    #[cfg(feature = "v0_5")]
+    Contract(Address) = 64,
+    /// The key of contract code, by its Keccak-256 hash.
+    #[cfg(feature = "v0_5")]
+    Code(Word) = 65,
+    /// The key of a contract's storage slot. The entry is absent if the slot is zero.
+    #[cfg(feature = "v0_5")]
+    Slot(Address, Word) = 66,
+    /// The key of the owner of a reserved address. The entry is absent until the address is linked.
+    #[cfg(feature = "v0_5")]
+    Link(Address) = 67,
+    /// The key of a recent block's hash, by the low byte of its EVM block number.
+    #[cfg(feature = "v0_5")]
+    RecentBlock(u8) = 68,
 }
 
 impl StateKey {
@@ -79,12 +105,18 @@ pub enum StateValue {
     Rules(RulesEntry) = 5,
     /// The known chain admins, stored under [`StateKey::Admins`].
     Admins(List<AccountId, 0, ADMINS_MAX>) = 6,
+    /// The contract settings, stored under [`StateKey::Contracts`].
+    #[cfg(feature = "v0_5")]
+    Contracts(ContractsEntry) = 7,
     /// An organisation, stored under [`StateKey::Organisation`].
     Organisation(Organisation) = 16,
     /// An account, stored under [`StateKey::Account`].
     Account(Account) = 17,
     /// An account's relationship to its organisation, stored under [`StateKey::Standing`].
     Standing(Standing) = 18,
+    /// A number of transactions, stored under [`StateKey::DebitsByOthers`].
+    #[cfg(feature = "v0_5")]
+    DebitsByOthers(u64) = 19,
     /// An account's balance of an asset, stored under [`StateKey::Balance`].
     Balance(Holding) = 32,
     /// An asset's definition, stored under [`StateKey::Asset`].
@@ -99,6 +131,21 @@ pub enum StateValue {
     DataHead(DataHead) = 50,
     /// A data entry's value, stored under [`StateKey::DataValue`].
     DataValue(Bytes<DATA_VALUE_BYTES_MAX>) = 51,
+    /// The Keccak-256 hash of a contract's code, stored under [`StateKey::Contract`].
+    #[cfg(feature = "v0_5")]
+    Contract(Word) = 64,
+    /// Contract code, stored under [`StateKey::Code`].
+    #[cfg(feature = "v0_5")]
+    Code(Bytes<CODE_BYTES_MAX>) = 65,
+    /// A slot's non-zero value and the account whose quota pays for it, stored under [`StateKey::Slot`].
+    #[cfg(feature = "v0_5")]
+    Slot(Word, AccountId) = 66,
+    /// The id of the account or asset that owns a reserved address, stored under [`StateKey::Link`].
+    #[cfg(feature = "v0_5")]
+    Link(Digest) = 67,
+    /// A block's EVM block number and hash, stored under [`StateKey::RecentBlock`].
+    #[cfg(feature = "v0_5")]
+    RecentBlock(u64, BlockHash) = 68,
 }
 
 /// Computes the hash that the Merkle tree stores for an entry. It covers both the key and the value.

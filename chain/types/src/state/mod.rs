@@ -9,6 +9,8 @@
 mod account;
 mod asset;
 mod changes;
+#[cfg(feature = "v0_5")]
+mod contract_reads;
 mod entry;
 mod holdings;
 pub mod tree;
@@ -19,6 +21,8 @@ pub use account::{
 };
 pub use asset::{Asset, AssetRules, Holding, asset_id};
 pub use changes::{Changes, Entry};
+#[cfg(feature = "v0_5")]
+pub use contract_reads::ContractReader;
 pub use entry::{
     ADMINS_MAX, DataEntry, DataHead, Document, HoldingNote, RulesEntry, SeatEntry, Standing, StateKey,
     StateValue, value_hash,

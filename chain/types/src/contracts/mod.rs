@@ -1,0 +1,40 @@
+//! The data types of smart contracts, which protocol version 3 adds.
+//!
+//! Contracts run on the Ethereum Virtual Machine (EVM). This crate defines their settings, state entries, logs and
+//! [Ethereum transactions](EthereumTransaction), but does not link an EVM. The crate `quorate-evm` provides one
+//! through [`ContractEngine`](crate::execution::ContractEngine).
+
+// Protocol rules C1 to C29.
+
+mod addresses;
+mod ethereum_transaction;
+mod events;
+mod rejection;
+mod settings;
+
+pub use addresses::{CREATE2_FACTORY, LinkKind, MULTICALL3, PREINSTALLED, account_address, asset_address};
+pub use ethereum_transaction::{AccessList, EthereumTransaction, sign_ethereum_transaction};
+pub use events::{BalanceChange, Log};
+pub use rejection::ContractRejection;
+pub use settings::{ContractMode, ContractSettings, ContractsEntry, EVM_CHAIN_ID_MAX};
+
+/// The gas that every Ethereum transaction costs before its data and its execution.
+pub const BASE_GAS: u64 = 21_000;
+/// The gas that one work unit pays for.
+pub const GAS_PER_WORK: u64 = 125;
+/// Maximum sum of the gas limits in one transaction.
+pub const TRANSACTION_GAS_MAX: u64 = 1 << 24;
+/// Maximum sum of the gas limits in one block, whatever the chain parameters allow.
+pub const BLOCK_GAS_MAX: u64 = 1 << 26;
+/// Maximum size of a contract's code, in bytes (EIP-170).
+pub const CODE_BYTES_MAX: usize = 24_576;
+/// Maximum size of the init code that creates a contract, in bytes (EIP-3860).
+pub const INIT_CODE_BYTES_MAX: usize = 2 * CODE_BYTES_MAX;
+/// Maximum size of a call's input or of a raw Ethereum transaction, in bytes. The whole transaction has this limit too.
+pub const INPUT_BYTES_MAX: usize = 60_000;
+/// Maximum size of the revert data in a receipt, in bytes. Longer data is truncated.
+pub const REVERT_BYTES_MAX: usize = 1_024;
+/// The gas that one byte of log data costs. No other operation writes a byte for less.
+pub const GAS_PER_BYTE: u64 = 8;
+/// An upper bound on the bytes of a log, and on the logs, contracts and balance changes of a step. Each costs more gas than a byte.
+pub const OUTPUT_BOUND: usize = (TRANSACTION_GAS_MAX / GAS_PER_BYTE) as usize;

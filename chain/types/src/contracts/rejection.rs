@@ -1,0 +1,47 @@
+//! The reasons for rejecting a contract call before it runs.
+
+use super::{BLOCK_GAS_MAX, INIT_CODE_BYTES_MAX};
+
+/// The reason why a transaction that calls or creates a contract cannot be included in a block.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[non_exhaustive]
+pub enum ContractRejection {
+    /// The chain's contract mode is `off`.
+    #[error(
+        "contracts are not enabled on this chain. The validators can enable them with a governance proposal"
+    )]
+    Disabled,
+    /// The Ethereum transaction was signed for another EVM chain id.
+    #[error("the Ethereum transaction is for the EVM chain id {found}, but this chain has {expected}")]
+    ChainId {
+        /// This chain's EVM chain id.
+        expected: u64,
+        /// The chain id in the transaction.
+        found: u64,
+    },
+    /// The gas limits reserve more work than a block can hold.
+    #[error("the transaction reserves {work} work units, but a block holds {max}. Lower the gas limit")]
+    Work {
+        /// The work units that the transaction reserves.
+        work: u64,
+        /// The chain parameter `block_work_max`.
+        max: u64,
+    },
+    /// The earlier transactions of the block leave too little gas.
+    #[error("the gas limits in the block add up to more than {BLOCK_GAS_MAX}")]
+    BlockGas,
+    /// The gas limit does not cover the base cost and the transaction's data.
+    #[error("the gas limit is {gas}, but the transaction needs at least {needed}")]
+    IntrinsicGas {
+        /// The gas limit.
+        gas: u64,
+        /// The lowest gas limit with which the EVM accepts the transaction.
+        needed: u64,
+    },
+    /// The init code is too large.
+    #[error("the init code has {bytes} bytes, but the limit is {INIT_CODE_BYTES_MAX}")]
+    InitCode {
+        /// The size of the init code, in bytes.
+        bytes: usize,
+    },
+}

@@ -1,0 +1,201 @@
+//! Executes the instructions that enable, link and call contracts.
+
+use super::engine::{Call, Effects, Environment, Run, RunResult};
+use super::ensure;
+use super::gas::{gas_work, minimum_work};
+use super::pending_state::{Draft, Outcome, Stop};
+use super::protocol_versions::Rules;
+use super::write_back::{preinstalled_entries, write_back};
+use crate::block::Header;
+use crate::codec::{Bytes, List};
+use crate::contracts::{
+    CREATE2_FACTORY, ContractSettings, ContractsEntry, EthereumTransaction, LinkKind, REVERT_BYTES_MAX,
+    account_address, asset_address,
+};
+use crate::ids::{AccountId, Address, AssetId, Digest, Height, TimestampMs};
+use crate::instruction::Instruction;
+use crate::parameters::Parameters;
+use crate::receipt::{Event, ExecutionError};
+use crate::state::{ContractReader, StateError, StateKey, StateReader, StateValue};
+
+/// Prepares the environment and records the parent's hash, if contracts are enabled (C18).
+pub(super) fn begin_block<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    header: &Header,
+) -> Result<(), StateError> {
+    if !draft.rules.switches().contracts {
+        return Ok(());
+    }
+    let entry = draft.contracts_entry()?;
+    if !entry.settings.is_enabled() {
+        return Ok(());
+    }
+    let Header { height, timestamp_ms, parent, parent_result, .. } = *header;
+    draft.contracts.environment =
+        Some(Environment::new(&entry, draft.parameters, height, timestamp_ms, parent_result));
+    let number = entry.number(height.previous());
+    draft.put(StateKey::RecentBlock(number.to_le_bytes()[0]), Some(StateValue::RecentBlock(number, parent)))
+}
+
+/// Charges the payer for the gas that the transaction spent, and returns its final events (C25, C26).
+pub(super) fn end_transaction<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    payer: AccountId,
+    events: Vec<Event>,
+) -> Result<Vec<Event>, StateError> {
+    let work = std::mem::take(&mut draft.contracts.extra_work);
+    if work > 0 {
+        draft.charge_work(payer, work)?;
+    }
+    Ok(draft.contracts.failure.take().map_or(events, |failure| vec![failure]))
+}
+
+/// Applies an approved `set_contracts` proposal (C2, C3).
+pub(super) fn set_contracts<R: StateReader>(draft: &mut Draft<'_, R>, settings: ContractSettings) -> Outcome {
+    let entry = ContractsEntry::new(settings, draft.contracts_entry()?.number_offset);
+    draft.put(StateKey::Contracts, Some(StateValue::Contracts(entry)))?;
+    if settings.is_enabled() && draft.code_hash(CREATE2_FACTORY)?.is_none() {
+        for (key, value) in preinstalled_entries(|id| draft.account_entry(id))? {
+            draft.put(key, Some(value))?;
+        }
+    }
+    draft.put_decided()?;
+    draft.emit(Event::ContractsSet { settings });
+    Ok(())
+}
+
+/// Executes `link_address` (C11).
+pub(super) fn link<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    actor: AccountId,
+    kind: LinkKind,
+    id: Digest,
+) -> Outcome {
+    let address = match kind {
+        LinkKind::Account => {
+            let account = AccountId(id.0);
+            ensure(account.wallet_address().is_none(), ExecutionError::NotPermitted)?;
+            ensure(draft.account(account)?.is_some(), ExecutionError::UnknownAccount)?;
+            account_address(account)
+        }
+        LinkKind::Asset => {
+            let asset = draft.asset(AssetId(id.0))?.ok_or(ExecutionError::UnknownAsset)?;
+            ensure(asset.issuer == Some(actor), ExecutionError::NotPermitted)?;
+            asset_address(AssetId(id.0))
+        }
+    };
+    put_link(draft, actor, address, id)
+}
+
+fn put_link<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    payer: AccountId,
+    address: Address,
+    id: Digest,
+) -> Outcome {
+    if let Some(owner) = draft.link(address)? {
+        return ensure(owner == id, ExecutionError::AddressTaken);
+    }
+    draft.put_paid(StateKey::Link(address), Some(StateValue::Link(id)), payer, None)?;
+    draft.emit(Event::AddressLinked { address, id });
+    Ok(())
+}
+
+/// Executes an `ethereum` or `call_contract` step (C15, C25).
+pub(super) fn run<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    actor: AccountId,
+    instruction: &Instruction,
+) -> Outcome {
+    let (mut gas_used, mut revert_data) = (0, Vec::new());
+    let outcome = start(draft, actor, instruction).and_then(|run| {
+        let limit = instruction.gas_limit().unwrap_or_default();
+        draft.contracts.extra_work += gas_work(run.gas_spent.min(limit)).saturating_sub(minimum_work(limit));
+        gas_used = run.gas_used;
+        Err(Stop::Failed(match run.result {
+            RunResult::Success(effects) => return succeed(draft, actor, gas_used, effects),
+            RunResult::Reverted(data) => {
+                revert_data = data[..data.len().min(REVERT_BYTES_MAX)].to_vec();
+                ExecutionError::Reverted
+            }
+            RunResult::Halted(_) => ExecutionError::Halted,
+            RunResult::InsufficientBalance => ExecutionError::InsufficientBalance,
+            RunResult::NotPermitted => ExecutionError::NotPermitted,
+            RunResult::Fault => ExecutionError::EngineFault,
+        }))
+    });
+    if matches!(outcome, Err(Stop::Failed(_))) {
+        let revert_data = Bytes::new(revert_data).unwrap_or_default();
+        draft.contracts.failure = Some(Event::ContractFailed { gas_used, revert_data });
+    }
+    outcome
+}
+
+/// Links a native actor, and runs the step on the engine.
+fn start<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    actor: AccountId,
+    instruction: &Instruction,
+) -> Outcome<Run> {
+    let Some(engine) = draft.contracts.engine else {
+        let problem =
+            "the block calls a contract, but its executor has no EVM. Use the executor of quorate-evm";
+        return Err(StateError::Store(problem.into()).into());
+    };
+    let sender = account_address(actor);
+    if actor.wallet_address().is_none() {
+        put_link(draft, actor, sender, Digest(actor.0))?;
+    }
+    let call = match instruction {
+        Instruction::CallContract { address, value, gas, input } => {
+            Call::new(sender, Some(*address), value.0.into(), *gas, input)
+        }
+        Instruction::Ethereum { gas, raw } => {
+            let EthereumTransaction { nonce, to, value, input, access_list, .. } =
+                EthereumTransaction::decode(raw).map_err(|_| ExecutionError::Halted)?;
+            Call { nonce: Some(nonce), access_list, ..Call::new(sender, to, value, *gas, input) }
+        }
+        _ => return Err(ExecutionError::Halted.into()),
+    };
+    // Only a simulation gets here while contracts are off, because such a block is invalid.
+    let environment = draft.contracts.environment.as_ref().ok_or(ExecutionError::NotPermitted)?;
+    Ok(engine.run(draft, environment, &call)?)
+}
+
+fn succeed<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    actor: AccountId,
+    gas_used: u64,
+    effects: Effects,
+) -> Outcome {
+    let balances = write_back(draft, actor, &effects.accounts)?;
+    let with_code = effects.accounts.iter().filter(|change| change.code.is_some());
+    let mut contracts: Vec<_> = with_code.map(|change| change.address).collect();
+    contracts.sort_unstable();
+    let (Ok(contracts), Ok(logs), Ok(balances)) =
+        (List::new(contracts), List::new(effects.logs), List::new(balances))
+    else {
+        return Err(ExecutionError::EngineFault.into());
+    };
+    draft.emit(Event::ContractRan { gas_used, created: effects.created, contracts, logs, balances });
+    Ok(())
+}
+
+/// Returns the error with which a step of `actor` would fail after the EVM has succeeded, such as
+/// [`ExecutionError::StateQuota`]. Gas estimates use it. The state does not change.
+///
+/// # Errors
+/// Fails if the state cannot be read.
+pub fn check_effects<R: StateReader>(
+    state: &R,
+    parameters: &Parameters,
+    actor: AccountId,
+    effects: &Effects,
+) -> Result<Option<ExecutionError>, StateError> {
+    let mut draft = Draft::new(state, Rules::after(state)?, parameters, Height::ZERO, TimestampMs::ZERO, 1);
+    match write_back(&mut draft, actor, &effects.accounts) {
+        Ok(_) => Ok(None),
+        Err(Stop::Failed(error)) => Ok(Some(error)),
+        Err(Stop::State(error)) => Err(error),
+    }
+}

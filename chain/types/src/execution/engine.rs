@@ -1,0 +1,175 @@
+//! The interface between block execution and the EVM.
+//!
+//! The engine only reads the state and reports what a call would change. This crate applies those changes, with
+//! quotas and the check that no money was created.
+
+use crate::contracts::{AccessList, BLOCK_GAS_MAX, ContractMode, ContractsEntry, GAS_PER_WORK, Log};
+use crate::ids::{Address, Amount, Height, ResultHash, TimestampMs, Word};
+use crate::parameters::Parameters;
+use crate::receipt::Event;
+use crate::state::{StateError, StateReader};
+
+/// An Ethereum Virtual Machine. The crate `quorate-evm` implements it.
+pub trait ContractEngine {
+    /// Runs one EVM transaction on `state` without changing it. The result must be deterministic.
+    ///
+    /// # Errors
+    /// Fails only if the state cannot be read.
+    fn run(
+        &self,
+        state: &dyn StateReader,
+        environment: &Environment,
+        call: &Call<'_>,
+    ) -> Result<Run, StateError>;
+}
+
+/// The block in which a contract runs (C16, C17).
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Environment {
+    /// Who may create contracts.
+    pub mode: ContractMode,
+    /// The value of `CHAINID`.
+    pub chain_id: u64,
+    /// The value of `NUMBER`.
+    pub number: u64,
+    /// The value of `TIMESTAMP`, in Unix seconds.
+    pub timestamp: u64,
+    /// The value of `GASLIMIT`.
+    pub gas_limit: u64,
+    /// The value of `PREVRANDAO`.
+    pub prevrandao: Word,
+    /// The chain parameter `open`. If it is false, value cannot be sent to an unknown address.
+    pub open: bool,
+}
+
+impl Environment {
+    /// Creates the environment of the block with the given height, time and parent result.
+    #[must_use]
+    pub fn new(
+        contracts: &ContractsEntry,
+        parameters: &Parameters,
+        height: Height,
+        timestamp_ms: TimestampMs,
+        parent_result: ResultHash,
+    ) -> Self {
+        Self {
+            mode: contracts.settings.mode,
+            chain_id: contracts.settings.evm_chain_id,
+            number: contracts.number(height),
+            timestamp: timestamp_ms.0 / 1_000,
+            gas_limit: parameters.block_work_max.saturating_mul(GAS_PER_WORK).min(BLOCK_GAS_MAX),
+            prevrandao: Word(parent_result.0),
+            open: parameters.open,
+        }
+    }
+}
+
+/// One EVM transaction (C15).
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Call<'a> {
+    /// The sender and origin.
+    pub sender: Address,
+    /// The nonce that the EVM sees for the sender. `None` means the nonce in the state.
+    pub nonce: Option<u64>,
+    /// The address to call, or `None` to create a contract.
+    pub to: Option<Address>,
+    /// The amount of the native asset to send.
+    pub value: Word,
+    /// The gas limit.
+    pub gas: u64,
+    /// The call data or the init code.
+    pub input: &'a [u8],
+    /// The addresses and slots that are warm from the start (EIP-2930).
+    pub access_list: AccessList,
+}
+
+impl<'a> Call<'a> {
+    /// Creates a call with the sender's nonce in the state and an empty access list.
+    #[must_use]
+    pub const fn new(sender: Address, to: Option<Address>, value: Word, gas: u64, input: &'a [u8]) -> Self {
+        Self { sender, nonce: None, to, value, gas, input, access_list: Vec::new() }
+    }
+}
+
+/// The outcome of an EVM transaction.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Run {
+    /// The gas that was used, after refunds. Receipts report it.
+    pub gas_used: u64,
+    /// The gas that was spent before refunds. Quotas are charged for it.
+    pub gas_spent: u64,
+    /// Whether the transaction succeeded, and what it changed.
+    pub result: RunResult,
+}
+
+impl Run {
+    /// Creates an outcome.
+    #[must_use]
+    pub const fn new(gas_used: u64, gas_spent: u64, result: RunResult) -> Self {
+        Self { gas_used, gas_spent, result }
+    }
+}
+
+/// The way in which an EVM transaction ended.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum RunResult {
+    /// The transaction succeeded.
+    Success(Effects),
+    /// The transaction reverted with this data.
+    Reverted(Vec<u8>),
+    /// The EVM stopped with an exception, or refused to start. The text is for people, and is not part of consensus.
+    Halted(String),
+    /// The sender's balance is less than the value.
+    InsufficientBalance,
+    /// The sender tried to create a contract without the `deployer` role.
+    NotPermitted,
+    /// The engine crashed (C29).
+    Fault,
+}
+
+/// The effects of a successful EVM transaction.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Effects {
+    /// The data that the call returned.
+    pub output: Vec<u8>,
+    /// The address of the new contract, if the transaction had no recipient.
+    pub created: Option<Address>,
+    /// The emitted logs, in order.
+    pub logs: Vec<Log>,
+    /// The accounts that changed, each once and in any order.
+    pub accounts: Vec<AccountChange>,
+}
+
+/// The state of an address after an EVM transaction that changed it.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct AccountChange {
+    /// The address that changed.
+    pub address: Address,
+    /// The new balance of the native asset.
+    pub balance: Amount,
+    /// The new nonce. It is stored only for contracts.
+    pub nonce: u64,
+    /// The Keccak-256 hash and the code, if the transaction created a contract here and did not destroy it.
+    pub code: Option<(Word, Vec<u8>)>,
+    /// The storage slots that changed, each once, with their new values.
+    pub slots: Vec<(Word, Word)>,
+}
+
+/// The engine and the environment of the block that is being executed, and the results of its current transaction that
+/// survive a rollback.
+#[derive(Default)]
+pub(super) struct BlockContext<'a> {
+    pub(super) engine: Option<&'a dyn ContractEngine>,
+    /// `None` while contracts are off.
+    pub(super) environment: Option<Environment>,
+    /// The work that the transaction's gas costs beyond the minimum, which was charged in advance.
+    pub(super) extra_work: u64,
+    /// The `contract_failed` event of the step that failed.
+    pub(super) failure: Option<Event>,
+}

@@ -1,0 +1,65 @@
+//! Presents the ledger's accounts to the EVM (C10, C11, C19, C20).
+
+use crate::ids::{AccountId, Address, Amount, Word};
+use crate::state::{AccountStatus, ContractReader, Roles, StateError, StateReader};
+
+/// An address as the EVM sees it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct EvmAccount {
+    /// The account that holds the address's balance. It is `None` for an asset's address and for a reserved address
+    /// that is not linked.
+    pub owner: Option<AccountId>,
+    /// The owner's status, or `None` if the owner has no account.
+    pub status: Option<AccountStatus>,
+    /// The owner's roles.
+    pub roles: Roles,
+    /// The balance of the native asset.
+    pub balance: Amount,
+    /// The nonce. It is at least 1 for a reserved address and for a frozen or closed account, so that no contract can
+    /// be created there.
+    pub nonce: u64,
+    /// The hash of the code, or `None` if the address is not a contract.
+    pub code_hash: Option<Word>,
+}
+
+impl EvmAccount {
+    /// Returns whether the address can never receive value. On a permissioned chain, an empty address without an
+    /// account cannot receive either.
+    #[must_use]
+    pub fn rejects_value(&self) -> bool {
+        self.owner.is_none() || self.status == Some(AccountStatus::Closed)
+    }
+
+    /// Returns whether the address is a frozen contract, whose storage is read-only.
+    #[must_use]
+    pub fn is_frozen_contract(&self) -> bool {
+        self.code_hash.is_some() && self.status == Some(AccountStatus::Frozen)
+    }
+}
+
+/// Reads the account behind an address.
+///
+/// # Errors
+/// Fails if the state cannot be read.
+pub fn evm_account<R: StateReader + ?Sized>(state: &R, address: Address) -> Result<EvmAccount, StateError> {
+    let owner = match address.0 {
+        [0xff, 0xff, 0xff, 0xff, ..] => None,
+        [0xff, 0xff, 0xff, 0xfe, ..] => state.link(address)?.map(|id| AccountId(id.0)),
+        _ => Some(address.account()),
+    };
+    let Some(account) = owner.map(|id| state.account_entry(id)).transpose()?.flatten() else {
+        return Ok(EvmAccount { owner, nonce: address.is_reserved().into(), ..EvmAccount::default() });
+    };
+    let is_blocked = address.is_reserved() || account.status != AccountStatus::Active;
+    // A contract never has a role (C13), which saves one read for every account that can transact.
+    let may_be_contract = account.roles == Roles::NONE && !address.is_reserved();
+    Ok(EvmAccount {
+        owner,
+        status: Some(account.status),
+        roles: account.roles,
+        balance: account.balance,
+        nonce: account.nonce.0.max(is_blocked.into()),
+        code_hash: if may_be_contract { state.code_hash(address)? } else { None },
+    })
+}

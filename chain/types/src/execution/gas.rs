@@ -1,0 +1,104 @@
+//! The conversion between gas and work units, and the limits on gas (C26, C27, C31).
+
+use super::protocol_versions::Rules;
+use super::transaction_validation::InvalidTransaction;
+use crate::contracts::{
+    BASE_GAS, BLOCK_GAS_MAX, ContractRejection, ContractSettings, EthereumTransaction, GAS_PER_WORK,
+    INIT_CODE_BYTES_MAX,
+};
+use crate::ids::{Address, Word};
+use crate::instruction::Instruction;
+use crate::parameters::Parameters;
+use crate::state::{ContractReader, StateReader};
+use crate::transaction::Transaction;
+
+/// The work of a step that uses only the base gas.
+const STEP_WORK: u64 = 30;
+/// A step pays for at least this fraction of the work that its gas limit reserves.
+const RESERVATION_DIVISOR: u64 = 16;
+
+/// Returns the work units of an EVM step with this much gas.
+#[must_use]
+pub const fn gas_work(gas: u64) -> u64 {
+    STEP_WORK + gas.saturating_sub(BASE_GAS).div_ceil(GAS_PER_WORK)
+}
+
+/// Returns the work that a step with this gas limit pays even if it never runs.
+pub(super) fn minimum_work(gas_limit: u64) -> u64 {
+    gas_work(gas_limit).div_ceil(RESERVATION_DIVISOR).max(STEP_WORK)
+}
+
+/// Returns the part of a transaction's reserved work that is charged only if its steps spend the gas.
+pub(super) fn refundable_work(transaction: &Transaction) -> u64 {
+    let limits = transaction.body().instructions.iter().filter_map(|step| step.instruction.gas_limit());
+    limits.map(|gas| gas_work(gas) - minimum_work(gas)).sum()
+}
+
+/// Returns the lowest gas limit with which the EVM starts a call, or a contract creation if `creates` is true. It
+/// includes the floor of EIP-7623.
+#[must_use]
+pub fn intrinsic_gas(input: &[u8], creates: bool, access_list: &[(Address, Vec<Word>)]) -> u64 {
+    let tokens: u64 = input.iter().map(|byte| if *byte == 0 { 1 } else { 4 }).sum();
+    let creation = if creates { 32_000 + 2 * (input.len() as u64).div_ceil(32) } else { 0 };
+    let accesses: u64 = access_list.iter().map(|(_, slots)| 2_400 + 1_900 * slots.len() as u64).sum();
+    BASE_GAS + (4 * tokens + creation + accesses).max(10 * tokens)
+}
+
+/// Rejects an EVM step that could only halt without running.
+pub(super) fn check_intrinsic_gas(instruction: &Instruction) -> Result<(), ContractRejection> {
+    let (gas, needed) = match instruction {
+        Instruction::CallContract { gas, input, .. } => (*gas, intrinsic_gas(input, false, &[])),
+        Instruction::Ethereum { gas, raw } => {
+            // Verifying the witness rejects bytes that do not decode.
+            let Ok(inner) = EthereumTransaction::decode(raw) else { return Ok(()) };
+            if inner.to.is_none() && inner.input.len() > INIT_CODE_BYTES_MAX {
+                return Err(ContractRejection::InitCode { bytes: inner.input.len() });
+            }
+            (*gas, intrinsic_gas(inner.input, inner.to.is_none(), &inner.access_list))
+        }
+        _ => return Ok(()),
+    };
+    if gas < needed { Err(ContractRejection::IntrinsicGas { gas, needed }) } else { Ok(()) }
+}
+
+/// The gas that a block has reserved so far.
+#[derive(Default)]
+pub(super) struct BlockGas {
+    reserved: u64,
+    /// Read from the state when the first contract call is checked.
+    settings: Option<ContractSettings>,
+}
+
+impl BlockGas {
+    /// Checks that a transaction's contract calls can run in this block.
+    pub(super) fn check<R: StateReader>(
+        &mut self,
+        state: &R,
+        rules: &Rules,
+        parameters: &Parameters,
+        transaction: &Transaction,
+    ) -> Result<(), InvalidTransaction> {
+        if transaction.body().instructions.iter().all(|step| step.instruction.gas_limit().is_none()) {
+            return Ok(());
+        }
+        let settings = match self.settings {
+            Some(settings) => settings,
+            None => *self.settings.insert(state.contracts_entry()?.settings),
+        };
+        let (work, max, expected) =
+            (rules.work(transaction), parameters.block_work_max, settings.evm_chain_id);
+        let signed_for =
+            transaction.ethereum_raw().and_then(|raw| EthereumTransaction::decode(raw).ok()?.chain_id);
+        Err(InvalidTransaction::Contract(match signed_for {
+            _ if !settings.is_enabled() => ContractRejection::Disabled,
+            Some(found) if found != expected => ContractRejection::ChainId { expected, found },
+            _ if work > max => ContractRejection::Work { work, max },
+            _ if self.reserved + transaction.gas_limit() > BLOCK_GAS_MAX => ContractRejection::BlockGas,
+            _ => return Ok(()),
+        }))
+    }
+
+    pub(super) fn reserve(&mut self, transaction: &Transaction) {
+        self.reserved += transaction.gas_limit();
+    }
+}

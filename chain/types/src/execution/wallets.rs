@@ -1,0 +1,43 @@
+//! The rules that protocol version 3 adds for key names, wallet accounts and contract accounts (C4, C12, C13).
+//!
+//! Without the feature `v0_5`, these functions behave as versions 1 and 2 require.
+#![cfg_attr(not(feature = "v0_5"), allow(unused_variables, clippy::missing_const_for_fn))]
+
+use super::pending_state::{Draft, Outcome};
+use super::switches::Switches;
+use crate::codec::List;
+use crate::crypto::check_registrable;
+use crate::ids::{AccountId, PublicKey};
+use crate::receipt::ExecutionError;
+use crate::state::{Account, StateError, StateReader};
+
+/// Returns whether the account is a wallet account or a contract.
+pub(super) fn is_wallet(switches: &Switches, id: AccountId) -> bool {
+    #[cfg(feature = "v0_5")]
+    return switches.key_names && id.wallet_address().is_some();
+    #[cfg(not(feature = "v0_5"))]
+    false
+}
+
+/// Returns whether the account is a contract.
+pub(super) fn is_contract<R: StateReader>(draft: &Draft<'_, R>, id: AccountId) -> Result<bool, StateError> {
+    #[cfg(feature = "v0_5")]
+    if let Some(address) = id.wallet_address().filter(|_| draft.rules.switches().contracts) {
+        return Ok(crate::state::ContractReader::code_hash(draft, address)?.is_some());
+    }
+    Ok(false)
+}
+
+/// Removes the keys that a wallet account stored before version 3, because only its own key acts for it.
+pub(super) fn with_effective_keys(switches: &Switches, id: AccountId, account: Account) -> Account {
+    if is_wallet(switches, id) { Account { keys: List::default(), threshold: 1, ..account } } else { account }
+}
+
+/// Fails unless the name can be an account id or an account key.
+pub(super) fn check_name(switches: &Switches, name: PublicKey) -> Outcome {
+    #[cfg(feature = "v0_5")]
+    if switches.key_names {
+        return crate::crypto::check_key_name(name).map_err(|_| ExecutionError::WeakKey.into());
+    }
+    check_registrable(name).map_err(|_| ExecutionError::WeakKey.into())
+}

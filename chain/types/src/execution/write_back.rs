@@ -1,0 +1,154 @@
+//! Applies the changes of a successful EVM transaction to the ledger (C13, C22, C23).
+//!
+//! The result does not depend on the order of the changes. Only the actor's quota or a fault of the engine can fail
+//! this stage, so a callee cannot fail its caller here.
+
+use super::engine::AccountChange;
+use super::evm_accounts::{EvmAccount, evm_account};
+use super::pending_state::{Draft, Outcome, entry_bytes};
+use super::quota::Limits;
+use crate::codec::Bytes;
+use crate::contracts::{BalanceChange, PREINSTALLED};
+use crate::ids::{AccountId, Address, Amount, AssetId, Nonce, Word};
+use crate::receipt::ExecutionError;
+use crate::state::{Account, Roles, StateKey, StateReader, StateValue};
+
+/// Writes the changes, and returns the balances that changed in ascending order of account.
+pub(super) fn write_back<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    actor: AccountId,
+    changes: &[AccountChange],
+) -> Outcome<Vec<BalanceChange>> {
+    let accounts = changes.iter().map(|change| evm_account(draft, change.address));
+    let accounts = accounts.collect::<Result<Vec<_>, _>>()?;
+    burn_lost_value(draft, changes, &accounts)?;
+    let (mut balances, mut new_bytes) = (Vec::new(), 0);
+    for (change, before) in changes.iter().zip(&accounts) {
+        let Some(owner) = before.owner.filter(|_| !before.rejects_value()) else { continue };
+        if change.balance != before.balance {
+            balances.push(BalanceChange::new(owner, AssetId::NATIVE, before.balance, change.balance));
+        }
+        new_bytes += write_account(draft, owner, change, before)?;
+        for (slot, value) in &change.slots {
+            new_bytes += write_slot(draft, actor, StateKey::Slot(change.address, *slot), *value)?;
+        }
+    }
+    // All refunds have been made, so they count before the charge.
+    if new_bytes > 0 {
+        draft.charge_state(actor, 0, new_bytes)?;
+    }
+    balances.sort_unstable_by_key(|change| change.account);
+    Ok(balances)
+}
+
+/// Lowers the native supply by the value that was destroyed or sent to an address that cannot hold it.
+fn burn_lost_value<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    changes: &[AccountChange],
+    accounts: &[EvmAccount],
+) -> Outcome {
+    let kept = changes.iter().zip(accounts).filter(|(_, account)| !account.rejects_value());
+    let kept = sum(kept.map(|(change, _)| change.balance))?;
+    let before = sum(accounts.iter().map(|account| account.balance))?;
+    if sum(changes.iter().map(|change| change.balance))? > before {
+        return Err(ExecutionError::EngineFault.into());
+    }
+    if kept < before
+        && let Some(mut native) = draft.asset(AssetId::NATIVE)?
+    {
+        native.supply =
+            Amount(native.supply.0.checked_sub(before - kept).ok_or(ExecutionError::EngineFault)?);
+        draft.put_asset(AssetId::NATIVE, native)?;
+    }
+    Ok(())
+}
+
+fn sum(mut amounts: impl Iterator<Item = Amount>) -> Result<u128, ExecutionError> {
+    amounts.try_fold(0u128, |sum, amount| sum.checked_add(amount.0)).ok_or(ExecutionError::EngineFault)
+}
+
+/// Writes an account and its new code. Returns the size of the new entries, in bytes.
+fn write_account<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    owner: AccountId,
+    change: &AccountChange,
+    before: &EvmAccount,
+) -> Outcome<u64> {
+    let is_contract = before.code_hash.is_some() || change.code.is_some();
+    if change.balance == before.balance && (!is_contract || change.nonce == before.nonce) {
+        return Ok(0);
+    }
+    let existing = draft.account_entry(owner)?;
+    let is_new = existing.is_none();
+    let mut account = existing.unwrap_or_else(|| Account {
+        quota: Limits::of_account(draft.parameters).empty(draft.timestamp_ms),
+        ..Account::new(None, if draft.parameters.open && !is_contract { Roles::MEMBER } else { Roles::NONE })
+    });
+    let mut new_bytes = 0;
+    if let Some((hash, code)) = &change.code {
+        draft.authority_changed |= account.roles != Roles::NONE;
+        account =
+            Account { holdings: account.holdings, quota: account.quota, ..Account::new(None, Roles::NONE) };
+        for (key, value) in code_entries(change.address, *hash, code).ok_or(ExecutionError::EngineFault)? {
+            if draft.get(&key)?.is_none() {
+                new_bytes += entry_bytes(&key, &value);
+                draft.put(key, Some(value))?;
+            }
+        }
+    }
+    account.balance = change.balance;
+    if is_contract {
+        account.nonce = Nonce(change.nonce);
+    }
+    let (key, value) = (StateKey::Account(owner), StateValue::Account(account));
+    if is_new {
+        new_bytes += entry_bytes(&key, &value);
+    }
+    draft.put(key, Some(value))?;
+    Ok(new_bytes)
+}
+
+/// Writes or clears a storage slot. Returns its size in bytes if it is new, and otherwise 0.
+fn write_slot<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    actor: AccountId,
+    key: StateKey,
+    value: Word,
+) -> Outcome<u64> {
+    let payer = match draft.get(&key)? {
+        Some(StateValue::Slot(_, payer)) => Some(payer),
+        _ => None,
+    };
+    if value == Word::ZERO {
+        draft.put_paid(key, None, actor, payer)?;
+        return Ok(0);
+    }
+    let entry = StateValue::Slot(value, payer.unwrap_or(actor));
+    let new_bytes = if payer.is_none() { entry_bytes(&key, &entry) } else { 0 };
+    draft.put(key, Some(entry))?;
+    Ok(new_bytes)
+}
+
+/// Returns the entries that make an address a contract, or `None` if the code is too large.
+fn code_entries(address: Address, hash: Word, code: &[u8]) -> Option<[(StateKey, StateValue); 2]> {
+    let code = StateValue::Code(Bytes::new(code.to_vec()).ok()?);
+    Some([(StateKey::Contract(address), StateValue::Contract(hash)), (StateKey::Code(hash), code)])
+}
+
+/// Returns the state entries that install the CREATE2 factory and Multicall3 (C3). `existing` returns the account
+/// that is already at one of their addresses, which keeps only its balances.
+///
+/// # Errors
+/// Returns the first error of `existing`.
+pub fn preinstalled_entries<E>(
+    existing: impl Fn(AccountId) -> Result<Option<Account>, E>,
+) -> Result<Vec<(StateKey, StateValue)>, E> {
+    let mut entries = Vec::new();
+    for (address, code) in PREINSTALLED {
+        let Account { balance, holdings, .. } = existing(address.account())?.unwrap_or_default();
+        let account = Account { nonce: Nonce(1), balance, holdings, ..Account::new(None, Roles::NONE) };
+        entries.push((StateKey::Account(address.account()), StateValue::Account(account)));
+        entries.extend(code_entries(address, Word::keccak(code), code).into_iter().flatten());
+    }
+    Ok(entries)
+}

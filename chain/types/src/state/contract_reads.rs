@@ -1,0 +1,69 @@
+//! Typed reads of the state entries that protocol version 3 adds.
+
+use super::entry::{StateKey, StateValue};
+use super::version::{StateError, StateReader};
+use crate::contracts::ContractsEntry;
+use crate::ids::{AccountId, Address, BlockHash, Digest, Word};
+
+/// Typed access to the entries of protocol version 3. Every [`StateReader`] implements it.
+///
+/// All methods fail if the state cannot be read.
+pub trait ContractReader: StateReader {
+    /// Returns the contract settings. On a chain that has none, the mode is `off`.
+    fn contracts_entry(&self) -> Result<ContractsEntry, StateError> {
+        match self.get(&StateKey::Contracts)? {
+            Some(StateValue::Contracts(entry)) => Ok(entry),
+            _ => Ok(ContractsEntry::default()),
+        }
+    }
+
+    /// Returns the hash of a contract's code, or `None` if the address is not a contract.
+    fn code_hash(&self, address: Address) -> Result<Option<Word>, StateError> {
+        match self.get(&StateKey::Contract(address))? {
+            Some(StateValue::Contract(hash)) => Ok(Some(hash)),
+            _ => Ok(None),
+        }
+    }
+
+    /// Returns the code with a hash that [`Self::code_hash`] returned. Missing code is an error.
+    fn code(&self, hash: Word) -> Result<Vec<u8>, StateError> {
+        match self.get(&StateKey::Code(hash))? {
+            Some(StateValue::Code(code)) => Ok(code.to_vec()),
+            _ => Err(StateError::Missing(format!("the contract code with the hash {hash} is missing"))),
+        }
+    }
+
+    /// Returns the value of a contract's storage slot.
+    fn storage(&self, address: Address, slot: Word) -> Result<Word, StateError> {
+        match self.get(&StateKey::Slot(address, slot))? {
+            Some(StateValue::Slot(value, _)) => Ok(value),
+            _ => Ok(Word::ZERO),
+        }
+    }
+
+    /// Returns the id of the account or asset that a reserved address is linked to, if any.
+    fn link(&self, address: Address) -> Result<Option<Digest>, StateError> {
+        match self.get(&StateKey::Link(address))? {
+            Some(StateValue::Link(id)) => Ok(Some(id)),
+            _ => Ok(None),
+        }
+    }
+
+    /// Returns the hash of the block with this EVM block number, if the state still has it.
+    fn recent_block(&self, number: u64) -> Result<Option<BlockHash>, StateError> {
+        match self.get(&StateKey::RecentBlock(number.to_le_bytes()[0]))? {
+            Some(StateValue::RecentBlock(stored, hash)) if stored == number => Ok(Some(hash)),
+            _ => Ok(None),
+        }
+    }
+
+    /// Returns the number of transactions that debited an account and that another account sent.
+    fn debits_by_others(&self, account: AccountId) -> Result<u64, StateError> {
+        match self.get(&StateKey::DebitsByOthers(account))? {
+            Some(StateValue::DebitsByOthers(count)) => Ok(count),
+            _ => Ok(0),
+        }
+    }
+}
+
+impl<R: StateReader + ?Sized> ContractReader for R {}

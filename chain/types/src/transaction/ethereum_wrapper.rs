@@ -1,0 +1,86 @@
+//! The native transaction that wraps an Ethereum transaction (C7, C8).
+
+use super::stored_witness::StoredWitness;
+use super::{Parts, Transaction, TransactionBody};
+use crate::codec::{Bytes, DecodeError};
+use crate::contracts::{EthereumTransaction, TRANSACTION_GAS_MAX};
+use crate::ids::{Address, ChainId, Height, Nonce};
+use crate::instruction::{Instruction, Step};
+
+impl Transaction {
+    /// Wraps a raw Ethereum transaction that `sender` signed. Each Ethereum transaction has exactly one valid
+    /// wrapper on a chain. [`EthereumTransaction::sender`] recovers the sender, and [`Self::verify_signatures`]
+    /// verifies it.
+    ///
+    /// # Errors
+    /// Fails if the bytes do not decode, or if the gas limit or the wrapper is too large.
+    pub fn wrap_ethereum(chain: ChainId, sender: Address, raw: &[u8]) -> Result<Self, DecodeError> {
+        let EthereumTransaction { nonce, gas, .. } = EthereumTransaction::decode(raw)?;
+        let step = Instruction::Ethereum { gas, raw: Bytes::new(raw.to_vec())? };
+        let body = TransactionBody::new(chain, sender.account(), Nonce(nonce), vec![step])?;
+        Self::assemble(body, vec![StoredWitness::Ethereum])
+    }
+
+    /// Returns the raw Ethereum transaction that this transaction wraps, if any. Its Keccak-256 hash is the hash
+    /// that Ethereum tools use.
+    #[must_use]
+    pub fn ethereum_raw(&self) -> Option<&[u8]> {
+        only_step(self.body()).map(|(_, raw)| raw)
+    }
+
+    /// Returns the sum of the gas limits of all steps.
+    #[must_use]
+    pub fn gas_limit(&self) -> u64 {
+        gas_limit(self.body())
+    }
+}
+
+fn gas_limit(body: &TransactionBody) -> u64 {
+    body.instructions.iter().filter_map(|step| step.instruction.gas_limit()).fold(0, u64::saturating_add)
+}
+
+/// Returns the gas limit and the raw transaction if the body has just an `ethereum` step without an actor.
+fn only_step(body: &TransactionBody) -> Option<(u64, &[u8])> {
+    match &*body.instructions {
+        [Step { actor: None, instruction: Instruction::Ethereum { gas, raw } }] => Some((*gas, raw)),
+        _ => None,
+    }
+}
+
+/// Rejects any use of the `ethereum` step or its witness outside a wrapper, and too much gas (C27).
+pub(super) fn check_form(Parts { body, witnesses }: &Parts) -> Result<(), DecodeError> {
+    let gas = gas_limit(body);
+    if gas > TRANSACTION_GAS_MAX {
+        return Err(DecodeError(format!(
+            "the gas limits of the transaction add up to {gas}, but the limit is {TRANSACTION_GAS_MAX}"
+        )));
+    }
+    let has_step =
+        body.instructions.iter().any(|step| matches!(step.instruction, Instruction::Ethereum { .. }));
+    let is_wrapper = || {
+        only_step(body).is_some()
+            && **witnesses == [StoredWitness::Ethereum]
+            && (body.valid_until, body.sponsor) == (Height::ZERO, None)
+    };
+    if (has_step || witnesses.contains(&StoredWitness::Ethereum)) && !is_wrapper() {
+        return Err(DecodeError(
+            "an Ethereum transaction must be the only step of its wrapper, without an actor, a sponsor, an expiry \
+             or another signature"
+                .into(),
+        ));
+    }
+    Ok(())
+}
+
+/// Returns whether the wrapper matches its Ethereum transaction, and the wrapper's account signed that transaction.
+pub(super) fn verify(body: &TransactionBody) -> bool {
+    let Some((gas, raw)) = only_step(body) else { return false };
+    let Some(account) = body.account.wallet_address().filter(|address| !address.is_reserved()) else {
+        return false;
+    };
+    EthereumTransaction::decode(raw).is_ok_and(|inner| {
+        (inner.nonce, inner.gas) == (body.nonce.0, gas)
+            && inner.has_replay_protection_or_is_keyless()
+            && inner.sender() == Some(account)
+    })
+}

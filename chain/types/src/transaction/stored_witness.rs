@@ -1,0 +1,105 @@
+//! A witness of any kind, as a transaction encodes it (C5).
+
+#[cfg(feature = "v0_5")]
+use super::{KeyWitness, ethereum_wrapper};
+use super::{TransactionBody, Witness};
+use crate::codec::invalid;
+use crate::crypto::{SignedMessage, verify_zip215};
+use crate::ids::{PublicKey, Signature};
+use borsh::io::{Read, Result as IoResult, Write};
+use borsh::{BorshDeserialize, BorshSerialize};
+
+/// The first byte of the witness of an Ethereum transaction.
+#[cfg(feature = "v0_5")]
+const ETHEREUM_KIND: u8 = 5;
+
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum StoredWitness {
+    /// Kind 0 omits the key, and kind 1 has it.
+    Ed25519(Witness),
+    /// Kinds 2 to 4, with the key's name.
+    #[cfg(feature = "v0_5")]
+    Ecdsa(PublicKey, Box<KeyWitness>),
+    /// Kind 5, whose signature is inside the `ethereum` step.
+    #[cfg(feature = "v0_5")]
+    Ethereum,
+}
+
+impl StoredWitness {
+    #[cfg_attr(not(feature = "v0_5"), allow(clippy::unnecessary_wraps))]
+    pub(super) const fn ed25519(&self) -> Option<&Witness> {
+        match self {
+            Self::Ed25519(witness) => Some(witness),
+            #[cfg(feature = "v0_5")]
+            Self::Ecdsa(..) | Self::Ethereum => None,
+        }
+    }
+
+    /// Returns the name of the signing key. `account` is the id of the transaction's sender.
+    pub(super) fn name(&self, account: PublicKey) -> PublicKey {
+        match self {
+            Self::Ed25519(witness) => witness.key.unwrap_or(account),
+            #[cfg(feature = "v0_5")]
+            Self::Ecdsa(name, _) => *name,
+            #[cfg(feature = "v0_5")]
+            Self::Ethereum => account,
+        }
+    }
+
+    /// Returns the cost of verifying the witness, in work units (C26).
+    pub(super) fn work(&self, ed25519: u64) -> u64 {
+        match self {
+            Self::Ed25519(_) => ed25519,
+            #[cfg(feature = "v0_5")]
+            Self::Ecdsa(_, witness) if !matches!(**witness, KeyWitness::Secp256k1 { .. }) => 100,
+            #[cfg(feature = "v0_5")]
+            Self::Ecdsa(..) | Self::Ethereum => 60,
+        }
+    }
+
+    /// Verifies the witness. `signed` is its item in [`super::Transaction::signed_messages`].
+    #[cfg_attr(not(feature = "v0_5"), allow(unused_variables))]
+    pub(super) fn verify(&self, signed: SignedMessage<'_>, body: &TransactionBody) -> bool {
+        match self {
+            Self::Ed25519(_) => verify_zip215(signed),
+            #[cfg(feature = "v0_5")]
+            Self::Ecdsa(_, witness) => witness.verify(signed.message),
+            #[cfg(feature = "v0_5")]
+            Self::Ethereum => ethereum_wrapper::verify(body),
+        }
+    }
+}
+
+impl BorshSerialize for StoredWitness {
+    fn serialize<W: Write>(&self, writer: &mut W) -> IoResult<()> {
+        match self {
+            Self::Ed25519(witness) => witness.serialize(writer),
+            #[cfg(feature = "v0_5")]
+            Self::Ecdsa(_, witness) => witness.serialize(writer),
+            #[cfg(feature = "v0_5")]
+            Self::Ethereum => ETHEREUM_KIND.serialize(writer),
+        }
+    }
+}
+
+impl BorshDeserialize for StoredWitness {
+    fn deserialize_reader<R: Read>(reader: &mut R) -> IoResult<Self> {
+        match u8::deserialize_reader(reader)? {
+            kind @ (0 | 1) => {
+                let key = (kind == 1).then(|| PublicKey::deserialize_reader(reader)).transpose()?;
+                Ok(Self::Ed25519(Witness { key, signature: Signature::deserialize_reader(reader)? }))
+            }
+            #[cfg(feature = "v0_5")]
+            kind @ 2..ETHEREUM_KIND => {
+                let witness: KeyWitness = borsh::de::EnumExt::deserialize_variant(reader, kind)?;
+                witness.check_form().map_err(invalid)?;
+                Ok(Self::Ecdsa(witness.name(), Box::new(witness)))
+            }
+            #[cfg(feature = "v0_5")]
+            ETHEREUM_KIND => Ok(Self::Ethereum),
+            kind => {
+                Err(invalid(&format!("a signature has the kind {kind}, which this program does not support")))
+            }
+        }
+    }
+}
