@@ -13,7 +13,11 @@ const FORMAT: u32 = 5;
 pub(super) const FORMAT_WITH_CHANGES: u32 = 6;
 /// Version once blocks are gone, which programs before 0.4.0 would take for damage.
 pub(super) const FORMAT_PRUNED: u32 = 7;
-/// Transactions that such programs can read; see [`quorate_types::Transaction::readable_since`].
+/// The version once a block needs protocol version 3 or activates it, which programs before 0.5.0 cannot read.
+pub(super) const FORMAT_WITH_CONTRACTS: u32 = 8;
+/// The highest version that this build opens.
+const FORMAT_LATEST: u32 = if cfg!(feature = "v0_5") { FORMAT_WITH_CONTRACTS } else { FORMAT_PRUNED };
+/// Transactions that programs before 0.3.0 can read; see [`quorate_types::Transaction::readable_since`].
 pub(super) const READABLE_BEFORE: u16 = 2;
 /// Bytes of the file that are looked at: more than it ever has.
 const FILE_BYTES: u64 = 128;
@@ -40,7 +44,7 @@ fn format_of(data: &Path, chain: ChainId) -> Result<Option<u32>, LedgerError> {
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
         Err(source) => return Err(LedgerError::Io { path, source }),
     };
-    if let Some(format) = (FORMAT..=FORMAT_PRUNED).find(|known| found == text(chain, *known).as_bytes()) {
+    if let Some(format) = (FORMAT..=FORMAT_LATEST).find(|known| found == text(chain, *known).as_bytes()) {
         return Ok(Some(format));
     }
     let parsed = std::str::from_utf8(&found).ok().and_then(|found| {
@@ -50,7 +54,7 @@ fn format_of(data: &Path, chain: ChainId) -> Result<Option<u32>, LedgerError> {
     let data = data.to_path_buf();
     match parsed {
         Some((id, format)) if id == chain => {
-            let (found, expected) = (format.to_string(), FORMAT_PRUNED);
+            let (found, expected) = (format.to_string(), FORMAT_LATEST);
             Err(LedgerError::OtherFormat { path: data, found, expected })
         }
         Some((id, _)) => Err(LedgerError::OtherChain { path: data, expected: chain, found: id.to_string() }),

@@ -117,7 +117,11 @@ pub(super) fn run_entries(commit: &Commit<'_>, level: IndexLevel) -> Vec<(RunKey
         return entries;
     }
     for (transaction, index) in commit.block.transactions.iter().zip(0u32..) {
-        let place = encode(&TransactionPlace { height, index }).into_iter().collect();
+        let place: RunValue = encode(&TransactionPlace { height, index }).into_iter().collect();
+        #[cfg(feature = "v0_5")]
+        if let Some(hash) = transaction.ethereum_raw().map(quorate_types::Word::keccak) {
+            entries.push((RunKey::new(Index::Transactions, &hash.0), place.clone()));
+        }
         entries.push((RunKey::new(Index::Transactions, &transaction.id().0), place));
         let receipt = commit.record.receipts.get(index as usize);
         if let Some(receipt) = receipt.filter(|_| level == IndexLevel::Full) {

@@ -183,9 +183,34 @@ impl Reader {
     /// # Errors
     /// When journal or store fail.
     pub fn transaction(&self, id: TransactionId) -> Result<Option<TransactionRecord>, LedgerError> {
+        Ok(self.indexed_transaction(id)?.filter(|found| found.transaction.id() == id))
+    }
+
+    /// Returns the committed wrapper of the Ethereum transaction with this Keccak-256 hash.
+    ///
+    /// # Errors
+    /// Fails if the journal or the store cannot be read.
+    #[cfg(feature = "v0_5")]
+    pub fn ethereum_transaction(
+        &self,
+        hash: quorate_types::Word,
+    ) -> Result<Option<TransactionRecord>, LedgerError> {
+        let key = TransactionId(hash.0);
+        Ok(self.indexed_transaction(key)?.filter(|found| found.transaction.id() != key))
+    }
+
+    /// Looks up a key of the transaction index, which is a transaction id or an Ethereum transaction's hash.
+    fn indexed_transaction(&self, id: TransactionId) -> Result<Option<TransactionRecord>, LedgerError> {
         let Some(place) = self.shared.transaction_place(id)? else { return Ok(None) };
         let Some(committed) = self.block(place.height)? else { return Ok(None) };
-        let found = committed.transaction(place.index).filter(|found| found.transaction.id() == id);
+        let found = committed.transaction(place.index).filter(|found| {
+            #[cfg(feature = "v0_5")]
+            if found.transaction.ethereum_raw().is_some_and(|raw| quorate_types::Word::keccak(raw).0 == id.0)
+            {
+                return true;
+            }
+            found.transaction.id() == id
+        });
         found.map(Some).ok_or_else(|| {
             let what = format!("the index entry for the transaction {id} points to a different transaction");
             LedgerError::Damaged { height: place.height, what }

@@ -127,11 +127,10 @@ impl Ledger {
             return Ok(*position);
         }
         // Before anything is in the folder that an older program would take for damage.
-        if block
-            .transactions
-            .iter()
-            .any(|transaction| transaction.readable_since() > data_directory::READABLE_BEFORE)
-        {
+        let generation = block.transactions.iter().map(|transaction| transaction.readable_since()).max();
+        if block.header.version >= 3 || generation >= Some(4) {
+            self.shared.shelf.format.raise(data_directory::FORMAT_WITH_CONTRACTS)?;
+        } else if generation > Some(data_directory::READABLE_BEFORE) {
             self.shared.shelf.format.raise(data_directory::FORMAT_WITH_CHANGES)?;
         }
         let position = self.journal.append(journal_records::BODY, &encode(block))?;
