@@ -10,6 +10,8 @@ use crate::unknown_fields;
 use borsh::BorshSerialize;
 use quorate_input::FileKind;
 use quorate_types::codec::{List, Text};
+#[cfg(feature = "v0_5")]
+use quorate_types::contracts::ContractSettings;
 use quorate_types::crypto::{Domain, check_registrable, hash};
 use quorate_types::execution::{RULES_LATEST, check_parameters};
 use quorate_types::parameters::Parameters;
@@ -24,7 +26,17 @@ use std::net::SocketAddr;
 /// The first version of documents.
 pub const VERSION: u32 = 1;
 /// Versions of documents, and of the rules by which their chains begin. No document has version 2.
-const VERSIONS: [(u32, u16); 2] = [(VERSION, 1), (3, 2)];
+const VERSIONS: &[(u32, u16)] = &[
+    (VERSION, 1),
+    (DEFAULT, 2),
+    #[cfg(feature = "v0_5")]
+    (WITH_CONTRACTS, 3),
+];
+/// The version of the documents that [`Genesis::merge`] creates.
+const DEFAULT: u32 = 3;
+/// The version of documents that have contract settings.
+#[cfg(feature = "v0_5")]
+const WITH_CONTRACTS: u32 = 5;
 /// The version of documents whose chains succeed others, and go on by their rules.
 const SUCCESSOR: u32 = 4;
 /// Most accounts of a document.
@@ -93,12 +105,29 @@ impl GenesisAccount {
         }
     }
 
-    fn check(&self) -> Result<(), GenesisError> {
-        let address = self.address;
+    #[cfg_attr(not(feature = "v0_5"), allow(unused_variables))]
+    fn check(&self, rules: u16) -> Result<(), GenesisError> {
+        let (address, check_name): (_, fn(_) -> _) = (self.address, check_registrable);
+        #[cfg(feature = "v0_5")]
+        let check_name = if rules >= 3 { quorate_types::crypto::check_key_name } else { check_name };
+        #[cfg(feature = "v0_5")]
+        self.check_wallet_and_roles(rules)?;
         let unsound = |source| GenesisError::Address { address, source };
-        check_registrable(PublicKey(address.0)).map_err(unsound)?;
-        self.keys.iter().try_for_each(|key| check_registrable(key.key)).map_err(unsound)?;
+        check_name(PublicKey(address.0)).map_err(unsound)?;
+        self.keys.iter().try_for_each(|key| check_name(key.key)).map_err(unsound)?;
         check_keys(&self.keys, self.threshold).map_err(|_| GenesisError::Keys { address })
+    }
+
+    #[cfg(feature = "v0_5")]
+    fn check_wallet_and_roles(&self, rules: u16) -> Result<(), GenesisError> {
+        let what = if rules < 3 && self.roles.has(Roles::DEPLOYER) {
+            "the role deployer requires protocol version 3"
+        } else if rules >= 3 && self.address.wallet_address().is_some() && !self.keys.is_empty() {
+            "only the key of its Ethereum address can act for a wallet account, so it cannot have other keys"
+        } else {
+            return Ok(());
+        };
+        Err(GenesisError::NotExact { place: format!("the account {}", self.address), what: what.to_owned() })
     }
 }
 
@@ -111,14 +140,21 @@ struct Document {
     members: Vec<Card>,
     accounts: Vec<GenesisAccount>,
     parameters: Parameters,
+    #[cfg(feature = "v0_5")]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[borsh(serialize_with = "if_any")]
+    contracts: Option<ContractSettings>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[borsh(serialize_with = "if_any")]
     predecessor: Option<Predecessor>,
 }
 
 /// Without a byte for `None`: the version says whether it is there, and other documents keep their ids.
-fn if_any<W: borsh::io::Write>(predecessor: &Option<Predecessor>, writer: &mut W) -> borsh::io::Result<()> {
-    predecessor.iter().try_for_each(|predecessor| BorshSerialize::serialize(predecessor, writer))
+fn if_any<T: BorshSerialize, W: borsh::io::Write>(
+    field: &Option<T>,
+    writer: &mut W,
+) -> borsh::io::Result<()> {
+    field.iter().try_for_each(|value| value.serialize(writer))
 }
 
 impl Document {
@@ -137,8 +173,40 @@ impl Document {
         names::check_apart(members.iter().map(|card| &*card.validator.name))?;
         let name =
             Text::new(name).map_err(|source| GenesisError::Text { what: "the chain's name", source })?;
-        let [.., (version, _)] = VERSIONS;
-        Ok(Self { version, name, timestamp_ms, members, accounts: Vec::new(), parameters, predecessor: None })
+        Ok(Self {
+            version: DEFAULT,
+            name,
+            timestamp_ms,
+            members,
+            accounts: Vec::new(),
+            parameters,
+            #[cfg(feature = "v0_5")]
+            contracts: None,
+            predecessor: None,
+        })
+    }
+
+    /// Changes the document's version, and adds or removes the contract settings as that version requires.
+    fn with_version(self, version: u32) -> Self {
+        Self {
+            version,
+            #[cfg(feature = "v0_5")]
+            contracts: (version == WITH_CONTRACTS).then(|| self.contracts.unwrap_or_default()),
+            ..self
+        }
+    }
+
+    #[cfg(feature = "v0_5")]
+    fn check_contracts(&self) -> Result<(), GenesisError> {
+        if self.contracts.is_some() != (self.version == WITH_CONTRACTS) {
+            return Err(GenesisError::NotExact {
+                place: "document.contracts".to_owned(),
+                what: "this field is allowed only in a genesis document of version 5, which must have it"
+                    .to_owned(),
+            });
+        }
+        let chosen = self.contracts.filter(|settings| *settings != ContractSettings::default());
+        Ok(chosen.map_or(Ok(()), |settings| settings.check())?)
     }
 
     fn rules(&self) -> Result<u16, GenesisError> {
@@ -178,8 +246,8 @@ pub struct Genesis {
 }
 
 impl Genesis {
-    /// Joins members' cards, in the order of the validators' indices, with accounts and parameters. The chain begins by
-    /// [`RULES_LATEST`].
+    /// Joins members' cards, in the order of the validators' indices, with accounts and parameters. The chain starts with
+    /// protocol version 2. For version 3, use `merge_with_contracts`.
     ///
     /// # Errors
     /// Names the first thing that is unsound, or that could deceive people.
@@ -223,9 +291,36 @@ impl Genesis {
         let found = VERSIONS.iter().find(|(_, known)| *known == rules);
         let (version, _) = *found.ok_or_else(|| GenesisError::NotExact {
             place: "rules".to_owned(),
-            what: format!("a new chain cannot start with protocol version {rules}. Use 1 or 2"),
+            what: format!("a new chain cannot start with protocol version {rules}. Use 1 to {RULES_LATEST}"),
         })?;
-        Self::check(Document { version, ..self.document })
+        Self::check(self.document.with_version(version))
+    }
+
+    /// Creates the document of a chain that starts with protocol version 3 and the given contract settings. Its
+    /// accounts can have keys of every kind. With the default settings, contracts are off until a governance
+    /// proposal enables them.
+    ///
+    /// # Errors
+    /// As [`Self::merge`].
+    #[cfg(feature = "v0_5")]
+    pub fn merge_with_contracts(
+        cards: Vec<Card>,
+        accounts: Vec<GenesisAccount>,
+        parameters: Parameters,
+        contracts: ContractSettings,
+        name: &str,
+        timestamp_ms: TimestampMs,
+    ) -> Result<Self, GenesisError> {
+        let document = Document::new(cards, parameters, name, timestamp_ms)?;
+        Self::check(Document { version: WITH_CONTRACTS, accounts, contracts: Some(contracts), ..document })
+    }
+
+    /// Returns the contract settings with which the chain starts. A document before version 5 has none, and a
+    /// successor chain inherits those of its predecessor.
+    #[cfg(feature = "v0_5")]
+    #[must_use]
+    pub const fn contracts(&self) -> Option<ContractSettings> {
+        self.document.contracts
     }
 
     /// The version of the rules by which the chain begins.
@@ -291,6 +386,8 @@ impl Genesis {
         let seats = document.members.iter().map(|card| card.validator.clone()).collect();
         let validators = ValidatorSet::new(seats)?;
         check_parameters(document.rules()?, &document.parameters)?;
+        #[cfg(feature = "v0_5")]
+        document.check_contracts()?;
         if document.predecessor.is_none() {
             check_accounts(&document)?;
         }
@@ -371,7 +468,7 @@ pub(crate) fn check_dialled(address: &str) -> Result<(), GenesisError> {
 }
 
 fn check_accounts(document: &Document) -> Result<(), GenesisError> {
-    let accounts = &document.accounts;
+    let (accounts, rules) = (&document.accounts, document.rules()?);
     if accounts.len() > ACCOUNTS_MAX {
         return Err(GenesisError::Accounts { count: accounts.len(), max: ACCOUNTS_MAX });
     }
@@ -382,7 +479,7 @@ fn check_accounts(document: &Document) -> Result<(), GenesisError> {
     let mut supply = 0u128;
     for account in accounts {
         let address = account.address;
-        account.check()?;
+        account.check(rules)?;
         if !addresses.insert(address) {
             return Err(GenesisError::DuplicateAccount(address));
         }

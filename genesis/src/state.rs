@@ -77,7 +77,31 @@ impl Genesis {
             }
         }
         self.add_organisations(&mut entries);
+        // EVM block numbers continue where the predecessor ended (C17).
+        #[cfg(feature = "v0_5")]
+        if let Some((StateValue::Contracts(entry), old)) =
+            entries.get_mut(&StateKey::Contracts).zip(self.predecessor())
+        {
+            entry.number_offset = entry.number(old.height);
+        }
         Ok(self.state_of(entries))
+    }
+
+    /// Adds the contract settings, and the preinstalled contracts if contracts are enabled.
+    #[cfg(feature = "v0_5")]
+    fn add_contracts(&self, entries: &mut BTreeMap<StateKey, StateValue>) {
+        use quorate_types::contracts::{ContractSettings, ContractsEntry};
+        let Some(settings) = self.contracts().filter(|chosen| *chosen != ContractSettings::default()) else {
+            return;
+        };
+        entries.insert(StateKey::Contracts, StateValue::Contracts(ContractsEntry::new(settings, 0)));
+        if settings.is_enabled() {
+            let existing = |id| self.accounts().iter().find(|account| account.address == id).map(entry);
+            let Ok(installed) = quorate_types::execution::preinstalled_entries(|id| {
+                Ok::<_, std::convert::Infallible>(existing(id))
+            });
+            entries.extend(installed);
+        }
     }
 
     /// Heights and epochs count from 0 again, and all that the old chain did is at 0. Times go on.
@@ -103,6 +127,14 @@ impl Genesis {
             | StateValue::Asset(_)
             | StateValue::HoldingNote(_)
             | StateValue::DataValue(_) => {}
+            #[cfg(feature = "v0_5")]
+            StateValue::Contracts(_)
+            | StateValue::DebitsByOthers(_)
+            | StateValue::Contract(_)
+            | StateValue::Code(_)
+            | StateValue::Slot(..)
+            | StateValue::Link(_)
+            | StateValue::RecentBlock(..) => {}
         }
     }
 
@@ -141,6 +173,8 @@ impl Genesis {
                 entries.insert(StateKey::Admins, StateValue::Admins(admins));
             }
         }
+        #[cfg(feature = "v0_5")]
+        self.add_contracts(&mut entries);
         let (validators, parameters) = (self.validator_set().clone(), self.parameters().clone());
         GenesisState::new(self.chain_id(), self.timestamp_ms(), validators, parameters, entries)
     }
