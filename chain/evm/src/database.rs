@@ -1,0 +1,116 @@
+//! Presents the ledger's state to revm.
+
+use crate::code_cache::CodeCache;
+use quorate_types::execution::{EvmAccount, evm_account};
+use quorate_types::state::{ContractReader, StateError, StateReader};
+use quorate_types::{Address, Word};
+use revm::bytecode::Bytecode;
+use revm::database_interface::DBErrorMarker;
+use revm::primitives::{self as evm, AddressMap, B256, KECCAK_EMPTY, U256};
+use revm::state::AccountInfo;
+use std::cell::Cell;
+use std::fmt;
+
+/// A failed read, whose cause is kept in [`Reads`].
+#[derive(Debug)]
+pub(crate) struct ReadFailed;
+
+impl fmt::Display for ReadFailed {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("cannot read the state")
+    }
+}
+
+impl std::error::Error for ReadFailed {}
+impl DBErrorMarker for ReadFailed {}
+
+/// The state of one call. It remembers a read that failed or panicked, whatever revm then does with the error.
+pub(crate) struct Reads<'a> {
+    state: &'a dyn StateReader,
+    code: &'a CodeCache,
+    error: Cell<Option<StateError>>,
+    /// Still true after the call if the store panicked.
+    is_reading: Cell<bool>,
+}
+
+impl<'a> Reads<'a> {
+    pub(crate) const fn new(state: &'a dyn StateReader, code: &'a CodeCache) -> Self {
+        Self { state, code, error: Cell::new(None), is_reading: Cell::new(false) }
+    }
+
+    fn read<T>(&self, read: impl FnOnce(&dyn StateReader) -> Result<T, StateError>) -> Result<T, ReadFailed> {
+        self.is_reading.set(true);
+        let result = read(self.state);
+        self.is_reading.set(false);
+        result.map_err(|error| {
+            self.error.set(Some(error));
+            ReadFailed
+        })
+    }
+
+    pub(crate) fn into_result(self) -> Result<(), StateError> {
+        if self.is_reading.get() {
+            return Err(StateError::Store("the store panicked while a contract read from it".into()));
+        }
+        self.error.into_inner().map_or(Ok(()), Err)
+    }
+}
+
+/// The database of one call.
+pub(crate) struct Database<'a> {
+    reads: &'a Reads<'a>,
+    /// The accounts that the call has loaded, as they were before it.
+    pub(crate) accounts: AddressMap<EvmAccount>,
+}
+
+impl<'a> Database<'a> {
+    pub(crate) fn new(reads: &'a Reads<'a>) -> Self {
+        Self { reads, accounts: AddressMap::default() }
+    }
+
+    pub(crate) fn account(&mut self, address: evm::Address) -> Result<&mut EvmAccount, ReadFailed> {
+        use revm::primitives::hash_map::Entry;
+        Ok(match self.accounts.entry(address) {
+            Entry::Occupied(known) => known.into_mut(),
+            Entry::Vacant(new) => new.insert(self.reads.read(|state| evm_account(state, ours(address)))?),
+        })
+    }
+}
+
+pub(crate) const fn ours(address: evm::Address) -> Address {
+    Address(address.0.0)
+}
+
+pub(crate) const fn word(number: U256) -> Word {
+    Word(number.to_be_bytes())
+}
+
+impl revm::Database for Database<'_> {
+    type Error = ReadFailed;
+
+    fn basic(&mut self, address: evm::Address) -> Result<Option<AccountInfo>, ReadFailed> {
+        let account = self.account(address)?;
+        Ok((account.status.is_some() || account.nonce > 0).then(|| AccountInfo {
+            balance: U256::from(account.balance.0),
+            nonce: account.nonce,
+            code_hash: account.code_hash.map_or(KECCAK_EMPTY, |hash| hash.0.into()),
+            account_id: None,
+            // Loaded only when it runs, so that `BALANCE` does not pay for large code.
+            code: None,
+        }))
+    }
+
+    fn code_by_hash(&mut self, hash: B256) -> Result<Bytecode, ReadFailed> {
+        self.reads.code.get(hash, || self.reads.read(|state| state.code(Word(hash.0))))
+    }
+
+    fn storage(&mut self, address: evm::Address, slot: U256) -> Result<U256, ReadFailed> {
+        let value = self.reads.read(|state| state.storage(ours(address), word(slot)))?;
+        Ok(U256::from_be_bytes(value.0))
+    }
+
+    fn block_hash(&mut self, number: u64) -> Result<B256, ReadFailed> {
+        let hash = self.reads.read(|state| state.recent_block(number))?;
+        Ok(hash.unwrap_or_default().0.into())
+    }
+}

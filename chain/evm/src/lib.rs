@@ -1,0 +1,148 @@
+//! The Ethereum Virtual Machine of a Quorate node, based on [revm](https://github.com/bluealloy/revm).
+//!
+//! [`EvmExecutor`] runs the Osaka fork with the differences that protocol version 3 defines: there are no fees, a
+//! frozen contract is read-only, and some addresses cannot receive value. It is the node's default
+//! [`BlockExecutor`], and also runs single calls through [`ContractEngine`].
+//!
+//! The engine never writes the state. It reports the changes of a call, and `quorate_types::execution` applies them.
+//!
+//! # Example
+//!
+//! ```
+//! use quorate_evm::EvmExecutor;
+//! use quorate_ledger::{GenesisState, LedgerError, LedgerOptions, Opened};
+//! use std::path::Path;
+//! use std::sync::Arc;
+//!
+//! fn open(data: &Path, genesis: &GenesisState) -> Result<Opened, LedgerError> {
+//!     LedgerOptions::default().with_executor(Arc::new(EvmExecutor::default())).open(data, genesis)
+//! }
+//! ```
+
+// Any change to a result is a change of consensus, and so is an update of revm that causes one (C29).
+
+mod code_cache;
+mod database;
+mod effects;
+mod frames;
+mod transact;
+
+use code_cache::CodeCache;
+use quorate_ledger::{BlockExecutor, ParentState};
+use quorate_types::Block;
+use quorate_types::contracts::AccessList;
+use quorate_types::execution::{
+    Call, ContractEngine, Environment, Executed, Run, RunResult, execute_block_with,
+};
+use quorate_types::state::{StateError, StateReader};
+use revm::context::{BlockEnv, TxEnv};
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::atomic::{AtomicU64, Ordering};
+use transact::{Request, Transacted};
+
+/// The version of revm that runs the contracts. Its types appear in [`EvmExecutor::run_in`].
+pub use revm;
+
+static FAULTS: AtomicU64 = AtomicU64::new(0);
+
+/// Returns how often the EVM has crashed in this process. Each crash failed one call with `engine_fault`.
+#[must_use]
+pub fn engine_faults() -> u64 {
+    FAULTS.load(Ordering::Relaxed)
+}
+
+/// The executor for native instructions and contracts. It caches analysed contract code, so keep one instance.
+#[derive(Debug, Default)]
+pub struct EvmExecutor {
+    code: CodeCache,
+}
+
+impl EvmExecutor {
+    /// Runs a call, and also returns the addresses and storage slots that it accessed, in ascending order. The list
+    /// omits precompiles, and an address that is always warm unless the call accessed its storage.
+    ///
+    /// # Errors
+    /// Fails if the state cannot be read.
+    pub fn run_with_accesses(
+        &self,
+        state: &dyn StateReader,
+        environment: &Environment,
+        call: &Call<'_>,
+    ) -> Result<(Run, AccessList), StateError> {
+        let request = Request::new(environment, call);
+        self.guarded(
+            state,
+            request,
+            |transacted| {
+                let accessed = effects::accesses(&transacted, call);
+                (effects::run_of(transacted), accessed)
+            },
+            |run| (run, Vec::new()),
+        )
+    }
+
+    /// Runs a call in any Ethereum block environment and with any fees. Ethereum's state tests need this, but a chain
+    /// never does.
+    ///
+    /// # Errors
+    /// Fails if the state cannot be read.
+    pub fn run_in(
+        &self,
+        state: &dyn StateReader,
+        environment: &Environment,
+        block: BlockEnv,
+        transaction: TxEnv,
+    ) -> Result<(Run, Vec<quorate_types::execution::AccountChange>), StateError> {
+        let request = Request { environment, block, nonce: Some(transaction.nonce), transaction };
+        self.guarded(
+            state,
+            request,
+            |transacted| {
+                let changes = effects::changes(&transacted);
+                (effects::run_of(transacted), changes)
+            },
+            |run| (run, Vec::new()),
+        )
+    }
+
+    /// Runs a request. A block cannot be withdrawn once it is prepared, so a panic fails only the call (C29).
+    fn guarded<T>(
+        &self,
+        state: &dyn StateReader,
+        request: Request<'_>,
+        finish: impl FnOnce(Transacted) -> T,
+        without_state: impl FnOnce(Run) -> T,
+    ) -> Result<T, StateError> {
+        let gas = request.transaction.gas_limit;
+        let reads = database::Reads::new(state, &self.code);
+        let caught = catch_unwind(AssertUnwindSafe(|| transact::transact(&reads, request).map(finish)));
+        // A failed read is this node's own problem, and must never become a receipt.
+        reads.into_result()?;
+        Ok(match caught {
+            Ok(Ok(finished)) => finished,
+            Ok(Err(result)) if result != RunResult::Fault => without_state(Run::new(0, 0, result)),
+            Ok(Err(_)) | Err(_) => {
+                FAULTS.fetch_add(1, Ordering::Relaxed);
+                tracing::error!("the EVM crashed, so a call failed with engine_fault. Report this as a bug");
+                without_state(Run::new(gas, gas, RunResult::Fault))
+            }
+        })
+    }
+}
+
+impl ContractEngine for EvmExecutor {
+    fn run(
+        &self,
+        state: &dyn StateReader,
+        environment: &Environment,
+        call: &Call<'_>,
+    ) -> Result<Run, StateError> {
+        self.guarded(state, Request::new(environment, call), effects::run_of, |run| run)
+    }
+}
+
+impl BlockExecutor for EvmExecutor {
+    fn execute(&self, state: &ParentState<'_>, block: &Block) -> Result<Executed, StateError> {
+        execute_block_with(self, state, state.chain_parameters(), block)
+    }
+}

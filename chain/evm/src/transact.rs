@@ -1,0 +1,122 @@
+//! Configures revm for one transaction and runs it (C15, C16).
+
+use crate::database::{Database, ReadFailed, Reads};
+use crate::frames::PermissionedEvm;
+use quorate_types::contracts::ContractMode;
+use quorate_types::execution::{Call, Environment, EvmAccount, RunResult};
+use quorate_types::state::Roles;
+use revm::context::result::{EVMError, ExecutionResult, InvalidTransaction};
+use revm::context::transaction::AccessListItem;
+use revm::context::{BlockEnv, Evm, FrameStack, JournalTr, TxEnv};
+use revm::context_interface::block::BlobExcessGasAndPrice;
+use revm::handler::instructions::EthInstructions;
+use revm::handler::{EthPrecompiles, Handler, MainnetContext, MainnetHandler};
+use revm::primitives::hardfork::SpecId;
+use revm::primitives::{Address, AddressMap, Bytes, TxKind, U256};
+use revm::state::EvmState;
+
+/// The Ethereum fork of protocol version 3.
+pub(crate) const FORK: SpecId = SpecId::OSAKA;
+
+/// A transaction and its block in revm's types.
+pub(crate) struct Request<'a> {
+    pub(crate) environment: &'a Environment,
+    pub(crate) block: BlockEnv,
+    pub(crate) transaction: TxEnv,
+    /// The nonce that the EVM sees for the sender, if it is not the one in the state.
+    pub(crate) nonce: Option<u64>,
+}
+
+impl<'a> Request<'a> {
+    pub(crate) fn new(environment: &'a Environment, call: &Call<'_>) -> Self {
+        let block = BlockEnv {
+            number: U256::from(environment.number),
+            beneficiary: Address::ZERO,
+            timestamp: U256::from(environment.timestamp),
+            gas_limit: environment.gas_limit,
+            basefee: 0,
+            difficulty: U256::ZERO,
+            prevrandao: Some(environment.prevrandao.0.into()),
+            blob_excess_gas_and_price: Some(BlobExcessGasAndPrice { excess_blob_gas: 0, blob_gasprice: 1 }),
+            slot_num: 0,
+        };
+        let access_list = call.access_list.iter().map(|(address, slots)| AccessListItem {
+            address: address.0.into(),
+            storage_keys: slots.iter().map(|slot| slot.0.into()).collect(),
+        });
+        // Without fees, the types 0, 1 and 2 differ only in the access list, so all run as type 1.
+        let transaction = TxEnv {
+            tx_type: 1,
+            caller: call.sender.0.into(),
+            gas_limit: call.gas,
+            gas_price: 0,
+            kind: call.to.map_or(TxKind::Create, |to| TxKind::Call(to.0.into())),
+            value: U256::from_be_bytes(call.value.0),
+            data: Bytes::copy_from_slice(call.input),
+            nonce: 0,
+            chain_id: Some(environment.chain_id),
+            access_list: access_list.collect::<Vec<_>>().into(),
+            gas_priority_fee: None,
+            blob_hashes: Vec::new(),
+            max_fee_per_blob_gas: 0,
+            authorization_list: Vec::new(),
+        };
+        Self { environment, block, transaction, nonce: call.nonce }
+    }
+}
+
+/// The output of revm for a transaction that it ran.
+pub(crate) struct Transacted {
+    pub(crate) result: ExecutionResult,
+    /// The loaded accounts after the transaction.
+    pub(crate) after: EvmState,
+    /// The loaded accounts before the transaction.
+    pub(crate) before: AddressMap<EvmAccount>,
+}
+
+/// Runs a transaction. An error means that it did not start, or that the engine or a read failed.
+pub(crate) fn transact<'a>(reads: &'a Reads<'a>, request: Request<'_>) -> Result<Transacted, RunResult> {
+    let Request { environment, block, transaction, nonce } = request;
+    let mut database = Database::new(reads);
+    let sender = database.account(transaction.caller).map_err(|ReadFailed| RunResult::Fault)?;
+    sender.nonce = nonce.unwrap_or(sender.nonce);
+    let may_deploy = environment.mode == ContractMode::Open || sender.roles.has(Roles::DEPLOYER);
+    if transaction.kind.is_create() && !may_deploy {
+        return Err(RunResult::NotPermitted);
+    }
+    if transaction.value > U256::from(sender.balance.0) {
+        return Err(RunResult::InsufficientBalance);
+    }
+    let mut context = MainnetContext::new(database, FORK);
+    (context.block, context.tx) = (block, transaction);
+    context.cfg.chain_id = environment.chain_id;
+    // Block validation has checked the nonce and the block's gas, and no key acts for a contract.
+    context.cfg.disable_nonce_check = true;
+    context.cfg.disable_block_gas_limit = true;
+    context.cfg.disable_eip3607 = true;
+    let inner = Evm {
+        ctx: context,
+        inspector: (),
+        instruction: EthInstructions::new_mainnet_with_spec(FORK),
+        precompiles: EthPrecompiles::new(FORK),
+        frame_stack: FrameStack::new(),
+    };
+    let mut evm = PermissionedEvm { inner, may_deploy, open: environment.open };
+    let result = MainnetHandler::default().run(&mut evm).map_err(refusal)?;
+    let journal = &mut evm.inner.ctx.journaled_state;
+    Ok(Transacted {
+        result,
+        after: journal.finalize(),
+        before: std::mem::take(&mut journal.database.accounts),
+    })
+}
+
+fn refusal(error: EVMError<ReadFailed>) -> RunResult {
+    match error {
+        EVMError::Transaction(InvalidTransaction::LackOfFundForMaxFee { .. }) => {
+            RunResult::InsufficientBalance
+        }
+        EVMError::Transaction(reason) => RunResult::Halted(reason.to_string()),
+        _ => RunResult::Fault,
+    }
+}

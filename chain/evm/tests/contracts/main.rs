@@ -1,0 +1,13 @@
+//! The rules of protocol version 3, tested on whole blocks with the real EVM.
+
+#![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
+
+mod accounts;
+mod activation;
+mod bytecode;
+mod differential;
+mod encoding;
+mod execution;
+mod limits;
+mod witnesses;
+mod world;
