@@ -1,0 +1,52 @@
+#!/usr/bin/env bash
+# Tests a devnet with Ethereum's tools, which it installs under target/ethereum.
+#
+#   tests/ethereum/check.sh examples PROGRAM              the guide's commands, the example contracts, ethers and viem
+#   tests/ethereum/check.sh clients PROGRAM               five client libraries, Ignition and forge script, under load
+#   tests/ethereum/check.sh suite PROGRAM NAME CHECKOUT   another project's tests (see docs/internals/testing.md)
+#   tests/ethereum/check.sh lint                          ESLint, and the type checker on the examples
+#
+# PROGRAM is the binary `quorate`. Exits with 77 if Node.js 22.13 or later cannot be found or installed.
+set -euo pipefail
+root=$(realpath "$(dirname "$0")/../..")
+target=$(cd "$root" && realpath -m "${CARGO_TARGET_DIR:-target}")
+work=$target/ethereum
+task=${1:-}
+case $task:$# in
+    lint:1) ;;
+    examples:2 | clients:2 | suite:[4-9] | suite:??) QUORATE_PROGRAM=$(realpath "$2") ;;
+    *) sed -n '2,9s/^# \?//p' "$0" >&2; exit 2 ;;
+esac
+
+has_node() {
+    command -v npm >/dev/null 2>&1 &&
+        node -e 'const [major, minor] = process.versions.node.split("."); process.exit(+(major * 1000 + +minor < 22013))'
+}
+if ! has_node; then
+    prefix=$target/tools/nodejs-24.16.0
+    if [ ! -x "$prefix/bin/node" ] && command -v micromamba >/dev/null 2>&1; then
+        echo "== installing Node.js from conda-forge"
+        micromamba create --quiet --yes --prefix "$prefix" --override-channels --channel conda-forge nodejs=24.16.0 >/dev/null
+    fi
+    PATH=$prefix/bin:$PATH
+    has_node || { echo "skipped: Hardhat needs Node.js 22.13 or later with npm, or micromamba to install it"; exit 77; }
+fi
+
+# The tests run in a copy, because packages and build output must stay out of docs/, which mdBook publishes as a whole.
+mkdir -p "$work"
+cp -R "$root/tests/ethereum/." "$work"
+rm -rf "$work/example"
+cp -R "$root/docs/examples/contracts" "$work/example"
+if ! cmp -s "$work/package-lock.json" "$work/node_modules/installed.json"; then
+    echo "== installing the npm packages"
+    (cd "$work" && npm ci --loglevel error --ignore-scripts && cp package-lock.json node_modules/installed.json)
+fi
+
+# Foundry's launchers in node_modules/.bin hide exit statuses, so the tests call its binaries directly.
+for directory in "$work"/node_modules/@foundry-rs/*-*/bin; do PATH=$directory:$PATH; done
+export QUORATE_PROGRAM QUORATE_ROOT=$root
+case $task in
+    lint) cd "$work" && npm run --silent lint ;;
+    suite) exec node "$work/suites/run.js" "${@:3}" ;;
+    *) cd "$work" && exec node --test-reporter spec "$task.test.js" ;;
+esac

@@ -1,0 +1,14 @@
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>quorate</groupId>
+  <artifactId>web3j-client</artifactId>
+  <version>0</version>
+  <dependencies>
+    <!-- The last version that runs on Java 17. -->
+    <dependency>
+      <groupId>org.web3j</groupId>
+      <artifactId>core</artifactId>
+      <version>4.13.0</version>
+    </dependency>
+  </dependencies>
+</project>
