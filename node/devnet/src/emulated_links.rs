@@ -222,7 +222,7 @@ mod tests {
             megabits_per_second: megabits.to_vec(),
             ..Options::default()
         };
-        Links::new(&options, Plan { version: 1, validators, base_port: 3_000 })
+        Links::new(&options, Plan { version: 1, validators, base_port: 3_000, ethereum_port: None })
     }
 
     #[test]

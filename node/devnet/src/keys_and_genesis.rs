@@ -1,15 +1,17 @@
 //! Generates the keys, demo accounts, genesis document and configuration files, with the code that members use.
 
+use crate::chain_settings::ChainSettings;
 use crate::directory::Folder;
 use crate::error::DevnetError;
 use crate::topology::Plan;
+use crate::wallets;
 use quorate_genesis::{Genesis, GenesisAccount, GenesisError, KeyFile, KeyKind, member};
 use quorate_platform::ErrorContext;
 use quorate_platform::clock::now;
 use quorate_platform::files::{read_text, replace, write_genesis};
 use quorate_types::Amount;
 use quorate_types::codec::Text;
-use quorate_types::parameters::Parameters;
+use quorate_types::contracts::ContractMode;
 use quorate_types::state::Roles;
 use std::path::Path;
 
@@ -24,19 +26,33 @@ pub(crate) const BALANCE: Amount = Amount(1_000_000);
 const CACHE_BYTES: u64 = 128 * 1024 * 1024;
 
 /// Makes everything that a start needs; the marker comes last.
-pub(crate) fn generate(folder: &Folder, plan: Plan) -> Result<(), DevnetError> {
+pub(crate) fn generate(folder: &Folder, plan: Plan, settings: ChainSettings) -> Result<(), DevnetError> {
     let dir = folder.absolute();
     let mut cards = Vec::new();
     for index in plan.indices() {
         let (name, home) = (Plan::name(index), dir.join(Plan::name(index)));
         cards.push(member::create(&home, &name, &plan.p2p(index).to_string(), None)?);
     }
-    let accounts = ACCOUNTS
+    let mut accounts: Vec<_> = ACCOUNTS
         .iter()
         .zip(ROLES)
         .map(|(name, roles)| account(dir, name, roles))
         .collect::<Result<_, _>>()?;
-    let genesis = Genesis::merge(cards, accounts, Parameters::default(), "devnet", now())?;
+    let ChainSettings { protocol_version, contracts, parameters } = settings;
+    let genesis = if let Some(contracts) = contracts {
+        accounts.extend(
+            wallets::all().map(|wallet| GenesisAccount::member(wallet.address.account(), wallets::BALANCE)),
+        );
+        if contracts.mode == ContractMode::Deployers {
+            // The first demo account and the first wallet can deploy. The others show what happens without the role.
+            for account in accounts.iter_mut().step_by(ACCOUNTS.len()).take(2) {
+                account.roles = account.roles | Roles::DEPLOYER;
+            }
+        }
+        Genesis::merge_with_contracts(cards, accounts, parameters, contracts, "devnet", now())?
+    } else {
+        Genesis::merge(cards, accounts, parameters, "devnet", now())?.by_rules(protocol_version)?
+    };
     write_genesis(&genesis, &genesis_path(dir))?;
     plan.indices().try_for_each(|index| furnish(dir, plan, index))?;
     folder.mark_generated(plan)
@@ -97,12 +113,16 @@ mod tests {
     use super::*;
     use quorate_config::{ConfigFile, NodeConfig};
 
+    fn usual() -> ChainSettings {
+        ChainSettings::new(&crate::Options::default(), false).unwrap()
+    }
+
     #[test]
     fn every_home_is_a_validators() {
         let dir = tempfile::tempdir().unwrap();
         let folder = Folder::open(dir.path(), false).unwrap();
-        let plan = Plan { version: 1, validators: 4, base_port: 26600 };
-        generate(&folder, plan).unwrap();
+        let plan = Plan { version: 1, validators: 4, base_port: 26600, ethereum_port: None };
+        generate(&folder, plan, usual()).unwrap();
         assert_eq!(folder.generated().unwrap(), Some(plan));
         for index in plan.indices() {
             let home = dir.path().join(Plan::name(index));
@@ -123,7 +143,8 @@ mod tests {
     fn keys_of_two_cards_do_not_go_together() {
         let dir = tempfile::tempdir().unwrap();
         let folder = Folder::open(dir.path(), false).unwrap();
-        generate(&folder, Plan { version: 1, validators: 2, base_port: 26600 }).unwrap();
+        generate(&folder, Plan { version: 1, validators: 2, base_port: 26600, ethereum_port: None }, usual())
+            .unwrap();
         let [own, other] = [0, 1].map(|i| dir.path().join(Plan::name(i)).join("keys/network.json"));
         std::fs::remove_file(&own).unwrap();
         std::fs::rename(other, own).unwrap();

@@ -14,6 +14,7 @@
 //!      devnet.sock       the control socket for `quorate devnet --restart` and `--join`
 //! ```
 
+mod chain_settings;
 mod control_socket;
 mod directory;
 mod emulated_links;
@@ -27,14 +28,17 @@ mod ready_message;
 mod topology;
 mod validator_changes;
 mod validator_process;
+mod wallets;
 
 pub use emulated_links::{parse_bandwidth, parse_delay};
-pub use manifest::{DemoAccount, Manifest, Seat};
+pub use manifest::{DemoAccount, Ethereum, Manifest, Seat};
 pub use options::Options;
 pub use validator_changes::{join, restart};
+pub use wallets::Wallet;
 
 pub use ready_message::program;
 
+use chain_settings::ChainSettings;
 use directory::Folder;
 pub use error::DevnetError;
 use monitor::Supervisor;
@@ -53,14 +57,23 @@ pub fn run(options: &Options, output: Output) -> Result<(), DevnetError> {
     let plan = Plan::new(options, generated)?;
     let links = emulated_links::Links::new(options, plan)?;
     plan.check_ports()?;
-    if generated.is_none() {
+    if options.ethereum_port.is_some() {
+        plan.check_ethereum_ports()?;
+    }
+    if let Some(generated) = generated {
+        chain_settings::check_unchanged(options, &manifest::load_genesis(&folder)?)?;
+        if generated != plan {
+            folder.mark_generated(plan)?;
+        }
+    } else {
+        let settings = ChainSettings::new(options, plan.ethereum_port.is_some())?;
         let text = format!(
             "generating the keys and the genesis document for {} validators in {}",
             plan.validators,
             options.dir.display()
         );
         output.progress(&text);
-        keys_and_genesis::generate(&folder, plan)?;
+        keys_and_genesis::generate(&folder, plan, settings)?;
     }
     plan.indices().try_for_each(|index| keys_and_genesis::keep_identity(folder.absolute(), index))?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();

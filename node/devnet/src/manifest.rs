@@ -5,10 +5,12 @@ use crate::error::DevnetError;
 use crate::keys_and_genesis::{account_path, genesis_path};
 use crate::topology::Plan;
 use crate::validator_process::Validator;
+use crate::wallets::{self, Wallet};
 use quorate_genesis::Genesis;
 use quorate_input::{FileKind, json};
 use quorate_platform::ErrorContext;
 use quorate_platform::files::{read_as, replace};
+use quorate_types::contracts::ContractMode;
 use quorate_types::{AccountId, ChainId};
 use serde::{Deserialize, Serialize};
 use std::path::{Path, PathBuf};
@@ -26,6 +28,25 @@ pub struct Manifest {
     /// Whether the devnet was started with `--delay` or `--bandwidth`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_emulated_links: bool,
+    /// The settings for Ethereum tools, if the chain started with protocol version 3.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ethereum: Option<Ethereum>,
+}
+
+/// The settings with which Ethereum tools use a devnet.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Ethereum {
+    /// The URL of the first validator that serves the Ethereum API, if any does.
+    pub url: Option<String>,
+    /// The EVM chain id in the genesis document.
+    pub chain_id: u64,
+    /// The contract mode in the genesis document.
+    pub contracts: ContractMode,
+    /// The BIP-39 phrase from which the accounts are derived.
+    pub mnemonic: String,
+    /// The funded accounts, which are those of Hardhat and anvil.
+    pub accounts: Vec<Wallet>,
 }
 
 /// A validator of a devnet.
@@ -44,6 +65,9 @@ pub struct Seat {
     pub p2p: String,
     /// The node's home directory.
     pub home: PathBuf,
+    /// The URL of the Ethereum API, if the validator serves it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ethereum: Option<String>,
 }
 
 /// A funded account whose key is in the devnet's directory.
@@ -61,6 +85,8 @@ pub struct DemoAccount {
 impl Manifest {
     /// Of a devnet with these processes.
     pub(crate) fn new(genesis: &Genesis, folder: &Folder, plan: Plan, validators: &[Validator]) -> Self {
+        let ethereum_url =
+            |validator: &Validator| validator.ethereum().map(|address| format!("http://{address}"));
         let seat = |validator: &Validator| Seat {
             index: validator.index(),
             name: Plan::name(validator.index()),
@@ -68,6 +94,7 @@ impl Manifest {
             rpc: plan.url(validator.index()),
             p2p: plan.p2p(validator.index()).to_string(),
             home: validator.home().to_owned(),
+            ethereum: ethereum_url(validator),
         };
         let accounts = genesis.accounts().iter().filter_map(|account| {
             let name = account.name.as_ref()?.to_string();
@@ -79,6 +106,13 @@ impl Manifest {
             validators: validators.iter().map(seat).collect(),
             accounts: accounts.collect(),
             has_emulated_links: false,
+            ethereum: genesis.contracts().map(|settings| Ethereum {
+                url: validators.iter().find_map(ethereum_url),
+                chain_id: settings.evm_chain_id,
+                contracts: settings.mode,
+                mnemonic: wallets::MNEMONIC.to_owned(),
+                accounts: wallets::all().collect(),
+            }),
         }
     }
 

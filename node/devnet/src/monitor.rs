@@ -15,6 +15,7 @@ use quorate_platform::ErrorContext;
 use quorate_platform::output::Output;
 use quorate_platform::signals::stop_signals;
 use serde_json::json;
+use std::net::{SocketAddr, TcpListener};
 use std::path::PathBuf;
 use std::time::Duration;
 use tokio::net::{UnixListener, UnixStream};
@@ -53,7 +54,8 @@ impl<'a> Supervisor<'a> {
         for index in plan.indices() {
             let options =
                 links.as_ref().map(|links| links.node_options(folder.absolute(), index)).unwrap_or_default();
-            let validator = Validator::start(&program, folder.absolute(), index, &options)?;
+            let ethereum = free_ethereum_address(plan, index, output);
+            let validator = Validator::start(&program, folder.absolute(), index, ethereum, &options)?;
             output.progress(&format!(
                 "started {} (process {}), logging to {}",
                 Plan::name(index),
@@ -161,7 +163,8 @@ impl<'a> Supervisor<'a> {
     /// Starts one more, which belongs to the devnet from now on.
     fn grow(&mut self, options: &[String]) -> Result<Answer, DevnetError> {
         let (index, plan) = (self.plan.validators, self.plan.one_more()?);
-        let validator = Validator::start(&self.program, self.folder.absolute(), index, options)?;
+        let ethereum = free_ethereum_address(plan, index, self.output);
+        let validator = Validator::start(&self.program, self.folder.absolute(), index, ethereum, options)?;
         self.folder.mark_generated(plan)?;
         let (pid, rpc) = (validator.pid(), plan.url(index));
         self.plan = plan;
@@ -217,6 +220,18 @@ impl<'a> Supervisor<'a> {
             }
         }
     }
+}
+
+/// Returns the address for a validator's Ethereum API, unless it is in use. Other development tools use the same default port,
+/// and that must not stop the devnet.
+fn free_ethereum_address(plan: Plan, index: u16, output: Output) -> Option<SocketAddr> {
+    let address = plan.ethereum(index)?;
+    let Err(error) = TcpListener::bind(address) else { return Some(address) };
+    output.progress(&format!(
+        "warning: {} cannot serve the Ethereum API on {address}: {error}. To choose other ports, use --ethereum-port",
+        Plan::name(index)
+    ));
+    None
 }
 
 /// The first validator that ends; waits for ever when none runs.

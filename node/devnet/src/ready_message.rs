@@ -17,6 +17,7 @@ pub fn program() -> String {
 /// Addresses, an account, and a command to paste; the last line starts with `ready`.
 pub(crate) fn ready(manifest: &Manifest, folder: &Folder) -> String {
     let mut lines = vec![String::new()];
+    lines.extend(for_ethereum_tools(manifest));
     if let Some(first) = manifest.validators.first() {
         lines.push(format!("explorer   {}/explorer", first.rpc));
     }
@@ -40,6 +41,24 @@ pub(crate) fn ready(manifest: &Manifest, folder: &Folder) -> String {
         count => format!("ready: {count} validators of chain {chain}; Ctrl-C stops them"),
     });
     lines.join("\n")
+}
+
+/// Returns the lines with the funded wallets, the EVM chain id and the URLs, if the devnet serves the Ethereum API.
+fn for_ethereum_tools(manifest: &Manifest) -> Vec<String> {
+    let mut lines = Vec::new();
+    if let Some(ethereum) = manifest.ethereum.as_ref().filter(|ethereum| ethereum.url.is_some()) {
+        lines.push("Ethereum accounts with 10000 ether each. Their private keys are public, so use them only for tests:".to_owned());
+        for (index, wallet) in ethereum.accounts.iter().enumerate() {
+            lines.push(format!("{index:>4}  {}  {}", wallet.address.checksummed(), wallet.private_key));
+        }
+        lines.push(String::new());
+        lines.push(format!("mnemonic   {}", ethereum.mnemonic));
+        lines.push(format!("contracts  {}, with EVM chain id {}", ethereum.contracts, ethereum.chain_id));
+    }
+    for seat in &manifest.validators {
+        lines.extend(seat.ethereum.iter().map(|url| format!("ethereum   {url}  ({})", seat.name)));
+    }
+    lines
 }
 
 /// A transfer that can be pasted; paths as the folder was named.

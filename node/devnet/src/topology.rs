@@ -15,6 +15,8 @@ const VALIDATORS_MAX: u16 = 32;
 const VALIDATORS: u16 = 4;
 /// The first port if nothing is said.
 const BASE_PORT: u16 = 26600;
+/// The first port of the Ethereum API on a devnet with the default base port.
+const ETHEREUM_PORT: u16 = 8545;
 /// The plan's form.
 const VERSION: u32 = 1;
 /// How long the validators of a devnet that was killed may hold their ports: they end with their parent.
@@ -32,17 +34,26 @@ pub(crate) struct Plan {
     pub(crate) validators: u16,
     /// The first port.
     pub(crate) base_port: u16,
+    /// The first port of the Ethereum API, if it is served. It can change between starts.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) ethereum_port: Option<u16>,
 }
 
 impl Plan {
     /// What the options say, or what was generated, if they do not contradict each other.
     pub(crate) fn new(options: &Options, generated: Option<Self>) -> Result<Self, DevnetError> {
+        let base_port = options.base_port.or(generated.map(|plan| plan.base_port)).unwrap_or(BASE_PORT);
+        // Devnets with their own base ports run side by side, so they must not share a default port.
+        let is_usual = base_port == BASE_PORT && options.protocol_version.is_none_or(|version| version >= 3);
+        let usual_port = generated.map_or(is_usual.then_some(ETHEREUM_PORT), |plan| plan.ethereum_port);
         let wanted = Self {
             version: VERSION,
             validators: options.validators.or(generated.map(|plan| plan.validators)).unwrap_or(VALIDATORS),
-            base_port: options.base_port.or(generated.map(|plan| plan.base_port)).unwrap_or(BASE_PORT),
+            base_port,
+            ethereum_port: options.ethereum_port.or(usual_port).filter(|port| *port != 0),
         };
-        if let Some(generated) = generated.filter(|generated| *generated != wanted) {
+        let differs = |generated: &Self| Self { ethereum_port: wanted.ethereum_port, ..*generated } != wanted;
+        if let Some(generated) = generated.filter(differs) {
             return Err(DevnetError::State(format!(
                 "the existing devnet in {} has {} validators and base port {}, which differs from the given \
                  options. Omit --validators and --base-port to resume it, pass --fresh to delete it and \
@@ -64,6 +75,15 @@ impl Plan {
             return Err(DevnetError::Invalid(format!(
                 "invalid --base-port: the devnet would use the ports {} to {last}, but ports must be \
                  between 1 and 65535",
+                self.base_port
+            )));
+        }
+        let Some(first) = self.ethereum_port else { return Ok(self) };
+        let end = u32::from(first) + u32::from(self.validators) - 1;
+        if end > u32::from(u16::MAX) || (u32::from(first) <= last && end >= u32::from(self.base_port)) {
+            return Err(DevnetError::Invalid(format!(
+                "invalid --ethereum-port: the Ethereum API would use the ports {first} to {end}, but they must be below 65536 and \
+                 outside the devnet's other ports, {} to {last}",
                 self.base_port
             )));
         }
@@ -94,6 +114,22 @@ impl Plan {
     /// Where validator `index` serves peers.
     pub(crate) const fn p2p(self, index: u16) -> SocketAddr {
         SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), self.base_port + 2 * index + 1)
+    }
+
+    /// Returns the address of a validator's Ethereum API, if the devnet serves that API.
+    pub(crate) fn ethereum(self, index: u16) -> Option<SocketAddr> {
+        Some((Ipv4Addr::LOCALHOST, self.ethereum_port?.checked_add(index)?).into())
+    }
+
+    /// Fails if a port of the Ethereum API is in use.
+    pub(crate) fn check_ethereum_ports(self) -> Result<(), DevnetError> {
+        self.indices().filter_map(|index| self.ethereum(index)).try_for_each(|address| {
+            TcpListener::bind(address).map(drop).map_err(|error| {
+                DevnetError::State(format!(
+                    "cannot serve the Ethereum API on {address}: {error}. Choose other ports with --ethereum-port"
+                ))
+            })
+        })
     }
 
     /// Where validator `index` is called.
@@ -144,6 +180,21 @@ mod tests {
         assert_eq!(Plan::new(&options(Some(5), None), Some(made)).unwrap(), made);
         let error = Plan::new(&options(Some(4), None), Some(made)).unwrap_err().to_string();
         assert!(error.contains("--fresh"), "{error}");
+    }
+
+    #[test]
+    fn only_a_new_devnet_on_the_default_ports_serves_the_ethereum_api_unasked() {
+        let port =
+            |options: Options, generated| Plan::new(&options, generated).map(|plan| plan.ethereum_port).ok();
+        let asked = |first| Options { ethereum_port: Some(first), ..options(None, None) };
+        let released: Plan =
+            serde_json::from_str(r#"{"version":1,"validators":4,"base_port":26600}"#).unwrap();
+        assert_eq!(port(options(None, None), None), Some(Some(8545)));
+        assert_eq!(port(options(None, Some(3000)), None), Some(None));
+        assert_eq!(port(options(None, None), Some(released)), Some(None));
+        assert_eq!(port(asked(9000), Some(released)), Some(Some(9000)));
+        assert_eq!(port(asked(0), None), Some(None));
+        assert_eq!([26_597, 26_607, 65_533].map(|first| port(asked(first), None)), [None; 3]);
     }
 
     #[test]

@@ -6,6 +6,7 @@ use quorate_platform::ErrorContext;
 use rustix::process::{Pid, Signal, kill_process};
 use std::fs::OpenOptions;
 use std::io::{Read, Seek, SeekFrom};
+use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::process::{ExitStatus, Stdio};
 use tokio::process::{Child, ChildStdin, Command};
@@ -23,6 +24,7 @@ const LARGE_PAGES: &str = "MIMALLOC_ALLOW_THP";
 pub(crate) struct Validator {
     index: u16,
     home: PathBuf,
+    ethereum: Option<SocketAddr>,
     pid: u32,
     running: Option<Running>,
 }
@@ -40,9 +42,11 @@ impl Validator {
         program: &Path,
         dir: &Path,
         index: u16,
+        ethereum: Option<SocketAddr>,
         options: &[String],
     ) -> Result<Self, DevnetError> {
-        let mut validator = Self { index, home: dir.join(Plan::name(index)), pid: 0, running: None };
+        let mut validator =
+            Self { index, home: dir.join(Plan::name(index)), ethereum, pid: 0, running: None };
         validator.start_again(program, options)?;
         Ok(validator)
     }
@@ -56,6 +60,9 @@ impl Validator {
         let log = log.map_err(DevnetError::file("write", &path))?;
         let mut command = Command::from(command(program));
         command.arg("node").arg("--home").arg(&self.home).arg("--stop-on-stdin-eof").args(options);
+        if let Some(address) = self.ethereum {
+            command.arg("--ethereum-listen").arg(address.to_string());
+        }
         // Several share this machine. Large pages would take half as much memory again, and pay only with large caches.
         if std::env::var_os(LARGE_PAGES).is_none() {
             command.env(LARGE_PAGES, "0");
@@ -78,6 +85,11 @@ impl Validator {
     /// Its folder.
     pub(crate) fn home(&self) -> &Path {
         &self.home
+    }
+
+    /// Returns the address of the validator's Ethereum API, if it serves one.
+    pub(crate) const fn ethereum(&self) -> Option<SocketAddr> {
+        self.ethereum
     }
 
     /// Its last process.

@@ -1,6 +1,7 @@
 //! The options that a program passes to a node in addition to its configuration.
 
-use quorate_ledger::{BlockExecutor, NativeExecutor};
+use quorate_evm::EvmExecutor;
+use quorate_ledger::BlockExecutor;
 use std::fmt;
 use std::sync::Arc;
 
@@ -27,7 +28,7 @@ impl Default for Options {
             dedicated_process: false,
             build: "unknown",
             set_log: Arc::new(refuse),
-            executor: Arc::new(NativeExecutor),
+            executor: Arc::new(EvmExecutor::default()),
         }
     }
 }
@@ -44,7 +45,8 @@ impl Options {
         self
     }
 
-    /// Sets the executor that validates and executes blocks. The default is [`NativeExecutor`].
+    /// Sets the executor that validates and executes blocks. The default is [`EvmExecutor`], which runs native
+    /// instructions and contracts.
     ///
     /// Every node of a chain needs an executor that gives the same results, at every start.
     pub fn executor(mut self, executor: Arc<dyn BlockExecutor>) -> Self {

@@ -50,6 +50,18 @@ pub(crate) fn transaction(nonce: u64, value_bytes: usize) -> Transaction {
     Transaction::sign(body, CHAIN, &[&key()]).unwrap()
 }
 
+/// Returns the key of the only Ethereum wallet.
+pub(crate) fn wallet() -> quorate_types::crypto::ecdsa::Secp256k1Key {
+    quorate_types::crypto::ecdsa::Secp256k1Key::from_bytes(&[1; 32]).unwrap()
+}
+
+/// Returns an Ethereum transaction from [`wallet`] to itself, for the EVM chain id 1.
+pub(crate) fn ethereum(nonce: u64, gas: u64) -> Transaction {
+    let (key, address) = (wallet(), wallet().address());
+    let raw = quorate_types::contracts::sign_ethereum_transaction(&key, 1, nonce, gas, Some(address), 0, &[]);
+    Transaction::wrap_ethereum(CHAIN, address, &raw).unwrap()
+}
+
 /// One with the signature of another.
 pub(crate) fn forged(nonce: u64) -> Transaction {
     let (body, other) = (transaction(nonce, 1).body().clone(), transaction(nonce, 2));

@@ -4,11 +4,16 @@ use crate::error::GovernanceError;
 use quorate_config::load_genesis;
 use quorate_genesis::Genesis;
 use quorate_rpc_client::Client;
+
 use quorate_rpc_client::types::node::{NetInfo, Status};
-use quorate_rpc_client::types::state::{ConsensusParams, Rules, RulesView, SeatOf, SeatView, Validators};
+use quorate_rpc_client::types::state::{
+    ConsensusParams, QueryState, Rules, RulesView, SeatOf, SeatView, Validators,
+};
+use quorate_types::contracts::ContractSettings;
 use quorate_types::decision::Decision;
 use quorate_types::parameters::Parameters;
-use quorate_types::proof::Pin;
+use quorate_types::proof::{Hexed, Pin};
+use quorate_types::state::{StateKey, StateValue};
 use quorate_types::validator::{KEYS_KEPT_MS, SeatChange, VALIDATORS_MAX, Validator};
 use quorate_types::{ChainId, Instruction, PublicKey, TimestampMs, ValidatorSet};
 use serde_json::json;
@@ -76,6 +81,17 @@ impl ChainState {
             rules: node.ask(&Rules::new())?.value,
             pin: Pin { epoch: all.epoch, set: set.hash() },
             set,
+        })
+    }
+
+    /// Requests the contract mode and the EVM chain id. A chain before protocol version 3 has the default settings.
+    pub fn contracts(&self) -> Result<ContractSettings, GovernanceError> {
+        if self.rules.version < 3 {
+            return Ok(ContractSettings::default());
+        }
+        Ok(match self.node.ask(&QueryState::new(Hexed(StateKey::Contracts)))?.value.value {
+            Some(Hexed(StateValue::Contracts(entry))) => entry.settings,
+            _ => ContractSettings::default(),
         })
     }
 
@@ -172,6 +188,7 @@ impl ChainState {
                 vec![("admin", format!("{account} becomes an administrator of the chain"))]
             }
             Some(Decision::Seat(change)) => self.seat_changes(change)?,
+            Some(Decision::Contracts(settings)) => contract_changes(self.contracts()?, settings),
             None => Vec::new(),
         })
     }
@@ -203,6 +220,19 @@ impl ChainState {
         rows.extend([("quorum now", describe_quorum(&self.set)), ("next quorum", describe_quorum(&next))]);
         Ok(rows)
     }
+}
+
+fn contract_changes(old: ContractSettings, new: ContractSettings) -> Rows {
+    let mode = match old.mode == new.mode {
+        true => format!("stay {}", new.mode),
+        false => format!("{} becomes {}", old.mode, new.mode),
+    };
+    let id = match (old.evm_chain_id, new.evm_chain_id) {
+        (0, id) => id.to_string(),
+        (old, id) if old == id => format!("stays {id}"),
+        (old, id) => format!("{old} becomes {id}"),
+    };
+    vec![("contracts", mode), ("EVM chain id", id)]
 }
 
 /// Returns the address of a validator's node, or an empty string if it has none.

@@ -7,9 +7,12 @@ use flate2::Compression;
 use flate2::bufread::MultiGzDecoder;
 use flate2::write::GzEncoder;
 use quorate_config::ConfigFile;
+use quorate_evm::EvmExecutor;
 use quorate_genesis::{HotKeys, member};
 use quorate_ledger::GenesisState;
-use quorate_ledger::tools::{ARCHIVE_MAGIC, Backup, BackupError, ToolError, create_backup, restore_backup};
+use quorate_ledger::tools::{
+    ARCHIVE_MAGIC, Backup, BackupError, ToolError, create_backup, restore_backup_with_executor,
+};
 use quorate_platform::ErrorContext;
 use quorate_platform::files::folder_of;
 use quorate_platform::interruption::{Temporary, create_file, uninterrupted};
@@ -19,6 +22,7 @@ use serde_json::json;
 use std::fs::{self, File};
 use std::io::{self, BufRead, BufReader, BufWriter, ErrorKind, IsTerminal, Read, Write};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use tempfile::TempDir;
 
 /// The first byte of a gzip stream.
@@ -243,7 +247,8 @@ impl Source {
         let (source, mut meter) = (self.open()?, Meter::new(output)?);
         let (registered, directory) = Temporary::directory(within, "restoring-")?;
         let scratch = Scratch { directory, _registered: registered };
-        let restored = restore_backup(scratch.directory.path(), genesis, source, self.trust, &mut meter);
+        let (data, executor) = (scratch.directory.path(), Arc::new(EvmExecutor::default()));
+        let restored = restore_backup_with_executor(data, genesis, source, self.trust, executor, &mut meter);
         meter.clear();
         let why = match restored {
             Ok(backup) => return Ok((backup, scratch)),

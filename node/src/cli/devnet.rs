@@ -1,9 +1,11 @@
 //! `quorate devnet`.
 
+use super::validator::contract_settings::mode_parser;
 use crate::error::CliError;
 use clap::Args;
 use quorate_devnet::{Options, parse_bandwidth, parse_delay};
 use quorate_platform::output::Output;
+use quorate_types::contracts::ContractMode;
 use std::path::PathBuf;
 
 /// Run a local test network of several validators.
@@ -11,6 +13,8 @@ use std::path::PathBuf;
 /// All files are kept in one directory, and the nodes listen only on 127.0.0.1. Validator I serves the API on
 /// the base port plus 2*I, accepts peers on the next port, and logs to DIR/validator-I/node.log. Scripts can
 /// read the addresses and accounts from DIR/devnet.json.
+///
+/// A new devnet runs contracts with the EVM chain id 1337, and funds the 20 well-known accounts of Hardhat and anvil.
 ///
 /// Ctrl-C stops all validators. Run the command again with the same directory to continue the chain.
 #[derive(Debug, Args)]
@@ -25,6 +29,20 @@ pub(crate) struct DevnetArgs {
     /// devnet's].
     #[arg(long, value_name = "PORT")]
     base_port: Option<u16>,
+    /// The first port of the Ethereum API. Validator I serves it on this port plus I, and 0 disables it [default: the existing
+    /// devnet's. For a new one, 8545 with the default base port and otherwise 0].
+    #[arg(long, value_name = "PORT", conflicts_with_all = ["restart", "join"])]
+    ethereum_port: Option<u16>,
+    /// The contract mode of a new chain. In the mode deployers, demo-1 and the first Ethereum account have that role [default: open].
+    #[arg(long, value_name = "MODE", conflicts_with_all = ["restart", "join"], value_parser = mode_parser())]
+    contracts: Option<ContractMode>,
+    /// The protocol version of a new chain. Versions before 3 have no contracts and no Ethereum accounts [default: the latest].
+    #[arg(long, value_name = "VERSION", conflicts_with_all = ["restart", "join"])]
+    protocol_version: Option<u16>,
+    /// The idle time in milliseconds after which a new chain produces an empty block, or 0 for no empty blocks [default: 1000 with
+    /// the Ethereum API, whose clients wait for confirmations, and otherwise 0].
+    #[arg(long, value_name = "MS", conflicts_with_all = ["restart", "join"])]
+    max_idle_ms: Option<u32>,
     /// Delete the existing devnet in the directory, including its chain and keys, and start a new one.
     #[arg(long)]
     fresh: bool,
@@ -57,6 +75,10 @@ pub(crate) fn run(args: &DevnetArgs, output: Output) -> Result<(), CliError> {
     options.validators = args.validators;
     options.base_port = args.base_port;
     options.fresh = args.fresh;
+    options.ethereum_port = args.ethereum_port;
+    options.contracts = args.contracts;
+    options.protocol_version = args.protocol_version;
+    options.max_idle_ms = args.max_idle_ms;
     (options.delay_ms, options.megabits_per_second) = (args.delay.clone(), args.bandwidth.clone());
     Ok(quorate_devnet::run(&options, output)?)
 }

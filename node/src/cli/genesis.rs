@@ -4,6 +4,7 @@ mod succeed;
 
 use super::amounts::{AmountArg, Unit};
 use super::parameter_checks;
+use super::validator::contract_settings::{self, chain_id_parser, missing_chain_id, mode_parser};
 use crate::error::CliError;
 use clap::{Args, Subcommand};
 use quorate_genesis::{Genesis, GenesisAccount, GenesisError, member};
@@ -15,11 +16,14 @@ use quorate_platform::files::read_json;
 use quorate_platform::interruption::create_file;
 use quorate_platform::output::Output;
 use quorate_platform::output::table;
-use quorate_types::execution::{RIGHTS, RULES_LATEST, Right};
+use quorate_types::contracts::{ContractMode, ContractSettings};
+use quorate_types::crypto::KeyKind;
+use quorate_types::execution::{RIGHTS, Right};
+use quorate_types::ids::Address;
 use quorate_types::parameters::{LIMITS, ParameterLimits, Parameters};
 use quorate_types::state::Roles;
 use quorate_types::validator::Card;
-use quorate_types::{Amount, TimestampMs};
+use quorate_types::{AccountId, Amount, PublicKey, TimestampMs};
 use serde_json::{Value, json};
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -75,7 +79,8 @@ pub(crate) struct MergeArgs {
     #[arg(required = true, value_name = "CARD")]
     cards: Vec<PathBuf>,
     /// An initial account, with its balance in the native asset (UNIT) and its roles. The roles are admin,
-    /// issuer, member and auditor, and the default is member. Repeat the option for several accounts.
+    /// issuer, member, auditor and deployer, and the default is member. A wallet's 0x address and the role deployer need
+    /// protocol version 3. Repeat the option for several accounts.
     #[arg(long = "account", value_name = "ADDRESS=AMOUNT[,ROLE...]")]
     accounts: Vec<AccountArg>,
     /// The display name of the chain.
@@ -87,11 +92,16 @@ pub(crate) struct MergeArgs {
     /// A JSON file with the chain parameters that differ from their defaults.
     #[arg(long, value_name = "FILE")]
     parameters: Option<PathBuf>,
-    /// The protocol version with which the chain starts. Releases before 0.2.0 support only version 1
-    /// [default: the latest].
-    #[arg(long, value_name = "VERSION", default_value_t = RULES_LATEST, hide_default_value = true)]
-    #[arg(visible_alias = "protocol-version")]
-    rules: u16,
+    /// The protocol version with which the chain starts. Version 2 needs release 0.2.0, and version 3 needs release 0.5.0
+    /// [default: 3 with --contracts, otherwise 2].
+    #[arg(long, value_name = "VERSION", visible_alias = "protocol-version")]
+    rules: Option<u16>,
+    /// The contract mode with which the chain starts [default: off].
+    #[arg(long, value_name = "MODE", value_parser = mode_parser())]
+    contracts: Option<ContractMode>,
+    /// The EVM chain id, which wallets sign. It is required if contracts are enabled.
+    #[arg(long, value_name = "ID", value_parser = chain_id_parser(), requires = "contracts")]
+    evm_chain_id: Option<u64>,
     /// The genesis document to write. An existing file is never overwritten.
     #[arg(long, value_name = "FILE")]
     out: PathBuf,
@@ -118,7 +128,9 @@ impl FromStr for AccountArg {
                 Err("write the amount without separators, because a comma starts the list of roles"
                     .to_owned())
             }
-            None => Err(format!("unknown role {name:?}. The roles are admin, issuer, member and auditor")),
+            None => Err(format!(
+                "unknown role {name:?}. The roles are admin, issuer, member, auditor and deployer"
+            )),
         })?;
         let roles = if roles == Roles::NONE { account.roles } else { roles };
         Ok(Self(GenesisAccount { roles, ..account }))
@@ -205,7 +217,41 @@ fn made_of(genesis: &Genesis, cards: &[Card]) -> Result<(), CliError> {
     )))
 }
 
+/// Returns the protocol version and the contract settings of a new chain.
+///
+/// Without the options of version 3 the result is version 2, so that members with different releases get the same chain id.
+fn protocol(args: &MergeArgs) -> Result<(u16, ContractSettings), CliError> {
+    let rules = args.rules.unwrap_or(if args.contracts.is_some() { 3 } else { 2 });
+    let settings = ContractSettings::new(args.contracts.unwrap_or_default(), args.evm_chain_id.unwrap_or(0));
+    // Before version 3, an id with a key prefix is an ordinary Ed25519 key, for which nobody has the secret.
+    let needs_version_3 = |AccountArg(account): &&AccountArg| {
+        account.roles.has(Roles::DEPLOYER) || KeyKind::of(PublicKey(account.address.0)) != KeyKind::Ed25519
+    };
+    if rules < 3 && args.contracts.is_some() {
+        return Err(CliError::Usage(format!(
+            "--contracts needs protocol version 3, but version {rules} was given. Omit --protocol-version"
+        )));
+    }
+    if let Some(AccountArg(account)) = args.accounts.iter().find(needs_version_3).filter(|_| rules < 3) {
+        return Err(CliError::Usage(format!(
+            "the account {} has the role deployer or a key that is not Ed25519, which needs protocol version 3. Add \
+             --protocol-version 3",
+            account_text(account.address)
+        )));
+    }
+    if settings.is_enabled() && args.evm_chain_id.is_none() {
+        return Err(missing_chain_id());
+    }
+    Ok((rules, settings))
+}
+
+/// Returns a wallet's Ethereum address, or the Bech32m address of any other account.
+fn account_text(account: AccountId) -> String {
+    account.wallet_address().map_or_else(|| account.bech32m(), Address::checksummed)
+}
+
 fn merge(args: MergeArgs, output: Output) -> Result<(), CliError> {
+    let (rules, contracts) = protocol(&args)?;
     let cards = load_cards(&args.cards)?;
     let accounts = args.accounts.into_iter().map(|account| account.0).collect();
     let parameters = args
@@ -215,7 +261,10 @@ fn merge(args: MergeArgs, output: Output) -> Result<(), CliError> {
         .transpose()?
         .unwrap_or_default();
     let time = args.timestamp_ms.map_or_else(now, TimestampMs);
-    let genesis = Genesis::merge(cards, accounts, parameters, &args.name, time)?.by_rules(args.rules)?;
+    let genesis = match rules {
+        3 => Genesis::merge_with_contracts(cards, accounts, parameters, contracts, &args.name, time)?,
+        _ => Genesis::merge(cards, accounts, parameters, &args.name, time)?.by_rules(rules)?,
+    };
     parameter_checks::check_new_chain(
         &genesis,
         genesis.parameters(),
@@ -262,7 +311,12 @@ fn report(genesis: &Genesis, found: Option<&Found>, path: &Path, output: Output)
     for account in genesis.accounts() {
         rows.push((
             "",
-            format!("{} holds {}: {}", account.address.bech32m(), unit.count(account.balance), account.roles),
+            format!(
+                "{} holds {}: {}",
+                account_text(account.address),
+                unit.count(account.balance),
+                account.roles
+            ),
         ));
     }
     let open = if genesis.parameters().open {
@@ -272,6 +326,12 @@ fn report(genesis: &Genesis, found: Option<&Found>, path: &Path, output: Output)
     };
     rows.push(("open", open.to_owned()));
     rows.push(("protocol", format!("version {}", genesis.rules())));
+    if let Some(settings) = genesis.contracts() {
+        rows.push(("contracts", settings.mode.to_string()));
+        rows.extend(
+            (settings.evm_chain_id != 0).then(|| ("EVM chain id", settings.evm_chain_id.to_string())),
+        );
+    }
     for (name, value) in changed(genesis.parameters())? {
         rows.push(("parameter", format!("{name} is {value}")));
     }
@@ -286,6 +346,9 @@ fn report(genesis: &Genesis, found: Option<&Found>, path: &Path, output: Output)
         "rules": genesis.rules(), "validators": seats.collect::<Vec<Value>>(), "faulty_max": quorum.f(), "quorum": quorum.q(),
         "accounts": genesis.accounts(), "supply": Amount(supply), "parameters": genesis.parameters(), "document": path,
     });
+    if let Some(settings) = genesis.contracts() {
+        json["contracts"] = json!(settings);
+    }
     if let Some((old, found)) = genesis.predecessor().zip(found) {
         rows.extend(found.rows(old, path));
         json["predecessor"] = json!(old);
@@ -321,7 +384,10 @@ fn warn(genesis: &Genesis, output: Output) {
             quorum.n()
         ));
     }
-    for warning in parameter_checks::warnings(genesis.parameters()) {
+    let contracts = genesis.contracts().unwrap_or_default();
+    let about_contracts =
+        contract_settings::warnings(ContractSettings::default(), contracts, genesis.parameters());
+    for warning in parameter_checks::warnings(genesis.parameters()).into_iter().chain(about_contracts) {
         output.progress(&format!("warning: {warning}"));
     }
 }

@@ -201,8 +201,8 @@ impl Disks {
     fn open(self, config: &NodeConfig) -> Result<Stored, EngineError> {
         let journals: Arc<dyn Disk> = Arc::new(self.journals);
         let (folder, store) = (Path::new("chain"), Box::new(self.store));
-        let opened =
-            config.ledger.open_with(Arc::clone(&journals), folder, store, &config.genesis.to_state())?;
+        let ledger = config.ledger.clone().with_executor(Arc::new(quorate_evm::EvmExecutor::default()));
+        let opened = ledger.open_with(Arc::clone(&journals), folder, store, &config.genesis.to_state())?;
         let keys = HotKeys::all(&config.home).unwrap().remove(0);
         let mut votes = VoteJournal::open_on(journals, Path::new("votes"), keys.owner())?;
         if makes(Mistake::VotesNotDurable) {

@@ -27,6 +27,7 @@ use crate::messages::{CoreStatus, Look};
 use crate::network::transaction_broadcast::Outlet;
 use crate::network::wire_format::Frame;
 use crate::runtime::clock;
+use crate::runtime::contract_time::ContractTime;
 use crate::runtime::failure::Fatal;
 use crate::telemetry::commit_latency::Tempo;
 use crate::telemetry::transaction_trace;
@@ -76,26 +77,31 @@ impl CoreStatus {
     }
 }
 
-/// Both clocks.
-#[derive(Clone, Copy, Debug)]
+/// The wall clock, and the monotonic clock of the core's timers. The latter stands still while contracts execute.
+#[derive(Clone, Debug)]
 pub(crate) struct Clock {
     origin: Instant,
+    pub(crate) contract_time: ContractTime,
 }
 
 impl Clock {
     pub(crate) fn start() -> Self {
-        Self { origin: clock::monotonic() }
+        Self { origin: clock::monotonic(), contract_time: ContractTime::default() }
     }
 
-    pub(crate) fn now(self) -> Now {
-        let elapsed = clock::monotonic().saturating_duration_since(self.origin);
+    pub(crate) fn now(&self) -> Now {
+        let elapsed = self.contract_time.rest_since(self.origin);
         let time = Time(u64::try_from(elapsed.as_millis()).unwrap_or(u64::MAX));
         Now { time, clock: clock::now() }
     }
 
-    fn instant(self, time: Time) -> tokio::time::Instant {
+    /// Returns the earliest instant at which the core's clock can show `time`. If contracts execute meanwhile, the core is woken
+    /// too early and sets the same deadline again.
+    fn instant(&self, time: Time) -> tokio::time::Instant {
         // One millisecond on top: the timer's own resolution must not wake the core too early.
-        clock::real_instant(self.origin + Duration::from_millis(time.0 + 1)).into()
+        let left =
+            Duration::from_millis(time.0 + 1).saturating_sub(self.contract_time.rest_since(self.origin));
+        clock::real_instant(clock::monotonic() + left).into()
     }
 }
 

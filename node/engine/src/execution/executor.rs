@@ -2,6 +2,7 @@
 //! transactions for proposals.
 
 mod block_selection;
+mod block_space;
 mod governance_queue;
 mod mempool_jobs;
 mod mempool_queries;
@@ -15,13 +16,14 @@ use crate::mempool::transaction_cache::{Verdict, VerifiedTransactions};
 use crate::messages::{Job, Probe, Progress};
 use crate::network::transaction_broadcast::Readers;
 use crate::runtime::clock::now;
+use crate::runtime::contract_time::ContractTime;
 use crate::runtime::failure::Fatal;
 use crate::telemetry::metrics::{Metrics, Stage};
 use crate::telemetry::transaction_trace;
 use governance_queue::GovernanceQueue;
 use quorate_consensus::message::EpochContext;
 use quorate_consensus::{Input, SealedBlock};
-use quorate_ledger::{CommittedBlock, Ledger, LedgerError};
+use quorate_ledger::{CommittedBlock, ExecutedBlock, Ledger, LedgerError};
 use quorate_mempool::Mempool;
 use quorate_types::certificate::PATH_HEADERS_MAX;
 use quorate_types::codec::List;
@@ -98,6 +100,7 @@ pub(crate) struct Links {
     pub(crate) known: VerifiedTransactions,
     /// Who can read what the validators decide.
     pub(crate) readers: Readers,
+    pub(crate) contract_time: ContractTime,
     pub(crate) metrics: Metrics,
 }
 
@@ -131,7 +134,22 @@ impl Links {
             probes: sees_probes,
             inserting,
         };
-        (Self { core, committed, durable, progress, probes, inserted, known, readers, metrics }, ends)
+        let contract_time = ContractTime::default();
+        (
+            Self {
+                core,
+                committed,
+                durable,
+                progress,
+                probes,
+                inserted,
+                known,
+                readers,
+                contract_time,
+                metrics,
+            },
+            ends,
+        )
     }
 }
 
@@ -142,9 +160,11 @@ pub(crate) struct Executor {
     decisions: GovernanceQueue,
     /// The last executed block that holds a governance proposal.
     decision_block: Option<BlockHash>,
-    /// When the mempool was last examined, if a governance proposal in it was not due yet.
+    /// When the mempool was last examined, if a transaction in it was about to become due.
     early_since: Option<Instant>,
     pace: Pace,
+    /// Whether gas limits filled much of the last committed block, and the core has not been told of waiting transactions since.
+    was_limited_by_gas: bool,
     probes: Probes,
     links: Links,
     /// What the core was told last.
@@ -169,6 +189,7 @@ impl Executor {
             decision_block: None,
             early_since: None,
             pace: Pace::new(),
+            was_limited_by_gas: false,
             probes: Probes::default(),
             pending: false,
             uncheckpointed: false,
@@ -367,8 +388,16 @@ impl Executor {
         valid
     }
 
+    /// Executes a block in the ledger. The time that a block with contract calls takes does not count against the primary.
+    fn execute_timed(&mut self, block: &SealedBlock) -> Result<ExecutedBlock, LedgerError> {
+        let calls_contracts =
+            block.block().transactions.iter().any(|transaction| transaction.gas_limit() > 0);
+        let mut execute = || self.ledger.execute(block.block());
+        if calls_contracts { self.links.contract_time.count(execute) } else { execute() }
+    }
+
     fn execute(&mut self, block: &SealedBlock) -> Result<(), LedgerError> {
-        match self.ledger.execute(block.block()) {
+        match self.execute_timed(block) {
             Ok(executed) => {
                 transaction_trace::tell(block.block().transactions.iter(), "executed", Some(block.height()));
                 if block.block().transactions.iter().any(Transaction::is_decision) {
@@ -403,7 +432,7 @@ impl Executor {
     ) -> Result<(), LedgerError> {
         let path = Path::new(path)
             .map_err(|error| LedgerError::Damaged { height: block.height(), what: error.0 })?;
-        self.ledger.execute(block.block())?;
+        self.execute_timed(block)?;
         // R47b: q Commits are enough to say so; the journal follows.
         let committed = settle(&mut self.ledger, block.hash(), path, certificate)?;
         self.last_commit = Instant::now();
@@ -413,6 +442,7 @@ impl Executor {
         self.links.known.committed(&committed.block.transactions);
         transaction_trace::tell(committed.block.transactions.iter(), "committed", Some(height));
         self.links.metrics.block(committed.block.transactions.len());
+        self.links.metrics.contracts.committed(&committed.receipts);
         self.links.committed.send_replace(height);
         self.uncheckpointed = true;
         if self.ledger.tip().ends_epoch {
@@ -424,6 +454,8 @@ impl Executor {
             return Err(error.into());
         }
         self.review_probes(&committed.block);
+        self.was_limited_by_gas =
+            block_space::is_limited_by_gas(&committed.block.transactions, self.ledger.parameters());
         let waiting = self.waiting();
         if self.had_room(&committed.block, &waiting) {
             self.answer(Input::Room(height));

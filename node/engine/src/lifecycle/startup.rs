@@ -201,7 +201,7 @@ fn wait_for_signer(link: &SignerAddress, chain: ChainId, host: &Host) -> Result<
 }
 
 /// The core, made from what is on disk and nothing else (R14), and its first effects.
-pub(crate) fn replica(stored: &Stored, clock: Clock) -> (Replica, Vec<quorate_consensus::Effect>) {
+pub(crate) fn replica(stored: &Stored, clock: &Clock) -> (Replica, Vec<quorate_consensus::Effect>) {
     let Stored { opened, voter, .. } = stored;
     let context = stored.context.clone();
     let me = voter.as_ref().and_then(|voter| context.set.index_of(voter.key));

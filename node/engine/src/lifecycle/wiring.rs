@@ -92,7 +92,7 @@ impl Tasks {
         fatal: &Fatal,
     ) -> Result<Self, EngineError> {
         let (clock, known, metrics) = (Clock::start(), VerifiedTransactions::default(), Metrics::new());
-        let (replica, first) = startup::replica(&stored, clock);
+        let (replica, first) = startup::replica(&stored, &clock);
         let Stored { opened, genesis, context, signer, voter, kept, .. } = stored;
         let recovery = Recovery::start(config, &opened, &network, fatal)?;
         let upkeep = Upkeep::new(&opened.ledger, genesis, config.retention.upkeep);
@@ -105,6 +105,7 @@ impl Tasks {
         let readers = Readers::new(neighbours.clone());
         let outlet = Outlet::new(network.clone(), readers.clone());
         let (links, ends) = Links::new(answer.clone(), height, known.clone(), readers, metrics.clone());
+        let links = Links { contract_time: clock.contract_time.clone(), ..links };
         let Ends { committed, durable, progress, probes, inserting } = ends;
         let (executor, executor_thread) = Executor::new(opened.ledger, links).start(fatal)?;
         let votes = VoteThread { signer, core: answer.clone(), metrics: metrics.clone() };

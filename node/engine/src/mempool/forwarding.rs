@@ -14,7 +14,7 @@ use super::transaction_cache::VerifiedTransactions;
 use crate::messages::CoreStatus;
 use crate::messages::Forward;
 use crate::network::link_limits::ValidatorLinks;
-use crate::network::transaction_broadcast::Outlet;
+use crate::network::transaction_broadcast::{Outlet, is_common};
 use crate::network::wire_format::{Batch, Frame};
 use crate::runtime::failure::Fatal;
 use crate::telemetry::commit_latency::Tempo;
@@ -127,10 +127,9 @@ impl Courier {
         }
         let (bytes, now) = (transactions.iter().map(|one| one.bytes().len()).sum(), Instant::now());
         let is_little = self.load.lock().unwrap_or_else(PoisonError::into_inner).add(bytes, now);
-        let is_common = transactions.iter().all(|transaction| transaction.readable_since() <= 1);
         if is_little
             && let Some(alone_for) = self.tempo.alone_for()
-            && is_common
+            && transactions.iter().all(is_common)
             && let Ok(place) = self.alone.try_reserve()
             && self.to_primary(&transactions)
         {

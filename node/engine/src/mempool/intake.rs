@@ -4,7 +4,7 @@
 
 use super::forwarding::Courier;
 use super::held_submissions::Held;
-use super::limits::{pool_limits, with_true_retry_time};
+use super::limits::{check_for_mempool, pool_limits, signature_weight, with_true_retry_time};
 use super::transaction_cache::{Delivery, Verdict, VerifiedTransactions};
 use crate::error::EngineError;
 use crate::messages::DiskLow;
@@ -34,7 +34,7 @@ use tokio::sync::{mpsc, oneshot, watch};
 const TOGETHER_MAX: usize = 512;
 /// Batches that this node kept over a restart and that wait to be checked, and signs that peers have brought something.
 pub(crate) const WAITING_MAX: usize = 4;
-/// Submissions of clients that wait to be checked; more are refused at the door. At their longest they are 30 MiB.
+/// Submissions of clients that wait to be checked; more are refused at the door. At their longest they are 59 MiB.
 pub(crate) const SUBMISSIONS_WAITING_MAX: usize = 1_024;
 /// Of those that are checked together, so many are of clients if they have brought as many. The others may all be of
 /// other nodes: what they have taken, a client was told is taken, and a block of theirs waits for those who lack it.
@@ -176,7 +176,7 @@ impl Candidate {
 #[derive(Default)]
 struct Together {
     candidates: Vec<Candidate>,
-    /// Their signatures.
+    /// The cost of verifying them, as a number of Ed25519 signatures.
     signatures: usize,
     /// What peers brought some of them in.
     deliveries: Vec<Checked>,
@@ -187,6 +187,8 @@ struct Checked {
     delivery: Delivery,
     /// Whether an honest peer can have sent it, whatever this node's state says of it: it may be ahead or behind.
     sound: bool,
+    /// Whether it has a transaction that older peers cannot decode yet, so that they would blame this node for passing it on (C1).
+    is_premature: bool,
 }
 
 impl Together {
@@ -196,7 +198,7 @@ impl Together {
         client: Option<oneshot::Sender<Result<(), Rejection>>>,
         delivery: Option<usize>,
     ) {
-        self.signatures += transaction.signers().count();
+        self.signatures += signature_weight(&transaction) as usize;
         self.candidates.push(Candidate { transaction, client, delivery });
     }
 
@@ -205,7 +207,16 @@ impl Together {
         for transaction in std::mem::take(&mut delivery.transactions) {
             self.add(transaction, None, place);
         }
-        self.deliveries.push(Checked { delivery, sound: true });
+        self.deliveries.push(Checked { delivery, sound: true, is_premature: false });
+    }
+
+    /// Marks the deliveries that must not be passed on before protocol version 3 is active.
+    fn mark_premature(&mut self) {
+        let premature =
+            self.candidates.iter().filter(|candidate| candidate.transaction.readable_since() >= 4);
+        for place in premature.filter_map(|candidate| candidate.delivery) {
+            self.deliveries[place].is_premature = true;
+        }
     }
 
     /// Notes what is wrong with a transaction, and with the peer that brought it.
@@ -257,10 +268,10 @@ impl Ingest {
     }
 
     /// Honest nodes verify before they pass anything on.
-    fn settle(&self, Checked { delivery, sound }: Checked) {
+    fn settle(&self, Checked { delivery, sound, is_premature }: Checked) {
         match (delivery.verdict, sound) {
-            (Some(verdict), true) => verdict.accept(),
-            (None, true) => {}
+            (Some(verdict), true) if !is_premature => verdict.accept(),
+            (_, true) => {}
             (verdict, false) => {
                 self.known.forget(delivery.from);
                 match verdict {
@@ -307,9 +318,13 @@ impl Ingest {
     }
 
     /// Takes in what is sound, and says of each delivery whether all of it is authentic and of this chain.
-    fn take(&mut self, Together { candidates, mut deliveries, .. }: Together) -> Vec<Checked> {
+    fn take(&mut self, mut together: Together) -> Vec<Checked> {
         let height = self.reader.tip().height.next();
         let laid_down = (self.reader.parameters(), Rules::after(&self.reader));
+        if !laid_down.1.as_ref().is_ok_and(|rules| rules.version >= 3) {
+            together.mark_premature();
+        }
+        let Together { candidates, mut deliveries, .. } = together;
         let _span = transaction_trace::span(Stage::Check, None).entered();
         transaction_trace::tell(candidates.iter().map(|candidate| &candidate.transaction), "received", None);
         let (count, began) = (candidates.len(), Instant::now());
@@ -373,9 +388,9 @@ impl Ingest {
         check_form(transaction, self.reader.chain(), height)?;
         let parameters = parameters.as_ref().map_err(StateError::clone)?;
         let rules = rules.as_ref().map_err(StateError::clone)?;
-        let mut admission = Admission::new(&self.reader, parameters, now()).by(rules).on(self.reader.chain());
+        let admission = Admission::new(&self.reader, parameters, now()).by(rules).on(self.reader.chain());
         let true_time = |error| with_true_retry_time(error, now().max(self.reader.tip().timestamp_ms));
-        let expected = admission.check(transaction).map_err(true_time)?;
+        let expected = check_for_mempool(admission, &self.reader, transaction).map_err(true_time)?;
         let found = transaction.body().nonce;
         if found < expected { Err(InvalidTransaction::Nonce { expected, found }) } else { Ok(expected) }
     }

@@ -1,9 +1,12 @@
-//! The capacity of the node's mempool, and the margin with which it applies work quotas.
+//! The capacity of the node's mempool, and the way in which it applies limits on work.
 
 use crate::runtime::clock::now;
 use quorate_mempool::Limits;
-use quorate_types::TimestampMs;
-use quorate_types::execution::InvalidTransaction;
+use quorate_types::contracts::ContractRejection;
+use quorate_types::execution::{Admission, InvalidTransaction, Rules};
+use quorate_types::parameters::Parameters;
+use quorate_types::state::StateReader;
+use quorate_types::{Nonce, TimestampMs, Transaction};
 
 /// The mempool judges quotas as of this many milliseconds ago, to allow for a primary whose clock is behind.
 pub(crate) const QUOTA_MARGIN_MS: u64 = 1_000;
@@ -11,6 +14,46 @@ pub(crate) const QUOTA_MARGIN_MS: u64 = 1_000;
 /// Returns the limits on the number, size and age of waiting transactions.
 pub(crate) fn pool_limits() -> Limits {
     Limits::default()
+}
+
+/// The cost of verifying an Ed25519 signature, in work units.
+const ED25519_WORK: u64 = 15;
+
+/// Returns the cost of verifying a transaction's signatures, as a number of Ed25519 signatures (C31).
+pub(crate) fn signature_weight(transaction: &Transaction) -> u64 {
+    transaction.signature_work(ED25519_WORK).div_ceil(ED25519_WORK)
+}
+
+/// Rejects a transaction that no block can hold (C31). From protocol version 3, even one without a contract call can exceed
+/// the lowest permitted `block_work_max`.
+pub(crate) fn check_work(
+    transaction: &Transaction,
+    rules: &Rules,
+    parameters: &Parameters,
+) -> Result<(), InvalidTransaction> {
+    let (work, max) = (rules.work(transaction), parameters.block_work_max);
+    if work > max { Err(ContractRejection::Work { work, max }.into()) } else { Ok(()) }
+}
+
+/// Checks whether the mempool may take a transaction, and returns the sender's next nonce.
+///
+/// This is [`Admission::check`], except that an Ethereum transaction passes if its quota refills before the mempool would drop
+/// it. New accounts start with an empty quota, and Ethereum libraries do not retry (C32).
+pub(crate) fn check_for_mempool<R: StateReader>(
+    mut admission: Admission<'_, R>,
+    state: &R,
+    transaction: &Transaction,
+) -> Result<Nonce, InvalidTransaction> {
+    match admission.check(transaction) {
+        // The quota is checked last, so everything else has passed.
+        Err(InvalidTransaction::Quota { retry_ms: Some(ms), .. })
+            if transaction.ethereum_raw().is_some() && ms < pool_limits().age_max_ms =>
+        {
+            let sender = transaction.body().account;
+            Ok(state.account_entry(sender)?.ok_or(InvalidTransaction::UnknownAccount(sender))?.nonce)
+        }
+        verdict => verdict,
+    }
 }
 
 /// Corrects the retry time of a quota error that was found for the time `judged_at`, so that it counts from now until

@@ -14,7 +14,7 @@ use crate::injected_bugs::{Mistake, makes};
 use crate::telemetry::metrics::{Metrics, Stage};
 use hashbrown::HashSet;
 use quorate_p2p::NetworkKey;
-use quorate_types::crypto::verify_batch;
+use quorate_types::transaction::verify_transactions;
 use quorate_types::{Block, BlockHash, ChainId, ShortId, Transaction, TransactionId};
 use std::collections::VecDeque;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
@@ -251,19 +251,11 @@ fn judge(chain: ChainId, transactions: &[&Transaction], metrics: &Metrics) -> Ve
         return vec![true; transactions.len()];
     }
     let began = Instant::now();
-    let messages: Vec<_> = transactions.iter().map(|transaction| transaction.signed_bytes(chain)).collect();
-    let (mut signed, mut ends) = (Vec::with_capacity(transactions.len()), Vec::new());
-    for (transaction, message) in transactions.iter().zip(&messages) {
-        signed.extend(transaction.signed_messages(message));
-        ends.push(signed.len());
-    }
-    let verdicts = verify_batch(&signed);
+    let verdicts = verify_transactions(chain, transactions);
     metrics.stage(Stage::Verify, began);
     metrics.verify_batch(transactions.len());
-    metrics.verified.inc_by(signed.len() as u64);
-    let mut from = 0;
-    let of_one = |end| verdicts[std::mem::replace(&mut from, end)..end].iter().all(|holds| *holds);
-    ends.into_iter().map(of_one).collect()
+    metrics.verified.inc_by(transactions.iter().map(|one| one.signers().count() as u64).sum());
+    verdicts
 }
 
 #[cfg(test)]

@@ -10,6 +10,7 @@ use bytes::Bytes;
 use quorate_governance::can_decode;
 use quorate_p2p::{Network, NetworkKey};
 use quorate_types::codec::encode;
+use quorate_types::transaction::TRANSACTION_BYTES_MAX;
 use quorate_types::{Transaction, TransactionId, ValidatorSet};
 use tokio::sync::watch;
 
@@ -17,6 +18,17 @@ use tokio::sync::watch;
 const WHOLE_BYTES: usize = 1_024;
 /// Nothing is repeated to a peer for which more than this waits to be sent.
 const BACKLOG_BYTES: usize = 256 * 1024;
+
+// The largest transaction fits a batch, with its own length prefix and that of the list (C6).
+const _: () = assert!(TRANSACTION_BYTES_MAX + 8 <= BATCH_BYTES_MAX);
+
+/// Checks whether every running peer can decode a transaction from this node's mempool.
+///
+/// The mempool takes a transaction that needs protocol version 3 only once that version is active, and older releases stop
+/// there (C1). The proposal that activates it does not need version 3, so it goes only to peers that are recent enough.
+pub(crate) fn is_common(transaction: &Transaction) -> bool {
+    transaction.readable_since() <= 1 || transaction.protocol_version() >= 3
+}
 
 /// What the programs of the peers can read, by what they say themselves.
 #[derive(Clone)]
@@ -123,8 +135,7 @@ impl Outlet {
 
     /// Sends what not everybody can read to those of `peers` who can; gives the rest.
     fn send_late(&self, transactions: Vec<Transaction>, peers: &[NetworkKey]) -> Vec<Transaction> {
-        let (common, late): (Vec<_>, Vec<_>) =
-            transactions.into_iter().partition(|transaction| transaction.readable_since() <= 1);
+        let (common, late): (Vec<_>, Vec<_>) = transactions.into_iter().partition(is_common);
         for transaction in late {
             let since = transaction.readable_since();
             let Ok(batch) = Batch::new(vec![transaction]) else { continue };
@@ -177,7 +188,8 @@ mod tests {
         );
         assert!(can_decode("0.1.0", 1) && can_decode("anything", 1));
         assert!(can_decode("0.3.0", 3) && !can_decode("0.2.9", 3));
-        assert!(can_decode(env!("CARGO_PKG_VERSION"), 3), "this one");
+        assert!(can_decode("0.5.0", 4) && !can_decode("0.4.9", 4));
+        assert!(can_decode(env!("CARGO_PKG_VERSION"), 4), "this one");
     }
 
     #[tokio::test]

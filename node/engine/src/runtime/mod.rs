@@ -2,6 +2,7 @@
 
 pub(crate) mod claims;
 pub(crate) mod clock;
+pub(crate) mod contract_time;
 pub(crate) mod cpu_throttle;
 pub(crate) mod failure;
 pub(crate) mod fair_queue;

@@ -1,6 +1,7 @@
 //! Measurements of the running engine: metrics, trace events and the current commit latency.
 
 pub(crate) mod commit_latency;
+mod contract_metrics;
 pub(crate) mod metrics;
 pub(crate) mod transaction_trace;
 mod webhook_metrics;

@@ -4,12 +4,13 @@ use crate::epoch;
 use crate::error::GovernanceError;
 use quorate_consensus::EpochContext;
 use quorate_consensus::seal::{SEAL_BLOCKS_MAX, SEAL_MAGIC, Seal};
+use quorate_evm::EvmExecutor;
 use quorate_genesis::{Genesis, member};
 use quorate_input::FileKind;
 use quorate_ledger::tools::{
     ARCHIVE_MAGIC, ArchiveError, ArchiveFault, ArchiveReader, Progress, Range, ToolError, export, import,
 };
-use quorate_ledger::{GenesisState, Ledger, LedgerError, Opened};
+use quorate_ledger::{GenesisState, LedgerError, LedgerOptions, Opened};
 use quorate_platform::ErrorContext;
 use quorate_platform::output::Output;
 use quorate_types::block::BLOCK_BYTES_MAX;
@@ -18,6 +19,7 @@ use quorate_types::{Height, ResultHash};
 use std::fs::File;
 use std::io::{BufReader, Read, Seek};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 /// A final signed statement. Its size limit is more than its fullest blocks take.
 const SEAL_FILE: FileKind =
@@ -182,7 +184,8 @@ impl OldChain {
 }
 
 fn ledger(home: &Path, state: &GenesisState) -> Result<Opened, GovernanceError> {
-    Ledger::open(&home.join("data"), state).map_err(|error| match error {
+    let options = LedgerOptions::default().with_executor(Arc::new(EvmExecutor::default()));
+    options.open(&home.join("data"), state).map_err(|error| match error {
         LedgerError::Locked(_) => {
             GovernanceError::in_file(home, "the ledger is in use by another process, so stop the node first")
         }

@@ -5,7 +5,8 @@ use super::progress::Meter;
 use super::reporting::{explain, locked, tell_opening};
 use crate::error::CliError;
 use clap::Args;
-use quorate_ledger::Ledger;
+use quorate_evm::EvmExecutor;
+use quorate_ledger::LedgerOptions;
 use quorate_ledger::tools::import;
 use quorate_platform::ErrorContext;
 use quorate_platform::output::Output;
@@ -14,6 +15,7 @@ use serde_json::json;
 use std::fs::File;
 use std::io::BufReader;
 use std::path::PathBuf;
+use std::sync::Arc;
 
 #[derive(Debug, Args)]
 pub(crate) struct ImportArgs {
@@ -32,7 +34,8 @@ pub(super) fn run(args: &ImportArgs, output: Output) -> Result<(), CliError> {
     } else {
         Some(File::open(&args.from).map_err(CliError::file("open", &args.from))?)
     };
-    let mut opened = Ledger::open(&args.home.data(), &genesis).map_err(locked)?;
+    let options = LedgerOptions::default().with_executor(Arc::new(EvmExecutor::default()));
+    let mut opened = options.open(&args.home.data(), &genesis).map_err(locked)?;
     tell_opening(&opened.report, output);
     let mut meter = Meter::new(output)?;
     let imported = match file {

@@ -5,12 +5,14 @@ use super::progress::Meter;
 use super::reporting::explain;
 use crate::error::CliError;
 use clap::Args;
-use quorate_ledger::tools::{Damage, Findings, Part, Remedy, StateVerdict, Verified, VerifyOptions, verify};
+use quorate_evm::EvmExecutor;
+use quorate_ledger::tools::{Damage, Findings, Part, Remedy, StateVerdict, Verified, VerifyOptions};
 use quorate_platform::interruption::Temporary;
 use quorate_platform::output::Output;
 use quorate_platform::output::table;
 use quorate_types::Height;
 use serde_json::{Value, json};
+use std::sync::Arc;
 
 #[derive(Debug, Args)]
 pub(crate) struct VerifyArgs {
@@ -37,7 +39,8 @@ pub(super) fn run(args: &VerifyArgs, output: Output) -> Result<(), CliError> {
     let options = VerifyOptions { from: args.from, to: args.to, execute_in };
     let mut meter = Meter::new(output)?;
     let _scratch = args.execute.then(|| Temporary::register(data.join("verify-scratch"))).transpose()?;
-    let verified = verify(&data, &genesis, &options, &mut meter);
+    let verified =
+        options.with_executor(Arc::new(EvmExecutor::default())).verify(&data, &genesis, &mut meter);
     meter.clear();
     let verified = verified.map_err(explain)?;
     let whole = verified.findings.count() == 0;

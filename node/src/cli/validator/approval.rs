@@ -129,6 +129,7 @@ pub(super) fn with(instruction: &Instruction, approvals: Vec<Approval>) -> Resul
             Instruction::SetParameters { parameters, rules, approvals }
         }
         Instruction::NameAdmin { account, .. } => Instruction::NameAdmin { account, approvals },
+        Instruction::SetContracts { settings, .. } => Instruction::SetContracts { settings, approvals },
         Instruction::ChangeSeat { leaves, card, .. } => {
             Instruction::ChangeSeat { leaves, card, approvals, presence: None }
         }

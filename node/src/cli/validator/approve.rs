@@ -1,8 +1,9 @@
 //! `quorate validator approve`.
 
 use super::approval::{self, Approved, check_home, nobody, own_seat, seat_change, sent_by};
+use super::contract_settings::{chain_id_parser, missing_chain_id, mode_parser};
 use super::decided::decision_json;
-use super::review::review;
+use super::review::{require_contract_support, review};
 use crate::cli::node_address::NodeAddress;
 use crate::error::CliError;
 use clap::Args;
@@ -13,11 +14,15 @@ use quorate_input::FileKind;
 use quorate_platform::ErrorContext;
 use quorate_platform::files::{check_out, read_as, read_json, replace, write_out};
 use quorate_platform::output::{Output, command_line, quoted, table};
+use quorate_types::contracts::{ContractMode, ContractSettings};
 use quorate_types::parameters::Parameters;
 use quorate_types::validator::Card;
 use quorate_types::{AccountId, Instruction};
 use serde_json::{Map, Value, json};
 use std::path::{Path, PathBuf};
+
+/// The arguments that cannot be part of a proposal to change the contract settings.
+const OTHER_PROPOSALS: [&str; 6] = ["file", "replaces", "remove", "parameters", "rules", "admin"];
 
 #[derive(Debug, Args)]
 pub(crate) struct ApproveArgs {
@@ -41,6 +46,13 @@ pub(crate) struct ApproveArgs {
     /// Approve making this account an admin of the chain.
     #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["parameters", "rules"])]
     admin: Option<AccountId>,
+    /// Approve this contract mode. The chain must use protocol version 3.
+    #[arg(long, value_name = "MODE", value_parser = mode_parser(), conflicts_with_all = OTHER_PROPOSALS)]
+    contracts: Option<ContractMode>,
+    /// Approve this EVM chain id, which wallets sign. It is required when contracts are first enabled [default: the
+    /// chain's current id].
+    #[arg(long, value_name = "ID", value_parser = chain_id_parser(), conflicts_with_all = OTHER_PROPOSALS)]
+    evm_chain_id: Option<u64>,
     /// Your validator's node directory.
     #[arg(long, value_name = "DIR", required_unless_present = "identity")]
     home: Option<PathBuf>,
@@ -68,6 +80,16 @@ pub(crate) fn changed_parameters(now: &Parameters, path: &Path) -> Result<Parame
     serde_json::from_value(all).map_err(|error| CliError::in_file(path, error))
 }
 
+/// Returns the chain's contract settings with the changes that the options name.
+fn changed_contracts(args: &ApproveArgs, chain: &ChainState) -> Result<ContractSettings, CliError> {
+    require_contract_support(chain)?;
+    let current = chain.contracts()?;
+    match args.evm_chain_id.unwrap_or(current.evm_chain_id) {
+        0 => Err(missing_chain_id()),
+        id => Ok(ContractSettings::new(args.contracts.unwrap_or(current.mode), id)),
+    }
+}
+
 /// What is to be approved; of its approvals nothing counts.
 fn wanted(args: &ApproveArgs, chain: &ChainState) -> Result<Instruction, CliError> {
     let (approvals, leaver) = (nobody()?, args.remove.as_ref().or(args.replaces.as_ref()));
@@ -92,9 +114,12 @@ fn wanted(args: &ApproveArgs, chain: &ChainState) -> Result<Instruction, CliErro
         (None, None) if args.remove.is_some() => {
             Instruction::ChangeSeat { leaves, card: None, approvals, presence: None }
         }
+        (None, None) if args.contracts.is_some() || args.evm_chain_id.is_some() => {
+            Instruction::SetContracts { settings: changed_contracts(args, chain)?, approvals }
+        }
         (None, None) if args.parameters.is_none() && args.rules.is_none() => {
             let what = "no proposal was given. Pass a validator descriptor, another member's approval \
-                        file, --remove, --parameters, --rules or --admin";
+                        file, --remove, --parameters, --rules, --contracts or --admin";
             return Err(CliError::Usage(what.to_owned()));
         }
         (None, None) => {

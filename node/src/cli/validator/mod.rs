@@ -10,6 +10,7 @@ mod apply;
 mod approval;
 mod approve;
 mod change;
+pub(super) mod contract_settings;
 mod decided;
 mod join;
 mod old_keys;
@@ -36,12 +37,12 @@ pub(crate) enum ValidatorCommand {
     Status(NodeAddress),
     /// Sign a governance proposal with your identity key.
     ///
-    /// A proposal adds, removes or replaces a validator, changes chain parameters or the protocol version, or
-    /// appoints an admin. The command writes your approval to a file. One member collects the files of a
+    /// A proposal adds, removes or replaces a validator, changes chain parameters, the protocol version or the
+    /// contract settings, or appoints an admin. The command writes your approval to a file. One member collects the files of a
     /// quorum and submits them with `join`, `remove` or `apply`.
     ///
-    /// An approval is valid for 30 days and cannot be revoked. An approval of parameters, a protocol version
-    /// or an admin expires early when any proposal of these three kinds is applied. When you approve a new
+    /// An approval is valid for 30 days and cannot be revoked. An approval of parameters, a protocol version,
+    /// contract settings or an admin expires early when any proposal of these kinds is applied. When you approve a new
     /// validator, the node in --home starts to accept its connections.
     #[command(visible_aliases = ["propose", "vote"])]
     Approve(approve::ApproveArgs),
@@ -65,7 +66,7 @@ pub(crate) enum ValidatorCommand {
     /// Review the approvals of a governance proposal, or submit it.
     ///
     /// Without --key, the command shows the proposal, who has approved it and who has not. With --key, it
-    /// submits a change of parameters, protocol version or admin. For validator set changes, use `join` or
+    /// submits a change of parameters, protocol version, contract settings or admin. For validator set changes, use `join` or
     /// `remove`.
     Apply(apply::ApplyArgs),
     /// Write a final signed statement and erase the consensus key.

@@ -2,18 +2,21 @@
 //!
 //! Collecting a quorum's approvals can take days, so a mistake must show at the first `quorate validator approve`.
 
+use super::contract_settings;
 use crate::cli::parameter_checks::slow_blocks;
 use crate::error::CliError;
 use quorate_genesis::{GenesisError, member};
-use quorate_governance::{ChainState, Reachability, describe_quorum, validator_names};
+use quorate_governance::{ChainState, Reachability, can_decode, describe_quorum, validator_names};
 use quorate_platform::output::quoted;
 use quorate_rpc_client::types::state::Account;
 use quorate_types::AccountId;
+use quorate_types::contracts::ContractSettings;
 use quorate_types::decision::Decision;
 use quorate_types::execution::{RULES_LATEST, check_parameters};
 use quorate_types::parameters::Parameters;
 use quorate_types::state::AccountStatus;
-use quorate_types::validator::SeatChange;
+use quorate_types::text::shown;
+use quorate_types::validator::{SeatChange, Validator};
 
 /// Returns the warnings about a proposal.
 ///
@@ -24,11 +27,50 @@ pub(super) fn review(decision: Decision<'_>, chain: &ChainState) -> Result<Vec<S
         Decision::Parameters(parameters, rules) => review_parameters(parameters, rules, chain),
         Decision::Seat(change) => review_validator_change(change, chain),
         Decision::Admin(account) => review_admin(account, chain),
+        Decision::Contracts(settings) => review_contracts(settings, chain),
     }
 }
 
 fn reject<T>(why: String) -> Result<T, CliError> {
     Err(CliError::Usage(why))
+}
+
+/// Fails unless the chain's protocol version supports contracts.
+pub(super) fn require_contract_support(chain: &ChainState) -> Result<(), CliError> {
+    match chain.rules.version {
+        3.. => Ok(()),
+        version => reject(format!(
+            "the chain uses protocol version {version}, but contracts need version 3. First approve and apply the upgrade: \
+             quorate validator approve --protocol-version 3 --home DIR"
+        )),
+    }
+}
+
+fn review_contracts(settings: ContractSettings, chain: &ChainState) -> Result<Vec<String>, CliError> {
+    require_contract_support(chain)?;
+    settings.check().or_else(|error| reject(error.to_string()))?;
+    let current = chain.contracts()?;
+    if settings == current {
+        return reject("nothing would change, because the chain already has these settings".to_owned());
+    }
+    Ok(contract_settings::warnings(current, settings, &chain.parameters))
+}
+
+/// Returns a warning for each validator that would stop at the upgrade to protocol version 3.
+fn outdated_validators(chain: &ChainState) -> Result<Vec<String>, CliError> {
+    /// The generation of the releases that support version 3. See [`quorate_types::Instruction::readable_since`].
+    const GENERATION: u16 = 4;
+    let reachable = Reachability::ask(chain)?;
+    let warning = |seat: &Validator| {
+        let program = reachable.program(seat).filter(|program| !can_decode(program, GENERATION))?;
+        Some(format!(
+            "{} runs release {}, which does not support protocol version 3. Upgrade it to 0.5.0 or later before the proposal \
+             is applied",
+            shown(&seat.name),
+            shown(program)
+        ))
+    };
+    Ok(chain.set.validators().iter().filter_map(warning).collect())
 }
 
 fn review_parameters(
@@ -62,6 +104,9 @@ fn review_parameters(
             "a protocol upgrade cannot be reversed, and nodes whose program does not support version {rules} will stop. Check \
              the programs with `quorate validator status` first"
         ));
+    }
+    if version < 3 && rules >= 3 {
+        warnings.extend(outdated_validators(chain)?);
     }
     Ok(warnings)
 }

@@ -3,6 +3,7 @@
 //! Backups reject an invalid block, and its view then fails. The primary therefore selects transactions for the exact time
 //! that the block will carry, and validates the result as a backup would.
 
+use super::block_space::is_limited_by_gas;
 use super::{Executor, next_nonce};
 #[cfg(test)]
 use crate::injected_bugs::{Mistake, makes};
@@ -29,7 +30,9 @@ impl Executor {
         let selected = transactions.len();
         self.cut_invalid(&mut transactions, request, at);
         let bytes: usize = transactions.iter().map(|transaction| transaction.bytes().len()).sum();
-        let was_cut = transactions.len() < selected || bytes + TRANSACTION_BYTES_MAX > request.bytes;
+        let was_cut = transactions.len() < selected
+            || bytes + TRANSACTION_BYTES_MAX > request.bytes
+            || is_limited_by_gas(&transactions, self.ledger.parameters());
         transaction_trace::tell(&transactions, "proposed", Some(height));
         self.answer(Input::Batch { parent, transactions });
         if was_cut {
@@ -56,8 +59,7 @@ impl Executor {
         };
         // Without the chain id, admission rejects every governance proposal.
         let mut admission = Admission::new(&state, parameters, at);
-        let before = self.pace.allowance();
-        let mut allowance = before;
+        let mut allowance = self.pace.allowance();
         // A key may have lost its rights since its transaction arrived, or a quota may be spent.
         let admit = |transaction: &Transaction| {
             let Ok(work) = admission.work_of(transaction) else { return false };
@@ -72,7 +74,7 @@ impl Executor {
             request.bytes.min(parameters.block_bytes_max as usize),
         );
         let batch = self.pool.batch(request.height, count, bytes, |id| next_nonce(&state, id), admit);
-        self.pace.proposed(request.height, &before, &allowance);
+        self.pace.proposed(request.height, &allowance);
         batch
     }
 

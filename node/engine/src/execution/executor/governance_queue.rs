@@ -31,6 +31,7 @@ impl Subject {
             Decision::Admin(account) => encode(&(1_u8, account)),
             Decision::Seat(change) if change.is_renewal(validators) => encode(&(2_u8, change.leaves)),
             Decision::Seat(change) => encode(&(3_u8, change.leaves, change.card)),
+            Decision::Contracts(settings) => encode(&(4_u8, settings)),
         };
         Some(Self { digest: blake3::hash(&bytes).into(), is_next })
     }

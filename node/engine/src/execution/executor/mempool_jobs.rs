@@ -1,9 +1,11 @@
 //! The executor's mempool operations: insertion, expiry, and reports of waiting transactions to other tasks.
 
+use super::block_space::BlockSpace;
 use super::governance_queue::{COPIES_MAX, Subject};
 use super::{Executor, next_nonce};
 #[cfg(test)]
 use crate::injected_bugs::{Mistake, makes};
+use crate::mempool::limits::{QUOTA_MARGIN_MS, check_work};
 use crate::mempool::mempool_store;
 use crate::messages::{Insertion, Progress};
 use crate::network::wire_format::{BATCH_BYTES_MAX, BATCH_TRANSACTIONS_MAX};
@@ -43,27 +45,39 @@ impl Executor {
         let Ok(rules) = self.ledger.rules() else { return Upcoming::default() };
         let unreadable = self.decisions.waiting(&self.pool).filter(|one| !self.is_readable(one));
         let unreadable: Vec<_> = unreadable.map(Transaction::id).collect();
-        let is_any_early = self.decisions.waiting(&self.pool).any(|one| earliest_block_time(one) > at);
-        self.early_since = is_any_early.then(Instant::now);
+        let mut is_any_early = self.decisions.waiting(&self.pool).any(|one| earliest_block_time(one) > at);
         // What nobody could put into a block now must not make the others wait for its primary (R33).
         let (mut allowance, clock) = (self.pace.allowance(), now().max(at));
         let chance = |transaction: &Transaction| {
             let earliest = earliest_block_time(transaction);
-            let is_valid_at = |time| {
-                Admission::new(&reader, parameters, time)
-                    .by(rules)
-                    .on(reader.chain())
-                    .check(transaction)
-                    .is_ok()
+            let check_at = |time| {
+                Admission::new(&reader, parameters, time).by(rules).on(reader.chain()).check(transaction)
             };
+            let is_valid_at = |time| check_at(time).is_ok();
+            if earliest > clock
+                || unreadable.contains(&transaction.id())
+                || check_policy(transaction, parameters).is_err()
+                || check_work(transaction, rules, parameters).is_err()
+            {
+                return Chance::None;
+            }
+            match check_at(at) {
+                Ok(_) => {}
+                // C32: it need not wait for the margin, because a primary that leaves it out is not suspected.
+                Err(InvalidTransaction::Quota { retry_ms: Some(ms), .. })
+                    if transaction.ethereum_raw().is_some() =>
+                {
+                    is_any_early |= ms <= 2 * QUOTA_MARGIN_MS;
+                    let is_covered = at.0.saturating_add(ms) <= clock.0
+                        && allowance.chance(&reader, transaction) != Chance::None;
+                    return if is_covered { Chance::Excused } else { Chance::None };
+                }
+                Err(_) => return Chance::None,
+            }
             // The signatures of a governance proposal expire, and the primary judges them by its own clock.
             let steps = &transaction.body().instructions;
             let is_proposal = steps.iter().any(|step| step.instruction.decision().is_some());
-            let is_ready = earliest <= clock
-                && !unreadable.contains(&transaction.id())
-                && check_policy(transaction, parameters).is_ok()
-                && is_valid_at(at)
-                && (!is_proposal || is_valid_at(clock));
+            let is_ready = !is_proposal || is_valid_at(clock);
             let expires_soon =
                 || is_proposal && !is_valid_at(TimestampMs(clock.0.saturating_add(EXPIRY_MARGIN_MS)));
             match is_ready {
@@ -74,6 +88,7 @@ impl Executor {
             }
         };
         let upcoming = self.pool.upcoming(height, |account| next_nonce(&reader, account), chance);
+        self.early_since = is_any_early.then(Instant::now);
         self.pace.looked(&allowance);
         upcoming
     }
@@ -81,13 +96,8 @@ impl Executor {
     /// R38: whether a committed block could have held the transaction that has waited longest as well.
     pub(super) fn had_room(&self, block: &Block, waiting: &Upcoming) -> bool {
         let Some(oldest) = &waiting.oldest else { return false };
-        let (parameters, transactions) = (self.ledger.parameters(), &block.transactions);
-        let bytes: usize = transactions.iter().map(|transaction| transaction.bytes().len()).sum();
         let Ok(rules) = self.ledger.rules() else { return false };
-        let work: u64 = transactions.iter().chain([oldest]).map(|one| rules.work(one)).sum();
-        transactions.len() < parameters.block_transactions_max as usize
-            && bytes + oldest.bytes().len() <= parameters.block_bytes_max as usize
-            && work <= parameters.block_work_max
+        BlockSpace::of(rules, block.transactions.iter().chain([oldest])).fits(self.ledger.parameters())
     }
 
     /// Tells the core and others where the pool and the chain are.
@@ -103,7 +113,9 @@ impl Executor {
         if any || self.pending {
             let parameters = self.ledger.parameters();
             let (count, bytes) = (parameters.block_transactions_max, parameters.block_bytes_max);
-            let full = self.pool.fills(count as usize, bytes as usize);
+            // R41 compares bytes while a full batch is pending throughout. A block that gas has filled interrupts that period.
+            let full = !std::mem::take(&mut self.was_limited_by_gas)
+                && self.pool.fills(count as usize, bytes as usize);
             let pending = if any { Pending::Some { oldest, full } } else { Pending::Nothing };
             self.answer(Input::Pending(pending));
         }

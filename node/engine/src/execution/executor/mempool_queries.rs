@@ -1,7 +1,7 @@
 //! Judges single transactions for the mempool, and responds to the API's questions about it.
 
 use super::{CheckedProposal, Executor};
-use crate::mempool::limits::with_true_retry_time;
+use crate::mempool::limits::{check_for_mempool, check_work, with_true_retry_time};
 use crate::messages::MempoolQuery;
 use quorate_rpc::{AccountQueue, Rejection};
 use quorate_types::execution::{InvalidTransaction, check_form, check_policy};
@@ -24,9 +24,10 @@ impl Executor {
     pub(super) fn check_at_tip(&self, transaction: &Transaction) -> Result<Nonce, InvalidTransaction> {
         let (reader, tip) = (self.ledger.reader(), self.ledger.tip());
         check_form(transaction, reader.chain(), tip.height.next())?;
-        let next = self.admission(&reader).check(transaction);
+        let next = check_for_mempool(self.admission(&reader), &reader, transaction);
         let next = next.map_err(|error| with_true_retry_time(error, self.quota_time(tip.block)))?;
         check_policy(transaction, self.ledger.parameters())?;
+        check_work(transaction, self.ledger.rules()?, self.ledger.parameters())?;
         Ok(next)
     }
 
@@ -66,11 +67,20 @@ impl Executor {
         obstacle
     }
 
+    /// Returns the quota for which an Ethereum transaction waits. The mempool keeps it however long that takes (C32).
+    fn awaited_quota(&self, pending: &Transaction) -> Option<InvalidTransaction> {
+        pending.ethereum_raw()?;
+        let error = self.admission(&self.ledger.reader()).check(pending).err()?;
+        Some(with_true_retry_time(error, self.quota_time(self.ledger.tip().block)))
+    }
+
     fn queue_of(&mut self, account: AccountId) -> AccountQueue {
         let mut queue = AccountQueue::default();
         queue.transactions = self.pool.of_account(account).cloned().collect();
-        let obstacle = queue.transactions.first().and_then(|first| self.obstacle(first));
+        let first = queue.transactions.first();
+        let obstacle = first.and_then(|first| self.obstacle(first));
         queue.is_replaceable = obstacle.as_ref().is_some_and(is_lasting);
+        let obstacle = obstacle.or_else(|| self.awaited_quota(first?));
         queue.obstacle = obstacle.map(Rejection::from);
         queue
     }

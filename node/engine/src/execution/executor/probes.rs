@@ -2,11 +2,13 @@
 //!
 //! A probe must be a transaction that a correct primary has no reason to delay. Otherwise a client could depose primaries.
 
+use super::block_space::BlockSpace;
 use super::{Executor, next_nonce};
 use crate::execution::probe_offers::PROBES_MAX;
 use crate::mempool::limits::QUOTA_MARGIN_MS;
 use crate::messages::Probe;
 use crate::network::link_limits::SMALL_BLOCK_BYTES;
+use crate::network::transaction_broadcast::is_common;
 use crate::network::wire_format::BATCH_BYTES_MAX;
 use quorate_mempool::Chance;
 use quorate_types::execution::Admission;
@@ -52,11 +54,10 @@ impl Executor {
 
     fn is_half_full(&self, block: &Block) -> bool {
         let (parameters, Ok(rules)) = (self.ledger.parameters(), self.ledger.rules()) else { return true };
-        let bytes: usize = block.transactions.iter().map(|transaction| transaction.bytes().len()).sum();
-        2 * block.transactions.len() >= parameters.block_transactions_max as usize
-            || 2 * bytes >= SMALL_BLOCK_BYTES.min(parameters.block_bytes_max as usize)
-            || 2 * block.transactions.iter().map(|one| rules.work(one)).sum::<u64>()
-                >= parameters.block_work_max
+        let space = BlockSpace::of(rules, block.transactions.iter());
+        2 * space.transactions >= parameters.block_transactions_max as usize
+            || 2 * space.bytes >= SMALL_BLOCK_BYTES.min(parameters.block_bytes_max as usize)
+            || space.is_half_reserved(parameters)
     }
 
     /// Returns the transactions that must precede this one, if the next block could hold all of them and one request can
@@ -72,10 +73,11 @@ impl Executor {
         for nonce in next.0..=body.nonce.0 {
             let transaction = self.pool.with_nonce(body.account, Nonce(nonce))?;
             bytes += transaction.bytes().len() + 4;
-            let is_plain =
-                transaction.readable_since() <= 1 && !transaction.is_decision() && bytes <= BATCH_BYTES_MAX;
+            let is_plain = is_common(transaction) && !transaction.is_decision() && bytes <= BATCH_BYTES_MAX;
             if !is_plain
                 || admission.admit(transaction).is_err()
+                // A block that is less than half full must have room for them.
+                || 2 * admission.work() > self.ledger.parameters().block_work_max
                 || allowance.chance(&reader, transaction) != Chance::Due
             {
                 return None;

@@ -11,6 +11,10 @@
 //!   not full    │ no        │ absent: no timer runs (R32)
 //! ```
 //!
+//! A contract call could write a byte for every 8 gas of its limit, but most calls write almost nothing. The bucket must cover
+//! that worst case for all calls of one block. It is then charged only for the bytes that the block really wrote, and proposals
+//! in flight hold nothing back for their calls. A generous gas limit therefore does not lower the rate of calls.
+//!
 //! Each node keeps its own bucket from the blocks that it commits. A backup suspects the primary only once its own bucket is
 //! full, and by then the primary has had enough allowance for any transaction for several seconds.
 
@@ -67,12 +71,12 @@ impl Pace {
     pub(super) fn allowance(&self) -> Allowance {
         let (spent, proposed) = (self.bucket.spent(Instant::now()), self.proposed.values().sum());
         let left = (EXCESS_MAX - spent).saturating_sub(proposed);
-        Allowance { left, is_full: spent == 0, is_short: false }
+        Allowance { left, expected: 0, is_full: spent == 0, is_short: false }
     }
 
     /// This node proposes a block, for which it took so much.
-    pub(super) fn proposed(&mut self, height: Height, before: &Allowance, after: &Allowance) {
-        self.proposed.insert(height, before.left - after.left);
+    pub(super) fn proposed(&mut self, height: Height, after: &Allowance) {
+        self.proposed.insert(height, after.expected);
     }
 
     /// All that waits has been looked at.
@@ -103,6 +107,8 @@ impl Pace {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Allowance {
     left: u64,
+    /// The excess that was taken by transactions without contract calls, whose estimates are close to what they write.
+    expected: u64,
     is_full: bool,
     /// Whether it was too little for one.
     is_short: bool,
@@ -129,8 +135,10 @@ impl Allowance {
 
     /// What is left after a transaction, if it is enough.
     pub(super) fn after<R: StateReader>(self, state: &R, transaction: &Transaction) -> Option<Self> {
-        let left = self.left.checked_sub(excess(state, transaction, self.left).ok()?)?;
-        Some(Self { left, ..self })
+        let excess = excess(state, transaction, self.left).ok()?;
+        let left = self.left.checked_sub(excess)?;
+        let expected = self.expected + if transaction.gas_limit() == 0 { excess } else { 0 };
+        Some(Self { left, expected, ..self })
     }
 }
 

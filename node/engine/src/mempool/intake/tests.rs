@@ -2,7 +2,9 @@
 
 use super::*;
 use crate::execution::executor::INSERTS_WAITING_MAX;
-use crate::test_support::{Chain, PATIENCE, Wire, forged, lone, outlet, primary, transaction, until};
+use crate::test_support::{
+    Chain, PATIENCE, Wire, ethereum, forged, lone, outlet, primary, transaction, until,
+};
 use std::sync::mpsc::{Receiver, SyncSender, TrySendError};
 use std::time::Duration;
 
@@ -229,4 +231,21 @@ async fn who_brings_a_forged_transaction_is_not_heard_any_more() {
     let mut nonces: Vec<_> = (0..2).flat_map(|_| inserted(&bench.jobs)).collect();
     nonces.sort_unstable();
     assert_eq!(nonces, [0, 1]);
+}
+
+#[tokio::test]
+async fn c1_a_delivery_that_needs_version_3_is_neither_blamed_nor_passed_on_before_it() {
+    let (mut bench, mut together) = (Bench::start().await, Together::default());
+    for (from, transaction) in PEERS.into_iter().zip([ethereum(0, 21_000), transaction(0, 1)]) {
+        together.deliver(Delivery {
+            from,
+            transactions: vec![transaction],
+            verdict: None,
+            bytes: bytes::Bytes::new(),
+        });
+    }
+    assert_eq!(together.signatures, 4 + 1, "a secp256k1 signature weighs four Ed25519 signatures");
+    let checked = bench.ingest.take(together);
+    let verdicts: Vec<_> = checked.iter().map(|checked| (checked.sound, checked.is_premature)).collect();
+    assert_eq!(verdicts, [(true, true), (true, false)]);
 }

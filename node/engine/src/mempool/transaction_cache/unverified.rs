@@ -1,6 +1,7 @@
 //! Transactions from peers that wait for verification, in one lane per peer. Compact proposals are also reconstructed
 //! from here.
 
+use crate::mempool::limits::signature_weight;
 use crate::runtime::fair_queue::{Lanes, Load};
 use bytes::Bytes;
 use hashbrown::HashMap;
@@ -43,7 +44,7 @@ impl Arrived {
         self.lanes.has_room(from, 1)
     }
 
-    /// Deliveries that wait, and their signatures.
+    /// Deliveries that wait, and the weight of their signatures.
     pub(super) const fn waiting(&self) -> (usize, u64) {
         (self.lanes.len(), self.lanes.work())
     }
@@ -55,7 +56,7 @@ impl Arrived {
         if !self.lanes.has_room(from, bytes) {
             return false;
         }
-        let work = transactions.iter().map(|one| one.signers().count() as u64).sum();
+        let work = transactions.iter().map(signature_weight).sum();
         self.by_id.extend(transactions.iter().map(|one| (one.id().short(), one.clone())));
         self.lanes.push(from, Load { what: delivery, bytes, work }).is_ok()
     }

@@ -9,7 +9,7 @@ use quorate_types::receipt::ReceiptStatus;
 use quorate_types::state::{
     ACCOUNT_KEYS_MAX, AccountKey, AccountStatus, Asset, AssetRules, Holding, Organisation, Roles, asset_id,
 };
-use quorate_types::transaction::TRANSACTION_BYTES_MAX;
+use quorate_types::transaction::TRANSACTION_BYTES_BEFORE_V3;
 use quorate_types::{AccountId, Amount, AssetId, Digest};
 use std::sync::LazyLock;
 
@@ -136,7 +136,7 @@ fn the_heaviest_blocks_write_no_more_than_their_share() {
     let genesis = rich();
     for (kind, first) in (0..).map_while(|kind| Some((kind, instruction(kind, 0)?))) {
         let mut node = Node::from(&genesis);
-        let fit = (TRANSACTION_BYTES_MAX - 1_024) / encode(&first).len();
+        let fit = (TRANSACTION_BYTES_BEFORE_V3 - 1_024) / encode(&first).len();
         let at_once = fit.min(INSTRUCTIONS_MAX);
         // What is deleted once is gone.
         let waiting = match first {

@@ -1,0 +1,75 @@
+//! How much of a block's limits its transactions take (C31).
+//!
+//! A contract call takes the work and the gas of its gas limit, however little it uses. Three transactions can therefore fill a
+//! block, and the checks for a censoring or slow primary must not mistake such a block for an empty one.
+
+use quorate_types::Transaction;
+use quorate_types::contracts::{BLOCK_GAS_MAX, GAS_PER_BYTE};
+use quorate_types::execution::{EXCESS_MAX, Rules, gas_work};
+use quorate_types::parameters::Parameters;
+
+/// The sum of gas limits at which an honest primary may end a block, because the calls could write [`EXCESS_MAX`] bytes.
+const GAS_PROPOSED: u64 = EXCESS_MAX * GAS_PER_BYTE;
+const _: () = assert!(GAS_PROPOSED <= BLOCK_GAS_MAX);
+
+/// The totals of some transactions.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct BlockSpace {
+    pub(super) transactions: usize,
+    pub(super) bytes: usize,
+    work: u64,
+    gas: u64,
+}
+
+impl BlockSpace {
+    pub(super) fn of<'a>(rules: &Rules, transactions: impl IntoIterator<Item = &'a Transaction>) -> Self {
+        transactions.into_iter().fold(Self::default(), |sum, transaction| Self {
+            transactions: sum.transactions + 1,
+            bytes: sum.bytes + transaction.bytes().len(),
+            work: sum.work + rules.work(transaction),
+            gas: sum.gas + transaction.gas_limit(),
+        })
+    }
+
+    /// Checks whether an honest primary would put all these transactions into one block.
+    pub(super) const fn fits(&self, parameters: &Parameters) -> bool {
+        self.transactions <= parameters.block_transactions_max as usize
+            && self.bytes <= parameters.block_bytes_max as usize
+            && self.work <= parameters.block_work_max
+            && self.gas <= GAS_PROPOSED
+    }
+
+    /// Checks whether the transactions reserve at least half of a block's work or gas.
+    pub(super) const fn is_half_reserved(&self, parameters: &Parameters) -> bool {
+        2 * self.work >= parameters.block_work_max || 2 * self.gas >= GAS_PROPOSED
+    }
+}
+
+/// Checks whether gas limits take so much of a block that its size in bytes does not show how fast its primary is (R41).
+///
+/// A full block can be less than half reserved, if the next transaction in line is large. The threshold is therefore a quarter.
+pub(super) fn is_limited_by_gas(transactions: &[Transaction], parameters: &Parameters) -> bool {
+    let limits = || transactions.iter().map(Transaction::gas_limit).filter(|gas| *gas > 0);
+    4 * limits().map(gas_work).sum::<u64>() >= parameters.block_work_max
+        || 4 * limits().sum::<u64>() >= GAS_PROPOSED
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::test_support::{ethereum, transaction};
+
+    #[test]
+    fn c31_gas_limits_fill_a_block_whatever_its_bytes() {
+        let calls: Vec<_> = (0..4).map(|nonce| ethereum(nonce, 9_000_000)).collect();
+        let space = |count: usize| BlockSpace::of(Rules::known(3).unwrap(), &calls[..count]);
+        let usual = Parameters::default();
+        let unlimited_work = Parameters { block_work_max: 10_000_000, ..Parameters::default() };
+        for parameters in [&usual, &unlimited_work] {
+            assert_eq!([3, 4].map(|count| space(count).fits(parameters)), [true, false]);
+            assert_eq!([1, 2].map(|count| space(count).is_half_reserved(parameters)), [false, true]);
+            assert!(is_limited_by_gas(&calls[..1], parameters));
+            assert!(!is_limited_by_gas(&[ethereum(0, 100_000), transaction(0, 1)], parameters));
+        }
+    }
+}

@@ -1,0 +1,64 @@
+//! The time that this node spends executing contracts, which the consensus core's timers do not count.
+//!
+//! A block full of gas can take a hundred times as long as the blocks before it, and any account can cause one. That delay is
+//! not the primary's fault, and a new primary would have to execute the same block. The core's clock therefore stands still
+//! while this node executes a block with contract calls. Gas bounds that time (C26, C27), and a primary that proposes nothing
+//! causes no execution, so it is replaced as quickly as before.
+
+use super::clock::monotonic;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+
+/// A stopwatch that the executor runs and the consensus driver reads. A clone is another handle.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct ContractTime(Arc<Mutex<Stopwatch>>);
+
+#[derive(Debug, Default)]
+struct Stopwatch {
+    finished: Duration,
+    running_since: Option<Instant>,
+}
+
+impl ContractTime {
+    fn stopwatch(&self) -> MutexGuard<'_, Stopwatch> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Runs `execute`, and counts its duration as contract time.
+    pub(crate) fn count<T>(&self, execute: impl FnOnce() -> T) -> T {
+        // The clock is read under the lock, so that the time for readers never goes backwards.
+        let mut stopwatch = self.stopwatch();
+        let began = *stopwatch.running_since.insert(monotonic());
+        drop(stopwatch);
+        let result = execute();
+        let mut stopwatch = self.stopwatch();
+        stopwatch.finished += monotonic().saturating_duration_since(began);
+        stopwatch.running_since = None;
+        result
+    }
+
+    /// Returns the time since `origin` that was not spent executing contracts.
+    pub(crate) fn rest_since(&self, origin: Instant) -> Duration {
+        let stopwatch = self.stopwatch();
+        let until = stopwatch.running_since.unwrap_or_else(monotonic);
+        until.saturating_duration_since(origin).saturating_sub(stopwatch.finished)
+    }
+}
+
+#[test]
+fn the_remaining_time_stands_still_during_execution_and_never_goes_back() {
+    let (time, origin) = (ContractTime::default(), monotonic());
+    let spin = || {
+        let began = monotonic();
+        while monotonic() < began + Duration::from_millis(2) {}
+    };
+    let (first, last) = time.count(|| {
+        let first = time.rest_since(origin);
+        spin();
+        (first, time.rest_since(origin))
+    });
+    assert_eq!(first, last);
+    spin();
+    let after = time.rest_since(origin);
+    assert!(after > last && after + Duration::from_millis(2) <= monotonic() - origin);
+}

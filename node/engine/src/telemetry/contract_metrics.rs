@@ -1,0 +1,82 @@
+//! The metrics of contract execution.
+
+use prometheus_client::collector::Collector;
+use prometheus_client::encoding::{DescriptorEncoder, EncodeLabelSet, EncodeLabelValue, EncodeMetric};
+use prometheus_client::metrics::counter::{ConstCounter, Counter};
+use prometheus_client::metrics::family::Family;
+use prometheus_client::registry::Registry;
+use quorate_types::receipt::{Event, ExecutionError, Receipt, ReceiptStatus};
+use std::fmt;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, EncodeLabelValue)]
+enum Outcome {
+    Succeeded,
+    Reverted,
+    Halted,
+    Fault,
+    Failed,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, EncodeLabelSet)]
+struct Steps {
+    outcome: Outcome,
+}
+
+/// Counters of the contract steps in committed blocks. A clone shares them.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct ContractMetrics {
+    gas_used: Counter,
+    steps: Family<Steps, Counter>,
+}
+
+impl ContractMetrics {
+    pub(super) fn register(&self, registry: &mut Registry) {
+        let gas = "Gas used by the contract calls and creations in committed blocks";
+        registry.register("contract_gas_used", gas, self.gas_used.clone());
+        let steps = "Contract calls and creations in committed blocks, by outcome (Succeeded, Reverted, Halted, Fault for an \
+            engine fault, or Failed for another reason such as a quota)";
+        registry.register("contract_steps", steps, self.steps.clone());
+        // Prometheus sees the first increase of a counter only if it has seen the zero before it.
+        self.steps.get_or_create(&Steps { outcome: Outcome::Fault }).inc_by(0);
+        registry.register_collector(Box::new(EngineFaults));
+    }
+
+    /// Counts the contract steps of a committed block.
+    pub(crate) fn committed(&self, receipts: &[Receipt]) {
+        for receipt in receipts {
+            for event in receipt.events.iter() {
+                if let Event::ContractRan { gas_used, .. } | Event::ContractFailed { gas_used, .. } = event {
+                    self.gas_used.inc_by(*gas_used);
+                    self.steps.get_or_create(&Steps { outcome: outcome(&receipt.status) }).inc();
+                }
+            }
+        }
+    }
+}
+
+const fn outcome(status: &ReceiptStatus) -> Outcome {
+    match status {
+        ReceiptStatus::Success => Outcome::Succeeded,
+        ReceiptStatus::Failed { error: ExecutionError::Reverted, .. } => Outcome::Reverted,
+        ReceiptStatus::Failed { error: ExecutionError::Halted, .. } => Outcome::Halted,
+        ReceiptStatus::Failed { error: ExecutionError::EngineFault, .. } => Outcome::Fault,
+        ReceiptStatus::Failed { .. } => Outcome::Failed,
+    }
+}
+
+/// Reports the counter that the EVM keeps for the whole process.
+#[derive(Debug)]
+struct EngineFaults;
+
+impl Collector for EngineFaults {
+    fn encode(&self, mut encoder: DescriptorEncoder<'_>) -> fmt::Result {
+        let counter = ConstCounter::new(quorate_evm::engine_faults());
+        let help = "Crashes of the contract engine in this process, including those in read-only calls.";
+        counter.encode(encoder.encode_descriptor(
+            "contract_engine_faults",
+            help,
+            None,
+            counter.metric_type(),
+        )?)
+    }
+}
