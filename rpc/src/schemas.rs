@@ -3,7 +3,7 @@
 //! OpenAPI 3.1 allows all of JSON Schema, but generators need a name for each object, plain enumerations, a discriminator
 //! for each union, and the integer formats that they know.
 
-use quorate_rpc_types::steps::{BYTE_FIELDS, default_field};
+use quorate_rpc_types::steps::{byte_fields, default_fields};
 use serde_json::{Map, Value, json};
 
 /// Returns a reference to a named schema.
@@ -27,12 +27,13 @@ pub(crate) fn step_input(step: &Value) -> Value {
     for variant in input["oneOf"].as_array_mut().into_iter().flatten() {
         let kind = variant["properties"]["type"]["const"].as_str().unwrap_or_default();
         let mut optional: Vec<String> =
-            default_field(kind).map(|(name, _)| name.to_owned()).into_iter().collect();
+            default_fields(kind).into_iter().map(|(name, _)| name.to_owned()).collect();
+        let byte_fields = byte_fields(kind);
         let Some(fields) = variant["properties"].as_object_mut() else { continue };
         optional.extend(
             fields.iter().filter(|(_, field)| field.get("anyOf").is_some()).map(|(name, _)| name.clone()),
         );
-        for name in BYTE_FIELDS.into_iter().filter(|name| fields.contains_key(*name)).collect::<Vec<_>>() {
+        for name in byte_fields.filter(|name| fields.contains_key(*name)).collect::<Vec<_>>() {
             let description =
                 format!("The field `{name}` as UTF-8 text instead of hexadecimal. Give only one of the two.");
             fields.insert(format!("{name}_text"), json!({ "type": "string", "description": description }));

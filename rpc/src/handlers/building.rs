@@ -4,7 +4,9 @@ use super::Api;
 use super::submission::hex_bytes;
 use crate::errors::ApiError;
 use quorate_ledger::Reader;
-use quorate_rpc_types::building::{AssembleTx, AssembledView, DecodeTx, EncodedTxView, PrepareTx};
+use quorate_rpc_types::building::{
+    AssembleTx, AssembledView, DecodeTx, EncodedTxView, KeySignature, PrepareTx,
+};
 use quorate_rpc_types::description::{AssetLabel, assets_of, describe};
 use quorate_rpc_types::idempotency::protect;
 use quorate_rpc_types::state::{Asset, StateCall};
@@ -13,6 +15,7 @@ use quorate_types::codec::{List, decode};
 use quorate_types::execution::check_form;
 use quorate_types::instruction::INSTRUCTIONS_MAX;
 use quorate_types::rejection::Rejection;
+use quorate_types::transaction::WITNESSES_MAX;
 use quorate_types::{Height, PublicKey, Signature, Step, Transaction, TransactionBody};
 use std::hash::{BuildHasher, RandomState};
 
@@ -41,14 +44,22 @@ impl Api {
             sponsor: call.sponsor,
             instructions,
         };
-        self.reads.run(move |reader| view(reader, &body, None)).await
+        let read = move |reader: &Reader| {
+            #[cfg(feature = "v0_5")]
+            version_3::check_prepared(reader, &body)?;
+            view(reader, &body, None)
+        };
+        self.reads.run(read).await
     }
 
     pub(crate) async fn assemble_tx(self, call: AssembleTx) -> Result<AssembledView, ApiError> {
         let body: TransactionBody = decode(&hex_bytes("body", &call.body)?).map_err(Rejection::from)?;
-        let signatures = call.signatures.iter().map(|one| (one.key, one.signature)).collect();
-        let transaction = Transaction::with_signatures(body, signatures).map_err(Rejection::from)?;
+        if call.signatures.len() > WITNESSES_MAX {
+            let message = format!("a transaction can have at most {WITNESSES_MAX} signatures");
+            return Err(ApiError::BadParameters(message));
+        }
         let check = move |reader: &Reader| {
+            let transaction = assemble(reader, body, &call.signatures)?;
             check_form(&transaction, reader.chain(), Height::ZERO).map_err(Rejection::from)?;
             if !transaction.verify_signatures(reader.chain()) {
                 return Err(Rejection::InvalidSignature.into());
@@ -68,6 +79,66 @@ impl Api {
             }
         };
         self.reads.run(read).await
+    }
+}
+
+#[cfg(feature = "v0_5")]
+use version_3::assemble;
+
+#[cfg(not(feature = "v0_5"))]
+fn assemble(_: &Reader, body: TransactionBody, signatures: &[KeySignature]) -> Result<Transaction, ApiError> {
+    assemble_ed25519(body, signatures)
+}
+
+fn assemble_ed25519(body: TransactionBody, signatures: &[KeySignature]) -> Result<Transaction, ApiError> {
+    let signatures = signatures.iter().map(KeySignature::ed25519).collect::<Result<_, _>>();
+    Ok(Transaction::with_signatures(body, signatures.map_err(ApiError::BadParameters)?)
+        .map_err(Rejection::from)?)
+}
+
+#[cfg(feature = "v0_5")]
+mod version_3 {
+    use super::{ApiError, KeySignature, PublicKey, Reader, Rejection, Transaction, TransactionBody};
+    use quorate_ledger::LedgerError;
+    use quorate_rpc_types::contract_calls::GasEstimate;
+    use quorate_rpc_types::version_3::{check_version_3, needs_version_3};
+    use quorate_types::crypto::{Domain, KeyKind, signed_bytes};
+    use quorate_types::execution::Rules;
+
+    pub(super) fn assemble(
+        reader: &Reader,
+        body: TransactionBody,
+        signatures: &[KeySignature],
+    ) -> Result<Transaction, ApiError> {
+        if signatures.iter().all(|one| KeyKind::of(one.key) == KeyKind::Ed25519) {
+            return super::assemble_ed25519(body, signatures);
+        }
+        check_version(reader, &body, signatures.iter().map(|one| one.key))?;
+        let message = signed_bytes(Domain::Transaction, reader.chain(), &body);
+        let witnesses = signatures.iter().map(|one| one.to_witness(&message)).collect::<Result<_, _>>();
+        Ok(Transaction::with_witnesses(body, witnesses.map_err(ApiError::BadParameters)?)
+            .map_err(Rejection::from)?)
+    }
+
+    /// Rejects a body that this chain cannot accept, before anybody signs it.
+    pub(super) fn check_prepared(reader: &Reader, body: &TransactionBody) -> Result<(), ApiError> {
+        check_version(reader, body, [])?;
+        if GasEstimate::new(body).is_some() {
+            let message =
+                "a call_contract step needs a gas limit in `gas`. simulate_tx shows how much gas it uses";
+            return Err(ApiError::BadParameters(message.to_owned()));
+        }
+        Ok(())
+    }
+
+    fn check_version(
+        reader: &Reader,
+        body: &TransactionBody,
+        signers: impl IntoIterator<Item = PublicKey>,
+    ) -> Result<(), ApiError> {
+        let Some(feature) = needs_version_3(body, signers) else { return Ok(()) };
+        let rules = Rules::after(&reader.latest()?).map_err(LedgerError::from)?;
+        check_version_3(&feature, rules.version).map_err(ApiError::BadParameters)
     }
 }
 

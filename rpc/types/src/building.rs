@@ -1,10 +1,10 @@
-//! Methods that encode and decode transactions, so that a client needs only HTTP and Ed25519.
+//! Methods that encode and decode transactions, so that a client needs only HTTP and a signature library.
 
 use crate::call::call;
 use crate::description::Description;
 use crate::idempotency::IdempotencyKey;
 use crate::steps::StepInput;
-use quorate_types::codec::encode;
+use quorate_types::codec::{Bytes, encode};
 use quorate_types::crypto::{Domain, signed_bytes};
 use quorate_types::{
     AccountId, ChainId, Height, Nonce, PublicKey, Signature, Step, Transaction, TransactionBody,
@@ -41,7 +41,7 @@ call! {
     AssembleTx = "assemble_tx" -> AssembledView {
         /// The encoded transaction body in hexadecimal, as returned by `prepare_tx`.
         body: String,
-        /// The Ed25519 signatures on the body's `signing_bytes`, in any order.
+        /// The signatures, in any order. Their keys can be of different kinds.
         signatures: Vec<KeySignature>,
     }
 }
@@ -54,15 +54,53 @@ call! {
     }
 }
 
-/// A signature on a transaction, with the key that made it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// A signature on a transaction in the form that its signer returned, with the name of the key that made it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
+#[non_exhaustive]
 pub struct KeySignature {
-    /// The signer's public key.
+    /// The name of the signer's key, which also shows its kind. The name of an Ed25519 key is its public key. For a
+    /// secp256k1 key, you can give its Ethereum address instead.
+    #[serde(deserialize_with = "key_name")]
+    #[cfg_attr(feature = "schema", schemars(with = "AccountId"))]
     pub key: PublicKey,
-    /// The Ed25519 signature on the transaction's `signing_bytes`.
-    pub signature: Signature,
+    /// The signature in hexadecimal. An Ed25519 signature has 64 bytes. An ECDSA signature is in DER form, or is `r`
+    /// and `s` with an optional `v`. Its `s` may be high.
+    pub signature: Bytes<72>,
+    /// The `authenticatorData` of a passkey's assertion, in hexadecimal.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub authenticator_data: Option<Bytes<512>>,
+    /// The `clientDataJSON` of a passkey's assertion, in hexadecimal.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub client_data: Option<Bytes<1_024>>,
+}
+
+fn key_name<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<PublicKey, D::Error> {
+    <AccountId as Deserialize>::deserialize(deserializer).map(|id| PublicKey(id.0))
+}
+
+impl KeySignature {
+    /// Creates a signature without the data of a passkey.
+    #[must_use]
+    pub const fn new(key: PublicKey, signature: Bytes<72>) -> Self {
+        Self { key, signature, authenticator_data: None, client_data: None }
+    }
+
+    /// Returns the key and the signature as Ed25519 values, without verifying them.
+    ///
+    /// # Errors
+    /// Fails if the signature does not have 64 bytes.
+    pub fn ed25519(&self) -> Result<(PublicKey, Signature), String> {
+        let signature = self.signature[..].try_into().map_err(|_| {
+            format!(
+                "an Ed25519 signature has 64 bytes, but that of {} has {}",
+                self.key,
+                self.signature.len()
+            )
+        })?;
+        Ok((self.key, Signature(signature)))
+    }
 }
 
 /// A transaction as JSON and as bytes, as returned by `prepare_tx` and `decode_tx`.
@@ -86,9 +124,18 @@ pub struct EncodedTxView {
     pub body: String,
     /// The message to sign, in hexadecimal. Decode it, and sign the bytes with plain Ed25519 (RFC 8032).
     pub signing_bytes: String,
+    /// The text that an Ethereum wallet signs with `personal_sign`.
+    #[serde(default)]
+    pub wallet_message: String,
+    /// The 32-byte digest that a secp256k1 key signs without hashing it again, in hexadecimal.
+    #[serde(default)]
+    pub secp256k1_digest: String,
+    /// The SHA-256 hash of `signing_bytes`, in hexadecimal. A P-256 key signs it, and it is a passkey's challenge.
+    #[serde(default)]
+    pub p256_digest: String,
     /// The transaction's id, or `null` if it is not signed yet.
     pub id: Option<TransactionId>,
-    /// The public keys of the attached signatures. The signatures are not verified.
+    /// The key names of the attached signatures. The signatures are not verified.
     pub signers: Vec<PublicKey>,
     /// An explanation for the people who must sign.
     pub description: Description,
@@ -103,6 +150,8 @@ impl EncodedTxView {
         signed: Option<&Transaction>,
         description: Description,
     ) -> Self {
+        let message = signed_bytes(Domain::Transaction, chain, body);
+        let [wallet_message, secp256k1_digest, p256_digest] = ecdsa_inputs(&message);
         Self {
             chain_id: chain,
             account: body.account,
@@ -111,12 +160,30 @@ impl EncodedTxView {
             sponsor: body.sponsor,
             instructions: body.instructions.to_vec(),
             body: hex::encode(encode(body)),
-            signing_bytes: hex::encode(signed_bytes(Domain::Transaction, chain, body)),
+            signing_bytes: hex::encode(message),
+            wallet_message,
+            secp256k1_digest,
+            p256_digest,
             id: signed.map(Transaction::id),
             signers: signed.into_iter().flat_map(Transaction::signers).collect(),
             description,
         }
     }
+}
+
+#[cfg(feature = "v0_5")]
+fn ecdsa_inputs(message: &[u8]) -> [String; 3] {
+    use quorate_types::transaction::{signing_digest, wallet_message, wallet_message_hash};
+    [
+        wallet_message(message),
+        hex::encode(wallet_message_hash(message).0),
+        hex::encode(signing_digest(message).0),
+    ]
+}
+
+#[cfg(not(feature = "v0_5"))]
+fn ecdsa_inputs(_: &[u8]) -> [String; 3] {
+    Default::default()
 }
 
 /// A signed transaction, as returned by `assemble_tx`.

@@ -95,10 +95,18 @@ impl IdempotencyKey {
 }
 
 /// Returns the hash of a payment's own steps. It is the value of the data entry, and detects a key that is used again
-/// for another payment.
+/// for another payment. It omits gas limits, because a repeated call can get another estimate.
 #[must_use]
 pub fn fingerprint(sender: AccountId, steps: &[Step]) -> Digest {
-    let plain = |step: &Step| Step { actor: step.actor.filter(|actor| *actor != sender), ..step.clone() };
+    let plain = |step: &Step| {
+        let mut step = step.clone();
+        step.actor = step.actor.filter(|actor| *actor != sender);
+        #[cfg(feature = "v0_5")]
+        if let Instruction::CallContract { gas, .. } = &mut step.instruction {
+            *gas = 0;
+        }
+        step
+    };
     Digest(*blake3::hash(&encode(&steps.iter().map(plain).collect::<Vec<_>>())).as_bytes())
 }
 

@@ -3,32 +3,60 @@
 //! Steps are written as the API returns them, so byte strings are hexadecimal. Each such field also has a text form, such
 //! as `memo_text`.
 
+use crate::time::Time;
 use quorate_types::codec::List;
-use quorate_types::{Instruction, Step};
+use quorate_types::{AccountId, Instruction, Step};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
 /// The fields of instructions that hold bytes.
 pub const BYTE_FIELDS: [&str; 4] = ["memo", "key", "value", "metadata"];
 
-/// Returns the value of a field that a request may leave out of an instruction of the given type.
+/// Returns the fields that hold bytes in an instruction of the given type, if it has them.
+pub fn byte_fields(instruction: &str) -> impl Iterator<Item = &'static str> + use<> {
+    // The `value` of a contract call is an amount.
+    let has_bytes = instruction != "call_contract";
+    BYTE_FIELDS.into_iter().filter(move |_| has_bytes)
+}
+
+/// Returns the fields that a request may leave out of an instruction of the given type, with their values.
 #[must_use]
-pub fn default_field(instruction: &str) -> Option<(&'static str, Value)> {
+pub fn default_fields(instruction: &str) -> Vec<(&'static str, Value)> {
     match instruction {
-        "transfer" => Some(("memo", json!(""))),
-        "anchor_document" => Some(("metadata", json!(""))),
-        "create_asset" => Some(("rules", json!({}))),
-        _ => None,
+        "transfer" => vec![("memo", json!(""))],
+        "anchor_document" => vec![("metadata", json!(""))],
+        "create_asset" => vec![("rules", json!({}))],
+        // A gas limit of 0 makes the command line and the SDKs estimate it.
+        "call_contract" => vec![("value", json!("0")), ("gas", json!(0)), ("input", json!(""))],
+        _ => Vec::new(),
     }
 }
 
-/// Replaces the text form of each byte field with the hexadecimal form, and returns the names of these fields.
+/// Converts a `time_ms` that is a date, and the `id` of a link that is an address, into the forms that the API returns.
+fn convert_readable_fields(fields: &mut Map<String, Value>) -> Result<(), String> {
+    if let Some(value) = fields.get_mut("time_ms")
+        && let Some(text) = value.as_str()
+    {
+        *value = json!(text.parse::<Time>()?.start());
+    }
+    if fields.get("kind").is_some_and(|kind| kind == "account")
+        && let Some(value) = fields.get_mut("id")
+        && let Some(text) = value.as_str()
+    {
+        *value = json!(text.parse::<AccountId>().map_err(|error| error.to_string())?);
+    }
+    Ok(())
+}
+
+/// Replaces the text form of each byte field with the hexadecimal form, and returns the names of these fields. It
+/// also converts times and addresses that are written for people.
 ///
 /// # Errors
 /// Fails if a field is given in both forms, or if a form has the wrong type or is not hexadecimal.
 pub fn encode_text_fields(fields: &mut Map<String, Value>) -> Result<Vec<&'static str>, String> {
+    convert_readable_fields(fields)?;
     let mut encoded = Vec::new();
-    for name in BYTE_FIELDS {
+    for name in byte_fields(fields.get("type").and_then(Value::as_str).unwrap_or_default()) {
         match (fields.remove(&format!("{name}_text")), fields.get(name)) {
             (Some(_), Some(_)) => return Err(format!("give either `{name}` or `{name}_text`, not both")),
             (Some(Value::String(text)), None) => {
@@ -60,7 +88,7 @@ impl TryFrom<Map<String, Value>> for StepInput {
         fields.retain(|_, value| !value.is_null());
         encode_text_fields(&mut fields)?;
         let kind = fields.get("type").and_then(Value::as_str).unwrap_or("a").to_owned();
-        if let Some((name, value)) = default_field(&kind) {
+        for (name, value) in default_fields(&kind) {
             fields.entry(name).or_insert(value);
         }
         let names: Vec<String> = fields.keys().cloned().collect();

@@ -7,6 +7,8 @@ use crate::description::{AssetLabel, Description, assets_of, describe};
 use crate::json;
 use quorate_types::codec::{decode, encode};
 use quorate_types::crypto::{Domain, SignedMessage, signed_bytes, verify_zip215};
+#[cfg(feature = "v0_5")]
+use quorate_types::transaction::KeyWitness;
 use quorate_types::transaction::{ChainTag, WITNESSES_MAX};
 use quorate_types::{ChainId, PublicKey, Signature, Transaction, TransactionBody};
 use serde::{Deserialize, Serialize};
@@ -21,8 +23,11 @@ pub struct TransactionFile {
     pub chain: ChainId,
     /// The content that is signed.
     pub body: TransactionBody,
-    /// The signatures by key. They are not verified when the file is read.
+    /// The Ed25519 signatures by key. They are not verified when the file is read.
     pub signatures: BTreeMap<PublicKey, Signature>,
+    /// The signatures of secp256k1 keys, P-256 keys and passkeys by key name. They are not verified either.
+    #[cfg(feature = "v0_5")]
+    pub ecdsa_signatures: BTreeMap<PublicKey, KeyWitness>,
     /// The labels of the issued assets in the body. Their decimals are only a claim of the file's author.
     pub assets: Vec<AssetLabel>,
     /// Whether the file's `says` field contradicted its body when it was read.
@@ -36,6 +41,10 @@ pub struct FileForm {
     chain_id: ChainId,
     body: String,
     signatures: BTreeMap<String, Signature>,
+    /// Earlier releases reject a file with this field, so they cannot drop its signatures.
+    #[cfg(feature = "v0_5")]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    ecdsa_signatures: Vec<KeyWitness>,
     says: Value,
 }
 
@@ -57,6 +66,17 @@ impl TryFrom<FileForm> for TransactionFile {
                 return Err(format!("signatures: the key {key} is listed twice. Keep only one"));
             }
         }
+        #[cfg(feature = "v0_5")]
+        for witness in form.ecdsa_signatures {
+            let key = witness.name();
+            if file.keys().contains(&key) {
+                return Err(format!("ecdsa_signatures: the key {key} is listed twice. Keep only one"));
+            }
+            file.add(witness);
+            if file.ecdsa_signatures.len() > WITNESSES_MAX {
+                return Err(format!("a transaction can have at most {WITNESSES_MAX} signatures"));
+            }
+        }
         let used = assets_of(&file.body);
         file.assets = json::read(&form.says["assets"]).unwrap_or_default();
         file.assets.retain(|label| used.contains(&label.id()));
@@ -69,7 +89,15 @@ impl TransactionFile {
     /// Creates a file without signatures or asset labels.
     #[must_use]
     pub const fn new(chain: ChainId, body: TransactionBody) -> Self {
-        Self { chain, body, signatures: BTreeMap::new(), assets: Vec::new(), is_misleading: false }
+        Self {
+            chain,
+            body,
+            signatures: BTreeMap::new(),
+            #[cfg(feature = "v0_5")]
+            ecdsa_signatures: BTreeMap::new(),
+            assets: Vec::new(),
+            is_misleading: false,
+        }
     }
 
     /// Parses the text of a transaction file.
@@ -92,6 +120,8 @@ impl TransactionFile {
                 .iter()
                 .map(|(key, signature)| (key.to_string(), *signature))
                 .collect(),
+            #[cfg(feature = "v0_5")]
+            ecdsa_signatures: self.ecdsa_signatures.values().cloned().collect(),
             says: self.says(),
         };
         format!("{:#}\n", json!(form))
@@ -114,18 +144,53 @@ impl TransactionFile {
         says
     }
 
-    /// Returns the bytes that each signer must sign with Ed25519.
+    /// Returns the bytes that each signature covers.
     #[must_use]
     pub fn signing_bytes(&self) -> Vec<u8> {
         signed_bytes(Domain::Transaction, self.chain, &self.body)
+    }
+
+    /// Returns the names of all keys that have a signature in the file, in ascending order.
+    #[must_use]
+    pub fn keys(&self) -> Vec<PublicKey> {
+        let keys = self.signatures.keys();
+        #[cfg(feature = "v0_5")]
+        let keys = keys.chain(self.ecdsa_signatures.keys());
+        let mut keys: Vec<_> = keys.copied().collect();
+        keys.sort_unstable();
+        keys
+    }
+
+    /// Adds a signature of any kind without verifying it. It replaces an earlier one by the same key.
+    #[cfg(feature = "v0_5")]
+    pub fn add(&mut self, witness: KeyWitness) {
+        self.remove(witness.name());
+        if let KeyWitness::Ed25519 { key, signature } = witness {
+            self.signatures.insert(key, signature);
+        } else {
+            self.ecdsa_signatures.insert(witness.name(), witness);
+        }
+    }
+
+    /// Removes the signature of a key, if the file has one.
+    pub fn remove(&mut self, key: PublicKey) {
+        self.signatures.remove(&key);
+        #[cfg(feature = "v0_5")]
+        self.ecdsa_signatures.remove(&key);
     }
 
     /// Returns the keys whose signatures are valid, and then those whose signatures are not.
     #[must_use]
     pub fn signers(&self) -> (Vec<PublicKey>, Vec<PublicKey>) {
         let message = self.signing_bytes();
-        self.signatures.keys().partition(|key| {
-            verify_zip215(SignedMessage { key: **key, message: &message, signature: self.signatures[*key] })
+        self.keys().into_iter().partition(|key| {
+            #[cfg(feature = "v0_5")]
+            if let Some(witness) = self.ecdsa_signatures.get(key) {
+                return witness.verify(&message);
+            }
+            let signed =
+                |signature: &Signature| SignedMessage { key: *key, message: &message, signature: *signature };
+            self.signatures.get(key).map(signed).is_some_and(verify_zip215)
         })
     }
 
@@ -134,7 +199,7 @@ impl TransactionFile {
     /// # Errors
     /// Names the first key whose signature is invalid.
     pub fn check_signatures(&self) -> Result<(), String> {
-        if self.signatures.len() > WITNESSES_MAX {
+        if self.keys().len() > WITNESSES_MAX {
             return Err(format!("a transaction can have at most {WITNESSES_MAX} signatures"));
         }
         self.signers().1.first().map_or(Ok(()), |key| {
@@ -149,6 +214,13 @@ impl TransactionFile {
     /// # Errors
     /// Fails if there are no signatures or too many, or if the transaction is too large.
     pub fn transaction(&self) -> Result<Transaction, String> {
+        #[cfg(feature = "v0_5")]
+        if !self.ecdsa_signatures.is_empty() {
+            let ed25519 =
+                self.signatures.iter().map(|(&key, &signature)| KeyWitness::Ed25519 { key, signature });
+            let witnesses = ed25519.chain(self.ecdsa_signatures.values().cloned()).collect();
+            return Transaction::with_witnesses(self.body.clone(), witnesses).map_err(|error| error.0);
+        }
         let signatures = self.signatures.iter().map(|(key, signature)| (*key, *signature)).collect();
         Transaction::with_signatures(self.body.clone(), signatures).map_err(|error| error.0)
     }
