@@ -1,7 +1,7 @@
 //! Signs through an external program, such as a client of a key management service.
 
 use crate::KeyError;
-use quorate_types::Signature;
+use crate::import::decode_signature;
 use std::io::{self, Read, Write};
 use std::process::{Child, Command, Stdio};
 use std::sync::mpsc;
@@ -12,8 +12,8 @@ pub(crate) const COMMAND_TIMEOUT: Duration = Duration::from_secs(120);
 /// More output than this cannot be a signature.
 const OUTPUT_BYTES: u64 = 1024;
 
-/// Runs the program with the message on its standard input. It must print 64 bytes, or 128 hexadecimal digits.
-pub(crate) fn sign(command: &[String], message: &[u8], timeout: Duration) -> Result<Signature, KeyError> {
+/// Runs the program with the message on its standard input. It must print a signature in binary, hex or base64.
+pub(crate) fn sign(command: &[String], message: &[u8], timeout: Duration) -> Result<Vec<u8>, KeyError> {
     let program = command.first().map_or("", String::as_str);
     let failed =
         |cause: &dyn std::fmt::Display| KeyError(format!("the signing command {program:?} failed: {cause}"));
@@ -28,9 +28,8 @@ pub(crate) fn sign(command: &[String], message: &[u8], timeout: Duration) -> Res
     let _ = child.kill();
     let _ = child.wait();
     let output = output.map_err(|error| failed(&error))?;
-    let signature =
-        output.as_slice().try_into().ok().or_else(|| hex::decode_to_array(output.trim_ascii()).ok());
-    signature.map(Signature).ok_or_else(|| failed(&"it printed neither 64 bytes nor 128 hexadecimal digits"))
+    let signature = Some(decode_signature(&output)).filter(|signature| (60..=72).contains(&signature.len()));
+    signature.ok_or_else(|| failed(&"it printed neither a binary signature nor one in hex or base64"))
 }
 
 fn exchange(child: &mut Child, message: Vec<u8>, deadline: Instant) -> io::Result<Vec<u8>> {
@@ -60,14 +59,14 @@ fn exchange(child: &mut Child, message: Vec<u8>, deadline: Instant) -> io::Resul
 mod tests {
     use super::*;
 
-    fn run(script: &str, timeout: Duration) -> Result<Signature, KeyError> {
+    fn run(script: &str, timeout: Duration) -> Result<Vec<u8>, KeyError> {
         sign(&["sh", "-c", script].map(str::to_owned), &[b'a'; 64], timeout)
     }
 
     #[test]
     fn a_signature_is_raw_or_hexadecimal_and_failures_are_named() {
-        assert_eq!(run("cat", COMMAND_TIMEOUT), Ok(Signature([b'a'; 64])));
-        assert_eq!(run("a=$(cat); echo $a$a", COMMAND_TIMEOUT), Ok(Signature([0xaa; 64])));
+        assert_eq!(run("cat", COMMAND_TIMEOUT), Ok(vec![b'a'; 64]));
+        assert_eq!(run("a=$(cat); echo $a$a", COMMAND_TIMEOUT), Ok(vec![0xaa; 64]));
         assert!(run("cat; exit 3", COMMAND_TIMEOUT).unwrap_err().0.contains("exit status: 3"));
         assert!(run("echo denied", COMMAND_TIMEOUT).unwrap_err().0.contains("neither"));
         assert!(run("exec sleep 600", Duration::from_millis(50)).unwrap_err().0.contains("in time"));

@@ -1,11 +1,11 @@
 //! Encrypts a secret key with a passphrase, using Argon2id and XChaCha20-Poly1305.
 
 use crate::KeyError;
+use crate::secret::AccountSecret;
 use argon2::{Algorithm, Argon2, Params, Version};
 use chacha20poly1305::aead::{Aead, Payload};
 use chacha20poly1305::{KeyInit, XChaCha20Poly1305};
 use quorate_types::PublicKey;
-use quorate_types::crypto::SecretKey;
 use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 
@@ -46,7 +46,7 @@ impl EncryptedKey {
     /// # Errors
     /// Fails if the passphrase is empty.
     pub fn new(
-        key: &SecretKey,
+        key: &AccountSecret,
         passphrase: &str,
         random: &[u8; ENCRYPTION_RANDOM_BYTES],
     ) -> Result<Self, KeyError> {
@@ -55,7 +55,7 @@ impl EncryptedKey {
         }
         let (salt, nonce) = random.split_at(SALT_BYTES);
         let nonce: [u8; NONCE_BYTES] = nonce.try_into().map_err(failed)?;
-        let (seed, public) = (key.seed(), key.public());
+        let (seed, public) = (key.to_bytes(), key.public());
         let ciphertext =
             cipher(passphrase, salt, COST)?.encrypt(&nonce.into(), Payload { msg: &*seed, aad: &public.0 });
         Ok(Self {
@@ -72,7 +72,7 @@ impl EncryptedKey {
     ///
     /// # Errors
     /// Fails if the passphrase is wrong, if the file was changed, or if its algorithms or costs are not supported.
-    pub fn decrypt(&self, passphrase: &str, public: PublicKey) -> Result<SecretKey, KeyError> {
+    pub fn decrypt(&self, passphrase: &str, public: PublicKey) -> Result<AccountSecret, KeyError> {
         if self.kdf != KDF || self.cipher != CIPHER {
             return Err(KeyError(format!(
                 "this release supports only keys that are encrypted with {KDF} and {CIPHER}"
@@ -83,11 +83,7 @@ impl EncryptedKey {
         let ciphertext = hex::decode(&self.ciphertext).map_err(failed)?;
         let seed = cipher(passphrase, &salt, self.cost)?
             .decrypt(&nonce.into(), Payload { msg: &ciphertext, aad: &public.0 });
-        let key = seed
-            .ok()
-            .map(Zeroizing::new)
-            .and_then(|seed| Some(SecretKey::from_seed(seed.as_slice().try_into().ok()?)));
-        key.filter(|key| key.public() == public).ok_or_else(|| {
+        seed.ok().map(Zeroizing::new).and_then(|seed| AccountSecret::named(public, &seed)).ok_or_else(|| {
             KeyError("cannot decrypt the key: the passphrase is wrong, or the file was changed".to_owned())
         })
     }
@@ -115,9 +111,9 @@ mod tests {
 
     #[test]
     fn only_the_passphrase_and_the_own_public_key_decrypt_a_key() {
-        let key = SecretKey::from_seed(&[7; 32]);
+        let key = AccountSecret::from(quorate_types::crypto::SecretKey::from_seed(&[7; 32]));
         let encrypted = EncryptedKey::new(&key, "Grüße", &[1; ENCRYPTION_RANDOM_BYTES]).unwrap();
-        assert_eq!(encrypted.decrypt("Grüße", key.public()).unwrap().seed(), key.seed());
+        assert_eq!(encrypted.decrypt("Grüße", key.public()).unwrap().to_bytes(), key.to_bytes());
         for (passphrase, public) in [("Grüsse", key.public()), ("Grüße", PublicKey([2; 32]))] {
             assert!(encrypted.decrypt(passphrase, public).unwrap_err().0.contains("passphrase is wrong"));
         }

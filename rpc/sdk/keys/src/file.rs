@@ -2,9 +2,10 @@
 
 use crate::KeyError;
 use crate::encryption::EncryptedKey;
+use crate::secret::AccountSecret;
 use quorate_input::{FileKind, json};
 use quorate_types::PublicKey;
-use quorate_types::crypto::SecretKey;
+use quorate_types::crypto::KeyKind;
 use serde::{Deserialize, Serialize};
 use zeroize::{Zeroize, Zeroizing};
 
@@ -12,7 +13,8 @@ use zeroize::{Zeroize, Zeroizing};
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct AccountKeyFile {
-    /// The public key. It is also the address of the account that was created with this key.
+    /// The key's name, which also shows its kind. It is the address of the account that was created with this key. The
+    /// name of an Ed25519 key is its public key.
     pub public: PublicKey,
     /// The place of the secret key.
     pub source: KeySource,
@@ -23,16 +25,16 @@ pub struct AccountKeyFile {
 #[non_exhaustive]
 pub enum KeySource {
     /// The file contains the secret key in plain text.
-    Plain(Box<SecretKey>),
+    Plain(AccountSecret),
     /// The file contains the secret key, encrypted with a passphrase.
     Encrypted(EncryptedKey),
     /// The secret key is in a PKCS#11 token, such as an HSM.
     Pkcs11(Pkcs11Key),
-    /// A program with these arguments reads a message from standard input and prints its signature.
+    /// A program with these arguments reads a message or an ECDSA digest from standard input and prints its signature.
     Command(Vec<String>),
 }
 
-/// The location of an Ed25519 key in a PKCS#11 token.
+/// The location of a key in a PKCS#11 token.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
@@ -57,6 +59,9 @@ impl Pkcs11Key {
 #[serde(deny_unknown_fields)]
 struct Form {
     kind: String,
+    /// Ed25519 keys omit this field. Earlier releases reject a file that has it, so they cannot misread the key.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    algorithm: Option<KeyKind>,
     public: PublicKey,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     secret: Option<SecretText>,
@@ -98,6 +103,13 @@ impl AccountKeyFile {
                 "this is a PEM file. Convert it with `quorate keys import` first".to_owned(),
             ));
         }
+        if text.contains("\"kdfparams\"") {
+            return Err(KeyError(
+                "this is an Ethereum keystore, which is not supported. Export its private key from your wallet, and \
+                 convert that with `quorate keys import --kind secp256k1`"
+                    .to_owned(),
+            ));
+        }
         let form: Form =
             json::parse_flat(text, FileKind::KEY).map_err(|error| KeyError(error.to_string()))?;
         if form.kind != "account" || form.vote_record.is_some() {
@@ -106,8 +118,15 @@ impl AccountKeyFile {
                 "the file holds a key of kind {kind}, but a key of kind account is required"
             )));
         }
+        let kind = KeyKind::of(form.public);
+        if form.algorithm.unwrap_or(KeyKind::Ed25519) != kind || kind == KeyKind::Passkey {
+            return Err(KeyError(format!(
+                "the key file is damaged: its `algorithm` does not match its public key {}",
+                form.public
+            )));
+        }
         let source = match (&form.secret, form.encrypted, form.pkcs11, form.command) {
-            (Some(secret), None, None, None) => KeySource::Plain(Box::new(plain(&secret.0, form.public)?)),
+            (Some(secret), None, None, None) => KeySource::Plain(plain(&secret.0, form.public)?),
             (None, Some(encrypted), None, None) => KeySource::Encrypted(encrypted),
             (None, None, Some(location), None) => KeySource::Pkcs11(location),
             (None, None, None, Some(command)) if !command.is_empty() => KeySource::Command(command),
@@ -122,9 +141,10 @@ impl AccountKeyFile {
     /// Returns the text of the key file.
     #[must_use]
     pub fn to_json(&self) -> Zeroizing<String> {
-        let mut form = Form { kind: "account".to_owned(), public: self.public, ..Form::default() };
+        let algorithm = Some(KeyKind::of(self.public)).filter(|kind| *kind != KeyKind::Ed25519);
+        let mut form = Form { kind: "account".to_owned(), algorithm, public: self.public, ..Form::default() };
         match &self.source {
-            KeySource::Plain(key) => form.secret = Some(SecretText(hex::encode(*key.seed()))),
+            KeySource::Plain(key) => form.secret = Some(SecretText(hex::encode(*key.to_bytes()))),
             KeySource::Encrypted(key) => form.encrypted = Some(key.clone()),
             KeySource::Pkcs11(location) => form.pkcs11 = Some(location.clone()),
             KeySource::Command(command) => form.command = Some(command.clone()),
@@ -136,10 +156,11 @@ impl AccountKeyFile {
     }
 }
 
-fn plain(digits: &str, public: PublicKey) -> Result<SecretKey, KeyError> {
+fn plain(digits: &str, public: PublicKey) -> Result<AccountSecret, KeyError> {
     let mut seed = Zeroizing::new([0; 32]);
-    let key = hex::decode_to_slice(digits, &mut *seed).ok().map(|()| SecretKey::from_seed(&seed));
-    key.filter(|key| key.public() == public).ok_or_else(|| {
+    let key =
+        hex::decode_to_slice(digits, &mut *seed).ok().and_then(|()| AccountSecret::named(public, &*seed));
+    key.ok_or_else(|| {
         KeyError(format!("the key file is damaged: its secret key does not match its public key {public}"))
     })
 }
@@ -150,8 +171,8 @@ mod tests {
 
     #[test]
     fn a_file_needs_exactly_one_matching_source_and_errors_show_no_secret() {
-        let key = SecretKey::from_seed(&[0xab; 32]);
-        let text = AccountKeyFile::new(key.public(), KeySource::Plain(Box::new(key.clone()))).to_json();
+        let key = AccountSecret::from_bytes(KeyKind::Ed25519, &[0xab; 32]).unwrap();
+        let text = AccountKeyFile::new(key.public(), KeySource::Plain(key.clone())).to_json();
         assert!(
             matches!(AccountKeyFile::from_json(&text).unwrap().source, KeySource::Plain(read) if read.public() == key.public())
         );

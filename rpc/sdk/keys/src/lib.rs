@@ -1,11 +1,13 @@
 //! Account key files, as the command line and the SDKs read them.
 //!
-//! An [`AccountKeyFile`] names a public key and one [`KeySource`]. The secret key is in the file, either in plain text or
-//! encrypted with a passphrase, or it is in an HSM or behind an external command. With the feature `native`, `OpenKey`
-//! loads any such file and signs with it. `docs/building/signing-keys.md` describes the formats.
+//! An [`AccountKeyFile`] names an Ed25519, secp256k1 or P-256 key and one [`KeySource`]. The secret key is in the file,
+//! either in plain text or encrypted with a passphrase, or it is in an HSM or behind an external command. With the
+//! feature `native`, `OpenKey` loads any such file and signs with it.
+//! `docs/building/signing-keys.md` describes the formats.
 
 #[cfg(feature = "native")]
 mod command;
+mod der;
 mod encryption;
 mod file;
 mod import;
@@ -13,14 +15,16 @@ mod import;
 mod open_key;
 #[cfg(feature = "native")]
 mod pkcs11;
+mod secret;
 #[cfg(feature = "native")]
 mod secrets;
 
 pub use encryption::{ENCRYPTION_RANDOM_BYTES, EncryptedKey};
 pub use file::{AccountKeyFile, KeySource, Pkcs11Key};
-pub use import::import_pkcs8;
+pub use import::{decode_binary, decode_signature, import_secret, key_name};
 #[cfg(feature = "native")]
 pub use open_key::OpenKey;
+pub use secret::AccountSecret;
 #[cfg(feature = "native")]
 pub use secrets::SecretSource;
 

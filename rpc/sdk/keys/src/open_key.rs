@@ -4,9 +4,12 @@ use crate::KeyError;
 use crate::command::{self, COMMAND_TIMEOUT};
 use crate::file::{AccountKeyFile, KeySource, Pkcs11Key};
 use crate::pkcs11::Token;
+use crate::secret::AccountSecret;
 use crate::secrets::SecretSource;
 use quorate_input::FileKind;
-use quorate_types::crypto::{SecretKey, SignedMessage, verify_zip215};
+use quorate_rpc_types::key_signature::{kind_label, plain_signature, signing_input, witness_of};
+use quorate_types::crypto::{KeyKind, SecretKey};
+use quorate_types::transaction::KeyWitness;
 use quorate_types::{PublicKey, Signature};
 use std::fs::File;
 use std::path::Path;
@@ -21,7 +24,7 @@ pub struct OpenKey {
 
 #[derive(Debug)]
 enum Backend {
-    Memory(Box<SecretKey>),
+    Memory(AccountSecret),
     Token(Token),
     Command(Vec<String>),
 }
@@ -51,22 +54,28 @@ impl AccountKeyFile {
 }
 
 impl Pkcs11Key {
-    /// Logs in to the token and reads the public key.
+    /// Logs in to the token and returns the name of its Ed25519, secp256k1 or P-256 key.
     ///
     /// # Errors
     /// Fails if the library, the token or the key cannot be found, or if the PIN is wrong.
     pub fn public_key(&self, pin: &SecretSource) -> Result<PublicKey, KeyError> {
-        self.open(pin)?.public_key()
+        self.open(None, pin)?.public_key()
     }
 
-    fn open(&self, pin: &SecretSource) -> Result<Token, KeyError> {
-        Token::open(self, || pin.get(&format!("PIN of the token {:?}", self.token), "QUORATE_PIN"))
+    fn open(&self, kind: Option<KeyKind>, pin: &SecretSource) -> Result<Token, KeyError> {
+        Token::open(self, kind, || pin.get(&format!("PIN of the token {:?}", self.token), "QUORATE_PIN"))
     }
 }
 
 impl From<SecretKey> for OpenKey {
     fn from(key: SecretKey) -> Self {
-        Self { public: key.public(), backend: Backend::Memory(Box::new(key)) }
+        AccountSecret::from(key).into()
+    }
+}
+
+impl From<AccountSecret> for OpenKey {
+    fn from(key: AccountSecret) -> Self {
+        Self { public: key.public(), backend: Backend::Memory(key) }
     }
 }
 
@@ -82,8 +91,8 @@ impl OpenKey {
             KeySource::Encrypted(key) => passphrase
                 .get(&format!("Passphrase of {}", path.display()), "QUORATE_PASSPHRASE")
                 .and_then(|passphrase| key.decrypt(&passphrase, public))
-                .map(|key| Backend::Memory(Box::new(key))),
-            KeySource::Pkcs11(location) => location.open(pin).map(Backend::Token),
+                .map(Backend::Memory),
+            KeySource::Pkcs11(location) => location.open(Some(KeyKind::of(public)), pin).map(Backend::Token),
             KeySource::Command(command) => Ok(Backend::Command(command)),
         };
         Ok(Self {
@@ -92,37 +101,61 @@ impl OpenKey {
         })
     }
 
-    /// Returns the public key.
+    /// Returns the key's name, which is the public key for Ed25519.
     #[must_use]
     pub const fn public(&self) -> PublicKey {
         self.public
     }
 
-    /// Returns the secret key, unless it is in a token or behind a command.
+    /// Returns the secret key of any kind, unless it is in a token or behind a command.
     #[must_use]
-    pub fn secret(&self) -> Option<&SecretKey> {
+    pub const fn account_secret(&self) -> Option<&AccountSecret> {
         match &self.backend {
             Backend::Memory(key) => Some(key),
             Backend::Token(_) | Backend::Command(_) => None,
         }
     }
 
-    /// Signs a message with Ed25519. This blocks while a token or a command works.
+    /// Returns the secret key if it is an Ed25519 key in memory.
+    #[must_use]
+    pub fn secret(&self) -> Option<&SecretKey> {
+        if let Some(AccountSecret::Ed25519(key)) = self.account_secret() { Some(key) } else { None }
+    }
+
+    /// Signs as [`Self::witness`] does, and returns only the signature. For an ECDSA key, it consists of `r` and `s`.
+    ///
+    /// # Errors
+    /// Fails as [`Self::witness`] does.
+    pub fn sign(&self, message: &[u8]) -> Result<Signature, KeyError> {
+        self.witness(message).map(|witness| plain_signature(&witness))
+    }
+
+    /// Signs a transaction's signed bytes. This blocks while a token or a command works.
     ///
     /// # Errors
     /// Fails if the token or the command fails, or if it signs with another key than the file names.
-    pub fn sign(&self, message: &[u8]) -> Result<Signature, KeyError> {
+    pub fn witness(&self, message: &[u8]) -> Result<KeyWitness, KeyError> {
+        let kind = KeyKind::of(self.public);
         let signature = match &self.backend {
-            Backend::Memory(key) => return Ok(key.sign_bytes(message)),
-            Backend::Token(token) => token.sign(message)?,
-            Backend::Command(command) => command::sign(command, message, COMMAND_TIMEOUT)?,
+            Backend::Memory(key) => return Ok(key.witness(message)),
+            Backend::Token(token) => token.sign(&signing_input(kind, message))?,
+            Backend::Command(command) => {
+                command::sign(command, &signing_input(kind, message), COMMAND_TIMEOUT)?
+            }
         };
-        if !verify_zip215(SignedMessage { key: self.public, message, signature }) {
-            return Err(KeyError(format!(
-                "the signer did not return an Ed25519 signature of the message by the key {}",
-                self.public
-            )));
-        }
-        Ok(signature)
+        witness_of(self.public, &signature, message).map_err(|_| {
+            KeyError(match kind {
+                KeyKind::Ed25519 => format!(
+                    "the signer did not return an Ed25519 signature of the message by the key {}",
+                    self.public
+                ),
+                _ => format!(
+                    "the signer did not return a {} signature by the key {}. Check that it uses this key, and that it \
+                     signs the 32-byte digest without hashing it again",
+                    kind_label(kind),
+                    self.public
+                ),
+            })
+        })
     }
 }

@@ -1,7 +1,9 @@
-//! Signs with an Ed25519 key that stays in a PKCS#11 token.
+//! Signs with an Ed25519, secp256k1 or P-256 key that stays in a PKCS#11 token.
 
 use crate::KeyError;
+use crate::der::{OCTET_STRING, kind_of_parameters, take};
 use crate::file::Pkcs11Key;
+use crate::import::name_of_point;
 use cryptoki::context::{CInitializeArgs, CInitializeFlags, Pkcs11};
 use cryptoki::error::{Error, RvError};
 use cryptoki::mechanism::Mechanism;
@@ -9,7 +11,8 @@ use cryptoki::mechanism::eddsa::{EddsaParams, EddsaSignatureScheme};
 use cryptoki::object::{Attribute, AttributeType, KeyType, ObjectClass, ObjectHandle};
 use cryptoki::session::{Session, UserType};
 use cryptoki::types::AuthPin;
-use quorate_types::{PublicKey, Signature};
+use quorate_types::PublicKey;
+use quorate_types::crypto::KeyKind;
 use std::sync::{Mutex, PoisonError};
 use zeroize::Zeroizing;
 
@@ -19,6 +22,7 @@ pub(crate) struct Token {
     location: Pkcs11Key,
     session: Mutex<Session>,
     secret_key: ObjectHandle,
+    key_type: KeyType,
 }
 
 fn failed(location: &Pkcs11Key, cause: impl std::fmt::Display) -> KeyError {
@@ -34,22 +38,37 @@ fn tolerate(result: Result<(), Error>, harmless: RvError) -> Result<(), Error> {
     }
 }
 
-fn find(session: &Session, location: &Pkcs11Key, class: ObjectClass) -> Result<ObjectHandle, KeyError> {
+fn search(
+    session: &Session,
+    location: &Pkcs11Key,
+    class: ObjectClass,
+    key_type: KeyType,
+) -> Result<Vec<ObjectHandle>, KeyError> {
     let label = Attribute::Label(location.label.clone().into_bytes());
-    let found =
-        session.find_objects(&[Attribute::Class(class), Attribute::KeyType(KeyType::EC_EDWARDS), label]);
-    match found.map_err(|error| failed(location, error))?[..] {
+    let found = session.find_objects(&[Attribute::Class(class), Attribute::KeyType(key_type), label]);
+    found.map_err(|error| failed(location, error))
+}
+
+fn find(
+    session: &Session,
+    location: &Pkcs11Key,
+    class: ObjectClass,
+    key_type: KeyType,
+) -> Result<ObjectHandle, KeyError> {
+    match search(session, location, class, key_type)?[..] {
         [only] => Ok(only),
         ref all => {
-            Err(failed(location, format_args!("it has {} Ed25519 key pairs with this label", all.len())))
+            Err(failed(location, format_args!("it has {} suitable key pairs with this label", all.len())))
         }
     }
 }
 
 impl Token {
-    /// Logs in and finds the key. `pin` is called only after the token has been found.
+    /// Logs in and finds the key. `pin` is called only after the token has been found. Without `kind`, an Ed25519 key
+    /// is preferred to an ECDSA key with the same label.
     pub(crate) fn open(
         location: &Pkcs11Key,
+        kind: Option<KeyKind>,
         pin: impl FnOnce() -> Result<Zeroizing<String>, KeyError>,
     ) -> Result<Self, KeyError> {
         let fail = |error: Error| failed(location, error);
@@ -70,39 +89,44 @@ impl Token {
             }
             result => result.map_err(fail)?,
         }
-        let secret_key = find(&session, location, ObjectClass::PRIVATE_KEY)?;
-        Ok(Self { location: location.clone(), session: Mutex::new(session), secret_key })
+        let has_ed25519 = || {
+            search(&session, location, ObjectClass::PRIVATE_KEY, KeyType::EC_EDWARDS)
+                .map(|all| !all.is_empty())
+        };
+        let is_ed25519 = kind.map_or_else(has_ed25519, |kind| Ok(kind == KeyKind::Ed25519))?;
+        let key_type = if is_ed25519 { KeyType::EC_EDWARDS } else { KeyType::EC };
+        let secret_key = find(&session, location, ObjectClass::PRIVATE_KEY, key_type)?;
+        Ok(Self { location: location.clone(), session: Mutex::new(session), secret_key, key_type })
     }
 
+    /// Returns the key's name.
     pub(crate) fn public_key(&self) -> Result<PublicKey, KeyError> {
         let session = self.session.lock().unwrap_or_else(PoisonError::into_inner);
-        let object = find(&session, &self.location, ObjectClass::PUBLIC_KEY)?;
-        let found = session
-            .get_attributes(object, &[AttributeType::EcPoint])
-            .map_err(|error| failed(&self.location, error))?;
-        // Tokens return the point either bare or in an OCTET STRING.
-        let point = match found.first() {
-            Some(Attribute::EcPoint(point)) if matches!(point[..], [4, 32, ..]) && point.len() == 34 => {
-                &point[2..]
+        let object = find(&session, &self.location, ObjectClass::PUBLIC_KEY, self.key_type)?;
+        let found = session.get_attributes(object, &[AttributeType::EcPoint, AttributeType::EcParams]);
+        let (mut point, mut parameters) = (Vec::new(), Vec::new());
+        for attribute in found.map_err(|error| failed(&self.location, error))? {
+            match attribute {
+                Attribute::EcPoint(bytes) => point = bytes,
+                Attribute::EcParams(bytes) => parameters = bytes,
+                _ => {}
             }
-            Some(Attribute::EcPoint(point)) => &point[..],
-            _ => &[],
-        };
-        point
-            .try_into()
-            .map(PublicKey)
-            .map_err(|_| failed(&self.location, "its public key is not an Ed25519 key"))
+        }
+        let kind =
+            if self.key_type == KeyType::EC { kind_of_parameters(&parameters) } else { Ok(KeyKind::Ed25519) };
+        let kind = kind.map_err(|error| failed(&self.location, error))?;
+        // Tokens return the point either bare or in an OCTET STRING.
+        let unwrapped = || name_of_point(kind, take(&mut &point[..], OCTET_STRING)?);
+        name_of_point(kind, &point)
+            .or_else(unwrapped)
+            .ok_or_else(|| failed(&self.location, "its public key is invalid"))
     }
 
-    pub(crate) fn sign(&self, message: &[u8]) -> Result<Signature, KeyError> {
+    /// Signs a message with Ed25519, or a digest with ECDSA.
+    pub(crate) fn sign(&self, input: &[u8]) -> Result<Vec<u8>, KeyError> {
         let session = self.session.lock().unwrap_or_else(PoisonError::into_inner);
-        let mechanism = Mechanism::Eddsa(EddsaParams::new(EddsaSignatureScheme::Pure));
-        let signature = session
-            .sign(&mechanism, self.secret_key, message)
-            .map_err(|error| failed(&self.location, error))?;
-        signature
-            .try_into()
-            .map(Signature)
-            .map_err(|_| failed(&self.location, "its signature does not have 64 bytes"))
+        let eddsa = Mechanism::Eddsa(EddsaParams::new(EddsaSignatureScheme::Pure));
+        let mechanism = if self.key_type == KeyType::EC { Mechanism::Ecdsa } else { eddsa };
+        session.sign(&mechanism, self.secret_key, input).map_err(|error| failed(&self.location, error))
     }
 }

@@ -1,0 +1,8 @@
+//! Tests of secp256k1 keys, P-256 keys and passkeys, and of the gas estimate, that need no node.
+
+#![allow(clippy::unwrap_used, clippy::expect_used, clippy::panic)]
+
+mod gas;
+mod key_files;
+mod signatures;
+mod wycheproof;
