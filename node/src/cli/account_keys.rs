@@ -1,17 +1,18 @@
 //! Creates, imports and opens account keys, which can be encrypted, in an HSM or behind an external command.
 
 use crate::error::CliError;
-use clap::{Args, Subcommand};
+use clap::{Args, Subcommand, ValueEnum};
 use quorate_input::FileKind;
 use quorate_keys::{
-    AccountKeyFile, ENCRYPTION_RANDOM_BYTES, EncryptedKey, KeySource, OpenKey, Pkcs11Key, SecretSource,
-    import_pkcs8,
+    AccountKeyFile, AccountSecret, ENCRYPTION_RANDOM_BYTES, EncryptedKey, KeySource, OpenKey, Pkcs11Key,
+    SecretSource, import_secret, key_name,
 };
 use quorate_platform::ErrorContext;
 use quorate_platform::files::{folder_of, read_bytes};
 use quorate_platform::interruption::create_file;
 use quorate_platform::output::{Output, table};
-use quorate_types::crypto::{SecretKey, check_registrable};
+use quorate_rpc_client::types::key_signature::kind_label;
+use quorate_types::crypto::{KeyKind, SecretKey};
 use quorate_types::{AccountId, PublicKey};
 use serde_json::json;
 use std::fs::DirBuilder;
@@ -42,9 +43,67 @@ impl Unlocking {
     }
 
     /// Opens a key for a command that cannot sign through a token or an external command.
-    pub(crate) fn secret(&self, path: &Path) -> Result<SecretKey, CliError> {
+    fn account_secret(&self, path: &Path) -> Result<AccountSecret, CliError> {
         let outside = "this command needs a key file that contains its secret key, which may be encrypted";
-        self.open(path)?.secret().cloned().ok_or_else(|| CliError::in_file(path, outside))
+        self.open(path)?.account_secret().cloned().ok_or_else(|| CliError::in_file(path, outside))
+    }
+
+    /// Opens a key for a command that signs only with an Ed25519 key in memory.
+    pub(crate) fn secret(&self, path: &Path) -> Result<SecretKey, CliError> {
+        match self.account_secret(path)? {
+            AccountSecret::Ed25519(key) => Ok(*key),
+            _ => Err(CliError::in_file(
+                path,
+                "this command needs an Ed25519 key. Create one with `quorate keys account`",
+            )),
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+pub(crate) enum Kind {
+    /// Works with every protocol version, and is the cheapest to verify.
+    Ed25519,
+    /// ECDSA as Ethereum wallets use it. Needs protocol version 3.
+    Secp256k1,
+    /// ECDSA on NIST P-256. Needs protocol version 3.
+    #[value(aliases = ["p-256", "secp256r1", "prime256v1"])]
+    P256,
+}
+
+impl From<Kind> for KeyKind {
+    fn from(kind: Kind) -> Self {
+        match kind {
+            Kind::Ed25519 => Self::Ed25519,
+            Kind::Secp256k1 => Self::Secp256k1,
+            Kind::P256 => Self::P256,
+        }
+    }
+}
+
+/// A public key whose secret key is elsewhere.
+#[derive(Debug, Args)]
+pub(crate) struct PublicArgs {
+    /// The public key in hex or base64, its 64-digit name, or the Ethereum address of a secp256k1 key.
+    #[arg(long, value_name = "KEY", required_unless_present = "public_file")]
+    public: Option<String>,
+    /// A file with the public key in PEM or DER form, as `openssl pkey -pubout` and key services write it.
+    #[arg(long, value_name = "FILE", conflicts_with = "public")]
+    public_file: Option<PathBuf>,
+    /// The kind of key. Only a bare SEC1 point needs it.
+    #[arg(long, ignore_case = true)]
+    kind: Option<Kind>,
+}
+
+impl PublicArgs {
+    fn name(&self, is_passkey: bool) -> Result<PublicKey, CliError> {
+        let kind = if is_passkey { Some(KeyKind::Passkey) } else { self.kind.map(KeyKind::from) };
+        match &self.public_file {
+            Some(path) => key_name(&read_bytes(path, FileKind::PEM)?, kind)
+                .map_err(|error| CliError::in_file(path, error)),
+            None => key_name(self.public.as_deref().unwrap_or_default().as_bytes(), kind)
+                .map_err(|error| CliError::Usage(format!("invalid value for --public: {error}"))),
+        }
     }
 }
 
@@ -69,14 +128,23 @@ pub(crate) enum AccountKeyCommand {
     ///
     /// The address is derived from the public key. The account exists on the chain once the genesis document or a
     /// transaction creates it.
-    Account(NewKeyFile),
-    /// Copy a PKCS#8 key or an account key into a new key file.
+    Account {
+        /// The kind of key.
+        #[arg(long, default_value = "ed25519", ignore_case = true)]
+        kind: Kind,
+        #[command(flatten)]
+        new: NewKeyFile,
+    },
+    /// Copy a key from OpenSSL, a wallet or a key file into a new key file.
     ///
-    /// Use it to import an Ed25519 key from OpenSSL, to encrypt a key file, or to change its passphrase. The original
-    /// file is not deleted.
+    /// Use it to import an Ed25519, secp256k1 or P-256 key, to encrypt a key file, or to change its passphrase. The
+    /// original file is not deleted.
     Import {
-        /// An unencrypted PKCS#8 file in PEM or DER form, or an account key file.
+        /// An unencrypted PKCS#8 or SEC1 file in PEM or DER form, a file with 64 hex digits, or an account key file.
         file: PathBuf,
+        /// The kind of key. Only hex digits without 0x need it. With 0x, the default is secp256k1.
+        #[arg(long, ignore_case = true)]
+        kind: Option<Kind>,
         #[command(flatten)]
         new: NewKeyFile,
         /// A file whose first line is the passphrase of the existing key file [default: as for --passphrase-file].
@@ -86,9 +154,10 @@ pub(crate) enum AccountKeyCommand {
         #[arg(long, conflicts_with = "encrypt")]
         decrypt: bool,
     },
-    /// Create a key file that refers to an Ed25519 key in an HSM.
+    /// Create a key file that refers to a key in an HSM.
     ///
-    /// The key pair must already exist in the PKCS#11 token. The file contains neither the secret key nor the PIN.
+    /// The Ed25519, secp256k1 or P-256 key pair must already exist in the PKCS#11 token. The file contains
+    /// neither the secret key nor the PIN.
     Pkcs11 {
         /// The token's PKCS#11 library.
         #[arg(long, value_name = "FILE")]
@@ -109,12 +178,11 @@ pub(crate) enum AccountKeyCommand {
     },
     /// Create a key file that signs through an external command.
     ///
-    /// For each signature, the command gets the message on standard input. It must print the Ed25519 signature, as 64
-    /// bytes or 128 hex digits, within two minutes.
+    /// For each signature, the command gets the message on standard input, or a 32-byte digest if the key is for ECDSA. It
+    /// must print the signature in binary, hex or base64 within two minutes. An ECDSA signature can be in DER form.
     External {
-        /// The public key with which the command signs, as 64 hex digits.
-        #[arg(long, value_name = "KEY")]
-        public: PublicKey,
+        #[command(flatten)]
+        public: PublicArgs,
         /// The key file to create. An existing file is never overwritten.
         #[arg(long, value_name = "FILE")]
         out: PathBuf,
@@ -127,12 +195,22 @@ pub(crate) enum AccountKeyCommand {
         /// The account key file. It is not decrypted.
         file: PathBuf,
     },
+    /// Show the name and the address of a public key.
+    ///
+    /// Use it for a signer without a key file, such as a passkey. `quorate tx set-keys --with` takes the name.
+    Name {
+        #[command(flatten)]
+        public: PublicArgs,
+        /// Name a passkey. Its P-256 public key is the result of `getPublicKey()` when the passkey is created.
+        #[arg(long, conflicts_with = "kind")]
+        passkey: bool,
+    },
 }
 
 pub(crate) fn run(command: &AccountKeyCommand, output: Output) -> Result<(), CliError> {
     match command {
-        AccountKeyCommand::Account(new) => new.write(SecretKey::generate(), output),
-        AccountKeyCommand::Import { file, new, old_passphrase_file, decrypt } => {
+        AccountKeyCommand::Account { kind, new } => new.write(generate((*kind).into())?, output),
+        AccountKeyCommand::Import { file, kind, new, old_passphrase_file, decrypt } => {
             let bytes = read_bytes(file, FileKind::PEM)?;
             let is_json =
                 quorate_types::text::read(bytes.clone()).is_ok_and(|text| text.trim_start().starts_with('{'));
@@ -144,10 +222,19 @@ pub(crate) fn run(command: &AccountKeyCommand, output: Output) -> Result<(), Cli
                     let advice = "the key is encrypted. Pass --encrypt to keep it so, or --decrypt to write it in plain text";
                     return Err(CliError::in_file(file, advice));
                 }
-                Unlocking { passphrase_file: old_passphrase_file.clone(), pin_file: None }.secret(file)?
+                Unlocking { passphrase_file: old_passphrase_file.clone(), pin_file: None }
+                    .account_secret(file)?
             } else {
-                import_pkcs8(&bytes).map_err(|error| CliError::in_file(file, error))?
+                import_secret(&bytes, kind.map(KeyKind::from))
+                    .map_err(|error| CliError::in_file(file, error))?
             };
+            let found = KeyKind::of(key.public());
+            if kind.is_some_and(|kind| KeyKind::from(kind) != found) {
+                return Err(CliError::in_file(
+                    file,
+                    format!("the key's kind is {}, which --kind cannot change", kind_label(found)),
+                ));
+            }
             new.write(key, output)
         }
         AccountKeyCommand::Pkcs11 { module, token_label, key_label, pin_file, out } => {
@@ -158,8 +245,12 @@ pub(crate) fn run(command: &AccountKeyCommand, output: Output) -> Result<(), Cli
             write(out, &AccountKeyFile::new(public, KeySource::Pkcs11(location)), output)
         }
         AccountKeyCommand::External { public, out, command } => {
-            check_registrable(*public)
-                .map_err(|error| CliError::Usage(format!("invalid value for --public: {error}")))?;
+            let public = public.name(false)?;
+            if KeyKind::of(public) == KeyKind::Passkey {
+                return Err(CliError::Usage(
+                    "a passkey has no key file. Add its signatures with `quorate tx attach`".to_owned(),
+                ));
+            }
             let mut command = command.clone();
             // The key file must work from any directory.
             if let Some(program) = command.first_mut().filter(|program| program.contains('/')) {
@@ -167,17 +258,23 @@ pub(crate) fn run(command: &AccountKeyCommand, output: Output) -> Result<(), Cli
                     std::path::absolute(&*program).map_err(CliError::file("find", Path::new(program)))?;
                 *program = absolute.display().to_string();
             }
-            write(out, &AccountKeyFile::new(*public, KeySource::Command(command)), output)
+            write(out, &AccountKeyFile::new(public, KeySource::Command(command)), output)
         }
-        AccountKeyCommand::Address { file } => show(file, AccountKeyFile::load(file)?.public, output),
+        AccountKeyCommand::Address { file } => show(Some(file), AccountKeyFile::load(file)?.public, output),
+        AccountKeyCommand::Name { public, passkey } => show(None, public.name(*passkey)?, output),
     }
 }
 
+fn generate(kind: KeyKind) -> Result<AccountSecret, CliError> {
+    // A seed is 32 random bytes that are erased after use. One in 2^32 is too large for P-256, and is reported.
+    Ok(AccountSecret::from_bytes(kind, &SecretKey::generate().seed())?)
+}
+
 impl NewKeyFile {
-    fn write(&self, key: SecretKey, output: Output) -> Result<(), CliError> {
+    fn write(&self, key: AccountSecret, output: Output) -> Result<(), CliError> {
         check_absent(&self.out)?;
         let public = key.public();
-        let mut stored = KeySource::Plain(Box::new(key.clone()));
+        let mut stored = KeySource::Plain(key.clone());
         if self.encrypt {
             let mut random = [0; ENCRYPTION_RANDOM_BYTES];
             getrandom::fill(&mut random)
@@ -209,18 +306,26 @@ fn write(path: &Path, file: &AccountKeyFile, output: Output) -> Result<(), CliEr
     create_file(path, 0o600, |new| {
         new.write_all(file.to_json().as_bytes()).map_err(CliError::file("write", path))
     })?;
-    show(path, file.public, output)
+    show(Some(path), file.public, output)
 }
 
-fn show(path: &Path, public: PublicKey, output: Output) -> Result<(), CliError> {
-    let address = AccountId::from(public);
-    let rows = [
-        ("address", address.bech32m()),
-        ("public key", public.to_string()),
-        ("key file", path.display().to_string()),
-    ];
-    Ok(output.answer(
-        &table(&rows),
-        &json!({ "address": address, "bech32m": address.bech32m(), "key_file": path }),
-    )?)
+fn show(path: Option<&Path>, public: PublicKey, output: Output) -> Result<(), CliError> {
+    let (address, kind) = (AccountId::from(public), KeyKind::of(public));
+    let mut rows = vec![("address", address.bech32m())];
+    let mut json = json!({ "address": address, "bech32m": address.bech32m() });
+    if let Some(wallet) = address.wallet_address() {
+        rows.push(("Ethereum address", wallet.checksummed()));
+        json["ethereum_address"] = json!(wallet.checksummed());
+    }
+    if kind == KeyKind::Ed25519 {
+        rows.push(("public key", public.to_string()));
+    } else {
+        rows.extend([("key name", public.to_string()), ("kind", kind_label(kind).to_owned())]);
+        json["kind"] = json!(kind);
+    }
+    if let Some(path) = path {
+        rows.push(("key file", path.display().to_string()));
+        json["key_file"] = json!(path);
+    }
+    Ok(output.answer(&table(&rows), &json)?)
 }

@@ -5,9 +5,10 @@ use crate::cli::node_address::NodeAddress;
 use crate::cli::trust::Trust;
 use crate::error::CliError;
 use clap::Args;
+use quorate_rpc_client::types::Time;
 use quorate_rpc_client::types::idempotency::IdempotencyKey;
 use quorate_types::codec::DecodeError;
-use quorate_types::{AccountId, ChainId};
+use quorate_types::{AccountId, ChainId, Instruction, Step};
 use std::path::PathBuf;
 
 /// How a transaction is sent.
@@ -24,8 +25,8 @@ pub(crate) struct SendingArgs {
 #[derive(Debug, Args)]
 pub(crate) struct SigningArgs {
     /// The key file of the sending account. Repeat the option for each other key that must sign: further keys
-    /// of a multisig account, other parties, or the sponsor.
-    #[arg(long = "key", value_name = "FILE", required = true)]
+    /// of a multisig account, other parties, or the sponsor. With --account and --out, you can omit it.
+    #[arg(long = "key", value_name = "FILE", required_unless_present_all = ["account", "out"])]
     pub(super) keys: Vec<PathBuf>,
     /// The address of the sending account [default: the address of the first --key].
     #[arg(long, value_name = "ADDRESS")]
@@ -36,6 +37,12 @@ pub(crate) struct SigningArgs {
     /// The last block height at which the transaction can be included. 0 means no limit.
     #[arg(long, value_name = "H", default_value_t = 0)]
     pub(super) valid_until: u64,
+    /// Fail unless the block's time is before this time, such as 2027-03-31T17:00+02:00. A day stands for its start in UTC.
+    #[arg(long, value_name = "TIME")]
+    pub(super) require_time_before: Option<Time>,
+    /// Fail if the block's time is before this time. The transaction does not wait for it.
+    #[arg(long, value_name = "TIME")]
+    pub(super) require_time_from: Option<Time>,
     /// The transaction's nonce (the account's sequence number) [default: the next nonce, from the node].
     #[arg(long, value_name = "N")]
     pub(super) nonce: Option<u64>,
@@ -57,6 +64,22 @@ pub(crate) struct SigningArgs {
     pub(super) trust: Trust,
     #[command(flatten)]
     pub(super) sending: SendingArgs,
+}
+
+impl SigningArgs {
+    /// Returns the steps that enforce the time options.
+    pub(super) fn time_conditions(&self) -> Result<Vec<Step>, CliError> {
+        let from = self.require_time_from.map(Time::start);
+        let before = self.require_time_before.map(Time::start);
+        if from.zip(before).is_some_and(|(from, before)| from >= before) {
+            return Err(CliError::Usage(
+                "--require-time-from must be earlier than --require-time-before".to_owned(),
+            ));
+        }
+        let from = from.map(|time_ms| Instruction::RequireTimeFrom { time_ms });
+        let before = before.map(|time_ms| Instruction::RequireTimeBefore { time_ms });
+        Ok(from.into_iter().chain(before).map(Step::from).collect())
+    }
 }
 
 /// For `map_err`: names what was too long or too many.

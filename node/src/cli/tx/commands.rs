@@ -10,7 +10,7 @@ use quorate_platform::files::read_bytes;
 use quorate_types::codec::{Bytes, List, Text};
 use quorate_types::instruction::Instruction;
 use quorate_types::state::{AccountKey, AccountStatus, AssetRules, Roles};
-use quorate_types::{AccountId, AssetId, Digest, OrganisationId};
+use quorate_types::{AccountId, Address, AssetId, Digest, OrganisationId, PublicKey};
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
 
@@ -62,13 +62,13 @@ pub(crate) enum InstructionCommand {
     },
     /// Register a new account with its roles.
     RegisterAccount {
-        /// The new account's address, as printed by `quorate keys account`.
+        /// The new account's address, as printed by `quorate keys account`, or a wallet's Ethereum address.
         #[arg(long, value_name = "ADDRESS")]
         address: AccountId,
         /// The id of the organisation to which the account belongs.
         #[arg(long, value_name = "ID")]
         organisation: Option<OrganisationId>,
-        /// The account's roles, separated by commas: admin, issuer, member or auditor.
+        /// The account's roles, separated by commas: admin, issuer, member, auditor or deployer.
         #[arg(long = "role", value_name = "ROLE", value_delimiter = ',', default_value = "member", value_parser = role)]
         roles: Vec<Roles>,
         #[command(flatten)]
@@ -82,8 +82,8 @@ pub(crate) enum InstructionCommand {
         /// The address of the account to change [default: the sending account].
         #[arg(long, value_name = "ADDRESS")]
         address: Option<AccountId>,
-        /// A public key that can sign for the account, with an optional weight (1 if omitted). Repeat the
-        /// option for up to 16 keys. Without it, only the key in the account's address can sign.
+        /// The name or Ethereum address of a key that can sign for the account, with an optional weight (1 if
+        /// omitted). Repeat the option for up to 16 keys. Without it, only the key in the account's address can sign.
         #[arg(long, value_name = "KEY[=WEIGHT]")]
         with: Vec<KeyArg>,
         /// The total weight of signatures that a transaction needs.
@@ -97,8 +97,8 @@ pub(crate) enum InstructionCommand {
         /// The address of the account to change.
         #[arg(long, value_name = "ADDRESS")]
         address: AccountId,
-        /// The account's complete new list of roles: admin, issuer, member or auditor. Without any role, the
-        /// account cannot send transactions.
+        /// The account's complete new list of roles: admin, issuer, member, auditor or deployer. Without any
+        /// role, the account cannot send transactions.
         #[arg(long = "role", value_name = "ROLE", value_delimiter = ',', value_parser = role)]
         roles: Vec<Roles>,
         #[command(flatten)]
@@ -288,14 +288,21 @@ impl FromStr for KeyArg {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let (key, weight) = text.split_once('=').unwrap_or((text, "1"));
-        let key = key.parse().map_err(|error| format!("invalid public key: {error}"))?;
+        let key = if key.starts_with("0x") {
+            key.parse::<Address>()
+                .map(|address| PublicKey(address.account().0))
+                .map_err(|error| error.to_string())
+        } else {
+            key.parse::<PublicKey>().map_err(|error| error.to_string())
+        };
+        let key = key.map_err(|error| format!("invalid public key: {error}"))?;
         let weight = weight.parse().map_err(|error| format!("invalid weight: {error}"))?;
         Ok(Self(AccountKey { key, weight }))
     }
 }
 
 fn role(name: &str) -> Result<Roles, String> {
-    Roles::named(name).ok_or_else(|| "the roles are admin, issuer, member and auditor".to_owned())
+    Roles::named(name).ok_or_else(|| "the roles are admin, issuer, member, auditor and deployer".to_owned())
 }
 
 fn all(roles: &[Roles]) -> Roles {

@@ -14,18 +14,22 @@ use quorate_rpc_client::types::transaction_file::{FileForm, TransactionFile};
 use quorate_types::codec::List;
 use quorate_types::crypto::Domain;
 use quorate_types::state::Account;
-use quorate_types::{PublicKey, Transaction};
+use quorate_types::transaction::KeyWitness;
+use quorate_types::{AccountId, Address, PublicKey, Transaction};
 use serde_json::json;
 use std::path::Path;
 
-/// Adds a signature by each key. A key in memory signs with randomness, so that two commands never create the same transaction.
+/// Adds a signature by each key. An Ed25519 key in memory signs with randomness, so that two commands never create the
+/// same transaction. Other keys can be deterministic, so their transactions need a marker step.
 pub(super) fn add_signatures(file: &mut TransactionFile, keys: &[OpenKey]) -> Result<(), CliError> {
     for key in keys {
-        let signature = match key.secret() {
-            Some(secret) => secret.sign_anew(Domain::Transaction, file.chain, &file.body),
-            None => key.sign(&file.signing_bytes())?,
-        };
-        file.signatures.insert(key.public(), signature);
+        file.add(match key.secret() {
+            Some(secret) => {
+                let signature = secret.sign_anew(Domain::Transaction, file.chain, &file.body);
+                KeyWitness::Ed25519 { key: key.public(), signature }
+            }
+            None => key.witness(&file.signing_bytes())?,
+        });
     }
     Ok(())
 }
@@ -34,11 +38,8 @@ pub(super) fn add_signatures(file: &mut TransactionFile, keys: &[OpenKey]) -> Re
 pub(super) fn to_transaction(mut file: TransactionFile, node: &Client) -> Result<Transaction, CliError> {
     let body = &file.body;
     let mut accounts = Vec::new();
-    for id in [body.account]
-        .into_iter()
-        .chain(body.parties())
-        .chain(body.sponsor)
-        .filter(|_| file.signatures.len() > 1)
+    for id in
+        [body.account].into_iter().chain(body.parties()).chain(body.sponsor).filter(|_| file.keys().len() > 1)
     {
         // The node reports what is wrong with an account when it gets the transaction.
         let Ok(found) = node.account(id) else {
@@ -48,13 +49,18 @@ pub(super) fn to_transaction(mut file: TransactionFile, node: &Client) -> Result
         let keys = List::new(found.keys).map_err(bad("the account's keys"))?;
         accounts.push((id, Account { keys, threshold: found.threshold, ..Account::default() }));
     }
-    for key in file.signatures.keys().copied().collect::<Vec<_>>() {
-        let rest = || file.signatures.keys().copied().filter(|other| *other != key);
+    for key in file.keys() {
+        let rest = || file.keys().into_iter().filter(|other| *other != key);
         // A key that acts for none of the accounts gives its consent to a step.
         let acts = accounts.iter().any(|(id, account)| account.acts(*id, key));
         if acts && accounts.iter().all(|(id, account)| account.authorises(*id, rest())) {
-            file.signatures.remove(&key);
+            file.remove(key);
         }
+    }
+    if file.keys().is_empty() {
+        return Err(CliError::Usage(
+            "nobody has signed the transaction. Use `quorate tx sign` or `quorate tx attach`".to_owned(),
+        ));
     }
     file.transaction().map_err(|cause| CliError::Usage(format!("invalid value for the transaction: {cause}")))
 }
@@ -90,20 +96,29 @@ pub(super) fn sign(
     if !keys.is_empty() {
         file.check_signatures().map_err(CliError::Usage)?;
         add_signatures(&mut file, keys)?;
-        replace(path, file.to_json().as_bytes())?;
+        update(path, &file)?;
     }
     show(path, &file, &description, output)?;
     file.check_signatures().map_err(CliError::Usage)
 }
 
-fn show(
+/// Replaces the file, unless its signatures are invalid or too many.
+pub(super) fn update(path: &Path, file: &TransactionFile) -> Result<(), CliError> {
+    file.check_signatures().map_err(CliError::Usage)?;
+    Ok(replace(path, file.to_json().as_bytes())?)
+}
+
+pub(super) fn show(
     path: &Path,
     file: &TransactionFile,
     description: &Description,
     output: Output,
 ) -> Result<(), CliError> {
     let (valid, invalid) = file.signers();
-    let names = |keys: &[PublicKey]| keys.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n");
+    let name = |key: &PublicKey| {
+        AccountId(key.0).wallet_address().map_or_else(|| key.to_string(), Address::checksummed)
+    };
+    let names = |keys: &[PublicKey]| keys.iter().map(name).collect::<Vec<_>>().join("\n");
     let mut rows = vec![("chain", file.chain.to_string()), ("content", description.lines.join("\n"))];
     rows.push(("signed by", if valid.is_empty() { "nobody".to_owned() } else { names(&valid) }));
     let mut json = json!({ "file": path, "chain_id": file.chain, "says": file.says(), "signed_by": valid, "description": description });

@@ -4,7 +4,9 @@
 //! signatures (`tx sign`), and anybody sends it (`tx submit`).
 
 mod arguments;
+mod attach;
 mod commands;
+mod contracts;
 mod file;
 mod idempotent;
 mod send;
@@ -20,11 +22,13 @@ use crate::error::CliError;
 use arguments::{SendingArgs, SigningArgs, bad};
 use clap::Subcommand;
 use commands::InstructionCommand;
+use contracts::{ContractCommand, check_version, with_gas};
 use idempotent::Payment;
 use quorate_keys::OpenKey;
 use quorate_platform::files::check_out;
 use quorate_platform::output::Output;
 use quorate_rpc_client::Client;
+use quorate_rpc_client::types::contract_calls::created_address;
 use quorate_rpc_client::types::idempotency::protect;
 use quorate_rpc_client::types::transaction_file::TransactionFile;
 use quorate_types::codec::List;
@@ -40,6 +44,8 @@ use std::path::PathBuf;
 pub(crate) enum TxCommand {
     #[command(flatten)]
     Instruction(InstructionCommand),
+    #[command(flatten)]
+    Contract(ContractCommand),
     /// Submit several instructions from a JSON file as one transaction.
     ///
     /// Either all instructions take effect or none does. The file holds a list of instructions in the API's
@@ -48,6 +54,9 @@ pub(crate) enum TxCommand {
     ///
     /// The fields `memo`, `key`, `value` and `metadata` are hex. To give text, use `memo_text`, `key_text`,
     /// `value_text` or `metadata_text` instead. Amounts are whole numbers of the smallest unit, in quotes.
+    ///
+    /// A `call_contract` step has an `address`, and optionally `input` in hex, an amount as `value`, and `gas`. The field
+    /// `time_ms` of a time condition can be a date such as "2027-03-31T17:00Z".
     Steps {
         /// The JSON file with the list of instructions.
         file: PathBuf,
@@ -75,6 +84,18 @@ pub(crate) enum TxCommand {
         #[command(flatten)]
         trust: Trust,
     },
+    /// Show what a wallet, a passkey or a key service must sign for a transaction file.
+    ///
+    /// These signers cannot show the transaction's content, so review the file with `quorate tx sign` first. Add the
+    /// signature to the file with `quorate tx attach`.
+    Message {
+        /// The transaction file, as written by the --out option of another `quorate tx` command.
+        file: PathBuf,
+    },
+    /// Add the signature of a wallet, a passkey or a key service to a transaction file.
+    ///
+    /// The command verifies the signature, and contacts no node. `quorate tx message` shows what to sign.
+    Attach(attach::AttachArgs),
     /// Submit a signed transaction from a file.
     #[command(visible_alias = "broadcast")]
     Submit {
@@ -101,6 +122,11 @@ pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), CliError> {
             let (signing, instruction) = command.split();
             make(&signing, output, |account, units| Ok(vec![instruction(account, units)?.into()]))
         }
+        TxCommand::Contract(command) => {
+            make(command.signing(), output, |account, _| Ok(vec![command.instruction(account)?.into()]))
+        }
+        TxCommand::Message { file } => attach::message(&file, output),
+        TxCommand::Attach(args) => attach::attach(&args, output),
         TxCommand::Steps { file, signing } => make(&signing, output, |_, _| steps::read(&file, output)),
         TxCommand::Sign { file, keys, unlocking, online, node, trust } => {
             let units = online.then(|| Units::of(&node, &trust)).transpose()?;
@@ -115,6 +141,7 @@ pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), CliError> {
         }
         TxCommand::Submit { file, sending } => {
             let (node, file) = (sending.node.client()?, file::read(&file)?);
+            check_version(&node, &file.body, file.keys())?;
             send::send(&node, &file::to_transaction(file, &node)?, Signed::Before, sending.wait, output)
         }
         TxCommand::Status(args) => status::show(&args, output),
@@ -148,26 +175,29 @@ fn make(
         output.progress(&moved);
     }
     if !steps.is_empty() {
-        // External signers are deterministic, so two commands with equal steps would create the same transaction.
-        let random = keys.iter().any(|key| key.secret().is_none()).then(random).transpose()?;
+        steps.splice(0..0, args.time_conditions()?);
+        // ECDSA keys and external signers are deterministic, so two commands with equal steps would create the same transaction.
+        let is_deterministic = keys.is_empty() || keys.iter().any(|key| key.secret().is_none());
+        let random = is_deterministic.then(random).transpose()?;
         steps = protect(account, steps, args.idempotency_key.as_ref(), random)
             .map_err(|error| CliError::Usage(error.to_owned()))?;
     }
     let instructions = List::new(steps).map_err(bad("the steps"))?;
     let sign = || {
-        let nonce = match args.nonce {
-            Some(nonce) => Nonce(nonce),
-            None => node.account(account)?.nonce,
-        };
-        let body = TransactionBody {
+        let mut body = TransactionBody {
             chain: ChainTag::from(chain),
             account,
-            nonce,
+            nonce: Nonce::ZERO,
             valid_until: Height(args.valid_until),
             sponsor: args.sponsor,
             instructions: instructions.clone(),
         };
-        let mut file = TransactionFile::new(chain, body);
+        check_version(&node, &body, keys.iter().map(OpenKey::public))?;
+        body.nonce = match args.nonce {
+            Some(nonce) => Nonce(nonce),
+            None => node.account(account)?.nonce,
+        };
+        let mut file = TransactionFile::new(chain, with_gas(&node, body, output)?);
         file::add_signatures(&mut file, &keys).map(|()| file)
     };
     let transaction = || file::to_transaction(sign()?, &node);
@@ -237,6 +267,6 @@ fn moves(step: &Step, account: AccountId, units: &Units) -> Option<String> {
                 actor.bech32m()
             )
         }
-        _ => return None,
+        call => format!("deploying a contract at {}", created_address(call)?.checksummed()),
     })
 }

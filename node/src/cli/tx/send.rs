@@ -3,6 +3,7 @@
 //! The same bytes may be sent again and again: they are one transaction, and are committed once. Another transaction is made
 //! only when it is certain that the one before can never be committed, as its nonce went to somebody else.
 
+use super::contracts;
 use crate::cli::receipts::failure;
 use crate::error::CliError;
 use quorate_platform::ErrorContext;
@@ -11,7 +12,7 @@ use quorate_platform::output::table;
 use quorate_rpc_client::types::block::{CommittedView, Outcome};
 use quorate_rpc_client::{Client, ClientError};
 use quorate_types::receipt::Event;
-use quorate_types::{Nonce, Transaction, TransactionId};
+use quorate_types::{Nonce, Step, Transaction, TransactionId};
 use serde_json::json;
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread::sleep;
@@ -87,7 +88,7 @@ pub(super) fn send(
     let id = transaction.id();
     match deliver(node, transaction, signed, wait, output) {
         Ok(None) => Ok(output.answer(&id.to_string(), &json!({ "id": id }))?),
-        Ok(Some(committed)) => report(&committed, output),
+        Ok(Some(committed)) => report(&committed, &transaction.body().instructions, output),
         Err(error) => {
             if matches!(error, CliError::Unknown { .. }) {
                 output.text(&id.to_string())?;
@@ -190,11 +191,10 @@ pub(super) fn is_of_nonce(error: &ClientError) -> bool {
 }
 
 /// Prints the id and the receipt of a committed transaction, and fails if the transaction did.
-pub(super) fn report(committed: &CommittedView, output: Output) -> Result<(), CliError> {
+pub(super) fn report(committed: &CommittedView, steps: &[Step], output: Output) -> Result<(), CliError> {
     output.text(&committed.id.to_string())?;
     let CommittedView { height, index, receipt, .. } = committed;
-    let failed = (receipt.status == Outcome::Failed)
-        .then(|| receipt.error.map_or_else(|| "no reason given".to_owned(), failure));
+    let failed = (receipt.status == Outcome::Failed).then(|| contracts::failure_of(receipt, steps));
     let status = failed.as_ref().map_or_else(|| "success".to_owned(), |reason| format!("failed: {reason}"));
     let mut rows = vec![("height", height.to_string()), ("index", index.to_string())];
     for event in &receipt.events {
@@ -202,8 +202,14 @@ pub(super) fn report(committed: &CommittedView, output: Output) -> Result<(), Cl
             rows.push(("asset", asset.to_string()));
         }
     }
+    let (deployed, mut json) = (contracts::deployed(receipt, steps), json!(committed));
+    rows.extend(deployed.iter().map(|address| ("contract", address.checksummed())));
+    if !deployed.is_empty() {
+        json["contracts"] = json!(deployed);
+    }
+    rows.extend(contracts::rows(receipt));
     rows.push(("receipt", status));
-    output.answer(&table(&rows), &json!(committed))?;
+    output.answer(&table(&rows), &json)?;
     match failed {
         Some(reason) => Err(CliError::ReceiptFailed { height: height.0, reason }),
         None => Ok(()),

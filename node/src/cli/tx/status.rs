@@ -1,6 +1,7 @@
 //! `quorate tx status` and `quorate tx skip-nonce`, which show what became of a transaction and get past a stuck one.
 
 use super::arguments::bad;
+use super::contracts::check_version;
 use super::file;
 use super::send::{self, Signed};
 use super::sender::{open_keys, random, sender};
@@ -100,6 +101,7 @@ pub(super) fn skip_nonces(args: &SkipArgs, output: Output) -> Result<(), CliErro
             sponsor: None,
             instructions,
         };
+        check_version(&node, &body, keys.iter().map(quorate_keys::OpenKey::public))?;
         let mut file = TransactionFile::new(chain, body);
         file::add_signatures(&mut file, &keys)?;
         let transaction = file::to_transaction(file, &node)?;

@@ -7,7 +7,7 @@ use quorate_input::{FileKind, json};
 use quorate_platform::ErrorContext;
 use quorate_platform::files::read_as;
 use quorate_platform::output::Output;
-use quorate_rpc_client::types::steps::{BYTE_FIELDS, encode_text_fields};
+use quorate_rpc_client::types::steps::{byte_fields, default_fields, encode_text_fields};
 use quorate_types::Step;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
@@ -29,9 +29,15 @@ impl TryFrom<Map<String, Value>> for WrittenStep {
 
     fn try_from(mut fields: Map<String, Value>) -> Result<Self, String> {
         let as_text = encode_text_fields(&mut fields)?;
+        let kind = fields.get("type").and_then(Value::as_str).unwrap_or_default().to_owned();
+        if kind == "call_contract" {
+            for (name, value) in default_fields(&kind) {
+                fields.entry(name).or_insert(value);
+            }
+        }
         let length =
             |name: &'static str| Some((name, fields.get(name)?.as_str()?.trim_start_matches("0x").len() / 2));
-        let as_hex = BYTE_FIELDS.into_iter().filter(|name| !as_text.contains(name)).filter_map(length);
+        let as_hex = byte_fields(&kind).filter(|name| !as_text.contains(name)).filter_map(length);
         let as_hex = as_hex.filter(|(_, bytes)| *bytes > 0).collect();
         let step = Step::deserialize(Value::Object(fields)).map_err(|error| error.to_string())?;
         Ok(Self { step, as_text, as_hex })
