@@ -8,12 +8,14 @@ use crate::handlers::Api;
 use crate::openapi::Documents;
 use crate::permission::{Allowed, Scope};
 use crate::route_table::{Calls, Params};
+use crate::service::{JsonRpcService, ServiceResult};
 use axum::Extension;
 use axum::body::Bytes;
 use axum::extract::State;
 use axum::extract::rejection::BytesRejection;
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
+use futures::future::join_all;
 use jsonrpsee_types::ErrorObjectOwned;
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Deserializer};
@@ -23,12 +25,21 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+/// Maximum number of submissions of one batch that are in progress together.
+const PIPELINED_MAX: usize = 256;
+
+/// The methods that a port serves.
+#[derive(Clone, Debug)]
+pub(crate) enum Methods {
+    Native(Arc<Calls>, Arc<Documents>),
+    Service(Arc<dyn JsonRpcService>),
+}
+
 /// The methods and the limits on calling them; a clone shares the methods.
 #[derive(Clone, Debug)]
 pub(crate) struct JsonRpc {
     pub(crate) api: Api,
-    calls: Arc<Calls>,
-    documents: Arc<Documents>,
+    pub(crate) methods: Methods,
     body_bytes_max: usize,
     batch_max: usize,
     response_bytes_max: usize,
@@ -85,6 +96,16 @@ impl<'a> Request<'a> {
             Err(error) => Reply::error(id, &error),
         })
     }
+
+    /// Returns the response for a service's result, or `None` if the request is a notification.
+    pub(crate) fn reply_with(&self, result: ServiceResult) -> Option<Reply> {
+        let id = self.id?.get();
+        let json = match result {
+            Ok(result) => object(id, "result", result.get()),
+            Err(error) => object(id, "error", &json!(error).to_string()),
+        };
+        Some(Reply { json, read: true })
+    }
 }
 
 /// The answer to a request object, and whether that could be read.
@@ -112,10 +133,13 @@ fn object(id: &str, name: &str, value: &str) -> String {
 
 impl JsonRpc {
     pub(crate) fn new(config: &ServerConfig, api: Api, calls: Arc<Calls>, documents: Arc<Documents>) -> Self {
+        Self::with_methods(config, api, Methods::Native(calls, documents))
+    }
+
+    pub(crate) const fn with_methods(config: &ServerConfig, api: Api, methods: Methods) -> Self {
         Self {
             api,
-            calls,
-            documents,
+            methods,
             body_bytes_max: config.body_bytes_max,
             batch_max: config.batch_max,
             response_bytes_max: config.response_bytes_max,
@@ -124,18 +148,53 @@ impl JsonRpc {
 
     /// Does what one request object says, and answers unless it is a notification.
     pub(crate) async fn one(&self, text: &str, allowed: Allowed) -> Option<Reply> {
-        match Request::read(text) {
-            Some(request) => request.reply(self.call(&request, allowed).await),
-            None => Some(unreadable(text)),
+        let Some(request) = Request::read(text) else { return Some(unreadable(text)) };
+        match &self.methods {
+            Methods::Native(calls, documents) => {
+                request.reply(self.call(calls, documents, &request, allowed).await)
+            }
+            Methods::Service(service) => {
+                request.reply_with(self.call_service(service.as_ref(), &request, allowed).await)
+            }
         }
     }
 
-    async fn call(&self, request: &Request<'_>, allowed: Allowed) -> Result<Box<RawValue>, ApiError> {
+    async fn call_service(
+        &self,
+        service: &dyn JsonRpcService,
+        request: &Request<'_>,
+        allowed: Allowed,
+    ) -> ServiceResult {
+        let scope = if service.is_submission(&request.method) { Scope::Submit } else { Scope::Read };
+        allowed.check(scope).map_err(|error| error.object())?;
+        let result = service.call(&request.method, request.params()).await?;
+        if result.get().len() > self.response_bytes_max {
+            return Err(ApiError::ResponseTooLarge(self.response_bytes_max).object());
+        }
+        Ok(result)
+    }
+
+    /// Returns how many of the first calls may run together. That is one, unless they are a service's submissions.
+    fn pipelined(&self, calls: &[&RawValue]) -> usize {
+        let Methods::Service(service) = &self.methods else { return 1 };
+        let submits = |call: &&&RawValue| {
+            Request::read(call.get()).is_some_and(|request| service.is_submission(&request.method))
+        };
+        calls.iter().take(PIPELINED_MAX).take_while(submits).count().max(1)
+    }
+
+    async fn call(
+        &self,
+        calls: &Calls,
+        documents: &Documents,
+        request: &Request<'_>,
+        allowed: Allowed,
+    ) -> Result<Box<RawValue>, ApiError> {
         let answer = if request.method == "rpc.discover" {
             allowed.check(Scope::Read)?;
-            self.documents.open_rpc.clone()
+            documents.open_rpc.clone()
         } else {
-            let Some(entry) = self.calls.entries.get(&*request.method) else {
+            let Some(entry) = calls.entries.get(&*request.method) else {
                 let method: String = request.method.chars().take(64).collect();
                 let there = if is_subscription(&method) {
                     " on this endpoint. Subscriptions need a WebSocket connection to /websocket"
@@ -172,18 +231,23 @@ impl JsonRpc {
         mut answered: BTreeMap<usize, Option<Reply>>,
     ) -> Result<Option<(String, Held)>, ApiError> {
         let (mut answers, mut held) = (String::new(), connection.hold(0)?);
-        for (index, call) in self.calls(text)?.into_iter().enumerate() {
-            let answer = match answered.remove(&index) {
-                Some(answer) => answer,
-                None => self.one(call.get(), allowed).await,
+        let (calls, mut index) = (self.calls(text)?, 0);
+        while index < calls.len() {
+            let together = &calls[index..index + self.pipelined(&calls[index..])];
+            let replies = match (answered.remove(&index), together) {
+                (Some(reply), _) => vec![reply],
+                (None, [call]) => vec![self.one(call.get(), allowed).await],
+                (None, _) => join_all(together.iter().map(|call| self.one(call.get(), allowed))).await,
             };
-            let Some(answer) = answer else { continue };
-            if answers.len() + answer.json.len() > self.response_bytes_max {
-                return Err(ApiError::ResponseTooLarge(self.response_bytes_max));
+            index += replies.len();
+            for answer in replies.into_iter().flatten() {
+                if answers.len() + answer.json.len() > self.response_bytes_max {
+                    return Err(ApiError::ResponseTooLarge(self.response_bytes_max));
+                }
+                held.grow(answer.json.len() + 2)?;
+                answers.push(if answers.is_empty() { '[' } else { ',' });
+                answers.push_str(&answer.json);
             }
-            held.grow(answer.json.len() + 2)?;
-            answers.push(if answers.is_empty() { '[' } else { ',' });
-            answers.push_str(&answer.json);
         }
         let some = !answers.is_empty();
         answers.push(']');

@@ -23,6 +23,7 @@
 //! | `saved_proof.rs` | builds the proof files that the explorer offers for download |
 //! | `previous_chain.rs` | opens the history of the chain that this one replaced in a disaster recovery |
 //! | `metrics.rs` `probes.rs` | `/metrics`, `/livez`, `/readyz` |
+//! | `service.rs` | the interface for other JSON-RPC methods on their own port, such as Ethereum's |
 //! | `admin_server.rs` | the operator's listener |
 //! | `server.rs` `listener.rs` `middleware.rs` `tokens.rs` `live_tokens.rs` `permission.rs` `tls.rs` | sockets, limits, who may do what |
 //!
@@ -56,6 +57,7 @@ mod route_table;
 mod saved_proof;
 mod schemas;
 mod server;
+mod service;
 mod statement_download;
 #[cfg(test)]
 mod test_chain;
@@ -82,6 +84,7 @@ pub use quorate_rpc_types::node::{InFlightView, PeerSaid};
 pub use quorate_rpc_types::submit::EvidenceView;
 pub use quorate_types::rejection::Rejection;
 pub use server::{ServeError, Server};
+pub use service::{JsonRpcService, Notifications, ServiceResult};
 pub use tls::{TlsError, TlsFiles};
 pub use tokens::{Token, Tokens};
 #[deprecated = "it is called `Presence`"]

@@ -41,6 +41,8 @@ pub(crate) struct Guard {
     names: Names,
     pub(crate) tokens: LiveTokens,
     rate: Option<DefaultKeyedRateLimiter<IpAddr>>,
+    /// Whether the port serves only JSON-RPC. Its URL path may then be a token, and must never be logged or echoed.
+    is_service: bool,
 }
 
 /// The names that the server is called by, and the web pages that may use it.
@@ -103,7 +105,13 @@ impl Guard {
             names: names(config),
             tokens: LiveTokens::new(config.tokens.clone()),
             rate,
+            is_service: false,
         }
+    }
+
+    /// Creates the guard of a service's port, which shares the tokens of another server.
+    pub(crate) fn for_service(config: &ServerConfig, tokens: LiveTokens) -> Self {
+        Self { tokens, is_service: true, ..Self::new(config) }
     }
 
     /// Addresses that were quiet need no place in the limiter.
@@ -150,7 +158,10 @@ impl Guard {
         }
         let path = request.uri().path();
         let authorization = text(headers, header::AUTHORIZATION);
-        let grant = self.tokens.grant(authorization)?;
+        // Wallets cannot send headers.
+        let in_path = (self.is_service && authorization.is_none() && path != "/")
+            .then(|| format!("Bearer {}", path.trim_matches('/')));
+        let grant = self.tokens.grant(authorization.or(in_path.as_deref()))?;
         // A password is sent by the browser itself, whichever page has it send a request.
         if let (Some(origin), Some(header)) = (text(headers, header::ORIGIN), authorization)
             && tokens::is_password(header)
@@ -185,13 +196,14 @@ pub(crate) fn cors(config: &ServerConfig) -> CorsLayer {
 
 pub(crate) async fn pass(State(guard): State<Arc<Guard>>, mut request: Request, next: Next) -> Response {
     // An orchestrator ends a node that does not answer these: nothing keeps them waiting.
-    if probes::is_probe(request.uri().path()) {
+    if !guard.is_service && probes::is_probe(request.uri().path()) {
         return next.run(request).await;
     }
     // What refuses a call must look like an answer to one.
-    let refuse = match request.uri().path() {
-        "/" => |error: &ApiError| json_rpc_transport::refuse(error),
-        _ => |error: &ApiError| error.clone().into_response(),
+    let refuse = if guard.is_service || request.uri().path() == "/" {
+        |error: &ApiError| json_rpc_transport::refuse(error)
+    } else {
+        |error: &ApiError| error.clone().into_response()
     };
     let grant = match guard.check(&request) {
         Ok(grant) => grant,

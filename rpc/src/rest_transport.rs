@@ -87,6 +87,10 @@ async fn answer(api: Api, entry: &Entry, allowed: Allowed, asked: Asked) -> Resu
         let named = named(entry, of_path, query)?;
         let keep = match entry.lasting {
             Lasting::Never => None,
+            // Unlike a transaction id, an Ethereum hash can recur on another chain at the same URL.
+            Lasting::Always if path.iter().any(|(name, id)| name == "id" && id.starts_with("0x")) => {
+                Some(ASK)
+            }
             Lasting::Always if api.private => Some(KEEP_PRIVATE),
             Lasting::Always => Some(KEEP),
             Lasting::OnChain => (named.get("height").is_none_or(|height| height != "latest")).then_some(ASK),

@@ -6,7 +6,7 @@ use crate::diagnosis::Diagnosis;
 use crate::errors::ApiError;
 use crate::handlers::Api;
 use crate::handlers::recent_activity;
-use crate::json_rpc_transport::JsonRpc;
+use crate::json_rpc_transport::{JsonRpc, Methods};
 use crate::listener::listen;
 use crate::live_tokens::LiveTokens;
 use crate::mempool_access::MempoolAccess;
@@ -14,6 +14,7 @@ use crate::middleware::{self, Client, Guard};
 use crate::openapi::Documents;
 use crate::previous_chain::Before;
 use crate::route_table::Calls;
+use crate::service::JsonRpcService;
 use crate::tls::{self, Tls, TlsError};
 use crate::view::{NodeView, Recoveries};
 use crate::websocket::{self, Door};
@@ -55,7 +56,9 @@ const FORGET_EVERY: Duration = Duration::from_secs(60);
 #[derive(Debug, thiserror::Error)]
 pub enum ServeError {
     /// The address is taken or not this machine's.
-    #[error("cannot listen on {address}: {source}. Check the settings `rpc_listen` and `admin_listen`")]
+    #[error(
+        "cannot listen on {address}: {source}. Check the settings `rpc_listen`, `ethereum_listen` and `admin_listen`"
+    )]
     Bind {
         /// The address.
         address: SocketAddr,
@@ -91,6 +94,7 @@ enum Kind {
     Clients(Option<Arc<Before>>, watch::Receiver<Recoveries>),
     Operator,
     Probes,
+    Service(Arc<dyn JsonRpcService>, LiveTokens),
 }
 
 impl Server {
@@ -143,12 +147,29 @@ impl Server {
         Self::start(ServerConfig::new(listen), view, Kind::Probes).await
     }
 
+    /// Listens for clients of another set of JSON-RPC methods, over HTTP and WebSocket. The server accepts `tokens`
+    /// instead of those in `config`. A client can send its token in a header or as the URL path.
+    ///
+    /// # Errors
+    /// As [`Self::bind`].
+    pub async fn bind_service(
+        config: ServerConfig,
+        view: NodeView,
+        service: Arc<dyn JsonRpcService>,
+        tokens: LiveTokens,
+    ) -> Result<Self, ServeError> {
+        Self::start(config, view, Kind::Service(service, tokens)).await
+    }
+
     async fn start(config: ServerConfig, view: NodeView, kind: Kind) -> Result<Self, ServeError> {
         let (stopping, stops) = watch::channel(false);
-        let guard = Arc::new(Guard::new(&config));
+        let guard = Arc::new(match &kind {
+            Kind::Service(_, tokens) => Guard::for_service(&config, tokens.clone()),
+            _ => Guard::new(&config),
+        });
         let recoveries = match &kind {
             Kind::Clients(_, recoveries) => recoveries.clone(),
-            Kind::Operator | Kind::Probes => watch::channel(Recoveries::default()).1,
+            Kind::Operator | Kind::Probes | Kind::Service(..) => watch::channel(Recoveries::default()).1,
         };
         let api = Api::new(&config, view, recoveries, stops)?;
         let diagnosis = Arc::clone(&api.diagnosis);
@@ -161,6 +182,7 @@ impl Server {
             }
             Kind::Operator => admin_server::routes(),
             Kind::Probes => probes::routes(),
+            Kind::Service(service, _) => service_routes(&config, &api, service),
         };
         let router = routes
             .method_not_allowed_fallback(|| async { ApiError::MethodNotAllowed })
@@ -333,6 +355,14 @@ fn routes(
         .merge(metrics::routes())
         .merge(probes::routes())
         .fallback(|uri: Uri| async move { ApiError::UnknownMethod(format!("API path {}", uri.path())) }))
+}
+
+/// Serves JSON-RPC on every path, because the path may be a token.
+fn service_routes(config: &ServerConfig, api: &Api, service: Arc<dyn JsonRpcService>) -> Router<Api> {
+    let json_rpc = JsonRpc::with_methods(config, api.clone(), Methods::Service(service));
+    let http = axum::routing::post(json_rpc_transport::handle).with_state(json_rpc.clone());
+    let both = http.merge(get(websocket::upgrade).with_state(Door::new(config, json_rpc)));
+    Router::new().route("/", both.clone()).route("/{*token}", both)
 }
 
 #[cfg(test)]

@@ -5,12 +5,14 @@
 //! `{"jsonrpc": "2.0", "method": "subscription", "params": {"subscription": N, "result": …}}`; one that ends has `error` in
 //! place of `result`. `unsubscribe {subscription}` and `unsubscribe_all` end them.
 
+mod service_subscriptions;
+
 use crate::config::ServerConfig;
 use crate::connections::{Connection, Held};
 use crate::errors::ApiError;
 use crate::events::Follower;
 use crate::handlers::stopped;
-use crate::json_rpc_transport::{JsonRpc, Reply, Request, is_batch, is_subscription, refuse};
+use crate::json_rpc_transport::{JsonRpc, Methods, Reply, Request, is_batch, is_subscription, refuse};
 use crate::live_tokens::Grant;
 use crate::permission::{Allowed, Scope};
 use crate::route_table::bad_parameters;
@@ -27,7 +29,7 @@ use serde_json::value::to_raw_value;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::sync::{mpsc, oneshot};
+use tokio::sync::{Notify, mpsc, oneshot};
 use tokio::task::{AbortHandle, JoinSet};
 use tokio::time::{Instant, timeout};
 
@@ -102,6 +104,8 @@ struct Session {
     next: u64,
     outgoing: mpsc::Sender<Outgoing>,
     queue: mpsc::Receiver<Outgoing>,
+    /// Notified when a service's subscription cannot continue.
+    interrupted: Arc<Notify>,
 }
 
 /// A message on its way, and its room.
@@ -126,7 +130,17 @@ impl Session {
     fn new(door: Door, allowed: Allowed, connection: Arc<Connection>) -> Self {
         let (outgoing, queue) = mpsc::channel(OUTGOING_MAX);
         let (tasks, subscriptions) = (JoinSet::new(), BTreeMap::new());
-        Self { door, allowed, connection, tasks, subscriptions, next: 1, outgoing, queue }
+        Self {
+            door,
+            allowed,
+            connection,
+            tasks,
+            subscriptions,
+            next: 1,
+            outgoing,
+            queue,
+            interrupted: Arc::default(),
+        }
     }
 
     async fn run(mut self, mut socket: WebSocket, grant: Grant) {
@@ -141,6 +155,9 @@ impl Session {
                 // Others need its place, or the room of what it does not read.
                 () = self.connection.ended() => return,
                 () = &mut withdrawn => break (close_code::POLICY, "the API token was revoked or changed"),
+                () = self.interrupted.notified() => {
+                    break (close_code::AGAIN, "a subscription fell too far behind. Reconnect and subscribe again");
+                }
                 Some((text, _held)) = self.queue.recv() => {
                     if let Err(reason) = self.send(&mut socket, Message::Text(text.into())).await {
                         break reason;
@@ -244,7 +261,13 @@ impl Session {
 
     /// `None`: the request is another one.
     fn subscription(&mut self, text: &str, begin: &mut Vec<Begin>) -> Option<Option<Reply>> {
-        let request = Request::read(text).filter(|request| is_subscription(&request.method))?;
+        let request = Request::read(text)?;
+        if let Methods::Service(service) = &self.door.json_rpc.methods {
+            return self.service_subscription(Arc::clone(service).as_ref(), &request, begin);
+        }
+        if !is_subscription(&request.method) {
+            return None;
+        }
         let params = request.params();
         let done = match &*request.method {
             "subscribe" => self.subscribe(params, begin),

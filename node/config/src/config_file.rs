@@ -44,6 +44,11 @@ pub struct ConfigFile {
     ///
     /// Default: disabled.
     pub probe_listen: Option<SocketAddr>,
+    /// The address on which the node serves Ethereum's JSON-RPC API (`eth_*`) over HTTP and WebSocket. It
+    /// uses the same tokens, TLS certificate, hosts, origins and rate limit as `rpc_listen`.
+    ///
+    /// Default: disabled.
+    pub ethereum_listen: Option<SocketAddr>,
     /// Host names that clients may use for the node, in addition to `localhost` and its IP addresses.
     ///
     /// Default: none.
@@ -105,7 +110,7 @@ pub struct ConfigFile {
     /// The number of recent heights whose state can be queried, from 2 to 4096. The node keeps fewer if they
     /// take more than 64 MiB. After a start, only the latest height is available.
     ///
-    /// Default: 32.
+    /// Default: 32, or 1024 with `ethereum_listen`.
     pub retain_states: Option<u32>,
     /// Whether the node indexes the history of all blocks that it keeps. Statements, charts, fast searches and
     /// queries for heights beyond `retain_states` need it. A devnet turns it on. See
@@ -199,6 +204,7 @@ impl ConfigFile {
             p2p_listen: over.p2p_listen.or(self.p2p_listen),
             admin_listen: over.admin_listen.or(self.admin_listen),
             probe_listen: over.probe_listen.or(self.probe_listen),
+            ethereum_listen: over.ethereum_listen.or(self.ethereum_listen),
             rpc_hosts: over.rpc_hosts.or(self.rpc_hosts),
             rpc_origins: over.rpc_origins.or(self.rpc_origins),
             rpc_requests_per_second: over.rpc_requests_per_second.or(self.rpc_requests_per_second),

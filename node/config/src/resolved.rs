@@ -43,6 +43,8 @@ pub struct NodeConfig {
     pub trust: Option<Pin>,
     /// The configuration of the client API.
     pub rpc: ServerConfig,
+    /// The configuration of the Ethereum API, if it is enabled. It shares the tokens of the client API.
+    pub ethereum: Option<ServerConfig>,
     /// Where the operator is served.
     admin_listen: Option<SocketAddr>,
     /// An additional address that serves only the health probes.
@@ -121,6 +123,8 @@ impl NodeConfig {
         let own = member::load_card(&member::card_path(home)).ok();
         let card = if signer.is_some() { own } else { check_keys(home, &genesis, own, settings)? };
         let card_name = card.map(|card| card.validator.name.to_string());
+        let tokens = api_tokens::load(clean.unwrap_or(home))?;
+        let rpc = ServerConfig { tokens, ..settings.rpc(home, clean)? };
         Ok(Self {
             home: home.to_owned(),
             clean: clean.map(Path::to_owned),
@@ -138,10 +142,8 @@ impl NodeConfig {
             genesis_json: json.into(),
             signer,
             trust: told.into_iter().chain(settings.trust).max_by_key(|pin| pin.epoch),
-            rpc: ServerConfig {
-                tokens: api_tokens::load(clean.unwrap_or(home))?,
-                ..settings.rpc(home, clean)?
-            },
+            ethereum: settings.ethereum(&rpc),
+            rpc,
             admin_listen: settings.admin_listen,
             probe_listen: settings.probe_listen,
             p2p_listen: settings.p2p_listen.unwrap_or(P2P_LISTEN),

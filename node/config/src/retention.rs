@@ -30,6 +30,10 @@ pub struct Retention {
     pub transfer_bytes_per_second: u32,
 }
 
+/// The default of `retain_states` on a node with the Ethereum API. Ethereum tools read the state at a block number that
+/// was the latest a moment ago, while the chain can commit hundreds of blocks per second.
+const ETHEREUM_STATES: u32 = 1_024;
+
 impl ConfigFile {
     /// How the ledger keeps what it keeps.
     ///
@@ -37,7 +41,7 @@ impl ConfigFile {
     /// When a value is not one that can be.
     pub(crate) fn ledger(&self) -> Result<LedgerOptions, ConfigError> {
         let mut options = LedgerOptions::default();
-        if let Some(states) = self.retain_states {
+        if let Some(states) = self.retain_states.or(self.ethereum_listen.map(|_| ETHEREUM_STATES)) {
             if !(2..=RETAIN_STATES_MAX).contains(&states) {
                 let range = format!(
                     "retain_states = {states} is out of range. Set it to a value from 2 to \

@@ -5,14 +5,39 @@ use crate::error::ConfigError;
 use crate::named_files::clean_copy;
 use quorate_genesis::{KeyFile, KeyKind};
 use quorate_rpc::{DemoAccount, ServerConfig, TlsFiles};
-use std::net::IpAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::path::Path;
 use url::Url;
 
 /// Requests a second from one address if nothing says otherwise, where others than this machine can reach the port.
 pub(crate) const REQUESTS_PER_SECOND: u32 = 1_000;
 
+/// The number of calls in a batch of the Ethereum API, which is also geth's limit.
+const ETHEREUM_BATCH: usize = 1_000;
+/// The size limit of a response of the Ethereum API, in bytes. It holds the logs of any one block.
+const ETHEREUM_RESPONSE_BYTES: usize = 64 * 1024 * 1024;
+
 impl ConfigFile {
+    /// Returns the configuration of the Ethereum API if it is enabled. It has the access controls of `rpc`.
+    pub(crate) fn ethereum(&self, rpc: &ServerConfig) -> Option<ServerConfig> {
+        self.ethereum_listen.map(|listen| ServerConfig {
+            listen,
+            requests_per_second: self.requests_per_second(listen),
+            batch_max: ETHEREUM_BATCH,
+            response_bytes_max: ETHEREUM_RESPONSE_BYTES,
+            demo_accounts: Vec::new(),
+            ..rpc.clone()
+        })
+    }
+
+    fn requests_per_second(&self, listen: SocketAddr) -> u32 {
+        self.rpc_requests_per_second.unwrap_or(if listen.ip().is_loopback() {
+            0
+        } else {
+            REQUESTS_PER_SECOND
+        })
+    }
+
     /// How clients are served; files are named from `home` on. A copy in `clean` takes the place of its original.
     ///
     /// # Errors
@@ -34,13 +59,12 @@ impl ConfigFile {
             }
         };
         let demo_accounts = self.demo_accounts.iter().flatten().map(|path| demo_account(path, home, clean));
-        let rate = if listen.ip().is_loopback() { 0 } else { REQUESTS_PER_SECOND };
         self.rpc_hosts.iter().flatten().try_for_each(|host| check_host(host))?;
         self.rpc_origins.iter().flatten().try_for_each(|origin| check_origin(origin))?;
         Ok(ServerConfig {
             hosts: self.rpc_hosts.clone().unwrap_or_default(),
             origins: self.rpc_origins.clone().unwrap_or_default(),
-            requests_per_second: self.rpc_requests_per_second.unwrap_or(rate),
+            requests_per_second: self.requests_per_second(listen),
             tls,
             demo_accounts: demo_accounts.collect::<Result<_, _>>()?,
             ..ServerConfig::new(listen)

@@ -50,6 +50,10 @@ pub(crate) struct NodeArgs {
     /// disabled].
     #[arg(long, env = "QUORATE_PROBE_LISTEN", value_name = "ADDRESS:PORT")]
     probe_listen: Option<SocketAddr>,
+    /// The address on which to serve Ethereum's JSON-RPC API (eth_*) over HTTP and WebSocket, with the same
+    /// tokens and TLS as --rpc-listen [default: disabled].
+    #[arg(long, env = "QUORATE_ETHEREUM_LISTEN", value_name = "ADDRESS:PORT")]
+    ethereum_listen: Option<SocketAddr>,
     /// Host names that clients may use for the node, in addition to localhost and its IP addresses.
     #[arg(long = "rpc-host", env = "QUORATE_RPC_HOSTS", value_name = "NAME", value_delimiter = ',')]
     rpc_hosts: Option<Vec<String>>,
@@ -93,7 +97,8 @@ pub(crate) struct NodeArgs {
     /// A PEM file with the certificate authority that signed the remote signer's certificate.
     #[arg(long, env = "QUORATE_SIGNER_CA", value_name = "FILE")]
     signer_ca: Option<PathBuf>,
-    /// The number of recent heights whose state can be queried, from 2 to 4096 [default: 32].
+    /// The number of recent heights whose state can be queried, from 2 to 4096 [default: 32, or 1024 with
+    /// --ethereum-listen].
     #[arg(long, env = "QUORATE_RETAIN_STATES", value_name = "HEIGHTS")]
     retain_states: Option<u32>,
     /// Index the history of all kept blocks, for statements, charts, fast searches and the state at any height
@@ -203,6 +208,7 @@ pub(super) fn flags(args: NodeArgs) -> ConfigFile {
     settings.p2p_listen = args.p2p_listen;
     settings.admin_listen = args.admin_listen;
     settings.probe_listen = args.probe_listen;
+    settings.ethereum_listen = args.ethereum_listen;
     settings.rpc_hosts = args.rpc_hosts;
     settings.rpc_origins = args.rpc_origins;
     settings.rpc_requests_per_second = args.rpc_requests_per_second;
@@ -244,7 +250,10 @@ pub(crate) fn run(args: NodeArgs) -> Result<(), CliError> {
     let mut config = NodeConfig::load(&home, clean.as_deref(), &settings)?;
     config.peer_watcher.take_if(|_| has_peer_option);
     let share = clients_share(files, config.genesis.members().len() + config.configured.len());
-    config.rpc.connections_max = config.rpc.connections_max.min(share);
+    let share = if config.ethereum.is_some() { share / 2 } else { share };
+    for server in std::iter::once(&mut config.rpc).chain(&mut config.ethereum) {
+        server.connections_max = server.connections_max.min(share);
+    }
     let options = Options::default().dedicated_process().build(COMMIT).on_set_log(log.setter());
     let runtime = Builder::new_current_thread().enable_all().build();
     let runtime = runtime.map_err(CliError::system("cannot start the async runtime"))?;

@@ -1,13 +1,15 @@
-//! Starts the servers for clients, health probes and the admin API.
+//! Starts the servers for clients, Ethereum tools, health probes and the admin API.
 
 use super::mempool_access::MempoolQueries;
 use crate::error::EngineError;
 use crate::runtime::failure::Fatal;
 use quorate_config::NodeConfig;
+use quorate_ethereum_api::{EthereumApi, Metrics as EthereumMetrics};
 use quorate_governance::disaster_recovery::last_block;
 use quorate_history::{Follower, Options};
 use quorate_ledger::Reader;
-use quorate_rpc::{Diagnosis, NodeView, Recoveries, Server as RpcServer};
+use quorate_platform::ErrorContext;
+use quorate_rpc::{Diagnosis, MoreMetrics, NodeView, Recoveries, Server as RpcServer};
 use std::net::SocketAddr;
 use std::sync::Arc;
 use tokio::runtime::Handle;
@@ -45,10 +47,18 @@ fn start_index(config: &Arc<NodeConfig>, reader: Reader) -> Result<Follower, Eng
         .map_err(|error| EngineError::Stopped(format!("cannot start the thread of the index: {error}")))
 }
 
+/// Creates the metrics of the Ethereum API, and makes `/metrics` include them.
+fn add_ethereum_metrics(view: &mut NodeView) -> EthereumMetrics {
+    let (metrics, others) = (EthereumMetrics::default(), view.metrics.clone());
+    let shown = metrics.clone();
+    view.metrics = MoreMetrics(Arc::new(move || (others.0)() + &shown.text()));
+    metrics
+}
+
 /// Starts the servers on the runtime `clients`.
 pub(crate) async fn start(
     config: &Arc<NodeConfig>,
-    view: NodeView,
+    mut view: NodeView,
     (recoveries, diagnosis, mempool): (
         watch::Receiver<Recoveries>,
         watch::Receiver<Diagnosis>,
@@ -59,18 +69,29 @@ pub(crate) async fn start(
 ) -> Result<Servers, EngineError> {
     let (stop, stopped) = watch::channel(());
     let ended = |error: tokio::task::JoinError| EngineError::Stopped(error.to_string());
+    let ethereum = config.ethereum.clone().map(|server| (server, add_ethereum_metrics(&mut view)));
     let before = config.genesis.predecessor().map(|old| {
         let history = config.home.join("genesis.history");
         quorate_rpc::Before::new(old.name.to_string(), last_block(old), old.is_complete(), history)
     });
     let server = clients.spawn(RpcServer::bind_with(config.rpc.clone(), view.clone(), before, recoveries));
-    let server = server.await.map_err(ended)??.with_diagnosis(diagnosis).with_mempool(mempool);
+    let server = server.await.map_err(ended)??.with_diagnosis(diagnosis).with_mempool(mempool.clone());
     let index = start_index(config, view.reader.clone())?;
     let server = server.with_history(index.history());
     let rpc_address = server.local_addr();
     tracing::info!(rpc = %rpc_address, "listening for clients");
     clients.spawn(super::token_reload::start(config.token_watcher.clone(), server.tokens(), stopped.clone()));
+    let tokens = server.tokens();
     let mut servers = vec![server];
+    if let Some((settings, metrics)) = ethereum {
+        let genesis_time = config.genesis.timestamp_ms();
+        let api = EthereumApi::start(view.clone(), mempool, Some(index.history()), genesis_time, metrics);
+        let api = Arc::new(api.map_err(EngineError::system("cannot start the threads of the Ethereum API"))?);
+        let server = RpcServer::bind_service(settings, view.clone(), api, tokens);
+        let server = clients.spawn(server).await.map_err(ended)??;
+        tracing::info!(ethereum = %server.local_addr(), "listening for Ethereum clients");
+        servers.push(server);
+    }
     if let Some(listen) = config.probe_listen {
         let server = clients.spawn(RpcServer::bind_probes(listen, view.clone())).await.map_err(ended)??;
         tracing::info!(probes = %server.local_addr(), "listening for health probes");

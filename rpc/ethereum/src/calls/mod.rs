@@ -1,0 +1,146 @@
+//! `eth_call`, `eth_estimateGas`, `eth_createAccessList` and `eth_fillTransaction` (C33).
+//!
+//! They run on low-priority threads. The gas limit bounds the time and memory of one run.
+
+mod overlay;
+mod request;
+mod revert_reason;
+mod simulation;
+
+pub(crate) use request::CallRequest;
+
+use crate::accounts;
+use crate::chain::objects::access_entries;
+use crate::context::Context;
+use crate::encoding::{Data, Json, Quantity, json};
+use crate::error::{Error, Result};
+use crate::params::BlockId;
+use quorate_types::execution::{RunResult, intrinsic_gas};
+use serde_json::{Value, json};
+use simulation::Simulation;
+use std::sync::Arc;
+
+/// The gas that a call with value adds for its callee.
+const CALL_STIPEND: u64 = 2_300;
+/// An estimate is at most this fraction above the lowest sufficient gas limit.
+const ESTIMATE_PRECISION: u64 = 64;
+/// The number of runs after which an access list is returned even if it still changes the call's path.
+const ACCESS_LIST_RUNS: usize = 8;
+
+async fn simulate<T: Send + 'static>(
+    context: &Arc<Context>,
+    request: CallRequest,
+    method: fn(&Simulation<'_>) -> Result<T>,
+) -> Result<T> {
+    let shared = Arc::clone(context);
+    let job = move |deadline| {
+        shared
+            .chain
+            .with_state(request.block, |view| method(&Simulation::new(&shared, view, &request, deadline)?))
+    };
+    context.calls.run(job).await
+}
+
+pub(crate) async fn call(context: &Arc<Context>, request: CallRequest) -> Result<Json> {
+    simulate(context, request, |simulation| {
+        json(&Data(simulation.outcome(simulation.run(simulation.call.gas)?.result)?.output))
+    })
+    .await
+}
+
+pub(crate) async fn estimate_gas(context: &Arc<Context>, request: CallRequest) -> Result<Quantity> {
+    simulate(context, request.in_next_block(), lowest_gas).await.map(Quantity)
+}
+
+/// Searches for the lowest sufficient gas limit. That exceeds the gas that is spent, because a call forwards only 63/64
+/// of the remaining gas, and because contracts can inspect it.
+fn lowest_gas(simulation: &Simulation<'_>) -> Result<u64> {
+    let call = &simulation.call;
+    let first = simulation.run(call.gas)?;
+    if matches!(&first.result, RunResult::Halted(reason) if reason.contains("out of gas")) {
+        return Err(Error::rejected(format!("gas required exceeds allowance ({})", call.gas)));
+    }
+    let log_count = simulation.outcome(first.result)?.logs.len();
+    // A contract that catches a failed inner call succeeds with too little gas, but then usually lacks its logs.
+    let suffices = |gas| -> Result<bool> {
+        Ok(
+            matches!(simulation.run(gas)?.result, RunResult::Success(effects) if effects.logs.len() >= log_count),
+        )
+    };
+    let is_plain = first.gas_spent == intrinsic_gas(call.input, call.to.is_none(), &call.access_list);
+    let mut guess = if is_plain { first.gas_spent } else { (first.gas_spent + CALL_STIPEND) * 64 / 63 };
+    let (mut too_low, mut enough) = (first.gas_spent.saturating_sub(1), call.gas);
+    while enough.saturating_sub(too_low) > enough / ESTIMATE_PRECISION {
+        guess = guess.min(too_low.midpoint(enough));
+        if suffices(guess)? {
+            enough = guess;
+        } else {
+            too_low = guess;
+        }
+        guess = too_low * 2;
+    }
+    Ok(enough)
+}
+
+pub(crate) async fn create_access_list(context: &Arc<Context>, request: CallRequest) -> Result<Value> {
+    simulate(context, request.in_next_block(), |simulation| {
+        let mut list = simulation.call.access_list.clone();
+        let (mut run, mut accessed) = simulation.run_with_accesses(list.clone())?;
+        for _ in 1..ACCESS_LIST_RUNS {
+            if accessed == list {
+                break;
+            }
+            list = accessed;
+            (run, accessed) = simulation.run_with_accesses(list.clone())?;
+        }
+        let mut result = json!({ "accessList": access_entries(list), "gasUsed": Quantity(run.gas_used) });
+        let has_started = run.gas_used > 0;
+        match simulation.outcome(run.result) {
+            Err(error) if has_started => result["error"] = error.message.into(),
+            outcome => drop(outcome?),
+        }
+        Ok(result)
+    })
+    .await
+}
+
+/// Completes an unsigned transaction with its nonce, gas limit, chain id and zero fees.
+pub(crate) async fn fill_transaction(context: &Arc<Context>, request: CallRequest) -> Result<Value> {
+    let (given, chain_id) = (request.transaction.clone(), context.chain.chain_id()?);
+    let kind = match given.r#type {
+        Some(Quantity(kind @ 0..=2)) => kind,
+        Some(_) => return Err(Error::rejected("transaction type not supported")),
+        None if given.gas_price.is_some() => given.access_list.is_some().into(),
+        None => 2,
+    };
+    if let Some(found) = given.chain_id.filter(|found| found.0 != chain_id) {
+        return Err(crate::submission::wrong_chain(found.0, chain_id));
+    }
+    let nonce = match given.nonce {
+        Some(nonce) => nonce,
+        None => accounts::nonce(context, given.from.unwrap_or_default(), BlockId::Pending).await?,
+    };
+    let gas = match given.gas {
+        Some(gas) => gas,
+        None => estimate_gas(context, request).await?,
+    };
+    let mut filled = json!({
+        "type": Quantity(kind),
+        "chainId": Quantity(chain_id),
+        "nonce": nonce,
+        "gas": gas,
+        "to": given.to,
+        "value": given.value.unwrap_or_default(),
+        "input": Data(given.input()),
+        "gasPrice": given.gas_price.unwrap_or_default(),
+    });
+    if kind == 2 {
+        filled["maxFeePerGas"] =
+            json!(given.max_fee_per_gas.or(given.max_priority_fee_per_gas).unwrap_or_default());
+        filled["maxPriorityFeePerGas"] = json!(given.max_priority_fee_per_gas.unwrap_or_default());
+    }
+    if kind > 0 {
+        filled["accessList"] = json!(given.access_list.unwrap_or_default());
+    }
+    Ok(json!({ "tx": filled }))
+}

@@ -1,0 +1,126 @@
+//! The parameters of `eth_call` and its relatives.
+
+use crate::chain::objects::AccessEntry;
+use crate::encoding::{BigQuantity, Data, Quantity};
+use crate::error::{Error, Result};
+use crate::params::{BlockId, Params};
+use quorate_types::execution::Call;
+use quorate_types::{Address, Word};
+use serde::Deserialize;
+use serde::de::IgnoredAny;
+use std::collections::BTreeMap;
+
+/// An unsigned transaction. Offered fees never affect a call (C16), and unknown fields are ignored.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(rename_all = "camelCase", expecting = "a transaction object")]
+pub(crate) struct TransactionRequest {
+    pub(super) from: Option<Address>,
+    pub(super) to: Option<Address>,
+    pub(super) gas: Option<Quantity>,
+    pub(super) value: Option<BigQuantity>,
+    pub(super) nonce: Option<Quantity>,
+    pub(super) chain_id: Option<Quantity>,
+    pub(super) access_list: Option<Vec<AccessEntry>>,
+    pub(super) r#type: Option<Quantity>,
+    pub(super) gas_price: Option<BigQuantity>,
+    pub(super) max_fee_per_gas: Option<BigQuantity>,
+    pub(super) max_priority_fee_per_gas: Option<BigQuantity>,
+    input: Option<Data>,
+    data: Option<Data>,
+    blob_versioned_hashes: Option<Vec<IgnoredAny>>,
+    authorization_list: Option<Vec<IgnoredAny>>,
+}
+
+impl TransactionRequest {
+    pub(super) fn input(&self) -> &[u8] {
+        self.input.as_ref().or(self.data.as_ref()).map_or(&[], |data| &data.0)
+    }
+
+    pub(super) fn call(&self, gas: u64) -> Call<'_> {
+        let (sender, value) = (self.from.unwrap_or_default(), self.value.unwrap_or_default().0);
+        let mut call = Call::new(sender, self.to, value, gas, self.input());
+        call.nonce = self.nonce.map(|nonce| nonce.0);
+        let entries = self.access_list.iter().flatten();
+        call.access_list = entries.map(|entry| (entry.address, entry.storage_keys.clone())).collect();
+        call
+    }
+
+    fn check(&self) -> Result<()> {
+        if self.input.is_some() && self.data.is_some() && self.input != self.data {
+            return Err(Error::invalid_params(
+                "both \"data\" and \"input\" are set and not equal. Use \"input\" to pass the call data",
+            ));
+        }
+        if self.blob_versioned_hashes.iter().chain(&self.authorization_list).any(|list| !list.is_empty()) {
+            return Err(Error::rejected("transaction type not supported"));
+        }
+        Ok(())
+    }
+}
+
+/// The replacements for one account during a call.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields, expecting = "an account override")]
+pub(super) struct AccountOverride {
+    pub(super) balance: Option<BigQuantity>,
+    pub(super) nonce: Option<Quantity>,
+    pub(super) code: Option<Data>,
+    /// Replaces the whole storage.
+    pub(super) state: Option<BTreeMap<Word, Word>>,
+    /// Replaces single slots.
+    pub(super) state_diff: Option<BTreeMap<Word, Word>>,
+}
+
+/// The replacements for the block's environment during a call.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields, expecting = "block overrides")]
+pub(super) struct BlockOverrides {
+    pub(super) number: Option<Quantity>,
+    #[serde(alias = "timestamp")]
+    pub(super) time: Option<Quantity>,
+    pub(super) gas_limit: Option<Quantity>,
+    #[serde(alias = "random")]
+    pub(super) prev_randao: Option<BigQuantity>,
+    #[serde(alias = "coinbase")]
+    fee_recipient: Option<Address>,
+    #[serde(alias = "baseFee")]
+    base_fee_per_gas: Option<BigQuantity>,
+}
+
+/// All parameters of a call.
+#[derive(Clone, Debug)]
+pub(crate) struct CallRequest {
+    pub(super) transaction: TransactionRequest,
+    pub(super) block: BlockId,
+    pub(super) state_overrides: BTreeMap<Address, AccountOverride>,
+    pub(super) block_overrides: BlockOverrides,
+}
+
+impl CallRequest {
+    pub(crate) fn parse(params: &Params<'_>) -> Result<Self> {
+        let transaction: TransactionRequest = params.required(0)?;
+        transaction.check()?;
+        let block_overrides: BlockOverrides = params.or_default(3)?;
+        if block_overrides.fee_recipient.unwrap_or_default() != Address::default()
+            || block_overrides.base_fee_per_gas.unwrap_or_default().0 != Word::ZERO
+        {
+            return Err(Error::invalid_params(
+                "cannot override feeRecipient or baseFeePerGas, because they are always 0 on this chain",
+            ));
+        }
+        Ok(Self {
+            transaction,
+            block: params.or_default(1)?,
+            state_overrides: params.or_default(2)?,
+            block_overrides,
+        })
+    }
+
+    /// Moves a request for the latest block to the next block, in which its transaction would run (C36).
+    pub(crate) const fn in_next_block(mut self) -> Self {
+        if self.block.is_tip() {
+            self.block = BlockId::Pending;
+        }
+        self
+    }
+}

@@ -1,0 +1,173 @@
+//! Runs one request on one state, as often as a method needs.
+
+use super::overlay::Overlay;
+use super::request::CallRequest;
+use super::revert_reason;
+use crate::chain::StateView;
+use crate::context::Context;
+use crate::error::{Error, Result};
+use crate::params::BlockId;
+use crate::submission::{check_input, insufficient_funds, not_a_deployer, wrong_chain};
+use crate::workers::Deadline;
+use quorate_evm::EvmExecutor;
+use quorate_types::contracts::{
+    AccessList, BASE_GAS, CREATE2_FACTORY, ContractMode, GAS_PER_WORK, TRANSACTION_GAS_MAX,
+};
+use quorate_types::execution::{
+    Call, ContractEngine, Effects, Environment, Run, RunResult, check_effects, evm_account,
+};
+use quorate_types::parameters::Parameters;
+use quorate_types::receipt::ExecutionError;
+use quorate_types::state::{ContractReader, Roles, StateError};
+use quorate_types::{TimestampMs, Word};
+use std::time::{SystemTime, UNIX_EPOCH};
+
+/// An upper bound on the work units that an Ethereum transaction costs for its signature, size and base gas.
+const FIXED_WORK: u64 = 256;
+
+pub(super) struct Simulation<'a> {
+    /// The requested call, with the highest gas limit that it may have.
+    pub(super) call: Call<'a>,
+    evm: &'a EvmExecutor,
+    state: Overlay<'a>,
+    environment: Environment,
+    parameters: Parameters,
+    has_overrides: bool,
+    deadline: Deadline,
+}
+
+impl<'a> Simulation<'a> {
+    pub(super) fn new(
+        context: &'a Context,
+        view: &StateView<'a>,
+        request: &'a CallRequest,
+        deadline: Deadline,
+    ) -> Result<Self> {
+        let (parameters, mut state) = (view.state.parameters()?, Overlay::new(view.state, deadline));
+        let environment = environment(context, view, request, &parameters, &mut state)?;
+        for (address, changes) in &request.state_overrides {
+            state.apply(*address, changes)?;
+        }
+        let work =
+            parameters.block_work_max.min(parameters.account_work_max).min(parameters.organisation_work_max);
+        let cap = (BASE_GAS + work.saturating_sub(FIXED_WORK) * GAS_PER_WORK).min(TRANSACTION_GAS_MAX);
+        let gas = request.transaction.gas.filter(|gas| gas.0 > 0).map_or(cap, |gas| gas.0.min(cap));
+        let call = request.transaction.call(gas);
+        check_input(gas, call.to, call.input, &call.access_list)?;
+        let has_overrides = !request.state_overrides.is_empty();
+        Ok(Self { call, evm: &context.evm, state, environment, parameters, has_overrides, deadline })
+    }
+
+    /// Converts the result of reading the overlay, which fails after the deadline.
+    fn in_time<T>(&self, result: std::result::Result<T, StateError>) -> Result<T> {
+        result.or_else(|error| self.deadline.check().and_then(|()| Err(error.into())))
+    }
+
+    pub(super) fn run(&self, gas: u64) -> Result<Run> {
+        let mut call = self.call.clone();
+        call.gas = gas;
+        self.in_time(self.evm.run(&self.state, &self.environment, &call))
+    }
+
+    pub(super) fn run_with_accesses(&self, access_list: AccessList) -> Result<(Run, AccessList)> {
+        let mut call = self.call.clone();
+        call.access_list = access_list;
+        self.in_time(self.evm.run_with_accesses(&self.state, &self.environment, &call))
+    }
+
+    /// Returns the effects of a run, or the error with which its transaction would fail.
+    pub(super) fn outcome(&self, result: RunResult) -> Result<Effects> {
+        let sender = self.call.sender;
+        Err(match result {
+            RunResult::Success(effects) => return self.check_quota(&effects).map(|()| effects),
+            RunResult::Reverted(data) if data.is_empty() => Error::reverted(self.refusal()?, &data),
+            RunResult::Reverted(data) => Error::reverted(revert_reason::decode(&data), &data),
+            RunResult::Halted(reason) => Error::rejected(reason),
+            RunResult::InsufficientBalance => insufficient_funds(
+                sender,
+                self.in_time(evm_account(&self.state, sender))?.balance,
+                self.call.value,
+            ),
+            RunResult::NotPermitted => not_a_deployer(sender),
+            _ => Error::internal("the EVM crashed during a call"),
+        })
+    }
+
+    /// Explains a revert that the chain's rules caused, which has no data (C14, C20).
+    fn refusal(&self) -> Result<Option<String>> {
+        let Some(to) = self.call.to else { return Ok(None) };
+        let account = |address| self.in_time(evm_account(&self.state, address));
+        let may_deploy = self.environment.mode == ContractMode::Open
+            || account(self.call.sender)?.roles.has(Roles::DEPLOYER);
+        if to == CREATE2_FACTORY && !may_deploy {
+            return Ok(Some(not_a_deployer(self.call.sender).message));
+        }
+        let target = account(to)?;
+        let cannot_receive = target.rejects_value() || (!self.environment.open && target.status.is_none());
+        Ok((self.call.value != Word::ZERO && cannot_receive).then(|| {
+            format!("the address {} cannot receive value, because it has no open account", to.checksummed())
+        }))
+    }
+
+    /// Applies the state quota (C22). It is skipped for an unknown sender, and if the state is overridden.
+    fn check_quota(&self, effects: &Effects) -> Result<()> {
+        if effects.accounts.is_empty() || self.has_overrides {
+            return Ok(());
+        }
+        let sender = self.in_time(evm_account(&self.state, self.call.sender))?;
+        let Some(actor) = sender.owner.filter(|_| sender.status.is_some()) else { return Ok(()) };
+        match self.in_time(check_effects(&self.state, &self.parameters, actor, effects))? {
+            None => Ok(()),
+            Some(error @ ExecutionError::StateQuota) => Err(Error::rejected(format!(
+                "{error}. Clear storage that the sender paid for, or ask the validators to raise the quota"
+            ))),
+            Some(error) => Err(Error::rejected(error.to_string())),
+        }
+    }
+}
+
+/// Returns the environment of the requested block. For `pending`, that is the next block at the current time.
+fn environment(
+    context: &Context,
+    view: &StateView<'_>,
+    request: &CallRequest,
+    parameters: &Parameters,
+    state: &mut Overlay<'_>,
+) -> Result<Environment> {
+    let entry = view.state.contracts_entry()?;
+    if !entry.settings.is_enabled() {
+        return Err(Error::contracts_off());
+    }
+    if let Some(found) = request.transaction.chain_id.filter(|found| found.0 != entry.settings.evm_chain_id) {
+        return Err(wrong_chain(found.0, entry.settings.evm_chain_id));
+    }
+    let mut environment = if request.block == BlockId::Pending {
+        let parent = context.chain.reader.at(view.height)?;
+        state.record_block(entry.number(view.height), parent.tip().block);
+        let time = now().max(view.timestamp_ms);
+        Environment::new(&entry, parameters, view.height.next(), time, parent.tip().result.hash())
+    } else {
+        Environment::new(
+            &entry,
+            parameters,
+            view.height,
+            view.timestamp_ms,
+            context.chain.parent_result(view.height)?,
+        )
+    };
+    // Libraries run temporary contracts in calls without a sender, for example to verify signatures (ERC-6492).
+    if request.transaction.from.is_none() {
+        environment.mode = ContractMode::Open;
+    }
+    let overrides = &request.block_overrides;
+    environment.number = overrides.number.map_or(environment.number, |number| number.0);
+    environment.timestamp = overrides.time.map_or(environment.timestamp, |time| time.0);
+    environment.gas_limit = overrides.gas_limit.map_or(environment.gas_limit, |gas| gas.0);
+    environment.prevrandao = overrides.prev_randao.map_or(environment.prevrandao, |word| word.0);
+    Ok(environment)
+}
+
+fn now() -> TimestampMs {
+    let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
+    TimestampMs(u64::try_from(now.as_millis()).unwrap_or(u64::MAX))
+}

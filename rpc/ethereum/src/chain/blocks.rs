@@ -1,0 +1,164 @@
+//! The JSON object for a block (C35).
+
+use super::bloom::{self, Bloom};
+use super::objects::{InBlock, TransactionObject};
+use super::transactions::{hash_of, shown};
+use super::{Chain, Head};
+use crate::encoding::{Data, Json, Quantity, json};
+use crate::error::Result;
+use quorate_ledger::CommittedBlock;
+use quorate_types::contracts::{BLOCK_GAS_MAX, GAS_PER_WORK};
+use quorate_types::state::StateReader;
+use quorate_types::{Address, Height, Word};
+use serde::Serialize;
+use std::sync::{Arc, LazyLock, Mutex, PoisonError};
+
+static EMPTY_LIST_HASH: LazyLock<Word> = LazyLock::new(|| Word::keccak(&[0xc0]));
+static EMPTY_TRIE_ROOT: LazyLock<Word> = LazyLock::new(|| Word::keccak(&[0x80]));
+
+/// The number of cached summaries.
+const SUMMARY_SLOTS: usize = 16;
+
+/// The form in which a block lists its transactions.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Detail {
+    Header,
+    Hashes,
+    Full,
+}
+
+/// The parts of a block's object that need hashing. Libraries request the latest block before every transaction.
+#[derive(Debug)]
+struct Summary {
+    height: Height,
+    hashes: Vec<Word>,
+    bloom: Bloom,
+}
+
+/// A cache of summaries, in which each height has a fixed slot.
+#[derive(Debug, Default)]
+pub(super) struct Summaries([Mutex<Option<Arc<Summary>>>; SUMMARY_SLOTS]);
+
+impl Summaries {
+    fn of(&self, block: &CommittedBlock) -> Arc<Summary> {
+        let height = block.block.header.height;
+        // The lock is held while hashing, so that many subscribers compute a summary only once.
+        let slot = &self.0[(height.0 % SUMMARY_SLOTS as u64) as usize];
+        let mut slot = slot.lock().unwrap_or_else(PoisonError::into_inner);
+        slot.take_if(|summary| summary.height != height);
+        Arc::clone(slot.get_or_insert_with(|| {
+            let hashes = shown(block).map(|one| hash_of(one.transaction)).collect();
+            Arc::new(Summary {
+                height,
+                hashes,
+                bloom: bloom::of_logs(shown(block).flat_map(|one| one.logs())),
+            })
+        }))
+    }
+}
+
+#[derive(Default, Serialize)]
+#[serde(rename_all = "camelCase")]
+struct BlockObject {
+    number: Quantity,
+    hash: Word,
+    parent_hash: Word,
+    timestamp: Quantity,
+    state_root: Word,
+    transactions_root: Word,
+    receipts_root: Word,
+    logs_bloom: Data,
+    gas_limit: Quantity,
+    gas_used: Quantity,
+    mix_hash: Word,
+    size: Quantity,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    transactions: Option<Json>,
+    // The remaining fields are constant.
+    sha3_uncles: Word,
+    uncles: [Word; 0],
+    miner: Address,
+    difficulty: Quantity,
+    total_difficulty: Quantity,
+    nonce: Data<[u8; 8]>,
+    extra_data: Data,
+    base_fee_per_gas: Quantity,
+    withdrawals_root: Word,
+    withdrawals: [Word; 0],
+    blob_gas_used: Quantity,
+    excess_blob_gas: Quantity,
+    parent_beacon_block_root: Word,
+}
+
+pub(crate) fn gas_used(block: &CommittedBlock) -> u64 {
+    shown(block).last().map_or(0, |last| last.cumulative_gas_used)
+}
+
+impl Chain {
+    /// Returns the block gas limit under the current chain parameters (C16).
+    pub(crate) fn gas_limit(&self) -> Result<u64> {
+        let work = self.with_latest(|state| Ok(state.parameters()?.block_work_max))?;
+        Ok(work.saturating_mul(GAS_PER_WORK).min(BLOCK_GAS_MAX))
+    }
+
+    pub(crate) fn block_object(&self, head: Head, height: Height, detail: Detail) -> Result<Json> {
+        let empty = BlockObject {
+            number: Quantity(head.number_of(height)),
+            transactions_root: *EMPTY_TRIE_ROOT,
+            receipts_root: *EMPTY_TRIE_ROOT,
+            gas_limit: Quantity(self.gas_limit()?),
+            sha3_uncles: *EMPTY_LIST_HASH,
+            withdrawals_root: *EMPTY_TRIE_ROOT,
+            ..BlockObject::default()
+        };
+        json(&match self.block(head, height)? {
+            Some(block) => self.fill(empty, head, &block, detail)?,
+            None => BlockObject {
+                hash: Word(self.reader.chain().genesis_block().0),
+                timestamp: Quantity(self.genesis_time.0 / 1_000),
+                logs_bloom: Data(vec![0; size_of::<Bloom>()]),
+                transactions: Some(json(&[0; 0])?),
+                ..empty
+            },
+        })
+    }
+
+    fn fill(
+        &self,
+        empty: BlockObject,
+        head: Head,
+        block: &CommittedBlock,
+        detail: Detail,
+    ) -> Result<BlockObject> {
+        let (header, summary) = (&block.block.header, self.summaries.of(block));
+        let transactions = match detail {
+            Detail::Header => None,
+            Detail::Hashes => Some(json(&summary.hashes)?),
+            Detail::Full => {
+                let place = InBlock::new(head, header);
+                let objects = shown(block).map(|one| TransactionObject::committed(place, &one));
+                Some(json(&objects.collect::<Result<Vec<_>>>()?)?)
+            }
+        };
+        let root = |root| if summary.hashes.is_empty() { *EMPTY_TRIE_ROOT } else { Word(root) };
+        let bytes =
+            block.block.transactions.iter().map(|transaction| transaction.bytes().len()).sum::<usize>();
+        let gas_used = gas_used(block);
+        Ok(BlockObject {
+            hash: Word(header.hash().0),
+            parent_hash: Word(header.parent.0),
+            timestamp: Quantity(header.timestamp_ms.0 / 1_000),
+            state_root: Word(block.result.state_root.0),
+            transactions_root: root(header.transactions_root.0),
+            receipts_root: root(block.result.receipts_root.0),
+            logs_bloom: Data(summary.bloom.to_vec()),
+            // The limit may have been higher when the block was committed.
+            gas_limit: Quantity(empty.gas_limit.0.max(gas_used)),
+            gas_used: Quantity(gas_used),
+            mix_hash: Word(header.parent_result.0),
+            size: (quorate_types::codec::encode(header).len() + bytes).into(),
+            transactions,
+            ..empty
+        })
+    }
+}

@@ -1,0 +1,181 @@
+//! Presents Quorate's chain as Ethereum tools expect it (C34, C35). Everything here may block on the disk.
+//!
+//! This file resolves block numbers and opens states. `transactions.rs` selects the transactions and logs that are
+//! shown, and `objects.rs` and `blocks.rs` turn them into JSON.
+
+pub(crate) mod blocks;
+mod bloom;
+pub(crate) mod objects;
+pub(crate) mod transactions;
+
+use crate::error::{Error, Result};
+use crate::params::BlockId;
+use blocks::Summaries;
+use quorate_history::{History, Query};
+use quorate_ledger::{CommittedBlock, Reader, StateAt};
+use quorate_types::state::{ContractReader, StateReader};
+use quorate_types::{BlockHash, Height, ResultHash, TimestampMs, TransactionId, Word};
+use std::sync::Arc;
+
+/// The number of attempts to read the latest state. An attempt fails if newer states replace it meanwhile.
+const LATEST_ATTEMPTS: usize = 4;
+
+/// The committed chain.
+#[derive(Debug)]
+pub(crate) struct Chain {
+    pub(crate) reader: Reader,
+    history: Option<History>,
+    genesis_time: TimestampMs,
+    summaries: Summaries,
+}
+
+/// The latest height, and the offset between heights and block numbers (C17).
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Head {
+    pub(crate) height: Height,
+    offset: u64,
+}
+
+impl Head {
+    pub(crate) const fn number_of(self, height: Height) -> u64 {
+        height.0.saturating_add(self.offset)
+    }
+
+    pub(crate) const fn number(self) -> u64 {
+        self.number_of(self.height)
+    }
+
+    /// Returns the height of a block number, which may be in the future.
+    pub(crate) fn height_of(self, number: u64) -> Result<Height> {
+        number.checked_sub(self.offset).map(Height).ok_or_else(|| {
+            Error::pruned(format_args!(
+                "the blocks before {} belong to the chain before a disaster recovery",
+                self.offset
+            ))
+        })
+    }
+}
+
+/// The state after one block.
+pub(crate) struct StateView<'a> {
+    pub(crate) state: &'a dyn StateReader,
+    pub(crate) height: Height,
+    pub(crate) timestamp_ms: TimestampMs,
+}
+
+impl Chain {
+    pub(crate) fn new(reader: Reader, history: Option<History>, genesis_time: TimestampMs) -> Self {
+        let history = history.filter(History::has_history);
+        Self { reader, history, genesis_time, summaries: Summaries::default() }
+    }
+
+    pub(crate) const fn has_history(&self) -> bool {
+        self.history.is_some()
+    }
+
+    /// Reads the latest state.
+    pub(crate) fn with_latest<T>(&self, read: impl Fn(&StateAt) -> Result<T>) -> Result<T> {
+        for _ in 1..LATEST_ATTEMPTS {
+            match read(&self.reader.latest()?) {
+                Err(error) if error.is_pruned() => {}
+                result => return result,
+            }
+        }
+        read(&self.reader.latest()?)
+    }
+
+    /// Returns the latest block whose state is readable. No method shows anything newer (C36).
+    pub(crate) fn head(&self) -> Result<Head> {
+        self.with_latest(|state| {
+            Ok(Head { height: state.height(), offset: state.contracts_entry()?.number_offset })
+        })
+    }
+
+    pub(crate) fn chain_id(&self) -> Result<u64> {
+        let id = self.with_latest(|state| Ok(state.contracts_entry()?.settings.evm_chain_id))?;
+        if id == 0 { Err(Error::contracts_off()) } else { Ok(id) }
+    }
+
+    /// Returns the height of a block, or `None` if there is no such block yet.
+    pub(crate) fn resolve(&self, head: Head, id: BlockId) -> Result<Option<Height>> {
+        let height = match id {
+            BlockId::Latest | BlockId::Pending => Some(head.height),
+            BlockId::Earliest => Some(Height::ZERO),
+            BlockId::Number(number) => Some(head.height_of(number)?),
+            BlockId::Hash(hash) if hash.0 == self.reader.chain().genesis_block().0 => Some(Height::ZERO),
+            BlockId::Hash(hash) => {
+                self.reader.block_by_hash(BlockHash(hash.0))?.map(|found| found.block.header.height)
+            }
+        };
+        Ok(height.filter(|height| *height <= head.height))
+    }
+
+    /// Returns the height of a block that must exist.
+    pub(crate) fn resolve_existing(&self, head: Head, id: BlockId) -> Result<Height> {
+        self.resolve(head, id)?.ok_or_else(|| Error::rejected("header not found"))
+    }
+
+    /// Returns a committed block, or `None` for height 0, which has no transactions.
+    pub(crate) fn block(&self, head: Head, height: Height) -> Result<Option<Arc<CommittedBlock>>> {
+        if height == Height::ZERO {
+            return Ok(None);
+        }
+        self.reader.block(height)?.map(Some).ok_or_else(|| self.pruned_block(head))
+    }
+
+    fn pruned_block(&self, head: Head) -> Error {
+        let first = head.number_of(self.reader.first_block());
+        Error::pruned(format_args!("this node has only the blocks from {first} on"))
+    }
+
+    pub(crate) fn block_hash(&self, head: Head, height: Height) -> Result<Word> {
+        match self.reader.at(height) {
+            Ok(state) => Ok(Word(state.tip().block.0)),
+            Err(_) if height == Height::ZERO => Ok(Word(self.reader.chain().genesis_block().0)),
+            Err(_) => Ok(Word(self.reader.header(height)?.ok_or_else(|| self.pruned_block(head))?.hash().0)),
+        }
+    }
+
+    /// Returns the value of `PREVRANDAO` in a committed block.
+    pub(crate) fn parent_result(&self, height: Height) -> Result<ResultHash> {
+        if height == Height::ZERO {
+            return Ok(ResultHash::default());
+        }
+        if let Ok(parent) = self.reader.at(height.previous()) {
+            return Ok(parent.tip().result.hash());
+        }
+        let header = self.reader.header(height)?;
+        Ok(header.ok_or_else(|| Error::pruned("this node no longer has that block"))?.parent_result)
+    }
+
+    /// Returns the block and the position in it of the transaction with this Keccak-256 hash or id.
+    pub(crate) fn find(&self, hash: Word) -> Result<Option<(Head, Arc<CommittedBlock>, usize)>> {
+        let record = match self.reader.ethereum_transaction(hash)? {
+            None => self.reader.transaction(TransactionId(hash.0))?,
+            found => found,
+        };
+        let Some(record) = record else { return Ok(None) };
+        let head = self.head()?;
+        let block = if record.height <= head.height { self.block(head, record.height)? } else { None };
+        Ok(block.map(|block| (head, block, record.index as usize)))
+    }
+
+    /// Reads the state after a block. It is never the state of another block.
+    pub(crate) fn with_state<T>(&self, id: BlockId, read: impl Fn(&StateView<'_>) -> Result<T>) -> Result<T> {
+        let recent = |state: &StateAt| {
+            read(&StateView { state, height: state.height(), timestamp_ms: state.tip().timestamp_ms })
+        };
+        if id.is_tip() {
+            return self.with_latest(recent);
+        }
+        let height = self.resolve_existing(self.head()?, id)?;
+        match self.reader.at(height).map_err(Error::from).and_then(|state| recent(&state)) {
+            Err(error) if error.is_pruned() && self.has_history() => {
+                let query = Query::new(&self.reader, self.history.as_ref(), height, self.genesis_time);
+                let state = query.state_at(height)?;
+                read(&StateView { state: &state, height, timestamp_ms: state.after().timestamp_ms })
+            }
+            result => result,
+        }
+    }
+}

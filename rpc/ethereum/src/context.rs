@@ -1,0 +1,84 @@
+//! The state that all methods share.
+
+use crate::chain::Chain;
+use crate::error::{Error, Result};
+use crate::metrics::Metrics;
+use crate::recent_submissions::RecentSubmissions;
+use crate::workers::Workers;
+use quorate_evm::EvmExecutor;
+use quorate_rpc::{MempoolAccess, NodeView};
+use quorate_types::{Address, Transaction};
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::Semaphore;
+
+/// The time limit of a call or gas estimate.
+const CALL_TIME: Duration = Duration::from_secs(5);
+/// The time limit of a log query.
+const LOG_QUERY_TIME: Duration = Duration::from_secs(10);
+/// The time for which a request waits for the mempool.
+pub(crate) const MEMPOOL_TIME: Duration = Duration::from_secs(10);
+/// The number of ordinary ledger reads that run at once. Others wait for their turn.
+const CONCURRENT_READS: usize = 8;
+
+#[derive(Debug)]
+pub(crate) struct Context {
+    pub(crate) node: NodeView,
+    pub(crate) chain: Chain,
+    /// A separate engine, so that calls cannot evict the executor's cached code.
+    pub(crate) evm: EvmExecutor,
+    pub(crate) calls: Workers,
+    pub(crate) log_queries: Workers,
+    pub(crate) submissions: RecentSubmissions,
+    pub(crate) metrics: Metrics,
+    mempool: Box<dyn MempoolAccess>,
+    reads: Arc<Semaphore>,
+}
+
+impl Context {
+    pub(crate) fn start(
+        node: NodeView,
+        chain: Chain,
+        mempool: Box<dyn MempoolAccess>,
+        metrics: Metrics,
+    ) -> std::io::Result<Self> {
+        let threads = std::thread::available_parallelism().map_or(0, |cores| cores.get() / 2).clamp(2, 8);
+        Ok(Self {
+            node,
+            chain,
+            evm: EvmExecutor::default(),
+            calls: Workers::start("eth-call", threads, CALL_TIME, metrics.pool("calls"))?,
+            log_queries: Workers::start("eth-logs", threads, LOG_QUERY_TIME, metrics.pool("logs"))?,
+            submissions: RecentSubmissions::default(),
+            metrics,
+            mempool,
+            reads: Arc::new(Semaphore::new(CONCURRENT_READS)),
+        })
+    }
+
+    /// Runs a short ledger read, which may block on the disk, outside the async threads.
+    pub(crate) async fn read<T: Send + 'static>(
+        self: &Arc<Self>,
+        read: impl FnOnce(&Chain) -> Result<T> + Send + 'static,
+    ) -> Result<T> {
+        let turn = Arc::clone(&self.reads).acquire_owned().await.map_err(|_| Error::stopping())?;
+        let context = Arc::clone(self);
+        let task = tokio::task::spawn_blocking(move || {
+            let _turn = turn;
+            read(&context.chain)
+        });
+        task.await
+            .map_err(|error| if error.is_panic() { Error::internal(error) } else { Error::stopping() })?
+    }
+
+    /// Returns the transactions of an address in the mempool, in ascending order of nonce.
+    pub(crate) async fn pending_of(&self, address: Address) -> Result<Vec<Transaction>> {
+        let owner =
+            self.chain.with_latest(|state| Ok(quorate_types::execution::evm_account(state, address)?))?.owner;
+        let Some(account) = owner else { return Ok(Vec::new()) };
+        let queue = tokio::time::timeout(MEMPOOL_TIME, self.mempool.account(account)).await;
+        let queue =
+            queue.map_err(|_| Error::limit("the node is too busy to read its mempool. Retry shortly"))?;
+        Ok(queue.ok_or_else(Error::stopping)?.transactions)
+    }
+}

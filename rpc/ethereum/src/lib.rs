@@ -1,0 +1,101 @@
+//! Ethereum's JSON-RPC API (`eth_*`) for a Quorate node.
+//!
+//! [`EthereumApi`] implements the methods. `quorate_rpc::Server::bind_service` serves them over HTTP and WebSocket,
+//! with the node's tokens, TLS and limits. `docs/reference/ethereum-api.md` describes the API for users.
+//!
+//! ```text
+//!  request ─► methods ─┬─► submission ─► the node's mempool
+//!                      ├─► lookups, accounts, node_info ─► chain ─► ledger
+//!                      ├─► calls ─► low-priority threads ─► EVM
+//!                      └─► logs, filters, subscriptions ─► chain ─► ledger
+//! ```
+//!
+//! | File | Content |
+//! | --- | --- |
+//! | `methods.rs` | the table of methods |
+//! | `context.rs` | the state that all methods share |
+//! | `encoding.rs`, `params.rs`, `error.rs` | Ethereum's JSON conventions |
+//! | `chain/` | Quorate's blocks, transactions, receipts and states as Ethereum tools expect them |
+//! | `submission.rs`, `recent_submissions.rs` | `eth_sendRawTransaction`, and the hashes of pending transactions |
+//! | `lookups.rs`, `accounts.rs`, `node_info.rs` | the methods that read blocks, the state and the node's status |
+//! | `calls/` | `eth_call`, gas estimates and overrides |
+//! | `logs/`, `subscriptions.rs` | log queries, polled filters and `eth_subscribe` |
+//! | `workers.rs`, `metrics.rs` | the threads for expensive requests, and their metrics |
+
+// Rules C32 to C37.
+
+mod accounts;
+mod calls;
+mod chain;
+mod context;
+mod encoding;
+mod error;
+mod logs;
+mod lookups;
+mod methods;
+mod metrics;
+mod node_info;
+mod params;
+mod recent_submissions;
+mod submission;
+mod subscriptions;
+mod workers;
+
+pub use metrics::Metrics;
+
+use context::Context;
+use futures::FutureExt;
+use futures::future::BoxFuture;
+use jsonrpsee_types::ErrorObjectOwned;
+use logs::filters::Filters;
+use params::Params;
+use quorate_history::History;
+use quorate_rpc::{JsonRpcService, MempoolAccess, NodeView, Notifications, ServiceResult};
+use quorate_types::TimestampMs;
+use std::sync::Arc;
+
+/// The methods of the Ethereum API on one node.
+#[derive(Debug)]
+pub struct EthereumApi {
+    context: Arc<Context>,
+    filters: Filters,
+}
+
+impl EthereumApi {
+    /// Starts the threads for calls and log queries, which end when this value is dropped. If `history` indexes past
+    /// states, they are served too.
+    ///
+    /// # Errors
+    /// Fails if a thread cannot be started.
+    pub fn start(
+        node: NodeView,
+        mempool: impl MempoolAccess + 'static,
+        history: Option<History>,
+        genesis_time: TimestampMs,
+        metrics: Metrics,
+    ) -> std::io::Result<Self> {
+        let chain = chain::Chain::new(node.reader.clone(), history, genesis_time);
+        let context = Context::start(node, chain, Box::new(mempool), metrics)?;
+        Ok(Self { context: Arc::new(context), filters: Filters::default() })
+    }
+}
+
+impl JsonRpcService for EthereumApi {
+    fn namespace(&self) -> &'static str {
+        "eth"
+    }
+
+    fn is_submission(&self, method: &str) -> bool {
+        method == "eth_sendRawTransaction"
+    }
+
+    fn call<'a>(&'a self, method: &'a str, params: &'a str) -> BoxFuture<'a, ServiceResult> {
+        methods::call(&self.context, &self.filters, method, params).map(|result| Ok(result?)).boxed()
+    }
+
+    fn subscribe(&self, params: &str) -> Result<Notifications, ErrorObjectOwned> {
+        let result = Params::parse(params, 2).and_then(|params| subscriptions::start(&self.context, &params));
+        self.context.metrics.count("eth_subscribe", result.is_ok());
+        Ok(result?)
+    }
+}

@@ -1,0 +1,8 @@
+//! Finds logs by scanning blocks, for `eth_getLogs`, filters and subscriptions.
+
+mod criteria;
+pub(crate) mod filters;
+mod scan;
+
+pub(crate) use criteria::Criteria;
+pub(crate) use scan::{Budget, Position, get_logs, new_logs};

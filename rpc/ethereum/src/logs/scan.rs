@@ -1,0 +1,168 @@
+//! Scans a range of blocks for logs, within a budget (C37).
+
+use super::criteria::{Criteria, invalid_range};
+use crate::chain::objects::{self, InBlock};
+use crate::chain::transactions::{hash_of, shown};
+use crate::chain::{Chain, Head};
+use crate::context::Context;
+use crate::encoding::{Json, Quantity, json};
+use crate::error::{Error, Result};
+use crate::params::BlockId;
+use crate::workers::Deadline;
+use quorate_ledger::CommittedBlock;
+use quorate_types::Height;
+use std::sync::Arc;
+
+/// Maximum number of blocks in the range of one query.
+const LOG_RANGE_BLOCKS_MAX: u64 = 1_000_000;
+/// Maximum number of logs in the result of a query over several blocks.
+const LOGS_MAX: usize = 10_000;
+/// The size of a result at which a query over several blocks stops, in bytes.
+const RESULT_BYTES: usize = 16 * 1024 * 1024;
+
+/// The next log that a scan will look at.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Position {
+    pub(crate) height: Height,
+    log_index: usize,
+}
+
+impl Position {
+    pub(crate) const fn start_of(height: Height) -> Self {
+        Self { height, log_index: 0 }
+    }
+}
+
+/// The limits at which a scan stops early.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Budget {
+    pub(crate) logs: usize,
+    pub(crate) bytes: usize,
+    pub(crate) deadline: Deadline,
+}
+
+impl Budget {
+    pub(super) const fn of_query(deadline: Deadline) -> Self {
+        Self { logs: LOGS_MAX, bytes: RESULT_BYTES, deadline }
+    }
+}
+
+struct Scan<'a> {
+    head: Head,
+    criteria: &'a Criteria,
+    budget: Budget,
+    position: Position,
+    logs: Vec<Json>,
+}
+
+impl Scan<'_> {
+    /// Collects the logs up to the block `last`, or until the budget is used. It always makes progress.
+    fn run(&mut self, chain: &Chain, last: Height) -> Result<()> {
+        while self.position.height <= last {
+            if let Some(block) = chain.block(self.head, self.position.height)?
+                && !self.finish_block(&block)?
+            {
+                break;
+            }
+            self.position = Position::start_of(self.position.height.next());
+            if self.budget.deadline.has_passed() {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns `false` if a matching log exceeds the budget.
+    fn finish_block(&mut self, block: &CommittedBlock) -> Result<bool> {
+        let (start, mut place) = (self.position.log_index, None);
+        for one in shown(block).filter(|one| one.first_log_index + one.log_count > start) {
+            let mut hash = None;
+            for (log, index) in one.logs().zip(one.first_log_index..) {
+                if index < start || !self.criteria.matches(&log) {
+                    continue;
+                }
+                if self.logs.len() >= self.budget.logs || self.budget.bytes == 0 {
+                    self.position.log_index = index;
+                    return Ok(false);
+                }
+                let place = *place.get_or_insert_with(|| InBlock::new(self.head, &block.block.header));
+                let hash = *hash.get_or_insert_with(|| hash_of(one.transaction));
+                let object = objects::log(place, &one, hash, index, &log)?;
+                self.budget.bytes = self.budget.bytes.saturating_sub(object.get().len());
+                self.logs.push(object);
+            }
+        }
+        Ok(true)
+    }
+}
+
+/// Returns the next matching logs from `position` on, and the position after them.
+pub(crate) fn new_logs(
+    chain: &Chain,
+    criteria: &Criteria,
+    mut position: Position,
+    budget: Budget,
+) -> Result<(Vec<Json>, Position)> {
+    let head = chain.head()?;
+    let bound = |id| match id {
+        BlockId::Number(number) => Some(head.height_of(number).unwrap_or_default()),
+        _ => None,
+    };
+    if let Some(first) = bound(criteria.from).filter(|first| *first > position.height) {
+        position = Position::start_of(first);
+    }
+    let last = bound(criteria.to).map_or(head.height, |last| last.min(head.height));
+    let mut scan = Scan { head, criteria, budget, position, logs: Vec::new() };
+    scan.run(chain, last)?;
+    // A filter whose range has ended must not make a subscription spin.
+    if scan.position.height > last && scan.position.height <= head.height {
+        scan.position = Position::start_of(head.height.next());
+    }
+    Ok((scan.logs, scan.position))
+}
+
+/// Returns all matching logs, or an error. The result is never incomplete.
+pub(crate) async fn get_logs(context: &Arc<Context>, criteria: Arc<Criteria>) -> Result<Json> {
+    let shared = Arc::clone(context);
+    context.log_queries.run(move |deadline| query(&shared.chain, &criteria, deadline)).await
+}
+
+fn query(chain: &Chain, criteria: &Criteria, deadline: Deadline) -> Result<Json> {
+    let head = chain.head()?;
+    let height = |id| match id {
+        BlockId::Number(number) => head.height_of(number),
+        _ => chain.resolve(head, id)?.ok_or_else(|| Error::rejected("unknown block")),
+    };
+    let (first, last) = (height(criteria.from)?, height(criteria.to)?);
+    if last > head.height {
+        return Err(Error::invalid_params("block range extends beyond current head block"));
+    }
+    // A client that polls from the block after its last one asks for an empty range while the chain is idle.
+    if first > last.next() {
+        return Err(invalid_range());
+    }
+    if last.0.saturating_sub(first.0) >= LOG_RANGE_BLOCKS_MAX {
+        let cause = format!("query exceeds max block range {LOG_RANGE_BLOCKS_MAX}");
+        return Err(too_large(&cause, head, first, Height(first.0 + LOG_RANGE_BLOCKS_MAX)));
+    }
+    let whole_block = Budget { logs: usize::MAX, bytes: usize::MAX, deadline };
+    let budget = if first == last { whole_block } else { Budget::of_query(deadline) };
+    let mut scan = Scan { head, criteria, budget, position: Position::start_of(first), logs: Vec::new() };
+    scan.run(chain, last)?;
+    if scan.position.height > last {
+        return json(&scan.logs);
+    }
+    let cause = match scan.budget {
+        _ if scan.logs.len() >= LOGS_MAX => format!("query returned more than {LOGS_MAX} results"),
+        Budget { bytes: 0, .. } => format!("query returned more than {RESULT_BYTES} bytes"),
+        _ => "query timeout exceeded".to_owned(),
+    };
+    Err(too_large(&cause, head, first, scan.position.height))
+}
+
+/// Suggests the range from `first` to the block before `end`, in the form that indexers parse.
+fn too_large(cause: &str, head: Head, first: Height, end: Height) -> Error {
+    let (from, to) = (head.number_of(first), head.number_of(Height(end.0.saturating_sub(1)).max(first)));
+    Error::limit(format!("{cause}. Try with this block range [{from:#x}, {to:#x}]"))
+        .with_data(serde_json::json!({ "from": Quantity(from), "to": Quantity(to) }))
+}

@@ -1,0 +1,239 @@
+//! The table of methods, which parses their parameters.
+
+use crate::calls::{self, CallRequest};
+use crate::chain::Chain;
+use crate::context::Context;
+use crate::encoding::{Data, Json, Quantity, json};
+use crate::error::{Error, Result};
+use crate::logs::filters::{Filter, Filters};
+use crate::params::{BlockId, Params};
+use crate::{accounts, logs, lookups, node_info, submission};
+use quorate_types::{Address, Word};
+use serde::Serialize;
+use std::sync::Arc;
+
+/// A set of methods with a common dispatcher.
+#[derive(Clone, Copy)]
+enum Group {
+    Send,
+    Call,
+    State,
+    Block,
+    Filter,
+    Node,
+}
+
+/// Each method with its group and its maximum number of parameters.
+const METHODS: &[(&str, Group, usize)] = &[
+    ("eth_sendRawTransaction", Group::Send, 1),
+    ("eth_call", Group::Call, 4),
+    ("eth_estimateGas", Group::Call, 4),
+    ("eth_createAccessList", Group::Call, 3),
+    ("eth_fillTransaction", Group::Call, 1),
+    ("eth_getBalance", Group::State, 2),
+    ("eth_getCode", Group::State, 2),
+    ("eth_getStorageAt", Group::State, 3),
+    ("eth_getStorageValues", Group::State, 2),
+    ("eth_getTransactionCount", Group::State, 2),
+    ("eth_getBlockByHash", Group::Block, 2),
+    ("eth_getBlockByNumber", Group::Block, 2),
+    ("eth_getBlockReceipts", Group::Block, 1),
+    ("eth_getBlockTransactionCountByHash", Group::Block, 1),
+    ("eth_getBlockTransactionCountByNumber", Group::Block, 1),
+    ("eth_getTransactionByHash", Group::Block, 1),
+    ("eth_getTransactionByBlockHashAndIndex", Group::Block, 2),
+    ("eth_getTransactionByBlockNumberAndIndex", Group::Block, 2),
+    ("eth_getTransactionReceipt", Group::Block, 1),
+    ("eth_getUncleCountByBlockHash", Group::Block, 1),
+    ("eth_getUncleCountByBlockNumber", Group::Block, 1),
+    ("eth_getUncleByBlockHashAndIndex", Group::Block, 2),
+    ("eth_getUncleByBlockNumberAndIndex", Group::Block, 2),
+    ("eth_getLogs", Group::Filter, 1),
+    ("eth_newFilter", Group::Filter, 1),
+    ("eth_newBlockFilter", Group::Filter, 0),
+    ("eth_newPendingTransactionFilter", Group::Filter, 0),
+    ("eth_getFilterChanges", Group::Filter, 1),
+    ("eth_getFilterLogs", Group::Filter, 1),
+    ("eth_uninstallFilter", Group::Filter, 1),
+    ("eth_accounts", Group::Node, 0),
+    ("eth_baseFee", Group::Node, 0),
+    ("eth_blockNumber", Group::Node, 0),
+    ("eth_capabilities", Group::Node, 0),
+    ("eth_chainId", Group::Node, 0),
+    ("eth_coinbase", Group::Node, 0),
+    ("eth_config", Group::Node, 0),
+    ("eth_feeHistory", Group::Node, 3),
+    ("eth_gasPrice", Group::Node, 0),
+    ("eth_maxPriorityFeePerGas", Group::Node, 0),
+    ("eth_syncing", Group::Node, 0),
+    ("net_listening", Group::Node, 0),
+    ("net_peerCount", Group::Node, 0),
+    ("net_version", Group::Node, 0),
+    ("web3_clientVersion", Group::Node, 0),
+    ("web3_sha3", Group::Node, 1),
+];
+
+pub(crate) async fn call(
+    context: &Arc<Context>,
+    filters: &Filters,
+    method: &str,
+    params: &str,
+) -> Result<Json> {
+    let Some(&(method, group, count)) = METHODS.iter().find(|(name, ..)| *name == method) else {
+        // Clients choose the name, so it must not become a label.
+        context.metrics.count("unknown", false);
+        return Err(unsupported(method));
+    };
+    let run = async {
+        let params = &Params::parse(params, count)?;
+        match group {
+            Group::Send => json(&submission::send(context, &params.required::<Data>(0)?.0).await?),
+            // Boxing keeps the future of a submission small, because a batch holds hundreds of them.
+            Group::Call => Box::pin(call_method(context, method, params)).await,
+            Group::State => Box::pin(state_method(context, method, params)).await,
+            Group::Block => Box::pin(block_method(context, method, params)).await,
+            Group::Filter => Box::pin(filter_method(context, filters, method, params)).await,
+            Group::Node => Box::pin(node_method(context, method, params)).await,
+        }
+    };
+    let result = run.await;
+    context.metrics.count(method, result.is_ok());
+    result
+}
+
+fn unsupported(method: &str) -> Error {
+    match method {
+        "eth_sendTransaction"
+        | "eth_signTransaction"
+        | "eth_sign"
+        | "personal_sign"
+        | "eth_signTypedData_v4" => Error::rejected(
+            "unknown account: the node holds no keys. Sign in your wallet or library, and send transactions with \
+                 eth_sendRawTransaction",
+        ),
+        "eth_subscribe" | "eth_unsubscribe" => Error::unknown_method(
+            "notifications not supported over HTTP. Connect to the same port with WebSocket",
+        ),
+        _ => {
+            let method: String = method.chars().take(64).collect();
+            Error::unknown_method(format!("the method {method} does not exist/is not available"))
+        }
+    }
+}
+
+/// Reads the ledger and serialises the result outside the async threads.
+async fn read<T: Serialize>(
+    context: &Arc<Context>,
+    read: impl FnOnce(&Chain) -> Result<T> + Send + 'static,
+) -> Result<Json> {
+    context.read(move |chain| json(&read(chain)?)).await
+}
+
+async fn call_method(context: &Arc<Context>, method: &str, params: &Params<'_>) -> Result<Json> {
+    let request = CallRequest::parse(params)?;
+    match method {
+        "eth_call" => calls::call(context, request).await,
+        "eth_estimateGas" => json(&calls::estimate_gas(context, request).await?),
+        "eth_createAccessList" => json(&calls::create_access_list(context, request).await?),
+        "eth_fillTransaction" => json(&calls::fill_transaction(context, request).await?),
+        _ => Err(unsupported(method)),
+    }
+}
+
+async fn state_method(context: &Arc<Context>, method: &str, params: &Params<'_>) -> Result<Json> {
+    if method == "eth_getStorageValues" {
+        let (slots, block) = (params.required(0)?, params.or_default(1)?);
+        return read(context, move |chain| accounts::storage_values(chain, slots, block)).await;
+    }
+    let address = params.required(0)?;
+    if method == "eth_getStorageAt" {
+        let (slot, block) = (params.required(1)?, params.or_default(2)?);
+        return read(context, move |chain| accounts::storage(chain, address, slot, block)).await;
+    }
+    let block = params.or_default(1)?;
+    match method {
+        "eth_getBalance" => read(context, move |chain| accounts::balance(chain, address, block)).await,
+        "eth_getCode" => read(context, move |chain| accounts::code(chain, address, block)).await,
+        "eth_getTransactionCount" => json(&accounts::nonce(context, address, block).await?),
+        _ => Err(unsupported(method)),
+    }
+}
+
+async fn block_method(context: &Arc<Context>, method: &str, params: &Params<'_>) -> Result<Json> {
+    let block = || -> Result<BlockId> {
+        if method.contains("Hash") { params.required(0).map(BlockId::Hash) } else { params.required(0) }
+    };
+    match method {
+        "eth_getTransactionByHash" => json(&lookups::transaction(context, params.required(0)?).await?),
+        "eth_getTransactionReceipt" => {
+            let hash = params.required(0)?;
+            read(context, move |chain| lookups::receipt(chain, hash)).await
+        }
+        "eth_getBlockByHash" | "eth_getBlockByNumber" => {
+            let (block, is_full) = (block()?, params.or_default(1)?);
+            read(context, move |chain| lookups::block(chain, block, is_full)).await
+        }
+        "eth_getBlockReceipts" => {
+            let block = block()?;
+            read(context, move |chain| lookups::block_receipts(chain, block)).await
+        }
+        "eth_getBlockTransactionCountByHash" | "eth_getBlockTransactionCountByNumber" => {
+            let block = block()?;
+            read(context, move |chain| lookups::transaction_count(chain, block)).await
+        }
+        "eth_getTransactionByBlockHashAndIndex" | "eth_getTransactionByBlockNumberAndIndex" => {
+            let (block, index) = (block()?, params.required(1)?);
+            read(context, move |chain| lookups::transaction_by_index(chain, block, index)).await
+        }
+        "eth_getUncleCountByBlockHash" | "eth_getUncleCountByBlockNumber" => {
+            let block = block()?;
+            read(context, move |chain| lookups::uncle_count(chain, block)).await
+        }
+        "eth_getUncleByBlockHashAndIndex" | "eth_getUncleByBlockNumberAndIndex" => {
+            block().and_then(|_| params.required::<Quantity>(1)).and_then(|_| json(&()))
+        }
+        _ => Err(unsupported(method)),
+    }
+}
+
+async fn filter_method(
+    context: &Arc<Context>,
+    filters: &Filters,
+    method: &str,
+    params: &Params<'_>,
+) -> Result<Json> {
+    match method {
+        "eth_getLogs" => logs::get_logs(context, Arc::new(params.required(0)?)).await,
+        "eth_newFilter" => json(&filters.install(Filter::logs(context, params.required(0)?)?)?),
+        "eth_newBlockFilter" => json(&filters.install(Filter::blocks(context)?)?),
+        "eth_newPendingTransactionFilter" => json(&filters.install(Filter::pending_transactions(context))?),
+        "eth_getFilterChanges" => filters.changes(context, params.required(0)?).await,
+        "eth_getFilterLogs" => filters.logs(context, params.required(0)?).await,
+        "eth_uninstallFilter" => json(&filters.uninstall(params.required(0)?)),
+        _ => Err(unsupported(method)),
+    }
+}
+
+async fn node_method(context: &Arc<Context>, method: &str, params: &Params<'_>) -> Result<Json> {
+    match method {
+        "eth_accounts" => json(&Vec::<Address>::new()),
+        "eth_baseFee" | "eth_gasPrice" | "eth_maxPriorityFeePerGas" => json(&Quantity(0)),
+        "eth_blockNumber" => json(&Quantity(context.chain.head()?.number())),
+        "eth_capabilities" => read(context, node_info::capabilities).await,
+        "eth_chainId" => json(&Quantity(context.chain.chain_id()?)),
+        "eth_coinbase" => json(&Address::default()),
+        "eth_config" => json(&node_info::config(&context.chain)?),
+        "eth_feeHistory" => {
+            let (count, newest) = (params.required(0)?, params.required(1)?);
+            let percentiles: Vec<f64> = params.or_default(2)?;
+            read(context, move |chain| node_info::fee_history(chain, count, newest, &percentiles)).await
+        }
+        "eth_syncing" => json(&node_info::syncing(context)?),
+        "net_listening" => json(&true),
+        "net_peerCount" => json(&Quantity::from(context.node.status.borrow().peers.len())),
+        "net_version" => json(&context.chain.chain_id()?.to_string()),
+        "web3_clientVersion" => json(&node_info::client_version(context)),
+        "web3_sha3" => json(&Word::keccak(&params.required::<Data>(0)?.0)),
+        _ => Err(unsupported(method)),
+    }
+}

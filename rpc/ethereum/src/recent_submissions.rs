@@ -1,0 +1,82 @@
+//! The hashes of the Ethereum transactions that this API has recently put into the mempool.
+//!
+//! The mempool is indexed by account and nonce, so this record is needed to find a pending transaction by its hash.
+
+use quorate_types::{Address, Word};
+use std::collections::{HashMap, VecDeque};
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use tokio::sync::watch;
+
+/// Maximum number of remembered transactions. They take about 4 MiB.
+const RECENT_SUBMISSIONS_MAX: usize = 25_000;
+
+#[derive(Debug, Default)]
+pub(crate) struct RecentSubmissions {
+    entries: Mutex<Entries>,
+    /// The number of transactions that have ever been recorded. Filters and subscriptions use it as a cursor.
+    count: watch::Sender<u64>,
+}
+
+#[derive(Debug, Default)]
+struct Entries {
+    order: VecDeque<Word>,
+    senders: HashMap<Word, (Address, u64)>,
+    forgotten: u64,
+}
+
+impl RecentSubmissions {
+    fn entries(&self) -> MutexGuard<'_, Entries> {
+        self.entries.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(crate) fn record(&self, hash: Word, sender: Address, nonce: u64) {
+        let mut entries = self.entries();
+        if entries.senders.insert(hash, (sender, nonce)).is_some() {
+            return;
+        }
+        if entries.order.len() == RECENT_SUBMISSIONS_MAX
+            && let Some(oldest) = entries.order.pop_front()
+        {
+            entries.senders.remove(&oldest);
+            entries.forgotten += 1;
+        }
+        entries.order.push_back(hash);
+        self.count.send_modify(|count| *count += 1);
+    }
+
+    /// Returns the sender and the nonce of a recorded transaction.
+    pub(crate) fn get(&self, hash: Word) -> Option<(Address, u64)> {
+        self.entries().senders.get(&hash).copied()
+    }
+
+    pub(crate) fn count(&self) -> watch::Receiver<u64> {
+        self.count.subscribe()
+    }
+
+    /// Returns up to `limit` hashes from the cursor on, and advances the cursor. Also returns whether hashes after the
+    /// cursor had already been forgotten.
+    pub(crate) fn since(&self, cursor: &mut u64, limit: usize) -> (Vec<Word>, bool) {
+        let entries = self.entries();
+        let has_gap = *cursor < entries.forgotten;
+        let start = (*cursor).max(entries.forgotten);
+        let skipped = usize::try_from(start - entries.forgotten).unwrap_or(usize::MAX);
+        let hashes: Vec<_> = entries.order.iter().skip(skipped).take(limit).copied().collect();
+        *cursor = start + hashes.len() as u64;
+        (hashes, has_gap)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_oldest_submission_is_forgotten_and_a_cursor_notices() {
+        let (recent, hash) = (RecentSubmissions::default(), |n: usize| Word::from(n as u128));
+        (0..=RECENT_SUBMISSIONS_MAX).for_each(|n| recent.record(hash(n), Address::default(), 9));
+        assert_eq!((recent.get(hash(0)), recent.get(hash(1))), (None, Some((Address::default(), 9))));
+        let mut cursor = 0;
+        assert_eq!(recent.since(&mut cursor, 2), (vec![hash(1), hash(2)], true));
+        assert_eq!(recent.since(&mut cursor, 1), (vec![hash(3)], false));
+    }
+}

@@ -1,0 +1,179 @@
+//! `eth_sendRawTransaction`. Every rejection starts with geth's wording if geth has the same case (C36).
+
+use crate::context::{Context, MEMPOOL_TIME};
+use crate::error::{Error, Result};
+use quorate_rpc::Submission;
+use quorate_types::contracts::{
+    ContractMode, ContractRejection, EthereumTransaction, INIT_CODE_BYTES_MAX, INPUT_BYTES_MAX,
+    TRANSACTION_GAS_MAX,
+};
+use quorate_types::execution::{evm_account, intrinsic_gas};
+use quorate_types::state::{ContractReader, Roles, StateReader};
+use quorate_types::{Address, Amount, Rejection, Transaction, Word};
+use tokio::sync::oneshot;
+
+/// Puts a raw transaction into the mempool, and returns its hash.
+pub(crate) async fn send(context: &Context, raw: &[u8]) -> Result<Word> {
+    if raw.len() > INPUT_BYTES_MAX {
+        return Err(oversized(raw.len()));
+    }
+    let inner = EthereumTransaction::decode(raw).map_err(|error| Error::rejected(error.0))?;
+    let mode = context.chain.with_latest(|state| check_form(state, &inner))?;
+    let sender = inner.sender().filter(|sender| !sender.is_reserved());
+    let sender =
+        sender.ok_or_else(|| Error::rejected("invalid sender: invalid transaction v, r, s values"))?;
+    let needs_deployer = inner.to.is_none() && mode != ContractMode::Open;
+    if needs_deployer || inner.value != Word::ZERO {
+        context.chain.with_latest(|state| check_sender(state, sender, &inner, needs_deployer))?;
+    }
+    // The bytes decode and the gas limit is valid, so only the wrapper's size can be at fault.
+    let transaction = Transaction::wrap_ethereum(context.node.reader.chain(), sender, raw)
+        .map_err(|_| oversized(raw.len()))?;
+    let (verdict, hash) = (submit(context, transaction).await?, Word::keccak(raw));
+    if matches!(verdict, Ok(()) | Err(Rejection::Duplicate)) {
+        context.submissions.record(hash, sender, inner.nonce);
+    }
+    verdict.map(|()| hash).map_err(|rejection| explain(&rejection, sender))
+}
+
+async fn submit(context: &Context, transaction: Transaction) -> Result<std::result::Result<(), Rejection>> {
+    let (answer, verdict) = oneshot::channel();
+    let submitted = async {
+        context.node.submit.send(Submission { transaction, answer }).await.ok()?;
+        verdict.await.ok()
+    };
+    let verdict = tokio::time::timeout(MEMPOOL_TIME, submitted).await.map_err(|_| {
+        Error::limit(
+            "the node is too busy to check the transaction, which may still be committed. Send it again",
+        )
+    })?;
+    verdict.ok_or_else(Error::stopping)
+}
+
+/// Runs the checks that need no sender, because recovering it is the expensive part. Returns the contract mode.
+fn check_form(state: &impl StateReader, inner: &EthereumTransaction<'_>) -> Result<ContractMode> {
+    let settings = state.contracts_entry()?.settings;
+    if !settings.is_enabled() {
+        return Err(Error::contracts_off());
+    }
+    if !inner.has_replay_protection_or_is_keyless() {
+        return Err(Error::rejected("only replay-protected (EIP-155) transactions allowed over RPC"));
+    }
+    if let Some(found) = inner.chain_id.filter(|found| *found != settings.evm_chain_id) {
+        return Err(wrong_chain(found, settings.evm_chain_id));
+    }
+    if inner.gas > TRANSACTION_GAS_MAX {
+        return Err(Error::rejected(format!(
+            "exceeds block gas limit: transaction gas limit too high (cap: {TRANSACTION_GAS_MAX}, tx: {})",
+            inner.gas
+        )));
+    }
+    check_input(inner.gas, inner.to, inner.input, &inner.access_list)?;
+    Ok(settings.mode)
+}
+
+/// Rejects init code that is too large, and a gas limit with which the EVM would not start.
+pub(crate) fn check_input(
+    gas: u64,
+    to: Option<Address>,
+    input: &[u8],
+    access_list: &[(Address, Vec<Word>)],
+) -> Result<()> {
+    if to.is_none() && input.len() > INIT_CODE_BYTES_MAX {
+        return Err(Error::rejected(format!(
+            "max initcode size exceeded: code size {}, limit {INIT_CODE_BYTES_MAX}",
+            input.len()
+        )));
+    }
+    let needed = intrinsic_gas(input, to.is_none(), access_list);
+    if gas < needed {
+        return Err(Error::rejected(format!("intrinsic gas too low: gas {gas}, minimum needed {needed}")));
+    }
+    Ok(())
+}
+
+/// Rejects a transaction that a block could include, but that would certainly fail there.
+fn check_sender(
+    state: &impl StateReader,
+    sender: Address,
+    inner: &EthereumTransaction<'_>,
+    needs_deployer: bool,
+) -> Result<()> {
+    let account = evm_account(state, sender)?;
+    // The mempool reports these cases. A client that resends a committed transaction must get `nonce too low`.
+    if !account.roles.transact() || inner.nonce < account.nonce {
+        return Ok(());
+    }
+    if needs_deployer && !account.roles.has(Roles::DEPLOYER) {
+        return Err(not_a_deployer(sender));
+    }
+    if inner.value > Word::from(account.balance.0) {
+        return Err(insufficient_funds(sender, account.balance, inner.value));
+    }
+    Ok(())
+}
+
+pub(crate) fn insufficient_funds(sender: Address, balance: Amount, value: Word) -> Error {
+    let value = value.to_u128().map_or_else(|| value.to_string(), |value| value.to_string());
+    Error::rejected(format!(
+        "insufficient funds for gas * price + value: address {} have {} want {value}",
+        sender.checksummed(),
+        balance.0
+    ))
+}
+
+pub(crate) fn not_a_deployer(sender: Address) -> Error {
+    Error::rejected(format!(
+        "the account {} cannot create contracts, because it lacks the deployer role. Ask an admin to grant it",
+        sender.checksummed()
+    ))
+}
+
+pub(crate) fn wrong_chain(found: u64, expected: u64) -> Error {
+    Error::rejected(format!("invalid sender: invalid chain id for signer: have {found} want {expected}"))
+}
+
+fn oversized(bytes: usize) -> Error {
+    Error::rejected(format!(
+        "oversized data: transaction size {bytes}, limit {INPUT_BYTES_MAX} including a wrapper of about 70 bytes"
+    ))
+}
+
+fn explain(rejection: &Rejection, sender: Address) -> Error {
+    let sender = sender.checksummed();
+    Error::rejected(match rejection {
+        Rejection::WrongNonce { expected, found } if found < expected => {
+            format!("nonce too low: next nonce {expected}, tx nonce {found}")
+        }
+        Rejection::WrongNonce { expected, found } => {
+            format!("nonce too high: next nonce {expected}, tx nonce {found}")
+        }
+        Rejection::Duplicate => "already known".to_owned(),
+        Rejection::NonceTaken(_) => "replacement transaction underpriced".to_owned(),
+        Rejection::PoolFull => return Error::limit("txpool is full"),
+        Rejection::Busy | Rejection::DiskLow => return Error::limit(rejection.to_string()),
+        Rejection::UnknownAccount(_) => format!(
+            "the address {sender} has no account on this chain. Ask an admin to register it. On an open chain, \
+             a first transfer to the address also creates its account"
+        ),
+        Rejection::NoRole(_) => format!(
+            "the account {sender} cannot send transactions, because it lacks the role member. Ask an admin to grant it"
+        ),
+        Rejection::AccountFrozen(_) => format!(
+            "the account {sender} cannot send transactions, because it or its organisation is frozen or closed"
+        ),
+        Rejection::QuotaSpent { retry_ms: None, .. } => format!(
+            "exceeds block gas limit: the work quota of the account {sender} or its organisation can never cover \
+             this gas limit. Lower the gas limit"
+        ),
+        Rejection::Contract(ContractRejection::Work { .. } | ContractRejection::BlockGas) => {
+            format!("exceeds block gas limit: {rejection}")
+        }
+        Rejection::Contract(ContractRejection::ChainId { expected, found }) => {
+            return wrong_chain(*found, *expected);
+        }
+        Rejection::NotYet { .. } => return Error::contracts_off(),
+        Rejection::Internal(cause) => return Error::internal(cause),
+        _ => rejection.to_string(),
+    })
+}

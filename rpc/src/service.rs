@@ -1,0 +1,37 @@
+//! The interface for another set of JSON-RPC methods on a port of its own, such as Ethereum's.
+
+use futures::future::BoxFuture;
+use futures::stream::BoxStream;
+use jsonrpsee_types::ErrorObjectOwned;
+use serde_json::value::RawValue;
+use std::fmt::Debug;
+
+/// The result of a JSON-RPC call, or its error object.
+pub type ServiceResult = Result<Box<RawValue>, ErrorObjectOwned>;
+
+/// The notifications of one subscription. If the stream ends, the server closes the WebSocket connection, so that
+/// the client cannot miss notifications without noticing.
+pub type Notifications = BoxStream<'static, Box<RawValue>>;
+
+/// A set of JSON-RPC methods that [`Server::bind_service`](crate::Server::bind_service) serves over HTTP and
+/// WebSocket. The server handles batches, tokens, TLS and all limits on connections and requests.
+///
+/// `params` is always valid JSON, and is `{}` if the request has no parameters.
+pub trait JsonRpcService: Debug + Send + Sync {
+    /// Returns the prefix of the subscription methods. With `eth`, clients call `eth_subscribe` and
+    /// `eth_unsubscribe`, and receive `eth_subscription`.
+    fn namespace(&self) -> &'static str;
+
+    /// Returns whether a method needs the `submit` permission. Every other method needs `read`. Consecutive
+    /// submissions in a batch start in order, but do not wait for each other.
+    fn is_submission(&self, method: &str) -> bool;
+
+    /// Runs a method. The server drops the future if the client disconnects or the request times out.
+    fn call<'a>(&'a self, method: &'a str, params: &'a str) -> BoxFuture<'a, ServiceResult>;
+
+    /// Starts a subscription. The server polls the stream only as fast as the client reads.
+    ///
+    /// # Errors
+    /// Fails if the parameters are invalid.
+    fn subscribe(&self, params: &str) -> Result<Notifications, ErrorObjectOwned>;
+}

@@ -1,0 +1,77 @@
+//! The subscriptions of a [`JsonRpcService`], which follow Ethereum's conventions.
+
+use super::{Begin, Session};
+use crate::errors::ApiError;
+use crate::json_rpc_transport::{Reply, Request};
+use crate::permission::Scope;
+use crate::service::{JsonRpcService, ServiceResult};
+use futures::StreamExt;
+use serde_json::value::to_raw_value;
+use std::sync::Arc;
+use tokio::sync::oneshot;
+
+/// Maximum number of subscriptions on one connection. Ethereum libraries open one for each event listener.
+const SERVICE_SUBSCRIPTIONS_MAX: usize = 128;
+
+impl Session {
+    /// Responds to a request that starts or ends a subscription. Returns `None` for any other request.
+    pub(super) fn service_subscription(
+        &mut self,
+        service: &dyn JsonRpcService,
+        request: &Request<'_>,
+        begin: &mut Vec<Begin>,
+    ) -> Option<Option<Reply>> {
+        let result = match request.method.strip_prefix(service.namespace())? {
+            "_subscribe" => self.start_subscription(service, request.params(), begin),
+            "_unsubscribe" => self.end_subscription(request.params()),
+            _ => return None,
+        };
+        Some(request.reply_with(result))
+    }
+
+    fn start_subscription(
+        &mut self,
+        service: &dyn JsonRpcService,
+        params: &str,
+        begin: &mut Vec<Begin>,
+    ) -> ServiceResult {
+        self.allowed.check(Scope::Read).map_err(|error| error.object())?;
+        if self.subscriptions.len() >= SERVICE_SUBSCRIPTIONS_MAX {
+            return Err(ApiError::TooManySubscriptions(SERVICE_SUBSCRIPTIONS_MAX).object());
+        }
+        let place = Arc::clone(&self.door.json_rpc.api.subscriptions).try_acquire_owned();
+        let place = place.map_err(|_| ApiError::from(crate::Rejection::Busy).object())?;
+        let mut notifications = service.subscribe(params)?;
+        let (number, namespace) = (self.next, service.namespace());
+        self.next += 1;
+        let (answered, is_answered) = oneshot::channel();
+        let (outgoing, interrupted) = (self.outgoing.clone(), Arc::clone(&self.interrupted));
+        let task = self.tasks.spawn(async move {
+            let _place = place;
+            if is_answered.await.is_err() {
+                return;
+            }
+            while let Some(result) = notifications.next().await {
+                let params = format!(r#"{{"subscription":"{number:#x}","result":{result}}}"#);
+                let text =
+                    format!(r#"{{"jsonrpc":"2.0","method":"{namespace}_subscription","params":{params}}}"#);
+                if outgoing.send((text, None)).await.is_err() {
+                    return;
+                }
+            }
+            interrupted.notify_one();
+        });
+        self.subscriptions.insert(number, task);
+        begin.push(answered);
+        to_raw_value(&format!("{number:#x}")).map_err(|_| ApiError::Internal.object())
+    }
+
+    fn end_subscription(&mut self, params: &str) -> ServiceResult {
+        let (id,): (String,) = serde_json::from_str(params).map_err(|_| {
+            ApiError::BadParameters("the only parameter must be a subscription id".to_owned()).object()
+        })?;
+        let number = id.strip_prefix("0x").and_then(|digits| u64::from_str_radix(digits, 16).ok());
+        let task = number.and_then(|number| self.subscriptions.remove(&number));
+        to_raw_value(&task.inspect(|task| task.abort()).is_some()).map_err(|_| ApiError::Internal.object())
+    }
+}
