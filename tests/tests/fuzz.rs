@@ -98,7 +98,7 @@ fn check(names: &[&str], mutations: u64) {
 
 #[test]
 fn decoders() {
-    check(&["chain_value", "evidence", "message", "record", "transaction"], 60);
+    check(&["chain_value", "ethereum_transaction", "evidence", "message", "record", "transaction"], 60);
     check(&["hostile_lengths"], 0);
 }
 
@@ -179,7 +179,10 @@ fn the_corpus_reaches_what_matters() {
 #[ignore = "manual: rewrites the corpora, see the top of this file"]
 fn write_corpus() {
     assert!(std::env::var_os("QUORATE_WRITE_CORPUS").is_some(), "skipped: QUORATE_WRITE_CORPUS is not set");
-    for (name, target) in TARGETS {
+    let only = std::env::var("QUORATE_FUZZ").ok();
+    for (name, target) in
+        TARGETS.into_iter().filter(|(name, _)| only.as_ref().is_none_or(|only| only == name))
+    {
         let folder = folder(name);
         std::fs::create_dir_all(&folder).unwrap();
         for (place, seed) in fuzz::seeds(name).iter().enumerate() {

@@ -10,6 +10,7 @@ use quorate_ledger::{Applied, journal::Position};
 use quorate_types::block::BlockResult;
 use quorate_types::certificate::CertifiedHeader;
 use quorate_types::codec::{decode, encode};
+use quorate_types::contracts::EthereumTransaction;
 use quorate_types::crypto::{SignedMessage, verify_batch, verify_zip215};
 use quorate_types::instruction::Instruction;
 use quorate_types::merkle::MerkleProof;
@@ -17,11 +18,11 @@ use quorate_types::parameters::Parameters;
 use quorate_types::receipt::{Event, Receipt};
 use quorate_types::state::tree::{Prefix, Proof, Summary};
 use quorate_types::state::{StateKey, StateValue, value_hash};
-use quorate_types::transaction::TransactionBody;
+use quorate_types::transaction::{TransactionBody, verify_transactions};
 use quorate_types::validator::{Card, Presence};
 use quorate_types::{
-    Block, CommitCertificate, Header, Height, PreparedCertificate, TimestampMs, Transaction, ValidatorIndex,
-    ValidatorSet,
+    Address, Block, CommitCertificate, Header, Height, PreparedCertificate, TimestampMs, Transaction,
+    ValidatorIndex, ValidatorSet, Word,
 };
 use std::fmt::Debug;
 
@@ -105,9 +106,56 @@ pub fn transaction(data: &[u8]) {
     let singly: Vec<_> = signed.iter().map(|one| verify_zip215(*one)).collect();
     let many: Vec<_> = signed.iter().cycle().take(4.max(signed.len())).copied().collect();
     assert_eq!(verify_batch(&many)[..singly.len()], singly);
-    assert_eq!(transaction.verify_signatures(genuine::CHAIN), singly.iter().all(|holds| *holds));
+    let valid = transaction.verify_signatures(genuine::CHAIN);
+    assert_eq!(verify_transactions(genuine::CHAIN, &[&transaction; 4]), [valid; 4]);
+    if let Some(raw) = transaction.ethereum_raw() {
+        ethereum_transaction(raw);
+    } else {
+        let witnesses: Vec<_> = transaction.witnesses().collect();
+        assert_eq!(valid, witnesses.iter().all(|witness| witness.verify(&message)));
+        assert_eq!(
+            Transaction::with_witnesses(transaction.body().clone(), witnesses).as_ref(),
+            Ok(&transaction)
+        );
+    }
     let inside = encode(&vec![transaction.clone()]);
     assert_eq!(decode::<Vec<Transaction>>(&inside), Ok(vec![transaction]));
+}
+
+/// Decodes a raw Ethereum transaction. If it decodes, encoding its fields with the RLP library gives the same bytes.
+pub fn ethereum_transaction(data: &[u8]) {
+    let Ok(decoded) = EthereumTransaction::decode(data) else { return };
+    let number =
+        |word: Word| alloy_rlp::encode(&word.0[word.0.iter().take_while(|byte| **byte == 0).count()..]);
+    let list = |items: Vec<Vec<u8>>| {
+        let (mut bytes, payload) = (Vec::new(), items.concat());
+        alloy_rlp::Header { list: true, payload_length: payload.len() }.encode(&mut bytes);
+        [bytes, payload].concat()
+    };
+    let access = |(address, slots): &(Address, Vec<Word>)| {
+        list(vec![
+            alloy_rlp::encode(address.0),
+            list(slots.iter().map(|slot| alloy_rlp::encode(slot.0)).collect()),
+        ])
+    };
+    let is_typed = decoded.kind > 0;
+    let fields = [
+        decoded.chain_id.filter(|_| is_typed).map(alloy_rlp::encode),
+        Some(alloy_rlp::encode(decoded.nonce)),
+        decoded.priority_fee.map(number),
+        Some([number(decoded.gas_price), alloy_rlp::encode(decoded.gas)].concat()),
+        Some(alloy_rlp::encode(decoded.to.as_ref().map_or(&[][..], |to| &to.0))),
+        Some([number(decoded.value), alloy_rlp::encode(decoded.input)].concat()),
+        is_typed.then(|| list(decoded.access_list.iter().map(access).collect())),
+        Some([alloy_rlp::encode(decoded.v()), number(decoded.r), number(decoded.s)].concat()),
+    ];
+    let again =
+        [Vec::from_iter(is_typed.then_some(decoded.kind)), list(fields.into_iter().flatten().collect())];
+    assert!(again.concat() == data, "another encoding of {decoded:?}");
+    let wrapper =
+        decoded.sender().and_then(|sender| Transaction::wrap_ethereum(genuine::CHAIN, sender, data).ok());
+    let is_valid = decoded.has_replay_protection_or_is_keyless();
+    assert!(wrapper.is_none_or(|wrapper| wrapper.verify_signatures(genuine::CHAIN) == is_valid));
 }
 
 /// How many kinds of values [`chain_value`] knows.

@@ -41,7 +41,9 @@ mod succession;
 
 pub use archive::archive;
 pub use base::base;
-pub use decoders::{CHAIN_VALUES, chain_value, evidence, hostile_lengths, message, record, transaction};
+pub use decoders::{
+    CHAIN_VALUES, chain_value, ethereum_transaction, evidence, hostile_lengths, message, record, transaction,
+};
 pub use documents::{genesis_document, member_files};
 pub use instructions::instructions;
 pub use journal::{journal, ledger};
@@ -58,11 +60,12 @@ pub use seeds::{CORPUS_BYTES_MAX, CORPUS_FILES_MAX, seeds};
 pub type Target = (&'static str, fn(&[u8]));
 
 /// All targets.
-pub const TARGETS: [Target; 21] = [
+pub const TARGETS: [Target; 22] = [
     ("archive", archive),
     ("base", base),
     ("certificates", certificates),
     ("chain_value", chain_value),
+    ("ethereum_transaction", ethereum_transaction),
     ("evidence", evidence),
     ("genesis_document", genesis_document),
     ("hostile_lengths", hostile_lengths),

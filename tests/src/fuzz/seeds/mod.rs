@@ -8,6 +8,7 @@ use values::{certified, chain_values, document, member_files, transactions};
 use votes::{block, evidence, messages, records};
 
 mod values;
+mod version_3;
 mod votes;
 
 /// Files of a corpus at most.
@@ -22,7 +23,10 @@ pub fn seeds(target: &str) -> Vec<Vec<u8>> {
         "message" => messages().iter().map(encode).collect(),
         "record" => records().iter().map(encode).collect(),
         "evidence" => evidence().iter().map(encode).collect(),
-        "transaction" => transactions().iter().map(|t| t.bytes().to_vec()).collect(),
+        "transaction" => {
+            transactions().iter().chain(&version_3::transactions()).map(|t| t.bytes().to_vec()).collect()
+        }
+        "ethereum_transaction" => version_3::raw_transactions(),
         "chain_value" => chain_values(),
         "hostile_lengths" => hostile(),
         "genesis_document" => vec![document().into_bytes(), b"{\"version\": 1}".to_vec()],

@@ -1,0 +1,57 @@
+//! Seeds with the transactions and witnesses of protocol version 3.
+
+use crate::fuzz::genuine::CHAIN;
+use quorate_types::codec::Bytes;
+use quorate_types::contracts::{LinkKind, sign_ethereum_transaction};
+use quorate_types::crypto::ecdsa::{P256Key, Secp256k1Key};
+use quorate_types::crypto::{Domain, signed_bytes};
+use quorate_types::transaction::{KeyWitness, passkey_challenge, signing_digest};
+use quorate_types::{Address, Amount, Digest, Instruction, Nonce, TimestampMs, Transaction, TransactionBody};
+
+fn wallet() -> Secp256k1Key {
+    Secp256k1Key::from_bytes(&[0x73; 32]).unwrap()
+}
+
+/// Returns two signed transactions of type 2, and one each of the other forms with a made-up signature.
+pub(super) fn raw_transactions() -> Vec<Vec<u8>> {
+    let list = |items: &[&[u8]]| {
+        let (mut bytes, payload) = (Vec::new(), items.concat());
+        alloy_rlp::Header { list: true, payload_length: payload.len() }.encode(&mut bytes);
+        [bytes, payload].concat()
+    };
+    let (address, slot) = (alloy_rlp::encode([7u8; 20]), alloy_rlp::encode([8u8; 32]));
+    let accesses = list(&[&list(&[&address, &list(&[&slot, &slot])])]);
+    let (start, value_and_input) = ([0x80, 1, 0x83, 1, 0, 0], [0x80, 0x82, 1, 2]);
+    vec![
+        sign_ethereum_transaction(&wallet(), 1337, 3, 50_000, Some(Address([7; 20])), 5, &[1; 68]),
+        sign_ethereum_transaction(&wallet(), 1337, 0, 90_000, None, 0, &[0x5f]),
+        [vec![1], list(&[&[5], &start, &address, &value_and_input, &accesses, &[1, 1, 1]])].concat(),
+        list(&[&start, &address, &value_and_input, &[37, 1, 1]]),
+        list(&[&start, &[0x80], &value_and_input, &[27, 1, 1]]),
+    ]
+}
+
+/// Returns a wrapper, and a native transaction with the new steps and a witness of each new kind.
+pub(super) fn transactions() -> Vec<Transaction> {
+    let input = Bytes::new(vec![1; 4]).unwrap();
+    let steps = vec![
+        Instruction::RequireTimeFrom { time_ms: TimestampMs(5) },
+        Instruction::LinkAddress { kind: LinkKind::Account, id: Digest([2; 32]) },
+        Instruction::CallContract { address: Address([7; 20]), value: Amount(1), gas: 30_000, input },
+    ];
+    let body = TransactionBody::new(CHAIN, wallet().address().account(), Nonce(1), steps).unwrap();
+    let (message, p256) =
+        (signed_bytes(Domain::Transaction, CHAIN, &body), P256Key::from_bytes(&[0x74; 32]).unwrap());
+    let client_data = format!(r#"{{"type":"webauthn.get","challenge":"{}"}}"#, passkey_challenge(&message));
+    let (r, s) =
+        p256.sign(signing_digest(&[&[5; 37][..], &signing_digest(client_data.as_bytes()).0].concat()));
+    let (authenticator_data, client_data) =
+        (Bytes::new(vec![5; 37]).unwrap(), Bytes::new(client_data.into()).unwrap());
+    let witnesses = vec![
+        KeyWitness::sign_secp256k1(&wallet(), &message),
+        KeyWitness::sign_p256(&p256, &message),
+        KeyWitness::Passkey { key: p256.public(), r, s, authenticator_data, client_data },
+    ];
+    let wrapper = Transaction::wrap_ethereum(CHAIN, wallet().address(), &raw_transactions()[0]);
+    vec![wrapper.unwrap(), Transaction::with_witnesses(body, witnesses).unwrap()]
+}
