@@ -1,0 +1,143 @@
+//! Measures the time per work unit of the most expensive contract loops, on a large state in a real ledger.
+//!
+//! ```text
+//! cargo bench -p quorate-evm --bench gas -- [ENTRIES [NAME]]
+//! ```
+//!
+//! The timeout rule assumes at most 4 µs per unit (C26). Each figure is the median of five blocks with one transaction
+//! of the highest gas limit, and includes execution, the state root and the receipts root.
+
+#![allow(clippy::unwrap_used, clippy::panic, reason = "a benchmark")]
+
+mod loops;
+
+use loops::{Counter, Loop};
+use quorate_evm::EvmExecutor;
+use quorate_ledger::fixture::{commit, next_block};
+use quorate_ledger::{GenesisState, Ledger, LedgerOptions};
+use quorate_types::codec::Bytes;
+use quorate_types::contracts::*;
+use quorate_types::crypto::SecretKey;
+use quorate_types::execution::gas_work;
+use quorate_types::parameters::Parameters;
+use quorate_types::receipt::Event;
+use quorate_types::state::*;
+use quorate_types::validator::fixture::validator_set;
+use quorate_types::*;
+use std::collections::BTreeMap;
+use std::process::ExitCode;
+use std::sync::Arc;
+use std::time::Instant;
+
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
+const CHAIN: ChainId = ChainId([7; 32]);
+const BUDGET_US: f64 = 4.0;
+/// More than the entries that one transaction can read.
+const STRIDE: u128 = 8_000;
+const ACCOUNTS_FROM: u128 = 1 << 40;
+const LARGE_FROM: u128 = 2 << 40;
+const UNUSED_FROM: u128 = 3 << 40;
+const LOOPS_FROM: u128 = 4 << 40;
+/// The contract that has all slots. It delegates to the loop that its call value selects.
+const OWNER: u128 = 5 << 40;
+
+fn address(number: u128) -> Address {
+    Address::from_word(number.into())
+}
+
+fn key() -> SecretKey {
+    SecretKey::from_seed(&[1; 32])
+}
+
+fn owner_code() -> Vec<u8> {
+    use revm::bytecode::opcode::*;
+    let arguments =
+        [CALLDATASIZE, PUSH0, PUSH0, CALLDATACOPY, PUSH0, PUSH0, CALLDATASIZE, PUSH0, CALLVALUE, PUSH16];
+    // Jumps to the last byte if the loop succeeded, and halts otherwise.
+    [
+        &arguments[..],
+        &LOOPS_FROM.to_be_bytes(),
+        &[ADD, GAS, DELEGATECALL, PUSH1, 33, JUMPI, INVALID, JUMPDEST],
+    ]
+    .concat()
+}
+
+/// Creates a state that is half storage slots and half accounts, with the loops and many large contracts.
+fn genesis(entries: u128, loops: &[Loop]) -> GenesisState {
+    let mut state = BTreeMap::new();
+    let funded = |roles| Account { balance: Amount(1 << 60), nonce: Nonce(1), ..Account::new(None, roles) };
+    let large = (0..STRIDE)
+        .map(|n| (LARGE_FROM + n, [&[0][..], &n.to_be_bytes(), &[0x5b; CODE_BYTES_MAX - 17]].concat()));
+    for (number, code) in
+        (LOOPS_FROM..).zip(loops.iter().map(Loop::code)).chain([(OWNER, owner_code())]).chain(large)
+    {
+        let hash = Word::keccak(&code);
+        state.insert(StateKey::Account(address(number).account()), StateValue::Account(funded(Roles::NONE)));
+        state.insert(StateKey::Contract(address(number)), StateValue::Contract(hash));
+        state.insert(StateKey::Code(hash), StateValue::Code(Bytes::new(code).unwrap()));
+    }
+    for n in 0..entries / 2 {
+        let account = address(ACCOUNTS_FROM + n).account();
+        state.insert(StateKey::Account(account), StateValue::Account(Account::default()));
+        state.insert(StateKey::Slot(address(OWNER), n.into()), StateValue::Slot(1.into(), account));
+    }
+    state.insert(StateKey::Account(key().public().into()), StateValue::Account(funded(Roles::MEMBER)));
+    state.insert(StateKey::Rules, StateValue::Rules(RulesEntry { version: 3, decided: TimestampMs(1) }));
+    let settings = ContractSettings::new(ContractMode::Open, 1);
+    state.insert(StateKey::Contracts, StateValue::Contracts(ContractsEntry::new(settings, 0)));
+    let parameters = Parameters { account_work_per_second: u64::MAX, ..Parameters::default() };
+    GenesisState::new(CHAIN, TimestampMs(1), validator_set(4), parameters, state)
+}
+
+/// Runs a loop once, and returns the microseconds per work unit. `unread` is the first entry that no run has used.
+fn run(ledger: &mut Ledger, number: u128, one: &Loop, unread: u128) -> f64 {
+    let first = match one.counter {
+        Counter::Slot => unread,
+        Counter::Account => ACCOUNTS_FROM + unread,
+        Counter::LargeContract => LARGE_FROM,
+        Counter::Unused => UNUSED_FROM + unread,
+    };
+    let input = Bytes::new([&Word::from(first).0[..], &one.input].concat()).unwrap();
+    let step = Instruction::CallContract {
+        address: address(OWNER),
+        value: Amount(number),
+        gas: TRANSACTION_GAS_MAX,
+        input,
+    };
+    let block = quorate_ledger::fixture::block_by(ledger, &key(), step);
+    let start = Instant::now();
+    ledger.execute(&block).unwrap();
+    let elapsed = start.elapsed();
+    let committed = commit(ledger, &block, &[0, 1, 2]).unwrap();
+    while ledger.write_behind(4_096).unwrap() {}
+    let events = committed.transaction(0).unwrap().receipt.events;
+    assert!(matches!(events.last(), Some(Event::ContractRan { .. })), "{} failed: {events:?}", one.name);
+    // Every loop spends all gas but its reserve.
+    elapsed.as_secs_f64() * 1e6 / gas_work(TRANSACTION_GAS_MAX - 1_000_000) as f64
+}
+
+fn main() -> ExitCode {
+    let mut arguments = std::env::args().skip(1).filter(|argument| argument != "--bench");
+    let entries: u128 = arguments.next().map_or(10_000_000, |text| text.parse().unwrap());
+    let (filter, loops, directory) =
+        (arguments.next().unwrap_or_default(), loops::all(), tempfile::tempdir().unwrap());
+    let options = LedgerOptions { background: false, ..LedgerOptions::default() };
+    let options = options.with_executor(Arc::new(EvmExecutor::default()));
+    let mut ledger = options.open(directory.path(), &genesis(entries, &loops)).unwrap().ledger;
+    for _ in 0..256 {
+        let block = next_block(&ledger, Vec::new());
+        commit(&mut ledger, &block, &[0, 1, 2]).unwrap();
+    }
+    let (mut unread, mut slowest) = ((0..entries / 2 - STRIDE).step_by(STRIDE as usize).cycle(), 0f64);
+    println!("µs per work unit on {entries} entries");
+    for (number, one) in (0..).zip(&loops).filter(|(_, one)| one.name.contains(&filter)) {
+        let mut times = [(); 5].map(|()| run(&mut ledger, number, one, unread.next().unwrap()));
+        times.sort_by(f64::total_cmp);
+        println!("{:>6.2}  {}", times[2], one.name);
+        slowest = slowest.max(times[2]);
+    }
+    println!("{slowest:>6.2}  is the slowest, and the budget is {BUDGET_US}");
+    ExitCode::from(u8::from(slowest > BUDGET_US))
+}
