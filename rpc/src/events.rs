@@ -6,7 +6,7 @@
 use crate::errors::ApiError;
 use crate::handlers::blocks::find_block;
 use crate::handlers::bulk::OUTCOME_WAIT_MAX;
-use crate::handlers::{Api, SEARCH_TIME_MAX, stopped};
+use crate::handlers::{Api, PAGE_BYTES_MAX, SEARCH_TIME_MAX, page_bytes, stopped};
 use crate::permission::{Allowed, Scope};
 use axum::Extension;
 use axum::extract::rejection::QueryRejection;
@@ -139,7 +139,8 @@ impl Api {
         // Blocks that are already committed are searched for some time even if the client does not want to wait.
         let search_end = Instant::now() + SEARCH_TIME_MAX;
         let mut notices = Vec::new();
-        while notices.len() < POLLED_NOTICES_MAX {
+        let mut bytes = 0;
+        while notices.len() < POLLED_NOTICES_MAX && bytes <= PAGE_BYTES_MAX {
             let is_behind = follower.at.index.is_some() || follower.at.height < self.height();
             let end = match (is_behind, notices.is_empty()) {
                 (true, true) => search_end.max(deadline),
@@ -150,9 +151,12 @@ impl Api {
             if Instant::now() >= end {
                 break;
             }
-            match timeout_at(end, follower.next_block()).await {
-                Ok(found) => notices.extend(found?.ok_or(ApiError::Stopping)?),
-                Err(_) => break,
+            let Ok(found) = timeout_at(end, follower.next_block()).await else { break };
+            for notice in found?.ok_or(ApiError::Stopping)? {
+                if let Notice::Transaction { transaction, .. } = &notice {
+                    bytes += page_bytes(transaction);
+                }
+                notices.push(notice);
             }
         }
         let cut = notices

@@ -7,6 +7,7 @@ use crate::errors::ApiError;
 use crate::handlers::blocks::find_block;
 use crate::handlers::reads::Reads;
 use crate::handlers::recent_activity::{Second, Signers, VIEWS_MAX};
+use crate::handlers::transactions::by_id_or_hash;
 use crate::handlers::{Api, PAGE_TIME_MAX, SEARCH_TIME_MAX, not_found, now};
 use crate::permission::{Allowed, Scope};
 use crate::previous_chain::Before;
@@ -138,7 +139,7 @@ impl Backend for ApiBackend {
     fn transaction(&self, id: TransactionId) -> Pending<'_, (TransactionRecord, Option<TimestampMs>)> {
         pending(self.api.reads.run(move |reader| {
             let missing = || not_found(reader, format!("committed transaction {id}"));
-            let record = reader.transaction(id)?.ok_or_else(missing)?;
+            let record = by_id_or_hash(reader, id)?.ok_or_else(missing)?;
             let time = reader.block(record.height)?.map(|committed| committed.block.header.timestamp_ms);
             Ok((record, time))
         }))

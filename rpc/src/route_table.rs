@@ -7,6 +7,8 @@ use crate::schemas::step_input;
 use quorate_rpc_types::Call;
 use quorate_rpc_types::block::{Block, BlockByHash, BlockResults, Commit, HeaderAt, Light, SentTx, Tx};
 use quorate_rpc_types::building::{AssembleTx, DecodeTx, PrepareTx};
+#[cfg(feature = "v0_5")]
+use quorate_rpc_types::contracts::{ContractSettingsOf, EthereumAddress};
 use quorate_rpc_types::epochs::Epochs;
 use quorate_rpc_types::folder::FileAt;
 use quorate_rpc_types::history::{BalanceHistory, BlockAt, OrganisationActivity};
@@ -199,6 +201,10 @@ impl Growing {
         self.read("/consensus_state", Never, |api, _: ConsensusState| api.consensus_state());
         self.read("/consensus_params", Never, |api, call: ConsensusParams| api.state(call));
         self.read("/rules", Never, |api, call: Rules| api.state(call));
+        #[cfg(feature = "v0_5")]
+        self.read("/contract_settings", Never, |api, call: ContractSettingsOf| api.state(call));
+        #[cfg(feature = "v0_5")]
+        self.read("/ethereum_addresses/{address}", Never, |api, call: EthereumAddress| api.state(call));
         self.read("/validators", Never, |api, call: Validators| api.state(call));
         self.read("/seats/{identity}", Never, |api, call: SeatOf| api.state(call));
         self.read("/epochs", Never, |api, call: Epochs| api.epochs(call));

@@ -16,7 +16,7 @@ flags="-Clink-arg=--compress-relocations"
 flags="$flags$separator--cfg=sha2_backend_soft=\"compact\""
 flags="$flags$separator--remap-path-prefix=$cargo_home=/cargo"
 # Makes sure that they are unpacked.
-(cd "$root" && cargo tree --locked --quiet --package quorate-verifier --target wasm32-unknown-unknown >/dev/null)
+(cd "$root" && cargo tree --locked --quiet --package quorate-verifier --features v0_5 --target wasm32-unknown-unknown >/dev/null)
 for sources in "$cargo_home"/registry/src/*; do
     flags="$flags$separator--remap-path-prefix=$sources=."
 done
@@ -27,7 +27,7 @@ flags="$flags$separator--remap-path-prefix=$target=/target"
 cd "$root"
 # The last flags make the copy of a hash one instruction and not eight, which saves a twentieth, and inline less.
 CARGO_ENCODED_RUSTFLAGS=$flags CARGO_TARGET_DIR=$target CARGO_INCREMENTAL=0 cargo rustc --locked --quiet \
-    --package quorate-verifier --lib --crate-type cdylib --profile wasm --target wasm32-unknown-unknown \
+    --package quorate-verifier --features v0_5 --lib --crate-type cdylib --profile wasm --target wasm32-unknown-unknown \
     -- -Cllvm-args=-max-store-memcpy=1 -Cllvm-args=-inline-threshold=15
 install -m 644 "$target/wasm32-unknown-unknown/wasm/quorate_verifier.wasm" "$out"
 rustc --version > "$out.txt"

@@ -8,7 +8,7 @@ use std::io::{BufRead, BufReader, Read};
 use std::time::Duration;
 
 /// Longest line that is read, bytes: a notice of the largest transaction is shorter.
-pub(crate) const LINE_BYTES_MAX: u64 = 4 * 1024 * 1024;
+pub(crate) const LINE_BYTES_MAX: u64 = 8 * 1024 * 1024;
 /// How long to wait for a node that is away, before it is asked again.
 const AGAIN_AFTER: Duration = Duration::from_millis(500);
 /// How long one connection is kept: a node that vanished without a word is noticed then.

@@ -58,6 +58,7 @@ impl Term {
         for movement in &row.movements {
             terms.extend(movement.from.filter(|from| *from != row.sender).map(Self::sender));
             terms.extend(movement.to.map(Self::receiver));
+            terms.extend(movement.contract.then(|| Self::asset(movement.asset)));
             let parties = movement.from.into_iter().chain(movement.to);
             terms.extend(parties.map(|account| Self::holding(account, movement.asset)));
             terms.extend(words(&movement.memo).iter().map(|word| Self::word(word)));

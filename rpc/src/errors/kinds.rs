@@ -52,6 +52,12 @@ pub enum ErrorKind {
     DiskLow,
     NotYet,
     Undecided,
+    #[cfg(feature = "v0_5")]
+    ContractsDisabled,
+    #[cfg(feature = "v0_5")]
+    WrongEvmChain,
+    #[cfg(feature = "v0_5")]
+    BadGasLimit,
 }
 
 /// What the table says of a kind.
@@ -75,7 +81,7 @@ const fn row(
 
 impl ErrorKind {
     /// All of them, in the order of the table.
-    pub const ALL: [Self; 45] = [
+    pub const ALL: [Self; if cfg!(feature = "v0_5") { 48 } else { 45 }] = [
         Self::ParseError,
         Self::InvalidRequest,
         Self::UnknownMethod,
@@ -121,6 +127,12 @@ impl ErrorKind {
         Self::DiskLow,
         Self::NotYet,
         Self::Undecided,
+        #[cfg(feature = "v0_5")]
+        Self::ContractsDisabled,
+        #[cfg(feature = "v0_5")]
+        Self::WrongEvmChain,
+        #[cfg(feature = "v0_5")]
+        Self::BadGasLimit,
     ];
 
     #[rustfmt::skip]
@@ -154,7 +166,7 @@ impl ErrorKind {
             Self::RateLimited => row(1020, S::TOO_MANY_REQUESTS, "rate_limited", "retry_after", "The client's IP address exceeded the rate limit, so retry after `retry_after` seconds."),
             Self::TooManySubscriptions => row(1021, S::TOO_MANY_REQUESTS, "too_many_subscriptions", "max", "The WebSocket connection already has `max` subscriptions."),
             Self::Undecodable => row(2001, S::BAD_REQUEST, "undecodable", "", "The bytes are not a transaction in the canonical binary encoding."),
-            Self::TransactionTooLarge => row(2002, S::PAYLOAD_TOO_LARGE, "transaction_too_large", "bytes, max_bytes", "The transaction exceeds `max_bytes`."),
+            Self::TransactionTooLarge => row(2002, S::PAYLOAD_TOO_LARGE, "transaction_too_large", "bytes, max_bytes", "The transaction, or the init code of the contract that it creates, exceeds `max_bytes`."),
             Self::WrongChain => row(2003, S::UNPROCESSABLE_ENTITY, "wrong_chain", "expected, found", "The transaction is for another chain, and `expected` and `found` are the first four bytes of the two chain ids."),
             Self::InvalidSignature => row(2004, S::UNPROCESSABLE_ENTITY, "invalid_signature", "", "A signature on the transaction is invalid."),
             Self::UnknownAccount => row(2005, S::UNPROCESSABLE_ENTITY, "unknown_account", "account", "An account that must authorise the transaction does not exist."),
@@ -170,8 +182,14 @@ impl ErrorKind {
             Self::NoRole => row(2015, S::UNPROCESSABLE_ENTITY, "no_role", "account", "The account has no role that permits sending transactions."),
             Self::QuotaSpent => row(2016, S::TOO_MANY_REQUESTS, "quota_spent", "account, retry_after_ms", "The account or its organisation has used up its work quota, so retry after `retry_after_ms` milliseconds."),
             Self::DiskLow => row(2017, S::SERVICE_UNAVAILABLE, "disk_low", "retry_after", "The node rejects transactions until its nearly full disk has space again, so use another node."),
-            Self::NotYet => row(2018, S::UNPROCESSABLE_ENTITY, "not_yet", "rules", "The instruction needs a later protocol version than the chain's current one, which is `rules`."),
+            Self::NotYet => row(2018, S::UNPROCESSABLE_ENTITY, "not_yet", "rules", "An instruction, role or kind of key in the transaction, or its size, needs a later protocol version than the chain's current one, which is `rules`."),
             Self::Undecided => row(2019, S::UNPROCESSABLE_ENTITY, "undecided", "", "The governance proposal in the transaction is not validly approved, and the message gives the cause."),
+            #[cfg(feature = "v0_5")]
+            Self::ContractsDisabled => row(2020, S::UNPROCESSABLE_ENTITY, "contracts_disabled", "", "The transaction calls or creates a contract, but the chain's contract mode is `off`."),
+            #[cfg(feature = "v0_5")]
+            Self::WrongEvmChain => row(2021, S::UNPROCESSABLE_ENTITY, "wrong_evm_chain", "expected, found", "The Ethereum transaction was signed for the EVM chain id `found`, but the chain has `expected`."),
+            #[cfg(feature = "v0_5")]
+            Self::BadGasLimit => row(2022, S::UNPROCESSABLE_ENTITY, "bad_gas_limit", "min_gas, work, max_work", "The gas limit is below `min_gas`, or it reserves `work` units and a block holds only `max_work`."),
         }
     }
 

@@ -3,6 +3,8 @@
 //! The same object goes out everywhere: `{code, message, data: {reason, …}}`, in JSON-RPC's `error` and in
 //! the body of a REST answer. Codes and reasons never change meaning; messages may.
 
+#[cfg(feature = "v0_5")]
+mod contracts;
 mod kinds;
 
 pub use kinds::{ErrorKind, error_table};
@@ -316,6 +318,8 @@ const fn rejection_kind(rejection: &Rejection) -> ErrorKind {
         Rejection::NotYet { .. } => ErrorKind::NotYet,
         Rejection::Undecided(_) => ErrorKind::Undecided,
         Rejection::Internal(_) => ErrorKind::Internal,
+        #[cfg(feature = "v0_5")]
+        Rejection::Contract(reason) => contracts::kind(reason),
     }
 }
 
@@ -336,6 +340,8 @@ fn rejection_data(rejection: &Rejection) -> Value {
             json!({ "valid_until": valid_until, "height": height })
         }
         Rejection::NotYet { rules } => json!({ "rules": rules }),
+        #[cfg(feature = "v0_5")]
+        Rejection::Contract(reason) => contracts::data(reason),
         Rejection::PoolFull | Rejection::Busy | Rejection::DiskLow => {
             json!({ "retry_after": rejection.retry_after().map(|after| after.as_secs()) })
         }

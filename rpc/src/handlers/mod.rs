@@ -21,11 +21,11 @@ pub(crate) mod submission;
 pub(crate) mod sync;
 mod transaction_search;
 mod transaction_status;
-mod transactions;
+pub(crate) mod transactions;
 
 pub(crate) use node::Ready;
-pub(crate) use transaction_search::PAGE_TIME_MAX;
 pub use transaction_search::SEARCH_TIME_MAX;
+pub(crate) use transaction_search::{PAGE_BYTES_MAX, PAGE_TIME_MAX, page_bytes};
 
 use crate::config::ServerConfig;
 use crate::diagnosis::Diagnosis;
@@ -82,6 +82,8 @@ pub(crate) struct Shared {
     has_predecessor: bool,
     /// Held while the proof of a statement is built.
     proving: Arc<Semaphore>,
+    /// The queue of simulations that run contracts.
+    simulations: simulation::Queue,
     recoveries: watch::Receiver<Recoveries>,
     /// The source of the node's findings, if the node has set one.
     pub(crate) diagnosis: Arc<OnceLock<watch::Receiver<Diagnosis>>>,
@@ -125,6 +127,7 @@ impl Api {
             began: began.as_ref().map(|began| began.timestamp_ms),
             has_predecessor: began.is_some_and(|began| began.predecessor.is_some()),
             proving: Arc::new(Semaphore::new(1)),
+            simulations: simulation::Queue::default(),
             recoveries,
             diagnosis: Arc::default(),
             mempool: Arc::default(),

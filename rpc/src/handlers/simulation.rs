@@ -1,20 +1,46 @@
-//! Transactions that are only tried out.
+//! Checks and simulates transactions without submitting them.
 
-use super::submission::from_hex;
+use super::submission::hex_bytes;
 use super::{Api, now};
 use crate::errors::ApiError;
 use quorate_ledger::{LedgerError, ParentState, Reader, StateAt};
 use quorate_rpc_types::submit::{CheckTx, CheckedView, SimulateTx, SimulatedView};
 use quorate_types::block::{Block, transactions_root};
-use quorate_types::codec::List;
+use quorate_types::codec::{List, decode};
 use quorate_types::execution::{Admission, InvalidTransaction, Rules, check_form, check_policy};
 use quorate_types::rejection::Rejection;
 use quorate_types::state::StateReader;
-use quorate_types::{Header, TimestampMs, Transaction};
+use quorate_types::{Header, PublicKey, Signature, TimestampMs, Transaction, TransactionBody};
+use std::sync::Arc;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+
+/// The maximum number of simulations with contract calls that wait for their turn.
+const SIMULATIONS_WAITING_MAX: usize = 64;
+
+/// Lets one simulation with contract calls run at a time. Each can take half a second, so more would take processor
+/// cores from consensus and ledger reads.
+#[derive(Debug)]
+pub(crate) struct Queue {
+    waiting: Semaphore,
+    running: Arc<Semaphore>,
+}
+
+impl Default for Queue {
+    fn default() -> Self {
+        Self { waiting: Semaphore::new(SIMULATIONS_WAITING_MAX), running: Arc::new(Semaphore::new(1)) }
+    }
+}
+
+impl Queue {
+    async fn turn(&self) -> Result<OwnedSemaphorePermit, ApiError> {
+        let _waiting = self.waiting.try_acquire().map_err(|_| Rejection::Busy)?;
+        Arc::clone(&self.running).acquire_owned().await.map_err(|_| ApiError::Stopping)
+    }
+}
 
 impl Api {
     pub(crate) async fn check_tx(self, call: CheckTx) -> Result<CheckedView, ApiError> {
-        let transaction = from_hex(&call.tx)?;
+        let transaction = self.decode_hex(&call.tx)?;
         match self.check_like_a_submission(&transaction).await {
             Err(error) => Err(self.explain(&transaction, error).await),
             checked => checked,
@@ -33,17 +59,58 @@ impl Api {
     }
 
     pub(crate) async fn simulate_tx(self, call: SimulateTx) -> Result<SimulatedView, ApiError> {
-        let transaction = from_hex(&call.tx)?;
+        self.check_size_for_chain(call.tx.len() / 2)?;
+        let transaction = signed_or_unsigned(&hex_bytes("tx", &call.tx)?)?;
+        let turn = if calls_contracts(&transaction) { Some(self.simulations.turn().await?) } else { None };
         let read = move |reader: &Reader| {
+            // The turn lasts until the simulation ends, even if the client has disconnected.
+            let _turn = turn;
             let state = reader.latest()?;
             let account = transaction.body().account;
             if state.account_entry(account).map_err(LedgerError::from)?.is_none() {
                 return Err(Rejection::UnknownAccount(account).into());
             }
-            simulate(reader, &state, transaction.clone())
+            #[cfg(feature = "v0_5")]
+            check_runnable(&state, &transaction)?;
+            simulate(reader, &state, transaction)
         };
         self.reads.run(read).await
     }
+}
+
+/// Decodes a transaction, or a body to which it adds a placeholder signature.
+fn signed_or_unsigned(bytes: &[u8]) -> Result<Transaction, Rejection> {
+    let Ok(body) = decode::<TransactionBody>(bytes) else { return Ok(Transaction::from_bytes(bytes)?) };
+    let placeholder = (PublicKey(body.account.0), Signature([0; 64]));
+    Ok(Transaction::with_signatures(body, vec![placeholder])?)
+}
+
+#[cfg(feature = "v0_5")]
+fn calls_contracts(transaction: &Transaction) -> bool {
+    transaction.gas_limit() > 0
+}
+
+#[cfg(not(feature = "v0_5"))]
+const fn calls_contracts(_: &Transaction) -> bool {
+    false
+}
+
+/// Rejects a transaction that no block could contain because of the protocol version or the contract mode. Its simulated
+/// receipt would be misleading.
+#[cfg(feature = "v0_5")]
+fn check_runnable(state: &StateAt, transaction: &Transaction) -> Result<(), ApiError> {
+    use quorate_types::contracts::ContractRejection;
+    use quorate_types::state::ContractReader;
+    let rules = Rules::after(state).map_err(LedgerError::from)?.version;
+    if transaction.protocol_version() > rules.max(2) {
+        return Err(Rejection::NotYet { rules }.into());
+    }
+    if calls_contracts(transaction)
+        && !state.contracts_entry().map_err(LedgerError::from)?.settings.is_enabled()
+    {
+        return Err(Rejection::Contract(ContractRejection::Disabled).into());
+    }
+    Ok(())
 }
 
 fn check(reader: &Reader, transaction: &Transaction) -> Result<CheckedView, ApiError> {
@@ -92,4 +159,21 @@ fn simulate(reader: &Reader, state: &StateAt, transaction: Transaction) -> Resul
     let executed = executed.map_err(LedgerError::from)?;
     let receipt = executed.receipts.first().ok_or(ApiError::Internal)?;
     Ok(SimulatedView { id, height: tip.height, receipt: receipt.into(), work })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use futures::FutureExt;
+
+    #[test]
+    fn one_simulation_runs_and_a_full_queue_is_busy() {
+        let queue = Queue::default();
+        let running = queue.turn().now_or_never().unwrap().unwrap();
+        let mut waiting: Vec<_> = (0..SIMULATIONS_WAITING_MAX).map(|_| Box::pin(queue.turn())).collect();
+        assert!(waiting.iter_mut().all(|turn| turn.now_or_never().is_none()));
+        assert_eq!(queue.turn().now_or_never().unwrap().unwrap_err(), Rejection::Busy.into());
+        drop(running);
+        assert!(waiting.remove(0).now_or_never().unwrap().is_ok());
+    }
 }

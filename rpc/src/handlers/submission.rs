@@ -5,12 +5,13 @@ use super::recent_submissions::find_form;
 use super::state::answer;
 use crate::errors::{ApiError, Fate};
 use crate::view::Submission;
-use quorate_ledger::{CommittedBlock, Reader};
+use quorate_ledger::{CommittedBlock, LedgerError, Reader};
 use quorate_rpc_types::block::CommittedView;
 use quorate_rpc_types::state::{Account, StateCall};
 use quorate_rpc_types::submit::{BroadcastTxAsync, BroadcastTxCommit, BroadcastTxSync, SubmittedView};
+use quorate_types::execution::Rules;
 use quorate_types::rejection::Rejection;
-use quorate_types::transaction::TRANSACTION_BYTES_MAX;
+use quorate_types::transaction::{TRANSACTION_BYTES_BEFORE_V3, TRANSACTION_BYTES_MAX};
 use quorate_types::{AccountId, Height, Transaction};
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::oneshot;
@@ -43,16 +44,32 @@ const fn check_size(bytes: usize) -> Result<(), Rejection> {
 }
 
 impl Api {
+    /// Rejects a transaction size that the chain's protocol version does not allow, and names that version's limit.
+    pub(crate) fn check_size_for_chain(&self, bytes: usize) -> Result<(), ApiError> {
+        if bytes <= TRANSACTION_BYTES_BEFORE_V3 {
+            return Ok(());
+        }
+        let max =
+            Rules::after(&self.view.reader.latest()?).map_err(LedgerError::from)?.transaction_bytes_max();
+        if bytes > max { Err(Rejection::TooLarge { bytes, max }.into()) } else { Ok(()) }
+    }
+
+    /// Decodes a transaction from hex digits, within the size limit of the chain's protocol version.
+    pub(super) fn decode_hex(&self, digits: &str) -> Result<Transaction, ApiError> {
+        self.check_size_for_chain(digits.len() / 2)?;
+        Ok(from_hex(digits)?)
+    }
+
     pub(crate) async fn submit_async(self, call: BroadcastTxAsync) -> Result<SubmittedView, ApiError> {
-        self.broadcast_async(from_hex(&call.tx)?)
+        self.broadcast_async(self.decode_hex(&call.tx)?)
     }
 
     pub(crate) async fn submit_sync(self, call: BroadcastTxSync) -> Result<SubmittedView, ApiError> {
-        self.broadcast_sync(from_hex(&call.tx)?).await
+        self.broadcast_sync(self.decode_hex(&call.tx)?).await
     }
 
     pub(crate) async fn submit_commit(self, call: BroadcastTxCommit) -> Result<CommittedView, ApiError> {
-        self.broadcast_commit(from_hex(&call.tx)?).await
+        self.broadcast_commit(self.decode_hex(&call.tx)?).await
     }
 
     /// Hands a transaction over without waiting for its check.
@@ -120,6 +137,7 @@ impl Api {
     }
 
     fn hand_over(&self, transaction: Transaction) -> Result<Checked, ApiError> {
+        self.check_size_for_chain(transaction.bytes().len())?;
         let (submission, checked) = self.submission(transaction);
         match self.view.submit.try_send(submission) {
             Ok(()) => Ok(checked),
@@ -134,6 +152,7 @@ impl Api {
         transaction: Transaction,
         deadline: Instant,
     ) -> Result<Checked, ApiError> {
+        self.check_size_for_chain(transaction.bytes().len())?;
         let (submission, checked) = self.submission(transaction);
         match timeout_at(deadline, self.view.submit.send(submission)).await {
             Ok(Ok(())) => Ok(checked),

@@ -10,6 +10,7 @@ use quorate_rpc_types::node::Trust;
 use quorate_rpc_types::query_language::Filter;
 use quorate_rpc_types::search::{BlockSearch, Cursor, FoundBlocks, FoundTransactions, TxSearch};
 use quorate_rpc_types::state::PER_PAGE_MAX;
+use quorate_types::codec::encode;
 use quorate_types::receipt::Receipt;
 use quorate_types::{Height, Transaction};
 use std::sync::Arc;
@@ -19,6 +20,8 @@ use std::time::{Duration, Instant};
 pub const SEARCH_TIME_MAX: Duration = Duration::from_millis(500);
 /// One that a page of the explorer waits for ends sooner.
 pub(crate) const PAGE_TIME_MAX: Duration = Duration::from_millis(10);
+/// A page of transactions ends early once their encoded steps and events exceed this size. One contract call can log 2 MiB.
+pub(crate) const PAGE_BYTES_MAX: usize = 4 * 1024 * 1024;
 /// Places of an account that are looked up together.
 const HISTORY_STEP: usize = 128;
 
@@ -142,6 +145,11 @@ impl<'a> Places<'a> {
     }
 }
 
+/// Returns the size that a transaction counts for against [`PAGE_BYTES_MAX`].
+pub(crate) fn page_bytes(answer: &TransactionAnswer) -> usize {
+    encode(&(&answer.transaction.instructions, &answer.committed.receipt.events)).len()
+}
+
 fn one(block: &CommittedBlock, index: u32) -> Option<(&Transaction, &Receipt)> {
     block.block.transactions.get(index as usize).zip(block.receipts.get(index as usize))
 }
@@ -162,14 +170,17 @@ impl Api {
         let read = move |reader: &Reader| {
             let mut page = Page::new(call.page, call.per_page);
             let mut places = Places::new(reader, &filter, call.before, time, clock);
-            let mut transactions = Vec::new();
+            let (mut transactions, mut bytes) = (Vec::new(), 0);
             while !page.is_full()
+                && bytes <= PAGE_BYTES_MAX
                 && let Some((block, index)) = places.next()?
             {
                 let Some((transaction, receipt)) = one(&block, index) else { continue };
                 if filter.matches(transaction, receipt) && page.wants() {
                     let header = &block.block.header;
-                    transactions.push(TransactionAnswer::new(header, index, transaction, receipt));
+                    let answer = TransactionAnswer::new(header, index, transaction, receipt);
+                    bytes += page_bytes(&answer);
+                    transactions.push(answer);
                 }
             }
             Ok(FoundTransactions { transactions, next: places.rest(), trust: Trust::Node })

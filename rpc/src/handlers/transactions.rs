@@ -1,4 +1,4 @@
-//! Returns one committed transaction, by its id or by its sender and nonce.
+//! Returns one committed transaction, by its id, its Ethereum hash, or its sender and nonce.
 
 use super::blocks::{find_block, prove};
 use super::recent_submissions::find_form;
@@ -35,7 +35,7 @@ impl Api {
         // A proof is of one id, and of no other.
         let handed_over = self.handed_over.get(id).filter(|_| !prove);
         let read = move |reader: &Reader| {
-            let found = match (reader.transaction(id)?, &handed_over) {
+            let found = match (by_id_or_hash(reader, id)?, &handed_over) {
                 (None, Some(transaction)) => find_form(reader, transaction)?,
                 (found, _) => found,
             };
@@ -53,6 +53,19 @@ impl Api {
         };
         self.reads.run(read).await
     }
+}
+
+/// Returns the committed transaction with this id, or else the Ethereum transaction with this hash.
+pub(crate) fn by_id_or_hash(
+    reader: &Reader,
+    id: TransactionId,
+) -> Result<Option<TransactionRecord>, ApiError> {
+    let found = reader.transaction(id)?;
+    #[cfg(feature = "v0_5")]
+    if found.is_none() {
+        return Ok(reader.ethereum_transaction(quorate_types::Word(id.0))?);
+    }
+    Ok(found)
 }
 
 pub(super) fn show_transaction(

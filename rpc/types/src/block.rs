@@ -3,6 +3,12 @@
 //! The methods that support proofs implement [`BlockCall`], which derives the response from a proof. The node builds
 //! its responses with the same functions.
 
+#[cfg(feature = "v0_5")]
+mod ethereum;
+
+#[cfg(feature = "v0_5")]
+pub use ethereum::parse_id_or_hash;
+
 use crate::Call;
 use crate::call::{At, Provable, call, is_false};
 use quorate_types::block::BlockResult;
@@ -122,8 +128,13 @@ call! {
 call! {
     /// Returns a committed transaction and its receipt.
     Tx = "tx" -> BlockAnswer<TransactionAnswer> {
-        /// The id of the transaction.
+        /// The id of the transaction, or the hash of an Ethereum transaction.
         #[serde(alias = "hash")]
+        #[cfg_attr(feature = "v0_5", serde(deserialize_with = "ethereum::id_or_hash"))]
+        #[cfg_attr(
+            all(feature = "v0_5", feature = "schema"),
+            schemars(extend("pattern" = "^([0-9a-f]{64}|0x[0-9a-fA-F]{64})$"))
+        )]
         id: TransactionId,
         /// Whether to include a proof in the response.
         #[serde(default, skip_serializing_if = "is_false")]
@@ -153,8 +164,10 @@ call! {
 }
 
 /// A decoded transaction.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[cfg_attr(not(feature = "v0_5"), derive(Serialize))]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(all(feature = "v0_5", feature = "schema"), schemars(transform = ethereum::add_derived_fields))]
 pub struct TransactionView {
     /// The transaction's id, which is the hash of its encoded bytes.
     pub id: TransactionId,
@@ -168,7 +181,7 @@ pub struct TransactionView {
     pub sponsor: Option<AccountId>,
     /// The transaction's instructions, in execution order.
     pub instructions: Vec<Step>,
-    /// The public keys that signed the transaction.
+    /// The names of the keys that signed the transaction. The name of an Ed25519 key is the public key.
     pub signers: Vec<PublicKey>,
 }
 
@@ -275,7 +288,8 @@ pub struct ReceiptView {
     pub error: Option<ExecutionError>,
     /// The index of the instruction that failed, counted from 0, or `null` if the transaction succeeded.
     pub instruction: Option<u8>,
-    /// The events that the transaction emitted.
+    /// The events that the transaction emitted. A failed transaction has none, except for the `contract_failed` event of a
+    /// contract call.
     pub events: Vec<Event>,
 }
 
@@ -503,7 +517,15 @@ impl BlockCall for Tx {
             return Err(ProofError::Other("other data than the requested transaction".to_owned()));
         };
         let found = one.transaction.0.id();
-        if found != self.id {
+        let is_requested = found == self.id;
+        #[cfg(feature = "v0_5")]
+        let is_requested = is_requested
+            || one
+                .transaction
+                .0
+                .ethereum_raw()
+                .is_some_and(|raw| quorate_types::Word::keccak(raw).0 == self.id.0);
+        if !is_requested {
             return Err(ProofError::Other(format!(
                 "transaction {found}, but the request was for transaction {}",
                 self.id

@@ -57,6 +57,10 @@ pub fn assets_of(body: &TransactionBody) -> Vec<AssetId> {
         | Instruction::Burn { asset, .. }
         | Instruction::FreezeHolder { asset, .. }
         | Instruction::RequireBalance { asset, .. } => Some(asset),
+        #[cfg(feature = "v0_5")]
+        Instruction::LinkAddress { kind: quorate_types::contracts::LinkKind::Asset, id } => {
+            Some(AssetId(id.0))
+        }
         _ => None,
     });
     let mut assets: Vec<_> = named.filter(|asset| *asset != AssetId::NATIVE).collect();
@@ -93,6 +97,12 @@ pub fn describe(body: &TransactionBody, assets: &[AssetLabel]) -> Description {
         lines.push(format!("Step {number}: {actor} {}.", action(&step.instruction, &assets)));
         if let Instruction::SetAccountKeys { account, .. } = step.instruction {
             warnings.push(format!("Step {number} changes who controls the account {}.", account.bech32m()));
+        }
+        #[cfg(feature = "v0_5")]
+        if step.instruction.gas_limit().is_some() {
+            warnings.push(format!(
+                "Step {number} runs a contract, which acts on behalf of {actor}. Its effects are not described here."
+            ));
         }
     }
     for asset in assets_of(body).into_iter().filter(|asset| assets.label(*asset).is_none()) {
@@ -217,6 +227,34 @@ fn action(instruction: &Instruction, assets: &Assets<'_>) -> String {
             format!("requires that {} does not exist", entry(namespace, key))
         }
         I::RequireHeightBelow { height } => format!("requires a block below height {height}"),
+        #[cfg(feature = "v0_5")]
+        I::RequireTimeBefore { time_ms } => format!("requires a block time before {}", time_ms.utc()),
+        #[cfg(feature = "v0_5")]
+        I::RequireTimeFrom { time_ms } => format!("requires a block time of {} or later", time_ms.utc()),
+        #[cfg(feature = "v0_5")]
+        I::SetContracts { settings, .. } => format!(
+            "applies the governance proposal that sets the contract mode to {} and the EVM chain id to {}",
+            settings.mode, settings.evm_chain_id
+        ),
+        #[cfg(feature = "v0_5")]
+        I::Ethereum { gas, raw } => {
+            format!("sends the Ethereum transaction 0x{} with a gas limit of {gas}", hex::encode(&**raw))
+        }
+        #[cfg(feature = "v0_5")]
+        I::CallContract { address, value, gas, input } => format!(
+            "calls the contract {} with {}, a gas limit of {gas} and the input 0x{}",
+            address.checksummed(),
+            assets.amount(*value, AssetId::NATIVE),
+            hex::encode(&**input)
+        ),
+        #[cfg(feature = "v0_5")]
+        I::LinkAddress { kind: quorate_types::contracts::LinkKind::Asset, id } => {
+            format!("permanently links {} to its Ethereum address", assets.name(AssetId(id.0)))
+        }
+        #[cfg(feature = "v0_5")]
+        I::LinkAddress { id, .. } => {
+            format!("permanently links the account {} to its Ethereum address", AccountId(id.0).bech32m())
+        }
         I::ChangeSeat { .. } | I::SetParameters { .. } | I::NameAdmin { .. } => {
             format!("applies the governance proposal {}", shown(&json!(instruction).to_string()))
         }

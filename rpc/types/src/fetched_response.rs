@@ -10,7 +10,9 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 /// A field that identifies a method's response, the method, and the fields that hold its parameters.
-const METHODS: [(&str, &str, &[&str]); 13] = [
+const METHODS: [(&str, &str, &[&str]); 15] = [
+    ("ethereum_address", "ethereum_address", &["address"]),
+    ("evm_chain_id", "contract_settings", &[]),
     ("balances", "account", &["address"]),
     ("symbol", "asset", &["id"]),
     ("state_bytes", "organisation", &["id"]),

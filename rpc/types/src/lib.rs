@@ -11,6 +11,7 @@
 //!
 //! - [`state`] reads accounts, assets, data entries, chain parameters and validators.
 //! - [`block`] reads blocks, transactions and receipts.
+//! - `contracts` reads the contract settings and Ethereum addresses. It needs the feature `v0_5`.
 //! - [`submit`] submits, checks and simulates transactions.
 //! - [`status`] reports what became of a transaction, and an account's pending nonce.
 //! - [`building`] encodes and decodes transactions for clients that have no SDK.
@@ -42,11 +43,16 @@
 //!
 //! # Features
 //!
-//! The feature `schema` derives the JSON Schemas from which a node generates its OpenAPI and OpenRPC documents.
+//! The feature `schema` derives the JSON Schemas from which a node generates its OpenAPI and OpenRPC documents. The
+//! feature `v0_5` adds protocol version 3, with contracts and more kinds of keys.
 
 pub mod block;
 pub mod building;
 pub mod call;
+#[cfg(feature = "v0_5")]
+pub mod contracts;
+#[cfg(feature = "v0_5")]
+pub mod contract_calls;
 pub mod description;
 pub mod epochs;
 mod error;
@@ -56,6 +62,8 @@ mod fork;
 pub mod history;
 pub mod idempotency;
 pub mod json;
+#[cfg(feature = "v0_5")]
+pub mod key_signature;
 mod known;
 pub mod links;
 pub mod lists;
@@ -74,6 +82,8 @@ pub mod submit;
 pub mod sync;
 mod time;
 pub mod transaction_file;
+#[cfg(feature = "v0_5")]
+pub mod version_3;
 
 pub use call::{At, Call};
 pub use error::{RpcError, Unproven};

@@ -1,12 +1,17 @@
 //! Summaries of transactions, with the amounts that they moved.
 
+#[cfg(feature = "v0_5")]
+mod contract_calls;
+
+use borsh::io::{Read, Result as IoResult, Write};
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::codec::Bytes;
 use quorate_types::instruction::MEMO_BYTES_MAX;
 use quorate_types::receipt::{Event, Receipt, ReceiptStatus};
 use quorate_types::text::shown;
 use quorate_types::{
-    AccountId, Amount, AssetId, Digest, Header, Height, Instruction, TimestampMs, Transaction, TransactionId,
+    AccountId, Amount, AssetId, Digest, Header, Height, Instruction, Step, TimestampMs, Transaction,
+    TransactionId,
 };
 use serde::{Deserialize, Serialize};
 
@@ -29,20 +34,20 @@ pub struct TransactionRow {
     pub success: bool,
     /// The type of each instruction, such as `transfer`.
     pub instructions: Vec<String>,
-    /// The amounts that the transaction transferred, minted or burned, in order.
+    /// The amounts that the transaction transferred, minted, burned or moved in contract calls, in order.
     pub movements: Vec<Movement>,
     /// The digests of the documents that the transaction anchored.
     pub documents: Vec<Digest>,
 }
 
-/// An amount that was transferred, minted or burned.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, BorshDeserialize)]
+/// An amount that was transferred, minted, burned or moved by a contract call.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct Movement {
-    /// The account that was debited, or `null` if the amount was minted.
+    /// The account that was debited, or `null` if the amount was minted or a contract call has no single payer.
     pub from: Option<AccountId>,
-    /// The account that was credited, or `null` if the amount was burned.
+    /// The account that was credited, or `null` if the amount was burned or a contract call has no single payee.
     pub to: Option<AccountId>,
     /// The asset.
     pub asset: AssetId,
@@ -50,6 +55,64 @@ pub struct Movement {
     pub amount: Amount,
     /// The memo of a transfer, in hexadecimal. It is empty if there is none.
     pub memo: Bytes<MEMO_BYTES_MAX>,
+    /// Whether the amount is a net effect of a contract call or an Ethereum transaction. The field is omitted if it is
+    /// `false`.
+    #[serde(default, skip_serializing_if = "crate::call::is_false")]
+    pub contract: bool,
+}
+
+/// The byte that precedes the encoding of a contract call's movement. Other movements start with the 0 or 1 of an option,
+/// so history indexes of earlier releases stay readable.
+const CONTRACT_PREFIX: u8 = 2;
+
+impl BorshSerialize for Movement {
+    fn serialize<W: Write>(&self, writer: &mut W) -> IoResult<()> {
+        if self.contract {
+            writer.write_all(&[CONTRACT_PREFIX])?;
+        }
+        BorshSerialize::serialize(&(self.from, self.to, self.asset, self.amount, &self.memo), writer)
+    }
+}
+
+impl BorshDeserialize for Movement {
+    fn deserialize_reader<R: Read>(reader: &mut R) -> IoResult<Self> {
+        let first = [u8::deserialize_reader(reader)?];
+        let contract = first == [CONTRACT_PREFIX];
+        let mut fields = Read::chain(&first[usize::from(contract)..], reader);
+        let (from, to, asset, amount, memo) = BorshDeserialize::deserialize_reader(&mut fields)?;
+        Ok(Self { from, to, asset, amount, memo, contract })
+    }
+}
+
+impl Movement {
+    /// Returns the movements that an event reports, without the memo of a transfer.
+    #[must_use]
+    pub fn of_event(event: &Event) -> Vec<Self> {
+        let (from, to, asset, amount) = match *event {
+            Event::Transferred { from, to, asset, amount } => (Some(from), Some(to), asset, amount),
+            Event::Minted { asset, to, amount } => (None, Some(to), asset, amount),
+            Event::Burned { asset, from, amount } => (Some(from), None, asset, amount),
+            #[cfg(feature = "v0_5")]
+            Event::ContractRan { ref balances, .. } => return contract_calls::movements(balances),
+            _ => return Vec::new(),
+        };
+        vec![Self { from, to, asset, amount, ..Self::default() }]
+    }
+
+    /// Returns the movements of a committed transaction, given its steps and the events in its receipt.
+    #[must_use]
+    pub fn all_of(steps: &[Step], events: &[Event]) -> Vec<Self> {
+        // Each transfer instruction causes exactly one event, and the events are in the order of the instructions.
+        let mut memos = steps.iter().filter_map(|step| match &step.instruction {
+            Instruction::Transfer { memo, .. } => Some(memo.clone()),
+            _ => None,
+        });
+        let mut movements: Vec<_> = events.iter().flat_map(Self::of_event).collect();
+        for transfer in movements.iter_mut().filter(|one| !one.contract && one.from.and(one.to).is_some()) {
+            transfer.memo = memos.next().unwrap_or_default();
+        }
+        movements
+    }
 }
 
 impl TransactionRow {
@@ -57,28 +120,10 @@ impl TransactionRow {
     #[must_use]
     pub fn new(header: &Header, index: u32, transaction: &Transaction, receipt: &Receipt) -> Self {
         let steps = &transaction.body().instructions;
-        // Each transfer instruction causes exactly one event, and the events are in the order of the instructions.
-        let mut memos = steps.iter().filter_map(|step| match &step.instruction {
-            Instruction::Transfer { memo, .. } => Some(memo.clone()),
+        let document = |event: &Event| match event {
+            Event::DocumentAnchored { digest, .. } => Some(*digest),
             _ => None,
-        });
-        let mut movements = Vec::new();
-        let mut documents = Vec::new();
-        for event in receipt.events.iter() {
-            let (from, to, asset, amount, memo) = match *event {
-                Event::Transferred { from, to, asset, amount } => {
-                    (Some(from), Some(to), asset, amount, memos.next())
-                }
-                Event::Minted { asset, to, amount } => (None, Some(to), asset, amount, None),
-                Event::Burned { asset, from, amount } => (Some(from), None, asset, amount, None),
-                Event::DocumentAnchored { digest, .. } => {
-                    documents.push(digest);
-                    continue;
-                }
-                _ => continue,
-            };
-            movements.push(Movement { from, to, asset, amount, memo: memo.unwrap_or_default() });
-        }
+        };
         Self {
             id: transaction.id(),
             height: header.height,
@@ -87,8 +132,8 @@ impl TransactionRow {
             sender: transaction.body().account,
             success: receipt.status == ReceiptStatus::Success,
             instructions: steps.iter().map(|step| type_name(&step.instruction).to_owned()).collect(),
-            movements,
-            documents,
+            movements: Movement::all_of(steps, &receipt.events),
+            documents: receipt.events.iter().filter_map(document).collect(),
         }
     }
 }
@@ -124,5 +169,17 @@ const fn type_name(instruction: &Instruction) -> &'static str {
         Instruction::ChangeSeat { .. } => "change_seat",
         Instruction::SetParameters { .. } => "set_parameters",
         Instruction::NameAdmin { .. } => "name_admin",
+        #[cfg(feature = "v0_5")]
+        Instruction::RequireTimeBefore { .. } => "require_time_before",
+        #[cfg(feature = "v0_5")]
+        Instruction::RequireTimeFrom { .. } => "require_time_from",
+        #[cfg(feature = "v0_5")]
+        Instruction::SetContracts { .. } => "set_contracts",
+        #[cfg(feature = "v0_5")]
+        Instruction::Ethereum { .. } => "ethereum",
+        #[cfg(feature = "v0_5")]
+        Instruction::CallContract { .. } => "call_contract",
+        #[cfg(feature = "v0_5")]
+        Instruction::LinkAddress { .. } => "link_address",
     }
 }

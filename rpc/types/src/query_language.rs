@@ -74,18 +74,19 @@ impl Filter {
         let touched: Vec<_> = self.accounts.iter().filter(|account| !acts(account)).collect();
         let of_events = self.event.is_some() || self.asset.is_some() || self.data.is_some();
         if !of_events {
-            let is_touched =
-                |account: &AccountId| receipt.events.iter().any(|event| event.accounts().contains(account));
+            let is_touched = |account: &AccountId| {
+                receipt.events.iter().any(|event| event.all_accounts().any(|one| one == *account))
+            };
             return touched.into_iter().all(is_touched);
         }
         receipt.events.iter().any(|event| {
             self.event.as_deref().is_none_or(|name| name == event.name())
-                && self.asset.is_none_or(|asset| event.asset() == Some(asset))
+                && self.asset.is_none_or(|asset| concerns(event, asset))
                 && self
                     .data
                     .as_ref()
                     .is_none_or(|data| event.data_key().is_some_and(|key| key.starts_with(data)))
-                && touched.iter().all(|account| event.accounts().contains(account))
+                && touched.iter().all(|account| event.all_accounts().any(|one| one == **account))
         })
     }
 
@@ -135,6 +136,15 @@ impl Filter {
         }
         Ok(())
     }
+}
+
+/// Returns whether an event names an asset, or reports that a contract call changed a balance of it.
+fn concerns(event: &Event, asset: AssetId) -> bool {
+    #[cfg(feature = "v0_5")]
+    if event.balance_changes().iter().any(|change| change.asset == asset) {
+        return true;
+    }
+    event.asset() == Some(asset)
 }
 
 /// A condition that has one value.

@@ -3,6 +3,8 @@
 
 use crate::Call;
 use crate::block::{Block, BlockByHash, BlockCall, BlockResults, HeaderAt, Tx};
+#[cfg(feature = "v0_5")]
+use crate::contracts::{ContractSettingsOf, EthereumAddress};
 use crate::error::{RpcError, Unproven};
 use crate::folder::{FileAt, FileView};
 use crate::json;
@@ -150,6 +152,10 @@ impl SavedProof {
             Rules::METHOD => (Self::state::<Rules>, true),
             Validators::METHOD => (Self::state::<Validators>, true),
             SeatOf::METHOD => (Self::state::<SeatOf>, true),
+            #[cfg(feature = "v0_5")]
+            ContractSettingsOf::METHOD => (Self::state::<ContractSettingsOf>, true),
+            #[cfg(feature = "v0_5")]
+            EthereumAddress::METHOD => (Self::state::<EthereumAddress>, true),
             Block::METHOD => (Self::block::<Block>, false),
             BlockByHash::METHOD => (Self::block::<BlockByHash>, false),
             BlockResults::METHOD => (Self::block::<BlockResults>, false),
@@ -221,7 +227,7 @@ impl SavedProof {
         let value = serde_json::to_value(&statement).map_err(unsound)?;
         let mut proven = self.agreed(Verified::new(value, &proof), false)?;
         if let Some(fields) = proven.value.as_object_mut() {
-            let mut limits = statement.unproven();
+            let mut limits = evidence.unproven(&statement);
             limits.extend(evidence.opening.unproven(trusted.epoch()));
             fields.insert("unproven".to_owned(), limits.into());
         }

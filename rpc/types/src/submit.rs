@@ -40,7 +40,7 @@ call! {
 call! {
     /// Simulates a transaction on the current state and returns its receipt, without checking its signatures or nonce.
     SimulateTx = "simulate_tx" -> SimulatedView {
-        /// The binary encoding of the transaction, in hexadecimal.
+        /// The binary encoding of the transaction, or of its body without any signatures, in hexadecimal.
         tx: String,
     }
 }
@@ -70,7 +70,7 @@ pub struct CheckedView {
     /// The sending account's next nonce. A transaction with a higher nonce waits in the mempool until the gap is
     /// filled.
     pub next_nonce: Nonce,
-    /// The number of work units that the transaction would be charged.
+    /// The number of work units that the transaction would be charged. A contract call counts with its whole gas limit.
     pub work: u64,
     /// The account whose quota would pay, which is the sponsor if there is one and otherwise the sender.
     pub payer: AccountId,
@@ -84,9 +84,10 @@ pub struct SimulatedView {
     pub id: TransactionId,
     /// The height of the state on which the simulation ran.
     pub height: Height,
-    /// The receipt that the transaction would produce.
+    /// The receipt that the transaction would produce. Its events have the gas used and the revert data of contract
+    /// calls.
     pub receipt: ReceiptView,
-    /// The number of work units that the transaction would be charged.
+    /// The number of work units that the transaction would be charged. A contract call counts with its whole gas limit.
     pub work: u64,
 }
 

@@ -318,10 +318,7 @@ fn a_visitor_verifies_a_statement_and_sees_what_is_not_proven() {
     browser.click("main a[href^='/explorer/verify']");
     browser.wait_for_text("#verdict", "Not verified yet");
     browser.click("#verify button");
-    assert_says(
-        &browser.wait_for_text("#verdict", "✓ Verified"),
-        &["Not proven", "co-signed", "provisional"],
-    );
+    assert_says(&browser.wait_for_text("#verdict", "✓ Verified"), &["Not proven", "provisional"]);
     let shown = browser.text("#statement").unwrap();
     assert_says(
         &shown,

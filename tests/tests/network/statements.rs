@@ -123,7 +123,7 @@ fn a_statement_is_the_same_in_every_format_and_a_changed_proof_is_rejected() {
     assert_says(&books.run(&period), &["12.50", "+0.05", "12.55", "invoice-1042", "Not verified"]);
     let part = books.json(&format!("{period} {GENESIS}"));
     assert_eq!((&part["verified"], &part["period_ended"]), (&json!(true), &json!(true)));
-    assert_eq!(part["unproven"].as_array().map(Vec::len), Some(1));
+    assert_eq!(part["unproven"].as_array().map(Vec::len), Some(0));
     assert_eq!(part["movements"], books.json(&period)["movements"]);
 
     let whole = format!("statement {} --asset EUR", books.payee);
@@ -144,7 +144,7 @@ fn a_statement_is_the_same_in_every_format_and_a_changed_proof_is_rejected() {
     assert_says(&fail(&books.verify("all.json", "")), &["has no proofs"]);
     books.run(&format!("{whole} --proof @all.proof"));
     let report = succeed(&books.verify("all.proof", "--out @proven.csv --decimal-comma"));
-    assert_says(&report, &["3 movements", "co-signed", "provisional"]);
+    assert_says(&report, &["3 movements", "provisional"]);
     assert_eq!(books.read("proven.csv"), books.read("streamed.csv"));
 
     let saved: Value = serde_json::from_str(&books.read("all.proof")).unwrap();

@@ -15,6 +15,8 @@ use std::time::Instant;
 
 /// The maximum number of words in a memo search.
 const WORDS_MAX: usize = 16;
+/// A page ends early once it has more movements than this, because one contract call can have over a thousand.
+const PAGE_MOVEMENTS: usize = 10_000;
 
 /// The conditions of a search.
 struct Filter<'a> {
@@ -165,10 +167,11 @@ impl Query<'_> {
         let deadline = Instant::now() + self.search_time;
         let mut page = Page::new(Vec::new(), None, self.height);
         let start = position;
+        let mut movements = 0;
         while (low..=high).contains(&position) {
             let is_late = position != start && Instant::now() >= deadline;
             // With an index it is cheap to look for one more match, which avoids an empty last page.
-            if is_late || (page.items.len() == limit && index.is_none()) {
+            if is_late || movements > PAGE_MOVEMENTS || (page.items.len() == limit && index.is_none()) {
                 page.next = Some(cursor_before(position, reverse));
                 break;
             }
@@ -184,6 +187,7 @@ impl Query<'_> {
                     break;
                 }
                 Step::Found(row) => {
+                    movements += row.movements.len();
                     page.items.push(row);
                     position = position.step(reverse);
                 }

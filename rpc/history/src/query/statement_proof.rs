@@ -7,8 +7,8 @@ use crate::keys::{Position, damaged};
 use crate::terms::{Postings, Term};
 use quorate_rpc_types::movements::TransactionRow;
 use quorate_rpc_types::statement::{
-    BlockEvidence, Boundary, Evidence, PROVEN_TRANSACTIONS_MAX, Statement, StatementAnswer, StatementOf,
-    balance_of,
+    BlockEvidence, Boundary, Counters, Evidence, PROVEN_TRANSACTIONS_MAX, Statement, StatementAnswer,
+    StatementOf, balance_of,
 };
 use quorate_types::codec::encode;
 use quorate_types::proof::{Content, Hexed, Proof, TransactionProof};
@@ -81,11 +81,13 @@ impl Query<'_> {
         } else {
             boundary.block.insert(self.certified(height)?).result.state_root
         };
+        Counters::read(&state, statement.account, boundary.version())?;
         boundary.entries = state.entry_proofs(state_root)?;
         Ok(boundary)
     }
 
-    /// Returns the transactions of the period that changed the balance or that the account sent.
+    /// Returns the transactions of the period that changed the balance, that debited the account in any asset, or that
+    /// it sent.
     fn positions(&self, statement: &Statement) -> Result<Vec<Position>> {
         let store = self.past()?;
         let mut positions = BTreeSet::new();

@@ -1,15 +1,17 @@
 //! The proof of a statement, and its verification. `docs/adr/0031-statements-prove-themselves.md` explains the design.
 //!
 //! The verifier builds the statement itself from two proven states and the proven transactions between them. An omitted
-//! movement shows in the closing balance. An omitted transaction that the account sent also shows in its nonce.
+//! movement shows in the closing balance. An omitted transaction that the account sent also shows in its nonce. From
+//! protocol version 3, an omitted debit in another account's transaction shows in a second counter.
 
+use super::counters::{COUNTING_VERSION, Counters};
 use super::{BalanceAt, Statement, StatementOf, balance_of};
 use crate::movements::TransactionRow;
 use quorate_types::codec::List;
 use quorate_types::proof::{
     Content, EntryProof, LightClient, Proof, ProofError, ProvenState, TransactionProof,
 };
-use quorate_types::state::{StateError, StateReader};
+use quorate_types::state::StateError;
 use quorate_types::{BlockResult, CertifiedHeader, Epoch, Height, TimestampMs};
 use serde::{Deserialize, Serialize};
 
@@ -25,7 +27,7 @@ pub struct Evidence {
     pub opening: Boundary,
     /// The state at the end of the period.
     pub closing: Boundary,
-    /// The transactions that changed the balance or that the account sent, grouped by block and oldest first.
+    /// The transactions that changed the balance, that debited the account or that it sent, grouped by block and oldest first.
     pub blocks: Vec<BlockEvidence>,
 }
 
@@ -41,7 +43,7 @@ pub struct Boundary {
     pub genesis: Option<BlockResult>,
     /// The following block, which proves that no later block falls before that time, or `null` if there is none yet.
     pub next: Option<CertifiedHeader>,
-    /// The state entries of the account, its balance and the asset.
+    /// The state entries of the account, its balance, its counters and the asset.
     pub entries: Vec<EntryProof>,
 }
 
@@ -82,6 +84,13 @@ fn unreadable(error: StateError) -> ProofError {
 impl Boundary {
     fn height(&self) -> Height {
         self.block.as_ref().map_or(Height::ZERO, |block| block.header.height)
+    }
+
+    /// Returns the protocol version of the block that produced this state. For genesis, it is that of the first block,
+    /// because a successor chain inherits the counters of its predecessor.
+    #[must_use]
+    pub fn version(&self) -> u16 {
+        self.block.as_ref().or(self.next.as_ref()).map_or(0, |block| block.header.version)
     }
 
     fn time(&self) -> Option<TimestampMs> {
@@ -132,14 +141,30 @@ impl Boundary {
     }
 }
 
+/// The limit of every proof that covers a block from before protocol version 3.
+const UNCOUNTED_DEBITS: &str = "A debit in a transaction that this account co-signed but did not send could be missing, \
+                                but only together with credits of exactly the same total.";
+
 impl Evidence {
+    /// Returns a sentence for each claim of `statement` that this evidence cannot prove. Call it with the result of
+    /// [`Self::verify`].
+    #[must_use]
+    pub fn unproven(&self, statement: &Statement) -> Vec<&'static str> {
+        // The protocol version never decreases, so the first block of the period decides.
+        let is_counted =
+            self.opening.next.as_ref().is_some_and(|first| first.header.version >= COUNTING_VERSION);
+        let mut limits = statement.unproven();
+        limits.retain(|limit| !is_counted || *limit != UNCOUNTED_DEBITS);
+        limits
+    }
+
     /// Returns the highest block that the evidence contains.
     #[must_use]
     pub fn latest(&self) -> Option<&CertifiedHeader> {
         self.closing.next.as_ref().or(self.closing.block.as_ref())
     }
 
-    /// Verifies the evidence, and returns the statement that it proves for `call`. [`Statement::unproven`] lists the
+    /// Verifies the evidence, and returns the statement that it proves for `call`. [`Self::unproven`] lists the
     /// limits of the proof.
     ///
     /// # Errors
@@ -160,25 +185,30 @@ impl Evidence {
         let is_opening = from.map_or(first == Height::ZERO, |from| self.opening.is_last_before(from));
         require(is_opening && first <= last, "the balance at the start of the period")?;
 
-        let nonce = |state: &ProvenState<'_>| {
-            let account = state.account_entry(call.address).map_err(unreadable)?;
-            Ok::<_, ProofError>(account.map_or(0, |account| account.nonce.0))
-        };
-        let sent = self.append_movements(&mut statement, trusted)?;
+        let before = Counters::read(&opening, call.address, self.opening.version()).map_err(unreadable)?;
+        let after = Counters::read(&closing, call.address, self.closing.version()).map_err(unreadable)?;
+        let proven = self.append_movements(&mut statement, trusted)?;
         require(
-            nonce(&opening)?.checked_add(sent) == Some(nonce(&closing)?),
+            before.sent.checked_add(proven.sent) == Some(after.sent),
             "a transaction that the account sent in the period is omitted",
+        )?;
+        require(
+            before.debited_by_others.checked_add(proven.debited_by_others) == Some(after.debited_by_others),
+            "another account's transaction that debited the account in the period is omitted",
         )?;
         Ok(statement)
     }
 
-    /// Appends the proven movements, checks that they lead to the closing balance, and returns the number of
-    /// transactions that the account sent.
-    fn append_movements(&self, statement: &mut Statement, trusted: &LightClient) -> Result<u64, ProofError> {
+    /// Appends the proven movements, checks that they lead to the closing balance, and counts their transactions.
+    fn append_movements(
+        &self,
+        statement: &mut Statement,
+        trusted: &LightClient,
+    ) -> Result<Counters, ProofError> {
         const UNBALANCED: &str = "a movement is omitted, so the movements do not lead to the closing balance";
         let mut balance = statement.opening.balance;
         let mut previous = (statement.opening.height, u32::MAX);
-        let mut sent = 0;
+        let mut counted = Counters::default();
         for BlockEvidence { block, transactions } in &self.blocks {
             trusted.verify(block)?;
             let mut proof = Proof { block: block.clone(), content: Content::Header };
@@ -192,25 +222,29 @@ impl Evidence {
                 }
                 previous = position;
                 let row = TransactionRow::new(&block.header, position.1, &one.transaction.0, &one.receipt.0);
-                sent += u64::from(row.sender == statement.account);
+                counted.sent += u64::from(row.sender == statement.account);
+                #[cfg(feature = "v0_5")]
+                if block.header.version >= COUNTING_VERSION {
+                    let debited =
+                        quorate_types::receipt::debited_by_others(row.sender, &one.receipt.0.events);
+                    counted.debited_by_others += u64::from(debited.contains(&statement.account));
+                }
                 balance = statement.append(&row, balance).ok_or_else(|| incomplete(UNBALANCED))?;
             }
         }
         require(balance == statement.closing.balance, UNBALANCED)?;
-        Ok(sent)
+        Ok(counted)
     }
 }
 
 impl Statement {
-    /// Returns a sentence for each claim of this statement that its evidence cannot prove.
+    /// Returns a sentence for each claim of this statement that its evidence may be unable to prove.
+    /// [`Evidence::unproven`] omits those that protocol version 3 proves.
     #[must_use]
     pub fn unproven(&self) -> Vec<&'static str> {
         let mut limits = Vec::new();
         if self.opening.height < self.closing.height {
-            limits.push(
-                "A debit in a transaction that this account co-signed but did not send could be missing, but only \
-                 together with credits of exactly the same total.",
-            );
+            limits.push(UNCOUNTED_DEBITS);
         }
         if self.opening.height == Height::ZERO && self.from_ms.is_some() {
             limits.push(

@@ -3,9 +3,11 @@
 //! [`Csv`] writes a statement for spreadsheets. With `prove`, a statement has [`Evidence`], and a
 //! [`SavedProof`](crate::SavedProof) of it can be verified offline.
 
+mod counters;
 mod csv;
 mod evidence;
 
+pub use counters::Counters;
 pub use csv::Csv;
 pub use evidence::{BlockEvidence, Boundary, Evidence, PROVEN_TRANSACTIONS_MAX};
 
@@ -128,7 +130,8 @@ pub struct Line {
     pub transaction: TransactionId,
     /// `true` if the amount was added to the balance, and `false` if it was subtracted.
     pub credit: bool,
-    /// The other account of a transfer, or `null` if the amount was minted or burned.
+    /// The other account of a transfer, or `null` if the amount was minted or burned, or if a contract call has no single
+    /// counterparty.
     pub counterparty: Option<AccountId>,
     /// The amount in the asset's smallest unit.
     pub amount: Amount,
@@ -136,17 +139,21 @@ pub struct Line {
     pub balance: Amount,
     /// The memo of a transfer, in hexadecimal. It is empty if there is none.
     pub memo: Bytes<MEMO_BYTES_MAX>,
+    /// Whether the amount is a net effect of a contract call or an Ethereum transaction. The field is omitted if it is
+    /// `false`.
+    #[serde(default, skip_serializing_if = "crate::call::is_false")]
+    pub contract: bool,
 }
 
 impl Line {
     /// Returns the kind of movement in one word: `received`, `sent`, `minted` or `burned`.
     #[must_use]
     pub const fn kind(&self) -> &'static str {
-        match (self.counterparty, self.credit) {
-            (Some(_), true) => "received",
-            (Some(_), false) => "sent",
-            (None, true) => "minted",
-            (None, false) => "burned",
+        match (self.counterparty.is_some() || self.contract, self.credit) {
+            (true, true) => "received",
+            (true, false) => "sent",
+            (false, true) => "minted",
+            (false, false) => "burned",
         }
     }
 }
@@ -199,6 +206,7 @@ impl Statement {
                     amount,
                     balance,
                     memo: movement.memo.clone(),
+                    contract: movement.contract,
                 });
             }
         }

@@ -1,0 +1,24 @@
+//! The API errors for contract calls that are rejected before they run.
+
+use super::kinds::ErrorKind;
+use quorate_types::contracts::{ContractRejection, INIT_CODE_BYTES_MAX};
+use serde_json::{Value, json};
+
+pub(super) const fn kind(reason: &ContractRejection) -> ErrorKind {
+    match reason {
+        ContractRejection::Disabled => ErrorKind::ContractsDisabled,
+        ContractRejection::ChainId { .. } => ErrorKind::WrongEvmChain,
+        ContractRejection::InitCode { .. } => ErrorKind::TransactionTooLarge,
+        _ => ErrorKind::BadGasLimit,
+    }
+}
+
+pub(super) fn data(reason: &ContractRejection) -> Value {
+    match reason {
+        ContractRejection::ChainId { expected, found } => json!({ "expected": expected, "found": found }),
+        ContractRejection::InitCode { bytes } => json!({ "bytes": bytes, "max_bytes": INIT_CODE_BYTES_MAX }),
+        ContractRejection::IntrinsicGas { needed, .. } => json!({ "min_gas": needed }),
+        ContractRejection::Work { work, max } => json!({ "work": work, "max_work": max }),
+        _ => Value::Null,
+    }
+}

@@ -1,0 +1,170 @@
+//! Methods that read the contract settings and Ethereum addresses. Both support proofs.
+
+use crate::state::{After, state_call};
+use quorate_types::contracts::{ContractMode, account_address, asset_address};
+use quorate_types::state::{ContractReader, StateError, StateReader};
+use quorate_types::{AccountId, Address, AssetId, Word};
+use serde::{Deserialize, Serialize};
+use std::fmt;
+use std::str::FromStr;
+
+state_call! {
+    /// Returns the contract mode and the EVM chain id.
+    #[non_exhaustive]
+    ContractSettingsOf = "contract_settings" -> ContractSettingsView {}
+    named |_this| "record of the contract settings".to_owned();
+    read settings
+}
+
+state_call! {
+    /// Returns an account's Ethereum address or the owner of an Ethereum address, and whether it is linked or a contract.
+    #[non_exhaustive]
+    EthereumAddress = "ethereum_address" -> EthereumAddressView {
+        /// An account's address in hexadecimal or bech32m, or an Ethereum address.
+        address: AnyAddress,
+    }
+    named |this| format!("address {}", this.address);
+    read address
+}
+
+/// The address of an account, or an Ethereum address.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(try_from = "String", into = "String")]
+#[non_exhaustive]
+pub enum AnyAddress {
+    /// An account's address, written in hexadecimal or bech32m.
+    Account(AccountId),
+    /// An Ethereum address, written with `0x`. It can be the reserved address of a native account or an asset.
+    Ethereum(Address),
+}
+
+impl FromStr for AnyAddress {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        if text.starts_with("0x") {
+            text.parse().map(Self::Ethereum).map_err(|error| format!("invalid Ethereum address: {error}"))
+        } else {
+            text.parse().map(Self::Account).map_err(|error| error.to_string())
+        }
+    }
+}
+
+impl TryFrom<String> for AnyAddress {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Self, String> {
+        text.parse()
+    }
+}
+
+impl fmt::Display for AnyAddress {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Account(account) => account.fmt(f),
+            Self::Ethereum(address) => address.fmt(f),
+        }
+    }
+}
+
+impl From<AnyAddress> for String {
+    fn from(address: AnyAddress) -> Self {
+        address.to_string()
+    }
+}
+
+#[cfg(feature = "schema")]
+impl schemars::JsonSchema for AnyAddress {
+    fn schema_name() -> std::borrow::Cow<'static, str> {
+        "AnyAddress".into()
+    }
+
+    fn json_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {
+        schemars::json_schema!({
+            "description": "An account's address in hexadecimal or bech32m, or an Ethereum address.",
+            "type": "string",
+            "pattern": "^([0-9a-f]{64}|quorate1[02-9ac-hj-np-z]{58}|0x[0-9a-fA-F]{40})$"
+        })
+    }
+}
+
+/// A chain's contract settings, as returned by `contract_settings`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct ContractSettingsView {
+    /// Whether contracts run, and who may create them.
+    pub mode: ContractMode,
+    /// The chain id that Ethereum transactions sign (EIP-155), or 0 if none has been chosen.
+    pub evm_chain_id: u64,
+    /// The difference between an EVM block number and its height. It is 0 until a disaster recovery.
+    pub number_offset: u64,
+}
+
+/// An Ethereum address and its owner, as returned by `ethereum_address`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct EthereumAddressView {
+    /// The address in the request.
+    pub address: AnyAddress,
+    /// The address that contracts and Ethereum tools use.
+    pub ethereum_address: Address,
+    /// The account at the address, or `null` if it does not exist or the reserved address in the request is not linked to
+    /// an account.
+    pub account: Option<AccountId>,
+    /// The asset to which the address is linked, or `null`.
+    pub asset: Option<AssetId>,
+    /// Whether the Ethereum address leads to its owner. A reserved address does so only after `link_address` or the
+    /// owner's first `call_contract`. The address of a wallet or contract always does.
+    pub linked: bool,
+    /// The Keccak-256 hash of the contract's code, or `null` if the address is not a contract.
+    pub code_hash: Option<Word>,
+}
+
+impl EthereumAddressView {
+    /// Looks up an address in a state.
+    ///
+    /// # Errors
+    /// Fails if the state cannot be read.
+    pub fn read(state: &impl StateReader, address: AnyAddress) -> Result<Self, StateError> {
+        let (ethereum_address, mut account) = match address {
+            AnyAddress::Account(account) => (account_address(account), Some(account)),
+            AnyAddress::Ethereum(address) => (address, (!address.is_reserved()).then(|| address.account())),
+        };
+        let mut view =
+            Self { address, ethereum_address, account: None, asset: None, linked: true, code_hash: None };
+        if ethereum_address.is_reserved() {
+            let owner = state.link(ethereum_address)?;
+            view.asset =
+                owner.map(|id| AssetId(id.0)).filter(|asset| asset_address(*asset) == ethereum_address);
+            let owner = owner.map(|id| AccountId(id.0)).filter(|_| view.asset.is_none());
+            account = account.or(owner);
+            view.linked = if account.is_some() { owner == account } else { view.asset.is_some() };
+        } else {
+            view.code_hash = state.code_hash(ethereum_address)?;
+        }
+        if let Some(account) = account {
+            view.account = state.account_entry(account)?.map(|_| account);
+        }
+        Ok(view)
+    }
+}
+
+fn settings<S: StateReader>(
+    _: &ContractSettingsOf,
+    state: &S,
+    _: After,
+) -> Result<Option<ContractSettingsView>, StateError> {
+    let entry = state.contracts_entry()?;
+    let (mode, evm_chain_id) = (entry.settings.mode, entry.settings.evm_chain_id);
+    Ok(Some(ContractSettingsView { mode, evm_chain_id, number_offset: entry.number_offset }))
+}
+
+fn address<S: StateReader>(
+    call: &EthereumAddress,
+    state: &S,
+    _: After,
+) -> Result<Option<EthereumAddressView>, StateError> {
+    EthereumAddressView::read(state, call.address).map(Some)
+}

@@ -1,0 +1,48 @@
+//! Converts the net balance changes of a contract call into movements.
+//!
+//! A receipt does not record who paid whom. The counterparty is named only if it follows from the balances, which is
+//! when one account paid everybody or one account received everything.
+
+use super::Movement;
+use quorate_types::contracts::BalanceChange;
+use quorate_types::{AccountId, Amount, AssetId};
+
+/// Returns the movements of each asset. Debits without a payee precede credits without a payer, and exceed them by the
+/// amount that the call burned.
+pub(super) fn movements(changes: &[BalanceChange]) -> Vec<Movement> {
+    let mut assets = Vec::new();
+    for change in changes {
+        if !assets.contains(&change.asset) {
+            assets.push(change.asset);
+        }
+    }
+    assets.into_iter().flat_map(|asset| of_asset(changes, asset)).collect()
+}
+
+fn of_asset(changes: &[BalanceChange], asset: AssetId) -> Vec<Movement> {
+    let (mut debits, mut credits) = (Vec::new(), Vec::new());
+    for change in changes.iter().filter(|change| change.asset == asset && change.after != change.before) {
+        let side = if change.after < change.before { &mut debits } else { &mut credits };
+        side.push((change.account, change.after.0.abs_diff(change.before.0)));
+    }
+    let total = |side: &[(AccountId, u128)]| side.iter().fold(0, |sum, (_, one)| one.saturating_add(sum));
+    let burned = total(&debits).checked_sub(total(&credits));
+    let movement = |from, to, amount| Movement {
+        from,
+        to,
+        asset,
+        amount: Amount(amount),
+        contract: true,
+        ..Movement::default()
+    };
+    let paid_to = |payee| debits.iter().map(move |(from, amount)| movement(Some(*from), payee, *amount));
+    let paid_by = |payer| credits.iter().map(move |(to, amount)| movement(payer, Some(*to), *amount));
+    match (&debits[..], &credits[..], burned) {
+        ([(payer, _)], _, Some(burned)) => {
+            let rest = (burned > 0).then(|| movement(Some(*payer), None, burned));
+            paid_by(Some(*payer)).chain(rest).collect()
+        }
+        (_, [(payee, _)], Some(0)) => paid_to(Some(*payee)).collect(),
+        _ => paid_to(None).chain(paid_by(None)).collect(),
+    }
+}
