@@ -42,7 +42,7 @@ pub(crate) enum ProofCommand {
 #[derive(Debug, Args)]
 pub(crate) struct SaveArgs {
     /// The API method to call: account, asset, organisation, data, document, file, query_state, validators,
-    /// seat, rules, consensus_params, block, header, block_results, tx or statement.
+    /// seat, rules, consensus_params, contract_settings, ethereum_address, block, header, block_results, tx or statement.
     method: String,
     /// The method's parameters, such as address=quorate1… or height=12.
     #[arg(value_name = "NAME=VALUE")]

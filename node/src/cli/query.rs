@@ -1,6 +1,7 @@
 //! `quorate query`. With `--json` it prints what the node answered, unchanged. With `--genesis` it believes only what is
 //! proven.
 
+mod contracts;
 mod lists;
 mod moment;
 mod paging;
@@ -22,8 +23,11 @@ use moment::{Moment, Selected};
 use pruned::explain_missing_state;
 use quorate_platform::output::Output;
 use quorate_rpc_client::Verified;
-use quorate_rpc_client::types::block::{Block, BlockCall, BlockView, TransactionAnswer, Tx};
+use quorate_rpc_client::types::block::{
+    Block, BlockCall, BlockView, TransactionAnswer, Tx, parse_id_or_hash,
+};
 use quorate_rpc_client::types::call::Provable;
+use quorate_rpc_client::types::contracts::{AnyAddress, ContractSettingsOf};
 use quorate_rpc_client::types::epochs::Epochs;
 use quorate_rpc_client::types::node::{NetInfo, StatusOf, UnconfirmedTxs};
 use quorate_rpc_client::types::recovery::span;
@@ -70,7 +74,8 @@ pub(crate) enum QueryCommand {
     },
     /// Show a committed transaction and its receipt.
     Tx {
-        /// The transaction's id.
+        /// The transaction's id, or the 0x hash of an Ethereum transaction.
+        #[arg(value_parser = parse_id_or_hash)]
         id: TransactionId,
         #[command(flatten)]
         node: NodeAddress,
@@ -86,6 +91,26 @@ pub(crate) enum QueryCommand {
         address: AccountId,
         #[command(flatten)]
         moment: Moment,
+        #[command(flatten)]
+        node: NodeAddress,
+        #[command(flatten)]
+        trust: Trust,
+    },
+    /// Show an account's Ethereum address, or the owner of one.
+    ///
+    /// The command also shows whether the address is linked, and whether it is a contract.
+    Address {
+        /// An account's address, or an Ethereum address.
+        address: AnyAddress,
+        #[command(flatten)]
+        moment: Moment,
+        #[command(flatten)]
+        node: NodeAddress,
+        #[command(flatten)]
+        trust: Trust,
+    },
+    /// Show the contract mode and the EVM chain id.
+    ContractSettings {
         #[command(flatten)]
         node: NodeAddress,
         #[command(flatten)]
@@ -212,22 +237,24 @@ pub(crate) fn run(command: &QueryCommand, output: Output) -> Result<(), CliError
             };
             block(node, trust, call, text, output)
         }
-        QueryCommand::Tx { id, node, trust } => {
-            let text = |tx: &TransactionAnswer, units: &Units, _: Option<&LightClient>| {
-                (tx.timestamp_ms, text_output::transaction(tx, units))
-            };
-            block(node, trust, Tx { id: *id, prove: false }, text, output).inspect_err(|error| {
-                if matches!(error, CliError::Client(_) | CliError::Refused(_)) && !output.is_json() {
-                    show_uncommitted(node, *id, output);
-                }
-            })
-        }
+        QueryCommand::Tx { id, node, trust } => transaction(*id, node, trust, output),
         QueryCommand::Nonce { address, node } => {
             ask(node, &PendingNonce { address: *address }, text_output::nonces, output)
         }
         QueryCommand::Account { address, moment, node, trust } => {
             let call = |height| Account { height, ..Account::new(*address) };
             state(node, trust, Some(moment), call, text_output::account, output)
+        }
+        QueryCommand::Address { address, moment, node, trust } => state(
+            node,
+            trust,
+            Some(moment),
+            |at| contracts::address_at(*address, at),
+            contracts::address,
+            output,
+        ),
+        QueryCommand::ContractSettings { node, trust } => {
+            state(node, trust, None, |_| ContractSettingsOf::new(), contracts::settings, output)
         }
         QueryCommand::Asset { asset, moment, node, trust } => {
             let id = find_asset(asset, node, trust)?;
@@ -259,6 +286,17 @@ pub(crate) fn run(command: &QueryCommand, output: Output) -> Result<(), CliError
             Ok(output.answer(&serde_json::to_string_pretty(&answer).unwrap_or_default(), &answer)?)
         }
     }
+}
+
+fn transaction(id: TransactionId, node: &NodeAddress, trust: &Trust, output: Output) -> Result<(), CliError> {
+    let text = |tx: &TransactionAnswer, units: &Units, _: Option<&LightClient>| {
+        (tx.timestamp_ms, text_output::transaction(tx, units))
+    };
+    block(node, trust, Tx { id, prove: false }, text, output).inspect_err(|error| {
+        if matches!(error, CliError::Client(_) | CliError::Refused(_)) && !output.is_json() {
+            show_uncommitted(node, id, output);
+        }
+    })
 }
 
 /// Returns the id of an asset. With a genesis document, it verifies that the asset has the given symbol.

@@ -255,7 +255,9 @@ impl Writer<'_> {
         let time = line.timestamp_ms.utc();
         let amount =
             format!("{}{}", if line.credit { '+' } else { '-' }, line.amount.with_decimals(decimals));
-        let counterparty = line.counterparty.map(AccountId::bech32m).unwrap_or_default();
+        let counterparty = line.counterparty.map(AccountId::bech32m);
+        let counterparty =
+            counterparty.as_deref().unwrap_or(if line.contract { "(contract call)" } else { "" });
         let rest = format!("{counterparty}  {}", display_text(&line.memo));
         self.row([
             time.get(..19).unwrap_or(&time),

@@ -86,7 +86,7 @@
       const amount = decimal(line.amount, decimals);
       body.append(row("td", [
         element("span", "moment", utc(line.timestamp_ms).slice(0, 19), element("small", "line", hash(line.transaction))),
-        line.counterparty ? hash(line.counterparty) : line.credit ? "Minted" : "Burned",
+        line.counterparty ? hash(line.counterparty) : line.contract ? "Contract call" : line.credit ? "Minted" : "Burned",
         line.memo && element("bdi", "memo", memoText(line.memo)),
         line.credit ? "" : amount,
         line.credit ? amount : "",

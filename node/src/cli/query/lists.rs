@@ -207,6 +207,7 @@ fn transaction(row: &TransactionRow, units: &Units) -> String {
 
 fn movement(movement: &Movement, units: &Units) -> String {
     let verb = match (movement.from, movement.to) {
+        _ if movement.contract => "a contract call moved ",
         (None, _) => "minted ",
         (_, None) => "burned ",
         _ => "",

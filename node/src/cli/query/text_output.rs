@@ -1,5 +1,6 @@
 //! Formats the results of `quorate query` as text.
 
+use super::contracts;
 use crate::cli::amounts::{Unit, Units};
 use crate::cli::receipts::failure;
 use quorate_platform::output::table;
@@ -109,6 +110,7 @@ pub(super) fn transaction(answer: &TransactionAnswer, units: &Units) -> String {
     for instruction in &said.instructions {
         rows.push(("instruction", units.in_words(&json!(instruction)).to_string()));
     }
+    rows.extend(contracts::transaction_rows(answer, units));
     table(&rows)
 }
 
@@ -122,6 +124,7 @@ pub(super) fn account(account: &AccountView, units: &Units) -> String {
         ("work left", format!("{} work units", account.quota.work_left)),
         ("storage", format!("{} bytes of state", account.quota.state_bytes)),
     ];
+    rows.extend(account.address.wallet_address().map(|address| ("ethereum", address.checksummed())));
     if let Some(organisation) = account.organisation {
         rows.push(("organisation", organisation.to_string()));
     }

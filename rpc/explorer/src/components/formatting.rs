@@ -4,7 +4,7 @@ use maud::{Markup, html};
 use quorate_ledger::Reader;
 use quorate_rpc_types::movements::display_text;
 use quorate_types::text::{shown, shown_lines};
-use quorate_types::{Amount, Height, TimestampMs, TransactionId, ValidatorIndex, ValidatorSet};
+use quorate_types::{Amount, Height, PublicKey, TimestampMs, TransactionId, ValidatorIndex, ValidatorSet};
 
 /// Digits of a hash that are shown at each end.
 const ENDS: usize = 8;
@@ -19,6 +19,23 @@ pub(crate) fn short(hash: &str) -> Markup {
 /// All of a hash.
 pub(crate) fn full(hash: &str) -> Markup {
     html! { code.hash { (hash) } }
+}
+
+/// Shows the name of a key, with its kind unless it is an Ed25519 key.
+pub(crate) fn signing_key(key: PublicKey) -> Markup {
+    #[cfg(feature = "v0_5")]
+    {
+        use quorate_types::crypto::KeyKind;
+        if let Some(address) = quorate_types::AccountId(key.0).wallet_address() {
+            return html! { (full(&address.checksummed())) " (Ethereum key)" };
+        }
+        match KeyKind::of(key) {
+            KeyKind::P256 => return html! { (full(&key.to_string())) " (P-256 key)" },
+            KeyKind::Passkey => return html! { (full(&key.to_string())) " (passkey)" },
+            _ => {}
+        }
+    }
+    full(&key.to_string())
 }
 
 /// Returns both ends of a hash as plain text.

@@ -2,7 +2,9 @@
 //!
 //! A new variant of `Instruction` or `Event` needs its description here.
 
-use crate::components::formatting::{count, full, readable, short};
+#[cfg(feature = "v0_5")]
+use crate::components::contracts;
+use crate::components::formatting::{count, full, readable, short, signing_key};
 use crate::components::labels::Labels;
 use maud::{Markup, html};
 use quorate_types::instruction::Instruction;
@@ -40,6 +42,16 @@ pub(crate) const fn kind(instruction: &Instruction) -> &'static str {
         Instruction::RequireBalance { .. }
         | Instruction::RequireData { .. }
         | Instruction::RequireHeightBelow { .. } => CONDITION,
+        #[cfg(feature = "v0_5")]
+        Instruction::RequireTimeBefore { .. } | Instruction::RequireTimeFrom { .. } => CONDITION,
+        #[cfg(feature = "v0_5")]
+        Instruction::SetContracts { .. } => "Set contract settings",
+        #[cfg(feature = "v0_5")]
+        Instruction::Ethereum { .. } => "Ethereum transaction",
+        #[cfg(feature = "v0_5")]
+        Instruction::CallContract { .. } => "Call contract",
+        #[cfg(feature = "v0_5")]
+        Instruction::LinkAddress { .. } => "Link address",
     }
 }
 
@@ -50,6 +62,8 @@ pub(crate) fn kind_of_type(name: &str) -> String {
         "name_admin" => "appoint admin",
         "change_seat" => "validator set change",
         "freeze_holder" => "freeze or unfreeze holder",
+        "set_contracts" => "set contract settings",
+        "ethereum" => "Ethereum transaction",
         "put_data" => "write data",
         "transfer_data" => "transfer data entry",
         name if name.starts_with("require_") => CONDITION,
@@ -139,6 +153,26 @@ pub(crate) fn instruction(labels: &Labels<'_>, actor: AccountId, instruction: &I
         Instruction::RequireHeightBelow { height } => {
             html! { "Require that the block height is below " (height) }
         }
+        #[cfg(feature = "v0_5")]
+        Instruction::RequireTimeBefore { time_ms } => {
+            html! { "Require that the block time is before " (time_ms.utc()) }
+        }
+        #[cfg(feature = "v0_5")]
+        Instruction::RequireTimeFrom { time_ms } => {
+            html! { "Require that the block time is " (time_ms.utc()) " or later" }
+        }
+        #[cfg(feature = "v0_5")]
+        Instruction::SetContracts { settings, approvals } => {
+            html! { "Set " (contracts::settings(*settings)) (approved(approvals.len())) }
+        }
+        #[cfg(feature = "v0_5")]
+        Instruction::Ethereum { raw, .. } => contracts::ethereum(labels, actor, raw),
+        #[cfg(feature = "v0_5")]
+        Instruction::CallContract { address, value, gas, input } => {
+            contracts::call(labels, actor, Some(*address), value.0.into(), *gas, input)
+        }
+        #[cfg(feature = "v0_5")]
+        Instruction::LinkAddress { kind, id } => contracts::link(labels, *kind, *id),
     }
 }
 
@@ -146,7 +180,7 @@ fn acting_keys(keys: &[AccountKey], threshold: u16) -> Markup {
     html! {
         @if keys.is_empty() { "its original key (the public key that is its address)" } @else {
             "these keys, whose signatures must reach a total weight of " (threshold) ":"
-            ul { @for key in keys { li { (full(&key.key.to_string())) ", weight " (key.weight) } } }
+            ul { @for key in keys { li { (signing_key(key.key)) ", weight " (key.weight) } } }
         }
     }
 }
@@ -259,6 +293,16 @@ pub(crate) fn event(labels: &Labels<'_>, event: &Event) -> Markup {
         Event::AdminNamed { account } => html! {
             "The validators appointed " (labels.account(*account)) " as a chain admin"
         },
+        #[cfg(feature = "v0_5")]
+        Event::ContractsSet { settings } => html! { "The validators set " (contracts::settings(*settings)) },
+        #[cfg(feature = "v0_5")]
+        Event::ContractRan { gas_used, contracts: created, logs, balances, .. } => {
+            contracts::ran(labels, *gas_used, created, logs, balances)
+        }
+        #[cfg(feature = "v0_5")]
+        Event::ContractFailed { gas_used, revert_data } => contracts::failed(*gas_used, revert_data),
+        #[cfg(feature = "v0_5")]
+        Event::AddressLinked { address, id } => contracts::linked(labels, *address, *id),
     }
 }
 

@@ -34,7 +34,7 @@ impl<'a> Labels<'a> {
         Self { reader, names, entries: Mutex::default() }
     }
 
-    fn entry(&self, key: StateKey) -> Option<StateValue> {
+    pub(crate) fn entry(&self, key: StateKey) -> Option<StateValue> {
         let mut entries = self.entries.lock().unwrap_or_else(PoisonError::into_inner);
         entries.entry(key).or_insert_with_key(|key| self.reader.get(key).ok().flatten()).clone()
     }

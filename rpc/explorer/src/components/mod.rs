@@ -3,6 +3,8 @@
 pub(crate) mod account_header;
 pub(crate) mod block_table;
 pub(crate) mod charts;
+#[cfg(feature = "v0_5")]
+pub(crate) mod contracts;
 pub(crate) mod error_page;
 pub(crate) mod formatting;
 pub(crate) mod forms;

@@ -128,8 +128,8 @@ impl From<&TransactionAnswer> for Summary {
         summary.block = Some((answer.committed.height, answer.timestamp_ms));
         summary.status = outcome(receipt.status == Outcome::Success);
         summary.error = receipt.error;
+        summary.movements = Movement::all_of(&answer.transaction.instructions, &receipt.events);
         if receipt.status != Outcome::Success {
-            summary.movements.clear();
             summary.documents.clear();
         }
         summary
@@ -178,15 +178,21 @@ pub(crate) fn requested_movements(sender: AccountId, steps: &[Step]) -> Vec<Move
     steps.iter().filter_map(requested).collect()
 }
 
-/// Links to one side of a movement, or shows `otherwise` if the amount was minted or burned.
-pub(crate) fn party(labels: &Labels<'_>, account: Option<AccountId>, otherwise: &str) -> Markup {
+/// Links to one side of a movement. Without an account, it names the contract call, or else shows `otherwise`.
+pub(crate) fn party(
+    labels: &Labels<'_>,
+    account: Option<AccountId>,
+    contract: bool,
+    otherwise: &str,
+) -> Markup {
+    let otherwise = if contract { "Contract call" } else { otherwise };
     account.map_or_else(|| html! { span.tag { (otherwise) } }, |account| labels.account(account))
 }
 
 fn party_cells(labels: &Labels<'_>, movement: &Movement) -> [Markup; 4] {
     [
-        party(labels, movement.from, "Minted"),
-        party(labels, movement.to, "Burned"),
+        party(labels, movement.from, movement.contract, "Minted"),
+        party(labels, movement.to, movement.contract, "Burned"),
         labels.amount_cell("", movement.amount, movement.asset),
         memo(&movement.memo),
     ]
@@ -195,9 +201,9 @@ fn party_cells(labels: &Labels<'_>, movement: &Movement) -> [Markup; 4] {
 fn directed_cells(labels: &Labels<'_>, account: AccountId, movement: &Movement) -> [Markup; 4] {
     let (class, direction, sign, other) = match (movement.from == Some(account), movement.to == Some(account))
     {
-        (true, true) => ("tag", "Self", "", party(labels, movement.to, "")),
-        (true, false) => ("tag warn", "Out", "−", party(labels, movement.to, "Burned")),
-        (false, _) => ("tag ok", "In", "+", party(labels, movement.from, "Minted")),
+        (true, true) => ("tag", "Self", "", party(labels, movement.to, movement.contract, "")),
+        (true, false) => ("tag warn", "Out", "−", party(labels, movement.to, movement.contract, "Burned")),
+        (false, _) => ("tag ok", "In", "+", party(labels, movement.from, movement.contract, "Minted")),
     };
     let amount = labels.amount_cell(sign, movement.amount, movement.asset);
     [html! { span class=(class) { (direction) } }, other, amount, memo(&movement.memo)]

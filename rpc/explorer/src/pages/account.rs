@@ -4,8 +4,10 @@
 //! transaction history.
 
 use crate::components::account_header::account_header;
+#[cfg(feature = "v0_5")]
+use crate::components::contracts;
 use crate::components::error_page::{PageError, notice, section};
-use crate::components::formatting::{as_of, decimal, full, moment};
+use crate::components::formatting::{as_of, decimal, full, moment, signing_key};
 use crate::components::forms::{asset_field, date_field, form, order_field, period_fields, text_field};
 use crate::components::history_charts;
 use crate::components::instructions_and_events::{role_names, status_tag};
@@ -147,12 +149,14 @@ fn facts(labels: &Labels<'_>, answer: &StateAnswer<AccountView>) -> Markup {
         ("Address (bech32m)", full(&account.bech32m)),
         ("Status", status_tag(account.status)),
         ("Roles", html! { (role_names(account.roles)) }),
-        ("Signing keys", keys(account)),
+        ("Signing keys", keys(labels, account)),
         ("Remaining quota", html! { (account.quota.work_left) " work units" }),
         ("State storage used", html! { (account.quota.state_bytes) " bytes" }),
         ("Next nonce", html! { (account.nonce) }),
         ("As of", as_of(answer.height)),
     ];
+    #[cfg(feature = "v0_5")]
+    let rows: Vec<_> = contracts::account_facts(labels, address).into_iter().chain(rows).collect();
     let writes = Filters::default().with("query", format!("account = {address} AND type = 'data_put'"));
     html! {
         (layout::facts(&rows))
@@ -164,13 +168,20 @@ fn facts(labels: &Labels<'_>, answer: &StateAnswer<AccountView>) -> Markup {
     }
 }
 
-fn keys(account: &AccountView) -> Markup {
+#[cfg_attr(not(feature = "v0_5"), expect(unused_variables, reason = "only contracts need a lookup"))]
+fn keys(labels: &Labels<'_>, account: &AccountView) -> Markup {
+    #[cfg(feature = "v0_5")]
+    if let Some(hash) = contracts::code_hash(labels, account.address) {
+        return html! { "none, because this is a contract. Its code has the hash " (full(&hash.to_string())) };
+    } else if account.address.wallet_address().is_some() {
+        return html! { "the key of its Ethereum address" };
+    }
     if account.keys.is_empty() {
         return html! { "the original key (the public key that is this account's address)" };
     }
     html! {
         "Signatures from these keys must reach a total weight of " (account.threshold) ":"
-        @for key in &account.keys { div { (full(&key.key.to_string())) ", weight " (key.weight) } }
+        @for key in &account.keys { div { (signing_key(key.key)) ", weight " (key.weight) } }
     }
 }
 

@@ -24,6 +24,10 @@ pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Markup, Pag
         [html! { code { (name) } }, html! { (value) }, html! { (what.replace('\n', " ")) }]
     };
     let columns = [text("Parameter"), number("Value"), text("Description")];
+    #[cfg(feature = "v0_5")]
+    let contracts = crate::components::contracts::current_settings(&explorer.labels());
+    #[cfg(not(feature = "v0_5"))]
+    let contracts = html! {};
     Ok(layout::page(
         "Parameters",
         &html! {
@@ -39,6 +43,7 @@ pub(crate) async fn page(State(explorer): State<Explorer>) -> Result<Markup, Pag
                     " The latest proposal that set them or appointed an admin was applied at " (rules.decided_ms.utc()) "."
                 }
             }
+            (contracts)
             (table("Chain parameters", columns, fields.map(row)))
             p.neighbours {
                 a href="/v1/consensus_params" { "JSON" }

@@ -243,7 +243,7 @@ pub(crate) async fn any_transaction(
     State(explorer): State<Explorer>,
     Segment(id): Segment,
 ) -> Result<Response, PageError> {
-    let sought: TransactionId = parse_id("id", &id)?;
+    let sought = transaction::parse_id_or_hash(&id)?;
     match transaction::page(State(explorer.clone()), Segment(id)).await {
         Ok(page) => Ok(page.into_response()),
         Err(error) => {

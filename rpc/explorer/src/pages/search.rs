@@ -74,7 +74,8 @@ pub(crate) async fn page(
             }
             p {
                 "Nothing was found for “" bdi { (shown) } "”. You can search for a block height, for a hash, id, address or "
-                "document digest of 64 hex digits, for an asset's symbol, for the name of an organisation, a validator or "
+                "document digest of 64 hex digits, for an Ethereum address or hash, for an asset's symbol, "
+                "for the name of an organisation, a validator or "
                 "a genesis account, or for whole words in a memo."
             }
             @if let Some(note) = looked_from(explorer.reader()) { p.badge.warn { "⚠ " (note) } }
@@ -105,10 +106,34 @@ fn find(reader: &Reader, names: &Names, text: &str, time: Duration) -> Result<Op
     if let Ok(height) = text.parse() {
         return Ok(reader.block(Height(height))?.map(|_| format!("blocks/{height}")));
     }
+    #[cfg(feature = "v0_5")]
+    if let Some(place) = by_ethereum_form(reader, text)? {
+        return Ok(Some(place));
+    }
     if let Ok(account) = text.to_ascii_lowercase().parse::<AccountId>() {
         return by_hash(reader, Digest(account.0), time);
     }
     by_name(reader, names, text, time)
+}
+
+/// Finds the owner of a `0x` address, or the transaction or block with a `0x` hash.
+#[cfg(feature = "v0_5")]
+fn by_ethereum_form(reader: &Reader, text: &str) -> Result<Option<String>, ExplorerError> {
+    use quorate_rpc_types::contracts::{AnyAddress, EthereumAddressView};
+    if let Ok(address) = text.parse() {
+        let owner = EthereumAddressView::read(&reader.latest()?, AnyAddress::Ethereum(address));
+        let owner = owner.map_err(LedgerError::from)?;
+        return Ok(owner
+            .asset
+            .map(|id| format!("assets/{id}"))
+            .or(owner.account.map(|id| format!("accounts/{id}"))));
+    }
+    let Ok(hash) = text.parse::<quorate_types::Word>() else { return Ok(None) };
+    match reader.ethereum_transaction(hash) {
+        Ok(Some(found)) => Ok(Some(format!("transactions/{}", found.transaction.id()))),
+        Ok(None) | Err(LedgerError::NotIndexed { .. }) => by_hash(reader, Digest(hash.0), Duration::ZERO),
+        Err(error) => Err(error.into()),
+    }
 }
 
 /// Hashes, ids and addresses look alike, so each kind is tried.

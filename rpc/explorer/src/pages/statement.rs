@@ -203,7 +203,7 @@ fn movements(labels: &Labels<'_>, statement: &Statement, is_first: bool, is_last
     let row = |line: &Line| {
         [
             html! { span.moment { (second(line.timestamp_ms)) } " " small.line { (transaction_link(line.transaction)) } },
-            party(labels, line.counterparty, if line.credit { "Minted" } else { "Burned" }),
+            party(labels, line.counterparty, line.contract, if line.credit { "Minted" } else { "Burned" }),
             memo(&line.memo),
             html! { @if !line.credit { (amount(line.amount)) } },
             html! { @if line.credit { (amount(line.amount)) } },

@@ -2,27 +2,36 @@
 //!
 //! It shows one committed transaction with its outcome, instructions and events.
 
+#[cfg(feature = "v0_5")]
+use crate::components::contracts;
 use crate::components::error_page::PageError;
-use crate::components::formatting::{block_link, full, time};
+use crate::components::formatting::{block_link, full, signing_key, time};
 use crate::components::instructions_and_events::{event, instruction};
 use crate::components::labels::Labels;
 use crate::components::layout;
-use crate::components::transaction_table::{movements, requested_movements};
+use crate::components::transaction_table::movements;
 use crate::context::Explorer;
+use crate::error::ExplorerError;
 use crate::extractors::{Segment, parse_id};
 use crate::pages::{uncommitted_transaction, verify};
 use axum::extract::State;
 use maud::{Markup, html};
 use quorate_ledger::TransactionRecord;
 use quorate_rpc_types::idempotency::IdempotencyKey;
+use quorate_rpc_types::movements::Movement;
 use quorate_types::receipt::ReceiptStatus;
 use quorate_types::{Height, TimestampMs, TransactionId};
+
+/// Parses the last segment of the page's path. Ethereum tools put a `0x` hash there.
+pub(super) fn parse_id_or_hash(text: &str) -> Result<TransactionId, ExplorerError> {
+    parse_id("id", &text.strip_prefix("0x").map_or_else(|| text.to_owned(), str::to_ascii_lowercase))
+}
 
 pub(crate) async fn page(
     State(explorer): State<Explorer>,
     Segment(id): Segment,
 ) -> Result<Markup, PageError> {
-    let id: TransactionId = parse_id("id", &id)?;
+    let id = parse_id_or_hash(&id)?;
     let (record, at) = match explorer.backend.transaction(id).await {
         Ok(found) => found,
         Err(error) => {
@@ -30,7 +39,7 @@ pub(crate) async fn page(
             return Ok(uncommitted_transaction::page(&explorer, id, &status));
         }
     };
-    let labels = explorer.labels();
+    let (id, labels) = (record.transaction.id(), explorer.labels());
     Ok(layout::page(
         "Transaction",
         &html! {
@@ -52,10 +61,10 @@ pub(crate) fn body(
     link: fn(Height) -> Markup,
 ) -> Markup {
     let body = record.transaction.body();
-    let moved = requested_movements(body.account, &body.instructions);
+    let moved = Movement::all_of(&body.instructions, &record.receipt.events);
     html! {
         (status(record))
-        @if record.receipt.status == ReceiptStatus::Success && !moved.is_empty() {
+        @if !moved.is_empty() {
             h2 { "Amounts moved" }
             (movements(labels, &moved))
             h2 { "Details" }
@@ -102,7 +111,7 @@ fn origin(
         ("Sender", labels.account(body.account)),
         ("Nonce", html! { (body.nonce) }),
         ("Valid until", until),
-        ("Signed by", html! { @for key in transaction.signers() { div { (full(&key.to_string())) } } }),
+        ("Signed by", html! { @for key in transaction.signers() { div { (signing_key(key)) } } }),
         ("Size", html! { (transaction.bytes().len()) " bytes" }),
     ];
     if let Some(at) = at {
@@ -114,6 +123,8 @@ fn origin(
     if let Some(sponsor) = body.sponsor {
         rows.push(("Quota sponsor", labels.account(sponsor)));
     }
+    #[cfg(feature = "v0_5")]
+    rows.extend(contracts::transaction_facts(transaction));
     layout::facts(&rows)
 }
 
