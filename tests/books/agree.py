@@ -30,7 +30,7 @@ from compare import (
 )
 from databases import Database, Sqlite, postgres_server
 from devnet import free_ports, started
-from index_failures import check_failures, fails, index
+from index_failures import check_failures, check_migrated_parameter, fails, index
 from kills import Indexer, kill_repeatedly
 from workload import Workload
 
@@ -103,6 +103,8 @@ def main() -> None:
         report(f"{check_manual(databases, tables)} queries of the manual return rows")
         counts = Periods(net, databases, tables, random.Random(options.seed)).check_all(periods)
         report(f"statements, {' and '.join(one.name for one in databases)} and proofs agree: {listed(counts)}")
+        for database in databases:
+            check_migrated_parameter(net, database)
 
 
 if __name__ == "__main__":

@@ -31,7 +31,7 @@ TABLES = {
     for name, columns in re.findall(r"^\| `(\w+)` \| [^|]+ \| (\*\*.*) \|$", MANUAL, re.MULTILINE)
 }
 LAST_MS = 4 * 10**12
-ROLES = ("admin", "issuer", "member", "auditor")
+ROLES = ("admin", "issuer", "member", "auditor", "deployer")
 
 Tables = dict[str, list[Row]]
 
@@ -81,7 +81,7 @@ def check_blocks(net: Devnet, tables: Tables) -> int:
         blocks.append((height, block["hash"], block["result"]["hash"], time, header["epoch"], header["proposer"], len(receipts), time))
         for index, (sent, receipt) in enumerate(zip(block["transactions"], receipts)):
             outcome = (receipt["status"] == "success", receipt["error"], receipt["instruction"])
-            transactions.append((height, index, *picked(sent, "id", "account", "nonce", "sponsor"), *outcome, sent["instructions"]))
+            transactions.append((height, index, *picked(sent, "id", "account", "nonce", "sponsor"), *outcome, sent["instructions"], sent.get("ethereum_hash")))
             events += [(height, index, number, event["type"], event) for number, event in enumerate(receipt["events"])]
     same("blocks", [tuple(row.values()) for row in tables["blocks"][1:]], blocks)
     same("transactions", [tuple(row.values()) for row in tables["transactions"]], transactions)
@@ -124,7 +124,12 @@ def check_records(workload: Workload, tables: Tables) -> None:
     """Compares the movements with those that the workload sent, and each text column with its bytes."""
     columns = ("height", "tx_index", "sender", "recipient", "asset", "amount", "memo")
     sent = sorted(workload.movements, key=lambda movement: movement[:2])
-    same("movements", [picked(row, *columns) for row in tables["movements"] if row["height"]], sent)
+    same("movements", [picked(row, *columns) for row in tables["movements"] if row["height"] and row["kind"] != "contract"], sent)
+    net: dict[tuple[int, int], Counter[str]] = {place: Counter() for place in workload.contract_changes}
+    for row in tables["postings"]:
+        if row["kind"] == "contract":
+            net[row["height"], row["tx_index"]][row["account"]] += row["amount"] * (1 if row["direction"] == "in" else -1)
+    same("the net effects of contract calls", net, workload.contract_changes)
     for table, column in (("movements", "memo"), ("data_entries", "key"), ("data_entries", "value"), ("documents", "metadata")):
         for row in tables[table]:
             try:
@@ -232,7 +237,10 @@ class Periods:
 
     def check_all(self, periods: int) -> Counter[str]:
         """Checks every account for all time and for random periods, many of which start or end at one of its movements."""
-        for account in (row["address"] for row in self.tables["accounts"]):
+        active = {row["account"] for row in self.tables["postings"] if row["height"]}
+        # One of the devnet's many funded wallets is enough.
+        idle = [row["account"] for row in self.tables["postings"] if row["account"] not in active][1:]
+        for account in (row["address"] for row in self.tables["accounts"] if row["address"] not in idle):
             own = [row["time"] for row in self.tables["postings"] if row["account"] == account] or self.times
             self.check(account, None, None)
             for _ in range(periods):

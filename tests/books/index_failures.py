@@ -80,14 +80,29 @@ def check_false_blocks(net: Devnet, database: Database, port: int) -> None:
         assert indexed_height(database) == height - 1
 
 
+UNDO_VERSION_3 = (
+    "DROP INDEX transactions_by_ethereum_hash; ALTER TABLE transactions DROP COLUMN ethereum_hash; "
+    "ALTER TABLE accounts DROP COLUMN is_deployer; ALTER TABLE chain DROP COLUMN is_open; DELETE FROM quorate_migrations WHERE version = 3"
+)
+
+
+def check_migrated_parameter(net: Devnet, database: Database) -> None:
+    """Checks that the migration to schema version 3 finds the parameter `open` in a complete index. It loses other columns."""
+    database.execute(UNDO_VERSION_3)
+    succeeds(index(net, database.location))
+    assert database.rows("SELECT is_open FROM chain") == [{"is_open": True}]
+
+
 def check_schemas(net: Devnet, database: Database) -> None:
     """Checks that an old schema is migrated, and that a newer schema and a changed table are rejected."""
-    database.execute("DROP VIEW postings; DELETE FROM quorate_migrations WHERE version = 2")
+    database.execute(f"{UNDO_VERSION_3}; DROP VIEW postings; DELETE FROM quorate_migrations WHERE version = 2")
     database.execute("ALTER TABLE balances RENAME TO kept; CREATE TABLE balances AS SELECT * FROM kept WHERE 1 = 0")
     fails(index(net, database.location), "the index is inconsistent")
     database.execute("DROP TABLE balances; ALTER TABLE kept RENAME TO balances; INSERT INTO quorate_migrations VALUES (999)")
     fails(index(net, database.location), "has schema version 999")
     database.execute("DELETE FROM quorate_migrations WHERE version = 999")
+    # This chain began with contracts, which the chain of an older schema cannot have done.
+    database.execute("UPDATE chain SET is_open = TRUE")
     assert database.rows("SELECT line FROM postings")
 
 

@@ -17,7 +17,7 @@ WHOLE_BLOCKS = """
 SELECT height FROM chain
 WHERE height + 1 = (SELECT count(*) FROM blocks) AND height = (SELECT max(height) FROM blocks)
   AND (SELECT sum(transactions) FROM blocks) = (SELECT count(*) FROM transactions)
-  AND (SELECT count(*) FROM movements WHERE height > 0)
+  AND (SELECT count(*) FROM movements WHERE height > 0 AND kind <> 'contract')
     = (SELECT count(*) FROM events WHERE type IN ('transferred', 'minted', 'burned'))
 """
 

@@ -20,6 +20,7 @@ from pathlib import Path
 from typing import Any
 
 from devnet import NATIVE, ApiError, Devnet, until
+from ethereum import BURNER, CREATE2_FACTORY, PAYER, Wallet, account_of, bequest, payments
 from signing import Key
 
 Step = dict[str, Any]
@@ -70,9 +71,11 @@ class Draft:
     steps: list[Step]
     co_signers: list[Account] = field(default_factory=list)
     sponsor: Account | None = None
+    #: The changes of native balances that its contract calls should make, by account.
+    changes: list[tuple[str, int]] = field(default_factory=list)
 
 
-def step(kind: str, **fields: Any) -> Step:
+def step(kind: str, /, **fields: Any) -> Step:
     """Returns a step in the API's form."""
 
     def encoded(name: str, value: Any) -> Any:
@@ -80,13 +83,13 @@ def step(kind: str, **fields: Any) -> Step:
             return value.address
         if isinstance(value, bytes):
             return value.hex()
-        return str(value) if name in ("amount", "at_least", "supply", "supply_max") else value
+        return str(value) if name in ("amount", "at_least", "supply", "supply_max", "value") else value
 
     return {"type": kind, **{name: encoded(name, value) for name, value in fields.items()}}
 
 
 class Workload:
-    """Sends the transactions, and records the transfers, mints and burns that succeeded."""
+    """Sends the transactions, and records the transfers, mints, burns and contract calls that succeeded."""
 
     def __init__(self, net: Devnet, seed: int, hostile: bool) -> None:
         self.net, self.hostile = net, hostile
@@ -102,6 +105,11 @@ class Workload:
         #: The height, transaction index, sender, recipient, asset, amount and hexadecimal memo of each movement.
         self.movements: list[tuple[int, int, str | None, str | None, str, int, str | None]] = []
         self.data_keys: set[tuple[str, bytes]] = set()
+        #: The net changes of native balances in each transaction with contract calls, by its height and index.
+        self.contract_changes: dict[tuple[int, int], Counter[str]] = {}
+        self.payer = ""
+        #: The Ethereum address of each account that contracts pay.
+        self.payees: dict[str, str] = {}
 
     def new_account(self) -> Account:
         key = Key(self.random.randbytes(32))
@@ -114,6 +122,9 @@ class Workload:
         keys = [key for account in (draft.sender, *draft.co_signers) for key in account.keys]
         signatures = [{"key": key.public, "signature": key.sign(message).hex()} for key in keys]
         signed = self.net.call("assemble_tx", body=prepared["body"], signatures=signatures)["tx"]
+        return self.commit(signed)
+
+    def commit(self, signed: str) -> Any:
         for _ in range(100):
             try:
                 return self.net.call("broadcast_tx_commit", tx=signed)
@@ -122,11 +133,14 @@ class Workload:
                 if "quota" not in error.reason and error.reason not in ("busy", "commit_timeout"):
                     raise
                 time.sleep(0.05)
-        raise RuntimeError(f"the node does not commit {draft.steps}")
+        raise RuntimeError(f"the node does not commit {signed}")
 
     def record(self, draft: Draft, committed: Any) -> None:
         if committed["receipt"]["status"] != "success":
             return
+        for changed, change in draft.changes:
+            self.contract_changes.setdefault((committed["height"], committed["index"]), Counter())[changed] += change
+            self.balances[changed, NATIVE] += change
         created = (event["asset"] for event in committed["receipt"]["events"] if event["type"] == "asset_created")
         for one in draft.steps:
             actor, kind = one.get("actor", draft.sender.address), one["type"]
@@ -177,6 +191,51 @@ class Workload:
             self.must(issuer, *(step("transfer", to=to, asset=asset, amount=supply // 20, memo=b"Deposit") for to in others))
         self.must(bank, step("create_asset", symbol="BOND29", decimals=0, rules={"mint": True}, supply=0, supply_max=1000))
         self.must(bank, step("mint", asset=list(self.issuers)[-1], to=insurer, amount=250))
+        self.set_up_contracts()
+
+    def new_address(self) -> str:
+        return "0x00" + self.random.randbytes(19).hex()
+
+    def set_up_contracts(self) -> None:
+        """Deploys a contract from a wallet to an address that is already registered, and links the accounts that it pays."""
+        wallet = Wallet(self.random.randbytes(32))
+        self.payer, founder = wallet.created(0), account_of(wallet.address)
+        self.must(
+            self.admin,
+            step("register_account", account=founder, roles=["member", "deployer"]),
+            step("register_account", account=self.payer, organisation=self.organisations[0], roles=["member"]),
+            step("transfer", to=founder, asset=NATIVE, amount=50_000, memo=b"Escrow"),
+            *(step("link_address", kind="account", id=member) for member in self.members[:4]),
+            step("require_time_from", time_ms=1),
+            step("require_time_before", time_ms=4 * 10**12),
+        )
+        chain, evm_chain_id = self.net.call("status")["chain_id"], self.net.call("contract_settings")["evm_chain_id"]
+        committed = self.commit(wallet.deploy(chain, evm_chain_id, 0, 50_000, PAYER).hex())
+        assert committed["receipt"]["events"][0]["created"] == self.payer, committed
+        self.record(Draft(self.admin, [], changes=[(founder, -50_000), (account_of(self.payer), 50_000)]), committed)
+        self.payees = {one.address: self.net.call("ethereum_address", address=one.address)["ethereum_address"] for one in self.members[:4]}
+        self.payees |= {account_of(address): address for address in (self.new_address(), self.new_address())}
+        self.create(PAYER)
+        self.create(BURNER)
+        heir = self.new_address()
+        self.create(bequest(heir), heir)
+
+    def create(self, code: bytes, heir: str | None = None) -> None:
+        """Runs init code through the factory with 7 units. They go to the heir, stay in the new contract, or are burned."""
+        call = step("call_contract", address=CREATE2_FACTORY, value=7, gas=300_000, input=self.random.randbytes(32) + code)
+        committed = self.submit(Draft(self.admin, [call]))
+        assert committed["receipt"]["status"] == "success", committed
+        holders = [heir] if heir else committed["receipt"]["events"][-1]["contracts"]
+        self.record(Draft(self.admin, [], changes=[(self.admin.address, -7), *((account_of(one), 7) for one in holders)]), committed)
+
+    def contract_call(self, sender: Account, other: Account) -> Draft:
+        """Returns a transaction in which either account pays the contract, and the contract pays up to three accounts or reverts."""
+        actor, value = self.random.choice([sender, other]), self.random.randrange(30)
+        paid = [(one, self.random.randrange(1, 20)) for one in self.random.sample(list(self.payees), self.random.randrange(4))]
+        data = payments([(self.payees[one], amount) for one, amount in paid]) + (b"!" if self.random.random() < 0.15 else b"")
+        call = step("call_contract", address=self.payer, value=value, gas=400_000, input=data, actor=actor)
+        changes = [(actor.address, -value), (account_of(self.payer), value - sum(amount for _, amount in paid)), *paid]
+        return Draft(sender, [call, self.payment(sender, other)], [other] if actor is other else [], changes=changes)
 
     def text(self) -> bytes:
         if self.hostile and self.random.random() < 0.5:
@@ -209,7 +268,9 @@ class Workload:
         other = self.random.choice([member for member in self.members if member is not sender])
         asset = self.random.choice(list(self.issuers))
         pay, again = self.payment(sender, other), self.payment(sender, self.random.choice(self.members))
-        kind = self.random.choice(["pay"] * 8 + ["data"] * 4 + ["run", "swap", "sponsored", "supply", "supply", "anchor", "new", "fail"])
+        kind = self.random.choice(["pay"] * 8 + ["data", "call"] * 4 + ["run", "swap", "sponsored", "supply", "supply", "anchor", "new", "fail"])
+        if kind == "call":
+            return self.contract_call(sender, other)
         if kind == "swap":
             return Draft(sender, [pay, self.payment(other, sender, actor=other)], [other])
         if kind == "sponsored":
@@ -270,22 +331,33 @@ class Workload:
         )
         self.must(member, step("transfer_data", namespace=member, key=key, to=issuer), step("delete_data", namespace=member, key=scratch))
 
-    def govern(self) -> None:
-        """Changes a parameter, appoints an admin, and rotates the last validator's keys."""
-        homes = [self.net.directory / f"validator-{index}" for index in range(len(self.net.urls))]
+    def homes(self) -> list[Path]:
+        return [self.net.directory / f"validator-{index}" for index in range(len(self.net.urls))]
+
+    def decide(self, *proposal: str, **parameters: object) -> None:
+        """Approves and applies a governance proposal, which is given by its options or by the parameters that it changes."""
         with tempfile.TemporaryDirectory() as scratch:
             change = Path(scratch, "change.json")
-            change.write_text(json.dumps({"block_transactions_max": self.net.call("consensus_params")["block_transactions_max"] - 1}))
-            auditor = self.new_account()
-            self.must(self.admin, step("register_account", account=auditor, roles=["auditor"]))
-            for number, proposal in enumerate((["--parameters", str(change)], ["--admin", auditor.address])):
-                files = [Path(scratch, f"{number}-{home.name}.yes") for home in homes]
-                for home, file in zip(homes, files):
-                    self.net.cli("validator", "approve", "--home", home, "--out", file, *proposal)
-                self.net.cli("validator", "apply", "--key", self.admin_file, *files)
+            change.write_text(json.dumps(parameters))
+            files = [Path(scratch, f"{home.name}.yes") for home in self.homes()]
+            for home, file in zip(self.homes(), files):
+                self.net.cli("validator", "approve", "--home", home, "--out", file, *(proposal or ("--parameters", str(change))))
+            self.net.cli("validator", "apply", "--key", self.admin_file, *files)
+
+    def govern(self) -> None:
+        """Changes parameters and the contract settings, appoints an admin, and rotates the last validator's keys."""
+        auditor = self.new_account()
+        self.must(self.admin, step("register_account", account=auditor, roles=["auditor"]))
+        self.decide("--admin", auditor.address)
+        self.decide("--contracts", "open", "--evm-chain-id", str(self.net.call("contract_settings")["evm_chain_id"] + 1))
+        # An account that a contract creates has no roles while the chain is permissioned.
+        self.decide(open=False)
+        heir = self.new_address()
+        self.create(bequest(heir), heir)
+        self.decide(open=True)
         # A validator must keep new keys for ten minutes, so a second run on the same chain does not rotate them.
         if self.net.call("status")["epoch"] == 0:
-            self.net.cli("validator", "renew", "--home", homes[-1], "--key", self.admin_file)
+            self.net.cli("validator", "renew", "--home", self.homes()[-1], "--key", self.admin_file)
             until("the new epoch starts", lambda: self.net.call("status")["epoch"] > 0)
 
     def run(self, rounds: int, pause: float = 0) -> None:

@@ -13,7 +13,7 @@ pub(crate) struct Link {
     pub(crate) result: ResultHash,
 }
 
-/// A transfer, mint, burn or genesis balance. Its resulting balances are computed when it is written.
+/// A transfer, mint, burn, genesis balance or net effect of a contract call. Its resulting balances are computed when it is written.
 #[derive(Debug)]
 pub(crate) struct Movement {
     pub(crate) height: Height,
@@ -25,6 +25,17 @@ pub(crate) struct Movement {
     pub(crate) recipient: Option<AccountId>,
     pub(crate) amount: u128,
     pub(crate) memo: Option<Vec<u8>>,
+}
+
+/// A fact from which the accounts without an `account_registered` event follow.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Implicit {
+    /// The chain parameter `open` was set to this value.
+    Open(bool),
+    /// A contract call credited an empty wallet account. If it was unknown, it became a member on an open chain.
+    Funded(AccountId, Height),
+    /// Contracts were enabled, so this preinstalled contract exists.
+    Preinstalled(AccountId, Height),
 }
 
 /// The net changes to the tables of current state, with at most one for each row.
@@ -78,6 +89,8 @@ pub(crate) struct Rows {
     pub(crate) events: Vec<Row>,
     pub(crate) movements: Vec<Movement>,
     pub(crate) changes: Changes,
+    /// The facts about implicit accounts, in the order of the chain.
+    pub(crate) implicit: Vec<Implicit>,
 }
 
 /// The rows of the blocks after `parent`, up to and including `last`.
@@ -85,7 +98,7 @@ pub(crate) struct Rows {
 pub(crate) struct Batch {
     pub(crate) parent: Link,
     pub(crate) last: Link,
-    /// The encoded size of the blocks' transactions.
+    /// The encoded size of the blocks' transactions and contract logs.
     pub(crate) bytes: usize,
     pub(crate) rows: Rows,
 }
@@ -104,6 +117,7 @@ impl Batch {
         self.rows.transactions.extend(next.rows.transactions);
         self.rows.events.extend(next.rows.events);
         self.rows.movements.extend(next.rows.movements);
+        self.rows.implicit.extend(next.rows.implicit);
         for ((table, _), (change, row)) in next.rows.changes.0 {
             self.rows.changes.add(table, change, row);
         }

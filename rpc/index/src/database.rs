@@ -2,11 +2,11 @@
 
 use crate::batch::{Batch, Changes, Link, Movement, Rows};
 use crate::error::IndexError;
-use crate::genesis;
 use crate::location::Location;
 use crate::store::{Change, Store};
 use crate::tables::Value::{self, Id, Null, Number};
 use crate::tables::{ASSETS, BALANCES, BLOCKS, CHAIN, EVENTS, MOVEMENTS, Row, TRANSACTIONS, Table};
+use crate::{genesis, implicit_accounts};
 use quorate_genesis::Genesis;
 use quorate_types::genesis::GenesisState;
 use quorate_types::{AccountId, AssetId, ChainId, Height};
@@ -142,7 +142,8 @@ impl Database {
     }
 
     fn write(&mut self, rows: Rows) -> Result<(), IndexError> {
-        let Rows { blocks, transactions, events, movements, mut changes } = rows;
+        let Rows { blocks, transactions, events, movements, mut changes, implicit } = rows;
+        implicit_accounts::write(&mut *self.store, &implicit)?;
         let movements = self.settle(movements, &mut changes)?;
         for (table, rows) in
             [(&BLOCKS, blocks), (&TRANSACTIONS, transactions), (&EVENTS, events), (&MOVEMENTS, movements)]

@@ -3,7 +3,7 @@
 use crate::batch::{Movement, Rows};
 use crate::error::IndexError;
 use crate::rows::{account_row, asset_row, data_row, document_row, organisation_row};
-use crate::tables::Value::{self, Id, Integer, Null, Text};
+use crate::tables::Value::{self, Bool, Id, Integer, Null, Text};
 use crate::tables::{ACCOUNTS, ASSETS, CHAIN, DATA_ENTRIES, DOCUMENTS, FROZEN_HOLDERS, ORGANISATIONS};
 use quorate_genesis::Genesis;
 use quorate_types::genesis::GenesisState;
@@ -48,7 +48,12 @@ pub(crate) fn write_rows(
     ]);
     let predecessor = Value::optional_id(genesis.predecessor().map(|old| old.chain.0));
     let name = Text(genesis.name().to_owned());
-    rows.changes.put(&CHAIN, vec![chain, name, predecessor, Integer(0), Integer(0), Integer(0), Integer(0)]);
+    let is_open =
+        matches!(state.entries.get(&StateKey::Parameters), Some(StateValue::Parameters(all)) if all.open);
+    rows.changes.put(
+        &CHAIN,
+        vec![chain, name, predecessor, Integer(0), Integer(0), Integer(0), Integer(0), Bool(is_open)],
+    );
     write(rows)
 }
 

@@ -27,6 +27,7 @@ mod error;
 mod fetch;
 mod follow;
 mod genesis;
+mod implicit_accounts;
 mod location;
 mod postgres;
 mod rows;

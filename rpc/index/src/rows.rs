@@ -3,22 +3,25 @@
 //! Events record what took effect, but omit details such as a memo. Those come from the instruction that emitted the event,
 //! which is the next instruction of its kind, because events are in the order of their instructions.
 
-use crate::batch::{Batch, Changes, Link, Movement, Rows};
+use crate::batch::{Batch, Changes, Implicit, Link, Movement, Rows};
 use crate::tables::Value::{self, Bool, Bytes, Id, Null, Number, Text};
 use crate::tables::{ACCOUNTS, ASSETS, DATA_ENTRIES, DOCUMENTS, FROZEN_HOLDERS, ORGANISATIONS, Row};
+use quorate_rpc_client::types::movements::Movement as Moved;
+use quorate_types::contracts::PREINSTALLED;
 use quorate_types::receipt::{Event, Receipt, ReceiptStatus};
 use quorate_types::state::{Account, AccountStatus, Asset, DataEntry, Document, Organisation, Roles};
 use quorate_types::{
     AccountId, AssetId, CertifiedHeader, Digest, Header, Height, Instruction, OrganisationId, Step,
-    Transaction,
+    Transaction, Word,
 };
 
-fn role_columns(roles: Roles) -> [(&'static str, Value); 4] {
+fn role_columns(roles: Roles) -> [(&'static str, Value); 5] {
     let names = [
         ("is_admin", Roles::ADMIN),
         ("is_issuer", Roles::ISSUER),
         ("is_member", Roles::MEMBER),
         ("is_auditor", Roles::AUDITOR),
+        ("is_deployer", Roles::DEPLOYER),
     ];
     names.map(|(column, role)| (column, Bool(roles.has(role))))
 }
@@ -35,8 +38,14 @@ pub(crate) fn organisation_row(id: OrganisationId, organisation: &Organisation, 
 pub(crate) fn account_row(address: AccountId, account: &Account, height: Height) -> Row {
     let organisation = Value::optional_id(account.organisation.map(|id| id.0));
     let mut row = vec![Id(address.0), Null, organisation, Value::name(&account.status)];
-    row.extend(role_columns(account.roles).map(|(_, value)| value));
-    row.extend([Value::json(&account.keys), Value::integer(account.threshold), Value::height(height)]);
+    let [roles @ .., is_deployer] = role_columns(account.roles).map(|(_, value)| value);
+    row.extend(roles);
+    row.extend([
+        Value::json(&account.keys),
+        Value::integer(account.threshold),
+        Value::height(height),
+        is_deployer,
+    ]);
     row
 }
 
@@ -101,6 +110,9 @@ pub(crate) fn of_block<'a>(
     ]);
     for (index, (transaction, receipt)) in executed.enumerate() {
         batch.bytes += transaction.bytes().len();
+        if transaction.gas_limit() > 0 {
+            batch.bytes += quorate_types::codec::encode(receipt).len();
+        }
         add_transaction(&mut batch.rows, header, index, transaction, receipt)?;
     }
     Some(batch)
@@ -132,6 +144,7 @@ fn add_transaction(
         error,
         failed_instruction,
         Value::json(&body.instructions),
+        transaction.ethereum_raw().map_or(Null, |raw| Text(Word::keccak(raw).to_string())),
     ]);
     let mut steps = body.instructions.iter();
     for (event_index, event) in receipt.events.iter().enumerate() {
@@ -143,7 +156,8 @@ fn add_transaction(
             Value::json(event),
         ]);
         let step = if needs_instruction(event) { Some(steps.find(|step| emits(step, event))?) } else { None };
-        rows.movements.extend(movement(event, step, height, (index, event_index)));
+        add_movements(rows, event, step, height, (index, event_index));
+        add_implicit(&mut rows.implicit, event, step, height);
         match step {
             Some(step) => {
                 apply_instruction(&mut rows.changes, header, body.actor(step), event, &step.instruction)
@@ -163,6 +177,7 @@ fn needs_instruction(event: &Event) -> bool {
         | Event::AccountKeysSet { .. }
         | Event::AssetCreated { .. }
         | Event::DataPut { .. }
+        | Event::ParametersSet { .. }
         | Event::DocumentAnchored { .. } => true,
         Event::OrganisationStatusSet { .. }
         | Event::AccountRegistered { .. }
@@ -175,8 +190,11 @@ fn needs_instruction(event: &Event) -> bool {
         | Event::DataDeleted { .. }
         | Event::DataTransferred { .. }
         | Event::SeatChanged { .. }
-        | Event::ParametersSet { .. }
-        | Event::AdminNamed { .. } => false,
+        | Event::AdminNamed { .. }
+        | Event::ContractsSet { .. }
+        | Event::ContractRan { .. }
+        | Event::ContractFailed { .. }
+        | Event::AddressLinked { .. } => false,
     }
 }
 
@@ -187,23 +205,56 @@ fn emits(step: &Step, event: &Event) -> bool {
             | (Instruction::RegisterOrganisation { .. }, Event::OrganisationRegistered { .. })
             | (Instruction::SetAccountKeys { .. }, Event::AccountKeysSet { .. })
             | (Instruction::CreateAsset { .. }, Event::AssetCreated { .. })
+            | (Instruction::SetParameters { .. }, Event::ParametersSet { .. })
             | (Instruction::PutData { .. }, Event::DataPut { .. })
             | (Instruction::AnchorDocument { .. }, Event::DocumentAnchored { .. })
     )
 }
 
-fn movement(event: &Event, step: Option<&Step>, height: Height, place: (usize, usize)) -> Option<Movement> {
-    let (kind, asset, sender, recipient, amount) = match *event {
-        Event::Transferred { from, to, asset, amount } => ("transfer", asset, Some(from), Some(to), amount),
-        Event::Minted { asset, to, amount } => ("mint", asset, None, Some(to), amount),
-        Event::Burned { asset, from, amount } => ("burn", asset, Some(from), None, amount),
-        _ => return None,
-    };
-    let memo = match step.map(|step| &step.instruction) {
-        Some(Instruction::Transfer { memo, .. }) => Some(memo.to_vec()),
-        _ => None,
-    };
-    Some(Movement { height, place: Some(place), kind, asset, sender, recipient, amount: amount.0, memo })
+fn add_movements(rows: &mut Rows, event: &Event, step: Option<&Step>, height: Height, place: (usize, usize)) {
+    for Moved { from, to, asset, amount, contract, .. } in Moved::of_event(event) {
+        let kind = match (from, to) {
+            _ if contract => "contract",
+            (None, _) => "mint",
+            (_, None) => "burn",
+            _ => "transfer",
+        };
+        let memo = match step.map(|step| &step.instruction) {
+            Some(Instruction::Transfer { memo, .. }) => Some(memo.to_vec()),
+            _ => None,
+        };
+        let (place, amount) = (Some(place), amount.0);
+        rows.movements.push(Movement {
+            height,
+            place,
+            kind,
+            asset,
+            sender: from,
+            recipient: to,
+            amount,
+            memo,
+        });
+    }
+}
+
+/// Notes the accounts that an event may have created, and the parameter that decides their roles.
+fn add_implicit(facts: &mut Vec<Implicit>, event: &Event, step: Option<&Step>, height: Height) {
+    match (event, step.map(|step| &step.instruction)) {
+        (_, Some(Instruction::SetParameters { parameters, .. })) => {
+            facts.push(Implicit::Open(parameters.open))
+        }
+        (Event::ContractsSet { settings }, _) if settings.is_enabled() => {
+            facts.extend(
+                PREINSTALLED.iter().map(|(address, _)| Implicit::Preinstalled(address.account(), height)),
+            );
+        }
+        (Event::ContractRan { balances, .. }, _) => {
+            let funded =
+                balances.iter().filter(|one| one.before.0 == 0 && one.account.wallet_address().is_some());
+            facts.extend(funded.map(|one| Implicit::Funded(one.account, height)));
+        }
+        _ => {}
+    }
 }
 
 fn apply_instruction(
@@ -252,6 +303,13 @@ fn apply_event(changes: &mut Changes, height: Height, event: &Event) {
         }
         Event::AccountRegistered { account, organisation, roles } => {
             changes.put(&ACCOUNTS, account_row(*account, &Account::new(*organisation, *roles), height));
+        }
+        // Creating a contract removes any roles and organisation that were registered for its address.
+        Event::ContractRan { contracts, .. } => {
+            for address in contracts.iter() {
+                changes
+                    .put(&ACCOUNTS, account_row(address.account(), &Account::new(None, Roles::NONE), height));
+            }
         }
         Event::AccountRolesSet { account, roles } => {
             changes.update(&ACCOUNTS, vec![Id(account.0)], &role_columns(*roles));

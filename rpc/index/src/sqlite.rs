@@ -10,8 +10,11 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-const MIGRATIONS: [&str; 2] =
-    [include_str!("../migrations/sqlite/0001_tables.sql"), include_str!("../migrations/0002_postings.sql")];
+const MIGRATIONS: [&str; 3] = [
+    include_str!("../migrations/sqlite/0001_tables.sql"),
+    include_str!("../migrations/0002_postings.sql"),
+    include_str!("../migrations/sqlite/0003_contracts.sql"),
+];
 /// How long a statement waits for another writer before it fails and the indexer retries.
 const LOCK_WAIT: Duration = Duration::from_secs(10);
 /// The write-ahead log lets reports read while the indexer writes. A power loss can undo the last commits, but only whole

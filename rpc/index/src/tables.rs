@@ -82,7 +82,16 @@ pub(crate) fn joined(columns: &[&str], separator: &str, format: impl Fn(&str) ->
 pub(crate) const CHAIN: Table = Table {
     name: "chain",
     key_length: 1,
-    columns: &["id", "name", "predecessor", "height", "verified_height", "node_height", "checked_ms"],
+    columns: &[
+        "id",
+        "name",
+        "predecessor",
+        "height",
+        "verified_height",
+        "node_height",
+        "checked_ms",
+        "is_open",
+    ],
 };
 pub(crate) const BLOCKS: Table = Table {
     name: "blocks",
@@ -103,6 +112,7 @@ pub(crate) const TRANSACTIONS: Table = Table {
         "error",
         "failed_instruction",
         "instructions",
+        "ethereum_hash",
     ],
 };
 pub(crate) const EVENTS: Table =
@@ -147,6 +157,7 @@ pub(crate) const ACCOUNTS: Table = Table {
         "keys",
         "threshold",
         "height",
+        "is_deployer",
     ],
 };
 pub(crate) const ASSETS: Table = Table {
