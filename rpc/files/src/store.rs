@@ -3,6 +3,7 @@
 use crate::error::Result;
 use quorate_rpc_types::folder::{Entry, Key};
 use quorate_types::codec::{Bytes, DecodeError};
+use quorate_types::transaction::TRANSACTION_BYTES_BEFORE_V3;
 use quorate_types::{AccountId, Digest, Height, Instruction, TimestampMs};
 
 /// A part of a change.
@@ -77,6 +78,11 @@ pub trait Store: Send + Sync + std::fmt::Debug {
     /// Returns the number of changes that [`Self::commit_each`] should receive at most.
     fn window(&self) -> usize {
         16
+    }
+
+    /// Returns the maximum size of a transaction, in bytes. It must never decrease. The default suits every protocol version.
+    fn transaction_bytes_max(&self) -> usize {
+        TRANSACTION_BYTES_BEFORE_V3
     }
 
     /// Like [`Self::chunks`], but looks in recent earlier states, for a version that has just been replaced.

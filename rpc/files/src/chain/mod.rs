@@ -30,13 +30,17 @@ use quorate_rpc_client::ClientError;
 use quorate_rpc_types::At;
 use quorate_rpc_types::block::HeaderAt;
 use quorate_rpc_types::folder::{Entry, Key, MARK, MARK_ENCRYPTED, digest};
-use quorate_rpc_types::state::{Account, AccountView, ConsensusParams, DATA_KEYS_MAX, DataMany, Written};
+use quorate_rpc_types::state::{
+    Account, AccountView, ConsensusParams, DATA_KEYS_MAX, DataMany, Rules, Written,
+};
 use quorate_types::codec::List;
 use quorate_types::crypto::SecretKey;
 use quorate_types::proof::{LightClient, ProofError};
 use quorate_types::state::AccountStatus;
+use quorate_types::transaction::{TRANSACTION_BYTES_BEFORE_V3, TRANSACTION_BYTES_MAX};
 use quorate_types::{AccountId, Digest, Height, PublicKey, TimestampMs};
 use sender::Sender;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
@@ -70,6 +74,8 @@ pub struct Chain {
     cache: Mutex<Cache>,
     standing: Mutex<Standing>,
     sender: Sender,
+    /// The size limit of the highest protocol version that a node has proven.
+    transaction_bytes_max: AtomicUsize,
 }
 
 /// The permissions and the quota of the folder's account.
@@ -90,7 +96,9 @@ impl Chain {
         let (nodes, cache, sender) =
             (Nodes::new(nodes, trusted, patience)?, Mutex::default(), Sender::default());
         let standing = Mutex::new(Standing { signers: Err(FileError::NotWriter), space: Space::default() });
-        let chain = Arc::new(Self { folder, nodes, keys, strict, cache, standing, sender });
+        let transaction_bytes_max = AtomicUsize::new(TRANSACTION_BYTES_BEFORE_V3);
+        let chain =
+            Arc::new(Self { folder, nodes, keys, strict, cache, standing, sender, transaction_bytes_max });
         let (height, mark) = chain.nodes.once(|node| chain.proven(node, &[Key::Mark]))?;
         if !matches!(&mark[..], [Some(mark)] if mark.value == MARK || mark.value == MARK_ENCRYPTED) {
             return Err(FileError::Node(format!(
@@ -183,6 +191,19 @@ impl Chain {
             Space { used, total: parameters.map_or(0, |parameters| parameters.account_state_bytes_max) };
         let signers = account.map_or(Err(FileError::NotWriter), |account| signers(&account, &self.keys));
         *lock(&self.standing) = Standing { signers, space };
+        self.look_at_protocol_version()
+    }
+
+    /// Raises a writer's transaction size limit once the chain's protocol version allows that.
+    fn look_at_protocol_version(&self) -> Result<()> {
+        if self.keys.is_empty() || self.transaction_bytes_max() == TRANSACTION_BYTES_MAX {
+            return Ok(());
+        }
+        let proven =
+            self.nodes.once(|node| self.nodes.verifying(node, |client| client.state(Rules::new())))?;
+        if let Some(rules) = proven.value.and_then(|view| quorate_types::execution::Rules::of(view.version)) {
+            self.transaction_bytes_max.fetch_max(rules.transaction_bytes_max(), Ordering::Relaxed);
+        }
         Ok(())
     }
 }
@@ -259,6 +280,10 @@ impl Store for Chain {
 
     fn window(&self) -> usize {
         self.sender.window()
+    }
+
+    fn transaction_bytes_max(&self) -> usize {
+        self.transaction_bytes_max.load(Ordering::Relaxed)
     }
 
     fn earlier_chunks(&self, wanted: &[(Key, Digest)]) -> Result<Vec<Option<Vec<u8>>>> {

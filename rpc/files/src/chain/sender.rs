@@ -16,7 +16,7 @@ use std::collections::BTreeSet;
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
-/// The number of transactions, of up to 30 KiB each, that are in flight at once. They delay other clients' transactions, so
+/// The number of transactions, of up to 60 kB each, that are in flight at once. They delay other clients' transactions, so
 /// the window is small for a while after another client was seen.
 const WINDOW_ALONE: usize = 48;
 const WINDOW_SHARED: usize = 3;

@@ -4,11 +4,11 @@ use crate::store::{Change, Step};
 use quorate_rpc_types::folder::{Key, digest};
 use quorate_types::Digest;
 use quorate_types::instruction::INSTRUCTIONS_MAX;
-use quorate_types::transaction::{TRANSACTION_BYTES_MAX, WITNESSES_MAX};
+use quorate_types::transaction::WITNESSES_MAX;
 use std::collections::BTreeMap;
 
-/// The room for steps in a transaction that has the largest number of signatures.
-const STEPS_BYTES_MAX: usize = TRANSACTION_BYTES_MAX - 64 - WITNESSES_MAX * 97;
+/// The bytes outside the steps of a transaction that has the largest number of signatures.
+const ENVELOPE_BYTES: usize = 64 + WITNESSES_MAX * 97;
 
 /// Returns an upper bound of the size of these steps in a transaction.
 pub(super) fn encoded_bytes(steps: &[Step]) -> usize {
@@ -24,8 +24,9 @@ pub(super) struct Batch {
 }
 
 impl Batch {
-    /// Appends a change, unless the result would be too large or its conditions contradict the earlier steps.
-    pub(super) fn try_add(&mut self, change: &Change) -> bool {
+    /// Appends a change, unless the result would not fit into a transaction of `bytes_max` bytes, or its conditions
+    /// contradict the earlier steps.
+    pub(super) fn try_add(&mut self, change: &Change, bytes_max: usize) -> bool {
         let (mut steps, mut after) = (self.steps.clone(), self.after.clone());
         for step in change {
             match step {
@@ -45,7 +46,7 @@ impl Batch {
             }
             steps.push(step.clone());
         }
-        let fits = steps.len() <= INSTRUCTIONS_MAX && encoded_bytes(&steps) <= STEPS_BYTES_MAX;
+        let fits = steps.len() <= INSTRUCTIONS_MAX && encoded_bytes(&steps) + ENVELOPE_BYTES <= bytes_max;
         let is_added = fits || self.steps.is_empty();
         if is_added {
             *self = Self { steps, after };
@@ -58,6 +59,7 @@ impl Batch {
 mod tests {
     use super::*;
 
+    const BYTES: usize = 4_000;
     const KEY: Key = Key::Loose(1);
 
     fn replace(old: Option<&[u8]>, new: &[u8]) -> Change {
@@ -67,9 +69,11 @@ mod tests {
     #[test]
     fn a_batch_requires_the_first_value_and_writes_the_last() {
         let mut batch = Batch::default();
-        assert!(batch.try_add(&replace(None, b"a")) && batch.try_add(&replace(Some(b"a"), b"b")));
-        assert!(!batch.try_add(&replace(Some(b"a"), b"c")), "it was built on another state");
-        assert!(!batch.try_add(&vec![Step::Put(Key::Loose(2), vec![0; STEPS_BYTES_MAX])]));
+        assert!(
+            batch.try_add(&replace(None, b"a"), BYTES) && batch.try_add(&replace(Some(b"a"), b"b"), BYTES)
+        );
+        assert!(!batch.try_add(&replace(Some(b"a"), b"c"), BYTES), "it was built on another state");
+        assert!(!batch.try_add(&vec![Step::Put(Key::Loose(2), vec![0; BYTES - ENVELOPE_BYTES])], BYTES));
         assert_eq!(batch.steps, replace(None, b"b"));
     }
 }

@@ -11,7 +11,6 @@ use super::overlay::{Overlay, View};
 use crate::error::{FileError, Result};
 use crate::lock;
 use crate::store::{Change, Step, Store};
-use quorate_types::transaction::TRANSACTION_BYTES_MAX;
 use std::collections::VecDeque;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
@@ -181,7 +180,8 @@ impl Queue {
     /// The queue holds one round that is in flight, and the next one.
     fn has_room(&self, state: &State) -> bool {
         let bytes: usize = state.pending.iter().map(|one| encoded_bytes(&one.change)).sum();
-        state.pending.len() < PENDING_MAX && bytes < 2 * self.store.window().max(8) * TRANSACTION_BYTES_MAX
+        state.pending.len() < PENDING_MAX
+            && bytes < 2 * self.store.window().max(8) * self.store.transaction_bytes_max()
     }
 
     /// Waits for a condition, or until a round times out.
@@ -261,15 +261,19 @@ impl Queue {
             return None;
         };
         let state = wait(state, LINGER, &|state| state.urgent < first && self.has_room(state));
+        let bytes_max = self.store.transaction_bytes_max();
         let (mut counts, mut batches, mut is_open) = (Vec::new(), Vec::<Batch>::new(), false);
         for one in state.pending.iter().take_while(|one| !one.change.is_empty()) {
             let may_share = one.tries < SHARED_TRIES && one.mode != Mode::Upload;
-            if !(is_open && may_share && batches.last_mut().is_some_and(|batch| batch.try_add(&one.change))) {
+            if !(is_open
+                && may_share
+                && batches.last_mut().is_some_and(|batch| batch.try_add(&one.change, bytes_max)))
+            {
                 if batches.len() >= self.store.window() {
                     break;
                 }
                 let mut batch = Batch::default();
-                batch.try_add(&one.change);
+                batch.try_add(&one.change, bytes_max);
                 batches.push(batch);
                 counts.push(0);
             }

@@ -18,8 +18,8 @@ use quorate_types::Digest;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
-/// The number of chunks in one transaction.
-const CHUNKS_AT_ONCE: usize = 2;
+/// The room that a chunk needs in a transaction, with its share of the signatures and the other steps.
+const CHUNK_ROOM: usize = CHUNK_BYTES + 640;
 
 /// An upload. If it is dropped before it is published, its chunks are removed in the background.
 #[derive(Debug)]
@@ -42,6 +42,11 @@ impl Transfer {
         Self { folder, number, generation, slot: None, sent: BTreeMap::new(), next_place: 0, failure }
     }
 
+    /// Returns the number of chunks in one transaction, which is four from protocol version 3 and two before.
+    fn chunks_at_once(&self) -> usize {
+        (self.folder.store.transaction_bytes_max() / CHUNK_ROOM).max(1)
+    }
+
     pub(super) fn failure(&self) -> Option<FileError> {
         lock(&self.failure).clone()
     }
@@ -50,7 +55,8 @@ impl Transfer {
     ///
     /// An error only ends the streaming, because publishing the version uploads whatever is missing.
     pub(crate) fn stream(&mut self, content: &Content, end: u64, old: Option<&Version>) {
-        let end = end as usize / CHUNK_BYTES / CHUNKS_AT_ONCE * CHUNKS_AT_ONCE;
+        let at_once = self.chunks_at_once();
+        let end = end as usize / CHUNK_BYTES / at_once * at_once;
         if end <= self.next_place || self.failure().is_some() {
             return;
         }
@@ -86,9 +92,9 @@ impl Transfer {
 
     /// Queues pieces of a version that has at least `chunks` chunks.
     pub(super) fn send(&mut self, fresh: &[Fresh], chunks: usize, is_plain: bool) -> Result<()> {
-        // Only the first transaction requires the folder's marker, for which one with two chunks has no room.
+        // Only the first transaction requires the folder's marker, for which one that is full of chunks has no room.
         let (first, rest) = fresh.split_at(usize::from(self.slot.is_none()).min(fresh.len()));
-        for some in first.chunks(1).chain(rest.chunks(CHUNKS_AT_ONCE)) {
+        for some in first.chunks(1).chain(rest.chunks(self.chunks_at_once())) {
             self.failure().map_or(Ok(()), Err)?;
             let (slot, before) = match self.slot.clone() {
                 Some((slot, loose)) => (slot, Some(loose)),

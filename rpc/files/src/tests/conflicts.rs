@@ -6,7 +6,12 @@ use crate::folder::{Lease, Unlocked};
 fn two_members(bytes: &[u8]) -> (Arc<Plain>, Relay, Relay) {
     let store = empty();
     put(&relay(&store), ROOT, "f", bytes).unwrap();
-    let own = Way(Arc::clone(&store), Mutex::new((0, Box::new(|_| Ok(())))), vec![bytes.to_vec()]);
+    let own = Way(
+        Arc::clone(&store),
+        Mutex::new((0, Box::new(|_| Ok(())))),
+        vec![bytes.to_vec()],
+        super::TRANSACTION_BYTES_BEFORE_V3,
+    );
     (Arc::clone(&store), Relay::new(Folder::new(Arc::new(own), None)), relay(&store))
 }
 

@@ -12,7 +12,7 @@ use quorate_rpc_types::folder::{
 };
 use quorate_types::codec::{Bytes, List, encode};
 use quorate_types::instruction::INSTRUCTIONS_MAX;
-use quorate_types::transaction::{TRANSACTION_BYTES_MAX, WITNESSES_MAX};
+use quorate_types::transaction::{TRANSACTION_BYTES_BEFORE_V3, WITNESSES_MAX};
 use quorate_types::{Digest, Height, TimestampMs};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
@@ -28,8 +28,8 @@ type Hook = Box<dyn FnMut(usize) -> Result<()> + Send>;
 
 /// A way to the shared store. It holds each change to what a transaction can be.
 ///
-/// The last field has the chunks that nodes still keep of an earlier state.
-struct Way(Arc<Plain>, Mutex<(usize, Hook)>, Vec<Vec<u8>>);
+/// The third field has the chunks that nodes still keep of an earlier state, and the last is the size limit of a transaction.
+struct Way(Arc<Plain>, Mutex<(usize, Hook)>, Vec<Vec<u8>>, usize);
 
 impl std::fmt::Debug for Way {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
@@ -62,7 +62,8 @@ impl Store for Way {
             let value = |step: &Step| if let Step::Put(_, value) = step { value.len() } else { 33 };
             let bytes: usize = change.iter().map(|step| 74 + encode(&step.key()).len() + value(step)).sum();
             assert!(
-                change.len() <= INSTRUCTIONS_MAX && bytes + 64 + WITNESSES_MAX * 97 <= TRANSACTION_BYTES_MAX
+                change.len() <= INSTRUCTIONS_MAX
+                    && bytes + 64 + WITNESSES_MAX * 97 <= self.transaction_bytes_max()
             );
             let (count, hook) = &mut *lock(&self.1);
             hook(*count)?;
@@ -71,6 +72,10 @@ impl Store for Way {
             last = self.0.commit(&mut std::iter::once(change));
         }
         last
+    }
+
+    fn transaction_bytes_max(&self) -> usize {
+        self.3
     }
 
     fn may_write(&self) -> Result<()> {
@@ -90,7 +95,12 @@ pub(crate) fn empty() -> Arc<Plain> {
 
 fn hooked(store: &Arc<Plain>, hook: impl FnMut(usize) -> Result<()> + Send + 'static) -> Relay {
     Relay::new(Folder::new(
-        Arc::new(Way(Arc::clone(store), Mutex::new((0, Box::new(hook))), Vec::new())),
+        Arc::new(Way(
+            Arc::clone(store),
+            Mutex::new((0, Box::new(hook))),
+            Vec::new(),
+            TRANSACTION_BYTES_BEFORE_V3,
+        )),
         None,
     ))
 }
@@ -240,6 +250,20 @@ fn an_upload_that_is_swept_at_any_moment_begins_again() {
         assert!(get(&relay(&store), ROOT, "f").unwrap() == bytes);
         assert_sound(&store);
     }
+}
+
+#[test]
+fn larger_transactions_halve_an_upload_and_a_relay_with_the_old_limit_reads_it() {
+    let bytes = noise(1, 101 * CHUNK_BYTES);
+    let [small, large] = [TRANSACTION_BYTES_BEFORE_V3, 60_000].map(|limit| {
+        let store = empty();
+        let way = Arc::new(Way(Arc::clone(&store), Mutex::new((0, Box::new(|_| Ok(())))), Vec::new(), limit));
+        put(&Relay::new(Folder::new(way.clone(), None)), ROOT, "file", &bytes).unwrap();
+        assert!(get(&relay(&store), ROOT, "file").unwrap() == bytes);
+        assert_sound(&store);
+        lock(&way.1).0
+    });
+    assert!(small > 50 && large < 32, "{small} and {large} transactions");
 }
 
 #[test]
