@@ -109,7 +109,7 @@ impl Connections {
         let address = network(address);
         let entry = Entry { address, requests: 0, idle: now, bytes: 0, reading: now, end: Arc::clone(&end) };
         table.connections.insert(number, entry);
-        Some(Arc::new(Connection { number, all: Arc::clone(self), end, _place: place }))
+        Some(Arc::new(Connection { number, address, all: Arc::clone(self), end, _place: place }))
     }
 }
 
@@ -126,6 +126,8 @@ pub(crate) const fn network(address: IpAddr) -> IpAddr {
 #[derive(Debug)]
 pub(crate) struct Connection {
     number: u64,
+    /// The client's IPv4 address or IPv6 network.
+    pub(crate) address: IpAddr,
     all: Arc<Connections>,
     end: Arc<Notify>,
     _place: OwnedSemaphorePermit,

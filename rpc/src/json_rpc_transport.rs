@@ -23,6 +23,7 @@ use serde_json::json;
 use serde_json::value::RawValue;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
+use std::net::IpAddr;
 use std::sync::Arc;
 
 /// Maximum number of submissions of one batch that are in progress together.
@@ -147,14 +148,14 @@ impl JsonRpc {
     }
 
     /// Does what one request object says, and answers unless it is a notification.
-    pub(crate) async fn one(&self, text: &str, allowed: Allowed) -> Option<Reply> {
+    pub(crate) async fn one(&self, text: &str, allowed: Allowed, client: IpAddr) -> Option<Reply> {
         let Some(request) = Request::read(text) else { return Some(unreadable(text)) };
         match &self.methods {
             Methods::Native(calls, documents) => {
                 request.reply(self.call(calls, documents, &request, allowed).await)
             }
             Methods::Service(service) => {
-                request.reply_with(self.call_service(service.as_ref(), &request, allowed).await)
+                request.reply_with(self.call_service(service.as_ref(), &request, allowed, client).await)
             }
         }
     }
@@ -164,10 +165,11 @@ impl JsonRpc {
         service: &dyn JsonRpcService,
         request: &Request<'_>,
         allowed: Allowed,
+        client: IpAddr,
     ) -> ServiceResult {
         let scope = if service.is_submission(&request.method) { Scope::Submit } else { Scope::Read };
         allowed.check(scope).map_err(|error| error.object())?;
-        let result = service.call(&request.method, request.params()).await?;
+        let result = service.call(client, &request.method, request.params()).await?;
         if result.get().len() > self.response_bytes_max {
             return Err(ApiError::ResponseTooLarge(self.response_bytes_max).object());
         }
@@ -236,8 +238,11 @@ impl JsonRpc {
             let together = &calls[index..index + self.pipelined(&calls[index..])];
             let replies = match (answered.remove(&index), together) {
                 (Some(reply), _) => vec![reply],
-                (None, [call]) => vec![self.one(call.get(), allowed).await],
-                (None, _) => join_all(together.iter().map(|call| self.one(call.get(), allowed))).await,
+                (None, [call]) => vec![self.one(call.get(), allowed, connection.address).await],
+                (None, _) => {
+                    join_all(together.iter().map(|call| self.one(call.get(), allowed, connection.address)))
+                        .await
+                }
             };
             index += replies.len();
             for answer in replies.into_iter().flatten() {
@@ -308,7 +313,7 @@ pub(crate) async fn handle(
             Err(error) => refuse(&error),
         };
     }
-    match json_rpc.one(text, allowed).await {
+    match json_rpc.one(text, allowed, connection.address).await {
         Some(reply) => answer(if reply.read { StatusCode::OK } else { StatusCode::BAD_REQUEST }, reply.json),
         None => StatusCode::NO_CONTENT.into_response(),
     }

@@ -29,6 +29,9 @@ pub(crate) struct Client(pub(crate) SocketAddr);
 /// What a browser that comes back to a stream of events has seen last.
 const LAST_EVENT_ID: HeaderName = HeaderName::from_static("last-event-id");
 
+/// The schemes of the origins of browser extensions.
+const EXTENSION_SCHEMES: [&str; 3] = ["chrome-extension", "moz-extension", "safari-web-extension"];
+
 /// Shorter answers are not counted: the system's buffers take them.
 const UNCOUNTED_BYTES_MAX: usize = 4 * 1024;
 
@@ -50,6 +53,8 @@ pub(crate) struct Guard {
 struct Names {
     hosts: Arc<[String]>,
     origins: Arc<[String]>,
+    /// Whether browser extensions are accepted, as wallets need. No web page can send their origins.
+    allows_extensions: bool,
 }
 
 impl Names {
@@ -66,8 +71,9 @@ impl Names {
     }
 
     fn has_origin(&self, origin: &str, host: Option<&str>) -> bool {
-        let authority = origin.split_once("://").map_or("", |(_, authority)| authority);
+        let (scheme, authority) = origin.split_once("://").unwrap_or_default();
         is_local(without_port(authority))
+            || (self.allows_extensions && EXTENSION_SCHEMES.contains(&scheme))
             || host.is_some_and(|host| host.eq_ignore_ascii_case(authority))
             || self.origins.iter().any(|known| known == origin || known == "*")
     }
@@ -111,7 +117,8 @@ impl Guard {
 
     /// Creates the guard of a service's port, which shares the tokens of another server.
     pub(crate) fn for_service(config: &ServerConfig, tokens: LiveTokens) -> Self {
-        Self { tokens, is_service: true, ..Self::new(config) }
+        let names = Names { allows_extensions: true, ..names(config) };
+        Self { names, tokens, is_service: true, ..Self::new(config) }
     }
 
     /// Addresses that were quiet need no place in the limiter.
@@ -178,12 +185,16 @@ impl Guard {
 }
 
 fn names(config: &ServerConfig) -> Names {
-    Names { hosts: config.hosts.clone().into(), origins: config.origins.clone().into() }
+    Names {
+        hosts: config.hosts.clone().into(),
+        origins: config.origins.clone().into(),
+        allows_extensions: false,
+    }
 }
 
 /// Tells browsers which web pages may read the answers.
-pub(crate) fn cors(config: &ServerConfig) -> CorsLayer {
-    let names = names(config);
+pub(crate) fn cors(guard: &Guard) -> CorsLayer {
+    let names = guard.names.clone();
     let allowed = move |origin: &HeaderValue, request: &request::Parts| {
         origin.to_str().is_ok_and(|text| names.has_origin(text, host(&request.headers, &request.uri)))
     };
@@ -257,7 +268,9 @@ mod tests {
         let names = Names {
             hosts: Arc::new(["node.bank.example".to_owned()]),
             origins: Arc::new(["https://wallet.example".to_owned()]),
+            allows_extensions: false,
         };
+        assert!(!names.has_origin("chrome-extension://abc", None));
         for good in [
             "127.0.0.1:26600",
             "localhost",

@@ -189,7 +189,7 @@ impl Server {
             .with_state(api)
             .layer(DefaultBodyLimit::max(config.body_bytes_max))
             .layer(axum::middleware::from_fn_with_state(Arc::clone(&guard), middleware::pass))
-            .layer(middleware::cors(&config))
+            .layer(middleware::cors(&guard))
             .layer(CatchPanicLayer::custom(middleware::panicked));
         let tls = config.tls.clone().map(Tls::start).transpose()?;
         let bind = |source| ServeError::Bind { address: config.listen, source };

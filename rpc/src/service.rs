@@ -5,6 +5,7 @@ use futures::stream::BoxStream;
 use jsonrpsee_types::ErrorObjectOwned;
 use serde_json::value::RawValue;
 use std::fmt::Debug;
+use std::net::IpAddr;
 
 /// The result of a JSON-RPC call, or its error object.
 pub type ServiceResult = Result<Box<RawValue>, ErrorObjectOwned>;
@@ -27,7 +28,8 @@ pub trait JsonRpcService: Debug + Send + Sync {
     fn is_submission(&self, method: &str) -> bool;
 
     /// Runs a method. The server drops the future if the client disconnects or the request times out.
-    fn call<'a>(&'a self, method: &'a str, params: &'a str) -> BoxFuture<'a, ServiceResult>;
+    /// `client` is the client's IPv4 address or IPv6 network, by which the service can share its resources fairly.
+    fn call<'a>(&'a self, client: IpAddr, method: &'a str, params: &'a str) -> BoxFuture<'a, ServiceResult>;
 
     /// Starts a subscription. The server polls the stream only as fast as the client reads.
     ///

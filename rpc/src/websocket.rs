@@ -237,7 +237,7 @@ impl Session {
                     Err(error) => Some((Reply::refusal(&error).json, None)),
                 }
             } else {
-                let reply = json_rpc.one(&text, allowed).await;
+                let reply = json_rpc.one(&text, allowed, connection.address).await;
                 reply.map(|reply| match connection.hold(reply.json.len()) {
                     Ok(held) => (reply.json, Some(held)),
                     Err(error) => (Reply::refusal(&error).json, None),

@@ -52,6 +52,7 @@ use params::Params;
 use quorate_history::History;
 use quorate_rpc::{JsonRpcService, MempoolAccess, NodeView, Notifications, ServiceResult};
 use quorate_types::TimestampMs;
+use std::net::IpAddr;
 use std::sync::Arc;
 
 /// The methods of the Ethereum API on one node.
@@ -89,8 +90,8 @@ impl JsonRpcService for EthereumApi {
         method == "eth_sendRawTransaction"
     }
 
-    fn call<'a>(&'a self, method: &'a str, params: &'a str) -> BoxFuture<'a, ServiceResult> {
-        methods::call(&self.context, &self.filters, method, params).map(|result| Ok(result?)).boxed()
+    fn call<'a>(&'a self, client: IpAddr, method: &'a str, params: &'a str) -> BoxFuture<'a, ServiceResult> {
+        methods::call(&self.context, &self.filters, client, method, params).map(|result| Ok(result?)).boxed()
     }
 
     fn subscribe(&self, params: &str) -> Result<Notifications, ErrorObjectOwned> {

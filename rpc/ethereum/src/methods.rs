@@ -10,6 +10,7 @@ use crate::params::{BlockId, Params};
 use crate::{accounts, logs, lookups, node_info, submission};
 use quorate_types::{Address, Word};
 use serde::Serialize;
+use std::net::IpAddr;
 use std::sync::Arc;
 
 /// A set of methods with a common dispatcher.
@@ -76,6 +77,7 @@ const METHODS: &[(&str, Group, usize)] = &[
 pub(crate) async fn call(
     context: &Arc<Context>,
     filters: &Filters,
+    client: IpAddr,
     method: &str,
     params: &str,
 ) -> Result<Json> {
@@ -89,10 +91,10 @@ pub(crate) async fn call(
         match group {
             Group::Send => json(&submission::send(context, &params.required::<Data>(0)?.0).await?),
             // Boxing keeps the future of a submission small, because a batch holds hundreds of them.
-            Group::Call => Box::pin(call_method(context, method, params)).await,
+            Group::Call => Box::pin(call_method(context, client, method, params)).await,
             Group::State => Box::pin(state_method(context, method, params)).await,
             Group::Block => Box::pin(block_method(context, method, params)).await,
-            Group::Filter => Box::pin(filter_method(context, filters, method, params)).await,
+            Group::Filter => Box::pin(filter_method(context, filters, client, method, params)).await,
             Group::Node => Box::pin(node_method(context, method, params)).await,
         }
     };
@@ -129,13 +131,18 @@ async fn read<T: Serialize>(
     context.read(move |chain| json(&read(chain)?)).await
 }
 
-async fn call_method(context: &Arc<Context>, method: &str, params: &Params<'_>) -> Result<Json> {
+async fn call_method(
+    context: &Arc<Context>,
+    client: IpAddr,
+    method: &str,
+    params: &Params<'_>,
+) -> Result<Json> {
     let request = CallRequest::parse(params)?;
     match method {
-        "eth_call" => calls::call(context, request).await,
-        "eth_estimateGas" => json(&calls::estimate_gas(context, request).await?),
-        "eth_createAccessList" => json(&calls::create_access_list(context, request).await?),
-        "eth_fillTransaction" => json(&calls::fill_transaction(context, request).await?),
+        "eth_call" => calls::call(context, client, request).await,
+        "eth_estimateGas" => json(&calls::estimate_gas(context, client, request).await?),
+        "eth_createAccessList" => json(&calls::create_access_list(context, client, request).await?),
+        "eth_fillTransaction" => json(&calls::fill_transaction(context, client, request).await?),
         _ => Err(unsupported(method)),
     }
 }
@@ -199,16 +206,19 @@ async fn block_method(context: &Arc<Context>, method: &str, params: &Params<'_>)
 async fn filter_method(
     context: &Arc<Context>,
     filters: &Filters,
+    client: IpAddr,
     method: &str,
     params: &Params<'_>,
 ) -> Result<Json> {
     match method {
-        "eth_getLogs" => logs::get_logs(context, Arc::new(params.required(0)?)).await,
-        "eth_newFilter" => json(&filters.install(Filter::logs(context, params.required(0)?)?)?),
-        "eth_newBlockFilter" => json(&filters.install(Filter::blocks(context)?)?),
-        "eth_newPendingTransactionFilter" => json(&filters.install(Filter::pending_transactions(context))?),
-        "eth_getFilterChanges" => filters.changes(context, params.required(0)?).await,
-        "eth_getFilterLogs" => filters.logs(context, params.required(0)?).await,
+        "eth_getLogs" => logs::get_logs(context, client, Arc::new(params.required(0)?)).await,
+        "eth_newFilter" => json(&filters.install(client, Filter::logs(context, params.required(0)?)?)?),
+        "eth_newBlockFilter" => json(&filters.install(client, Filter::blocks(context)?)?),
+        "eth_newPendingTransactionFilter" => {
+            json(&filters.install(client, Filter::pending_transactions(context))?)
+        }
+        "eth_getFilterChanges" => filters.changes(context, client, params.required(0)?).await,
+        "eth_getFilterLogs" => filters.logs(context, client, params.required(0)?).await,
         "eth_uninstallFilter" => json(&filters.uninstall(params.required(0)?)),
         _ => Err(unsupported(method)),
     }

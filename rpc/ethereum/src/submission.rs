@@ -19,16 +19,16 @@ pub(crate) async fn send(context: &Context, raw: &[u8]) -> Result<Word> {
     }
     let inner = EthereumTransaction::decode(raw).map_err(|error| Error::rejected(error.0))?;
     let mode = context.chain.with_latest(|state| check_form(state, &inner))?;
-    let sender = inner.sender().filter(|sender| !sender.is_reserved());
-    let sender =
-        sender.ok_or_else(|| Error::rejected("invalid sender: invalid transaction v, r, s values"))?;
+    // The bytes decode and the gas limit is valid, so only the wrapper's size can be at fault.
+    let wrapper =
+        Transaction::recover_ethereum(context.node.reader.chain(), raw).map_err(|_| oversized(raw.len()))?;
+    let (sender, transaction) = wrapper
+        .and_then(|wrapper| Some((wrapper.body().account.wallet_address()?, wrapper)))
+        .ok_or_else(|| Error::rejected("invalid sender: invalid transaction v, r, s values"))?;
     let needs_deployer = inner.to.is_none() && mode != ContractMode::Open;
     if needs_deployer || inner.value != Word::ZERO {
         context.chain.with_latest(|state| check_sender(state, sender, &inner, needs_deployer))?;
     }
-    // The bytes decode and the gas limit is valid, so only the wrapper's size can be at fault.
-    let transaction = Transaction::wrap_ethereum(context.node.reader.chain(), sender, raw)
-        .map_err(|_| oversized(raw.len()))?;
     let (verdict, hash) = (submit(context, transaction).await?, Word::keccak(raw));
     if matches!(verdict, Ok(()) | Err(Rejection::Duplicate)) {
         context.submissions.record(hash, sender, inner.nonce);

@@ -18,7 +18,9 @@ use quorate_types::Height;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// The number of headers, logs or hashes in one batch.
+/// The number of headers in one batch.
+const BATCH_HEADERS: usize = 64;
+/// The number of logs or hashes in one batch.
 const BATCH_ITEMS: usize = 256;
 /// The size at which a batch of logs ends, in bytes.
 const BATCH_BYTES: usize = 128 * 1024;
@@ -95,7 +97,7 @@ async fn committed(context: &Context, height: Height) -> Result<()> {
 
 fn headers(chain: &Chain, first: Height) -> Result<Vec<Json>> {
     let (head, deadline) = (chain.head()?, Deadline::after(BATCH_TIME));
-    let heights = (first.0..=head.height.0).take(BATCH_ITEMS).map(Height);
+    let heights = (first.0..=head.height.0).take(BATCH_HEADERS).map(Height);
     let heights = heights.take_while(|height| *height == first || !deadline.has_passed());
     heights.map(|height| chain.block_object(head, height, Detail::Header)).collect()
 }

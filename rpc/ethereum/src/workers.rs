@@ -2,13 +2,14 @@
 
 use crate::error::{Error, Result};
 use crate::metrics::PoolMetrics;
+use std::collections::VecDeque;
+use std::net::IpAddr;
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 use tokio::sync::oneshot;
 
-/// Maximum number of jobs that wait for a thread of one pool.
+/// Maximum number of jobs that wait for a thread of one pool. One client can have half of them.
 const QUEUED_JOBS_MAX: usize = 256;
 
 type Job = Box<dyn FnOnce() + Send>;
@@ -36,10 +37,63 @@ impl Deadline {
     }
 }
 
+/// The waiting jobs. Clients take turns, so that the expensive jobs of one cannot make those of another time out.
+#[derive(Default)]
+struct Waiting {
+    clients: VecDeque<(IpAddr, VecDeque<Job>)>,
+    is_closed: bool,
+}
+
+impl Waiting {
+    /// Returns `false` if there is no room for the job.
+    fn push(&mut self, client: IpAddr, job: Job) -> bool {
+        if self.clients.iter().map(|(_, jobs)| jobs.len()).sum::<usize>() >= QUEUED_JOBS_MAX {
+            return false;
+        }
+        match self.clients.iter_mut().find(|(known, _)| *known == client) {
+            Some((_, jobs)) if jobs.len() >= QUEUED_JOBS_MAX / 2 => return false,
+            Some((_, jobs)) => jobs.push_back(job),
+            None => self.clients.push_back((client, VecDeque::from([job]))),
+        }
+        true
+    }
+
+    fn pop(&mut self) -> Option<Job> {
+        let (client, mut jobs) = self.clients.pop_front()?;
+        let job = jobs.pop_front();
+        self.clients.extend((!jobs.is_empty()).then_some((client, jobs)));
+        job
+    }
+}
+
+#[derive(Default)]
+struct Queue {
+    waiting: Mutex<Waiting>,
+    changed: Condvar,
+}
+
+impl Queue {
+    fn lock(&self) -> MutexGuard<'_, Waiting> {
+        self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Waits for the next job. Returns `None` once the queue is closed and empty.
+    fn next(&self) -> Option<Job> {
+        let is_idle = |waiting: &mut Waiting| waiting.clients.is_empty() && !waiting.is_closed;
+        self.changed.wait_while(self.lock(), is_idle).unwrap_or_else(PoisonError::into_inner).pop()
+    }
+}
+
+impl std::fmt::Debug for Queue {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("Queue")
+    }
+}
+
 /// A pool of threads with a bounded queue. The threads end when it is dropped.
 #[derive(Debug)]
 pub(crate) struct Workers {
-    queue: SyncSender<Job>,
+    queue: Arc<Queue>,
     time_limit: Duration,
     metrics: PoolMetrics,
 }
@@ -52,18 +106,18 @@ impl Workers {
         time_limit: Duration,
         metrics: PoolMetrics,
     ) -> std::io::Result<Self> {
-        let (queue, jobs) = sync_channel(QUEUED_JOBS_MAX);
-        let jobs = Arc::new(Mutex::new(jobs));
+        let workers = Self { queue: Arc::default(), time_limit, metrics };
         for _ in 0..threads {
-            let jobs = Arc::clone(&jobs);
-            std::thread::Builder::new().name(name.to_owned()).spawn(move || work(&jobs))?;
+            let queue = Arc::clone(&workers.queue);
+            std::thread::Builder::new().name(name.to_owned()).spawn(move || work(&queue))?;
         }
-        Ok(Self { queue, time_limit, metrics })
+        Ok(workers)
     }
 
     /// Queues a job and waits for its result. The job is skipped if this future is dropped before it starts.
     pub(crate) async fn run<T: Send + 'static>(
         &self,
+        client: IpAddr,
         job: impl FnOnce(Deadline) -> Result<T> + Send + 'static,
     ) -> Result<T> {
         let (sender, result) = oneshot::channel();
@@ -81,24 +135,31 @@ impl Workers {
             }
         };
         self.metrics.jobs.inc();
-        if self.queue.try_send(Box::new(job)).is_err() {
+        if !self.queue.lock().push(client, Box::new(job)) {
             self.metrics.jobs.dec();
             self.metrics.refused.inc();
             return Err(Error::limit(
                 "too many calls or log queries are waiting on this node. Retry shortly",
             ));
         }
+        self.queue.changed.notify_one();
         result.await.map_err(|_| Error::stopping())?
     }
 }
 
-fn work(jobs: &Mutex<Receiver<Job>>) {
+impl Drop for Workers {
+    fn drop(&mut self) {
+        self.queue.lock().is_closed = true;
+        self.queue.changed.notify_all();
+    }
+}
+
+fn work(queue: &Queue) {
     // Only Linux has a priority for each thread. The lowest priority would be harmful, because these threads briefly
     // hold locks of the ledger that the executor needs.
     #[cfg(target_os = "linux")]
     let _ = rustix::process::nice(10);
-    loop {
-        let Ok(job) = jobs.lock().unwrap_or_else(PoisonError::into_inner).recv() else { return };
+    while let Some(job) = queue.next() {
         job();
     }
 }
@@ -107,33 +168,25 @@ fn work(jobs: &Mutex<Receiver<Job>>) {
 mod tests {
     use super::*;
     use crate::metrics::Metrics;
-    use futures::FutureExt;
 
-    fn workers(time_limit: Duration) -> Workers {
-        Workers::start("test", 1, time_limit, Metrics::default().pool("test")).unwrap()
-    }
-
-    #[tokio::test]
-    async fn jobs_beyond_the_queue_are_rejected_and_the_queued_ones_run() {
-        let workers = workers(Duration::from_secs(3_600));
-        let ((started, has_started), (release, released)) = (oneshot::channel(), sync_channel::<()>(0));
-        let mut first =
-            Box::pin(workers.run(move |_| Ok(started.send(()).is_ok() && released.recv().is_err())));
-        assert!((&mut first).now_or_never().is_none());
-        has_started.await.unwrap();
-        let mut queued: Vec<_> = (0..QUEUED_JOBS_MAX).map(|_| Box::pin(workers.run(|_| Ok(7)))).collect();
-        assert!(queued.iter_mut().all(|job| job.now_or_never().is_none()));
-        assert!(workers.run(|_| Ok(7)).await.unwrap_err().message.starts_with("too many calls"));
-        drop(release);
-        for job in queued {
-            assert_eq!(job.await, Ok(7));
-        }
-        assert_eq!((workers.metrics.jobs.get(), workers.metrics.refused.get()), (0, 1));
+    #[test]
+    fn a_client_gets_half_of_the_queue_and_clients_take_turns() {
+        let (mut waiting, (ran, order)) = (Waiting::default(), std::sync::mpsc::channel());
+        let mut fill = |client: u8| {
+            let job =
+                |ran: std::sync::mpsc::Sender<u8>| -> Job { Box::new(move || ran.send(client).unwrap()) };
+            (0..QUEUED_JOBS_MAX).filter(|_| waiting.push([10, 0, 0, client].into(), job(ran.clone()))).count()
+        };
+        assert_eq!([fill(1), fill(2), fill(3)], [QUEUED_JOBS_MAX / 2, QUEUED_JOBS_MAX / 2, 0]);
+        std::iter::from_fn(|| waiting.pop()).for_each(|job| job());
+        assert_eq!(order.try_iter().collect::<Vec<_>>(), [1, 2].repeat(QUEUED_JOBS_MAX / 2));
     }
 
     #[tokio::test]
     async fn a_job_does_not_start_after_its_deadline() {
-        let error = workers(Duration::ZERO).run(|_| Ok(())).await.unwrap_err();
+        let workers = Workers::start("test", 1, Duration::ZERO, Metrics::default().pool("test")).unwrap();
+        let error = workers.run([10, 0, 0, 1].into(), |_| Ok(())).await.unwrap_err();
         assert!(error.message.starts_with("execution aborted (timeout)"));
+        assert_eq!((workers.metrics.jobs.get(), workers.metrics.refused.get()), (0, 1));
     }
 }

@@ -18,6 +18,7 @@ use crate::params::BlockId;
 use quorate_types::execution::{RunResult, intrinsic_gas};
 use serde_json::{Value, json};
 use simulation::Simulation;
+use std::net::IpAddr;
 use std::sync::Arc;
 
 /// The gas that a call with value adds for its callee.
@@ -29,6 +30,7 @@ const ACCESS_LIST_RUNS: usize = 8;
 
 async fn simulate<T: Send + 'static>(
     context: &Arc<Context>,
+    client: IpAddr,
     request: CallRequest,
     method: fn(&Simulation<'_>) -> Result<T>,
 ) -> Result<T> {
@@ -38,18 +40,22 @@ async fn simulate<T: Send + 'static>(
             .chain
             .with_state(request.block, |view| method(&Simulation::new(&shared, view, &request, deadline)?))
     };
-    context.calls.run(job).await
+    context.calls.run(client, job).await
 }
 
-pub(crate) async fn call(context: &Arc<Context>, request: CallRequest) -> Result<Json> {
-    simulate(context, request, |simulation| {
+pub(crate) async fn call(context: &Arc<Context>, client: IpAddr, request: CallRequest) -> Result<Json> {
+    simulate(context, client, request, |simulation| {
         json(&Data(simulation.outcome(simulation.run(simulation.call.gas)?.result)?.output))
     })
     .await
 }
 
-pub(crate) async fn estimate_gas(context: &Arc<Context>, request: CallRequest) -> Result<Quantity> {
-    simulate(context, request.in_next_block(), lowest_gas).await.map(Quantity)
+pub(crate) async fn estimate_gas(
+    context: &Arc<Context>,
+    client: IpAddr,
+    request: CallRequest,
+) -> Result<Quantity> {
+    simulate(context, client, request.in_next_block(), lowest_gas).await.map(Quantity)
 }
 
 /// Searches for the lowest sufficient gas limit. That exceeds the gas that is spent, because a call forwards only 63/64
@@ -82,8 +88,12 @@ fn lowest_gas(simulation: &Simulation<'_>) -> Result<u64> {
     Ok(enough)
 }
 
-pub(crate) async fn create_access_list(context: &Arc<Context>, request: CallRequest) -> Result<Value> {
-    simulate(context, request.in_next_block(), |simulation| {
+pub(crate) async fn create_access_list(
+    context: &Arc<Context>,
+    client: IpAddr,
+    request: CallRequest,
+) -> Result<Value> {
+    simulate(context, client, request.in_next_block(), |simulation| {
         let mut list = simulation.call.access_list.clone();
         let (mut run, mut accessed) = simulation.run_with_accesses(list.clone())?;
         for _ in 1..ACCESS_LIST_RUNS {
@@ -105,7 +115,11 @@ pub(crate) async fn create_access_list(context: &Arc<Context>, request: CallRequ
 }
 
 /// Completes an unsigned transaction with its nonce, gas limit, chain id and zero fees.
-pub(crate) async fn fill_transaction(context: &Arc<Context>, request: CallRequest) -> Result<Value> {
+pub(crate) async fn fill_transaction(
+    context: &Arc<Context>,
+    client: IpAddr,
+    request: CallRequest,
+) -> Result<Value> {
     let (given, chain_id) = (request.transaction.clone(), context.chain.chain_id()?);
     let kind = match given.r#type {
         Some(Quantity(kind @ 0..=2)) => kind,
@@ -122,7 +136,7 @@ pub(crate) async fn fill_transaction(context: &Arc<Context>, request: CallReques
     };
     let gas = match given.gas {
         Some(gas) => gas,
-        None => estimate_gas(context, request).await?,
+        None => estimate_gas(context, client, request).await?,
     };
     let mut filled = json!({
         "type": Quantity(kind),

@@ -33,7 +33,7 @@ pub(crate) struct Chain {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Head {
     pub(crate) height: Height,
-    offset: u64,
+    pub(crate) offset: u64,
 }
 
 impl Head {

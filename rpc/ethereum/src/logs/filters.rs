@@ -8,11 +8,12 @@ use crate::error::{Error, Result};
 use crate::workers::Deadline;
 use quorate_types::{Height, Word};
 use std::collections::HashMap;
+use std::net::IpAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// Maximum number of installed filters on a node.
+/// Maximum number of installed filters on a node. One client can have half of them.
 const FILTERS_MAX: usize = 1_024;
 /// A filter is removed if it is not polled for this long.
 const FILTER_LIFETIME: Duration = Duration::from_secs(300);
@@ -45,69 +46,85 @@ impl Filter {
 /// A filter whose polls take turns, so that each item is returned once.
 type SharedFilter = Arc<tokio::sync::Mutex<Filter>>;
 
-/// The installed filters with their expiry times. Ids are random, so that clients cannot use each other's filters.
+#[derive(Debug)]
+struct Installed {
+    filter: SharedFilter,
+    client: IpAddr,
+    expiry: Instant,
+}
+
+/// The installed filters. Ids are random, so that clients cannot use each other's filters.
 #[derive(Debug, Default)]
-pub(crate) struct Filters(Mutex<HashMap<Word, (SharedFilter, Instant)>>);
+pub(crate) struct Filters(Mutex<HashMap<Word, Installed>>);
 
 impl Filters {
-    fn table(&self) -> MutexGuard<'_, HashMap<Word, (SharedFilter, Instant)>> {
+    fn table(&self) -> MutexGuard<'_, HashMap<Word, Installed>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub(crate) fn install(&self, filter: Filter) -> Result<BigQuantity> {
+    pub(crate) fn install(&self, client: IpAddr, filter: Filter) -> Result<BigQuantity> {
         let mut id = Word::ZERO;
         getrandom::fill(&mut id.0[16..]).map_err(Error::internal)?;
         // Some libraries treat an id as bytes and others as a number, so it must not start with a zero.
         id.0[16] |= 0x80;
         let (mut table, now) = (self.table(), Instant::now());
-        table.retain(|_, (_, expiry)| *expiry > now);
-        if table.len() >= FILTERS_MAX {
-            return Err(Error::limit(format!(
-                "this node already has {FILTERS_MAX} filters. Uninstall one, or use eth_getLogs or eth_subscribe"
-            )));
+        table.retain(|_, installed| installed.expiry > now);
+        let own = table.values().filter(|installed| installed.client == client).count();
+        if table.len() >= FILTERS_MAX || own >= FILTERS_MAX / 2 {
+            return Err(Error::limit(
+                "too many filters are installed on this node. Uninstall one, or use eth_getLogs or eth_subscribe",
+            ));
         }
-        table.insert(id, (Arc::new(filter.into()), now + FILTER_LIFETIME));
+        table
+            .insert(id, Installed { filter: Arc::new(filter.into()), client, expiry: now + FILTER_LIFETIME });
         Ok(BigQuantity(id))
     }
 
     pub(crate) fn uninstall(&self, id: BigQuantity) -> bool {
-        self.table().remove(&id.0).is_some_and(|(_, expiry)| expiry > Instant::now())
+        self.table().remove(&id.0).is_some_and(|installed| installed.expiry > Instant::now())
     }
 
     /// Returns a filter and extends its lifetime.
     fn get(&self, id: BigQuantity) -> Result<SharedFilter> {
         let (mut table, now) = (self.table(), Instant::now());
-        let (filter, expiry) =
-            table.get_mut(&id.0).filter(|(_, expiry)| *expiry > now).ok_or_else(not_found)?;
-        *expiry = now + FILTER_LIFETIME;
-        Ok(Arc::clone(filter))
+        let installed =
+            table.get_mut(&id.0).filter(|installed| installed.expiry > now).ok_or_else(not_found)?;
+        installed.expiry = now + FILTER_LIFETIME;
+        Ok(Arc::clone(&installed.filter))
     }
 
     /// Returns all logs in the range of a log filter.
-    pub(crate) async fn logs(&self, context: &Arc<Context>, id: BigQuantity) -> Result<Json> {
+    pub(crate) async fn logs(&self, context: &Arc<Context>, client: IpAddr, id: BigQuantity) -> Result<Json> {
         let criteria = match &*self.get(id)?.lock().await {
             Filter::Logs(criteria, _) => Arc::clone(criteria),
             _ => return Err(not_found()),
         };
-        get_logs(context, criteria).await
+        get_logs(context, client, criteria).await
     }
 
     /// Returns what is new since the last poll. The filter advances only if this succeeds.
-    pub(crate) async fn changes(&self, context: &Arc<Context>, id: BigQuantity) -> Result<Json> {
+    pub(crate) async fn changes(
+        &self,
+        context: &Arc<Context>,
+        client: IpAddr,
+        id: BigQuantity,
+    ) -> Result<Json> {
         let (filter, shared) = (self.get(id)?, Arc::clone(context));
         match &mut *filter.lock().await {
             Filter::Logs(criteria, position) => {
                 let (criteria, start) = (Arc::clone(criteria), *position);
                 let job =
                     move |deadline| new_logs(&shared.chain, &criteria, start, Budget::of_query(deadline));
-                let (logs, end) = context.log_queries.run(job).await?;
+                let (logs, end) = context.log_queries.run(client, job).await?;
                 *position = end;
                 json(&logs)
             }
             Filter::Blocks(next) => {
                 let first = *next;
-                let hashes =
-                    context.log_queries.run(move |deadline| block_hashes(&shared, first, deadline)).await?;
+                let hashes = context
+                    .log_queries
+                    .run(client, move |deadline| block_hashes(&shared, first, deadline))
+                    .await?;
                 next.0 += hashes.len() as u64;
                 json(&hashes)
             }
@@ -133,12 +150,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_expired_filter_is_gone_and_makes_room() {
-        let (filters, filter) = (Filters::default(), || Filter::Blocks(Height::ZERO));
-        let ids: Vec<_> = (0..FILTERS_MAX).map(|_| filters.install(filter()).unwrap()).collect();
-        assert!(filters.install(filter()).is_err());
-        filters.table().get_mut(&ids[0].0).unwrap().1 = Instant::now();
+    fn a_client_gets_half_of_the_filters_and_an_expired_one_makes_room() {
+        let filters = Filters::default();
+        let install = |client: u8| filters.install([10, 0, 0, client].into(), Filter::Blocks(Height::ZERO));
+        let fill = |client| std::iter::from_fn(|| install(client).ok()).take(FILTERS_MAX).collect::<Vec<_>>();
+        let ids = fill(1);
+        assert_eq!([ids.len(), fill(2).len(), fill(3).len()], [FILTERS_MAX / 2, FILTERS_MAX / 2, 0]);
+        filters.table().get_mut(&ids[0].0).unwrap().expiry = Instant::now();
         assert_eq!(filters.get(ids[0]).unwrap_err(), not_found());
-        assert!(filters.install(filter()).is_ok() && filters.get(ids[1]).is_ok());
+        assert!(install(3).is_ok() && filters.get(ids[1]).is_ok());
     }
 }

@@ -11,6 +11,7 @@ use crate::params::BlockId;
 use crate::workers::Deadline;
 use quorate_ledger::CommittedBlock;
 use quorate_types::Height;
+use std::net::IpAddr;
 use std::sync::Arc;
 
 /// Maximum number of blocks in the range of one query.
@@ -122,9 +123,13 @@ pub(crate) fn new_logs(
 }
 
 /// Returns all matching logs, or an error. The result is never incomplete.
-pub(crate) async fn get_logs(context: &Arc<Context>, criteria: Arc<Criteria>) -> Result<Json> {
+pub(crate) async fn get_logs(
+    context: &Arc<Context>,
+    client: IpAddr,
+    criteria: Arc<Criteria>,
+) -> Result<Json> {
     let shared = Arc::clone(context);
-    context.log_queries.run(move |deadline| query(&shared.chain, &criteria, deadline)).await
+    context.log_queries.run(client, move |deadline| query(&shared.chain, &criteria, deadline)).await
 }
 
 fn query(chain: &Chain, criteria: &Criteria, deadline: Deadline) -> Result<Json> {
@@ -134,17 +139,7 @@ fn query(chain: &Chain, criteria: &Criteria, deadline: Deadline) -> Result<Json>
         _ => chain.resolve(head, id)?.ok_or_else(|| Error::rejected("unknown block")),
     };
     let (first, last) = (height(criteria.from)?, height(criteria.to)?);
-    if last > head.height {
-        return Err(Error::invalid_params("block range extends beyond current head block"));
-    }
-    // A client that polls from the block after its last one asks for an empty range while the chain is idle.
-    if first > last.next() {
-        return Err(invalid_range());
-    }
-    if last.0.saturating_sub(first.0) >= LOG_RANGE_BLOCKS_MAX {
-        let cause = format!("query exceeds max block range {LOG_RANGE_BLOCKS_MAX}");
-        return Err(too_large(&cause, head, first, Height(first.0 + LOG_RANGE_BLOCKS_MAX)));
-    }
+    check_range(head, first, last)?;
     let whole_block = Budget { logs: usize::MAX, bytes: usize::MAX, deadline };
     let budget = if first == last { whole_block } else { Budget::of_query(deadline) };
     let mut scan = Scan { head, criteria, budget, position: Position::start_of(first), logs: Vec::new() };
@@ -160,9 +155,38 @@ fn query(chain: &Chain, criteria: &Criteria, deadline: Deadline) -> Result<Json>
     Err(too_large(&cause, head, first, scan.position.height))
 }
 
+fn check_range(head: Head, first: Height, last: Height) -> Result<()> {
+    if last > head.height {
+        return Err(Error::invalid_params("block range extends beyond current head block"));
+    }
+    // A client that polls from the block after its last one asks for an empty range while the chain is idle.
+    if first > last.next() {
+        return Err(invalid_range());
+    }
+    if last.0.saturating_sub(first.0) >= LOG_RANGE_BLOCKS_MAX {
+        let cause = format!("query exceeds max block range {LOG_RANGE_BLOCKS_MAX}");
+        return Err(too_large(&cause, head, first, Height(first.0 + LOG_RANGE_BLOCKS_MAX)));
+    }
+    Ok(())
+}
+
 /// Suggests the range from `first` to the block before `end`, in the form that indexers parse.
 fn too_large(cause: &str, head: Head, first: Height, end: Height) -> Error {
     let (from, to) = (head.number_of(first), head.number_of(Height(end.0.saturating_sub(1)).max(first)));
     Error::limit(format!("{cause}. Try with this block range [{from:#x}, {to:#x}]"))
         .with_data(serde_json::json!({ "from": Quantity(from), "to": Quantity(to) }))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_range_beyond_the_limit_is_rejected_with_one_that_fits() {
+        let head = Head { height: Height(2 * LOG_RANGE_BLOCKS_MAX), offset: 15 };
+        assert_eq!(check_range(head, Height(1), Height(LOG_RANGE_BLOCKS_MAX)), Ok(()));
+        let error = check_range(head, Height(1), Height(LOG_RANGE_BLOCKS_MAX + 1)).unwrap_err();
+        assert!(error.message.ends_with("[0x10, 0xf424f]"), "{}", error.message);
+        assert!(head.height_of(14).unwrap_err().is_pruned());
+    }
 }
