@@ -7,26 +7,10 @@ import shutil
 import pytest
 from quorate import Signer, errors
 
-from network import TYPESCRIPT, needs, run
+from network import needs, run
+from signing import CURVES, pay_from_everywhere
 
 SOFTHSM = "/usr/lib/softhsm/libsofthsm2.so"
-
-
-def pay_from_everywhere(devnet, node_project, path, **variables):
-    """Funds the account of a key file, and pays from it with the command line, Python and Node.js."""
-    address = json.loads(devnet.cli("keys", "address", path, "--json").stdout)["bech32m"]
-    with devnet.client() as client:
-        client.account(devnet.admin).transfer(address, client.native(100))
-        with pytest.MonkeyPatch.context() as patch:
-            for name, value in variables.items():
-                patch.setenv(name, value)
-            client.account(Signer.from_file(path)).transfer(devnet.other, client.native(1))
-        for _ in range(2):
-            devnet.cli("tx", "transfer", "--key", path, "--to", devnet.other.address, "--amount", 2, "--wait", **variables)
-        worker = shutil.copy(TYPESCRIPT / "test/pay.js", node_project)
-        run("node", worker, devnet.genesis, path, devnet.other.address, devnet.urls[0], input="1\n", env=devnet.environment(**variables))
-        height = devnet.rest("/v1/status")["height"]
-        assert client.api.account(address, min_height=height)["balances"][0]["amount"] == "94"
 
 
 def test_an_imported_and_encrypted_key_signs_everywhere(devnet, node_project, tmp_path):
@@ -68,6 +52,8 @@ def test_a_key_that_cannot_leave_softhsm_signs_everywhere(devnet, node_project, 
     run("softhsm2-util", "--init-token", "--free", "--label", "bank", "--pin", "1234", "--so-pin", "5678")
     tool = ["pkcs11-tool", "--module", SOFTHSM, "--token-label", "bank", "--login", "--pin", "1234"]
     assert "never extractable" in run(*tool, "--keypairgen", "--key-type", "EC:edwards25519", "--label", "treasury").stdout
+    for index, (kind, curve) in enumerate(CURVES.items()):
+        assert "never extractable" in run(*tool, "--keypairgen", "--key-type", f"EC:{curve}", "--label", kind, "--id", f"0{index}").stdout
     link = ["keys", "pkcs11", "--module", SOFTHSM, "--token-label", "bank", "--key-label", "treasury", "--out", path := tmp_path / "hsm.json"]
     assert "PIN is wrong" in devnet.cli(*link, check=False, QUORATE_PIN="0000").stderr
     devnet.cli(*link, QUORATE_PIN="1234")
@@ -75,3 +61,7 @@ def test_a_key_that_cannot_leave_softhsm_signs_everywhere(devnet, node_project, 
     node_home = os.path.dirname(os.path.dirname(os.path.realpath(shutil.which("node"))))
     run("npm", "install", "--no-audit", "--no-fund", "pkcs11js@2.1.7", cwd=node_project, env={**os.environ, "npm_config_nodedir": node_home})
     pay_from_everywhere(devnet, node_project, path, QUORATE_PIN="1234")
+    for kind in CURVES:
+        link = ["keys", "pkcs11", "--module", SOFTHSM, "--token-label", "bank", "--key-label", kind, "--out", path := tmp_path / f"{kind}.json"]
+        assert json.loads(devnet.cli(*link, "--json", QUORATE_PIN="1234").stdout)["kind"] == kind
+        pay_from_everywhere(devnet, node_project, path, QUORATE_PIN="1234")

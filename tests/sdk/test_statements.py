@@ -30,7 +30,7 @@ def test_a_statement_is_verified_online_and_offline(devnet, client, books, tmp_p
         (True, 5, 1255, ""),
         (False, 200, 1055, "\ufffd"),
     ]
-    assert (whole.verified, whole.period_ended, whole.closing, len(whole.unproven)) == (True, False, books.chf("10.55"), 2)
+    assert (whole.verified, whole.period_ended, whole.closing, len(whole.unproven)) == (True, False, books.chf("10.55"), 1)
     with Client(devnet.urls) as trusting:
         claimed = trusting.statement(books.me, books.chf)
     assert (claimed.verified, claimed.movements) == (False, whole.movements)

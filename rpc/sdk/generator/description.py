@@ -42,7 +42,7 @@ class Argument:
     """An argument of a step builder. `kind` selects a richer type than the JSON one, or is `json`."""
 
     field: Field
-    kind: Literal["address", "asset", "amount", "units", "bytes", "json"]
+    kind: Literal["address", "asset", "amount", "units", "bytes", "hex", "time", "json"]
 
 
 @dataclass(frozen=True)
@@ -83,6 +83,12 @@ def _arguments(variant: Schema) -> Iterator[Argument]:
             continue
         if f"{field.name}_text" in names:
             yield Argument(Field(field.name, field.schema, field.name in ("key", "value")), "bytes")
+        elif field.name in ("input", "raw"):
+            yield Argument(field, "hex")
+        elif target == "TimestampMs":
+            yield Argument(field, "time")
+        elif field.name == "id":
+            yield Argument(field, "address")
         elif target == "Amount":
             yield Argument(field, "amount" if is_amount_of_asset else "units")
         else:

@@ -21,7 +21,15 @@ from description import (
 BANNER = "# Generated from {source} by rpc/sdk/build.sh. Do not edit.\n"
 HEAD = BANNER.format(source="openapi.json")
 PLAIN = {"string": "str", "integer": "int", "number": "float", "boolean": "bool", "null": "None", "object": "dict[str, Any]"}
-ARGUMENTS = {"address": "AddressLike", "asset": "Asset | str", "amount": "Amount", "units": "int", "bytes": "str | bytes"}
+ARGUMENTS = {
+    "address": "AddressLike",
+    "asset": "Asset | str",
+    "amount": "Amount",
+    "units": "int",
+    "bytes": "str | bytes",
+    "hex": "str | bytes",
+    "time": "int | str | date",
+}
 
 
 def annotation(schema: Schema, prefix: str = "") -> str:
@@ -142,7 +150,8 @@ def _entry(argument: Argument) -> str:
     name = argument.field.name
     if argument.kind in ("amount", "bytes"):
         return f'**{argument.kind}_fields("{name}", {name})'
-    return f'"{name}": ' + {"asset": f"asset_id({name})", "units": f"units_text({name})"}.get(argument.kind, name)
+    converted = {"asset": f"asset_id({name})", "units": f"units_text({name})", "hex": f'hex_text("{name}", {name})'}
+    return f'"{name}": ' + converted.get(argument.kind, name)
 
 
 def steps(api: Api) -> str:
@@ -151,7 +160,11 @@ def steps(api: Api) -> str:
 
 from __future__ import annotations
 
+from datetime import date
+
 from . import api
+from ._contracts import deploy_contract as deploy_contract  # noqa: PLC0414 (the alias exports it)
+from ._contracts import hex_text
 from ._values import AddressLike, Amount, Asset, amount_fields, asset_id, bytes_fields, make_step, units_text
 """
     for instruction in api.instructions:

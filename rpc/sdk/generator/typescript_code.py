@@ -9,7 +9,15 @@ from description import Api, Argument, Field, Schema, fields, referenced, summar
 
 HEAD = "// Generated from openapi.json by rpc/sdk/build.sh. Do not edit.\n"
 PLAIN = {"string": "string", "integer": "number", "number": "number", "boolean": "boolean", "null": "null", "object": "Record<string, unknown>"}
-ARGUMENTS = {"address": "AddressLike", "asset": "Asset | string", "amount": "Amount", "units": "bigint", "bytes": "string | Uint8Array"}
+ARGUMENTS = {
+    "address": "AddressLike",
+    "asset": "Asset | string",
+    "amount": "Amount",
+    "units": "bigint",
+    "bytes": "string | Uint8Array",
+    "hex": "string | Uint8Array",
+    "time": "number | string | Date",
+}
 
 
 def annotation(schema: Schema, prefix: str = "") -> str:
@@ -67,13 +75,16 @@ def _entry(argument: Argument) -> str:
     name, value = argument.field.name, f"step.{camel_case(argument.field.name)}"
     if argument.kind in ("amount", "bytes"):
         return f'...{argument.kind}Fields("{name}", {value})'
-    return f"{name}: " + {"asset": f"assetId({value})", "units": f"{value}?.toString()"}.get(argument.kind, value)
+    return f"{name}: " + {"asset": f"assetId({value})", "units": f"{value}?.toString()", "hex": f"hexText({value})"}.get(argument.kind, value)
 
 
 def steps(api: Api) -> str:
     """Returns the module with a builder for each instruction."""
     text = HEAD + """import type * as api from "./api.js";
+import { hexText } from "./contracts.js";
 import { type AddressLike, type Amount, type Asset, amountFields, assetId, bytesFields, makeStep } from "./values.js";
+
+export { deployContract } from "./contracts.js";
 """
     for instruction in api.instructions:
         members = ""

@@ -66,7 +66,7 @@ impl Plan {
 }
 
 impl Client {
-    /// Returns the account whose address is the signer's public key.
+    /// Returns the account whose address is the name of the signer's key.
     pub fn account(&self, signer: Arc<dyn Signer>) -> Account {
         self.account_at(signer.public_key().into(), vec![signer])
     }
@@ -145,12 +145,13 @@ impl Account {
             if let Some(receipt) = self.client.earlier_payment(&plan.body).await? {
                 return Ok(receipt);
             }
+            let body = self.client.with_gas(&plan.body).await?;
             if lock(&self.nonces).is_stale(self.client.0.host.elapsed()) {
                 self.sync_nonces().await?;
             }
             let reserved = Reserved::next(&self.nonces);
-            let transaction =
-                self.sign(vec![plan.with_nonce(reserved.nonce)], &plan.options.co_signers).await?.remove(0);
+            let body = TransactionBody { nonce: reserved.nonce, ..body };
+            let transaction = self.sign(vec![body], &plan.options.co_signers).await?.remove(0);
             if let Some(receipt) = self.deliver(reserved, &transaction, false, deadline).await? {
                 return Ok(receipt);
             }
@@ -179,6 +180,8 @@ impl Account {
             sponsor: options.sponsor,
             ..self.body(Nonce::ZERO, steps).await?
         };
+        let signers = self.signers.iter().chain(&options.co_signers).map(|signer| signer.public_key());
+        self.client.check_version(&body, signers.collect()).await?;
         Ok(Plan { body, options })
     }
 
@@ -220,22 +223,19 @@ impl Account {
             bodies.iter().map(|body| signed_bytes(Domain::Transaction, chain, body)).collect();
         let mut witnesses = vec![Vec::new(); bodies.len()];
         for signer in self.all_signers(co_signers) {
-            let signatures = signer.sign(messages.clone()).await?;
+            let signatures = signer.witnesses(messages.clone()).await?;
             if signatures.len() != bodies.len() {
                 return Err(Error::new(
                     ErrorKind::Signer,
                     "the signer did not return one signature for each message",
                 ));
             }
-            witnesses
-                .iter_mut()
-                .zip(signatures)
-                .for_each(|(all, signature)| all.push((signer.public_key(), signature)));
+            witnesses.iter_mut().zip(signatures).for_each(|(all, signature)| all.push(signature));
         }
         bodies
             .into_iter()
             .zip(witnesses)
-            .map(|(body, signatures)| Ok(Transaction::with_signatures(body, signatures)?))
+            .map(|(body, signatures)| Ok(Transaction::with_witnesses(body, signatures)?))
             .collect()
     }
 

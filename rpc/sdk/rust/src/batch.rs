@@ -11,6 +11,7 @@ use crate::nonces::Reserved;
 use crate::receipt::Receipt;
 use crate::status::Status;
 use quorate_rpc_types::block::{BlockResults, CommittedView, TransactionAnswer};
+use quorate_rpc_types::contract_calls::GasEstimate;
 use quorate_rpc_types::state::{DATA_KEYS_MAX, DataMany};
 use quorate_rpc_types::{At, RpcError};
 use quorate_types::codec::{List, encode};
@@ -43,7 +44,8 @@ struct Refused {
 impl Account {
     /// Sends many transactions, and returns the result of each in the same order. It is much faster than [`Self::send`].
     ///
-    /// The transactions usually execute in the given order, but one that must be signed again comes later.
+    /// The transactions usually execute in the given order, but one comes later if it must be signed again or needs a
+    /// gas estimate.
     ///
     /// # Errors
     /// Fails as a whole only before anything is sent, for example if a transaction has too many steps.
@@ -145,10 +147,11 @@ fn batches(plans: &[Plan], recorded: &[bool]) -> Vec<Vec<usize>> {
     let (mut batches, mut bytes): (Vec<Vec<usize>>, _) = (Vec::new(), 0);
     for (index, plan) in plans.iter().enumerate() {
         let size = encode(&plan.body).len();
-        // A transaction that may be too large must fail alone.
+        // A transaction that may be too large must fail alone. A gas estimate needs the effects of earlier transactions.
         if recorded[index]
             || !plan.options.co_signers.is_empty()
-            || size > quorate_types::transaction::TRANSACTION_BYTES_MAX - 2_048
+            || size > quorate_types::transaction::TRANSACTION_BYTES_BEFORE_V3 - 2_048
+            || GasEstimate::new(&plan.body).is_some()
         {
             continue;
         }

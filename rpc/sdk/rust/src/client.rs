@@ -10,7 +10,7 @@ use quorate_rpc_types::node::StatusOf;
 use quorate_types::proof::Pin;
 use quorate_types::{AccountId, ChainId, Height};
 use std::collections::HashMap;
-use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 
@@ -56,6 +56,8 @@ pub(crate) struct Shared {
     /// The light client, if responses are verified.
     pub(crate) trust: Option<Mutex<Trust>>,
     pub(crate) nonces: Mutex<HashMap<AccountId, Arc<Mutex<Nonces>>>>,
+    /// Whether a node has reported protocol version 3 or later. The version never falls.
+    pub(crate) has_version_3: AtomicBool,
     chain: OnceLock<ChainId>,
     /// The highest height that a response has shown. Later reads never return an older state.
     seen: AtomicU64,
@@ -108,6 +110,7 @@ impl Client {
             chain: light.as_ref().map_or_else(OnceLock::new, |light| light.chain().into()),
             trust: light.map(|light| Mutex::new(Trust::new(light))),
             nonces: Mutex::default(),
+            has_version_3: AtomicBool::new(false),
             seen: AtomicU64::new(0),
         })))
     }

@@ -2,6 +2,8 @@
 
 use crate::receipt::Receipt;
 use quorate_rpc_types::RpcError;
+use quorate_rpc_types::block::ReceiptView;
+use quorate_rpc_types::contract_calls::revert_details;
 use quorate_types::Transaction;
 use quorate_types::codec::DecodeError;
 use quorate_types::ids::ParseIdError;
@@ -24,7 +26,8 @@ pub enum ErrorKind {
     Unavailable,
     /// The requested item does not exist.
     NotFound,
-    /// A node rejected the request. [`Error::reason`] gives the cause.
+    /// A node rejected the request, or the transaction failed in the simulation for its gas estimate.
+    /// [`Error::reason`] gives the cause.
     Rejected,
     /// A response could not be verified against the genesis document.
     Unverified,
@@ -104,13 +107,23 @@ impl Error {
 
     pub(crate) fn failed(receipt: Receipt) -> Self {
         let committed = &receipt.committed;
-        let cause = committed.receipt.error.map_or_else(String::new, |error| error.to_string());
+        let cause = cause_of(&committed.receipt);
         let (id, height) = (committed.id, committed.height);
         let mut error = Self::new(
             ErrorKind::Failed,
             format_args!("transaction {id} was committed at height {height}, but failed: {cause}"),
         );
         error.0.receipt = Some(receipt);
+        error
+    }
+
+    /// Creates the error for a transaction that fails in the simulation that estimates its gas.
+    pub(crate) fn would_fail(receipt: &ReceiptView) -> Self {
+        let message =
+            format!("the transaction was not sent, because it fails in a simulation: {}", cause_of(receipt));
+        let mut error = Self::new(ErrorKind::Rejected, &message);
+        let data = serde_json::json!({ "reason": receipt.error, "receipt": receipt });
+        error.0.rpc = Some(RpcError { code: 0, message, data });
         error
     }
 
@@ -218,6 +231,10 @@ impl Error {
                 Some("busy" | "timeout" | "stopping" | "internal" | "response_too_large")
             )
     }
+}
+
+fn cause_of(receipt: &ReceiptView) -> String {
+    receipt.error.map_or_else(String::new, |error| error.to_string()) + &revert_details(receipt)
 }
 
 impl From<RpcError> for Error {

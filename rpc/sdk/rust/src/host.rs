@@ -1,7 +1,10 @@
 //! The traits through which the SDK reaches the network, the clock and keys.
 
-use crate::error::Error;
-use quorate_types::crypto::{SecretKey, SignatureCheck, strict};
+use crate::error::{Error, ErrorKind};
+use quorate_keys::AccountSecret;
+use quorate_rpc_types::key_signature::{plain_signature, witness_of};
+use quorate_types::crypto::{KeyKind, SecretKey, SignatureCheck, strict};
+use quorate_types::transaction::KeyWitness;
 use quorate_types::{PublicKey, Signature};
 use std::pin::Pin;
 use std::time::Duration;
@@ -69,13 +72,47 @@ pub trait Host: Send + Sync + 'static {
     }
 }
 
-/// An Ed25519 key that signs transactions. Implement it to keep the key in a service of your own.
+/// A key that signs transactions. Implement it to keep the key in a service of your own.
 pub trait Signer: Send + Sync + 'static {
-    /// Returns the public key.
+    /// Returns the key's name, which is the public key for Ed25519. [`key_name`](crate::keys::key_name) computes it.
     fn public_key(&self) -> PublicKey;
 
-    /// Signs each message with plain Ed25519 (RFC 8032), and returns the signatures in the same order.
+    /// Signs each message, and returns the signatures in the same order.
+    ///
+    /// An Ed25519 key signs the message itself (RFC 8032). An ECDSA key signs the digest that
+    /// [`signing_input`](crate::api::key_signature::signing_input) returns, and its signature is `r` followed by `s`.
     fn sign(&self, messages: Vec<Vec<u8>>) -> BoxFuture<'_, Result<Vec<Signature>, Error>>;
+
+    /// Signs each message, and returns the witnesses in the same order. The SDK calls only this method.
+    ///
+    /// By default, it calls [`Self::sign`]. Override it for a passkey or for DER signatures, and convert them with
+    /// [`KeySignature::to_witness`](crate::api::building::KeySignature::to_witness).
+    fn witnesses(&self, messages: Vec<Vec<u8>>) -> BoxFuture<'_, Result<Vec<KeyWitness>, Error>> {
+        Box::pin(async move {
+            let key = self.public_key();
+            let signatures = self.sign(messages.clone()).await?;
+            let witness = |(signature, message): (Signature, &Vec<u8>)| match KeyKind::of(key) {
+                KeyKind::Ed25519 => Ok(KeyWitness::Ed25519 { key, signature }),
+                _ => witness_of(key, &signature.0, message)
+                    .map_err(|cause| Error::new(ErrorKind::Signer, cause)),
+            };
+            signatures.into_iter().zip(&messages).map(witness).collect()
+        })
+    }
+}
+
+impl Signer for AccountSecret {
+    fn public_key(&self) -> PublicKey {
+        self.public()
+    }
+
+    fn sign(&self, messages: Vec<Vec<u8>>) -> BoxFuture<'_, Result<Vec<Signature>, Error>> {
+        Box::pin(async move { Ok(self.witnesses(messages).await?.iter().map(plain_signature).collect()) })
+    }
+
+    fn witnesses(&self, messages: Vec<Vec<u8>>) -> BoxFuture<'_, Result<Vec<KeyWitness>, Error>> {
+        Box::pin(async move { Ok(messages.iter().map(|message| self.witness(message)).collect()) })
+    }
 }
 
 impl Signer for SecretKey {

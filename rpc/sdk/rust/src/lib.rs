@@ -28,6 +28,7 @@ mod account;
 mod amount;
 mod batch;
 mod client;
+mod contracts;
 mod delivery;
 mod error;
 mod events;

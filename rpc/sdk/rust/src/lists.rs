@@ -11,7 +11,7 @@ use quorate_rpc_types::lists::{
 use quorate_rpc_types::movements::TransactionRow;
 use quorate_rpc_types::state::{AssetView, OrganisationView};
 use quorate_rpc_types::statement::{
-    Boundary, Line, STATEMENT_PAGE_MAX, Statement, StatementAnswer, StatementOf,
+    Evidence, Line, STATEMENT_PAGE_MAX, Statement, StatementAnswer, StatementOf,
 };
 use quorate_rpc_types::{At, Call, RpcError, SavedProof, Time};
 use quorate_types::proof::LightClient;
@@ -154,10 +154,10 @@ impl WholeStatement {
     fn read_verified(saved: &SavedProof, known: Epoch) -> Result<Self, Error> {
         let result = &json!(saved)["result"];
         let statement = Statement::deserialize(result).map_err(Error::unverified)?;
-        let opening = Boundary::deserialize(&result["evidence"]["opening"]).map_err(Error::unverified)?;
+        let evidence = Evidence::deserialize(&result["evidence"]).map_err(Error::unverified)?;
         let latest = saved.proof().map_err(Error::unverified)?.block.header.epoch.max(known);
-        let mut unproven = statement.unproven();
-        unproven.extend(opening.unproven(latest));
+        let mut unproven = evidence.unproven(&statement);
+        unproven.extend(evidence.opening.unproven(latest));
         Ok(Self { statement, verified: true, unproven })
     }
 }

@@ -18,13 +18,9 @@ use quorate_types::TransactionBody;
 pub async fn sign_file(file: &mut TransactionFile, signer: &dyn Signer) -> Result<(), Error> {
     file.check_signatures().map_err(Error::invalid)?;
     let mut signed = file.clone();
-    signed.signatures.extend(
-        signer
-            .sign(vec![file.signing_bytes()])
-            .await?
-            .first()
-            .map(|signature| (signer.public_key(), *signature)),
-    );
+    if let Some(witness) = signer.witnesses(vec![file.signing_bytes()]).await?.pop() {
+        signed.add(witness);
+    }
     if !signed.signers().0.contains(&signer.public_key()) {
         return Err(Error::new(
             ErrorKind::Signer,
@@ -49,6 +45,7 @@ impl Account {
     ) -> Result<TransactionFile, Error> {
         let plan = self.plan(steps, options).await?;
         let body = plan.with_nonce(self.sync_nonces().await?.pending_nonce);
+        let body = self.client.with_gas(&body).await?;
         let mut file = TransactionFile::new(self.client.chain_id().await?, body);
         file.assets = self.client.labels(&file.body).await?;
         for signer in self.all_signers(&plan.options.co_signers) {
@@ -93,6 +90,7 @@ impl Client {
     /// Fails as [`Account::send`] does, and with [`ErrorKind::NeverCommitted`] if the file's nonce was used otherwise.
     pub async fn submit(&self, file: &TransactionFile) -> Result<Receipt, Error> {
         self.check_file(file).await?;
+        self.check_version(&file.body, file.keys()).await?;
         let transaction = &file.transaction().map_err(Error::invalid)?;
         let delivery = Delivery {
             client: self,

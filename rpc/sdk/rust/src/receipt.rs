@@ -2,6 +2,8 @@
 
 use quorate_rpc_types::block::{CommittedView, TransactionAnswer, TransactionView};
 use quorate_types::TimestampMs;
+use quorate_types::contracts::Log;
+use quorate_types::receipt::Event;
 use serde::Serialize;
 
 /// A committed transaction with its outcome.
@@ -17,6 +19,26 @@ pub struct Receipt {
     pub transaction: TransactionView,
     /// Whether an earlier call with the same idempotency key had already made the payment.
     pub repeated: bool,
+}
+
+impl Receipt {
+    /// Returns the gas that the transaction's contract calls used.
+    #[must_use]
+    pub fn gas_used(&self) -> u64 {
+        let gas = |event: &Event| match event {
+            Event::ContractRan { gas_used, .. } | Event::ContractFailed { gas_used, .. } => *gas_used,
+            _ => 0,
+        };
+        self.committed.receipt.events.iter().map(gas).fold(0, u64::saturating_add)
+    }
+
+    /// Returns the logs that contracts emitted, in order.
+    pub fn logs(&self) -> impl Iterator<Item = &Log> {
+        self.committed.receipt.events.iter().flat_map(|event| match event {
+            Event::ContractRan { logs, .. } => &logs[..],
+            _ => &[],
+        })
+    }
 }
 
 impl From<TransactionAnswer> for Receipt {

@@ -1,15 +1,21 @@
 //! A builder for the step of each instruction. A step acts for the transaction's sender, unless you pass it to [`by`].
 //!
-//! The builders that take text or bytes fail if these exceed the instruction's limit. For the three governance
+//! The builders that take text or bytes fail if these exceed the instruction's limit. For the governance
 //! instructions, convert an [`Instruction`] with `into()`.
 
 #![allow(clippy::missing_errors_doc, reason = "the module's documentation states the errors")]
 
 use crate::amount::{Asset, AssetAmount};
 use crate::error::Error;
+use quorate_rpc_types::contract_calls::{ESTIMATED_GAS, deployment};
 use quorate_types::codec::{Bytes, List, Text};
+use quorate_types::contracts::LinkKind;
 use quorate_types::state::{AccountKey, AccountStatus, AssetRules, Roles};
-use quorate_types::{AccountId, Amount, Digest, Height, Instruction, OrganisationId, Step};
+use quorate_types::{
+    AccountId, Address, Amount, Digest, Height, Instruction, OrganisationId, Step, TimestampMs, Word,
+};
+
+pub use quorate_rpc_types::contract_calls::contract_address;
 
 fn bytes<const MAX: usize>(name: &str, value: impl AsRef<[u8]>) -> Result<Bytes<MAX>, Error> {
     Bytes::new(value.as_ref().to_vec())
@@ -141,4 +147,44 @@ pub fn require_data(
 #[must_use]
 pub fn require_height_below(height: Height) -> Step {
     Instruction::RequireHeightBelow { height }.into()
+}
+
+/// Fails the transaction unless the time of its block is earlier than `time_ms`.
+#[must_use]
+pub fn require_time_before(time_ms: TimestampMs) -> Step {
+    Instruction::RequireTimeBefore { time_ms }.into()
+}
+
+/// Fails the transaction if the time of its block is earlier than `time_ms`.
+#[must_use]
+pub fn require_time_from(time_ms: TimestampMs) -> Step {
+    Instruction::RequireTimeFrom { time_ms }.into()
+}
+
+/// Calls a contract, and sends it `value` native units. Without `gas`, the SDK estimates the limit by simulation.
+pub fn call_contract(
+    address: Address,
+    input: impl AsRef<[u8]>,
+    value: Amount,
+    gas: Option<u64>,
+) -> Result<Step, Error> {
+    let gas = gas.unwrap_or(ESTIMATED_GAS);
+    Ok(Instruction::CallContract { address, value, gas, input: bytes("input", input)? }.into())
+}
+
+/// Deploys a contract through the CREATE2 factory, at [`contract_address`]. The constructor's `msg.sender` is the factory.
+pub fn deploy_contract(init_code: &[u8], salt: Word, value: Amount, gas: Option<u64>) -> Result<Step, Error> {
+    Ok(deployment(init_code, salt, value, gas.unwrap_or(ESTIMATED_GAS)).map_err(Error::invalid)?.into())
+}
+
+/// Links a native account to its reserved Ethereum address, so that contracts can pay it.
+#[must_use]
+pub fn link_account(account: AccountId) -> Step {
+    Instruction::LinkAddress { kind: LinkKind::Account, id: Digest(account.0) }.into()
+}
+
+/// Links an asset to its reserved Ethereum address. The actor must be the asset's issuer.
+#[must_use]
+pub fn link_asset(asset: &Asset) -> Step {
+    Instruction::LinkAddress { kind: LinkKind::Asset, id: Digest(asset.id.0) }.into()
 }

@@ -538,6 +538,66 @@ export interface RulesViewAnswer {
 }
 
 /** The response to a state query. */
+export interface ContractSettingsViewAnswer {
+  /** Whether contracts run, and who may create them. */
+  mode: ContractMode;
+  /** The chain id that Ethereum transactions sign (EIP-155), or 0 if none has been chosen. */
+  evm_chain_id: number;
+  /** The difference between an EVM block number and its height. It is 0 until a disaster recovery. */
+  number_offset: number;
+  /** The height of the block whose resulting state was read. */
+  height: Height;
+  /** The timestamp of the block whose resulting state was read, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
+  age_ms: number;
+  /** The proof of the data. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+}
+
+/** Whether contracts run on a chain, and who may create them. - `off`: Contracts can be neither created nor called. Existing contracts keep their state. - `deployers`: Every account can call contracts, but only accounts with the `deployer` role can create them. - `open`: Every account can call and create contracts. */
+export type ContractMode = "off" | "deployers" | "open";
+
+/** The response to a state query. */
+export interface EthereumAddressViewAnswer {
+  /** The address in the request. */
+  address: AnyAddress;
+  /** The address that contracts and Ethereum tools use. */
+  ethereum_address: Address;
+  /** The account at the address, or `null` if it does not exist or the reserved address in the request is not linked to an account. */
+  account: AccountId | null;
+  /** The asset to which the address is linked, or `null`. */
+  asset: AssetId | null;
+  /** Whether the Ethereum address leads to its owner. A reserved address does so only after `link_address` or the owner's first `call_contract`. The address of a wallet or contract always does. */
+  linked: boolean;
+  /** The Keccak-256 hash of the contract's code, or `null` if the address is not a contract. */
+  code_hash: Word | null;
+  /** The height of the block whose resulting state was read. */
+  height: Height;
+  /** The timestamp of the block whose resulting state was read, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
+  age_ms: number;
+  /** The proof of the data. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+}
+
+/** An account's address in hexadecimal or bech32m, or an Ethereum address. */
+export type AnyAddress = string;
+
+/** A 20-byte Ethereum address. */
+export type Address = string;
+
+/** The address of an account, which is its first public key, in hexadecimal. Requests can also use the bech32m form (quorate1…), or the Ethereum address of a wallet account. */
+export type AccountId = string;
+
+/** The id of an asset, in hexadecimal. The native asset has the all-zero id. */
+export type AssetId = string;
+
+/** A 32-byte big-endian EVM word. */
+export type Word = string;
+
+/** The response to a state query. */
 export interface ValidatorsViewAnswer {
   /** The epoch of the validator set. */
   epoch: Epoch;
@@ -700,9 +760,6 @@ export interface AccountViewAnswer {
   proof?: Proof | null;
 }
 
-/** The address of an account, which is its first public key, in hexadecimal. Requests can also use the bech32m form (quorate1…). */
-export type AccountId = string;
-
 /** The sequence number of a transaction among those of its account, starting at 0. */
 export type Nonce = number;
 
@@ -716,16 +773,13 @@ export interface BalanceView {
   frozen?: boolean;
 }
 
-/** The id of an asset, in hexadecimal. The native asset has the all-zero id. */
-export type AssetId = string;
-
 /** An amount of an asset in its smallest unit, as a decimal string. */
 export type Amount = string;
 
 /** The status of an account or organisation, which determines whether it can send transactions. - `active`: The account, or the organisation's accounts, can send the transactions that their roles permit. - `frozen`: The account, or the organisation's accounts, can receive assets but cannot send transactions. - `closed`: A closed account can never send or receive again. The accounts of a closed organisation cannot send transactions, but from protocol version 2 the organisation can be reopened. */
 export type AccountStatus = "active" | "frozen" | "closed";
 
-export type Roles = Array<"admin" | "issuer" | "member" | "auditor">;
+export type Roles = Array<"admin" | "issuer" | "member" | "auditor" | "deployer">;
 
 /** A public key that can sign for an account, with its weight. */
 export interface AccountKey {
@@ -935,15 +989,19 @@ export interface TransactionView {
   sponsor: AccountId | null;
   /** The transaction's instructions, in execution order. */
   instructions: Array<Step>;
-  /** The public keys that signed the transaction. */
+  /** The names of the keys that signed the transaction. The name of an Ed25519 key is the public key. */
   signers: Array<PublicKey>;
+  /** The kind of each key in `signers`. It is omitted if all are Ed25519 keys. */
+  signer_kinds?: Array<"ed25519" | "secp256k1" | "p256" | "passkey">;
+  /** The hash under which Ethereum tools know the transaction. It is omitted for a native transaction. */
+  ethereum_hash?: string;
 }
 
 /** The id of a transaction, which is the BLAKE3 hash of all its bytes, in hexadecimal. */
 export type TransactionId = string;
 
 /** A step of a transaction, which is an instruction and the account for which it acts. */
-export type Step = RegisterOrganisationStep | SetOrganisationStatusStep | RegisterAccountStep | SetAccountKeysStep | SetAccountRolesStep | SetAccountStatusStep | SetAccountOrganisationStep | TransferStep | CreateAssetStep | MintStep | BurnStep | FreezeHolderStep | PutDataStep | DeleteDataStep | TransferDataStep | AnchorDocumentStep | RequireBalanceStep | RequireDataStep | RequireHeightBelowStep | ChangeSeatStep | SetParametersStep | NameAdminStep;
+export type Step = RegisterOrganisationStep | SetOrganisationStatusStep | RegisterAccountStep | SetAccountKeysStep | SetAccountRolesStep | SetAccountStatusStep | SetAccountOrganisationStep | TransferStep | CreateAssetStep | MintStep | BurnStep | FreezeHolderStep | PutDataStep | DeleteDataStep | TransferDataStep | AnchorDocumentStep | RequireBalanceStep | RequireDataStep | RequireHeightBelowStep | RequireTimeBeforeStep | RequireTimeFromStep | ChangeSeatStep | SetParametersStep | NameAdminStep | SetContractsStep | EthereumStep | CallContractStep | LinkAddressStep;
 
 /** A validator descriptor, which contains a validator's name, public keys and address. The identity key signs it, and the consensus and network keys sign it to prove their possession. */
 export interface Card {
@@ -1015,6 +1073,17 @@ export interface Parameters {
   organisation_state_bytes_max: number;
 }
 
+/** The contract settings that a governance proposal or a genesis document chooses. */
+export interface ContractSettings {
+  /** Whether contracts run, and who may create them. */
+  mode: ContractMode;
+  /** The chain id that Ethereum transactions sign (EIP-155), from 1 to 2^48. It is 0 if none has been chosen. */
+  evm_chain_id: number;
+}
+
+/** The kind of owner that a reserved address is linked to. - `account`: A native account. - `asset`: An asset. */
+export type LinkKind = "account" | "asset";
+
 /** The response to a request for a committed block, transaction or receipt. */
 export interface ResultsViewAnswer {
   /** The height of the block. */
@@ -1037,18 +1106,40 @@ export interface ResultOf {
   error: ExecutionError | null;
   /** The index of the instruction that failed, counted from 0, or `null` if the transaction succeeded. */
   instruction: number | null;
-  /** The events that the transaction emitted. */
+  /** The events that the transaction emitted. A failed transaction has none, except for the `contract_failed` event of a contract call. */
   events: Array<Event>;
 }
 
 /** The outcome of a committed transaction. - `success`: All instructions of the transaction took effect. - `failed`: An instruction failed, so none took effect. The transaction still used up its nonce. */
 export type Outcome = "success" | "failed";
 
-/** The reason why an instruction failed. - `insufficient_balance`: The account's balance is less than the amount to transfer or burn. - `zero_amount`: The amount is zero, which is not allowed. - `balance_overflow`: The recipient's balance would exceed 2^128 − 1. - `not_data_owner`: The actor does not own the data entry, or tried to create an entry in another account's namespace. - `unknown_receiver`: The recipient does not exist, and transfers do not create accounts on this chain. - `unauthorised`: An account lost its authorisation earlier in the block, or an account whose consent is required did not sign. - `not_permitted`: The actor lacks the required role, or does not manage the account or asset. - `unknown_account`: An account that the instruction names does not exist. - `account_exists`: The account to be created already exists. - `account_closed`: An account that the instruction names is closed. - `unknown_organisation`: The organisation does not exist. - `organisation_exists`: The organisation to be created already exists. - `organisation_closed`: The organisation is closed. - `weak_key`: A public key is not a canonical Ed25519 key, or has small order. - `bad_keys`: The account keys are unsorted or repeated, a weight or the threshold is zero, or the weights add up to less than the threshold. - `holds_assets`: The account cannot be closed, because it still holds assets. - `unknown_asset`: The asset does not exist. - `asset_exists`: The issuer already has an asset with this symbol. - `too_many_decimals`: The asset would have more than 38 decimals. - `supply_exceeded`: The asset's supply would exceed its maximum. - `against_rules`: The asset is not mintable, burnable or freezable as the instruction requires. - `holder_frozen`: The asset's issuer has frozen the account that would send or receive the asset. - `unknown_data`: The data entry does not exist. - `document_exists`: The account has already anchored this document. - `state_quota`: The storage quota of the account or its organisation would be exceeded. - `condition_balance`: A `require_balance` condition is not met. - `condition_data`: A `require_data` condition is not met. - `condition_height`: A `require_height_below` condition is not met. - `last_admin`: The last known active chain admin tried to give up that position, or to freeze or close itself. */
-export type ExecutionError = "insufficient_balance" | "zero_amount" | "balance_overflow" | "not_data_owner" | "unknown_receiver" | "unauthorised" | "not_permitted" | "unknown_account" | "account_exists" | "account_closed" | "unknown_organisation" | "organisation_exists" | "organisation_closed" | "weak_key" | "bad_keys" | "holds_assets" | "unknown_asset" | "asset_exists" | "too_many_decimals" | "supply_exceeded" | "against_rules" | "holder_frozen" | "unknown_data" | "document_exists" | "state_quota" | "condition_balance" | "condition_data" | "condition_height" | "last_admin";
+/** The reason why an instruction failed. - `insufficient_balance`: The account's balance is less than the amount to transfer or burn. - `zero_amount`: The amount is zero, which is not allowed. - `balance_overflow`: The recipient's balance would exceed 2^128 − 1. - `not_data_owner`: The actor does not own the data entry, or tried to create an entry in another account's namespace. - `unknown_receiver`: The recipient does not exist, and transfers do not create accounts on this chain. - `unauthorised`: An account lost its authorisation earlier in the block, or an account whose consent is required did not sign. - `not_permitted`: The actor lacks the required role, or does not manage the account or asset. - `unknown_account`: An account that the instruction names does not exist. - `account_exists`: The account to be created already exists. - `account_closed`: An account that the instruction names is closed. - `unknown_organisation`: The organisation does not exist. - `organisation_exists`: The organisation to be created already exists. - `organisation_closed`: The organisation is closed. - `weak_key`: A public key is not a canonical Ed25519 key, or has small order. - `bad_keys`: The account keys are unsorted or repeated, a weight or the threshold is zero, or the weights add up to less than the threshold. - `holds_assets`: The account cannot be closed, because it still holds assets. - `unknown_asset`: The asset does not exist. - `asset_exists`: The issuer already has an asset with this symbol. - `too_many_decimals`: The asset would have more than 38 decimals. - `supply_exceeded`: The asset's supply would exceed its maximum. - `against_rules`: The asset is not mintable, burnable or freezable as the instruction requires. - `holder_frozen`: The asset's issuer has frozen the account that would send or receive the asset. - `unknown_data`: The data entry does not exist. - `document_exists`: The account has already anchored this document. - `state_quota`: The storage quota of the account or its organisation would be exceeded. - `condition_balance`: A `require_balance` condition is not met. - `condition_data`: A `require_data` condition is not met. - `condition_height`: A `require_height_below` condition is not met. - `last_admin`: The last known active chain admin tried to give up that position, or to freeze or close itself. - `reverted`: The contract reverted. The `contract_failed` event has its revert data. - `halted`: The EVM stopped with an exception, such as running out of gas or reaching an invalid opcode. - `engine_fault`: The EVM crashed or returned an impossible result, so its changes were discarded. - `address_taken`: The reserved address is already linked to another account or asset. - `condition_time`: A `require_time_before` or `require_time_from` condition is not met. */
+export type ExecutionError = "insufficient_balance" | "zero_amount" | "balance_overflow" | "not_data_owner" | "unknown_receiver" | "unauthorised" | "not_permitted" | "unknown_account" | "account_exists" | "account_closed" | "unknown_organisation" | "organisation_exists" | "organisation_closed" | "weak_key" | "bad_keys" | "holds_assets" | "unknown_asset" | "asset_exists" | "too_many_decimals" | "supply_exceeded" | "against_rules" | "holder_frozen" | "unknown_data" | "document_exists" | "state_quota" | "condition_balance" | "condition_data" | "condition_height" | "last_admin" | "reverted" | "halted" | "engine_fault" | "address_taken" | "condition_time";
 
 /** An effect of a successful instruction, as listed in the transaction's receipt. */
-export type Event = OrganisationRegisteredEvent | OrganisationStatusSetEvent | AccountRegisteredEvent | AccountKeysSetEvent | AccountRolesSetEvent | AccountStatusSetEvent | AccountOrganisationSetEvent | TransferredEvent | AssetCreatedEvent | MintedEvent | BurnedEvent | HolderFrozenEvent | DataPutEvent | DataDeletedEvent | DataTransferredEvent | DocumentAnchoredEvent | SeatChangedEvent | ParametersSetEvent | AdminNamedEvent;
+export type Event = OrganisationRegisteredEvent | OrganisationStatusSetEvent | AccountRegisteredEvent | AccountKeysSetEvent | AccountRolesSetEvent | AccountStatusSetEvent | AccountOrganisationSetEvent | TransferredEvent | AssetCreatedEvent | MintedEvent | BurnedEvent | HolderFrozenEvent | DataPutEvent | DataDeletedEvent | DataTransferredEvent | DocumentAnchoredEvent | SeatChangedEvent | ParametersSetEvent | AdminNamedEvent | ContractsSetEvent | ContractRanEvent | ContractFailedEvent | AddressLinkedEvent;
+
+/** A log that a contract emitted, which Solidity calls an event. */
+export interface Log {
+  /** The contract that emitted the log. */
+  address: Address;
+  /** The indexed values. In Solidity, the first is the hash of the event's signature. */
+  topics: Array<Word>;
+  /** The values that are not indexed, in ABI encoding. */
+  data: string;
+}
+
+/** The net change of one balance during a contract call. */
+export interface BalanceChange {
+  /** The account whose balance changed. */
+  account: AccountId;
+  /** The asset whose balance changed. */
+  asset: AssetId;
+  /** The balance before the call, in the asset's smallest unit. */
+  before: Amount;
+  /** The balance after the call, in the asset's smallest unit. */
+  after: Amount;
+}
 
 /** The response to a request for a committed block, transaction or receipt. */
 export interface HeaderViewAnswer {
@@ -1137,7 +1228,7 @@ export interface ReceiptView {
   error: ExecutionError | null;
   /** The index of the instruction that failed, counted from 0, or `null` if the transaction succeeded. */
   instruction: number | null;
-  /** The events that the transaction emitted. */
+  /** The events that the transaction emitted. A failed transaction has none, except for the `contract_failed` event of a contract call. */
   events: Array<Event>;
 }
 
@@ -1325,17 +1416,17 @@ export interface TransactionRow {
   success: boolean;
   /** The type of each instruction, such as `transfer`. */
   instructions: Array<string>;
-  /** The amounts that the transaction transferred, minted or burned, in order. */
+  /** The amounts that the transaction transferred, minted, burned or moved in contract calls, in order. */
   movements: Array<Movement>;
   /** The digests of the documents that the transaction anchored. */
   documents: Array<Digest>;
 }
 
-/** An amount that was transferred, minted or burned. */
+/** An amount that was transferred, minted, burned or moved by a contract call. */
 export interface Movement {
-  /** The account that was debited, or `null` if the amount was minted. */
+  /** The account that was debited, or `null` if the amount was minted or a contract call has no single payer. */
   from: AccountId | null;
-  /** The account that was credited, or `null` if the amount was burned. */
+  /** The account that was credited, or `null` if the amount was burned or a contract call has no single payee. */
   to: AccountId | null;
   /** The asset. */
   asset: AssetId;
@@ -1343,6 +1434,8 @@ export interface Movement {
   amount: Amount;
   /** The memo of a transfer, in hexadecimal. It is empty if there is none. */
   memo: string;
+  /** Whether the amount is a net effect of a contract call or an Ethereum transaction. The field is omitted if it is `false`. */
+  contract?: boolean;
 }
 
 /** The last block at or before a time. */
@@ -1561,7 +1654,7 @@ export interface Line {
   transaction: TransactionId;
   /** `true` if the amount was added to the balance, and `false` if it was subtracted. */
   credit: boolean;
-  /** The other account of a transfer, or `null` if the amount was minted or burned. */
+  /** The other account of a transfer, or `null` if the amount was minted or burned, or if a contract call has no single counterparty. */
   counterparty: AccountId | null;
   /** The amount in the asset's smallest unit. */
   amount: Amount;
@@ -1569,6 +1662,8 @@ export interface Line {
   balance: Amount;
   /** The memo of a transfer, in hexadecimal. It is empty if there is none. */
   memo: string;
+  /** Whether the amount is a net effect of a contract call or an Ethereum transaction. The field is omitted if it is `false`. */
+  contract?: boolean;
 }
 
 /** The proofs from which a verifier rebuilds a statement. */
@@ -1577,7 +1672,7 @@ export interface Evidence {
   opening: Boundary;
   /** The state at the end of the period. */
   closing: Boundary;
-  /** The transactions that changed the balance or that the account sent, grouped by block and oldest first. */
+  /** The transactions that changed the balance, that debited the account or that it sent, grouped by block and oldest first. */
   blocks: Array<BlockEvidence>;
 }
 
@@ -1589,7 +1684,7 @@ export interface Boundary {
   genesis?: BlockResult | null;
   /** The following block, which proves that no later block falls before that time, or `null` if there is none yet. */
   next: CertifiedHeader | null;
-  /** The state entries of the account, its balance and the asset. */
+  /** The state entries of the account, its balance, its counters and the asset. */
   entries: Array<EntryProof>;
 }
 
@@ -1693,9 +1788,15 @@ export interface EncodedTxView {
   body: string;
   /** The message to sign, in hexadecimal. Decode it, and sign the bytes with plain Ed25519 (RFC 8032). */
   signing_bytes: string;
+  /** The text that an Ethereum wallet signs with `personal_sign`. */
+  wallet_message: string;
+  /** The 32-byte digest that a secp256k1 key signs without hashing it again, in hexadecimal. */
+  secp256k1_digest: string;
+  /** The SHA-256 hash of `signing_bytes`, in hexadecimal. A P-256 key signs it, and it is a passkey's challenge. */
+  p256_digest: string;
   /** The transaction's id, or `null` if it is not signed yet. */
   id: TransactionId | null;
-  /** The public keys of the attached signatures. The signatures are not verified. */
+  /** The key names of the attached signatures. The signatures are not verified. */
   signers: Array<PublicKey>;
   /** An explanation for the people who must sign. */
   description: Description;
@@ -1723,7 +1824,7 @@ export interface CheckedView {
   id: TransactionId;
   /** The sending account's next nonce. A transaction with a higher nonce waits in the mempool until the gap is filled. */
   next_nonce: Nonce;
-  /** The number of work units that the transaction would be charged. */
+  /** The number of work units that the transaction would be charged. A contract call counts with its whole gas limit. */
   work: number;
   /** The account whose quota would pay, which is the sponsor if there is one and otherwise the sender. */
   payer: AccountId;
@@ -1735,9 +1836,9 @@ export interface SimulatedView {
   id: TransactionId;
   /** The height of the state on which the simulation ran. */
   height: Height;
-  /** The receipt that the transaction would produce. */
+  /** The receipt that the transaction would produce. Its events have the gas used and the revert data of contract calls. */
   receipt: ReceiptView;
-  /** The number of work units that the transaction would be charged. */
+  /** The number of work units that the transaction would be charged. A contract call counts with its whole gas limit. */
   work: number;
 }
 
@@ -1758,21 +1859,25 @@ export interface EvidenceView {
 }
 
 /** A step of a transaction in a request. Each byte field also has a text form, such as `memo_text`. */
-export type StepInput = RegisterOrganisationStepInput | SetOrganisationStatusStepInput | RegisterAccountStepInput | SetAccountKeysStepInput | SetAccountRolesStepInput | SetAccountStatusStepInput | SetAccountOrganisationStepInput | TransferStepInput | CreateAssetStepInput | MintStepInput | BurnStepInput | FreezeHolderStepInput | PutDataStepInput | DeleteDataStepInput | TransferDataStepInput | AnchorDocumentStepInput | RequireBalanceStepInput | RequireDataStepInput | RequireHeightBelowStepInput | ChangeSeatStepInput | SetParametersStepInput | NameAdminStepInput;
+export type StepInput = RegisterOrganisationStepInput | SetOrganisationStatusStepInput | RegisterAccountStepInput | SetAccountKeysStepInput | SetAccountRolesStepInput | SetAccountStatusStepInput | SetAccountOrganisationStepInput | TransferStepInput | CreateAssetStepInput | MintStepInput | BurnStepInput | FreezeHolderStepInput | PutDataStepInput | DeleteDataStepInput | TransferDataStepInput | AnchorDocumentStepInput | RequireBalanceStepInput | RequireDataStepInput | RequireHeightBelowStepInput | RequireTimeBeforeStepInput | RequireTimeFromStepInput | ChangeSeatStepInput | SetParametersStepInput | NameAdminStepInput | SetContractsStepInput | EthereumStepInput | CallContractStepInput | LinkAddressStepInput;
 
-/** A signature on a transaction, with the key that made it. */
+/** A signature on a transaction in the form that its signer returned, with the name of the key that made it. */
 export interface KeySignature {
-  /** The signer's public key. */
+  /** The name of the signer's key, which also shows its kind. The name of an Ed25519 key is its public key. For a secp256k1 key, you can give its Ethereum address instead. */
   key: string;
-  /** The Ed25519 signature on the transaction's `signing_bytes`. */
+  /** The signature in hexadecimal. An Ed25519 signature has 64 bytes. An ECDSA signature is in DER form, or is `r` and `s` with an optional `v`. Its `s` may be high. */
   signature: string;
+  /** The `authenticatorData` of a passkey's assertion, in hexadecimal. */
+  authenticator_data?: string | null;
+  /** The `clientDataJSON` of a passkey's assertion, in hexadecimal. */
+  client_data?: string | null;
 }
 
 /** Verifies signatures and attaches them to a transaction body. Nothing is submitted. */
 export interface AssembleTxRequest {
   /** The encoded transaction body in hexadecimal, as returned by `prepare_tx`. */
   body: string;
-  /** The Ed25519 signatures on the body's `signing_bytes`, in any order. */
+  /** The signatures, in any order. Their keys can be of different kinds. */
   signatures: Array<KeySignature>;
 }
 
@@ -1868,7 +1973,7 @@ export interface SignedTxStatusRequest {
 
 /** Simulates a transaction on the current state and returns its receipt, without checking its signatures or nonce. */
 export interface SimulateTxRequest {
-  /** The binary encoding of the transaction, in hexadecimal. */
+  /** The binary encoding of the transaction, or of its body without any signatures, in hexadecimal. */
   tx: string;
 }
 
@@ -1889,7 +1994,7 @@ export interface ErrorObject {
 export type ErrorData = Record<string, unknown>;
 
 /** The stable name of an error. */
-export type ErrorReason = "parse_error" | "invalid_request" | "unknown_method" | "bad_parameters" | "internal" | "method_not_allowed" | "unsupported_media_type" | "body_too_large" | "batch_too_large" | "response_too_large" | "timeout" | "busy" | "stopping" | "not_found" | "not_indexed" | "pruned" | "behind" | "stale" | "not_provable" | "not_a_validator" | "unauthenticated" | "forbidden" | "host_refused" | "origin_refused" | "rate_limited" | "too_many_subscriptions" | "undecodable" | "transaction_too_large" | "wrong_chain" | "invalid_signature" | "unknown_account" | "account_frozen" | "unauthorised" | "wrong_nonce" | "nonce_taken" | "expired" | "duplicate" | "already_committed" | "pool_full" | "commit_timeout" | "no_role" | "quota_spent" | "disk_low" | "not_yet" | "undecided";
+export type ErrorReason = "parse_error" | "invalid_request" | "unknown_method" | "bad_parameters" | "internal" | "method_not_allowed" | "unsupported_media_type" | "body_too_large" | "batch_too_large" | "response_too_large" | "timeout" | "busy" | "stopping" | "not_found" | "not_indexed" | "pruned" | "behind" | "stale" | "not_provable" | "not_a_validator" | "unauthenticated" | "forbidden" | "host_refused" | "origin_refused" | "rate_limited" | "too_many_subscriptions" | "undecodable" | "transaction_too_large" | "wrong_chain" | "invalid_signature" | "unknown_account" | "account_frozen" | "unauthorised" | "wrong_nonce" | "nonce_taken" | "expired" | "duplicate" | "already_committed" | "pool_full" | "commit_timeout" | "no_role" | "quota_spent" | "disk_low" | "not_yet" | "undecided" | "contracts_disabled" | "wrong_evm_chain" | "bad_gas_limit";
 
 /** The result of submitting a batch of transactions. */
 export interface BatchView {
@@ -1935,7 +2040,7 @@ export interface RegisterAccountStep {
   account: AccountId;
   /** The organisation to which the new account belongs, if any. */
   organisation: OrganisationId | null;
-  /** The new account's roles. Only a chain admin can grant `issuer`. */
+  /** The new account's roles. Only a chain admin can grant `issuer` or `deployer`. */
   roles: Roles;
   /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
   actor?: AccountId | null;
@@ -1954,7 +2059,7 @@ export interface SetAccountKeysStep {
   actor?: AccountId | null;
 }
 
-/** Replaces an account's roles. The actor must be an admin that manages the account. Only a chain admin can grant or revoke `issuer`. */
+/** Replaces an account's roles. The actor must be an admin that manages the account. Only a chain admin can grant or revoke `issuer` or `deployer`. */
 export interface SetAccountRolesStep {
   type: "set_account_roles";
   /** The account whose roles are replaced. */
@@ -2141,6 +2246,24 @@ export interface RequireHeightBelowStep {
   actor?: AccountId | null;
 }
 
+/** Fails the transaction unless the time of its block is earlier than the given time. */
+export interface RequireTimeBeforeStep {
+  type: "require_time_before";
+  /** The earliest block time at which the transaction fails, in Unix milliseconds. */
+  time_ms: TimestampMs;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Fails the transaction if the time of its block is earlier than the given time. */
+export interface RequireTimeFromStep {
+  type: "require_time_from";
+  /** The earliest block time at which the transaction succeeds, in Unix milliseconds. */
+  time_ms: TimestampMs;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
 /** Adds, removes or replaces a validator, or rotates its keys, with effect from the next block. A key rotation needs the approval of that validator, and any other change needs a quorum. The instruction must be alone in its block. */
 export interface ChangeSeatStep {
   type: "change_seat";
@@ -2176,6 +2299,54 @@ export interface NameAdminStep {
   account: AccountId;
   /** The validators' approvals, in ascending order of validator index. */
   approvals: Array<Approval>;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Sets the contract mode and the EVM chain id, with effect from the next block. The instruction needs approvals from a quorum of the validators and must be alone in its block. */
+export interface SetContractsStep {
+  type: "set_contracts";
+  /** The new contract mode and EVM chain id. */
+  settings: ContractSettings;
+  /** The validators' approvals, in ascending order of validator index. */
+  approvals: Array<Approval>;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Executes a signed Ethereum transaction. It is the only step of a wrapper transaction, which the node creates for `eth_sendRawTransaction`. */
+export interface EthereumStep {
+  type: "ethereum";
+  /** The gas limit, which must equal that of the Ethereum transaction. */
+  gas: number;
+  /** The Ethereum transaction, of type 0, 1 or 2. */
+  raw: string;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Calls a contract, with the actor as sender and origin. To create a contract, call the CREATE2 factory. */
+export interface CallContractStep {
+  type: "call_contract";
+  /** The address to call. */
+  address: Address;
+  /** The amount of the native asset to send with the call. One unit is one wei. */
+  value: Amount;
+  /** The gas limit, including the base cost of 21,000. */
+  gas: number;
+  /** The call data, which is usually a function selector and ABI-encoded arguments. */
+  input: string;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Permanently links a native account or an asset to its reserved Ethereum address, so that contracts can use that address. Any actor can link an account, but only its issuer can link an asset. */
+export interface LinkAddressStep {
+  type: "link_address";
+  /** Whether `id` names an account or an asset. */
+  kind: LinkKind;
+  /** The id of the account or asset, in hexadecimal. */
+  id: Digest;
   /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
   actor?: AccountId | null;
 }
@@ -2359,6 +2530,46 @@ export interface AdminNamedEvent {
   account: AccountId;
 }
 
+/** The contract mode and the EVM chain id were set, with effect from the next block. */
+export interface ContractsSetEvent {
+  type: "contracts_set";
+  /** The new contract mode and EVM chain id. */
+  settings: ContractSettings;
+}
+
+/** An Ethereum transaction or a contract call succeeded. */
+export interface ContractRanEvent {
+  type: "contract_ran";
+  /** The gas that the step used, after refunds. */
+  gas_used: number;
+  /** The address of the new contract, if the step was an Ethereum transaction without a recipient. */
+  created: Address | null;
+  /** The addresses of all contracts that the step created, in ascending order. Each now has an account without roles or an organisation. */
+  contracts: Array<Address>;
+  /** The logs that contracts emitted, in order. */
+  logs: Array<Log>;
+  /** The balances that the step changed, in ascending order of account. No `transferred` event reports these movements. */
+  balances: Array<BalanceChange>;
+}
+
+/** An Ethereum transaction or a contract call failed. This is the only event of its receipt. */
+export interface ContractFailedEvent {
+  type: "contract_failed";
+  /** The gas that the step used. */
+  gas_used: number;
+  /** The first 1,024 bytes of the data with which the contract reverted, if it did. */
+  revert_data: string;
+}
+
+/** A reserved Ethereum address was linked to a native account or an asset. */
+export interface AddressLinkedEvent {
+  type: "address_linked";
+  /** The reserved address. */
+  address: Address;
+  /** The id of the account or asset. */
+  id: Digest;
+}
+
 /** A transaction that matches the query was committed. */
 export interface TransactionNotice {
   type: "transaction";
@@ -2422,7 +2633,7 @@ export interface RegisterAccountStepInput {
   account: AccountId;
   /** The organisation to which the new account belongs, if any. */
   organisation?: OrganisationId | null;
-  /** The new account's roles. Only a chain admin can grant `issuer`. */
+  /** The new account's roles. Only a chain admin can grant `issuer` or `deployer`. */
   roles: Roles;
   /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
   actor?: AccountId | null;
@@ -2441,7 +2652,7 @@ export interface SetAccountKeysStepInput {
   actor?: AccountId | null;
 }
 
-/** Replaces an account's roles. The actor must be an admin that manages the account. Only a chain admin can grant or revoke `issuer`. */
+/** Replaces an account's roles. The actor must be an admin that manages the account. Only a chain admin can grant or revoke `issuer` or `deployer`. */
 export interface SetAccountRolesStepInput {
   type: "set_account_roles";
   /** The account whose roles are replaced. */
@@ -2642,6 +2853,24 @@ export interface RequireHeightBelowStepInput {
   actor?: AccountId | null;
 }
 
+/** Fails the transaction unless the time of its block is earlier than the given time. */
+export interface RequireTimeBeforeStepInput {
+  type: "require_time_before";
+  /** The earliest block time at which the transaction fails, in Unix milliseconds. */
+  time_ms: TimestampMs;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Fails the transaction if the time of its block is earlier than the given time. */
+export interface RequireTimeFromStepInput {
+  type: "require_time_from";
+  /** The earliest block time at which the transaction succeeds, in Unix milliseconds. */
+  time_ms: TimestampMs;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
 /** Adds, removes or replaces a validator, or rotates its keys, with effect from the next block. A key rotation needs the approval of that validator, and any other change needs a quorum. The instruction must be alone in its block. */
 export interface ChangeSeatStepInput {
   type: "change_seat";
@@ -2677,6 +2906,54 @@ export interface NameAdminStepInput {
   account: AccountId;
   /** The validators' approvals, in ascending order of validator index. */
   approvals: Array<Approval>;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Sets the contract mode and the EVM chain id, with effect from the next block. The instruction needs approvals from a quorum of the validators and must be alone in its block. */
+export interface SetContractsStepInput {
+  type: "set_contracts";
+  /** The new contract mode and EVM chain id. */
+  settings: ContractSettings;
+  /** The validators' approvals, in ascending order of validator index. */
+  approvals: Array<Approval>;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Executes a signed Ethereum transaction. It is the only step of a wrapper transaction, which the node creates for `eth_sendRawTransaction`. */
+export interface EthereumStepInput {
+  type: "ethereum";
+  /** The gas limit, which must equal that of the Ethereum transaction. */
+  gas: number;
+  /** The Ethereum transaction, of type 0, 1 or 2. */
+  raw: string;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Calls a contract, with the actor as sender and origin. To create a contract, call the CREATE2 factory. */
+export interface CallContractStepInput {
+  type: "call_contract";
+  /** The address to call. */
+  address: Address;
+  /** The amount of the native asset to send with the call. One unit is one wei. */
+  value?: Amount;
+  /** The gas limit, including the base cost of 21,000. */
+  gas?: number;
+  /** The call data, which is usually a function selector and ABI-encoded arguments. */
+  input?: string;
+  /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
+  actor?: AccountId | null;
+}
+
+/** Permanently links a native account or an asset to its reserved Ethereum address, so that contracts can use that address. Any actor can link an account, but only its issuer can link an asset. */
+export interface LinkAddressStepInput {
+  type: "link_address";
+  /** Whether `id` names an account or an asset. */
+  kind: LinkKind;
+  /** The id of the account or asset, in hexadecimal. */
+  id: Digest;
   /** The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the transaction's sender. */
   actor?: AccountId | null;
 }
@@ -2717,6 +2994,8 @@ export interface Methods {
   consensus_params: { params: { height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: ParametersAnswer };
   /** Returns the current consensus view, the voting validators and the blocks that are being voted on. */
   consensus_state: { params: Record<string, never>; result: ConsensusView };
+  /** Returns the contract mode and the EVM chain id. */
+  contract_settings: { params: { height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: ContractSettingsViewAnswer };
   /** Returns a data entry, which is a value stored under a key in an account's namespace. */
   data: { params: { namespace: AddressLike; key: string; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: DataViewAnswer };
   /** Returns up to 32 data entries of one namespace, read at the same height and covered by one proof. */
@@ -2727,6 +3006,8 @@ export interface Methods {
   document: { params: { account: AddressLike; digest: string; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: DocumentViewAnswer };
   /** Lists the epochs, newest first, each with its validators and the validator set change that started it. */
   epochs: { params: { before?: number; per_page?: number }; result: EpochsView };
+  /** Returns an account's Ethereum address or the owner of an Ethereum address, and whether it is linked or a contract. */
+  ethereum_address: { params: { address: AddressLike; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: EthereumAddressViewAnswer };
   /** Returns the type, size and digest of a file, directory or symbolic link in a shared folder. */
   file: { params: { folder: AddressLike; path?: string; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: FileViewAnswer };
   /** Returns the chain's genesis document. */

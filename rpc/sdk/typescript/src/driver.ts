@@ -1,7 +1,8 @@
 /** Performs the core's effects: HTTP requests, pauses and signatures. */
-import { fromHex, toHex } from "./bytes.js";
+import { fromHex } from "./bytes.js";
 import { type Core, type Frame, resultOf } from "./core.js";
 import { type NodeOptions, platform } from "./platform.js";
+import { keySignature } from "./signatures.js";
 import type { Signer } from "./signers.js";
 
 function describe(error: unknown): string {
@@ -40,7 +41,7 @@ export class Driver {
     }
     if (sign) {
       const signatures = await signers.find((signer) => signer.publicKey === sign.key)?.signMany(sign.messages.map(fromHex));
-      return [{ signatures: signatures?.map((signature) => toHex(new Uint8Array(signature))) }];
+      return [{ signatures: signatures?.map((signature) => keySignature(sign.key, signature)) }];
     }
     await new Promise((resolve) => setTimeout(resolve, sleep_ms));
     return [{}];

@@ -2,7 +2,11 @@
 import type * as api from "./api.js";
 import { fromHex, toHex } from "./bytes.js";
 import { checkNames, shared } from "./core.js";
+import { keySignature } from "./signatures.js";
 import type { AddressLike } from "./values.js";
+
+export { contractAddress } from "./contracts.js";
+export { keyName, signingInput } from "./signatures.js";
 
 /** Returns the binary encoding of one step. */
 export function encodeStep(step: api.StepInput): Uint8Array {
@@ -22,10 +26,10 @@ export function encode(body: {
   return shared().run("encode", { ...body, chain_id: body.chainId, valid_until: body.validUntil }) as api.EncodedTxView;
 }
 
-/** Attaches signatures, which are given by public key, to an encoded body. */
-export function assemble(body: string, signatures: Record<string, Uint8Array>): api.AssembledView {
-  const pairs = Object.entries(signatures).map(([key, signature]) => ({ key, signature: toHex(signature) }));
-  return shared().run("assemble", { body, signatures: pairs }) as api.AssembledView;
+/** Attaches signatures, which are given by key name, to an encoded body. ECDSA signatures need `chainId`. */
+export function assemble(body: string, signatures: Record<string, Uint8Array>, chainId?: string): api.AssembledView {
+  const pairs = Object.entries(signatures).map(([key, signature]) => keySignature(key, signature));
+  return shared().run("assemble", { body, signatures: pairs, chain_id: chainId }) as api.AssembledView;
 }
 
 /** Decodes a signed transaction, and verifies its signatures for the given chain. */

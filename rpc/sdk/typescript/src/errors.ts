@@ -1,5 +1,5 @@
 /** The SDK's errors. Each one states whether it is safe to repeat the call that threw it. */
-import type { TransactionAnswer } from "./api.js";
+import type { ReceiptView, TransactionAnswer } from "./api.js";
 import { fromHex } from "./bytes.js";
 
 /** An error as the WebAssembly core reports it. */
@@ -33,6 +33,8 @@ export class QuorateError extends Error {
   readonly nonce?: number;
   /** The signed bytes of a transaction that has no receipt. Store them, and pass them to `Client.status`. */
   readonly transaction?: Uint8Array;
+  /** The first 1,024 bytes of the data with which a contract reverted. */
+  readonly revertData?: Uint8Array;
 
   constructor(message: string, details: Partial<ErrorDetails> = {}) {
     super(message);
@@ -45,6 +47,8 @@ export class QuorateError extends Error {
     this.transactionId = details.transaction?.id ?? details.receipt?.id;
     this.nonce = details.transaction?.nonce;
     this.transaction = details.transaction ? fromHex(details.transaction.tx) : undefined;
+    const failure = (this.data as { receipt?: ReceiptView } | undefined)?.receipt?.events.find((event) => event.type === "contract_failed");
+    this.revertData = failure && fromHex(failure.revert_data);
   }
 
   /** Converts an error of the WebAssembly core. */
@@ -65,7 +69,7 @@ export class Unavailable extends QuorateError {}
 /** The requested item does not exist. */
 export class NotFound extends QuorateError {}
 
-/** A node rejected the request. `reason` gives the cause. */
+/** A node rejected the request, or the transaction failed in the simulation for its gas estimate. `reason` gives the cause. */
 export class Rejected extends QuorateError {}
 
 /** A response or a proof could not be verified against the genesis document. */

@@ -53,7 +53,7 @@ export interface Keys {
   /** Returns a passphrase or PIN from the environment or the terminal. */
   secret(question: string, variable: string): Promise<string>;
   command(command: string[]): Sign;
-  pkcs11(key: Pkcs11Key, pin?: string): Promise<Sign>;
+  pkcs11(key: Pkcs11Key, isEcdsa: boolean, pin?: string): Promise<Sign>;
 }
 
 async function fetchPost({ url, headers, body, timeoutMs, signal }: Post): Promise<[number, Uint8Array]> {

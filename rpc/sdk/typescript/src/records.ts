@@ -39,6 +39,16 @@ export class Committed {
     this.transaction = answer.transaction;
   }
 
+  /** The gas that the transaction's contract calls used. */
+  get gasUsed(): number {
+    return this.events.reduce((sum, event) => sum + ("gas_used" in event ? event.gas_used : 0), 0);
+  }
+
+  /** The logs that contracts emitted, in order. */
+  get logs(): api.Log[] {
+    return this.events.flatMap((event) => (event.type === "contract_ran" ? event.logs : []));
+  }
+
   /** The transfers that took effect. The list is empty if the transaction failed. */
   get transfers(): Transfer[] {
     return this.transaction.instructions.flatMap((step) => {

@@ -3,12 +3,14 @@ import { fromHex, randomBytes, toBytes, toHex } from "./bytes.js";
 import { Core, checkNames, shared } from "./core.js";
 import { SignerFailed } from "./errors.js";
 import { type Pkcs11Key, type Sign, files, keys } from "./platform.js";
+import { type KeyKind, keyName, signingInput } from "./signatures.js";
 import { Address } from "./values.js";
 
 const KEY_FILE_BYTES = 4096;
 
 interface KeyFile {
   public: string;
+  kind: KeyKind;
   seed?: string;
   encrypted?: true;
   pkcs11?: Pkcs11Key;
@@ -20,20 +22,27 @@ function readKeyFile(content: Uint8Array, passphrase?: string): KeyFile {
   return new Core().run("read_key_file", { file: toHex(content), passphrase }) as KeyFile;
 }
 
-/** An Ed25519 key that signs transactions. */
+function imported(content: string | Uint8Array, expected?: KeyKind): LocalSigner {
+  const { seed, kind } = new Core().run("import_secret", { file: toHex(toBytes(content)), kind: expected }) as Required<KeyFile>;
+  return new LocalSigner(fromHex(seed), kind);
+}
+
+/** A key that signs transactions. */
 export class Signer {
   /** The address of the account that was created with this key. */
   readonly address: Address;
-  /** The public key, as 64 hexadecimal digits. */
+  /** The key's name, as 64 hexadecimal digits. For Ed25519, it is the public key. */
   readonly publicKey: string;
+  readonly kind: KeyKind;
 
-  /** Creates a signer of your own. `sign` must return the plain Ed25519 signature (RFC 8032) of a message. */
+  /** Creates a signer of your own. `sign` must return the signature of `encoding.signingInput(kind, message)`. */
   constructor(
     publicKey: string,
     readonly sign: Sign,
   ) {
     this.address = new Address(publicKey);
     this.publicKey = this.address.hex;
+    this.kind = this.address.kind;
   }
 
   /** Signs several messages, one after the other. */
@@ -44,26 +53,42 @@ export class Signer {
   }
 
   /** Creates a new key in memory. */
-  static generate(): LocalSigner {
-    return new LocalSigner(randomBytes(32));
+  static generate(kind: KeyKind = "ed25519"): LocalSigner {
+    return new LocalSigner(randomBytes(32), kind);
   }
 
-  /** Reads an unencrypted Ed25519 key from the content of a PKCS#8 file in PEM or DER form. */
+  /** Reads an unencrypted key from the content of a PKCS#8 or SEC1 file in PEM or DER form. */
   static fromPkcs8(content: string | Uint8Array): LocalSigner {
-    return new LocalSigner(fromHex(new Core().run("import_pkcs8", { file: toHex(toBytes(content)) }) as string));
+    return imported(content);
   }
 
-  /** Uses an Ed25519 key pair of WebCrypto, whose private key need not be extractable. */
+  /** Reads a secp256k1 key from 64 hexadecimal digits, as wallets export it. */
+  static fromEthereumKey(digits: string): LocalSigner {
+    return imported(digits, "secp256k1");
+  }
+
+  /**
+   * Uses a key behind a function, such as a call to a key service. `publicKey` has any form that `encoding.keyName` takes.
+   *
+   * For Ed25519, `sign` gets the message. For ECDSA, it gets a 32-byte digest, and can return DER with a high `s`.
+   */
+  static fromCallback(publicKey: string | Uint8Array, sign: Sign, kind?: KeyKind): Signer {
+    const signer: Signer = new Signer(keyName(publicKey, kind), (message) => sign(signingInput(signer.kind, message)));
+    return signer;
+  }
+
+  /** Uses an Ed25519 or P-256 key pair of WebCrypto, whose private key need not be extractable. */
   static async fromCryptoKeyPair({ publicKey, privateKey }: CryptoKeyPair): Promise<Signer> {
-    const sign: Sign = async (message) => new Uint8Array(await crypto.subtle.sign("Ed25519", privateKey, message as BufferSource));
-    return new Signer(toHex(new Uint8Array(await crypto.subtle.exportKey("raw", publicKey))), sign);
+    const algorithm = privateKey.algorithm.name === "ECDSA" ? { name: "ECDSA", hash: "SHA-256" } : "Ed25519";
+    const sign: Sign = async (message) => new Uint8Array(await crypto.subtle.sign(algorithm, privateKey, message as BufferSource));
+    return new Signer(keyName(new Uint8Array(await crypto.subtle.exportKey("spki", publicKey))), sign);
   }
 
   /** Reads the content of a plain or encrypted key file. It never runs a command or loads a library. */
   static fromJson(content: string | Uint8Array, passphrase?: string): LocalSigner {
-    const { seed, encrypted } = readKeyFile(toBytes(content), passphrase);
+    const { seed, kind, encrypted } = readKeyFile(toBytes(content), passphrase);
     if (!seed) throw new SignerFailed(encrypted ? "the key is encrypted, so it needs a passphrase" : "the key file has no secret key");
-    return new LocalSigner(fromHex(seed));
+    return new LocalSigner(fromHex(seed), kind);
   }
 
   /**
@@ -76,9 +101,9 @@ export class Signer {
     checkNames(options, ["passphrase", "pin"]);
     const content = files().readPrivate(path, KEY_FILE_BYTES);
     const key = readKeyFile(content, options.passphrase);
-    if (key.seed) return new LocalSigner(fromHex(key.seed));
-    if (key.command) return new Signer(key.public, keys().command(key.command));
-    if (key.pkcs11) return new Signer(key.public, await keys().pkcs11(key.pkcs11, options.pin));
+    if (key.seed) return new LocalSigner(fromHex(key.seed), key.kind);
+    if (key.command) return Signer.fromCallback(key.public, keys().command(key.command));
+    if (key.pkcs11) return Signer.fromCallback(key.public, await keys().pkcs11(key.pkcs11, key.kind !== "ed25519", options.pin));
     return Signer.fromJson(content, await keys().secret(`Passphrase of ${path}`, "QUORATE_PASSPHRASE"));
   }
 }
@@ -87,18 +112,18 @@ export class Signer {
 export class LocalSigner extends Signer {
   readonly #seed: string;
 
-  constructor(seed: Uint8Array) {
-    super(shared().run("public_key", { seed: toHex(seed) }) as string, async (message) => (await this.signMany([message]))[0]);
+  constructor(seed: Uint8Array, kind: KeyKind = "ed25519") {
+    super(shared().run("public_key", { kind, seed: toHex(seed) }) as string, async (message) => (await this.signMany([message]))[0]);
     this.#seed = toHex(seed);
   }
 
   override async signMany(messages: Uint8Array[]): Promise<Uint8Array[]> {
-    return (shared().run("sign", { seed: this.#seed, messages: messages.map(toHex) }) as string[]).map(fromHex);
+    return (shared().run("sign", { kind: this.kind, seed: this.#seed, messages: messages.map(toHex) }) as string[]).map(fromHex);
   }
 
   /** Returns the text of a key file, which is encrypted if there is a passphrase. */
   toKeyFile(passphrase?: string): string {
-    return new Core().run("write_key_file", { seed: this.#seed, passphrase, random: toHex(randomBytes(40)) }) as string;
+    return new Core().run("write_key_file", { kind: this.kind, seed: this.#seed, passphrase, random: toHex(randomBytes(40)) }) as string;
   }
 
   /** Creates a key file that only its owner can read, in Node.js. It never overwrites a file. */

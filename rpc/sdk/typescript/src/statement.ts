@@ -24,13 +24,15 @@ export interface Movement {
   transaction: string;
   /** Whether the amount was added to the balance. Otherwise it was subtracted. */
   credit: boolean;
-  /** The other account of a transfer, or `null` if the amount was minted or burned. */
+  /** The other account of a transfer, or `null` if the amount was minted or burned, or a contract call has no single counterparty. */
   counterparty: Address | null;
   amount: Amount;
   /** The balance after the movement. */
   balance: Amount;
   /** The memo as text. Bytes that are not UTF-8 are replaced. */
   memo: string;
+  /** Whether the movement is the net effect of a contract call. */
+  contract: boolean;
 }
 
 /** The balances and movements of one asset on one account in a period. */
@@ -69,6 +71,7 @@ export class Statement {
       amount: this.asset.units(BigInt(line.amount)),
       balance: this.asset.units(BigInt(line.balance)),
       memo: decoder.decode(fromHex(line.memo)),
+      contract: line.contract ?? false,
     }));
     this.verified = whole.verified;
     this.unproven = whole.unproven;

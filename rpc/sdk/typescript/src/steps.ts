@@ -1,6 +1,9 @@
 // Generated from openapi.json by rpc/sdk/build.sh. Do not edit.
 import type * as api from "./api.js";
+import { hexText } from "./contracts.js";
 import { type AddressLike, type Amount, type Asset, amountFields, assetId, bytesFields, makeStep } from "./values.js";
+
+export { deployContract } from "./contracts.js";
 
 /** Creates an organisation. The actor must be a chain admin. */
 export function registerOrganisation(step: {
@@ -40,7 +43,7 @@ export function setAccountKeys(step: {
   return makeStep(step, ["account", "keys", "threshold", "actor"], { type: "set_account_keys", account: step.account, keys: step.keys, threshold: step.threshold, actor: step.actor });
 }
 
-/** Replaces an account's roles. The actor must be an admin that manages the account. Only a chain admin can grant or revoke `issuer`. */
+/** Replaces an account's roles. The actor must be an admin that manages the account. Only a chain admin can grant or revoke `issuer` or `deployer`. */
 export function setAccountRoles(step: {
   account: AddressLike;
   roles: api.Roles;
@@ -182,6 +185,22 @@ export function requireHeightBelow(step: {
   return makeStep(step, ["height", "actor"], { type: "require_height_below", height: step.height, actor: step.actor });
 }
 
+/** Fails the transaction unless the time of its block is earlier than the given time. */
+export function requireTimeBefore(step: {
+  timeMs: number | string | Date;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["timeMs", "actor"], { type: "require_time_before", time_ms: step.timeMs, actor: step.actor });
+}
+
+/** Fails the transaction if the time of its block is earlier than the given time. */
+export function requireTimeFrom(step: {
+  timeMs: number | string | Date;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["timeMs", "actor"], { type: "require_time_from", time_ms: step.timeMs, actor: step.actor });
+}
+
 /** Adds, removes or replaces a validator, or rotates its keys, with effect from the next block. A key rotation needs the approval of that validator, and any other change needs a quorum. The instruction must be alone in its block. */
 export function changeSeat(step: {
   approvals: Array<api.Approval>;
@@ -210,4 +229,42 @@ export function nameAdmin(step: {
   actor?: AddressLike;
 }): api.StepInput {
   return makeStep(step, ["account", "approvals", "actor"], { type: "name_admin", account: step.account, approvals: step.approvals, actor: step.actor });
+}
+
+/** Sets the contract mode and the EVM chain id, with effect from the next block. The instruction needs approvals from a quorum of the validators and must be alone in its block. */
+export function setContracts(step: {
+  settings: api.ContractSettings;
+  approvals: Array<api.Approval>;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["settings", "approvals", "actor"], { type: "set_contracts", settings: step.settings, approvals: step.approvals, actor: step.actor });
+}
+
+/** Executes a signed Ethereum transaction. It is the only step of a wrapper transaction, which the node creates for `eth_sendRawTransaction`. */
+export function ethereum(step: {
+  gas: number;
+  raw: string | Uint8Array;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["gas", "raw", "actor"], { type: "ethereum", gas: step.gas, raw: hexText(step.raw), actor: step.actor });
+}
+
+/** Calls a contract, with the actor as sender and origin. To create a contract, call the CREATE2 factory. */
+export function callContract(step: {
+  address: api.Address;
+  value?: bigint;
+  gas?: number;
+  input?: string | Uint8Array;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["address", "value", "gas", "input", "actor"], { type: "call_contract", address: step.address, value: step.value?.toString(), gas: step.gas, input: hexText(step.input), actor: step.actor });
+}
+
+/** Permanently links a native account or an asset to its reserved Ethereum address, so that contracts can use that address. Any actor can link an account, but only its issuer can link an asset. */
+export function linkAddress(step: {
+  kind: api.LinkKind;
+  id: AddressLike;
+  actor?: AddressLike;
+}): api.StepInput {
+  return makeStep(step, ["kind", "id", "actor"], { type: "link_address", kind: step.kind, id: step.id, actor: step.actor });
 }

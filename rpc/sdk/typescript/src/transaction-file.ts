@@ -4,7 +4,9 @@ import { toBytes, toHex } from "./bytes.js";
 import { shared } from "./core.js";
 import { Driver } from "./driver.js";
 import { MIB, files } from "./platform.js";
+import { keySignature } from "./signatures.js";
 import type { Signer } from "./signers.js";
+import { Address, type AddressLike } from "./values.js";
 
 /** An explanation of a transaction for a signer. Convert it to a string to show both the lines and the warnings. */
 export class Description {
@@ -56,6 +58,12 @@ export class TransactionFile {
   async sign(signer: Signer): Promise<TransactionFile> {
     const args = { file: toHex(this.data), signer: signer.publicKey };
     return new TransactionFile(((await new Driver(shared(), []).run("sign_transaction_file", args, [signer])) as { text: string }).text);
+  }
+
+  /** Returns a copy with a signature that was made elsewhere, such as by a wallet or, as an `Assertion`, by a passkey. */
+  attach(key: AddressLike, signature: Uint8Array): TransactionFile {
+    const args = { file: toHex(this.data), signature: keySignature(new Address(key).hex, signature) };
+    return new TransactionFile((shared().run("attach_signature", args) as { text: string }).text);
   }
 
   toString(): string {

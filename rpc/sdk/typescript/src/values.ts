@@ -3,20 +3,27 @@ import type { StepInput } from "./api.js";
 import { toHex } from "./bytes.js";
 import { checkNames, shared } from "./core.js";
 import { InvalidInput } from "./errors.js";
+import type { KeyKind } from "./signatures.js";
 
-/** An address in either form, or an account or a signer that has one. */
+/** An address in any form, or an account or a signer that has one. */
 export type AddressLike = string | { readonly address: Address };
 
-/** An account's address. It is parsed from either form, and displayed in the one with a checksum (`quorate1…`). */
+/** An account's address. It is parsed from hex, `quorate1…` or a wallet's `0x…`, and displayed as `quorate1…`. */
 export class Address {
   /** The form in which the API returns addresses. */
   readonly hex: string;
   readonly bech32m: string;
+  /** The Ethereum address under which contracts see the account. */
+  readonly evm: string;
+  /** The kind of the key with which the account was created. */
+  readonly kind: KeyKind;
 
   constructor(address: AddressLike) {
-    const forms = shared().run("address", { address: addressText(address) }) as { hex: string; bech32m: string };
+    const forms = shared().run("address", { address: addressText(address) }) as { hex: string; bech32m: string; evm: string; kind: KeyKind };
     this.hex = forms.hex;
     this.bech32m = forms.bech32m;
+    this.evm = forms.evm;
+    this.kind = forms.kind;
   }
 
   get address(): this {

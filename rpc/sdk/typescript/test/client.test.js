@@ -70,7 +70,7 @@ test("a statement is verified online and offline, and lists have all their pages
   const receipts = [await me.transfer(admin, unit("5"), { memo: "Zürich" }), await me.transfer(admin, unit("7"))];
   const whole = await client.statement(me);
   assert.deepEqual(whole.movements.map((line) => [line.credit, line.balance.decimal, line.memo]), [[true, "100", ""], [false, "95", "Zürich"], [false, "88", ""]]);
-  assert.deepEqual([whole.verified, whole.periodEnded, whole.unproven.length], [true, false, 2]);
+  assert.deepEqual([whole.verified, whole.periodEnded, whole.unproven.length], [true, false, 1]);
 
   const [from, to] = whole.movements.slice(1).map((line) => new Date(line.timestampMs));
   const part = await client.statement(me, { from, to });

@@ -1,4 +1,4 @@
-//! The operations that need no node: addresses, amounts, encodings, keys, transaction files and saved proofs.
+//! The operations that need no node: addresses, amounts, encodings, transaction files and saved proofs.
 
 use crate::tasks::{Outcome, argument, bytes, text_file};
 use quorate_genesis::Genesis;
@@ -6,13 +6,16 @@ use quorate_sdk::api::SavedProof;
 use quorate_sdk::api::building::{AssembledView, EncodedTxView, KeySignature};
 use quorate_sdk::api::description::describe;
 use quorate_sdk::api::steps::StepInput;
-use quorate_sdk::keys::{AccountKeyFile, EncryptedKey, KeySource, import_pkcs8};
 use quorate_sdk::types::codec::{List, Text, decode, encode};
-use quorate_sdk::types::crypto::SecretKey;
+use quorate_sdk::types::contracts::account_address;
+use quorate_sdk::types::crypto::{Domain, KeyKind, signed_bytes};
 use quorate_sdk::types::execution::check_form;
 use quorate_sdk::types::proof::{LightClient, Pin};
 use quorate_sdk::types::state::asset_id;
-use quorate_sdk::types::{AccountId, ChainId, Height, Step, Transaction, TransactionBody};
+use quorate_sdk::types::transaction::KeyWitness;
+use quorate_sdk::types::{
+    AccountId, Amount, ChainId, Height, PublicKey, Step, Transaction, TransactionBody, Word,
+};
 use quorate_sdk::{Asset, Error, ErrorKind, TransactionFile, WholeStatement};
 use serde_json::{Value, json};
 
@@ -20,7 +23,9 @@ use serde_json::{Value, json};
 pub(crate) fn run(operation: &str, arguments: &Value) -> Option<Outcome> {
     let operation: fn(&Value) -> Outcome = match operation {
         "address" => |arguments| {
-            argument(arguments, "address").map(|id: AccountId| json!({ "hex": id, "bech32m": id.bech32m() }))
+            let id: AccountId = argument(arguments, "address")?;
+            let (evm, kind) = (account_address(id).checksummed(), KeyKind::of(PublicKey(id.0)));
+            Ok(json!({ "hex": id, "bech32m": id.bech32m(), "evm": evm, "kind": kind }))
         },
         "native" => |_| Ok(json!(Asset::native())),
         "asset_id" => |arguments| {
@@ -50,16 +55,11 @@ pub(crate) fn run(operation: &str, arguments: &Value) -> Option<Outcome> {
             let (saved, trusted) = proof_file(arguments)?;
             Ok(json!(WholeStatement::verify(&saved, trusted)?))
         },
-        "public_key" => |arguments| Ok(json!(secret_key(arguments)?.public())),
-        "sign" => sign,
-        "import_pkcs8" => {
-            |arguments| Ok(json!(hex::encode(*import_pkcs8(&bytes(arguments, "file")?)?.seed())))
-        }
-        "read_key_file" => read_key_file,
-        "write_key_file" => write_key_file,
+        "deployment" => deployment,
+        "attach_signature" => attach_signature,
         "read_transaction_file" => |arguments| Ok(file_json(&transaction_file(arguments)?)),
         "check_vectors" => crate::vectors::check,
-        _ => return None,
+        _ => return crate::keys::run(operation, arguments),
     };
     Some(operation(arguments))
 }
@@ -81,15 +81,21 @@ fn encode_body(arguments: &Value) -> Outcome {
     Ok(json!(EncodedTxView::new(chain, &body, None, describe(&body, &[]))))
 }
 
+/// Attaches signatures to a body. With `chain_id`, it verifies them, and they can be of any kind.
 fn assemble(arguments: &Value) -> Outcome {
-    let signatures = argument::<Vec<KeySignature>>(arguments, "signatures")?
-        .iter()
-        .map(|one| (one.key, one.signature))
-        .collect();
-    Ok(json!(AssembledView::from(&Transaction::with_signatures(
-        decode(&bytes(arguments, "body")?)?,
-        signatures
-    )?)))
+    let body: TransactionBody = decode(&bytes(arguments, "body")?)?;
+    let chain: Option<ChainId> = argument(arguments, "chain_id")?;
+    let message = chain.map(|chain| signed_bytes(Domain::Transaction, chain, &body));
+    let witness = |one: &KeySignature| match (&message, KeyKind::of(one.key)) {
+        (Some(message), _) => one.to_witness(message),
+        (None, KeyKind::Ed25519) => {
+            one.ed25519().map(|(key, signature)| KeyWitness::Ed25519 { key, signature })
+        }
+        (None, _) => Err("assembling an ECDSA signature needs the chain id".to_owned()),
+    };
+    let witnesses =
+        argument::<Vec<KeySignature>>(arguments, "signatures")?.iter().map(witness).collect::<Result<_, _>>();
+    Ok(json!(AssembledView::from(&Transaction::with_witnesses(body, witnesses.map_err(Error::invalid)?)?)))
 }
 
 /// Decodes a signed transaction, and verifies its signatures.
@@ -138,47 +144,22 @@ pub(crate) fn checkpoint(arguments: &Value) -> Result<Option<Pin>, Error> {
     .transpose()
 }
 
-fn secret_key(arguments: &Value) -> Result<SecretKey, Error> {
-    let seed =
-        bytes(arguments, "seed")?.try_into().map_err(|_| Error::invalid("a seed must have 32 bytes"))?;
-    Ok(SecretKey::from_seed(&seed))
+/// Returns the `input` of the call to the CREATE2 `factory`, and the new contract's `address`.
+fn deployment(arguments: &Value) -> Outcome {
+    let init_code = bytes(arguments, "init_code")?;
+    let salt = argument::<Option<String>>(arguments, "salt")?.map(hex::decode_to_array).transpose();
+    let salt = salt.map_err(|_| Error::invalid("a salt must have 32 bytes"))?.map_or(Word::ZERO, Word);
+    let mut call = json!(quorate_sdk::steps::deploy_contract(&init_code, salt, Amount(0), None)?);
+    let address = quorate_sdk::steps::contract_address(&init_code, salt).checksummed();
+    Ok(json!({ "factory": call["address"].take(), "input": call["input"].take(), "address": address }))
 }
 
-fn sign(arguments: &Value) -> Outcome {
-    let (key, messages) = (secret_key(arguments)?, argument::<Vec<String>>(arguments, "messages")?);
-    messages
-        .iter()
-        .map(|digits| Ok(json!(key.sign_bytes(&hex::decode(digits).map_err(Error::invalid)?))))
-        .collect()
-}
-
-/// Returns the public key and one of `seed`, `pkcs11`, `command` and, if the passphrase is missing, `encrypted`.
-fn read_key_file(arguments: &Value) -> Outcome {
-    let file = AccountKeyFile::from_json(&text_file(arguments, "file")?)?;
-    let (name, value) = match (file.source, argument::<Option<String>>(arguments, "passphrase")?) {
-        (KeySource::Plain(key), _) => ("seed", json!(hex::encode(*key.seed()))),
-        (KeySource::Encrypted(key), Some(passphrase)) => {
-            ("seed", json!(hex::encode(*key.decrypt(&passphrase, file.public)?.seed())))
-        }
-        (KeySource::Pkcs11(location), _) => ("pkcs11", json!(location)),
-        (KeySource::Command(command), _) => ("command", json!(command)),
-        _ => ("encrypted", json!(true)),
-    };
-    Ok(json!({ "public": file.public, name: value }))
-}
-
-fn write_key_file(arguments: &Value) -> Outcome {
-    let key = secret_key(arguments)?;
-    let source = match argument::<Option<String>>(arguments, "passphrase")? {
-        Some(passphrase) => {
-            let random = bytes(arguments, "random")?
-                .try_into()
-                .map_err(|_| Error::invalid("encryption needs 40 random bytes"))?;
-            KeySource::Encrypted(EncryptedKey::new(&key, &passphrase, &random)?)
-        }
-        None => KeySource::Plain(Box::new(key.clone())),
-    };
-    Ok(json!(*AccountKeyFile::new(key.public(), source).to_json()))
+fn attach_signature(arguments: &Value) -> Outcome {
+    let mut file = transaction_file(arguments)?;
+    let witness = argument::<KeySignature>(arguments, "signature")?.to_witness(&file.signing_bytes());
+    file.add(witness.map_err(Error::invalid)?);
+    file.check_signatures().map_err(Error::invalid)?;
+    Ok(file_json(&file))
 }
 
 pub(crate) fn transaction_file(arguments: &Value) -> Result<TransactionFile, Error> {

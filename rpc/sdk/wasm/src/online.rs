@@ -6,6 +6,7 @@ use quorate_sdk::api::block::{
     Block, BlockAnswer, BlockByHash, BlockCall, BlockResults, Commit, CommitView, HeaderAt, SentTx,
     TransactionAnswer, Tx,
 };
+use quorate_sdk::api::contracts::{ContractSettingsOf, EthereumAddress};
 use quorate_sdk::api::folder::FileAt;
 use quorate_sdk::api::state::{self, StateCall};
 use quorate_sdk::api::status::{PaymentStatus, SignedTxStatus, TxStatus};
@@ -118,6 +119,8 @@ async fn call(client: &Client, method: &str, arguments: &Value) -> Outcome {
         state::Rules::METHOD => state::<state::Rules>(client, arguments).await,
         state::SeatOf::METHOD => state::<state::SeatOf>(client, arguments).await,
         state::Validators::METHOD => state::<state::Validators>(client, arguments).await,
+        ContractSettingsOf::METHOD => state::<ContractSettingsOf>(client, arguments).await,
+        EthereumAddress::METHOD => state::<EthereumAddress>(client, arguments).await,
         FileAt::METHOD => state::<FileAt>(client, arguments).await,
         Block::METHOD => block::<Block>(client, arguments).await,
         BlockByHash::METHOD => block::<BlockByHash>(client, arguments).await,

@@ -1,6 +1,9 @@
 //! Runs the SDK's futures step by step, and turns their I/O into effects for the host.
 
-use quorate_sdk::types::crypto::SignatureCheck;
+use quorate_sdk::api::building::KeySignature;
+use quorate_sdk::api::key_signature::plain_signature;
+use quorate_sdk::types::crypto::{KeyKind, SignatureCheck};
+use quorate_sdk::types::transaction::KeyWitness;
 use quorate_sdk::types::{PublicKey, Signature};
 use quorate_sdk::{BoxFuture, Error, ErrorKind, Host, Request, Response, Signer};
 use serde::Deserialize;
@@ -35,7 +38,7 @@ struct EffectResult {
     #[serde(default)]
     status: u16,
     #[serde(default)]
-    signatures: Vec<String>,
+    signatures: Vec<Value>,
     failure: Option<String>,
     #[serde(skip)]
     body: Vec<u8>,
@@ -162,10 +165,13 @@ impl Signer for EffectSigner {
     }
 
     fn sign(&self, messages: Vec<Vec<u8>>) -> BoxFuture<'_, Result<Vec<Signature>, Error>> {
+        Box::pin(async move { Ok(self.witnesses(messages).await?.iter().map(plain_signature).collect()) })
+    }
+
+    fn witnesses(&self, messages: Vec<Vec<u8>>) -> BoxFuture<'_, Result<Vec<KeyWitness>, Error>> {
         Box::pin(async move {
-            let messages: Vec<_> = messages.iter().map(hex::encode).collect();
-            let result =
-                perform(json!({ "sign": { "key": self.0, "messages": messages } }), Vec::new()).await;
+            let digits: Vec<_> = messages.iter().map(hex::encode).collect();
+            let result = perform(json!({ "sign": { "key": self.0, "messages": digits } }), Vec::new()).await;
             let failed = |cause: &str| {
                 Error::new(
                     ErrorKind::Signer,
@@ -175,12 +181,25 @@ impl Signer for EffectSigner {
             if let Some(cause) = &result.failure {
                 return Err(failed(cause));
             }
-            let decode = |digits: &String| {
-                hex::decode_to_array(digits)
-                    .map(Signature)
-                    .map_err(|_| failed("a signature must have 64 bytes"))
+            if result.signatures.len() != messages.len() {
+                return Err(failed("it did not return one signature for each message"));
+            }
+            let witness = |(signature, message): (&Value, &Vec<u8>)| {
+                let signature = KeySignature::deserialize(signature).map_err(|error| error.to_string())?;
+                match KeyKind::of(self.0) {
+                    // The node verifies it much faster.
+                    KeyKind::Ed25519 => {
+                        signature.ed25519().map(|(key, signature)| KeyWitness::Ed25519 { key, signature })
+                    }
+                    _ => signature.to_witness(message),
+                }
             };
-            result.signatures.iter().map(decode).collect()
+            result
+                .signatures
+                .iter()
+                .zip(&messages)
+                .map(|pair| witness(pair).map_err(|cause| failed(&cause)))
+                .collect()
         })
     }
 }

@@ -7,7 +7,8 @@ from ._client import Account, Client, Receipt
 from ._http import Node
 from ._proofs import Proof
 from ._records import Event, Payment, Transfer
-from ._signers import CommandSigner, LocalSigner, Pkcs11Signer, Signer
+from ._signatures import Assertion, KeyKind
+from ._signers import CallbackSigner, CommandSigner, LocalSigner, Pkcs11Signer, Signer
 from ._statements import Movement, Statement
 from ._transaction_file import Description, TransactionFile
 from ._values import Address, AddressLike, Amount, Asset
@@ -18,16 +19,19 @@ __all__ = [
     "Address",
     "AddressLike",
     "Amount",
+    "Assertion",
     "Asset",
     "AsyncAccount",
     "AsyncClient",
     "AsyncReceipt",
+    "CallbackSigner",
     "Checkpoint",
     "Client",
     "CommandSigner",
     "Description",
     "Event",
     "FileCheckpoint",
+    "KeyKind",
     "LocalSigner",
     "Movement",
     "Node",

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 from ._core import Core, failure
 from ._driver import signer_of
 from ._http import RESPONSE_BYTES, Node
+from ._signatures import key_signature
 from ._signers import Signer
 from .errors import InvalidInput
 
@@ -43,7 +44,7 @@ class AsyncDriver:
         if "sign" in effect:
             signer, messages = signer_of(effect["sign"], signers)
             try:
-                return {"signatures": [signature.hex() for signature in await signer.sign_many_async(messages)]}, b""
+                return {"signatures": [key_signature(signer.public_key, one) for one in await signer.sign_many_async(messages)]}, b""
             except Exception as error:  # noqa: BLE001 (only the core knows whether earlier transactions are under way)
                 return failure(error), b""
         await asyncio.sleep(effect["sleep_ms"] / 1000)

@@ -102,6 +102,10 @@ class AsyncMethods:
         """Returns the current consensus view, the voting validators and the blocks that are being voted on."""
         return cast("api.ConsensusView", await self._call("consensus_state", {}))
 
+    async def contract_settings(self, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.ContractSettingsViewAnswer:
+        """Returns the contract mode and the EVM chain id."""
+        return cast("api.ContractSettingsViewAnswer", await self._call("contract_settings", {"height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
+
     async def data(self, namespace: AddressLike, key: str, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.DataViewAnswer:
         """Returns a data entry, which is a value stored under a key in an account's namespace."""
         return cast("api.DataViewAnswer", await self._call("data", {"namespace": namespace, "key": key, "height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
@@ -121,6 +125,11 @@ class AsyncMethods:
     async def epochs(self, before: int | None = None, per_page: int | None = None) -> api.EpochsView:
         """Lists the epochs, newest first, each with its validators and the validator set change that started it."""
         return cast("api.EpochsView", await self._call("epochs", {"before": before, "per_page": per_page}))
+
+    async def ethereum_address(self, address: AddressLike, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.EthereumAddressViewAnswer:
+        """Returns an account's Ethereum address or the owner of an Ethereum address, and whether it is linked or a
+        contract."""
+        return cast("api.EthereumAddressViewAnswer", await self._call("ethereum_address", {"address": address, "height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
 
     async def file(self, folder: AddressLike, path: str | None = None, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.FileViewAnswer:
         """Returns the type, size and digest of a file, directory or symbolic link in a shared folder."""

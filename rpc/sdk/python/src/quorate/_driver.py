@@ -8,6 +8,7 @@ from typing import Any
 
 from ._core import Core, failure
 from ._http import Connections, Node
+from ._signatures import key_signature
 from ._signers import Signer
 from .errors import InvalidInput
 
@@ -48,7 +49,7 @@ class Driver:
         if "sign" in effect:
             signer, messages = signer_of(effect["sign"], signers)
             try:
-                return {"signatures": [signature.hex() for signature in signer.sign_many(messages)]}, b""
+                return {"signatures": [key_signature(signer.public_key, one) for one in signer.sign_many(messages)]}, b""
             except Exception as error:  # noqa: BLE001 (only the core knows whether earlier transactions are under way)
                 return failure(error), b""
         time.sleep(effect["sleep_ms"] / 1000)

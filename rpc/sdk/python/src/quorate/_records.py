@@ -65,6 +65,16 @@ class Committed:
             if step["type"] == "transfer" and self.succeeded
         ]
 
+    @property
+    def gas_used(self) -> int:
+        """The gas that the transaction's contract calls used."""
+        return sum(event["gas_used"] for event in self.events if event["type"] == "contract_ran" or event["type"] == "contract_failed")
+
+    @property
+    def logs(self) -> list[api.Log]:
+        """The logs that contracts emitted, in order."""
+        return [log for event in self.events if event["type"] == "contract_ran" for log in event["logs"]]
+
     def __repr__(self) -> str:
         return f"{type(self).__name__}(id={self.id!r}, height={self.height}, succeeded={self.succeeded})"
 

@@ -1,4 +1,4 @@
-"""Signers: keys in memory, in an HSM or behind an external command."""
+"""Signers: keys in memory, in an HSM, behind an external command or behind a function."""
 
 from __future__ import annotations
 
@@ -10,11 +10,12 @@ import subprocess
 import sys
 import threading
 from abc import ABC, abstractmethod
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from typing import Any
 
 from . import _files
 from ._core import Core, shared
+from ._signatures import KeyKind, key_name, signing_input
 from ._values import Address
 from .errors import InvalidInput, SignerFailed
 
@@ -23,17 +24,19 @@ COMMAND_SECONDS = 120
 
 
 class Signer(ABC):
-    """An Ed25519 key that signs transactions. To keep the key in a service of your own, implement `sign`."""
+    """A key that signs transactions. To keep the key in a service of your own, use `CallbackSigner` or implement `sign`."""
 
     def __init__(self, public_key: str) -> None:
         #: The address of the account that was created with this key.
         self.address = Address(public_key)
-        #: The public key, as 64 hexadecimal digits.
+        #: The key's name, as 64 hexadecimal digits. For Ed25519, it is the public key.
         self.public_key = self.address.hex
+        #: The kind of the key.
+        self.kind = self.address.kind
 
     @abstractmethod
     def sign(self, message: bytes) -> bytes:
-        """Returns the plain Ed25519 signature (RFC 8032) of a message. Several threads may call it at once."""
+        """Returns the signature of `encoding.signing_input(self.kind, message)`. Several threads may call it at once."""
 
     def sign_many(self, messages: Sequence[bytes]) -> list[bytes]:
         """Signs several messages."""
@@ -47,15 +50,19 @@ class Signer(ABC):
         return f"{type(self).__name__}({self.address})"
 
     @staticmethod
-    def generate() -> LocalSigner:
+    def generate(kind: KeyKind = "ed25519") -> LocalSigner:
         """Creates a new key in memory."""
-        return LocalSigner(os.urandom(32))
+        return LocalSigner(os.urandom(32), kind)
 
     @staticmethod
     def from_pkcs8(content: str | bytes) -> LocalSigner:
-        """Reads an unencrypted Ed25519 key from the content of a PKCS#8 file in PEM or DER form."""
-        content = content.encode() if isinstance(content, str) else content
-        return LocalSigner(bytes.fromhex(Core().run("import_pkcs8", file=content.hex())))
+        """Reads an unencrypted key from the content of a PKCS#8 or SEC1 file in PEM or DER form."""
+        return _imported(content, None)
+
+    @staticmethod
+    def from_ethereum_key(digits: str) -> LocalSigner:
+        """Reads a secp256k1 key from 64 hexadecimal digits, as wallets export it."""
+        return _imported(digits, "secp256k1")
 
     @staticmethod
     def from_file(path: _files.PathLike, *, passphrase: str | None = None, pin: str | None = None) -> Signer:
@@ -76,7 +83,12 @@ class Signer(ABC):
             return CommandSigner(key["public"], key["command"])
         if "pkcs11" in key:
             return Pkcs11Signer(key["public"], **key["pkcs11"], pin=pin)
-        return LocalSigner(bytes.fromhex(key["seed"]))
+        return LocalSigner(bytes.fromhex(key["seed"]), key["kind"])
+
+
+def _imported(content: str | bytes, kind: KeyKind | None) -> LocalSigner:
+    key = Core().run("import_secret", file=(content.encode() if isinstance(content, str) else content).hex(), kind=kind)
+    return LocalSigner(bytes.fromhex(key["seed"]), key["kind"])
 
 
 def _secret(question: str, variable: str) -> str:
@@ -94,9 +106,9 @@ def _secret(question: str, variable: str) -> str:
 class LocalSigner(Signer):
     """A key in this process's memory."""
 
-    def __init__(self, seed: bytes) -> None:
+    def __init__(self, seed: bytes, kind: KeyKind = "ed25519") -> None:
         self._seed = seed.hex()
-        super().__init__(shared().run("public_key", seed=self._seed))
+        super().__init__(shared().run("public_key", kind=kind, seed=self._seed))
 
     def sign(self, message: bytes) -> bytes:
         """Signs one message."""
@@ -104,7 +116,8 @@ class LocalSigner(Signer):
 
     def sign_many(self, messages: Sequence[bytes]) -> list[bytes]:
         """Signs several messages."""
-        return list(map(bytes.fromhex, shared().run("sign", seed=self._seed, messages=[message.hex() for message in messages])))
+        signatures = shared().run("sign", kind=self.kind, seed=self._seed, messages=[message.hex() for message in messages])
+        return list(map(bytes.fromhex, signatures))
 
     async def sign_many_async(self, messages: Sequence[bytes]) -> list[bytes]:
         """Signs on the event loop, because one signature takes less time than a switch to another thread."""
@@ -112,7 +125,7 @@ class LocalSigner(Signer):
 
     def save(self, path: _files.PathLike, *, passphrase: str | None = None) -> None:
         """Creates a key file that only its owner can read, and encrypts it if there is a passphrase. It never overwrites."""
-        text = Core().run("write_key_file", seed=self._seed, passphrase=passphrase, random=os.urandom(40).hex())
+        text = Core().run("write_key_file", kind=self.kind, seed=self._seed, passphrase=passphrase, random=os.urandom(40).hex())
         try:
             with open(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as file:
                 file.write(text.encode())
@@ -122,8 +135,25 @@ class LocalSigner(Signer):
             raise InvalidInput(f"cannot create {os.fspath(path)}: {error.strerror}") from error
 
 
+class CallbackSigner(Signer):
+    """A key of any kind behind a function, such as a call to a key service or to a passkey."""
+
+    def __init__(self, public_key: str | bytes, sign: Callable[[bytes], bytes], *, kind: KeyKind | None = None) -> None:
+        """Creates a signer for a public key in any form that `encoding.key_name` takes.
+
+        For Ed25519, `sign` gets the message. For ECDSA, it gets a 32-byte digest, and can return DER with a high `s`. For
+        a passkey, it gets the challenge and must return an `Assertion`.
+        """
+        super().__init__(key_name(public_key, kind))
+        self._sign = sign
+
+    def sign(self, message: bytes) -> bytes:
+        """Calls the function once."""
+        return self._sign(signing_input(self.kind, message))
+
+
 class CommandSigner(Signer):
-    """A program that reads a message from standard input, and prints its signature as 64 bytes or 128 hex digits."""
+    """A program that reads a message or an ECDSA digest from standard input, and prints its signature in binary, hex or base64."""
 
     def __init__(self, public_key: str, command: Sequence[str]) -> None:
         super().__init__(public_key)
@@ -134,13 +164,13 @@ class CommandSigner(Signer):
         # These variables unlock other keys.
         env = {name: value for name, value in os.environ.items() if not name.startswith(("QUORATE_PASSPHRASE", "QUORATE_PIN"))}
         printed = subprocess.run(
-            self._command, input=message, stdout=subprocess.PIPE, env=env, timeout=COMMAND_SECONDS, check=True
+            self._command, input=signing_input(self.kind, message), stdout=subprocess.PIPE, env=env, timeout=COMMAND_SECONDS, check=True
         ).stdout
-        return printed if len(printed) == 64 else bytes.fromhex(printed.decode())
+        return bytes.fromhex(shared().run("decode_signature", printed=printed[:1024].hex()))
 
 
 class Pkcs11Signer(Signer):
-    """An Ed25519 key that stays in a PKCS#11 token. It needs the extra `quorate[pkcs11]`."""
+    """A key that stays in a PKCS#11 token. It needs the extra `quorate[pkcs11]`."""
 
     def __init__(self, public_key: str, *, module: str, token: str, label: str, pin: str | None = None) -> None:
         super().__init__(public_key)
@@ -149,7 +179,8 @@ class Pkcs11Signer(Signer):
         except ImportError as error:
             raise SignerFailed("signing through PKCS#11 needs the package python-pkcs11, which is the extra `pkcs11`") from error
         self._lock = threading.Lock()
-        self._mechanism = pkcs11.Mechanism.EDDSA
+        self._mechanism = pkcs11.Mechanism.EDDSA if self.kind == "ed25519" else pkcs11.Mechanism.ECDSA
+        key_type = pkcs11.KeyType.EC_EDWARDS if self.kind == "ed25519" else pkcs11.KeyType.EC
         try:
             found = pkcs11.lib(module).get_token(token_label=token)
             try:
@@ -157,7 +188,7 @@ class Pkcs11Signer(Signer):
             except pkcs11.UserAlreadyLoggedIn:
                 # All sessions of a process share one login.
                 self._session = found.open()
-            self._key = self._session.get_key(pkcs11.ObjectClass.PRIVATE_KEY, pkcs11.KeyType.EC_EDWARDS, label=label)
+            self._key = self._session.get_key(pkcs11.ObjectClass.PRIVATE_KEY, key_type, label=label)
         except (pkcs11.PKCS11Error, RuntimeError) as error:
             cause = f"{type(error).__name__} {error}".strip()
             raise SignerFailed(f"cannot use the key {label!r} in the PKCS#11 token {token!r} of {module}: {cause}") from error
@@ -165,4 +196,4 @@ class Pkcs11Signer(Signer):
     def sign(self, message: bytes) -> bytes:
         """Signs within the token."""
         with self._lock:
-            return bytes(self._key.sign(message, mechanism=self._mechanism))
+            return bytes(self._key.sign(signing_input(self.kind, message), mechanism=self._mechanism))

@@ -20,13 +20,15 @@ class Movement:
     transaction: str
     #: Whether the amount was added to the balance. Otherwise it was subtracted.
     credit: bool
-    #: The other account of a transfer, or `None` if the amount was minted or burned.
+    #: The other account of a transfer, or `None` if the amount was minted or burned, or a contract call has no single counterparty.
     counterparty: Address | None
     amount: Amount
     #: The balance after the movement.
     balance: Amount
     #: The memo as text. Bytes that are not UTF-8 are replaced.
     memo: str
+    #: Whether the movement is the net effect of a contract call.
+    contract: bool = False
 
     @staticmethod
     def from_json(line: api.Line, asset: Asset) -> Movement:
@@ -40,6 +42,7 @@ class Movement:
             amount=asset.units(int(line["amount"])),
             balance=asset.units(int(line["balance"])),
             memo=bytes.fromhex(line["memo"]).decode(errors="replace"),
+            contract=line.get("contract", False),
         )
 
 

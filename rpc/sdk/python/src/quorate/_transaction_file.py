@@ -8,7 +8,9 @@ from typing import Any
 from . import _files, api
 from ._core import shared
 from ._driver import Driver
+from ._signatures import key_signature
 from ._signers import Signer
+from ._values import Address, AddressLike
 
 
 @dataclass(frozen=True)
@@ -51,3 +53,8 @@ class TransactionFile:
         """Returns a copy with one more signature. This needs no node."""
         arguments = {"file": self.data.hex(), "signer": signer.public_key}
         return TransactionFile(Driver(shared(), []).run("sign_transaction_file", arguments, [signer])["text"])
+
+    def attach(self, key: AddressLike, signature: bytes) -> TransactionFile:
+        """Returns a copy with a signature that was made elsewhere, such as by a wallet or, as an `Assertion`, by a passkey."""
+        converted = key_signature(Address(key).hex, signature)
+        return TransactionFile(shared().run("attach_signature", file=self.data.hex(), signature=converted)["text"])

@@ -8,6 +8,7 @@ from typing import Any, Protocol, cast
 
 from . import api
 from ._core import shared
+from ._signatures import KeyKind
 from .errors import InvalidInput
 
 
@@ -23,14 +24,18 @@ AddressLike = HasAddress | str
 
 
 class Address:
-    """An account's address. It is parsed from either form, and displayed in the one with a checksum (`quorate1…`)."""
+    """An account's address. It is parsed from hex, `quorate1…` or a wallet's `0x…`, and displayed as `quorate1…`."""
 
-    __slots__ = ("_bech32m", "hex")
+    __slots__ = ("_bech32m", "evm", "hex", "kind")
 
     def __init__(self, address: AddressLike) -> None:
         forms = shared().run("address", address=address)
         #: The form in which the API returns addresses.
         self.hex: str = forms["hex"]
+        #: The Ethereum address under which contracts see the account.
+        self.evm: str = forms["evm"]
+        #: The kind of the key with which the account was created.
+        self.kind: KeyKind = forms["kind"]
         self._bech32m: str = forms["bech32m"]
 
     @property

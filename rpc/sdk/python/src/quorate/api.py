@@ -597,6 +597,72 @@ class RulesViewAnswer(TypedDict):
     """The proof of the data. It is present only if the request set `prove`."""
 
 
+ContractMode: TypeAlias = Literal["off", "deployers", "open"]
+
+
+class ContractSettingsViewAnswer(TypedDict):
+    """The response to a state query."""
+
+    mode: ContractMode
+    """Whether contracts run, and who may create them."""
+    evm_chain_id: int
+    """The chain id that Ethereum transactions sign (EIP-155), or 0 if none has been chosen."""
+    number_offset: int
+    """The difference between an EVM block number and its height. It is 0 until a disaster recovery."""
+    height: Height
+    """The height of the block whose resulting state was read."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the block whose resulting state was read, in Unix milliseconds."""
+    age_ms: int
+    """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
+    `timestamp_ms` with your own clock if you do not trust the node."""
+    proof: NotRequired[Proof | None]
+    """The proof of the data. It is present only if the request set `prove`."""
+
+
+AnyAddress: TypeAlias = str
+
+
+Address: TypeAlias = str
+
+
+AccountId: TypeAlias = str
+
+
+AssetId: TypeAlias = str
+
+
+Word: TypeAlias = str
+
+
+class EthereumAddressViewAnswer(TypedDict):
+    """The response to a state query."""
+
+    address: AnyAddress
+    """The address in the request."""
+    ethereum_address: Address
+    """The address that contracts and Ethereum tools use."""
+    account: AccountId | None
+    """The account at the address, or `null` if it does not exist or the reserved address in the request is not linked
+    to an account."""
+    asset: AssetId | None
+    """The asset to which the address is linked, or `null`."""
+    linked: bool
+    """Whether the Ethereum address leads to its owner. A reserved address does so only after `link_address` or the
+    owner's first `call_contract`. The address of a wallet or contract always does."""
+    code_hash: Word | None
+    """The Keccak-256 hash of the contract's code, or `null` if the address is not a contract."""
+    height: Height
+    """The height of the block whose resulting state was read."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the block whose resulting state was read, in Unix milliseconds."""
+    age_ms: int
+    """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
+    `timestamp_ms` with your own clock if you do not trust the node."""
+    proof: NotRequired[Proof | None]
+    """The proof of the data. It is present only if the request set `prove`."""
+
+
 OrganisationId: TypeAlias = str
 
 
@@ -740,13 +806,7 @@ class EpochsView(TypedDict):
     """Always `node`, because this response has no proof and you must trust the node."""
 
 
-AccountId: TypeAlias = str
-
-
 Nonce: TypeAlias = int
-
-
-AssetId: TypeAlias = str
 
 
 Amount: TypeAlias = str
@@ -766,7 +826,7 @@ class BalanceView(TypedDict):
 AccountStatus: TypeAlias = Literal["active", "frozen", "closed"]
 
 
-Roles: TypeAlias = list[Literal["admin", "issuer", "member", "auditor"]]
+Roles: TypeAlias = list[Literal["admin", "issuer", "member", "auditor", "deployer"]]
 
 
 class AccountKey(TypedDict):
@@ -1038,7 +1098,7 @@ class RegisterAccountStep(TypedDict):
     organisation: OrganisationId | None
     """The organisation to which the new account belongs, if any."""
     roles: Roles
-    """The new account's roles. Only a chain admin can grant `issuer`."""
+    """The new account's roles. Only a chain admin can grant `issuer` or `deployer`."""
     actor: NotRequired[AccountId | None]
     """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
     transaction's sender."""
@@ -1063,7 +1123,7 @@ class SetAccountKeysStep(TypedDict):
 
 class SetAccountRolesStep(TypedDict):
     """Replaces an account's roles. The actor must be an admin that manages the account. Only a chain admin can grant or
-    revoke `issuer`."""
+    revoke `issuer` or `deployer`."""
 
     type: Literal["set_account_roles"]
     account: AccountId
@@ -1285,6 +1345,28 @@ class RequireHeightBelowStep(TypedDict):
     transaction's sender."""
 
 
+class RequireTimeBeforeStep(TypedDict):
+    """Fails the transaction unless the time of its block is earlier than the given time."""
+
+    type: Literal["require_time_before"]
+    time_ms: TimestampMs
+    """The earliest block time at which the transaction fails, in Unix milliseconds."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class RequireTimeFromStep(TypedDict):
+    """Fails the transaction if the time of its block is earlier than the given time."""
+
+    type: Literal["require_time_from"]
+    time_ms: TimestampMs
+    """The earliest block time at which the transaction succeeds, in Unix milliseconds."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
 class Card(TypedDict):
     """A validator descriptor, which contains a validator's name, public keys and address. The identity key signs it,
     and the consensus and network keys sign it to prove their possession."""
@@ -1419,7 +1501,78 @@ class NameAdminStep(TypedDict):
     transaction's sender."""
 
 
-Step: TypeAlias = RegisterOrganisationStep | SetOrganisationStatusStep | RegisterAccountStep | SetAccountKeysStep | SetAccountRolesStep | SetAccountStatusStep | SetAccountOrganisationStep | TransferStep | CreateAssetStep | MintStep | BurnStep | FreezeHolderStep | PutDataStep | DeleteDataStep | TransferDataStep | AnchorDocumentStep | RequireBalanceStep | RequireDataStep | RequireHeightBelowStep | ChangeSeatStep | SetParametersStep | NameAdminStep
+class ContractSettings(TypedDict):
+    """The contract settings that a governance proposal or a genesis document chooses."""
+
+    mode: ContractMode
+    """Whether contracts run, and who may create them."""
+    evm_chain_id: int
+    """The chain id that Ethereum transactions sign (EIP-155), from 1 to 2^48. It is 0 if none has been chosen."""
+
+
+class SetContractsStep(TypedDict):
+    """Sets the contract mode and the EVM chain id, with effect from the next block. The instruction needs approvals
+    from a quorum of the validators and must be alone in its block."""
+
+    type: Literal["set_contracts"]
+    settings: ContractSettings
+    """The new contract mode and EVM chain id."""
+    approvals: list[Approval]
+    """The validators' approvals, in ascending order of validator index."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class EthereumStep(TypedDict):
+    """Executes a signed Ethereum transaction. It is the only step of a wrapper transaction, which the node creates for
+    `eth_sendRawTransaction`."""
+
+    type: Literal["ethereum"]
+    gas: int
+    """The gas limit, which must equal that of the Ethereum transaction."""
+    raw: str
+    """The Ethereum transaction, of type 0, 1 or 2."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class CallContractStep(TypedDict):
+    """Calls a contract, with the actor as sender and origin. To create a contract, call the CREATE2 factory."""
+
+    type: Literal["call_contract"]
+    address: Address
+    """The address to call."""
+    value: Amount
+    """The amount of the native asset to send with the call. One unit is one wei."""
+    gas: int
+    """The gas limit, including the base cost of 21,000."""
+    input: str
+    """The call data, which is usually a function selector and ABI-encoded arguments."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+LinkKind: TypeAlias = Literal["account", "asset"]
+
+
+class LinkAddressStep(TypedDict):
+    """Permanently links a native account or an asset to its reserved Ethereum address, so that contracts can use that
+    address. Any actor can link an account, but only its issuer can link an asset."""
+
+    type: Literal["link_address"]
+    kind: LinkKind
+    """Whether `id` names an account or an asset."""
+    id: Digest
+    """The id of the account or asset, in hexadecimal."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+Step: TypeAlias = RegisterOrganisationStep | SetOrganisationStatusStep | RegisterAccountStep | SetAccountKeysStep | SetAccountRolesStep | SetAccountStatusStep | SetAccountOrganisationStep | TransferStep | CreateAssetStep | MintStep | BurnStep | FreezeHolderStep | PutDataStep | DeleteDataStep | TransferDataStep | AnchorDocumentStep | RequireBalanceStep | RequireDataStep | RequireHeightBelowStep | RequireTimeBeforeStep | RequireTimeFromStep | ChangeSeatStep | SetParametersStep | NameAdminStep | SetContractsStep | EthereumStep | CallContractStep | LinkAddressStep
 
 
 class TransactionView(TypedDict):
@@ -1438,7 +1591,11 @@ class TransactionView(TypedDict):
     instructions: list[Step]
     """The transaction's instructions, in execution order."""
     signers: list[PublicKey]
-    """The public keys that signed the transaction."""
+    """The names of the keys that signed the transaction. The name of an Ed25519 key is the public key."""
+    signer_kinds: NotRequired[list[Literal["ed25519", "secp256k1", "p256", "passkey"]]]
+    """The kind of each key in `signers`. It is omitted if all are Ed25519 keys."""
+    ethereum_hash: NotRequired[str]
+    """The hash under which Ethereum tools know the transaction. It is omitted for a native transaction."""
 
 
 class BlockViewAnswer(TypedDict):
@@ -1464,7 +1621,7 @@ class BlockViewAnswer(TypedDict):
 Outcome: TypeAlias = Literal["success", "failed"]
 
 
-ExecutionError: TypeAlias = Literal["insufficient_balance", "zero_amount", "balance_overflow", "not_data_owner", "unknown_receiver", "unauthorised", "not_permitted", "unknown_account", "account_exists", "account_closed", "unknown_organisation", "organisation_exists", "organisation_closed", "weak_key", "bad_keys", "holds_assets", "unknown_asset", "asset_exists", "too_many_decimals", "supply_exceeded", "against_rules", "holder_frozen", "unknown_data", "document_exists", "state_quota", "condition_balance", "condition_data", "condition_height", "last_admin"]
+ExecutionError: TypeAlias = Literal["insufficient_balance", "zero_amount", "balance_overflow", "not_data_owner", "unknown_receiver", "unauthorised", "not_permitted", "unknown_account", "account_exists", "account_closed", "unknown_organisation", "organisation_exists", "organisation_closed", "weak_key", "bad_keys", "holds_assets", "unknown_asset", "asset_exists", "too_many_decimals", "supply_exceeded", "against_rules", "holder_frozen", "unknown_data", "document_exists", "state_quota", "condition_balance", "condition_data", "condition_height", "last_admin", "reverted", "halted", "engine_fault", "address_taken", "condition_time"]
 
 
 class OrganisationRegisteredEvent(TypedDict):
@@ -1651,7 +1808,77 @@ class AdminNamedEvent(TypedDict):
     """The account that became a chain admin."""
 
 
-Event: TypeAlias = OrganisationRegisteredEvent | OrganisationStatusSetEvent | AccountRegisteredEvent | AccountKeysSetEvent | AccountRolesSetEvent | AccountStatusSetEvent | AccountOrganisationSetEvent | TransferredEvent | AssetCreatedEvent | MintedEvent | BurnedEvent | HolderFrozenEvent | DataPutEvent | DataDeletedEvent | DataTransferredEvent | DocumentAnchoredEvent | SeatChangedEvent | ParametersSetEvent | AdminNamedEvent
+class ContractsSetEvent(TypedDict):
+    """The contract mode and the EVM chain id were set, with effect from the next block."""
+
+    type: Literal["contracts_set"]
+    settings: ContractSettings
+    """The new contract mode and EVM chain id."""
+
+
+class Log(TypedDict):
+    """A log that a contract emitted, which Solidity calls an event."""
+
+    address: Address
+    """The contract that emitted the log."""
+    topics: list[Word]
+    """The indexed values. In Solidity, the first is the hash of the event's signature."""
+    data: str
+    """The values that are not indexed, in ABI encoding."""
+
+
+class BalanceChange(TypedDict):
+    """The net change of one balance during a contract call."""
+
+    account: AccountId
+    """The account whose balance changed."""
+    asset: AssetId
+    """The asset whose balance changed."""
+    before: Amount
+    """The balance before the call, in the asset's smallest unit."""
+    after: Amount
+    """The balance after the call, in the asset's smallest unit."""
+
+
+class ContractRanEvent(TypedDict):
+    """An Ethereum transaction or a contract call succeeded."""
+
+    type: Literal["contract_ran"]
+    gas_used: int
+    """The gas that the step used, after refunds."""
+    created: Address | None
+    """The address of the new contract, if the step was an Ethereum transaction without a recipient."""
+    contracts: list[Address]
+    """The addresses of all contracts that the step created, in ascending order. Each now has an account without roles
+    or an organisation."""
+    logs: list[Log]
+    """The logs that contracts emitted, in order."""
+    balances: list[BalanceChange]
+    """The balances that the step changed, in ascending order of account. No `transferred` event reports these
+    movements."""
+
+
+class ContractFailedEvent(TypedDict):
+    """An Ethereum transaction or a contract call failed. This is the only event of its receipt."""
+
+    type: Literal["contract_failed"]
+    gas_used: int
+    """The gas that the step used."""
+    revert_data: str
+    """The first 1,024 bytes of the data with which the contract reverted, if it did."""
+
+
+class AddressLinkedEvent(TypedDict):
+    """A reserved Ethereum address was linked to a native account or an asset."""
+
+    type: Literal["address_linked"]
+    address: Address
+    """The reserved address."""
+    id: Digest
+    """The id of the account or asset."""
+
+
+Event: TypeAlias = OrganisationRegisteredEvent | OrganisationStatusSetEvent | AccountRegisteredEvent | AccountKeysSetEvent | AccountRolesSetEvent | AccountStatusSetEvent | AccountOrganisationSetEvent | TransferredEvent | AssetCreatedEvent | MintedEvent | BurnedEvent | HolderFrozenEvent | DataPutEvent | DataDeletedEvent | DataTransferredEvent | DocumentAnchoredEvent | SeatChangedEvent | ParametersSetEvent | AdminNamedEvent | ContractsSetEvent | ContractRanEvent | ContractFailedEvent | AddressLinkedEvent
 
 
 class ResultOf(TypedDict):
@@ -1666,7 +1893,8 @@ class ResultOf(TypedDict):
     instruction: int | None
     """The index of the instruction that failed, counted from 0, or `null` if the transaction succeeded."""
     events: list[Event]
-    """The events that the transaction emitted."""
+    """The events that the transaction emitted. A failed transaction has none, except for the `contract_failed` event of
+    a contract call."""
 
 
 class ResultsViewAnswer(TypedDict):
@@ -1750,7 +1978,8 @@ class ReceiptView(TypedDict):
     instruction: int | None
     """The index of the instruction that failed, counted from 0, or `null` if the transaction succeeded."""
     events: list[Event]
-    """The events that the transaction emitted."""
+    """The events that the transaction emitted. A failed transaction has none, except for the `contract_failed` event of
+    a contract call."""
 
 
 class TransactionAnswer(TypedDict):
@@ -1998,6 +2227,7 @@ Movement = TypedDict("Movement", {
     "asset": AssetId,
     "amount": Amount,
     "memo": str,
+    "contract": NotRequired[bool],
 })
 
 
@@ -2019,7 +2249,7 @@ class TransactionRow(TypedDict):
     instructions: list[str]
     """The type of each instruction, such as `transfer`."""
     movements: list[Movement]
-    """The amounts that the transaction transferred, minted or burned, in order."""
+    """The amounts that the transaction transferred, minted, burned or moved in contract calls, in order."""
     documents: list[Digest]
     """The digests of the documents that the transaction anchored."""
 
@@ -2244,13 +2474,17 @@ class Line(TypedDict):
     credit: bool
     """`true` if the amount was added to the balance, and `false` if it was subtracted."""
     counterparty: AccountId | None
-    """The other account of a transfer, or `null` if the amount was minted or burned."""
+    """The other account of a transfer, or `null` if the amount was minted or burned, or if a contract call has no
+    single counterparty."""
     amount: Amount
     """The amount in the asset's smallest unit."""
     balance: Amount
     """The balance after the movement."""
     memo: str
     """The memo of a transfer, in hexadecimal. It is empty if there is none."""
+    contract: NotRequired[bool]
+    """Whether the amount is a net effect of a contract call or an Ethereum transaction. The field is omitted if it is
+    `false`."""
 
 
 class Boundary(TypedDict):
@@ -2263,7 +2497,7 @@ class Boundary(TypedDict):
     next: CertifiedHeader | None
     """The following block, which proves that no later block falls before that time, or `null` if there is none yet."""
     entries: list[EntryProof]
-    """The state entries of the account, its balance and the asset."""
+    """The state entries of the account, its balance, its counters and the asset."""
 
 
 class BlockEvidence(TypedDict):
@@ -2283,7 +2517,8 @@ class Evidence(TypedDict):
     closing: Boundary
     """The state at the end of the period."""
     blocks: list[BlockEvidence]
-    """The transactions that changed the balance or that the account sent, grouped by block and oldest first."""
+    """The transactions that changed the balance, that debited the account or that it sent, grouped by block and oldest
+    first."""
 
 
 class StatementAnswer(TypedDict):
@@ -2432,10 +2667,16 @@ class EncodedTxView(TypedDict):
     """The encoded transaction body in hexadecimal. Pass it to `assemble_tx`."""
     signing_bytes: str
     """The message to sign, in hexadecimal. Decode it, and sign the bytes with plain Ed25519 (RFC 8032)."""
+    wallet_message: str
+    """The text that an Ethereum wallet signs with `personal_sign`."""
+    secp256k1_digest: str
+    """The 32-byte digest that a secp256k1 key signs without hashing it again, in hexadecimal."""
+    p256_digest: str
+    """The SHA-256 hash of `signing_bytes`, in hexadecimal. A P-256 key signs it, and it is a passkey's challenge."""
     id: TransactionId | None
     """The transaction's id, or `null` if it is not signed yet."""
     signers: list[PublicKey]
-    """The public keys of the attached signatures. The signatures are not verified."""
+    """The key names of the attached signatures. The signatures are not verified."""
     description: Description
     """An explanation for the people who must sign."""
 
@@ -2458,7 +2699,8 @@ class CheckedView(TypedDict):
     """The sending account's next nonce. A transaction with a higher nonce waits in the mempool until the gap is
     filled."""
     work: int
-    """The number of work units that the transaction would be charged."""
+    """The number of work units that the transaction would be charged. A contract call counts with its whole gas
+    limit."""
     payer: AccountId
     """The account whose quota would pay, which is the sponsor if there is one and otherwise the sender."""
 
@@ -2471,9 +2713,11 @@ class SimulatedView(TypedDict):
     height: Height
     """The height of the state on which the simulation ran."""
     receipt: ReceiptView
-    """The receipt that the transaction would produce."""
+    """The receipt that the transaction would produce. Its events have the gas used and the revert data of contract
+    calls."""
     work: int
-    """The number of work units that the transaction would be charged."""
+    """The number of work units that the transaction would be charged. A contract call counts with its whole gas
+    limit."""
 
 
 class SubmittedView(TypedDict):
@@ -2531,7 +2775,7 @@ class RegisterAccountStepInput(TypedDict):
     organisation: NotRequired[OrganisationId | None]
     """The organisation to which the new account belongs, if any."""
     roles: Roles
-    """The new account's roles. Only a chain admin can grant `issuer`."""
+    """The new account's roles. Only a chain admin can grant `issuer` or `deployer`."""
     actor: NotRequired[AccountId | None]
     """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
     transaction's sender."""
@@ -2556,7 +2800,7 @@ class SetAccountKeysStepInput(TypedDict):
 
 class SetAccountRolesStepInput(TypedDict):
     """Replaces an account's roles. The actor must be an admin that manages the account. Only a chain admin can grant or
-    revoke `issuer`."""
+    revoke `issuer` or `deployer`."""
 
     type: Literal["set_account_roles"]
     account: AccountId
@@ -2792,6 +3036,28 @@ class RequireHeightBelowStepInput(TypedDict):
     transaction's sender."""
 
 
+class RequireTimeBeforeStepInput(TypedDict):
+    """Fails the transaction unless the time of its block is earlier than the given time."""
+
+    type: Literal["require_time_before"]
+    time_ms: TimestampMs
+    """The earliest block time at which the transaction fails, in Unix milliseconds."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class RequireTimeFromStepInput(TypedDict):
+    """Fails the transaction if the time of its block is earlier than the given time."""
+
+    type: Literal["require_time_from"]
+    time_ms: TimestampMs
+    """The earliest block time at which the transaction succeeds, in Unix milliseconds."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
 class ChangeSeatStepInput(TypedDict):
     """Adds, removes or replaces a validator, or rotates its keys, with effect from the next block. A key rotation needs
     the approval of that validator, and any other change needs a quorum. The instruction must be alone in its block."""
@@ -2843,16 +3109,81 @@ class NameAdminStepInput(TypedDict):
     transaction's sender."""
 
 
-StepInput: TypeAlias = RegisterOrganisationStepInput | SetOrganisationStatusStepInput | RegisterAccountStepInput | SetAccountKeysStepInput | SetAccountRolesStepInput | SetAccountStatusStepInput | SetAccountOrganisationStepInput | TransferStepInput | CreateAssetStepInput | MintStepInput | BurnStepInput | FreezeHolderStepInput | PutDataStepInput | DeleteDataStepInput | TransferDataStepInput | AnchorDocumentStepInput | RequireBalanceStepInput | RequireDataStepInput | RequireHeightBelowStepInput | ChangeSeatStepInput | SetParametersStepInput | NameAdminStepInput
+class SetContractsStepInput(TypedDict):
+    """Sets the contract mode and the EVM chain id, with effect from the next block. The instruction needs approvals
+    from a quorum of the validators and must be alone in its block."""
+
+    type: Literal["set_contracts"]
+    settings: ContractSettings
+    """The new contract mode and EVM chain id."""
+    approvals: list[Approval]
+    """The validators' approvals, in ascending order of validator index."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class EthereumStepInput(TypedDict):
+    """Executes a signed Ethereum transaction. It is the only step of a wrapper transaction, which the node creates for
+    `eth_sendRawTransaction`."""
+
+    type: Literal["ethereum"]
+    gas: int
+    """The gas limit, which must equal that of the Ethereum transaction."""
+    raw: str
+    """The Ethereum transaction, of type 0, 1 or 2."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class CallContractStepInput(TypedDict):
+    """Calls a contract, with the actor as sender and origin. To create a contract, call the CREATE2 factory."""
+
+    type: Literal["call_contract"]
+    address: Address
+    """The address to call."""
+    value: NotRequired[Amount]
+    """The amount of the native asset to send with the call. One unit is one wei."""
+    gas: NotRequired[int]
+    """The gas limit, including the base cost of 21,000."""
+    input: NotRequired[str]
+    """The call data, which is usually a function selector and ABI-encoded arguments."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+class LinkAddressStepInput(TypedDict):
+    """Permanently links a native account or an asset to its reserved Ethereum address, so that contracts can use that
+    address. Any actor can link an account, but only its issuer can link an asset."""
+
+    type: Literal["link_address"]
+    kind: LinkKind
+    """Whether `id` names an account or an asset."""
+    id: Digest
+    """The id of the account or asset, in hexadecimal."""
+    actor: NotRequired[AccountId | None]
+    """The account for which the step acts, and which must sign the transaction. If it is absent, the step acts for the
+    transaction's sender."""
+
+
+StepInput: TypeAlias = RegisterOrganisationStepInput | SetOrganisationStatusStepInput | RegisterAccountStepInput | SetAccountKeysStepInput | SetAccountRolesStepInput | SetAccountStatusStepInput | SetAccountOrganisationStepInput | TransferStepInput | CreateAssetStepInput | MintStepInput | BurnStepInput | FreezeHolderStepInput | PutDataStepInput | DeleteDataStepInput | TransferDataStepInput | AnchorDocumentStepInput | RequireBalanceStepInput | RequireDataStepInput | RequireHeightBelowStepInput | RequireTimeBeforeStepInput | RequireTimeFromStepInput | ChangeSeatStepInput | SetParametersStepInput | NameAdminStepInput | SetContractsStepInput | EthereumStepInput | CallContractStepInput | LinkAddressStepInput
 
 
 class KeySignature(TypedDict):
-    """A signature on a transaction, with the key that made it."""
+    """A signature on a transaction in the form that its signer returned, with the name of the key that made it."""
 
     key: str
-    """The signer's public key."""
+    """The name of the signer's key, which also shows its kind. The name of an Ed25519 key is its public key. For a
+    secp256k1 key, you can give its Ethereum address instead."""
     signature: str
-    """The Ed25519 signature on the transaction's `signing_bytes`."""
+    """The signature in hexadecimal. An Ed25519 signature has 64 bytes. An ECDSA signature is in DER form, or is `r` and
+    `s` with an optional `v`. Its `s` may be high."""
+    authenticator_data: NotRequired[str | None]
+    """The `authenticatorData` of a passkey's assertion, in hexadecimal."""
+    client_data: NotRequired[str | None]
+    """The `clientDataJSON` of a passkey's assertion, in hexadecimal."""
 
 
 class AssembleTxRequest(TypedDict):
@@ -2861,7 +3192,7 @@ class AssembleTxRequest(TypedDict):
     body: str
     """The encoded transaction body in hexadecimal, as returned by `prepare_tx`."""
     signatures: list[KeySignature]
-    """The Ed25519 signatures on the body's `signing_bytes`, in any order."""
+    """The signatures, in any order. Their keys can be of different kinds."""
 
 
 class AttestRequest(TypedDict):
@@ -2979,10 +3310,10 @@ class SimulateTxRequest(TypedDict):
     nonce."""
 
     tx: str
-    """The binary encoding of the transaction, in hexadecimal."""
+    """The binary encoding of the transaction, or of its body without any signatures, in hexadecimal."""
 
 
-ErrorReason: TypeAlias = Literal["parse_error", "invalid_request", "unknown_method", "bad_parameters", "internal", "method_not_allowed", "unsupported_media_type", "body_too_large", "batch_too_large", "response_too_large", "timeout", "busy", "stopping", "not_found", "not_indexed", "pruned", "behind", "stale", "not_provable", "not_a_validator", "unauthenticated", "forbidden", "host_refused", "origin_refused", "rate_limited", "too_many_subscriptions", "undecodable", "transaction_too_large", "wrong_chain", "invalid_signature", "unknown_account", "account_frozen", "unauthorised", "wrong_nonce", "nonce_taken", "expired", "duplicate", "already_committed", "pool_full", "commit_timeout", "no_role", "quota_spent", "disk_low", "not_yet", "undecided"]
+ErrorReason: TypeAlias = Literal["parse_error", "invalid_request", "unknown_method", "bad_parameters", "internal", "method_not_allowed", "unsupported_media_type", "body_too_large", "batch_too_large", "response_too_large", "timeout", "busy", "stopping", "not_found", "not_indexed", "pruned", "behind", "stale", "not_provable", "not_a_validator", "unauthenticated", "forbidden", "host_refused", "origin_refused", "rate_limited", "too_many_subscriptions", "undecodable", "transaction_too_large", "wrong_chain", "invalid_signature", "unknown_account", "account_frozen", "unauthorised", "wrong_nonce", "nonce_taken", "expired", "duplicate", "already_committed", "pool_full", "commit_timeout", "no_role", "quota_spent", "disk_low", "not_yet", "undecided", "contracts_disabled", "wrong_evm_chain", "bad_gas_limit"]
 
 
 ErrorData: TypeAlias = dict[str, Any]

@@ -6,8 +6,12 @@ from collections.abc import Mapping, Sequence
 from typing import cast
 
 from . import api
+from ._contracts import contract_address
 from ._core import shared
+from ._signatures import key_name, key_signature, signing_input
 from ._values import AddressLike
+
+__all__ = ["assemble", "asset_id", "contract_address", "decode", "encode", "encode_step", "key_name", "signing_input"]
 
 
 def encode_step(step: api.StepInput) -> bytes:
@@ -23,10 +27,10 @@ def encode(
     return cast("api.EncodedTxView", shared().run("encode", chain_id=chain_id, **arguments))
 
 
-def assemble(body: str, signatures: Mapping[str, bytes]) -> api.AssembledView:
-    """Attaches signatures, which are given by public key, to an encoded body."""
-    pairs = [{"key": key, "signature": signature.hex()} for key, signature in signatures.items()]
-    return cast("api.AssembledView", shared().run("assemble", body=body, signatures=pairs))
+def assemble(body: str, signatures: Mapping[str, bytes], *, chain_id: str | None = None) -> api.AssembledView:
+    """Attaches signatures, which are given by key name, to an encoded body. ECDSA signatures need `chain_id`."""
+    pairs = [key_signature(key, signature) for key, signature in signatures.items()]
+    return cast("api.AssembledView", shared().run("assemble", body=body, signatures=pairs, chain_id=chain_id))
 
 
 def decode(chain_id: str, transaction: bytes) -> api.EncodedTxView:

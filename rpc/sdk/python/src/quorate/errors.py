@@ -22,6 +22,9 @@ class QuorateError(Exception):
         self.reason: str | None = details.get("reason") or receipt.get("receipt", {}).get("error")
         #: The details that the node sent with its error, or the failed transaction with its receipt.
         self.data: dict[str, Any] = details.get("data") or receipt
+        events = self.data.get("receipt", {}).get("events", [])
+        #: The first 1,024 bytes of the data with which a contract reverted, or `None` if no contract call failed.
+        self.revert_data: bytes | None = next((bytes.fromhex(one["revert_data"]) for one in events if "revert_data" in one), None)
         #: The id of the transaction that the error is about.
         self.transaction_id: str | None = transaction.get("id") or receipt.get("id")
         #: The nonce of a transaction that has no receipt.
@@ -47,7 +50,7 @@ class NotFound(QuorateError):
 
 
 class Rejected(QuorateError):
-    """A node rejected the request. `reason` gives the cause."""
+    """A node rejected the request, or the transaction failed in the simulation for its gas estimate. `reason` gives the cause."""
 
 
 class Unverified(QuorateError):

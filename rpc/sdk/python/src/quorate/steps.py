@@ -3,7 +3,11 @@
 
 from __future__ import annotations
 
+from datetime import date
+
 from . import api
+from ._contracts import deploy_contract as deploy_contract  # noqa: PLC0414 (the alias exports it)
+from ._contracts import hex_text
 from ._values import AddressLike, Amount, Asset, amount_fields, asset_id, bytes_fields, make_step, units_text
 
 
@@ -32,7 +36,7 @@ def set_account_keys(account: AddressLike, keys: list[api.AccountKey], threshold
 
 def set_account_roles(account: AddressLike, roles: api.Roles, *, actor: AddressLike | None = None) -> api.StepInput:
     """Replaces an account's roles. The actor must be an admin that manages the account. Only a chain admin can grant or
-    revoke `issuer`."""
+    revoke `issuer` or `deployer`."""
     return make_step({"type": "set_account_roles", "account": account, "roles": roles, "actor": actor})
 
 
@@ -112,6 +116,16 @@ def require_height_below(height: api.Height, *, actor: AddressLike | None = None
     return make_step({"type": "require_height_below", "height": height, "actor": actor})
 
 
+def require_time_before(time_ms: int | str | date, *, actor: AddressLike | None = None) -> api.StepInput:
+    """Fails the transaction unless the time of its block is earlier than the given time."""
+    return make_step({"type": "require_time_before", "time_ms": time_ms, "actor": actor})
+
+
+def require_time_from(time_ms: int | str | date, *, actor: AddressLike | None = None) -> api.StepInput:
+    """Fails the transaction if the time of its block is earlier than the given time."""
+    return make_step({"type": "require_time_from", "time_ms": time_ms, "actor": actor})
+
+
 def change_seat(approvals: list[api.Approval], *, leaves: api.PublicKey | None = None, card: api.Card | None = None, presence: api.Presence | None = None, actor: AddressLike | None = None) -> api.StepInput:
     """Adds, removes or replaces a validator, or rotates its keys, with effect from the next block. A key rotation needs
     the approval of that validator, and any other change needs a quorum. The instruction must be alone in its block."""
@@ -128,3 +142,26 @@ def name_admin(account: AddressLike, approvals: list[api.Approval], *, actor: Ad
     """Makes an account a chain admin. The instruction needs approvals from a quorum of the validators and must be alone
     in its block."""
     return make_step({"type": "name_admin", "account": account, "approvals": approvals, "actor": actor})
+
+
+def set_contracts(settings: api.ContractSettings, approvals: list[api.Approval], *, actor: AddressLike | None = None) -> api.StepInput:
+    """Sets the contract mode and the EVM chain id, with effect from the next block. The instruction needs approvals
+    from a quorum of the validators and must be alone in its block."""
+    return make_step({"type": "set_contracts", "settings": settings, "approvals": approvals, "actor": actor})
+
+
+def ethereum(gas: int, raw: str | bytes, *, actor: AddressLike | None = None) -> api.StepInput:
+    """Executes a signed Ethereum transaction. It is the only step of a wrapper transaction, which the node creates for
+    `eth_sendRawTransaction`."""
+    return make_step({"type": "ethereum", "gas": gas, "raw": hex_text("raw", raw), "actor": actor})
+
+
+def call_contract(address: api.Address, *, value: int | None = None, gas: int | None = None, input: str | bytes | None = None, actor: AddressLike | None = None) -> api.StepInput:
+    """Calls a contract, with the actor as sender and origin. To create a contract, call the CREATE2 factory."""
+    return make_step({"type": "call_contract", "address": address, "value": units_text(value), "gas": gas, "input": hex_text("input", input), "actor": actor})
+
+
+def link_address(kind: api.LinkKind, id: AddressLike, *, actor: AddressLike | None = None) -> api.StepInput:
+    """Permanently links a native account or an asset to its reserved Ethereum address, so that contracts can use that
+    address. Any actor can link an account, but only its issuer can link an asset."""
+    return make_step({"type": "link_address", "kind": kind, "id": id, "actor": actor})

@@ -24,7 +24,7 @@ pub fn signer_from_file(path: impl AsRef<Path>) -> Result<Arc<dyn Signer>, Error
 /// Returns a signer for a key that you have opened yourself, for example with a passphrase from another source.
 #[must_use]
 pub fn signer_from_key(key: OpenKey) -> Arc<dyn Signer> {
-    match key.secret() {
+    match key.account_secret() {
         Some(secret) => Arc::new(secret.clone()),
         None => Arc::new(BlockingSigner(Arc::new(key))),
     }

@@ -3,6 +3,7 @@ import { spawn } from "node:child_process";
 import { createRequire } from "node:module";
 import { createInterface } from "node:readline/promises";
 import { Writable } from "node:stream";
+import { shared } from "../core.js";
 import { SignerFailed } from "../errors.js";
 import type { Keys, Pkcs11Key, Sign } from "../platform.js";
 import { nodeFiles } from "./files.js";
@@ -48,7 +49,7 @@ function command([program, ...args]: string[]): Sign {
       child.on("error", (error) => fail(`cannot be run: ${error.message}`));
       child.on("close", (status) => {
         clearTimeout(timer);
-        if (status === 0) resolve(printed.length === 64 ? printed : Buffer.from(printed.toString().trim(), "hex"));
+        if (status === 0) resolve(Buffer.from(shared().run("decode_signature", { printed: printed.toString("hex") }) as string, "hex"));
         else fail(`exited with status ${status}`);
       });
       // A program that exits without reading is reported by its exit status.
@@ -73,7 +74,7 @@ interface Library {
 
 // The constants of PKCS#11 3.0.
 const [CKF_SERIAL_SESSION, CKU_USER, CKA_CLASS, CKA_LABEL, CKA_KEY_TYPE] = [4, 1, 0, 3, 0x100];
-const [CKO_PRIVATE_KEY, CKK_EC_EDWARDS, CKM_EDDSA] = [3, 0x40, 0x1057];
+const [CKO_PRIVATE_KEY, CKK_EC, CKK_EC_EDWARDS, CKM_ECDSA, CKM_EDDSA] = [3, 3, 0x40, 0x1041, 0x1057];
 
 /** Ignores an error that only reports an earlier success, because several keys can share a token. */
 function once(call: () => void): void {
@@ -84,7 +85,7 @@ function once(call: () => void): void {
   }
 }
 
-async function pkcs11({ module, token, label }: Pkcs11Key, pin?: string): Promise<Sign> {
+async function pkcs11({ module, token, label }: Pkcs11Key, isEcdsa: boolean, pin?: string): Promise<Sign> {
   let library: Library;
   try {
     library = new (createRequire(import.meta.url)("pkcs11js") as { PKCS11: new () => Library }).PKCS11();
@@ -101,14 +102,14 @@ async function pkcs11({ module, token, label }: Pkcs11Key, pin?: string): Promis
     once(() => library.C_Login(session, CKU_USER, given));
     library.C_FindObjectsInit(session, [
       { type: CKA_CLASS, value: CKO_PRIVATE_KEY },
-      { type: CKA_KEY_TYPE, value: CKK_EC_EDWARDS },
+      { type: CKA_KEY_TYPE, value: isEcdsa ? CKK_EC : CKK_EC_EDWARDS },
       { type: CKA_LABEL, value: label },
     ]);
     const found = library.C_FindObjects(session, 2);
     library.C_FindObjectsFinal(session);
-    if (found.length !== 1) throw new Error(`it has ${found.length} Ed25519 keys with this label`);
+    if (found.length !== 1) throw new Error(`it has ${found.length} suitable keys with this label`);
     return async (message) => {
-      library.C_SignInit(session, { mechanism: CKM_EDDSA }, found[0]);
+      library.C_SignInit(session, { mechanism: isEcdsa ? CKM_ECDSA : CKM_EDDSA }, found[0]);
       return library.C_Sign(session, Buffer.from(message), Buffer.alloc(64));
     };
   } catch (error) {

@@ -1,0 +1,83 @@
+"""Native accounts deploy and call contracts, through the command line and the SDKs."""
+
+import json
+from datetime import datetime, timedelta, timezone
+
+import pytest
+from quorate import Signer, encoding, errors, steps
+
+from network import Devnet
+
+#: `Error("no input")`.
+REVERT_DATA = "08c379a0" + f"{32:064x}{8:064x}" + b"no input".hex().ljust(64, "0")
+#: Without input, the contract reverts with that error. Otherwise it stores the first word, and logs it with the caller as topic.
+RUNTIME = "36600e57" + "6064601c5f3960645ffd" + "5b5f35805f555f523360205fa100" + REVERT_DATA
+INIT_CODE = "60808060095f395ff3" + RUNTIME
+WORD = f"{7:064x}"
+
+
+def test_the_command_line_deploys_and_calls_for_a_multisig_account(devnet, client, tmp_path):
+    owner, second = Signer.generate(), Signer.generate("p256")
+    owner.save(first_key := tmp_path / "first.json")
+    second.save(second_key := tmp_path / "second.json")
+    devnet.fund(owner)
+    devnet.cli("tx", "set-keys", "--key", first_key, "--with", owner.public_key, "--with", second.public_key, "--threshold", 2, "--wait")
+    keys = ["--key", first_key, "--key", second_key]
+
+    (artifact := tmp_path / "Store.json").write_text(json.dumps({"bytecode": {"object": "0x" + INIT_CODE}}))
+    deploy, address = ["tx", "deploy", artifact, "--salt", 1, *keys], encoding.contract_address(INIT_CODE, salt=1)
+    for _ in range(2):
+        assert json.loads(devnet.cli(*deploy, "--idempotency-key", "store", "--json").stdout)["contracts"] == [address.lower()]
+    assert f"{address} exists already" in devnet.cli(*deploy, check=False).stderr
+
+    call = ["tx", "call", "--to", address, *keys, "--wait"]
+    printed = devnet.cli(*call, "--input", "0x" + WORD, "--value", 5, "--require-time-from", "2020-01-01").stdout
+    assert "gas used" in printed and owner.address.evm[2:].lower() in printed and WORD in printed
+    assert 'fails in a simulation: reverted: the contract reverted with "no input"' in devnet.cli(*call, check=False).stderr
+    assert "there is no contract" in devnet.cli("tx", "call", "--to", "0x" + "12" * 20, "--input", WORD, *keys, check=False).stderr
+    assert REVERT_DATA in devnet.cli(*call, "--gas", 50_000, check=False).stdout
+    assert "condition_time" in devnet.cli(*call, "--input", WORD, "--require-time-before", "2020-01-01", check=False).stderr
+
+    written = [{"type": "require_time_before", "time_ms": "2999-01-01"}, {"type": "call_contract", "address": address, "input": WORD, "value": "3"}]
+    (file := tmp_path / "steps.json").write_text(json.dumps([*written, {"type": "link_address", "kind": "account", "id": str(devnet.other.address)}]))
+    devnet.cli("tx", "steps", file, "--key", first_key, "--out", path := tmp_path / "call.tx")
+    devnet.cli("tx", "sign", path, "--key", second_key)
+    height = json.loads(devnet.cli("tx", "submit", path, "--wait", "--json").stdout)["height"]
+    assert client.api.account(address, min_height=height)["balances"][0]["amount"] == "8"
+
+
+def test_the_sdk_calls_atomically_and_exactly_once(devnet, client, me):
+    address, payment = encoding.contract_address(INIT_CODE, salt=2), steps.transfer(devnet.other, client.native(10))
+    deadline = steps.require_time_before(datetime.now(timezone.utc) + timedelta(hours=1))
+    together = [deadline, payment, steps.deploy_contract(INIT_CODE, salt=2), steps.call_contract(address, input=bytes.fromhex(WORD), value=5)]
+    receipt = me.send(together, idempotency_key="together")
+    assert [(log["data"], log["topics"][0][-40:]) for log in receipt.logs] == [(WORD, me.address.evm[2:].lower())]
+    assert receipt.gas_used > 42_000 and me.send(together, idempotency_key="together").repeated
+
+    for gas, error in [(None, errors.Rejected), (50_000, errors.TransactionFailed)]:
+        with pytest.raises(error, match='reverted with "no input"') as raised:
+            me.send([payment, steps.call_contract(address, gas=gas)])
+        assert (raised.value.reason, raised.value.revert_data.hex(), raised.value.retry_safe) == ("reverted", REVERT_DATA, True)
+    assert me.balance(client.native).units == 985
+    assert me.send([steps.link_address("account", devnet.fund())]).events[0]["type"] == "address_linked"
+    assert client.account(devnet.admin).send([steps.call_contract(address, input=bytes(50_000))]).succeeded
+
+
+def test_a_chain_before_version_3_is_named_as_the_cause(tmp_path):
+    with Devnet(tmp_path, 1, "--protocol-version", "2") as old, old.client() as client:
+        (key := Signer.generate("p256")).save(path := tmp_path / "key.json")
+        own, wallet = ["--key", old.keys[0]], Signer.generate("secp256k1").address.evm
+        for cause, command in {
+            "the P-256 key": ["transfer", "--key", path, "--to", old.other.address, "--amount", 1],
+            "the secp256k1 key": ["set-keys", *own, "--with", wallet],
+            "call_contract": ["call", *own, "--to", wallet],
+            "the role deployer": ["set-roles", *own, "--address", old.other.address, "--role", "member,deployer"],
+        }.items():
+            message = old.cli("tx", *command, check=False).stderr
+            assert cause in message and "needs protocol version 3, but the chain uses version 2" in message
+        large = [steps.put_data(old.admin, name, bytes(16_000)) for name in "ab"]
+        for signer, refused in [(key, large[:1]), (old.admin, large)]:
+            with pytest.raises(errors.InvalidInput, match="needs protocol version 3"):
+                client.account(signer).send(refused)
+        with pytest.raises(errors.InvalidInput, match="needs protocol version 3"):
+            client.api.prepare_tx(old.admin, [steps.require_time_from(5)])
