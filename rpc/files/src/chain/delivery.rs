@@ -16,8 +16,8 @@ use std::time::{Duration, Instant};
 
 /// After so long the log says that a write waits.
 const TELL_AFTER: Duration = Duration::from_secs(2);
-/// The number of transactions in one request, which keeps it below a node's default limit.
-const BATCH: usize = 24;
+/// The size of the transactions in one request, in bytes. It keeps the request below a node's default limit of 1 MiB.
+const BATCH_BYTES: usize = 720 * 1024;
 
 /// The outcome of a transaction.
 pub(super) enum Fate {
@@ -97,7 +97,8 @@ impl Nodes {
         last: &Transaction,
         may_be_out: &mut bool,
     ) -> Result<Box<TransactionAnswer>, ClientError> {
-        for batch in before.chunks(BATCH) {
+        let largest = before.iter().map(|one| one.bytes().len()).max().unwrap_or(1);
+        for batch in before.chunks(BATCH_BYTES / largest) {
             let many = node.for_commits.broadcast_many(&encode(batch))?;
             let is_known = |reason: &str| ["duplicate", "already_committed"].contains(&reason);
             *may_be_out |= many.taken > 0 || many.refused.iter().any(|one| is_known(one.error.reason()));
