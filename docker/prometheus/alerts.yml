@@ -125,6 +125,11 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The last proactive recovery of validator {{ $labels.validator }} ({{ $labels.name }}) found changed or damaged data. Run `quorate validator status` for the findings."
+      - alert: ContractEngineFault
+        expr: sum by (instance) (increase(quorate_contract_engine_faults_total[1h]) or increase(quorate_contract_steps_total{outcome="Fault"}[1h])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "The contract engine of {{ $labels.instance }} has failed a call because of a bug. Report it with the output of `quorate support-bundle`."
       - alert: IndexBehind
         expr: quorate_index_lag_blocks > 100 and delta(quorate_index_lag_blocks[10m]) >= 0
         for: 10m

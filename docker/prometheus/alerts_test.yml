@@ -271,6 +271,24 @@ tests:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations: { summary: "a has configured peers with an outdated key or address. Run `quorate why` to list them." }
 
+  - name: one contract engine crashes, one returns an impossible result, and one only reverts calls
+    interval: 1m
+    input_series:
+      - { series: 'quorate_contract_engine_faults_total{instance="a"}', values: "0x5 1x80" }
+      - { series: 'quorate_contract_engine_faults_total{instance="b"}', values: "0x85" }
+      - { series: 'quorate_contract_steps_total{instance="b", outcome="Fault"}', values: "0x5 1x80" }
+      - { series: 'quorate_contract_steps_total{instance="c", outcome="Reverted"}', values: "0+5x85" }
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: ContractEngineFault
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations: { summary: "The contract engine of a has failed a call because of a bug. Report it with the output of `quorate support-bundle`." }
+          - exp_labels: { severity: warning, instance: b }
+            exp_annotations: { summary: "The contract engine of b has failed a call because of a bug. Report it with the output of `quorate support-bundle`." }
+      - eval_time: 80m
+        alertname: ContractEngineFault
+
   - name: one index is stuck, and another is catching up
     interval: 1m
     input_series:
