@@ -148,7 +148,8 @@ class Permissions(NodeTest):
         self.fails(-32000, "lacks the deployer role", "eth_estimateGas", {"from": member.address, "data": "0x00"})
         factory = {"from": member.address, "to": "0x4e59b44847b379578588920ca78fbf26c0b4956c", "data": word(0)}
         self.fails(3, "lacks the deployer role", "eth_estimateGas", factory)
-        self.assertEqual(call("eth_call", {"data": data(init_code(LOGGER))}), data(LOGGER))
+        for nobody in (None, data(bytes(20))):
+            self.assertEqual(call("eth_call", {"from": nobody, "data": data(init_code(LOGGER))}), data(LOGGER))
         self.assertEqual(transact(deployer, None, init_code(LOGGER))["status"], "0x1")
         self.node.native("set-roles", "--address", member.address, "--role", "deployer")
         self.rejects("lacks the role member", member.sign(0, member.address))

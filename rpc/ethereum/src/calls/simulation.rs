@@ -19,7 +19,7 @@ use quorate_types::execution::{
 use quorate_types::parameters::Parameters;
 use quorate_types::receipt::ExecutionError;
 use quorate_types::state::{ContractReader, Roles, StateError};
-use quorate_types::{TimestampMs, Word};
+use quorate_types::{Address, TimestampMs, Word};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 /// An upper bound on the work units that an Ethereum transaction costs for its signature, size and base gas.
@@ -156,7 +156,8 @@ fn environment(
         )
     };
     // Libraries run temporary contracts in calls without a sender, for example to verify signatures (ERC-6492).
-    if request.transaction.from.is_none() {
+    // Some of them send the zero address instead.
+    if request.transaction.from.unwrap_or_default() == Address::default() {
         environment.mode = ContractMode::Open;
     }
     let overrides = &request.block_overrides;
