@@ -4,6 +4,7 @@
 
 mod chain;
 mod explorer;
+mod file_evidence;
 mod movements;
 mod reads;
 mod simulation;

@@ -264,6 +264,20 @@ fn four_eyes_a_frozen_folder_and_no_quorum() {
 }
 
 #[test]
+fn a_long_upload_fills_the_transactions_of_protocol_version_3() {
+    let devnet = Devnet::start(1);
+    // A whole window of these transactions is larger than a request may be.
+    let (shared, bytes) = (Shared::on(&devnet, "1"), noise(2, 3_000_000));
+    put(&shared.relay(&[0]), ROOT, "large", &bytes).unwrap();
+    assert!(get(&shared.relay(&[]), "large").unwrap() == bytes);
+    let client = quorate_rpc_client::Client::new(&shared.urls[0]).unwrap();
+    let nonces =
+        devnet.manifest().accounts.into_iter().map(|one| client.account(one.address).unwrap().nonce.0);
+    // The 210 chunks take 53 transactions, or 105 under the earlier size limit.
+    assert!((53..70).contains(&nonces.sum::<u64>()));
+}
+
+#[test]
 fn evidence_names_who_wrote_the_bytes_and_needs_no_node() {
     let mut devnet = Devnet::start(4);
     let (shared, bytes) = (Shared::on(&devnet, "1"), noise(1, 500_000));
