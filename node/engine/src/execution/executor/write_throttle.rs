@@ -15,13 +15,16 @@
 //! that worst case for all calls of one block. It is then charged only for the bytes that the block really wrote, and proposals
 //! in flight hold nothing back for their calls. A generous gas limit therefore does not lower the rate of calls.
 //!
+//! A stream of small writers could keep the bucket too low for a call with a high gas limit forever. Once such a call has waited
+//! as long as an empty bucket takes to fill, the others must leave its share in the bucket.
+//!
 //! Each node keeps its own bucket from the blocks that it commits. A backup suspects the primary only once its own bucket is
 //! full, and by then the primary has had enough allowance for any transaction for several seconds.
 
 use quorate_mempool::Chance;
 use quorate_types::execution::{EXCESS_MAX, WRITTEN_PER_BYTE, excess};
 use quorate_types::state::StateReader;
-use quorate_types::{Block, Height, Transaction};
+use quorate_types::{Block, Height, Transaction, TransactionId};
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
@@ -31,6 +34,17 @@ const EXCESS_PER_SECOND: u64 = 1024 * 1024;
 const EXCESS_PREPARED_MAX: u64 = 2 * EXCESS_MAX;
 /// How soon is looked again whether there is enough for those that wait.
 pub(super) const LOOK_AGAIN: Duration = Duration::from_millis(100);
+
+/// The time in which an empty bucket fills.
+const REFILL: Duration = Duration::from_secs(EXCESS_MAX / EXCESS_PER_SECOND);
+
+/// A contract call that the bucket did not cover.
+#[derive(Clone, Copy, Debug)]
+struct Uncovered {
+    id: TransactionId,
+    excess: u64,
+    since: Instant,
+}
 
 /// What is left of the bucket.
 #[derive(Clone, Copy, Debug)]
@@ -60,18 +74,28 @@ pub(super) struct Pace {
     proposed: BTreeMap<Height, u64>,
     /// When there was not enough for a transaction that waits.
     short_since: Option<Instant>,
+    /// The call whose turn it is to get a reservation. It has one from one to two [`REFILL`] periods after it was found.
+    uncovered: Option<Uncovered>,
 }
 
 impl Pace {
     pub(super) fn new() -> Self {
-        Self { bucket: Bucket { spent: 0, at: Instant::now() }, proposed: BTreeMap::new(), short_since: None }
+        Self {
+            bucket: Bucket { spent: 0, at: Instant::now() },
+            proposed: BTreeMap::new(),
+            short_since: None,
+            uncovered: None,
+        }
     }
 
     /// What there is for the next block now.
     pub(super) fn allowance(&self) -> Allowance {
         let (spent, proposed) = (self.bucket.spent(Instant::now()), self.proposed.values().sum());
         let left = (EXCESS_MAX - spent).saturating_sub(proposed);
-        Allowance { left, expected: 0, is_full: spent == 0, is_short: false }
+        // With a full bucket, backups expect every transaction, and they may not know of the call.
+        let has_waited = |call: &Uncovered| (REFILL..2 * REFILL).contains(&call.since.elapsed());
+        let reserved = self.uncovered.filter(|call| spent > 0 && has_waited(call));
+        Allowance { left, reserved, uncovered: None, expected: 0, is_full: spent == 0, is_short: false }
     }
 
     /// This node proposes a block, for which it took so much.
@@ -82,11 +106,15 @@ impl Pace {
     /// All that waits has been looked at.
     pub(super) fn looked(&mut self, allowance: &Allowance) {
         self.short_since = allowance.is_short.then(Instant::now);
+        self.uncovered =
+            self.uncovered.filter(|call| call.since.elapsed() < 2 * REFILL).or(allowance.uncovered);
     }
 
     /// A block was committed, which made this node write so many bytes.
     pub(super) fn committed(&mut self, block: &Block, written: u64) {
         self.proposed = self.proposed.split_off(&block.header.height.next());
+        self.uncovered
+            .take_if(|call| block.transactions.iter().any(|transaction| transaction.id() == call.id));
         let bytes: usize = block.transactions.iter().map(|transaction| transaction.bytes().len()).sum();
         let excess = written.saturating_sub(WRITTEN_PER_BYTE * bytes as u64);
         self.bucket.spend(Instant::now(), excess);
@@ -107,6 +135,10 @@ impl Pace {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Allowance {
     left: u64,
+    /// The call for which other transactions must leave enough.
+    reserved: Option<Uncovered>,
+    /// The first contract call for which it was too little.
+    uncovered: Option<Uncovered>,
     /// The excess that was taken by transactions without contract calls, whose estimates are close to what they write.
     expected: u64,
     is_full: bool,
@@ -115,11 +147,17 @@ pub(super) struct Allowance {
 }
 
 impl Allowance {
+    /// Returns the part of the allowance that is not reserved for another transaction.
+    fn left_for(&self, transaction: &Transaction) -> u64 {
+        let reserved = self.reserved.filter(|call| call.id != transaction.id());
+        self.left.saturating_sub(reserved.map_or(0, |call| call.excess))
+    }
+
     /// Whether it is enough for a transaction that waits.
     pub(super) fn chance<R: StateReader>(&mut self, state: &R, transaction: &Transaction) -> Chance {
         match excess(state, transaction, self.left) {
             Ok(0) => Chance::Due,
-            Ok(excess) if excess <= self.left => {
+            Ok(excess) if excess <= self.left_for(transaction) => {
                 if self.is_full {
                     Chance::Due
                 } else {
@@ -128,6 +166,11 @@ impl Allowance {
             }
             _ => {
                 self.is_short = true;
+                if self.uncovered.is_none() && transaction.gas_limit() > 0 {
+                    let (id, excess) =
+                        (transaction.id(), excess(state, transaction, EXCESS_MAX).unwrap_or(0));
+                    self.uncovered = Some(Uncovered { id, excess, since: Instant::now() });
+                }
                 Chance::None
             }
         }
@@ -135,8 +178,10 @@ impl Allowance {
 
     /// What is left after a transaction, if it is enough.
     pub(super) fn after<R: StateReader>(self, state: &R, transaction: &Transaction) -> Option<Self> {
-        let excess = excess(state, transaction, self.left).ok()?;
-        let left = self.left.checked_sub(excess)?;
+        let excess = excess(state, transaction, self.left)
+            .ok()
+            .filter(|excess| *excess <= self.left_for(transaction))?;
+        let left = self.left - excess;
         let expected = self.expected + if transaction.gas_limit() == 0 { excess } else { 0 };
         Some(Self { left, expected, ..self })
     }
