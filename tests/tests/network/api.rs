@@ -134,8 +134,19 @@ fn cases(
     let plain = ["health", "status", "links", "net_info", "recovery", "sync", "genesis"];
     all.extend(plain.map(|method| (method, case(json!({}), no(), "bad_parameters"))));
     all.extend(of_members(node).into_iter().chain(of_lists(node, address)));
-    all.extend(of_folders(address).into_iter().chain(of_applications(sent)));
+    all.extend(of_folders(address).into_iter().chain(of_applications(sent)).chain(of_contracts(address)));
     all
+}
+
+/// Returns the cases of the methods about contracts.
+fn of_contracts(address: AccountId) -> [(&'static str, Case); 2] {
+    [
+        ("contract_settings", case(json!({ "prove": true }), json!({ "height": 9999 }), "behind")),
+        (
+            "ethereum_address",
+            case(json!({ "address": address }), json!({ "address": "0xee" }), "bad_parameters"),
+        ),
+    ]
 }
 
 /// Returns the cases of the methods that build transactions and report their status.

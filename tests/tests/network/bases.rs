@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// A base every eight blocks or so.
-const PRUNING: &str = "retain_blocks = 1\nbase_distance_bytes = 10000\n";
+pub(crate) const PRUNING: &str = "retain_blocks = 1\nbase_distance_bytes = 10000\n";
 
 impl Devnet {
     /// Stops it, and adds to the settings of all four.
@@ -42,15 +42,15 @@ impl Devnet {
         wait_until("blocks are pruned", || (0..validators).all(|index| is_done(self.sync(index))));
     }
 
-    fn sync(&self, index: u16) -> SyncView {
+    pub(crate) fn sync(&self, index: u16) -> SyncView {
         self.node(index).ask(&SyncOf {}).unwrap()
     }
 
-    fn url(&self, index: u16) -> String {
+    pub(crate) fn url(&self, index: u16) -> String {
         format!("http://127.0.0.1:{}", self.base_port + 2 * index)
     }
 
-    fn log(&self, index: usize) -> String {
+    pub(crate) fn log(&self, index: usize) -> String {
         fs::read_to_string(self.home(index).join("node.log")).unwrap()
     }
 
@@ -106,7 +106,7 @@ fn r56_a_node_that_prunes_says_from_where_on_it_looks() {
     assert_says(
         &bundle,
         &[
-            "format 7",
+            "format 8",
             "retain_blocks = 1",
             "created a state snapshot",
             "validators are voting",

@@ -8,7 +8,7 @@ use quorate_rpc_client::Client;
 use quorate_rpc_client::types::block::{CommittedView, Outcome};
 use quorate_rpc_client::types::node::Status;
 use quorate_rpc_client::types::state::Account;
-use quorate_types::{AccountId, Height};
+use quorate_types::{AccountId, Height, Transaction};
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};
 
@@ -102,20 +102,31 @@ impl Chain {
         to: AccountId,
         amount: u128,
     ) -> CommittedView {
-        let transaction = from.transfer(to, amount);
+        let committed = self.commit(node, &from.transfer(to, amount));
+        assert_eq!((committed.receipt.status, &committed.receipt.error), (Outcome::Success, &None));
+        committed
+    }
+
+    /// Submits a transaction to a node until it is committed, whether it then succeeds or fails.
+    pub(crate) fn commit(&self, node: usize, transaction: &Transaction) -> CommittedView {
         let deadline = Instant::now() + COMMIT_DEADLINE;
         let committed = loop {
-            match self.nodes[node].broadcast_tx_commit(&transaction) {
+            match self.nodes[node].broadcast_tx_commit(transaction) {
                 Ok(committed) => break committed,
                 Err(error) => assert!(
                     error.is_transient() && Instant::now() < deadline,
-                    "node {node} does not commit a transfer: {error}"
+                    "node {node} does not commit a transaction: {error}"
                 ),
             }
         };
         assert_eq!(committed.id, transaction.id());
-        assert_eq!((committed.receipt.status, &committed.receipt.error), (Outcome::Success, &None));
         committed
+    }
+
+    /// Returns the native balances that the genesis document gives to the demo accounts.
+    pub(crate) fn demo_supply(&self) -> u128 {
+        let demo = self.genesis.accounts().iter().filter(|account| account.name.is_some());
+        demo.map(|account| account.balance.0).sum()
     }
 
     /// What the accounts of one node hold together, all at one height.

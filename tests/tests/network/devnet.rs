@@ -1,7 +1,7 @@
 //! A devnet in a temporary folder.
 
 use crate::chain::{Chain, client};
-use crate::program::{command, is_alive, send, signal_node, wait_for, wait_until};
+use crate::program::{command_of, is_alive, program, send, signal_node, wait_for, wait_until};
 use crate::wallet::Wallet;
 use quorate_genesis::Genesis;
 use quorate_types::{AccountId, ChainId};
@@ -16,6 +16,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 /// The ports that devnets use. The scripts in `tests/` use ports from 20,000, and the system assigns those from 32,768.
+/// `QUORATE_PORTS=FIRST-LAST` selects other ones.
 const PORTS: std::ops::Range<u16> = 12_000..20_000;
 /// Ports that belong to one devnet, its observers included.
 const PORTS_EACH: u16 = 20;
@@ -32,6 +33,7 @@ pub(crate) struct Manifest {
     pub(crate) chain_id: ChainId,
     pub(crate) validators: Vec<Seat>,
     pub(crate) accounts: Vec<Account>,
+    pub(crate) ethereum: Option<serde_json::Value>,
 }
 
 #[derive(Clone, Debug, Deserialize)]
@@ -43,6 +45,7 @@ pub(crate) struct Seat {
     pub(crate) rpc: String,
     pub(crate) p2p: String,
     pub(crate) home: PathBuf,
+    pub(crate) ethereum: Option<String>,
 }
 
 #[derive(Clone, Debug, Deserialize)]
@@ -58,6 +61,8 @@ pub(crate) struct Devnet {
     folder: tempfile::TempDir,
     pub(crate) base_port: u16,
     validators: u16,
+    program: PathBuf,
+    options: Vec<String>,
     running: Option<Child>,
     /// Keeps other test processes out of this devnet's ports, even while its nodes are stopped.
     _reservation: TcpListener,
@@ -67,11 +72,27 @@ pub(crate) struct Devnet {
 impl Devnet {
     /// Starts one and waits until every validator votes.
     pub(crate) fn start(validators: u16) -> Self {
+        Self::start_with(program(), validators, "")
+    }
+
+    /// Starts a devnet with the given binary and more options. In them, `PORT` stands for the first of four unused ports.
+    pub(crate) fn start_with(program: &Path, validators: u16, options: &str) -> Self {
         let turn = TURN.lock().unwrap_or_else(PoisonError::into_inner);
         let folder = tempfile::tempdir().unwrap();
         let (base_port, reservation) = reserve_ports();
-        let mut devnet =
-            Self { folder, base_port, validators, running: None, _reservation: reservation, _turn: turn };
+        let options = options.replace("PORT", &(base_port + PORTS_EACH - 4).to_string());
+        let (program, options) =
+            (program.to_owned(), options.split_whitespace().map(str::to_owned).collect());
+        let mut devnet = Self {
+            folder,
+            base_port,
+            validators,
+            program,
+            options,
+            running: None,
+            _reservation: reservation,
+            _turn: turn,
+        };
         devnet.start_again();
         devnet
     }
@@ -80,10 +101,10 @@ impl Devnet {
     pub(crate) fn start_again(&mut self) {
         assert!(self.running.is_none());
         let output = File::create(self.output_path()).unwrap();
-        let mut command = command();
+        let mut command = command_of(&self.program);
         command.arg("devnet").arg("--dir").arg(self.dir());
         command.args(["--base-port", &self.base_port.to_string()]);
-        command.args(["--validators", &self.validators.to_string()]);
+        command.args(["--validators", &self.validators.to_string()]).args(&self.options);
         command.stdout(output.try_clone().unwrap()).stderr(output);
         let child = self.running.insert(command.spawn().unwrap());
         let path = self.folder.path().join("output");
@@ -223,12 +244,16 @@ fn show(path: &Path) {
 /// reserves the range among all test processes on this machine.
 fn reserve_ports() -> (u16, TcpListener) {
     static TRIED: AtomicU16 = AtomicU16::new(0);
-    let ranges = (PORTS.end - PORTS.start) / (PORTS_EACH + 1);
+    let ports = std::env::var("QUORATE_PORTS").map_or(PORTS, |text| {
+        let (first, last) = text.split_once('-').unwrap();
+        first.parse().unwrap()..last.parse().unwrap()
+    });
+    let ranges = (ports.end - ports.start) / (PORTS_EACH + 1);
     let start = u16::try_from(std::process::id() % u32::from(ranges)).unwrap();
     let bind = |port| TcpListener::bind(("127.0.0.1", port)).ok();
     wait_for("free ports", || {
         let range = (start + TRIED.fetch_add(1, Ordering::Relaxed) % ranges) % ranges;
-        let first = PORTS.start + range * (PORTS_EACH + 1);
+        let first = ports.start + range * (PORTS_EACH + 1);
         let reservation = bind(first + PORTS_EACH)?;
         (first..first + PORTS_EACH).all(|port| bind(port).is_some()).then_some((first, reservation))
     })

@@ -9,6 +9,7 @@ use quorate_types::{AccountId, Height};
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
 
 use crate::program::wait_until;
 
@@ -40,6 +41,35 @@ impl Load {
 
     pub(crate) fn addresses(&self) -> Vec<AccountId> {
         self.senders.iter().map(Wallet::address).collect()
+    }
+
+    /// Runs `work` while every account pays without a pause, through each node in turn. Nodes may restart meanwhile. `work` gets
+    /// a function that waits for so many more payments. Returns the latencies of all payments, in ascending order.
+    pub(crate) fn during(&mut self, chain: &Chain, work: impl FnOnce(&dyn Fn(usize))) -> Vec<Duration> {
+        let (latencies, is_over) = (Mutex::new(Vec::new()), AtomicBool::new(false));
+        let (count, to) = (|| latencies.lock().unwrap().len(), self.senders[0].address());
+        std::thread::scope(|scope| {
+            for (number, wallet) in self.senders.iter_mut().enumerate() {
+                let (latencies, is_over) = (&latencies, &is_over);
+                scope.spawn(move || {
+                    for turn in (number..).take_while(|_| !is_over.load(Ordering::Acquire)) {
+                        let began = Instant::now();
+                        chain.transfer(turn % chain.nodes.len(), wallet, to, 1);
+                        latencies.lock().unwrap().push(began.elapsed());
+                    }
+                });
+            }
+            let wait_for_payments = |more: usize| {
+                let enough = count() + more;
+                wait_until("more payments are committed", || count() >= enough);
+            };
+            let worked = catch_unwind(AssertUnwindSafe(|| work(&wait_for_payments)));
+            is_over.store(true, Ordering::Release);
+            worked.unwrap_or_else(|panic| resume_unwind(panic));
+        });
+        let mut latencies = latencies.into_inner().unwrap();
+        latencies.sort_unstable();
+        latencies
     }
 
     /// Sends from all accounts, one transfer after the other from each, until so many are acknowledged; then
@@ -114,7 +144,7 @@ pub(crate) fn check_nothing_lost(
     }
     let wallets: Vec<&Wallet> = load.senders.iter().chain(demo.iter()).collect();
     let accounts: Vec<AccountId> = wallets.iter().map(|wallet| wallet.address()).collect();
-    let supply: u128 = chain.genesis.accounts().iter().map(|account| account.balance.0).sum();
+    let supply = chain.demo_supply();
     for node in 0..chain.nodes.len() {
         assert_eq!(chain.sum_of_balances(node, &accounts), supply, "node {node}");
     }

@@ -1,6 +1,6 @@
 //! Single `quorate node` processes.
 
-use crate::program::command;
+use crate::program::{command_of, program};
 use quorate_tests::power_loss::{Loss, preload, restore};
 use std::fs::{self, OpenOptions};
 use std::path::{Path, PathBuf};
@@ -9,6 +9,7 @@ use std::process::{Child, Stdio};
 /// A node's process; it ends when this is dropped, or when the test process does.
 pub(crate) struct Node {
     home: PathBuf,
+    program: PathBuf,
     /// Follows what of the data folder is durable.
     shadow: Option<PathBuf>,
     running: Option<Child>,
@@ -17,14 +18,25 @@ pub(crate) struct Node {
 impl Node {
     /// Starts a node.
     pub(crate) fn start(home: &Path) -> Self {
-        let mut node = Self { home: home.to_owned(), shadow: None, running: None };
+        Self::start_release(program(), home)
+    }
+
+    /// Starts a node with the given binary.
+    pub(crate) fn start_release(program: &Path, home: &Path) -> Self {
+        let mut node =
+            Self { home: home.to_owned(), program: program.to_owned(), shadow: None, running: None };
         node.start_again();
         node
     }
 
     /// Starts a node under the power-loss shim.
     pub(crate) fn start_with_shadow(home: &Path, shadow: &Path) -> Self {
-        let mut node = Self { home: home.to_owned(), shadow: Some(shadow.to_owned()), running: None };
+        let mut node = Self {
+            home: home.to_owned(),
+            program: program().to_owned(),
+            shadow: Some(shadow.to_owned()),
+            running: None,
+        };
         node.start_again();
         node
     }
@@ -37,7 +49,7 @@ impl Node {
     pub(crate) fn start_again(&mut self) {
         assert!(self.running.is_none());
         let log = OpenOptions::new().create(true).append(true).open(self.home.join("node.log")).unwrap();
-        let mut command = command();
+        let mut command = command_of(&self.program);
         command.arg("node").arg("--home").arg(&self.home).arg("--stop-on-stdin-eof");
         command.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(log);
         if let Some(shadow) = &self.shadow {

@@ -70,7 +70,12 @@ fn newest(folder: &Path) -> Option<SystemTime> {
 
 /// The binary with nothing of this process's `QUORATE_…` environment.
 pub(crate) fn command() -> Command {
-    let mut command = Command::new(program());
+    command_of(program())
+}
+
+/// Returns a command for any release of the binary, without this process's `QUORATE_…` environment.
+pub(crate) fn command_of(program: &Path) -> Command {
+    let mut command = Command::new(program);
     for (name, _) in std::env::vars_os() {
         if name.to_string_lossy().starts_with("QUORATE_") {
             command.env_remove(name);

@@ -33,7 +33,7 @@ fn a_second_process_on_a_folder_and_a_folder_of_another_chain_are_refused() {
     let path = home.join("genesis.json");
     let ours = fs::read_to_string(&path).unwrap();
     let genesis = Genesis::from_json(&ours).unwrap();
-    let (cards, accounts) = (genesis.members().to_vec(), genesis.accounts().to_vec());
+    let (cards, accounts) = (genesis.members().to_vec(), genesis.accounts()[..2].to_vec());
     let other =
         Genesis::merge(cards, accounts, genesis.parameters().clone(), "other", genesis.timestamp_ms());
     let other = other.unwrap();

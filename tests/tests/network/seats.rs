@@ -41,6 +41,14 @@ impl Devnet {
         out
     }
 
+    /// Has three members approve a proposal, applies it, and waits until all validators have its block.
+    pub(crate) fn decide(&self, options: &[&str]) {
+        let first = self.approve(0, "proposal", options);
+        let [second, third] = [1, 2].map(|member| self.approve(member, "proposal", &[&first]));
+        succeed(&self.change(0, &["apply", &first, &second, &third]));
+        self.chain().wait_for_height(self.node(0).status().unwrap().height);
+    }
+
     pub(crate) fn ask(&self, words: &[&str]) -> String {
         succeed(&[&["devnet", "--dir", &path(self.dir())], words].concat())
     }

@@ -129,8 +129,7 @@ impl Ashes {
             (1..=last.0).map(rows).sum::<u64>(),
             "the state has all of the history"
         );
-        let supply: u128 =
-            self.devnet.chain().genesis.accounts().iter().map(|account| account.balance.0).sum();
+        let supply = self.devnet.chain().demo_supply();
         assert_eq!(chain.sum_of_balances(2, &self.accounts), supply);
         let mut wallet = self.devnet.wallets().remove(0);
         wallet.ask_nonce(&chain.nodes[0]);
