@@ -15,7 +15,8 @@ use quorate_rpc_client::types::contract_calls::{
     ESTIMATED_GAS, Estimated, GasEstimate, created_address, deployment, revert_data, revert_details,
     revert_reason,
 };
-use quorate_rpc_client::types::state::Rules;
+use quorate_rpc_client::types::contracts::{AnyAddress, EthereumAddress, EthereumAddressView};
+use quorate_rpc_client::types::state::{Rules, StateAnswer};
 use quorate_rpc_client::types::version_3::{check_version_3, needs_version_3};
 use quorate_types::codec::Bytes;
 use quorate_types::contracts::{BASE_GAS, LinkKind, TRANSACTION_GAS_MAX};
@@ -139,6 +140,9 @@ impl ContractCommand {
                 let input = input_file
                     .as_deref()
                     .map_or_else(|| Ok(input.clone().unwrap_or_default().0), read_hex)?;
+                if !input.is_empty() && call.gas.is_none() {
+                    check_has_code(&self.signing().sending.node.client()?, *to)?;
+                }
                 Ok(Instruction::CallContract {
                     address: *to,
                     value: call.value.of_new(&Unit::native())?,
@@ -177,6 +181,20 @@ impl ContractCommand {
             }
         }
     }
+}
+
+/// Rejects an address without code, because the EVM lets such a call succeed and transfers its value.
+fn check_has_code(node: &Client, address: Address) -> Result<(), CliError> {
+    let is_precompile = address.0.starts_with(&[0; 18]);
+    // A node that cannot answer reports the cause when it simulates the call.
+    let has_none = |found: StateAnswer<EthereumAddressView>| found.value.code_hash.is_none();
+    if is_precompile || !node.ask(&EthereumAddress::new(AnyAddress::Ethereum(address))).is_ok_and(has_none) {
+        return Ok(());
+    }
+    Err(CliError::Usage(format!(
+        "there is no contract at {}, so the call would run no code. Check --to and --rpc, or pass --gas to send it anyway",
+        address.checksummed()
+    )))
 }
 
 /// Fails if the transaction needs protocol version 3 and the node's chain has an earlier one.
