@@ -7,7 +7,8 @@ use quorate_sdk::api::SavedProof;
 use quorate_sdk::api::node::StatusOf;
 use quorate_sdk::api::steps::StepInput;
 use quorate_sdk::types::codec::{decode, encode};
-use quorate_sdk::types::{ChainId, Instruction as I, Step, Transaction};
+use quorate_sdk::types::contracts::LinkKind;
+use quorate_sdk::types::{AccountId, AssetId, ChainId, Instruction as I, Step, Transaction};
 use quorate_sdk::{Asset, Client, Error, ErrorKind, RESPONSE_BYTES_MAX, TransactionFile, steps};
 use serde::Deserialize;
 use serde_json::Value;
@@ -62,10 +63,34 @@ fn build(instruction: I) -> Result<Step, Error> {
         }
         I::RequireData { namespace, key, digest } => steps::require_data(namespace, &key[..], digest)?,
         I::RequireHeightBelow { height } => steps::require_height_below(height),
-        governance @ (I::ChangeSeat { .. } | I::SetParameters { .. } | I::NameAdmin { .. }) => {
-            governance.into()
+        I::RequireTimeBefore { time_ms } => steps::require_time_before(time_ms),
+        I::RequireTimeFrom { time_ms } => steps::require_time_from(time_ms),
+        I::CallContract { address, value, gas, input } => {
+            steps::call_contract(address, &input[..], value, Some(gas))?
         }
+        I::LinkAddress { kind: LinkKind::Asset, id } => steps::link_asset(&asset(AssetId(id.0))),
+        I::LinkAddress { id, .. } => steps::link_account(AccountId(id.0)),
+        other @ (I::ChangeSeat { .. }
+        | I::SetParameters { .. }
+        | I::NameAdmin { .. }
+        | I::SetContracts { .. }
+        | I::Ethereum { .. }) => other.into(),
     })
+}
+
+#[test]
+fn the_builders_of_version_3_agree_with_the_json_form() {
+    let (id, address) = ("ab".repeat(32), format!("0x{}", "cd".repeat(20)));
+    for written in [
+        serde_json::json!({ "type": "require_time_before", "time_ms": "2027-03" }),
+        serde_json::json!({ "type": "require_time_from", "time_ms": 5 }),
+        serde_json::json!({ "type": "call_contract", "address": address, "value": "5", "gas": 30_000, "input": "0x01" }),
+        serde_json::json!({ "type": "link_address", "kind": "account", "id": id }),
+        serde_json::json!({ "type": "link_address", "kind": "asset", "id": id }),
+    ] {
+        let StepInput(step) = StepInput::deserialize(&written).unwrap();
+        assert_eq!(build(step.instruction.clone()).unwrap(), step, "{written}");
+    }
 }
 
 #[test]
