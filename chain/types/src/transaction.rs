@@ -130,6 +130,8 @@ struct Inner {
     parts: Parts,
     bytes: Vec<u8>,
     id: TransactionId,
+    /// Whether this process has recovered the sender of the wrapped Ethereum transaction, and found the wrapper valid.
+    is_recovered: bool,
 }
 
 /// A well-formed signed transaction, with its encoding and id. It is cheap to clone.
@@ -169,7 +171,7 @@ impl Transaction {
         #[cfg(feature = "v0_5")]
         ethereum_wrapper::check_form(&parts)?;
         let id = TransactionId(*blake3::hash(&bytes).as_bytes());
-        Ok(Self(Arc::new(Inner { parts, bytes, id })))
+        Ok(Self(Arc::new(Inner { parts, bytes, id, is_recovered: false })))
     }
 
     /// Signs a body with 1 to 16 distinct keys.
@@ -306,6 +308,9 @@ impl Transaction {
     /// authorised for the accounts.
     #[must_use]
     pub fn verify_signatures(&self, chain: ChainId) -> bool {
+        if self.0.is_recovered {
+            return true;
+        }
         let message = self.signed_bytes(chain);
         let mut witnesses = self.signed_messages(&message).zip(self.0.parts.witnesses.iter());
         witnesses.all(|(signed, witness)| witness.verify(signed, self.body()))

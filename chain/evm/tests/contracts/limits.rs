@@ -96,9 +96,7 @@ fn the_largest_contract_is_deployed_and_no_larger_one() {
 #[test]
 fn the_mempool_requires_exactly_the_gas_with_which_the_evm_starts() {
     let mut world = World::new();
-    for (to, input) in
-        [(None, vec![0; 70]), (None, [0, 1].repeat(5_000)), (Some(wallet(2)), vec![0, 1, 2])]
-    {
+    for (to, input) in [(None, vec![0; 70]), (None, [0, 1].repeat(5_000)), (Some(wallet(2)), vec![0, 1, 2])] {
         let needed = intrinsic_gas(&input, to.is_none(), &[]);
         for gas in [needed - 1, needed] {
             let transaction = world.ethereum(1, to, 0, gas, &input);

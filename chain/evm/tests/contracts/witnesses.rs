@@ -125,7 +125,10 @@ fn only_a_keyless_deployment_needs_no_chain_id() {
                 .concat();
         let raw = [&[0xc0 + fields.len() as u8], &fields[..]].concat();
         let sender = EthereumTransaction::decode(&raw).unwrap().sender().unwrap();
-        Transaction::wrap_ethereum(CHAIN, sender, &raw).unwrap().verify_signatures(CHAIN)
+        let wrapper = Transaction::wrap_ethereum(CHAIN, sender, &raw).unwrap();
+        let is_valid = wrapper.verify_signatures(CHAIN);
+        assert_eq!(Transaction::recover_ethereum(CHAIN, &raw), Ok(is_valid.then_some(wrapper)));
+        is_valid
     };
     assert_eq!(
         [valid(0x80, &[], 0x80), valid(1, &[], 0x80), valid(0x80, &[1; 20], 0x80), valid(0x80, &[], 1)],

@@ -6,6 +6,7 @@ use crate::codec::{Bytes, DecodeError};
 use crate::contracts::{EthereumTransaction, TRANSACTION_GAS_MAX};
 use crate::ids::{Address, ChainId, Height, Nonce};
 use crate::instruction::{Instruction, Step};
+use std::sync::Arc;
 
 impl Transaction {
     /// Wraps a raw Ethereum transaction that `sender` signed. Each Ethereum transaction has exactly one valid
@@ -19,6 +20,20 @@ impl Transaction {
         let step = Instruction::Ethereum { gas, raw: Bytes::new(raw.to_vec())? };
         let body = TransactionBody::new(chain, sender.account(), Nonce(nonce), vec![step])?;
         Self::assemble(body, vec![StoredWitness::Ethereum])
+    }
+
+    /// Recovers the sender of a raw Ethereum transaction and wraps it. [`Self::verify_signatures`] then returns true
+    /// without recovering the sender again. Returns `None` if the signature is invalid, or lacks a required chain id.
+    ///
+    /// # Errors
+    /// As [`Self::wrap_ethereum`].
+    pub fn recover_ethereum(chain: ChainId, raw: &[u8]) -> Result<Option<Self>, DecodeError> {
+        let Some(sender) = valid_sender(&EthereumTransaction::decode(raw)?) else { return Ok(None) };
+        let mut wrapper = Self::wrap_ethereum(chain, sender, raw)?;
+        if let Some(inner) = Arc::get_mut(&mut wrapper.0) {
+            inner.is_recovered = true;
+        }
+        Ok(Some(wrapper))
     }
 
     /// Returns the raw Ethereum transaction that this transaction wraps, if any. Its Keccak-256 hash is the hash
@@ -75,12 +90,13 @@ pub(super) fn check_form(Parts { body, witnesses }: &Parts) -> Result<(), Decode
 /// Returns whether the wrapper matches its Ethereum transaction, and the wrapper's account signed that transaction.
 pub(super) fn verify(body: &TransactionBody) -> bool {
     let Some((gas, raw)) = only_step(body) else { return false };
-    let Some(account) = body.account.wallet_address().filter(|address| !address.is_reserved()) else {
-        return false;
-    };
     EthereumTransaction::decode(raw).is_ok_and(|inner| {
         (inner.nonce, inner.gas) == (body.nonce.0, gas)
-            && inner.has_replay_protection_or_is_keyless()
-            && inner.sender() == Some(account)
+            && valid_sender(&inner).map(Address::account) == Some(body.account)
     })
+}
+
+fn valid_sender(transaction: &EthereumTransaction<'_>) -> Option<Address> {
+    let sender = transaction.has_replay_protection_or_is_keyless().then(|| transaction.sender())?;
+    sender.filter(|sender| !sender.is_reserved())
 }
