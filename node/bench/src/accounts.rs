@@ -6,6 +6,7 @@ use quorate_platform::output::Output;
 use quorate_rpc_client::{Client, ClientError};
 use quorate_types::codec::Bytes;
 use quorate_types::crypto::SecretKey;
+use quorate_types::crypto::ecdsa::Secp256k1Key;
 use quorate_types::instruction::{INSTRUCTIONS_MAX, Instruction};
 use quorate_types::{AccountId, Amount, AssetId, Height, Nonce, Transaction, TransactionBody, TransactionId};
 use std::collections::BTreeSet;
@@ -26,6 +27,8 @@ const LOOK_EVERY: usize = 64;
 pub(crate) struct Account {
     /// Its key.
     pub(crate) key: SecretKey,
+    /// The key that signs in place of `key`, if the account is an Ethereum wallet.
+    pub(crate) wallet: Option<Secp256k1Key>,
     /// Its address.
     pub(crate) address: AccountId,
     /// The nonce of its next transaction.
@@ -37,17 +40,24 @@ pub(crate) struct Account {
 pub(crate) struct Accounts(pub(crate) Vec<Account>);
 
 impl Accounts {
-    /// Makes the keys, asks for the accounts, and funds those that hold too little.
+    /// Makes the keys, asks for the accounts, and funds those that hold too little. The first `wallets` accounts
+    /// are Ethereum wallets.
     ///
     /// # Errors
     /// When a node fails, the funds do not suffice, or the chain takes no new accounts.
     pub(crate) fn prepare(
         network: &Network,
         count: usize,
+        wallets: usize,
         output: Output,
         stop: &AtomicBool,
     ) -> Result<Self, BenchError> {
         let mut accounts = Self((0..count).map(|number| derive(&network.funder, number)).collect());
+        for account in accounts.0.iter_mut().take(wallets) {
+            let secret = blake3::derive_key("quorate bench 2026 sending wallet", &*account.key.seed());
+            account.wallet = Secp256k1Key::from_bytes(&secret);
+            account.address = account.wallet.as_ref().map_or(account.address, |key| key.address().account());
+        }
         output.progress(&format!("fetching the balances and nonces of {count} sending accounts"));
         let balances = accounts.ask(network, stop)?;
         let poor: Vec<_> = accounts.0.iter().zip(&balances).filter(|(_, held)| **held < FUNDS_LOW).collect();
@@ -106,7 +116,7 @@ fn stopped() -> BenchError {
 fn derive(funder: &SecretKey, number: usize) -> Account {
     let material = [&funder.seed()[..], &(number as u64).to_le_bytes()].concat();
     let key = SecretKey::from_seed(&blake3::derive_key("quorate bench 2026 sending account", &material));
-    Account { address: key.public().into(), key, nonce: Nonce::ZERO }
+    Account { address: key.public().into(), key, wallet: None, nonce: Nonce::ZERO }
 }
 
 /// What each may be given, so that half of the funds stay.
@@ -135,9 +145,7 @@ fn fund(network: &Network, poor: &[AccountId], output: Output, stop: &AtomicBool
     })?;
     let held = found.balances.iter().find(|balance| balance.asset == AssetId::NATIVE);
     let amount = Amount(share(held.map_or(0, |balance| balance.amount.0), poor.len())?);
-    let from = node.client.status()?.height.next();
-    let mut nonce = found.nonce;
-    let mut waiting = BTreeSet::new();
+    let (mut nonce, mut transactions) = (found.nonce, Vec::new());
     for part in poor.chunks(INSTRUCTIONS_MAX) {
         let transfer = |to: &AccountId| {
             let (to, asset, memo) = (*to, AssetId::NATIVE, Bytes::default());
@@ -151,13 +159,26 @@ fn fund(network: &Network, poor: &[AccountId], output: Output, stop: &AtomicBool
                 error.0
             ))
         })?;
-        patiently(stop, || node.client.broadcast_tx_sync(&transaction))?;
-        waiting.insert(transaction.id());
+        transactions.push(transaction);
         nonce = nonce.next();
     }
     let all = poor.len();
     output.progress(&format!("funding {all} sending accounts with {amount} units each"));
-    let last = wait_for(&node.client, from, waiting, stop)?;
+    commit(network, &transactions, stop)
+}
+
+/// Sends transactions that prepare the run, and waits until every node has committed them successfully.
+pub(crate) fn commit(
+    network: &Network,
+    transactions: &[Transaction],
+    stop: &AtomicBool,
+) -> Result<(), BenchError> {
+    let Some(node) = network.nodes.first() else { return Ok(()) };
+    let from = node.client.status()?.height.next();
+    for transaction in transactions {
+        patiently(stop, || node.client.broadcast_tx_sync(transaction))?;
+    }
+    let last = wait_for(&node.client, from, transactions.iter().map(Transaction::id).collect(), stop)?;
     wait_until_all_are_at(network, last, stop)
 }
 
@@ -232,6 +253,7 @@ fn funding_failed(node: &Client, id: TransactionId) -> BenchError {
             ". On this chain, a transfer cannot create a new account. Run the benchmark on a network whose \
              genesis document enables the `open` parameter"
         }
+        "not_permitted" => ". The erc20 workload needs a chain on which every account may create contracts",
         _ => "",
     };
     BenchError::Invalid(format!("a transaction that funds the sending accounts failed ({why}){next}"))

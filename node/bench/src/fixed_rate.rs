@@ -2,6 +2,7 @@
 
 use crate::accounts::Accounts;
 use crate::commit_watcher::Follower;
+use crate::erc20::Token;
 use crate::error::BenchError;
 use crate::hostile_clients::{Hostile, Hostilities};
 use crate::latency::Timeline;
@@ -34,6 +35,8 @@ pub(crate) struct Bench<'a> {
     pub(crate) options: &'a Options,
     pub(crate) network: &'a Network,
     pub(crate) accounts: Accounts,
+    /// The contract of the `erc20` workload.
+    pub(crate) token: Option<Token>,
     pub(crate) hostile: Vec<Hostile>,
     pub(crate) lanes: usize,
     pub(crate) output: Output,
@@ -62,12 +65,14 @@ impl Bench<'_> {
     pub(crate) fn run(&mut self, rate: u32, overtime: Duration) -> Result<Figures, BenchError> {
         let schedule = Schedule::new(rate, self.options.duration, self.lanes);
         let Options { mix, payload, .. } = self.options;
-        let recipe = Recipe { chain: self.network.chain, mix, payload: *payload };
+        let recipe = Recipe { chain: self.network.chain, mix, payload: *payload, token: self.token };
         self.output.progress(&format!("signing {} transactions before the run", schedule.count()));
         let work = sign(recipe, &self.accounts, schedule, self.stop)?;
         // Of nodes elsewhere nobody here knows what they share.
         let local = self.network.nodes.iter().all(|node| node.process.is_some());
-        let signatures_per_s = local.then(|| signature_bound::limit_per_s(self.network.nodes.len()));
+        // The bound is measured with Ed25519, so it says nothing about Ethereum transactions.
+        let applies = local && self.token.is_none();
+        let signatures_per_s = applies.then(|| signature_bound::limit_per_s(self.network.nodes.len()));
         let run = Run {
             bench: self,
             work: &work,

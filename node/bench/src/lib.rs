@@ -12,6 +12,7 @@
 
 mod accounts;
 mod commit_watcher;
+mod erc20;
 mod error;
 mod fixed_rate;
 mod hostile_clients;
@@ -56,11 +57,18 @@ pub fn run(options: &Options, output: Output) -> Result<(), BenchError> {
     let lanes = options.clients.map_or(network.nodes.len() * CLIENTS_EACH, |clients| clients as usize);
     // Every lane has as many accounts as the others.
     let count = (options.accounts as usize).div_ceil(lanes) * lanes;
-    let mut accounts = Accounts::prepare(&network, count + options.hostile as usize, output, &stop)?;
+    let evm_chain_id =
+        options.mix.contains(&Kind::Erc20).then(|| erc20::chain_id(options, &network)).transpose()?;
+    let wallets = if evm_chain_id.is_some() { count } else { 0 };
+    let mut accounts = Accounts::prepare(&network, count + options.hostile as usize, wallets, output, &stop)?;
     let hostile = accounts.0.split_off(count);
+    let token = evm_chain_id
+        .map(|id| erc20::Token::deploy(&network, id, &mut accounts, output, &stop))
+        .transpose()?;
     let hostile =
         hostile.iter().map(|account| Hostile::new(account, network.chain)).collect::<Result<_, _>>()?;
-    let mut bench = Bench { options, network: &network, accounts, hostile, lanes, output, stop: &stop };
+    let mut bench =
+        Bench { options, network: &network, accounts, token, hostile, lanes, output, stop: &stop };
     let (best, steps) =
         if options.find_peak { peak_search::find(&mut bench)? } else { (bench.run_alone()?, Vec::new()) };
     if let Some(path) = &options.report {

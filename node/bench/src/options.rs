@@ -46,6 +46,8 @@ pub enum Kind {
     Data,
     /// Exchange payments between two accounts in one transaction that both sign.
     Atomic,
+    /// Transfer one unit of an OpenZeppelin ERC-20 token in an Ethereum transaction. It cannot be mixed with other kinds.
+    Erc20,
 }
 
 impl Kind {
@@ -55,6 +57,7 @@ impl Kind {
             Self::Transfer => "transfer",
             Self::Data => "data",
             Self::Atomic => "atomic",
+            Self::Erc20 => "erc20",
         }
     }
 }

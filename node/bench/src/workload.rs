@@ -1,6 +1,7 @@
 //! Builds and signs the transactions before a run starts, because signing costs more than the rest of the load generator.
 
 use crate::accounts::{Account, Accounts};
+use crate::erc20::Token;
 use crate::error::BenchError;
 use crate::options::Kind;
 use crate::schedule::Schedule;
@@ -66,6 +67,8 @@ pub(crate) struct Recipe<'a> {
     pub(crate) mix: &'a [Kind],
     /// Bytes of memo or value.
     pub(crate) payload: usize,
+    /// The contract of the `erc20` workload.
+    pub(crate) token: Option<Token>,
 }
 
 /// Signs everything that the schedule asks for, on all cores.
@@ -147,6 +150,10 @@ fn make(
         |to: AccountId, memo| Instruction::Transfer { to, asset: AssetId::NATIVE, amount: Amount(1), memo };
     let (steps, keys): (Vec<Step>, Vec<_>) = match kind {
         Kind::Transfer => (vec![pay(next.address, Bytes::new(text)?).into()], vec![&own.key]),
+        Kind::Erc20 => {
+            let token = recipe.token.ok_or_else(|| DecodeError("the token is not deployed".into()))?;
+            return token.transfer(own, nonce, next.address, 1);
+        }
         Kind::Data => {
             let key = Bytes::new(format!("bench-{}", nonce.0 % DATA_KEYS).into_bytes())?;
             let put = Instruction::PutData { namespace: own.address, key, value: Bytes::new(text)? };
@@ -186,14 +193,14 @@ mod tests {
     fn accounts(count: u8) -> Accounts {
         let account = |seed| {
             let key = SecretKey::from_seed(&[seed; 32]);
-            Account { address: key.public().into(), key, nonce: Nonce(5) }
+            Account { address: key.public().into(), key, wallet: None, nonce: Nonce(5) }
         };
         Accounts((1..=count).map(account).collect())
     }
 
     fn work(rate: u32, lanes: usize, accounts: &Accounts, mix: &[Kind]) -> (Schedule, Work) {
         let schedule = Schedule::new(rate, Duration::from_secs(1), lanes);
-        let recipe = Recipe { chain: CHAIN, mix, payload: 9 };
+        let recipe = Recipe { chain: CHAIN, mix, payload: 9, token: None };
         (schedule, sign(recipe, accounts, schedule, &AtomicBool::new(false)).unwrap())
     }
 
@@ -234,7 +241,7 @@ mod tests {
     fn so_many_are_signed_ahead_and_more_are_refused_with_what_to_do() {
         let schedule = Schedule::new(1, Duration::from_secs(SIGNED_AHEAD_MAX as u64), 1);
         assert_eq!(schedule.count(), SIGNED_AHEAD_MAX);
-        let recipe = Recipe { chain: CHAIN, mix: &[Kind::Data], payload: 0 };
+        let recipe = Recipe { chain: CHAIN, mix: &[Kind::Data], payload: 0, token: None };
         let stop = AtomicBool::new(true);
         let told = |count: u64| {
             let schedule = Schedule::new(1, Duration::from_secs(count), 1);
