@@ -72,7 +72,7 @@ STEPS = {
     "sim": Step("full", "200 simulated seeds", "{sim} --seeds 200 --from 1", "tests", needs_build=True, nice=10),
     "test": Step("quick", "the tier's Rust tests, or those of both tiers when it is named", needs_build=True),
     "tools": Step("full", "installs bubblewrap, curl, sqlite3, ShellCheck and the Wasm target", "tests/runner/install-tools.sh"),
-    "scripts": Step("full", "Ruff, mypy and ShellCheck", "python3 -B tests/runner/lint_scripts.py"),
+    "scripts": Step("full", "Ruff, mypy, ShellCheck, ESLint and tsc", "python3 -B tests/runner/lint_scripts.py"),
     # The deadline allows for compiling mdBook and lychee where they cannot be installed from conda-forge.
     "manual": Step(
         "full",
@@ -98,6 +98,13 @@ STEPS = {
         nice=10,
         deadline_seconds=3600,
         environment=LINTED,
+    ),
+    "released-api": Step(
+        "full",
+        "a program that matches the released enums, without the feature v0_5",
+        "python3 -B tests/released_api/check.py",
+        "cargo",
+        nice=10,
     ),
     "doc": Step(
         "full",
@@ -125,6 +132,12 @@ STEPS = {
         "tests/sdk/check.sh {quorate} -m 'not outside'",
         needs_build=True,
     ),
+    "ethereum": Step(
+        "full",
+        "the contracts guide with Hardhat and Foundry, and its examples with ethers and viem",
+        "tests/ethereum/check.sh examples {quorate}",
+        needs_build=True,
+    ),
     "examples": Step(
         "full",
         "the console examples of the README and the tutorials",
@@ -132,6 +145,12 @@ STEPS = {
         "clusters",
         needs_build=True,
         deadline_seconds=900,
+    ),
+    "ethereum-api": Step(
+        "full",
+        "the Ethereum API: methods, errors, filters, subscriptions and access controls",
+        "tests/ethereum-api/check.sh {quorate}",
+        needs_build=True,
     ),
     "proxy": Step("full", "a node behind nginx", "tests/proxy/check.sh {quorate}", needs_build=True),
     "webhooks": Step("full", "webhooks through outages and kills", "tests/webhooks/check.sh {quorate}", needs_build=True),
@@ -174,6 +193,18 @@ STEPS = {
         needs_build=True,
         deadline_seconds=3600,
     ),
+    "ethereum-clients": Step(
+        "named",
+        "ethers, viem, web3.py, web3j, go-ethereum, Ignition and forge script with default settings, under load",
+        "tests/ethereum/check.sh clients {quorate}",
+        needs_build=True,
+    ),
+    "wycheproof": Step(
+        "named",
+        "Wycheproof's ECDSA vectors, from the directory testvectors_v1 that QUORATE_WYCHEPROOF names",
+        "cargo test --locked --workspace --test key_kinds -- --ignored --nocapture",
+        "cargo",
+    ),
     "folder-model": Step(
         "named",
         "random operations of three members in a shared folder, under failures",
@@ -184,6 +215,12 @@ STEPS = {
         "named",
         "webhooks through outages of a minute, 22 kills, state sync and proactive recovery",
         "tests/webhooks/check.sh {quorate} --long",
+        needs_build=True,
+    ),
+    "ethereum-schemas": Step(
+        "named",
+        "the Ethereum API against the clone of ethereum/execution-apis in $EXECUTION_APIS",
+        "tests/ethereum-api/check.sh {quorate} --schemas",
         needs_build=True,
     ),
     "spreadsheet": Step(
@@ -197,6 +234,22 @@ STEPS = {
         "statements, SQLite, PostgreSQL and proofs agree after 50 kills of each indexer and of PostgreSQL",
         "python3 -B tests/books/agree.py {quorate} --long",
         needs_build=True,
+    ),
+    "upgrade": Step(
+        "named",
+        "a chain of release 0.4.0, whose binary QUORATE_PREVIOUS_PROGRAM names, is upgraded under load and runs a contract",
+        "cargo test --locked --workspace --test network -- --ignored --nocapture contract_upgrade::",
+        "cargo",
+        needs_build=True,
+        environment=LINTED,
+    ),
+    "heavy-contracts": Step(
+        "named",
+        "payments beside the most expensive blocks and calls, with the optimised binary that QUORATE_PROGRAM names",
+        "cargo test --locked --workspace --test network -- --ignored --nocapture contract_load::",
+        "cargo",
+        needs_build=True,
+        environment=LINTED,
     ),
     "otel": Step(
         "named",
