@@ -6,12 +6,13 @@
 //! | `devnet.rs` | a devnet in a temporary folder; all that it started ends with it |
 //! | `nodes.rs` | single `quorate node` processes, if wanted under the power-loss shim |
 //! | `wallet.rs` | accounts that sign |
+//! | `evm.rs` | Ethereum wallets and handwritten contracts |
 //! | `proof.rs` | checks blocks offline: the genesis document and `quorate-chain`, nothing else |
 //! | `chain.rs` | what several nodes say of one chain, compared and checked |
 //! | `browser.rs` | headless Chromium, for `explorer.rs` |
 //! | `light.rs` | proofs of before and after a change of seats, true and forged, and the commands that check them |
 //! | `load.rs` | clients that send until the nodes are killed, and what must be there afterwards |
-//! | `agreement.rs` `api.rs` `events.rs` `again.rs` `bases.rs` `bench.rs` `outages.rs` `command_checks.rs` `crashes.rs` `decisions.rs` `disks.rs` `explorer.rs` `files.rs` `power.rs` `rejections.rs` `refusals.rs` `recovery.rs` `reload.rs` `observer.rs` `guard.rs` `health_reports.rs` `instructions.rs` `keep.rs` `monitoring.rs` `payments.rs` `seats.rs` `signer.rs` `statements.rs` `succession.rs` `last_blocks.rs` `tools.rs` `way.rs` | the tests |
+//! | `agreement.rs` `api.rs` `events.rs` `again.rs` `bases.rs` `bench.rs` `outages.rs` `command_checks.rs` `contract_load.rs` `contract_setup.rs` `contract_upgrade.rs` `crashes.rs` `decisions.rs` `disks.rs` `ethereum_limits.rs` `explorer.rs` `files.rs` `power.rs` `rejections.rs` `refusals.rs` `recovery.rs` `reload.rs` `observer.rs` `guard.rs` `health_reports.rs` `instructions.rs` `keep.rs` `monitoring.rs` `payments.rs` `seats.rs` `signer.rs` `statements.rs` `succession.rs` `last_blocks.rs` `tools.rs` `way.rs` | the tests |
 //!
 //! Within one test process the devnets run one at a time. `tests/run` starts a process for each test, and runs a few of
 //! them side by side. `QUORATE_PROGRAM` names the binary to test. The default is the one built beside these tests.
@@ -26,11 +27,16 @@ mod bench;
 mod browser;
 mod chain;
 mod command_checks;
+mod contract_load;
+mod contract_setup;
+mod contract_upgrade;
 mod crashes;
 mod decisions;
 mod devnet;
 mod disks;
+mod ethereum_limits;
 mod events;
+mod evm;
 mod explorer;
 mod files;
 mod guard;

@@ -2,6 +2,7 @@
 //!
 //! `docs/reference/metrics.md` is generated from this file and from the API server's metrics.
 
+use super::contract_metrics::ContractMetrics;
 use super::webhook_metrics::WebhookMetrics;
 use prometheus_client::collector::Collector;
 use prometheus_client::encoding::{DescriptorEncoder, EncodeLabelSet, EncodeLabelValue, EncodeMetric, text};
@@ -119,6 +120,7 @@ pub(crate) struct Metrics {
     /// Free bytes of the disk below which the node stops taking part.
     pub(crate) disk_reserve: Gauge,
     consumer_lag: Family<OfConsumer, Gauge>,
+    pub(crate) contracts: ContractMetrics,
     /// The status of the webhook targets.
     pub(crate) webhooks: Monitor,
 }
@@ -162,6 +164,7 @@ impl Metrics {
             disk_free: Gauge::default(),
             disk_reserve: Gauge::default(),
             consumer_lag: Family::default(),
+            contracts: ContractMetrics::default(),
             webhooks: Monitor::default(),
         };
         Self { registry: Arc::new(metrics.registered()), ..metrics }
@@ -226,6 +229,7 @@ impl Metrics {
         let lag = "Committed blocks that a registered consumer of an embedded node has not acknowledged";
         registry.register("consumer_lag_blocks", lag, self.consumer_lag.clone());
         self.register_congestion(&mut registry);
+        self.contracts.register(&mut registry);
         registry.register_collector(Box::new(WebhookMetrics(self.webhooks.clone())));
         registry
     }
