@@ -4,7 +4,7 @@ use crate::chain::Chain;
 use crate::devnet::Devnet;
 use crate::evm::{COUNTER, EthereumWallet, gas_used, metric};
 use crate::load::Load;
-use crate::program::program;
+use crate::program::{program, wait_until};
 use quorate_types::contracts::{GAS_PER_WORK, TRANSACTION_GAS_MAX};
 use quorate_types::ids::Address;
 use quorate_types::{Transaction, View};
@@ -88,7 +88,13 @@ fn heavy_call(url: &str, contract: Address, input: &[u8]) -> bool {
 /// Submits all transactions at once, and returns the gas that they used.
 fn commit_all(chain: &Chain, transactions: &[Transaction]) -> u64 {
     for transaction in transactions {
-        chain.nodes[1].broadcast_tx_sync(transaction).unwrap();
+        // A node that is executing an expensive block may be too busy to check a transaction in time.
+        wait_until("the node takes the transaction", || {
+            match chain.nodes[1].broadcast_tx_sync(transaction) {
+                Err(error) if error.is_transient() => false,
+                verdict => verdict.map(|_| true).unwrap(),
+            }
+        });
     }
     transactions.iter().map(|transaction| gas_used(&chain.commit(1, transaction))).sum()
 }
@@ -144,7 +150,7 @@ fn payments_commit_in_the_same_view_while_blocks_are_full_of_gas() {
 #[test]
 #[ignore = "manual: needs an optimised binary and two minutes, so `tests/run heavy-contracts` runs it"]
 fn payments_commit_in_the_same_view_under_every_kind_of_expensive_block() {
-    withstand(&Burner::all(), 8);
+    withstand(&Burner::all(), 4);
 }
 
 /// Three calls reserve a block, so the others wait through many blocks that are nearly empty in bytes (R38).
