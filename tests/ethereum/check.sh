@@ -34,6 +34,9 @@ fi
 
 # The tests run in a copy, because packages and build output must stay out of docs/, which mdBook publishes as a whole.
 mkdir -p "$work"
+# Runs that start together take turns at making the copy.
+exec 9>"$work/lock"
+if command -v flock >/dev/null 2>&1; then flock 9; fi
 cp -R "$root/tests/ethereum/." "$work"
 rm -rf "$work/example"
 cp -R "$root/docs/examples/contracts" "$work/example"
@@ -41,6 +44,7 @@ if ! cmp -s "$work/package-lock.json" "$work/node_modules/installed.json"; then
     echo "== installing the npm packages"
     (cd "$work" && npm ci --loglevel error --ignore-scripts && cp package-lock.json node_modules/installed.json)
 fi
+exec 9>&-
 
 # Foundry's launchers in node_modules/.bin hide exit statuses, so the tests call its binaries directly.
 for directory in "$work"/node_modules/@foundry-rs/*-*/bin; do PATH=$directory:$PATH; done

@@ -13,19 +13,21 @@ import { PROGRAM, startDevnet, until } from "./devnet.js";
 import { Project, run } from "./project.js";
 
 const LOAD_PER_SECOND = 50;
+
+const cwd = "clients";
+await run("python3", ["-m", "venv", "../venv"], { cwd });
+await run("../venv/bin/pip", ["install", "--quiet", "--requirement", "requirements.txt"], { cwd });
+await run("go", ["build", "-o", "../geth-client", "."], { cwd });
+await run("mvn", ["--quiet", "dependency:build-classpath", "-Dmdep.outputFile=../classpath"], { cwd });
+
 const devnet = await startDevnet();
 const project = new Project(devnet, { ignition: {} });
 const provider = new JsonRpcProvider(devnet.urls[0]);
 let load;
 
 before(async () => {
-  const cwd = "clients";
-  await run("python3", ["-m", "venv", "../venv"], { cwd });
-  await run("../venv/bin/pip", ["install", "--quiet", "--requirement", "requirements.txt"], { cwd });
-  await run("go", ["build", "-o", "../geth-client", "."], { cwd });
-  await run("mvn", ["--quiet", "dependency:build-classpath", "-Dmdep.outputFile=../classpath"], { cwd });
   await project.shell("npx hardhat build");
-  const options = ["--network", devnet.directory, "--rate", LOAD_PER_SECOND, "--accounts", 20, "--duration", 900];
+  const options = ["--network", devnet.directory, "--rate", LOAD_PER_SECOND, "--accounts", 20, "--duration", 1800];
   load = spawn(PROGRAM, ["bench", ...options], { stdio: "ignore" });
   const first = await provider.getBlockNumber();
   // Empty blocks alone would need 200 seconds.

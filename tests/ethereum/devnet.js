@@ -12,6 +12,9 @@ export const PROGRAM = process.env.QUORATE_PROGRAM;
 const FIRST_PORT = 25_000;
 const PORTS_PER_DEVNET = 20;
 
+// Only a regular exit runs the handlers that stop child processes.
+process.on("SIGTERM", () => process.exit(143));
+
 /** Waits until `condition` returns a true value, and returns that value. */
 export async function until(what, condition, seconds = 120) {
   const deadline = Date.now() + seconds * 1000;

@@ -1,4 +1,5 @@
-"""Runs Ruff and mypy on the repository's Python files, and ShellCheck on its shell scripts.
+"""Runs Ruff and mypy on the repository's Python files, ShellCheck on its shell scripts, and ESLint and tsc
+on the Ethereum tests and examples.
 
 Files in `unlinted.txt` are left out. Ruff and mypy are installed under `target/`, in the versions of `requirements.txt`.
 """
@@ -19,8 +20,8 @@ HERE = Path(__file__).resolve().parent
 VENV = TARGET / "tools" / "linters"
 #: `tests/sdk/check.sh` checks the Python files in these directories, because it has the packages that they import.
 CHECKED_WITH_THE_SDKS = ("rpc/sdk/python/", "tests/sdk/")
-#: Benchmarks are linted, but need no type annotations.
-UNTYPED = (Path("tests/speed"),)
+#: Benchmarks and test clients are linted, but need no type annotations.
+UNTYPED = (Path("tests/speed"), Path("tests/ethereum/clients"))
 
 
 def succeeds(*command: str | Path) -> bool:
@@ -72,8 +73,11 @@ def main() -> int:
         results.append(succeeds("shellcheck", *(file for file in files if is_script(file, ".sh", rb"(ba)?sh"))))
     else:
         print("Shell is skipped: ShellCheck is needed (Debian: apt-get install shellcheck)")
+    print("== tests/ethereum/check.sh lint", flush=True)
+    if (status := subprocess.run(["tests/ethereum/check.sh", "lint"], check=False).returncode) != SKIPPED_STATUS:
+        results.append(status == 0)
     if not results:
-        print("skipped: none of Ruff, mypy and ShellCheck is available")
+        print("skipped: none of Ruff, mypy, ShellCheck and ESLint is available")
         return SKIPPED_STATUS
     return 0 if all(results) else 1
 

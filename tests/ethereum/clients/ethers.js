@@ -1,6 +1,7 @@
 // The ethers client of clients.test.js.
 
 import { readFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
 import { ContractFactory, JsonRpcProvider, Wallet } from "ethers";
 
 const [url, key, artifact] = process.argv.slice(2);
@@ -13,6 +14,8 @@ await (await funder.sendTransaction({ to: wallet, value: 1 })).wait();
 const token = await (await new ContractFactory(abi, bytecode, wallet).deploy()).waitForDeployment();
 const log = Promise.withResolvers();
 await token.once(token.filters.Transfer(wallet.address), (event) => log.resolve(event));
+// By default, ethers caches the nonce for 250 ms, which is longer than the deployment may have taken.
+await sleep(300);
 await (await token.transfer(funder, 5)).wait();
 const { eventName, args } = await log.promise;
 console.log(`${eventName} ${args.value}`);

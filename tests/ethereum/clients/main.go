@@ -13,6 +13,7 @@ import (
 	"github.com/ethereum/go-ethereum/accounts/abi"
 	"github.com/ethereum/go-ethereum/accounts/abi/bind"
 	"github.com/ethereum/go-ethereum/common/hexutil"
+	"github.com/ethereum/go-ethereum/core/types"
 	"github.com/ethereum/go-ethereum/crypto"
 	"github.com/ethereum/go-ethereum/ethclient"
 )
@@ -39,9 +40,14 @@ func main() {
 	chainID := must(client.ChainID(ctx))
 	funder := must(bind.NewKeyedTransactorWithChainID(must(crypto.HexToECDSA(os.Args[2][2:])), chainID))
 	account := must(bind.NewKeyedTransactorWithChainID(must(crypto.GenerateKey()), chainID))
-	// The binding estimates gas only for addresses that have code.
-	funder.Value, funder.GasLimit = big.NewInt(1), 21_000
-	funding := must(bind.NewBoundContract(account.From, abi.ABI{}, client, client, client).Transfer(funder))
+	funding := must(funder.Signer(funder.From, types.NewTx(&types.LegacyTx{
+		Nonce:    must(client.PendingNonceAt(ctx, funder.From)),
+		GasPrice: must(client.SuggestGasPrice(ctx)),
+		Gas:      21_000,
+		To:       &account.From,
+		Value:    big.NewInt(1),
+	})))
+	check(client.SendTransaction(ctx, funding))
 	must(bind.WaitMined(ctx, client, funding))
 
 	_, deployment, token, err := bind.DeployContract(account, artifact.ABI, artifact.Bytecode, client)

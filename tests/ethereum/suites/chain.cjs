@@ -1,5 +1,8 @@
 // Lets tests that were written for a development network use a real one. It never invents a result or a state.
 
+const { once } = require("node:events");
+const http = require("node:http");
+const { json } = require("node:stream/consumers");
 const { setTimeout: sleep } = require("node:timers/promises");
 
 const RECEIPT_SECONDS = 30;
@@ -12,23 +15,28 @@ let validator = 0;
 let sentCount = 0;
 let lastBlock = 0;
 let queue = Promise.resolve();
+let isPaced = false;
+
+/** Sets whether each block must have a later second than its parent, as on Hardhat's network. That takes real time. */
+const setPaced = (value) => (isPaced = value);
 
 /** Sends a JSON-RPC request to the current validator. */
 async function request(method, params = []) {
   if (/^(evm|hardhat)_/.test(method)) throw developmentMethod(method);
   const body = JSON.stringify({ jsonrpc: "2.0", id: 1, method, params });
-  const response = await fetch(URLS[validator], { method: "POST", headers: { "content-type": "application/json" }, body });
-  const { result, error } = await response.json();
+  const sent = http.request(URLS[validator], { method: "POST", headers: { "content-type": "application/json" } }).end(body);
+  const [response] = await once(sent, "response");
+  const { result, error } = await json(response);
   if (error) throw Object.assign(new Error(error.message), error);
   return result;
 }
 
 async function poll(what, read) {
   const deadline = Date.now() + RECEIPT_SECONDS * 1000;
-  while (Date.now() < deadline) {
+  for (let pauseMs = 5; Date.now() < deadline; pauseMs *= 1.3) {
     const value = await read();
     if (value) return value;
-    await sleep(5);
+    await sleep(pauseMs);
   }
   throw new Error(`timed out waiting for ${what}`);
 }
@@ -37,6 +45,7 @@ async function poll(what, read) {
 async function awaitCommit(hash) {
   const receipt = await poll(`the receipt of ${hash}`, () => request("eth_getTransactionReceipt", [hash]));
   lastBlock = Number(receipt.blockNumber);
+  if (isPaced) await sleep(1005 - (Date.now() % 1000));
   if (receipt.status === "0x1") return hash;
   const { from, to, gas, value, input } = await request("eth_getTransactionByHash", [hash]);
   await request("eth_call", [{ from, to, gas, value, data: input }, "latest"]);
@@ -64,4 +73,4 @@ async function loadFixture(fixture, run = fixture) {
   return value;
 }
 
-module.exports = { developmentMethod, loadFixture, request, transact };
+module.exports = { developmentMethod, loadFixture, request, setPaced, transact };

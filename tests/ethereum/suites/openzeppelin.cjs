@@ -38,10 +38,25 @@ extendEnvironment(({ network: { provider } }) => {
   };
 });
 
+// The checkout tries two missing names before each contract, which takes longer than most tests.
+extendEnvironment(({ artifacts }) => {
+  const read = artifacts.readArtifact.bind(artifacts);
+  const cache = new Map();
+  artifacts.readArtifact = (name) => cache.get(name) ?? cache.set(name, read(name)).get(name);
+});
+
 module.exports = {
   ...config,
   paths: { ...config.paths, root: process.cwd() },
   defaultNetwork: "devnet",
   networks: { devnet: { url: process.env.SUITE_URLS.split(" ")[0], accounts: process.env.SUITE_KEYS.split(" ") } },
-  mocha: { reporter: require.resolve("./reporter.cjs"), timeout: 120_000 },
+  mocha: {
+    reporter: require.resolve("./reporter.cjs"),
+    timeout: 120_000,
+    rootHooks: {
+      beforeEach() {
+        chain.setPaced(this.currentTest.fullTitle().includes("vote with timestamp"));
+      },
+    },
+  },
 };

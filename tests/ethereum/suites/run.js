@@ -12,7 +12,10 @@ import { PROGRAM, startDevnet, until } from "../devnet.js";
 const HERE = import.meta.dirname;
 const UNISWAP = {
   files: "test/*.spec.ts",
-  command: ["mocha", "--file", join(HERE, "uniswap.cjs"), "--reporter", join(HERE, "reporter.cjs"), "--timeout", "120000", "--exit"],
+  command: [
+    ...["mocha", "--no-config", "--require", "ts-node/register", "--timeout", "120000", "--exit"],
+    ...["--file", join(HERE, "uniswap.cjs"), "--reporter", join(HERE, "reporter.cjs")],
+  ],
   env: { TS_NODE_TRANSPILE_ONLY: "true" },
   // The tests sign permits for this id.
   chainId: 1,
@@ -78,7 +81,9 @@ rmSync(results, { force: true });
 const network = { SUITE_URLS: devnet.urls.join(" "), SUITE_KEYS: devnet.keys.join(" ") };
 const env = { ...process.env, ...suite.env, ...network, SUITE_RESULTS: results };
 const files = chosen.length > 0 ? chosen : globSync(suite.files, { cwd: checkout }).sort();
-await once(spawn(join("node_modules/.bin", program), [...options, ...files], { cwd: checkout, env, stdio: "inherit" }), "close");
+const child = spawn(join("node_modules/.bin", program), [...options, ...files], { cwd: checkout, env, stdio: "inherit" });
+process.on("exit", () => child.kill());
+await once(child, "close");
 await devnet.stop();
 if (!existsSync(results)) throw new Error("the test process ended before its first result. See its output above");
 const { complete, tests } = JSON.parse(readFileSync(results, "utf8"));
