@@ -3,6 +3,7 @@ import globals from "globals";
 import typescript from "typescript-eslint";
 
 export default [
+  { ignores: ["venv"] },
   js.configs.recommended,
   ...typescript.configs.strict,
   { languageOptions: { globals: globals.node } },
