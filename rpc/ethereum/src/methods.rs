@@ -95,7 +95,7 @@ pub(crate) async fn call(
             Group::State => Box::pin(state_method(context, method, params)).await,
             Group::Block => Box::pin(block_method(context, method, params)).await,
             Group::Filter => Box::pin(filter_method(context, filters, client, method, params)).await,
-            Group::Node => Box::pin(node_method(context, method, params)).await,
+            Group::Node => Box::pin(node_method(context, client, method, params)).await,
         }
     };
     let result = run.await;
@@ -224,7 +224,12 @@ async fn filter_method(
     }
 }
 
-async fn node_method(context: &Arc<Context>, method: &str, params: &Params<'_>) -> Result<Json> {
+async fn node_method(
+    context: &Arc<Context>,
+    client: IpAddr,
+    method: &str,
+    params: &Params<'_>,
+) -> Result<Json> {
     match method {
         "eth_accounts" => json(&Vec::<Address>::new()),
         "eth_baseFee" | "eth_gasPrice" | "eth_maxPriorityFeePerGas" => json(&Quantity(0)),
@@ -236,7 +241,11 @@ async fn node_method(context: &Arc<Context>, method: &str, params: &Params<'_>) 
         "eth_feeHistory" => {
             let (count, newest) = (params.required(0)?, params.required(1)?);
             let percentiles: Vec<f64> = params.or_default(2)?;
-            read(context, move |chain| node_info::fee_history(chain, count, newest, &percentiles)).await
+            // Like a log query, this reads many whole blocks.
+            let shared = Arc::clone(context);
+            let job =
+                move |deadline| node_info::fee_history(&shared.chain, count, newest, &percentiles, deadline);
+            json(&context.log_queries.run(client, job).await?)
         }
         "eth_syncing" => json(&node_info::syncing(context)?),
         "net_listening" => json(&true),

@@ -6,6 +6,7 @@ use crate::context::Context;
 use crate::encoding::{Data, Quantity};
 use crate::error::{Error, Result};
 use crate::params::BlockId;
+use crate::workers::Deadline;
 use quorate_types::{Address, Height, Word};
 use serde_json::{Map, Value, json};
 
@@ -59,6 +60,7 @@ pub(crate) fn fee_history(
     count: Quantity,
     newest: BlockId,
     percentiles: &[f64],
+    deadline: Deadline,
 ) -> Result<Value> {
     let is_valid = percentiles.is_sorted() && percentiles.iter().all(|one| (0.0..=100.0).contains(one));
     if !is_valid || percentiles.len() > PERCENTILES_MAX {
@@ -72,6 +74,7 @@ pub(crate) fn fee_history(
     let oldest = oldest.max(first_block(chain).0.min(newest.0));
     let mut ratios = Vec::new();
     for height in (oldest..=newest.0).map(Height) {
+        deadline.check()?;
         let used = chain.block(head, height)?.map_or(0, |block| gas_used(&block));
         ratios.push((used as f64 / limit as f64).min(1.0));
     }

@@ -46,16 +46,20 @@ impl Session {
         self.next += 1;
         let (answered, is_answered) = oneshot::channel();
         let (outgoing, interrupted) = (self.outgoing.clone(), Arc::clone(&self.interrupted));
+        let connection = Arc::clone(&self.connection);
         let task = self.tasks.spawn(async move {
             let _place = place;
             if is_answered.await.is_err() {
                 return;
             }
             while let Some(result) = notifications.next().await {
-                let params = format!(r#"{{"subscription":"{number:#x}","result":{result}}}"#);
-                let text =
-                    format!(r#"{{"jsonrpc":"2.0","method":"{namespace}_subscription","params":{params}}}"#);
-                if outgoing.send((text, None)).await.is_err() {
+                let text = format!(
+                    r#"{{"jsonrpc":"2.0","method":"{namespace}_subscription","params":{{"subscription":"{number:#x}","result":{result}}}}}"#
+                );
+                drop(result);
+                // One log can have megabytes, so notifications share the server's budget for unread responses.
+                let Ok(held) = connection.hold(text.len()) else { break };
+                if outgoing.send((text, Some(held))).await.is_err() {
                     return;
                 }
             }

@@ -50,9 +50,9 @@ pub mod block;
 pub mod building;
 pub mod call;
 #[cfg(feature = "v0_5")]
-pub mod contracts;
-#[cfg(feature = "v0_5")]
 pub mod contract_calls;
+#[cfg(feature = "v0_5")]
+pub mod contracts;
 pub mod description;
 pub mod epochs;
 mod error;

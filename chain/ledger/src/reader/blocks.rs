@@ -119,6 +119,18 @@ impl RecentBlocks {
 
 /// What a block takes in memory, about.
 fn weight(CommittedBlock { block, receipts, .. }: &CommittedBlock) -> usize {
-    let of_receipt = |receipt: &Receipt| size_of::<Receipt>() + size_of_val(&*receipt.events);
+    let of_receipt = |receipt: &Receipt| {
+        let fixed = size_of::<Receipt>() + size_of_val(&*receipt.events);
+        // Logs and balances are on the heap. A short log takes up to three times its encoded size there.
+        #[cfg(feature = "v0_5")]
+        if receipt
+            .events
+            .iter()
+            .any(|event| matches!(event, quorate_types::receipt::Event::ContractRan { .. }))
+        {
+            return fixed + 3 * borsh::object_length(receipt).unwrap_or_default();
+        }
+        fixed
+    };
     block.transactions.iter().map(Transaction::footprint).chain(receipts.iter().map(of_receipt)).sum()
 }

@@ -438,6 +438,7 @@ impl Executor {
         self.last_commit = Instant::now();
         let height = block.height();
         self.pool.committed(height, &committed.block.transactions);
+        self.pace.find_heavy_writers(&committed.block.transactions, &committed.receipts);
         self.pace.committed(&committed.block, self.ledger.written());
         self.links.known.committed(&committed.block.transactions);
         transaction_trace::tell(committed.block.transactions.iter(), "committed", Some(height));

@@ -15,6 +15,10 @@
 //! that worst case for all calls of one block. It is then charged only for the bytes that the block really wrote, and proposals
 //! in flight hold nothing back for their calls. A generous gas limit therefore does not lower the rate of calls.
 //!
+//! Senders whose recent calls really wrote more than their share are *heavy writers*. They must leave enough in the bucket for
+//! a call with the highest gas limit, and proposals in flight hold back their worst case. One account that emits large logs
+//! therefore slows down only itself.
+//!
 //! A stream of small writers could keep the bucket too low for a call with a high gas limit forever. Once such a call has waited
 //! as long as an empty bucket takes to fill, the others must leave its share in the bucket.
 //!
@@ -22,7 +26,9 @@
 //! full, and by then the primary has had enough allowance for any transaction for several seconds.
 
 use quorate_mempool::Chance;
+use quorate_types::contracts::{GAS_PER_BYTE, TRANSACTION_GAS_MAX};
 use quorate_types::execution::{EXCESS_MAX, WRITTEN_PER_BYTE, excess};
+use quorate_types::receipt::Receipt;
 use quorate_types::state::StateReader;
 use quorate_types::{Block, Height, Transaction, TransactionId};
 use std::collections::BTreeMap;
@@ -37,6 +43,27 @@ pub(super) const LOOK_AGAIN: Duration = Duration::from_millis(100);
 
 /// The time in which an empty bucket fills.
 const REFILL: Duration = Duration::from_secs(EXCESS_MAX / EXCESS_PER_SECOND);
+
+/// The part of the bucket that heavy writers must leave, unless it is full. It covers a call with the highest gas limit.
+const HEAVY_WRITERS_LEAVE: u64 = TRANSACTION_GAS_MAX / GAS_PER_BYTE;
+
+/// The latest senders whose contract calls wrote more than their share, newest first. Each is identified by the last eight
+/// bytes of its id, which keeps [`Allowance`] cheap to copy.
+#[derive(Clone, Copy, Debug, Default)]
+struct HeavyWriters([Option<[u8; 8]>; 16]);
+
+impl HeavyWriters {
+    fn contains(&self, transaction: &Transaction) -> bool {
+        transaction.gas_limit() > 0 && self.0.contains(&transaction.body().account.0.last_chunk().copied())
+    }
+
+    fn add(&mut self, transaction: &Transaction) {
+        if !self.contains(transaction) {
+            self.0.rotate_right(1);
+            self.0[0] = transaction.body().account.0.last_chunk().copied();
+        }
+    }
+}
 
 /// A contract call that the bucket did not cover.
 #[derive(Clone, Copy, Debug)]
@@ -76,6 +103,7 @@ pub(super) struct Pace {
     short_since: Option<Instant>,
     /// The call whose turn it is to get a reservation. It has one from one to two [`REFILL`] periods after it was found.
     uncovered: Option<Uncovered>,
+    heavy_writers: HeavyWriters,
 }
 
 impl Pace {
@@ -85,6 +113,7 @@ impl Pace {
             proposed: BTreeMap::new(),
             short_since: None,
             uncovered: None,
+            heavy_writers: HeavyWriters::default(),
         }
     }
 
@@ -95,7 +124,16 @@ impl Pace {
         // With a full bucket, backups expect every transaction, and they may not know of the call.
         let has_waited = |call: &Uncovered| (REFILL..2 * REFILL).contains(&call.since.elapsed());
         let reserved = self.uncovered.filter(|call| spent > 0 && has_waited(call));
-        Allowance { left, reserved, uncovered: None, expected: 0, is_full: spent == 0, is_short: false }
+        let heavy_writers = if spent > 0 { self.heavy_writers } else { HeavyWriters::default() };
+        Allowance {
+            left,
+            reserved,
+            heavy_writers,
+            uncovered: None,
+            expected: 0,
+            is_full: spent == 0,
+            is_short: false,
+        }
     }
 
     /// This node proposes a block, for which it took so much.
@@ -120,6 +158,20 @@ impl Pace {
         self.bucket.spend(Instant::now(), excess);
     }
 
+    /// Records the heavy writers of a committed block. Call it before [`Self::committed`].
+    pub(super) fn find_heavy_writers(&mut self, transactions: &[Transaction], receipts: &[Receipt]) {
+        if self.bucket.spent(Instant::now()) == 0 {
+            self.heavy_writers = HeavyWriters::default();
+        }
+        for (transaction, receipt) in transactions.iter().zip(receipts).filter(|(one, _)| one.gas_limit() > 0)
+        {
+            let share = WRITTEN_PER_BYTE * transaction.bytes().len() as u64;
+            if borsh::object_length(receipt).is_ok_and(|written| written as u64 > share) {
+                self.heavy_writers.add(transaction);
+            }
+        }
+    }
+
     /// Whether something waits for more.
     pub(super) const fn is_short(&self) -> bool {
         self.short_since.is_some()
@@ -137,9 +189,11 @@ pub(super) struct Allowance {
     left: u64,
     /// The call for which other transactions must leave enough.
     reserved: Option<Uncovered>,
+    /// Empty while the bucket is full.
+    heavy_writers: HeavyWriters,
     /// The first contract call for which it was too little.
     uncovered: Option<Uncovered>,
-    /// The excess that was taken by transactions without contract calls, whose estimates are close to what they write.
+    /// The excess that was taken by native transactions and heavy writers, whose estimates are close to what they write.
     expected: u64,
     is_full: bool,
     /// Whether it was too little for one.
@@ -150,7 +204,8 @@ impl Allowance {
     /// Returns the part of the allowance that is not reserved for another transaction.
     fn left_for(&self, transaction: &Transaction) -> u64 {
         let reserved = self.reserved.filter(|call| call.id != transaction.id());
-        self.left.saturating_sub(reserved.map_or(0, |call| call.excess))
+        let for_others = if self.heavy_writers.contains(transaction) { HEAVY_WRITERS_LEAVE } else { 0 };
+        self.left.saturating_sub(reserved.map_or(0, |call| call.excess).max(for_others))
     }
 
     /// Whether it is enough for a transaction that waits.
@@ -166,7 +221,10 @@ impl Allowance {
             }
             _ => {
                 self.is_short = true;
-                if self.uncovered.is_none() && transaction.gas_limit() > 0 {
+                if self.uncovered.is_none()
+                    && transaction.gas_limit() > 0
+                    && !self.heavy_writers.contains(transaction)
+                {
                     let (id, excess) =
                         (transaction.id(), excess(state, transaction, EXCESS_MAX).unwrap_or(0));
                     self.uncovered = Some(Uncovered { id, excess, since: Instant::now() });
@@ -182,7 +240,8 @@ impl Allowance {
             .ok()
             .filter(|excess| *excess <= self.left_for(transaction))?;
         let left = self.left - excess;
-        let expected = self.expected + if transaction.gas_limit() == 0 { excess } else { 0 };
+        let is_likely = transaction.gas_limit() == 0 || self.heavy_writers.contains(transaction);
+        let expected = self.expected + if is_likely { excess } else { 0 };
         Some(Self { left, expected, ..self })
     }
 }

@@ -20,6 +20,7 @@ use std::sync::Arc;
 use tokio::sync::mpsc;
 
 mod heaviest_blocks;
+mod heavy_writers;
 
 /// The fixture's only client.
 fn client() -> SecretKey {

@@ -1,0 +1,49 @@
+//! An account that emits large logs slows down only itself.
+
+use super::*;
+use quorate_types::codec::List;
+use quorate_types::contracts::Log;
+use quorate_types::receipt::{Event, ReceiptStatus};
+use quorate_types::state::StateError;
+use quorate_types::{Address, Amount};
+
+struct Empty;
+
+impl StateReader for Empty {
+    fn get(&self, _: &StateKey) -> Result<Option<StateValue>, StateError> {
+        Ok(None)
+    }
+}
+
+fn call(seed: u8, gas: u64) -> Transaction {
+    let key = SecretKey::from_seed(&[seed; 32]);
+    let step = Instruction::CallContract {
+        address: Address([1; 20]),
+        value: Amount(0),
+        gas,
+        input: Bytes::default(),
+    };
+    let body = TransactionBody::new(CHAIN, key.public().into(), Nonce(0), vec![step]).unwrap();
+    Transaction::sign(body, CHAIN, &[&key]).unwrap()
+}
+
+fn logged(transaction: &Transaction, bytes: usize) -> Receipt {
+    let log = Log::new(Address([1; 20]), List::default(), Bytes::new(vec![0; bytes]).unwrap());
+    let (logs, contracts, balances) = (List::new(vec![log]).unwrap(), List::default(), List::default());
+    let events =
+        List::new(vec![Event::ContractRan { gas_used: 1, created: None, contracts, logs, balances }])
+            .unwrap();
+    Receipt { transaction: transaction.id(), status: ReceiptStatus::Success, events }
+}
+
+#[test]
+fn a_heavy_writer_leaves_enough_for_the_highest_gas_limit() {
+    let (mut pace, heavy, light) = (Pace::new(), call(1, 360_000), call(2, TRANSACTION_GAS_MAX));
+    pace.find_heavy_writers(&[heavy.clone(), light.clone()], &[logged(&heavy, 40_000), logged(&light, 32)]);
+    // A bucket that is dated in the future does not refill during the test.
+    pace.bucket = Bucket { spent: 1, at: Instant::now() + Duration::from_secs(3_600) };
+    let rest =
+        std::iter::successors(Some(pace.allowance()), |left| left.after(&Empty, &heavy)).last().unwrap();
+    assert!(rest.expected > EXCESS_MAX / 3, "proposals in flight hold back what it may write");
+    assert_eq!(rest.after(&Empty, &light).map(|after| after.expected), Some(rest.expected));
+}
