@@ -8,7 +8,7 @@ macro_rules! every {
         pub(crate) fn $name() -> Vec<$enum> {
             let listed = |value: &$enum| match value {
                 $($enum::$variant { .. } => (),)*
-                $($(#[cfg(feature = "v0_5")] $enum::$later { .. } => (),)*)?
+                $($($enum::$later { .. } => (),)*)?
             };
             let all = vec![$($enum::$variant $fields,)*];
             all.iter().for_each(listed);

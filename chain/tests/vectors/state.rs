@@ -165,6 +165,7 @@ fn shown_key(key: &StateKey) -> Value {
         StateKey::DataValue(namespace, key) => {
             json!({ "type": "data_value", "namespace": namespace, "key": key })
         }
+        other => panic!("{other:?} belongs to protocol version 3"),
     }
 }
 
@@ -227,6 +228,7 @@ fn shown_value(value: &StateValue) -> Value {
             "type": "data_head", "owner": owner, "payer": payer, "height": height, "digest": digest, "length": length,
         }),
         StateValue::DataValue(value) => json!({ "type": "data_value", "value": value }),
+        other => panic!("{other:?} belongs to protocol version 3"),
     }
 }
 

@@ -176,6 +176,7 @@ fn approvals() -> Vec<Value> {
             Decision::Parameters(parameters, rules) => ("Parameters", encode(&(parameters, rules))),
             Decision::Admin(account) => ("Admin", encode(&account)),
             Decision::Seat(SeatChange { leaves, card }) => ("Seat", encode(&(leaves, card))),
+            other => panic!("{other:?} belongs to protocol version 3"),
         };
         let one = |approval: &Approval| {
             let identity = identity_key(approval.seat.0).public();

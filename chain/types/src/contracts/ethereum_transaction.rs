@@ -220,13 +220,13 @@ mod tests {
         #![proptest_config(ProptestConfig { rng_seed: proptest::test_runner::RngSeed::Fixed(47), ..ProptestConfig::with_cases(200) })]
 
         #[test]
-        fn a_changed_byte_never_keeps_the_sender(nonce: u64, value: u128, input: Vec<u8>, at: usize, bit in 0..8) {
+        fn a_changed_byte_never_keeps_the_sender(nonce: u64, value: u128, input: Vec<u8>, at: usize, bit in 0..8u8) {
             let mut raw = sign_ethereum_transaction(&key(), 1337, nonce, 50_000, None, value, &input);
             let decoded = EthereumTransaction::decode(&raw).unwrap();
             prop_assert_eq!((decoded.nonce, decoded.value, decoded.input), (nonce, value.into(), &input[..]));
             prop_assert_eq!(decoded.sender(), Some(key().address()));
             let at = at % raw.len();
-            raw[at] ^= 1 << bit;
+            raw[at] ^= 1u8 << bit;
             let sender = EthereumTransaction::decode(&raw).ok().and_then(|changed| changed.sender());
             prop_assert_ne!(sender, Some(key().address()));
         }
