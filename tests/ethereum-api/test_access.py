@@ -39,7 +39,7 @@ class Requests(NodeTest):
         self.assertIn("more than 1000", post([CHAIN_ID] * 1001)[1]["error"]["message"])
         self.assertEqual(post(b"", **{"Content-Length": "1048577"})[0].status, 413)
         self.assertEqual(post(b"{")[1]["error"]["code"], -32700)
-        self.fails(-32601, "the method status does not exist/is not available", "status")
+        self.fails(-32601, "the method status does not exist/is not available. This port serves the Ethereum API", "status")
         self.fails(-32000, "the node holds no keys", "eth_sendTransaction", {})
         self.fails(-32602, "missing value for required argument 0", "eth_getBalance")
         self.fails(-32602, "invalid argument 0: hex string without 0x prefix", "eth_sendRawTransaction", "02")

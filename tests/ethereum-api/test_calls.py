@@ -52,7 +52,33 @@ class Calls(NodeTest):
         self.fails(-32000, "gas required exceeds allowance (16777216)", "eth_estimateGas", {"to": TARGET}, "latest", endless)
         self.fails(-32000, "out of gas", "eth_call", {"to": TARGET, "gas": hex(2**60)}, "latest", endless)
         self.fails(-32000, "insufficient funds", "eth_estimateGas", {**plain, "from": Wallet().address})
-        self.fails(3, "cannot receive value", "eth_estimateGas", {**plain, "to": "0x" + "ff" * 20})
+        self.fails(3, "cannot receive value, because it is reserved for a native asset", "eth_estimateGas", {**plain, "to": "0x" + "ff" * 20})
+        self.fails(3, "quorate tx link-address", "eth_estimateGas", {**plain, "to": "0xfffffffe" + "11" * 16})
+        self.fails(-32000, "max code size exceeded: the constructor returned more than 24576", "eth_estimateGas", {"data": "0x6160016000f3"})
+        self.fails(-32000, "oversized data", "eth_estimateGas", {"to": TARGET, "data": data(bytes(70_000))})
+
+    def test_an_estimate_also_covers_the_next_second(self) -> None:
+        wallet = self.node.wallets[6]
+        # The contract writes to the slot whose key is the block's timestamp.
+        contract = transact(wallet, None, init_code(bytes.fromhex("424255")))["contractAddress"]
+
+        def estimate_in_the_second_of_a_call() -> int | None:
+            block = call("eth_getBlockByNumber", transact(wallet, contract)["blockNumber"], False)
+            gas = int(call("eth_estimateGas", {"to": contract}), 16)
+            return gas if int(time.time()) == int(block["timestamp"], 16) else None
+
+        self.assertGreater(wait_for(estimate_in_the_second_of_a_call), 21_000 + 20_000)
+
+    def test_a_frozen_contract_is_named_as_the_cause(self) -> None:
+        contract = transact(self.node.wallets[5], None, init_code(bytes.fromhex("60015f55")))["contractAddress"]
+        # This code calls the contract, and then reverts without data.
+        caller = {TARGET: {"code": f"0x5f5f5f5f5f73{contract[2:]}5af15f5ffd"}}
+        self.assertEqual(self.fails(3, "", "eth_call", {"to": TARGET}, "latest", caller).message, "execution reverted")
+        self.node.native("set-status", "--address", contract, "--status", "frozen")
+        direct = self.fails(-32000, "is frozen", "eth_estimateGas", {"to": contract})
+        indirect = self.fails(3, "is frozen", "eth_call", {"to": TARGET}, "latest", caller)
+        for error in (direct, indirect):
+            self.assertIn(contract, error.message.lower())
 
     def test_overrides_replace_state_and_block(self) -> None:
         wallet = self.node.wallets[1]

@@ -71,6 +71,7 @@ class Transactions(NodeTest):
         for message, bad in [
             ("nonce too high", wallet.sign(10**9, to)),
             ("insufficient funds for gas * price + value", wallet.sign(0, to, value=2**200)),
+            (f"have {10**22} want {2**256 - 1}", wallet.sign(0, to, value=2**256 - 1)),
             ("intrinsic gas too low", wallet.sign(0, to, gas=20_999)),
             ("exceeds block gas limit", wallet.sign(0, to, gas=2**24 + 1)),
             ("max initcode size exceeded", wallet.sign(0, None, bytes(49_153))),

@@ -118,7 +118,13 @@ fn unsupported(method: &str) -> Error {
         ),
         _ => {
             let method: String = method.chars().take(64).collect();
-            Error::unknown_method(format!("the method {method} does not exist/is not available"))
+            // Every Ethereum method has a namespace, unlike the native `status`, `account` and `block`.
+            let hint = if method.contains('_') {
+                ""
+            } else {
+                ". This port serves the Ethereum API, and the native API has another port"
+            };
+            Error::unknown_method(format!("the method {method} does not exist/is not available{hint}"))
         }
     }
 }

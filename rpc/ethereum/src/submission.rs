@@ -10,7 +10,11 @@ use quorate_types::contracts::{
 use quorate_types::execution::{evm_account, intrinsic_gas};
 use quorate_types::state::{ContractReader, Roles, StateReader};
 use quorate_types::{Address, Amount, Rejection, Transaction, Word};
-use tokio::sync::oneshot;
+use std::time::Duration;
+use tokio::sync::{mpsc, oneshot};
+
+/// The time after which a transaction is submitted again if the node was too busy to check it.
+const BUSY_PAUSE: Duration = Duration::from_millis(100);
 
 /// Puts a raw transaction into the mempool, and returns its hash.
 pub(crate) async fn send(context: &Context, raw: &[u8]) -> Result<Word> {
@@ -29,18 +33,27 @@ pub(crate) async fn send(context: &Context, raw: &[u8]) -> Result<Word> {
     if needs_deployer || inner.value != Word::ZERO {
         context.chain.with_latest(|state| check_sender(state, sender, &inner, needs_deployer))?;
     }
-    let (verdict, hash) = (submit(context, transaction).await?, Word::keccak(raw));
+    let (verdict, hash) = (submit(&context.node.submit, transaction).await?, Word::keccak(raw));
     if matches!(verdict, Ok(()) | Err(Rejection::Duplicate)) {
         context.submissions.record(hash, sender, inner.nonce);
     }
     verdict.map(|()| hash).map_err(|rejection| explain(&rejection, sender))
 }
 
-async fn submit(context: &Context, transaction: Transaction) -> Result<std::result::Result<(), Rejection>> {
-    let (answer, verdict) = oneshot::channel();
+/// Returns the mempool's verdict. While the node is busy, this retries for [`MEMPOOL_TIME`], because Ethereum libraries do not.
+async fn submit(
+    mempool: &mpsc::Sender<Submission>,
+    transaction: Transaction,
+) -> Result<std::result::Result<(), Rejection>> {
     let submitted = async {
-        context.node.submit.send(Submission { transaction, answer }).await.ok()?;
-        verdict.await.ok()
+        loop {
+            let (answer, verdict) = oneshot::channel();
+            mempool.send(Submission { transaction: transaction.clone(), answer }).await.ok()?;
+            match verdict.await.ok()? {
+                Err(Rejection::Busy) => tokio::time::sleep(BUSY_PAUSE).await,
+                verdict => return Some(verdict),
+            }
+        }
     };
     let verdict = tokio::time::timeout(MEMPOOL_TIME, submitted).await.map_err(|_| {
         Error::limit(
@@ -114,12 +127,27 @@ fn check_sender(
 }
 
 pub(crate) fn insufficient_funds(sender: Address, balance: Amount, value: Word) -> Error {
-    let value = value.to_u128().map_or_else(|| value.to_string(), |value| value.to_string());
+    let value = decimal(value);
     Error::rejected(format!(
         "insufficient funds for gas * price + value: address {} have {} want {value}",
         sender.checksummed(),
         balance.0
     ))
+}
+
+/// Formats a word as a decimal number, by repeated division.
+fn decimal(mut word: Word) -> String {
+    let mut digits = String::new();
+    while digits.is_empty() || word != Word::ZERO {
+        let mut remainder = 0_u16;
+        for byte in &mut word.0 {
+            let dividend = remainder * 256 + u16::from(*byte);
+            *byte = (dividend / 10).to_le_bytes()[0];
+            remainder = dividend % 10;
+        }
+        digits.insert_str(0, &remainder.to_string());
+    }
+    digits
 }
 
 pub(crate) fn not_a_deployer(sender: Address) -> Error {
@@ -133,7 +161,7 @@ pub(crate) fn wrong_chain(found: u64, expected: u64) -> Error {
     Error::rejected(format!("invalid sender: invalid chain id for signer: have {found} want {expected}"))
 }
 
-fn oversized(bytes: usize) -> Error {
+pub(crate) fn oversized(bytes: usize) -> Error {
     Error::rejected(format!(
         "oversized data: transaction size {bytes}, limit {INPUT_BYTES_MAX} including a wrapper of about 70 bytes"
     ))
@@ -151,7 +179,7 @@ fn explain(rejection: &Rejection, sender: Address) -> Error {
         Rejection::Duplicate => "already known".to_owned(),
         Rejection::NonceTaken(_) => "replacement transaction underpriced".to_owned(),
         Rejection::PoolFull => return Error::limit("txpool is full"),
-        Rejection::Busy | Rejection::DiskLow => return Error::limit(rejection.to_string()),
+        Rejection::DiskLow => return Error::limit(rejection.to_string()),
         Rejection::UnknownAccount(_) => format!(
             "the address {sender} has no account on this chain. Ask an admin to register it. On an open chain, \
              a first transfer to the address also creates its account"
@@ -176,4 +204,26 @@ fn explain(rejection: &Rejection, sender: Address) -> Error {
         Rejection::Internal(cause) => return Error::internal(cause),
         _ => rejection.to_string(),
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_types::crypto::SecretKey;
+    use quorate_types::{ChainId, Height, Instruction, Nonce, TransactionBody};
+
+    #[tokio::test]
+    async fn a_busy_node_gets_the_transaction_again() {
+        let (key, chain) = (SecretKey::from_seed(&[1; 32]), ChainId([2; 32]));
+        let step = Instruction::RequireHeightBelow { height: Height(9) };
+        let body = TransactionBody::new(chain, key.public().into(), Nonce(0), vec![step]).unwrap();
+        let transaction = Transaction::sign(body, chain, &[&key]).unwrap();
+        let (mempool, mut submissions) = mpsc::channel::<Submission>(1);
+        tokio::spawn(async move {
+            for verdict in [Rejection::Busy, Rejection::Busy, Rejection::PoolFull] {
+                submissions.recv().await.unwrap().answer.send(Err(verdict)).unwrap();
+            }
+        });
+        assert_eq!(submit(&mempool, transaction).await, Ok(Err(Rejection::PoolFull)));
+    }
 }

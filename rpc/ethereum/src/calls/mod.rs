@@ -15,6 +15,7 @@ use crate::context::Context;
 use crate::encoding::{Data, Json, Quantity, json};
 use crate::error::{Error, Result};
 use crate::params::BlockId;
+use quorate_types::contracts::INPUT_BYTES_MAX;
 use quorate_types::execution::{RunResult, intrinsic_gas};
 use serde_json::{Value, json};
 use simulation::Simulation;
@@ -32,13 +33,13 @@ async fn simulate<T: Send + 'static>(
     context: &Arc<Context>,
     client: IpAddr,
     request: CallRequest,
-    method: fn(&Simulation<'_>) -> Result<T>,
+    method: fn(&mut Simulation<'_>) -> Result<T>,
 ) -> Result<T> {
     let shared = Arc::clone(context);
     let job = move |deadline| {
-        shared
-            .chain
-            .with_state(request.block, |view| method(&Simulation::new(&shared, view, &request, deadline)?))
+        shared.chain.with_state(request.block, |view| {
+            method(&mut Simulation::new(&shared, view, &request, deadline)?)
+        })
     };
     context.calls.run(client, job).await
 }
@@ -55,13 +56,27 @@ pub(crate) async fn estimate_gas(
     client: IpAddr,
     request: CallRequest,
 ) -> Result<Quantity> {
-    simulate(context, client, request.in_next_block(), lowest_gas).await.map(Quantity)
+    simulate(context, client, request.in_next_block(), sufficient_gas).await.map(Quantity)
+}
+
+/// Returns a gas limit that suffices in this second and in the next. A contract that keys its storage by `block.timestamp`
+/// overwrites a slot in the second of its last call, but creates one afterwards, which costs more.
+fn sufficient_gas(simulation: &mut Simulation<'_>) -> Result<u64> {
+    let gas = lowest_gas(simulation)?;
+    if !simulation.leave_latest_second() {
+        return Ok(gas);
+    }
+    // A call that fails a second later, for example at a deadline, can still succeed now.
+    Ok(lowest_gas(simulation).map_or(gas, |later| later.max(gas)))
 }
 
 /// Searches for the lowest sufficient gas limit. That exceeds the gas that is spent, because a call forwards only 63/64
 /// of the remaining gas, and because contracts can inspect it.
 fn lowest_gas(simulation: &Simulation<'_>) -> Result<u64> {
     let call = &simulation.call;
+    if call.input.len() > INPUT_BYTES_MAX {
+        return Err(crate::submission::oversized(call.input.len()));
+    }
     let first = simulation.run(call.gas)?;
     if matches!(&first.result, RunResult::Halted(reason) if reason.contains("out of gas")) {
         return Err(Error::rejected(format!("gas required exceeds allowance ({})", call.gas)));

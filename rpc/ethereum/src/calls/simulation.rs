@@ -11,7 +11,7 @@ use crate::submission::{check_input, insufficient_funds, not_a_deployer, wrong_c
 use crate::workers::Deadline;
 use quorate_evm::EvmExecutor;
 use quorate_types::contracts::{
-    AccessList, BASE_GAS, CREATE2_FACTORY, ContractMode, GAS_PER_WORK, TRANSACTION_GAS_MAX,
+    AccessList, BASE_GAS, CODE_BYTES_MAX, CREATE2_FACTORY, ContractMode, GAS_PER_WORK, TRANSACTION_GAS_MAX,
 };
 use quorate_types::execution::{
     Call, ContractEngine, Effects, Environment, Run, RunResult, check_effects, evm_account,
@@ -33,6 +33,8 @@ pub(super) struct Simulation<'a> {
     environment: Environment,
     parameters: Parameters,
     has_overrides: bool,
+    /// The timestamp of the latest block, if the call runs in the next block at the current time.
+    latest_second: Option<u64>,
     deadline: Deadline,
 }
 
@@ -55,7 +57,25 @@ impl<'a> Simulation<'a> {
         let call = request.transaction.call(gas);
         check_input(gas, call.to, call.input, &call.access_list)?;
         let has_overrides = !request.state_overrides.is_empty();
-        Ok(Self { call, evm: &context.evm, state, environment, parameters, has_overrides, deadline })
+        let runs_now = request.block == BlockId::Pending && request.block_overrides.time.is_none();
+        let latest_second = runs_now.then_some(view.timestamp_ms.0 / 1_000);
+        Ok(Self {
+            call,
+            evm: &context.evm,
+            state,
+            environment,
+            parameters,
+            has_overrides,
+            latest_second,
+            deadline,
+        })
+    }
+
+    /// Advances the time by a second if it equals that of the latest block, and returns whether it did.
+    pub(super) fn leave_latest_second(&mut self) -> bool {
+        let is_equal = self.latest_second == Some(self.environment.timestamp);
+        self.environment.timestamp += u64::from(is_equal);
+        is_equal
     }
 
     /// Converts the result of reading the overlay, which fails after the deadline.
@@ -82,7 +102,7 @@ impl<'a> Simulation<'a> {
             RunResult::Success(effects) => return self.check_quota(&effects).map(|()| effects),
             RunResult::Reverted(data) if data.is_empty() => Error::reverted(self.refusal()?, &data),
             RunResult::Reverted(data) => Error::reverted(revert_reason::decode(&data), &data),
-            RunResult::Halted(reason) => Error::rejected(reason),
+            RunResult::Halted(reason) => Error::rejected(self.exception(reason)),
             RunResult::InsufficientBalance => insufficient_funds(
                 sender,
                 self.in_time(evm_account(&self.state, sender))?.balance,
@@ -93,7 +113,28 @@ impl<'a> Simulation<'a> {
         })
     }
 
-    /// Explains a revert that the chain's rules caused, which has no data (C14, C20).
+    /// Rewords the exceptions of the EVM that hide their cause.
+    fn exception(&self, reason: String) -> String {
+        match self.call.to {
+            // The outermost call is static only if its contract is frozen (C19).
+            Some(to) if reason.contains("static call") => format!("{reason}: {}", frozen(to)),
+            None if reason == "create contract size limit" => {
+                format!("max code size exceeded: the constructor returned more than {CODE_BYTES_MAX} bytes")
+            }
+            _ => reason,
+        }
+    }
+
+    /// Returns a frozen contract that the call accesses. This runs the call again, and finds nothing if its time runs out.
+    fn frozen_contract(&self, to: Address) -> Option<Address> {
+        let (_, accessed) = self.run_with_accesses(self.call.access_list.clone()).ok()?;
+        let mut addresses = [to].into_iter().chain(accessed.into_iter().map(|(address, _)| address));
+        addresses.find(|address| {
+            evm_account(&self.state, *address).is_ok_and(|account| account.is_frozen_contract())
+        })
+    }
+
+    /// Explains a revert that the chain's rules caused, which has no data (C14, C19, C20).
     fn refusal(&self) -> Result<Option<String>> {
         let Some(to) = self.call.to else { return Ok(None) };
         let account = |address| self.in_time(evm_account(&self.state, address));
@@ -104,9 +145,17 @@ impl<'a> Simulation<'a> {
         }
         let target = account(to)?;
         let cannot_receive = target.rejects_value() || (!self.environment.open && target.status.is_none());
-        Ok((self.call.value != Word::ZERO && cannot_receive).then(|| {
-            format!("the address {} cannot receive value, because it has no open account", to.checksummed())
-        }))
+        if self.call.value == Word::ZERO || !cannot_receive {
+            return Ok(self.frozen_contract(to).map(frozen));
+        }
+        let cause = match to.0 {
+            [0xff, 0xff, 0xff, 0xff, ..] => "it is reserved for a native asset",
+            _ if target.owner.is_none() => {
+                "it is reserved for a native account and is not linked. Link it with `quorate tx link-address`"
+            }
+            _ => "it has no open account",
+        };
+        Ok(Some(format!("the address {} cannot receive value, because {cause}", to.checksummed())))
     }
 
     /// Applies the state quota (C22). It is skipped for an unknown sender, and if the state is overridden.
@@ -124,6 +173,10 @@ impl<'a> Simulation<'a> {
             Some(error) => Err(Error::rejected(error.to_string())),
         }
     }
+}
+
+fn frozen(contract: Address) -> String {
+    format!("the contract {} is frozen, so it can only be read", contract.checksummed())
 }
 
 /// Returns the environment of the requested block. For `pending`, that is the next block at the current time.
