@@ -6,7 +6,7 @@ from datetime import datetime, timedelta, timezone
 import pytest
 from quorate import Signer, encoding, errors, steps
 
-from network import Devnet
+from network import ROOT, Devnet
 
 #: `Error("no input")`.
 REVERT_DATA = "08c379a0" + f"{32:064x}{8:064x}" + b"no input".hex().ljust(64, "0")
@@ -44,6 +44,49 @@ def test_the_command_line_deploys_and_calls_for_a_multisig_account(devnet, clien
     devnet.cli("tx", "sign", path, "--key", second_key)
     height = json.loads(devnet.cli("tx", "submit", path, "--wait", "--json").stdout)["height"]
     assert client.api.account(address, min_height=height)["balances"][0]["amount"] == "8"
+
+
+def test_the_command_line_names_the_cause_of_a_mistake(tmp_path):
+    with Devnet(tmp_path, 1, "--contracts", "deployers") as devnet:
+        def tx(*command, key=devnet.keys[0]):
+            done = devnet.cli("tx", *command, "--key", key, "--wait", check=False)
+            return done.stdout + done.stderr
+
+        def deploy(content, *options, name="code.json", **sender):
+            (tmp_path / name).write_text(content if isinstance(content, str) else json.dumps(content))
+            return tx("deploy", tmp_path / name, *options, **sender)
+
+        assert "Compile it first" in deploy("contract A {}", name="A.sol")
+        assert "lacks the role deployer" in deploy(INIT_CODE, key=devnet.keys[1])
+        assert "The constructor failed, or returned more than 24576 bytes" in deploy("6160016000f3")
+        assert "has 24577 bytes of code" in deploy({"bytecode": INIT_CODE, "deployedBytecode": "0x" + "00" * 24_577})
+        token = (ROOT / "node/bench/src/erc20/token.hex").read_text()
+        assert "would give tokens to the CREATE2 factory" in deploy(token)
+        assert "success" in deploy(token, "--gas", 2_000_000)
+        owned = {"bytecode": INIT_CODE, "abi": [{"type": "constructor", "inputs": [{"type": "address"}]}]}
+        assert "takes (address), which needs at least 32 bytes, but --arguments has 20" in deploy(owned, "--arguments", "12" * 20)
+        assert "success" in deploy(owned, "--arguments", WORD)
+        address = encoding.contract_address(INIT_CODE + WORD)
+
+        assert f"Use `quorate tx call --to {address} --value" in tx("transfer", "--to", address, "--amount", 1)
+        for number in (0, 0x12, 0x1234):
+            assert "there is no contract" in tx("call", "--to", f"0x{number:040x}", "--value", 5)
+        assert "success" in tx("call", "--to", f"0x{4:040x}", "--input", WORD)
+        call = ["call", "--to", address, "--input", WORD]
+        assert "Check the amount" in tx(*call, "--value", 10**30)
+        Signer.generate().save(unknown := tmp_path / "unknown.json")
+        assert "quorate tx register-account" in tx(*call, key=unknown)
+        tx("set-status", "--address", address, "--status", "frozen")
+        for gas in ([], ["--gas", 50_000]):
+            assert f"The contract {address} is frozen" in tx(*call, *gas)
+
+        wallet = "0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266"
+        for cause, mistyped in {"EIP-55": wallet[:-1] + "7", "40 hex digits": wallet[:-1], "start with 0x": wallet[2:], "reserved": devnet.other.address.evm}.items():
+            assert cause in tx("transfer", "--to", mistyped, "--amount", 1)
+        review = devnet.cli("tx", "transfer", "--account", wallet, "--to", devnet.other.address, "--amount", 1, "--out", tmp_path / "pay.tx")
+        assert f"from {wallet} to" in review.stderr and f" is {wallet}" in review.stdout
+        assert "warning" not in tx("set-roles", "--address", wallet, "--role", "member,auditor,deployer")
+        assert f"{wallet} loses: auditor\n" in tx("set-roles", "--address", wallet, "--role", "member,deployer")
 
 
 def test_the_sdk_calls_atomically_and_exactly_once(devnet, client, me):

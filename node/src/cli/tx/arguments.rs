@@ -8,7 +8,7 @@ use clap::Args;
 use quorate_rpc_client::types::Time;
 use quorate_rpc_client::types::idempotency::IdempotencyKey;
 use quorate_types::codec::DecodeError;
-use quorate_types::{AccountId, ChainId, Instruction, Step};
+use quorate_types::{AccountId, Address, ChainId, Instruction, Step};
 use std::path::PathBuf;
 
 /// How a transaction is sent.
@@ -29,10 +29,10 @@ pub(crate) struct SigningArgs {
     #[arg(long = "key", value_name = "FILE", required_unless_present_all = ["account", "out"])]
     pub(super) keys: Vec<PathBuf>,
     /// The address of the sending account [default: the address of the first --key].
-    #[arg(long, value_name = "ADDRESS")]
+    #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
     pub(super) account: Option<AccountId>,
     /// An account whose quota pays for the transaction instead of the sender's. The sponsor must sign too.
-    #[arg(long, value_name = "ADDRESS")]
+    #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
     pub(super) sponsor: Option<AccountId>,
     /// The last block height at which the transaction can be included. 0 means no limit.
     #[arg(long, value_name = "H", default_value_t = 0)]
@@ -80,6 +80,21 @@ impl SigningArgs {
         let before = before.map(|time_ms| Instruction::RequireTimeBefore { time_ms });
         Ok(from.into_iter().chain(before).map(Step::from).collect())
     }
+}
+
+/// Parses an account's address, and names the mistake in a text that looks like an Ethereum address.
+pub(super) fn account_id(text: &str) -> Result<AccountId, String> {
+    text.parse::<AccountId>().map_err(|error| match text.parse::<Address>() {
+        Ok(_) => {
+            "this address is reserved. Use the quorate1… address that `quorate query address` shows for it"
+                .to_owned()
+        }
+        Err(cause) if text.starts_with("0x") => format!("invalid Ethereum address: {cause}"),
+        Err(_) if format!("0x{text}").parse::<Address>().is_ok() => {
+            "an Ethereum address must start with 0x".to_owned()
+        }
+        Err(_) => error.to_string(),
+    })
 }
 
 /// For `map_err`: names what was too long or too many.

@@ -1,6 +1,6 @@
 //! One command an instruction.
 
-use super::arguments::{SigningArgs, bad};
+use super::arguments::{SigningArgs, account_id, bad};
 use crate::cli::amounts::{AmountArg, Unit, Units};
 use crate::error::CliError;
 use clap::{Subcommand, ValueEnum};
@@ -20,7 +20,7 @@ pub(crate) enum InstructionCommand {
     #[command(visible_alias = "send")]
     Transfer {
         /// The address of the receiving account.
-        #[arg(long, value_name = "ADDRESS")]
+        #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
         to: AccountId,
         /// The amount, such as "5.25 EUR". A whole number without a symbol counts the asset's smallest units,
         /// so with two decimals 525 means 5.25.
@@ -63,7 +63,7 @@ pub(crate) enum InstructionCommand {
     /// Register a new account with its roles.
     RegisterAccount {
         /// The new account's address, as printed by `quorate keys account`, or a wallet's Ethereum address.
-        #[arg(long, value_name = "ADDRESS")]
+        #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
         address: AccountId,
         /// The id of the organisation to which the account belongs.
         #[arg(long, value_name = "ID")]
@@ -80,7 +80,7 @@ pub(crate) enum InstructionCommand {
     /// threshold.
     SetKeys {
         /// The address of the account to change [default: the sending account].
-        #[arg(long, value_name = "ADDRESS")]
+        #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
         address: Option<AccountId>,
         /// The name or Ethereum address of a key that can sign for the account, with an optional weight (1 if
         /// omitted). Repeat the option for up to 16 keys. Without it, only the key in the account's address can sign.
@@ -95,7 +95,7 @@ pub(crate) enum InstructionCommand {
     /// Replace an account's roles.
     SetRoles {
         /// The address of the account to change.
-        #[arg(long, value_name = "ADDRESS")]
+        #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
         address: AccountId,
         /// The account's complete new list of roles: admin, issuer, member, auditor or deployer. Without any
         /// role, the account cannot send transactions.
@@ -110,7 +110,7 @@ pub(crate) enum InstructionCommand {
     /// this one too.
     SetOrganisation {
         /// The address of the account to change.
-        #[arg(long, value_name = "ADDRESS")]
+        #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
         address: AccountId,
         /// The organisation's id.
         #[arg(long, value_name = "KEY")]
@@ -124,7 +124,7 @@ pub(crate) enum InstructionCommand {
     /// that the account holds no assets.
     SetStatus {
         /// The address of the account to change [default: the sending account].
-        #[arg(long, value_name = "ADDRESS")]
+        #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
         address: Option<AccountId>,
         /// The new status.
         #[arg(long)]
@@ -167,7 +167,7 @@ pub(crate) enum InstructionCommand {
         #[arg(long, value_name = "ID")]
         asset: AssetId,
         /// The address of the receiving account.
-        #[arg(long, value_name = "ADDRESS")]
+        #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
         to: AccountId,
         /// The amount, such as "5.25 EUR". A whole number without a symbol counts the asset's smallest units,
         /// so with two decimals 525 means 5.25.
@@ -194,7 +194,7 @@ pub(crate) enum InstructionCommand {
         #[arg(long, value_name = "ID")]
         asset: AssetId,
         /// The address of the account that holds the asset.
-        #[arg(long, value_name = "ADDRESS")]
+        #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
         holder: AccountId,
         /// Unfreeze the holder, so that it can send and receive the asset again.
         #[arg(long)]
@@ -214,7 +214,7 @@ pub(crate) enum InstructionCommand {
         #[arg(long, value_name = "FILE", conflicts_with = "value")]
         file: Option<PathBuf>,
         /// The address of the account whose namespace contains the entry [default: the sending account].
-        #[arg(long, value_name = "ADDRESS")]
+        #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
         namespace: Option<AccountId>,
         #[command(flatten)]
         signing: SigningArgs,
@@ -225,7 +225,7 @@ pub(crate) enum InstructionCommand {
         #[arg(long, value_name = "TEXT")]
         data_key: String,
         /// The address of the account whose namespace contains the entry [default: the sending account].
-        #[arg(long, value_name = "ADDRESS")]
+        #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
         namespace: Option<AccountId>,
         #[command(flatten)]
         signing: SigningArgs,
@@ -236,10 +236,10 @@ pub(crate) enum InstructionCommand {
         #[arg(long, value_name = "TEXT")]
         data_key: String,
         /// The address of the new owner.
-        #[arg(long, value_name = "ADDRESS")]
+        #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
         to: AccountId,
         /// The address of the account whose namespace contains the entry [default: the sending account].
-        #[arg(long, value_name = "ADDRESS")]
+        #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
         namespace: Option<AccountId>,
         #[command(flatten)]
         signing: SigningArgs,

@@ -1,8 +1,8 @@
 //! The commands that call and deploy contracts, with their gas estimates and their results.
 
-use super::arguments::{SigningArgs, bad};
+use super::arguments::{SigningArgs, account_id, bad};
+use super::checks::{check_callee, check_grants, failure_of};
 use crate::cli::amounts::{AmountArg, Unit};
-use crate::cli::receipts::failure;
 use crate::error::CliError;
 use clap::{Args, Subcommand};
 use quorate_input::FileKind;
@@ -12,14 +12,12 @@ use quorate_platform::output::Output;
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::block::{Outcome, ReceiptView};
 use quorate_rpc_client::types::contract_calls::{
-    ESTIMATED_GAS, Estimated, GasEstimate, created_address, deployment, revert_data, revert_details,
-    revert_reason,
+    ESTIMATED_GAS, Estimated, GasEstimate, created_address, deployment, revert_data, revert_reason,
 };
-use quorate_rpc_client::types::contracts::{AnyAddress, EthereumAddress, EthereumAddressView};
-use quorate_rpc_client::types::state::{Rules, StateAnswer};
+use quorate_rpc_client::types::state::Rules;
 use quorate_rpc_client::types::version_3::{check_version_3, needs_version_3};
 use quorate_types::codec::Bytes;
-use quorate_types::contracts::{BASE_GAS, LinkKind, TRANSACTION_GAS_MAX};
+use quorate_types::contracts::{BASE_GAS, CODE_BYTES_MAX, LinkKind, TRANSACTION_GAS_MAX};
 use quorate_types::receipt::{Event, ExecutionError};
 use quorate_types::{
     AccountId, Address, AssetId, Digest, Instruction, PublicKey, Step, TransactionBody, Word,
@@ -73,7 +71,7 @@ pub(crate) enum ContractCommand {
     /// link is permanent.
     LinkAddress {
         /// The address of the native account to link [default: the sending account].
-        #[arg(long, value_name = "ADDRESS")]
+        #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
         address: Option<AccountId>,
         /// The id of an asset to link instead. The sender must be its issuer.
         #[arg(long, value_name = "ID", conflicts_with = "address")]
@@ -114,15 +112,52 @@ fn salt(text: &str) -> Result<Word, String> {
     word.map_err(|_| "expected a number, or 0x and 64 hex digits".to_owned())
 }
 
-fn read_hex(path: &Path) -> Result<Vec<u8>, CliError> {
+/// Reads a file in hex, or the init code of an artifact whose constructor gets `arguments`.
+fn read_hex(path: &Path, arguments: &[u8]) -> Result<Vec<u8>, CliError> {
     let mut text = read_as(path, FileKind::OTHER)?;
+    if path.extension().is_some_and(|extension| extension == "sol" || extension == "vy") {
+        return Err(CliError::in_file(
+            path,
+            "this is source code. Compile it first, for example with `forge build`, and pass the JSON artifact",
+        ));
+    }
     if text.trim_start().starts_with('{') {
         let artifact: Value = serde_json::from_str(&text).map_err(|error| CliError::in_file(path, error))?;
-        let code = artifact["bytecode"].as_str().or_else(|| artifact["bytecode"]["object"].as_str());
+        check_artifact(&artifact, arguments).map_err(|error| CliError::in_file(path, error))?;
+        let code = code_in(&artifact["bytecode"]);
         text =
             code.ok_or_else(|| CliError::in_file(path, "the artifact has no field `bytecode`"))?.to_owned();
     }
     text.parse().map(|Hex(bytes)| bytes).map_err(|error| CliError::in_file(path, error))
+}
+
+/// Returns the hex digits of an artifact's field, in the form of Hardhat or Foundry.
+fn code_in(field: &Value) -> Option<&str> {
+    field.as_str().or_else(|| field["object"].as_str())
+}
+
+/// Rejects a contract that is too large, and arguments that are too short for its constructor.
+fn check_artifact(artifact: &Value, arguments: &[u8]) -> Result<(), String> {
+    let size = code_in(&artifact["deployedBytecode"]).unwrap_or_default().trim_start_matches("0x").len() / 2;
+    if size > CODE_BYTES_MAX {
+        return Err(format!(
+            "the contract has {size} bytes of code, but the limit is {CODE_BYTES_MAX}. Enable the optimiser, or split it"
+        ));
+    }
+    let constructor =
+        artifact["abi"].as_array().into_iter().flatten().find(|item| item["type"] == "constructor");
+    let inputs = constructor.and_then(|item| item["inputs"].as_array()).into_iter().flatten();
+    let types: Vec<_> = inputs.filter_map(|input| input["type"].as_str()).collect();
+    if arguments.len() < 32 * types.len() {
+        return Err(format!(
+            "the constructor takes ({}), which needs at least {} bytes, but --arguments has {}. Encode the arguments with \
+             `cast abi-encode`",
+            types.join(","),
+            32 * types.len(),
+            arguments.len()
+        ));
+    }
+    Ok(())
 }
 
 impl ContractCommand {
@@ -137,12 +172,10 @@ impl ContractCommand {
     pub(super) fn instruction(&self, sender: AccountId) -> Result<Instruction, CliError> {
         match self {
             Self::Call { to, input, input_file, call, .. } => {
-                let input = input_file
-                    .as_deref()
-                    .map_or_else(|| Ok(input.clone().unwrap_or_default().0), read_hex)?;
-                if !input.is_empty() && call.gas.is_none() {
-                    check_has_code(&self.signing().sending.node.client()?, *to)?;
-                }
+                let input = match input_file {
+                    Some(path) => read_hex(path, &[])?,
+                    None => input.clone().unwrap_or_default().0,
+                };
                 Ok(Instruction::CallContract {
                     address: *to,
                     value: call.value.of_new(&Unit::native())?,
@@ -151,14 +184,15 @@ impl ContractCommand {
                 })
             }
             Self::Deploy { file, arguments, salt, call, .. } => {
-                let mut code = read_hex(file)?;
+                let Hex(arguments) = arguments.clone().unwrap_or_default();
+                let mut code = read_hex(file, &arguments)?;
                 if code.is_empty() {
                     return Err(CliError::in_file(
                         file,
                         "there is no code. An interface or abstract contract has none",
                     ));
                 }
-                code.extend(arguments.iter().flat_map(|arguments| &arguments.0));
+                code.extend(arguments);
                 deployment(
                     &code,
                     *salt,
@@ -183,20 +217,6 @@ impl ContractCommand {
     }
 }
 
-/// Rejects an address without code, because the EVM lets such a call succeed and transfers its value.
-fn check_has_code(node: &Client, address: Address) -> Result<(), CliError> {
-    let is_precompile = address.0.starts_with(&[0; 18]);
-    // A node that cannot answer reports the cause when it simulates the call.
-    let has_none = |found: StateAnswer<EthereumAddressView>| found.value.code_hash.is_none();
-    if is_precompile || !node.ask(&EthereumAddress::new(AnyAddress::Ethereum(address))).is_ok_and(has_none) {
-        return Ok(());
-    }
-    Err(CliError::Usage(format!(
-        "there is no contract at {}, so the call would run no code. Check --to and --rpc, or pass --gas to send it anyway",
-        address.checksummed()
-    )))
-}
-
 /// Fails if the transaction needs protocol version 3 and the node's chain has an earlier one.
 pub(super) fn check_version(
     node: &Client,
@@ -214,40 +234,35 @@ pub(super) fn with_gas(
     output: Output,
 ) -> Result<TransactionBody, CliError> {
     let Some(mut estimate) = GasEstimate::new(&body) else { return Ok(body) };
+    let mut is_first = true;
     loop {
         let request =
             estimate.request().map_err(|cause| CliError::Usage(format!("invalid transaction: {cause}")))?;
-        match estimate.advance(node.ask(&request)?.receipt) {
+        let receipt = node.ask(&request)?.receipt;
+        // The simulation comes first, because it reports that contracts are off.
+        if std::mem::take(&mut is_first) {
+            check_callee(node, &body.instructions)?;
+            check_grants(&receipt)?;
+        }
+        match estimate.advance(receipt) {
             Estimated::Done(body) => {
                 let gas: u64 = body.instructions.iter().filter_map(|step| step.instruction.gas_limit()).sum();
                 output.progress(&format!("the gas limit is {gas}, from a simulation"));
                 return Ok(*body);
             }
             Estimated::Fails(receipt) => {
+                let advice = if receipt.error == Some(ExecutionError::InsufficientBalance) {
+                    "Check the amount and the sender's balance"
+                } else {
+                    "If it can succeed later, give a gas limit to skip the simulation"
+                };
                 return Err(CliError::Usage(format!(
-                    "the transaction was not sent, because it fails in a simulation: {}. To send it anyway, give a gas \
-                     limit",
-                    failure_of(&receipt, &body.instructions)
+                    "the transaction was not sent, because it fails in a simulation: {}. {advice}",
+                    failure_of(node, body.account, &body.instructions, &receipt)
                 )));
             }
             _ => {}
         }
-    }
-}
-
-/// Returns the error of a failed receipt, with the contract's message or revert data.
-pub(super) fn failure_of(receipt: &ReceiptView, steps: &[Step]) -> String {
-    let reason =
-        receipt.error.map_or_else(|| "no reason given".to_owned(), failure) + &revert_details(receipt);
-    let step = receipt.instruction.and_then(|index| steps.get(usize::from(index)));
-    match step.and_then(|step| created_address(&step.instruction)) {
-        // The factory passes on no revert data.
-        Some(address) if receipt.error == Some(ExecutionError::Reverted) => format!(
-            "{reason}. Either the constructor failed, or the sender needs the role deployer, or {} exists already and \
-             you need another salt",
-            address.checksummed()
-        ),
-        _ => reason,
     }
 }
 

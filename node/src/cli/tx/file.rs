@@ -15,8 +15,9 @@ use quorate_types::codec::List;
 use quorate_types::crypto::Domain;
 use quorate_types::state::Account;
 use quorate_types::transaction::KeyWitness;
-use quorate_types::{AccountId, Address, PublicKey, Transaction};
+use quorate_types::{AccountId, Address, Instruction, PublicKey, Transaction, TransactionBody};
 use serde_json::json;
+use std::collections::BTreeSet;
 use std::path::Path;
 
 /// Adds a signature by each key. An Ed25519 key in memory signs with randomness, so that two commands never create the
@@ -108,6 +109,18 @@ pub(super) fn update(path: &Path, file: &TransactionFile) -> Result<(), CliError
     Ok(replace(path, file.to_json().as_bytes())?)
 }
 
+/// Returns the Ethereum address of each wallet that signs or is paid, because the description has only their native form.
+fn wallets(body: &TransactionBody) -> Vec<String> {
+    let paid = body.instructions.iter().filter_map(|step| match &step.instruction {
+        Instruction::Transfer { to, .. } | Instruction::Mint { to, .. } => Some(*to),
+        _ => None,
+    });
+    let accounts: BTreeSet<_> =
+        paid.chain([body.account]).chain(body.parties()).chain(body.sponsor).collect();
+    let line = |id: AccountId| Some(format!("{} is {}", id.bech32m(), id.wallet_address()?.checksummed()));
+    accounts.into_iter().filter_map(line).collect()
+}
+
 pub(super) fn show(
     path: &Path,
     file: &TransactionFile,
@@ -120,6 +133,7 @@ pub(super) fn show(
     };
     let names = |keys: &[PublicKey]| keys.iter().map(name).collect::<Vec<_>>().join("\n");
     let mut rows = vec![("chain", file.chain.to_string()), ("content", description.lines.join("\n"))];
+    rows.extend(wallets(&file.body).into_iter().map(|line| ("wallet", line)));
     rows.push(("signed by", if valid.is_empty() { "nobody".to_owned() } else { names(&valid) }));
     let mut json = json!({ "file": path, "chain_id": file.chain, "says": file.says(), "signed_by": valid, "description": description });
     let mut next = format!(

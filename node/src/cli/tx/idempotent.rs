@@ -47,7 +47,7 @@ impl Payment<'_> {
                         self.key.to_string()
                     ));
                     return match &status.committed {
-                        Some(committed) => send::report(committed, self.steps, output),
+                        Some(committed) => send::report(node, self.account, self.steps, committed, output),
                         None => Ok(output.answer(&status.message, &json!(status))?),
                     };
                 }
@@ -62,7 +62,9 @@ impl Payment<'_> {
                 }
                 _ => match deliver(node, &make()?, Signed::Now, true, output) {
                     Ok(Some(committed)) if has_time && is_repetition(&committed.receipt) => {}
-                    Ok(Some(committed)) => return send::report(&committed, self.steps, output),
+                    Ok(Some(committed)) => {
+                        return send::report(node, self.account, self.steps, &committed, output);
+                    }
                     Ok(None) => {}
                     Err(CliError::Client(error)) if has_time && is_of_nonce(&error) => {}
                     Err(error) => return Err(error),

@@ -5,6 +5,7 @@
 
 mod arguments;
 mod attach;
+mod checks;
 mod commands;
 mod contracts;
 mod file;
@@ -20,6 +21,7 @@ use super::node_address::NodeAddress;
 use super::trust::Trust;
 use crate::error::CliError;
 use arguments::{SendingArgs, SigningArgs, bad};
+use checks::{check_transfers, lost_roles, name};
 use clap::Subcommand;
 use commands::InstructionCommand;
 use contracts::{ContractCommand, check_version, with_gas};
@@ -37,7 +39,7 @@ use quorate_types::transaction::ChainTag;
 use quorate_types::{AccountId, ChainId, Height, Instruction, Nonce, Step, Transaction, TransactionBody};
 use send::Signed;
 pub(super) use send::may_pass;
-use sender::{open_keys, random, sender};
+use sender::{next_nonce, open_keys, random, sender};
 use std::path::PathBuf;
 
 #[derive(Debug, Subcommand)]
@@ -171,7 +173,9 @@ fn make(
     let (node, units) = (args.sending.node.client()?, Units::of(&args.sending.node, &args.trust)?);
     let chain = chain_of(&node, [args.chain_id, units.proven_chain()], "--chain-id or --genesis")?;
     let mut steps = steps(account, &units)?;
-    for moved in steps.iter().filter_map(|step| moves(step, account, &units)) {
+    for moved in
+        steps.iter().filter_map(|step| moves(step, account, &units).or_else(|| lost_roles(&node, step)))
+    {
         output.progress(&moved);
     }
     if !steps.is_empty() {
@@ -195,8 +199,9 @@ fn make(
         check_version(&node, &body, keys.iter().map(OpenKey::public))?;
         body.nonce = match args.nonce {
             Some(nonce) => Nonce(nonce),
-            None => node.account(account)?.nonce,
+            None => next_nonce(&node, account)?,
         };
+        check_transfers(&node, &body.instructions)?;
         let mut file = TransactionFile::new(chain, with_gas(&node, body, output)?);
         file::add_signatures(&mut file, &keys).map(|()| file)
     };
@@ -245,18 +250,13 @@ fn moves(step: &Step, account: AccountId, units: &Units) -> Option<String> {
     let actor = step.actor.unwrap_or(account);
     Some(match &step.instruction {
         Instruction::Transfer { to, asset, amount, .. } => {
-            format!(
-                "transferring {} from {} to {}",
-                units.exactly(*asset, *amount),
-                actor.bech32m(),
-                to.bech32m()
-            )
+            format!("transferring {} from {} to {}", units.exactly(*asset, *amount), name(actor), name(*to))
         }
         Instruction::Mint { asset, to, amount } => {
-            format!("minting {} for {}", units.exactly(*asset, *amount), to.bech32m())
+            format!("minting {} for {}", units.exactly(*asset, *amount), name(*to))
         }
         Instruction::Burn { asset, amount } => {
-            format!("burning {} held by {}", units.exactly(*asset, *amount), actor.bech32m())
+            format!("burning {} held by {}", units.exactly(*asset, *amount), name(actor))
         }
         Instruction::CreateAsset { symbol, decimals, supply, .. } => {
             let unit = Unit { symbol: symbol.to_string(), decimals: *decimals };
@@ -264,7 +264,7 @@ fn moves(step: &Step, account: AccountId, units: &Units) -> Option<String> {
             format!(
                 "creating the asset {} with the id {id}, and giving {supply} to {}",
                 unit.symbol,
-                actor.bech32m()
+                name(actor)
             )
         }
         call => format!("deploying a contract at {}", created_address(call)?.checksummed()),

@@ -3,7 +3,7 @@
 //! The same bytes may be sent again and again: they are one transaction, and are committed once. Another transaction is made
 //! only when it is certain that the one before can never be committed, as its nonce went to somebody else.
 
-use super::contracts;
+use super::{checks, contracts};
 use crate::cli::receipts::failure;
 use crate::error::CliError;
 use quorate_platform::ErrorContext;
@@ -12,7 +12,7 @@ use quorate_platform::output::table;
 use quorate_rpc_client::types::block::{CommittedView, Outcome};
 use quorate_rpc_client::{Client, ClientError};
 use quorate_types::receipt::Event;
-use quorate_types::{Nonce, Step, Transaction, TransactionId};
+use quorate_types::{AccountId, Nonce, Step, Transaction, TransactionId};
 use serde_json::json;
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread::sleep;
@@ -88,7 +88,10 @@ pub(super) fn send(
     let id = transaction.id();
     match deliver(node, transaction, signed, wait, output) {
         Ok(None) => Ok(output.answer(&id.to_string(), &json!({ "id": id }))?),
-        Ok(Some(committed)) => report(&committed, &transaction.body().instructions, output),
+        Ok(Some(committed)) => {
+            let body = transaction.body();
+            report(node, body.account, &body.instructions, &committed, output)
+        }
         Err(error) => {
             if matches!(error, CliError::Unknown { .. }) {
                 output.text(&id.to_string())?;
@@ -191,10 +194,17 @@ pub(super) fn is_of_nonce(error: &ClientError) -> bool {
 }
 
 /// Prints the id and the receipt of a committed transaction, and fails if the transaction did.
-pub(super) fn report(committed: &CommittedView, steps: &[Step], output: Output) -> Result<(), CliError> {
+pub(super) fn report(
+    node: &Client,
+    sender: AccountId,
+    steps: &[Step],
+    committed: &CommittedView,
+    output: Output,
+) -> Result<(), CliError> {
     output.text(&committed.id.to_string())?;
     let CommittedView { height, index, receipt, .. } = committed;
-    let failed = (receipt.status == Outcome::Failed).then(|| contracts::failure_of(receipt, steps));
+    let failed =
+        (receipt.status == Outcome::Failed).then(|| checks::failure_of(node, sender, steps, receipt));
     let status = failed.as_ref().map_or_else(|| "success".to_owned(), |reason| format!("failed: {reason}"));
     let mut rows = vec![("height", height.to_string()), ("index", index.to_string())];
     for event in &receipt.events {

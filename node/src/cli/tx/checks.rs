@@ -1,0 +1,141 @@
+//! Finds common mistakes before a transaction is signed, and the causes of failed contract calls.
+//!
+//! A lookup that fails counts as no finding, because the node reports its problem when it gets the transaction.
+
+use crate::cli::receipts::failure;
+use crate::error::CliError;
+use quorate_rpc_client::Client;
+use quorate_rpc_client::types::block::ReceiptView;
+use quorate_rpc_client::types::contract_calls::{
+    ESTIMATED_GAS, created_address, revert_data, revert_details,
+};
+use quorate_rpc_client::types::contracts::{AnyAddress, ContractSettingsOf, EthereumAddress};
+use quorate_types::contracts::{CODE_BYTES_MAX, CREATE2_FACTORY, ContractMode};
+use quorate_types::receipt::{Event, ExecutionError};
+use quorate_types::state::{AccountStatus, Roles};
+use quorate_types::{AccountId, Address, AssetId, Instruction, Step, Word};
+
+/// The standard events whose second indexed argument receives something, and what that is.
+const GRANTS: [(&str, &str); 3] = [
+    ("Transfer(address,address,uint256)", "tokens"),
+    ("OwnershipTransferred(address,address)", "the contract's ownership"),
+    ("RoleGranted(bytes32,address,address)", "a role"),
+];
+
+/// Returns the address that an account's user knows, which for a wallet or a contract is the Ethereum address.
+pub(super) fn name(account: AccountId) -> String {
+    account.wallet_address().map_or_else(|| account.bech32m(), Address::checksummed)
+}
+
+fn has_code(node: &Client, address: Address) -> Option<bool> {
+    let found = node.ask(&EthereumAddress::new(AnyAddress::Ethereum(address))).ok()?;
+    Some(found.value.code_hash.is_some())
+}
+
+/// Rejects a transfer of the native unit to a contract, which would fail with `not_permitted`.
+pub(super) fn check_transfers(node: &Client, steps: &[Step]) -> Result<(), CliError> {
+    for step in steps {
+        if let Instruction::Transfer { to, asset, .. } = &step.instruction
+            && *asset == AssetId::NATIVE
+            && let Some(address) = to.wallet_address()
+            && has_code(node, address) == Some(true)
+        {
+            return Err(CliError::Usage(format!(
+                "cannot transfer the native unit to {0}, because it is a contract and a transfer would run none of its \
+                 code. Use `quorate tx call --to {0} --value AMOUNT`",
+                address.checksummed()
+            )));
+        }
+    }
+    Ok(())
+}
+
+/// Rejects a call without a gas limit to an address without code, because the EVM lets it succeed and transfers its value.
+/// Only the first call is checked, because it can create the contracts that the others call.
+pub(super) fn check_callee(node: &Client, steps: &[Step]) -> Result<(), CliError> {
+    let first = steps.iter().map(|step| &step.instruction).find(|step| step.gas_limit().is_some());
+    let Some(Instruction::CallContract { address, gas: ESTIMATED_GAS, .. }) = first else { return Ok(()) };
+    let is_precompile = matches!(Word::from(*address).to_u128(), Some(0x01..=0x11 | 0x100));
+    if is_precompile || has_code(node, *address) != Some(false) {
+        return Ok(());
+    }
+    Err(CliError::Usage(format!(
+        "there is no contract at {}, so the call would run no code. Check the address and --rpc, or pay an account with \
+         `quorate tx transfer`. To send the call anyway, give a gas limit",
+        address.checksummed()
+    )))
+}
+
+/// Rejects a transaction whose simulation gives something to the CREATE2 factory, which can never use it.
+pub(super) fn check_grants(receipt: &ReceiptView) -> Result<(), CliError> {
+    for event in &receipt.events {
+        let Event::ContractRan { logs, .. } = event else { continue };
+        for log in logs.iter().filter(|log| log.topics.get(2) == Some(&Word::from(CREATE2_FACTORY))) {
+            let is_logged = |signature: &str| log.topics.first() == Some(&Word::keccak(signature.as_bytes()));
+            if let Some((_, what)) = GRANTS.into_iter().find(|(signature, _)| is_logged(signature)) {
+                return Err(CliError::Usage(format!(
+                    "the transaction was not sent, because it would give {what} to the CREATE2 factory forever. The \
+                     factory is the constructor's msg.sender, so let the constructor take the owner as an argument, or \
+                     deploy from an Ethereum wallet. To send it anyway, give a gas limit"
+                )));
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Returns the error of a failed receipt, with the contract's message or revert data, or else with the likely cause.
+pub(super) fn failure_of(node: &Client, sender: AccountId, steps: &[Step], receipt: &ReceiptView) -> String {
+    let reason =
+        receipt.error.map_or_else(|| "no reason given".to_owned(), failure) + &revert_details(receipt);
+    let is_unexplained = matches!(receipt.error, Some(ExecutionError::Reverted | ExecutionError::Halted))
+        && revert_data(receipt).is_none();
+    let step = receipt.instruction.and_then(|index| steps.get(usize::from(index))).filter(|_| is_unexplained);
+    match step.and_then(|step| cause(node, step.actor.unwrap_or(sender), &step.instruction)) {
+        Some(cause) => format!("{reason}. {cause}"),
+        None => reason,
+    }
+}
+
+/// Explains a call that failed without revert data, from the node's latest state.
+fn cause(node: &Client, actor: AccountId, call: &Instruction) -> Option<String> {
+    let Instruction::CallContract { address, .. } = call else { return None };
+    if node.account(address.account()).is_ok_and(|account| account.status == AccountStatus::Frozen) {
+        return Some(format!(
+            "The contract {} is frozen, so it can only be read. Ask a chain admin to unfreeze it",
+            address.checksummed()
+        ));
+    }
+    let created = created_address(call)?;
+    if has_code(node, created)? {
+        return Some(format!(
+            "The contract {} exists already, so choose another salt",
+            created.checksummed()
+        ));
+    }
+    let needs_role = node.ask(&ContractSettingsOf::new()).ok()?.value.mode == ContractMode::Deployers;
+    if needs_role && !node.account(actor).ok()?.roles.has(Roles::DEPLOYER) {
+        return Some(format!(
+            "The account {} lacks the role deployer. Ask a chain admin to grant it",
+            name(actor)
+        ));
+    }
+    Some(format!(
+        "The constructor failed, or returned more than {CODE_BYTES_MAX} bytes of code. Check its arguments and the value. \
+         The factory hides the constructor's error, but `cast call --create` shows it"
+    ))
+}
+
+/// Returns a warning if a step removes roles, because a user who adds one role can forget to repeat the others.
+pub(super) fn lost_roles(node: &Client, step: &Step) -> Option<String> {
+    let Instruction::SetAccountRoles { account, roles } = &step.instruction else { return None };
+    let before = node.account(*account).ok()?.roles;
+    let lost: Vec<_> = (before | *roles).differing(*roles).names().collect();
+    (!lost.is_empty()).then(|| {
+        format!(
+            "warning: the new roles replace the old ones, so {} loses: {}",
+            name(*account),
+            lost.join(", ")
+        )
+    })
+}
