@@ -26,6 +26,8 @@ ROOT = Path(__file__).resolve().parent.parent
 NOTICE_FILE = re.compile(r"(licen[cs]e|unlicense|copying|copyright|notice|authors)\b|licen[cs]e_", re.IGNORECASE)
 COPYRIGHT_COMMENT = re.compile(r"^//\s*(Copyright\b.*\S)", re.MULTILINE)
 RULE = "=" * 100
+#: The notices of the contracts whose bytecode the program contains.
+CONTRACT_NOTICES = ("chain/types/src/contracts/multicall3.LICENSE", "node/bench/src/erc20/README.md")
 
 INTRODUCTION = """\
 Third-party software in Quorate
@@ -129,6 +131,8 @@ def standard_notice(crate: Crate) -> str:
         terms = MIT
     elif "Apache-2.0" in alternatives:
         terms = "Licensed under the Apache License, Version 2.0. The file LICENSE contains its text."
+    elif "CC0-1.0" in alternatives:
+        terms = "Dedicated to the public domain under CC0 1.0 (https://creativecommons.org/publicdomain/zero/1.0/)."
     else:
         sys.exit(
             f"{crate.name} {crate.version} contains no licence file and declares the licence '{crate.licence}'. "
@@ -151,6 +155,8 @@ def notices(crates: list[Crate]) -> str:
             texts["no licence file is published, so this is the declared licence"] = standard_notice(crate)
         for origin, text in texts.items():
             origins_by_text.setdefault(text, []).append(f"{crate.name} {crate.version}: {origin}")
+    for path in CONTRACT_NOTICES:
+        origins_by_text[read(ROOT / path)] = [f"contract bytecode: {path}"]
     index = "".join(f"{crate.name} {crate.version} ({crate.licence}) {crate.repository}\n" for crate in crates)
     sections = ("\n".join([RULE, *origins, RULE, "", text, ""]) for text, origins in origins_by_text.items())
     return "\n".join([INTRODUCTION, index, *sections])
