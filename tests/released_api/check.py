@@ -57,7 +57,12 @@ def main() -> int:
         )
         (project / "lib.rs").write_text(program())
         shutil.copy(ROOT / "Cargo.lock", project)
-        environment = {**os.environ, "CARGO_TARGET_DIR": str(ROOT / "target" / "released-api"), "RUSTFLAGS": "-D warnings"}
+        environment = {
+            **os.environ,
+            "CARGO_PROFILE_DEV_DEBUG": "false",
+            "CARGO_TARGET_DIR": str(ROOT / "target" / "released-api"),
+            "RUSTFLAGS": "-D warnings",
+        }
         return subprocess.run(["cargo", "check", "--keep-going"], cwd=project, env=environment, check=False).returncode
 
 

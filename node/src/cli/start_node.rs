@@ -98,7 +98,7 @@ pub(crate) struct NodeArgs {
     #[arg(long, env = "QUORATE_SIGNER_CA", value_name = "FILE")]
     signer_ca: Option<PathBuf>,
     /// The number of recent heights whose state can be queried, from 2 to 4096 [default: 32, or 1024 with
-    /// --ethereum-listen].
+    /// ethereum_listen].
     #[arg(long, env = "QUORATE_RETAIN_STATES", value_name = "HEIGHTS")]
     retain_states: Option<u32>,
     /// Index the history of all kept blocks, for statements, charts, fast searches and the state at any height

@@ -190,7 +190,6 @@ pub(crate) fn all() -> Vec<Loop> {
         (40, 32, 40),
         (256, 3, 256),
         (1_024, 1, 1_024),
-        (1_024, 32, 32),
     ];
     let modexps = sizes
         .into_iter()
