@@ -9,7 +9,7 @@ use crate::sim::slip::Slip;
 use crate::sim::world::{Event, World};
 use quorate_consensus::roll_call::{Reply, roll_call};
 use quorate_types::codec::List;
-use quorate_types::decision::Decision;
+use quorate_types::decision::{APPROVAL_MS, Decision};
 use quorate_types::validator::fixture::{consensus_key, identity_key};
 use quorate_types::validator::{KEYS_KEPT_MS, PRESENCE_MS, ValidatorSet};
 use quorate_types::{Instruction, TimestampMs, Transaction};
@@ -127,7 +127,14 @@ impl World {
         let at = self.time_at(node);
         let is_fresh = |(signed, _): &&(TimestampMs, _)| signed.0.abs_diff(at.0) < PRESENCE_MS / 2;
         if order.sent.iter().find(is_fresh).is_none() {
-            order.sent.push((at, self.transaction(&self.paper(order.change, at))?));
+            let mut paper = self.paper(order.change, at);
+            if order.change.joins.is_none() {
+                // A removal waits until the block time reaches its approvals (R53), and a primary whose clock is an hour
+                // slow never gets there. The chain's own time suits every primary.
+                let tip = self.nodes[node].executor()?.tip().timestamp_ms.next();
+                paper.approved = tip.max(TimestampMs(at.0.saturating_sub(APPROVAL_MS / 2)));
+            }
+            order.sent.push((at, self.transaction(&paper)?));
         }
         order.sent.iter().find(is_fresh).map(|(_, transaction)| transaction.clone())
     }

@@ -3,7 +3,7 @@
 use crate::sim::clients::CHAIN;
 use quorate_consensus::SealedBlock;
 use quorate_ledger::Ledger;
-use quorate_types::execution::Admission;
+use quorate_types::execution::{Admission, earliest_block_time};
 use quorate_types::{BlockHash, TimestampMs, Transaction, TransactionId};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -69,6 +69,10 @@ impl Waiting {
     ) -> impl Iterator<Item = &'a Transaction> {
         let is_admitted = move |change: &Transaction| {
             let (at, state) = (clock?.max(ledger.timestamp_at(parent)?.next()), ledger.reader_at(parent)?);
+            // Like the node, an honest primary waits for the time of the approvals (R53).
+            if earliest_block_time(change) > at {
+                return Some(false);
+            }
             let admit = || Admission::new(&state, ledger.parameters(), at).on(CHAIN).admit(change).is_ok();
             Some(
                 *self
