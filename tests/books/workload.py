@@ -20,7 +20,15 @@ from pathlib import Path
 from typing import Any
 
 from devnet import NATIVE, ApiError, Devnet, until
-from ethereum import BURNER, CREATE2_FACTORY, PAYER, Wallet, account_of, bequest, payments
+from ethereum import (
+    BURNER,
+    CREATE2_FACTORY,
+    PAYER,
+    Wallet,
+    account_of,
+    bequest,
+    payments,
+)
 from signing import Key
 
 Step = dict[str, Any]

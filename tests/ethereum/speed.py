@@ -56,7 +56,8 @@ def main() -> None:
     if len(sys.argv) not in (2, 3):
         sys.exit(__doc__)
     workloads = {"native": (sys.argv[1], "transfer"), "ERC-20": (sys.argv[1], "erc20")}
-    workloads.update({"earlier native": (earlier, "transfer") for earlier in sys.argv[2:]})
+    if len(sys.argv) == 3:
+        workloads["earlier native"] = (sys.argv[2], "transfer")
     rounds = [{name: measure(*workload) for name, workload in workloads.items()} for _ in range(ROUNDS)]
     for name in workloads:
         for figure in rounds[0][name]:

@@ -183,14 +183,7 @@ pub(crate) fn all() -> Vec<Loop> {
     let blake2 = [&65_536u32.to_be_bytes()[..], &[1; 209]].concat();
     let hashes = [(2, "SHA-256"), (3, "RIPEMD-160"), (4, "identity")]
         .map(|(number, name)| precompile(name, number, vec![1; 8_192]));
-    let sizes = [
-        (8, 1_024, 8),
-        (32, 32, 32),
-        (32, 64, 32),
-        (40, 32, 40),
-        (256, 3, 256),
-        (1_024, 1, 1_024),
-    ];
+    let sizes = [(8, 1_024, 8), (32, 32, 32), (32, 64, 32), (40, 32, 40), (256, 3, 256), (1_024, 1, 1_024)];
     let modexps = sizes
         .into_iter()
         .flat_map(|(base, exponent, modulus)| [1, 0].map(|last| modexp(base, exponent, modulus, last)));

@@ -86,7 +86,7 @@ pub(crate) enum TxCommand {
         #[command(flatten)]
         trust: Trust,
     },
-    /// Show what a wallet, a passkey or a key service must sign for a transaction file.
+    /// Show what a wallet, passkey or key service must sign for a file.
     ///
     /// These signers cannot show the transaction's content, so review the file with `quorate tx sign` first. Add the
     /// signature to the file with `quorate tx attach`.
@@ -94,7 +94,7 @@ pub(crate) enum TxCommand {
         /// The transaction file, as written by the --out option of another `quorate tx` command.
         file: PathBuf,
     },
-    /// Add the signature of a wallet, a passkey or a key service to a transaction file.
+    /// Add the signature of a wallet, passkey or key service to a file.
     ///
     /// The command verifies the signature, and contacts no node. `quorate tx message` shows what to sign.
     Attach(attach::AttachArgs),

@@ -47,13 +47,17 @@ fn r51_a_quorum_of_the_validators_moves_a_chain_to_the_next_rules() {
 
 #[test]
 fn r51_what_this_program_does_not_know_it_does_not_execute() {
-    let mut chain = Chain::new(3);
+    let unknown = crate::execution::RULES_LATEST + 1;
+    let mut chain = Chain::new(unknown);
     let block = chain.block(vec![]);
     assert_eq!(
         validate_with(&chain.state, &chain.parameters, &block),
-        Err(BlockError::State(StateError::Rules(3)))
+        Err(BlockError::State(StateError::Rules(unknown)))
     );
-    assert_eq!(execute_block(&chain.state, &chain.parameters, &block).unwrap_err(), StateError::Rules(3));
+    assert_eq!(
+        execute_block(&chain.state, &chain.parameters, &block).unwrap_err(),
+        StateError::Rules(unknown)
+    );
 }
 
 #[test]
