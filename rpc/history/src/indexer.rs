@@ -94,7 +94,7 @@ impl<'a> Indexer<'a> {
         Ok(())
     }
 
-    /// Accounts are never removed, and never leave their organisation.
+    /// Accounts are never removed. Queries skip the rare account that has left its organisation by becoming a contract.
     fn list_account(&mut self, id: AccountId, account: &Account) {
         let has_balance = account.balance.0 > 0;
         let listed = (has_balance, account.organisation.is_some());

@@ -11,7 +11,7 @@ use quorate_rpc_types::lists::{
 use quorate_rpc_types::state::{After, Asset, AssetView, Organisation, OrganisationView, StateCall};
 use quorate_types::codec::Bytes;
 use quorate_types::instruction::DATA_KEY_BYTES_MAX;
-use quorate_types::state::{Holding, StateError, StateKey, StateReader, StateValue};
+use quorate_types::state::{Account, Holding, StateError, StateKey, StateReader, StateValue};
 use quorate_types::{AccountId, AssetId, OrganisationId};
 
 /// The maximum number of keys that one page examines, including deleted ones.
@@ -145,7 +145,13 @@ impl Query<'_> {
         };
         self.page(&Range::new(list, call.cursor.as_ref(), call.order, call.limit), |state, key| {
             let address = AccountId(id(key));
-            Ok(state.account_entry(address)?.map(|account| AccountRow::new(address, &account)))
+            // An account loses its organisation when a contract is created at its address, but stays in the stored list.
+            let belongs =
+                |account: &Account| call.organisation.is_none_or(|id| account.organisation == Some(id));
+            Ok(state
+                .account_entry(address)?
+                .filter(belongs)
+                .map(|account| AccountRow::new(address, &account)))
         })
     }
 
