@@ -1,17 +1,19 @@
 //! Presents the ledger's state to revm.
 
 use crate::code_cache::CodeCache;
+use quorate_types::contracts::CODE_BYTES_MAX;
 use quorate_types::execution::{EvmAccount, evm_account};
 use quorate_types::state::{ContractReader, StateError, StateReader};
 use quorate_types::{Address, Word};
 use revm::bytecode::Bytecode;
 use revm::database_interface::DBErrorMarker;
+use revm::primitives::map::B256Set;
 use revm::primitives::{self as evm, AddressMap, B256, KECCAK_EMPTY, U256};
 use revm::state::AccountInfo;
 use std::cell::Cell;
 use std::fmt;
 
-/// A failed read, whose cause is kept in [`Reads`].
+/// A read that failed or was refused. [`Reads`] or [`Database`] keeps the cause.
 #[derive(Debug)]
 pub(crate) struct ReadFailed;
 
@@ -61,11 +63,20 @@ pub(crate) struct Database<'a> {
     reads: &'a Reads<'a>,
     /// The accounts that the call has loaded, as they were before it.
     pub(crate) accounts: AddressMap<EvmAccount>,
+    /// The hashes of the code that the call has loaded.
+    loaded_code: B256Set,
+    /// The bytes of code that the call may still load, or `None` once it has loaded too much (C26).
+    code_allowance: Option<u64>,
 }
 
 impl<'a> Database<'a> {
-    pub(crate) fn new(reads: &'a Reads<'a>) -> Self {
-        Self { reads, accounts: AddressMap::default() }
+    pub(crate) fn new(reads: &'a Reads<'a>, gas_limit: u64) -> Self {
+        let code_allowance = Some(gas_limit.saturating_add(CODE_BYTES_MAX as u64));
+        Self { reads, accounts: AddressMap::default(), loaded_code: B256Set::default(), code_allowance }
+    }
+
+    pub(crate) const fn loaded_too_much_code(&self) -> bool {
+        self.code_allowance.is_none()
     }
 
     pub(crate) fn account(&mut self, address: evm::Address) -> Result<&mut EvmAccount, ReadFailed> {
@@ -101,7 +112,13 @@ impl revm::Database for Database<'_> {
     }
 
     fn code_by_hash(&mut self, hash: B256) -> Result<Bytecode, ReadFailed> {
-        self.reads.code.get(hash, || self.reads.read(|state| state.code(Word(hash.0))))
+        let code = self.reads.code.get(hash, || self.reads.read(|state| state.code(Word(hash.0))))?;
+        // Ethereum charges the same gas for code of any size, but large code takes three times as long to load.
+        if self.loaded_code.insert(hash) {
+            let bytes = code.original_byte_slice().len() as u64;
+            self.code_allowance = self.code_allowance.and_then(|left| left.checked_sub(bytes));
+        }
+        self.code_allowance.map(|_| code).ok_or(ReadFailed)
     }
 
     fn storage(&mut self, address: evm::Address, slot: U256) -> Result<U256, ReadFailed> {

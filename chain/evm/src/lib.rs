@@ -38,7 +38,7 @@ use quorate_types::state::{StateError, StateReader};
 use revm::context::{BlockEnv, TxEnv};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicU64, Ordering};
-use transact::{Request, Transacted};
+use transact::{Aborted, Request, Transacted};
 
 /// The version of revm that runs the contracts. Its types appear in [`EvmExecutor::run_in`].
 pub use revm;
@@ -120,8 +120,13 @@ impl EvmExecutor {
         reads.into_result()?;
         Ok(match caught {
             Ok(Ok(finished)) => finished,
-            Ok(Err(result)) if result != RunResult::Fault => without_state(Run::new(0, 0, result)),
-            Ok(Err(_)) | Err(_) => {
+            Ok(Err(Aborted::Refused(result))) => without_state(Run::new(0, 0, result)),
+            Ok(Err(Aborted::TooMuchCode)) => {
+                let reason =
+                    "out of gas: the gas limit is too low for the size of the contracts that the call loads";
+                without_state(Run::new(gas, gas, RunResult::Halted(reason.into())))
+            }
+            Ok(Err(Aborted::Fault)) | Err(_) => {
                 FAULTS.fetch_add(1, Ordering::Relaxed);
                 tracing::error!("the EVM crashed, so a call failed with engine_fault. Report this as a bug");
                 without_state(Run::new(gas, gas, RunResult::Fault))

@@ -74,18 +74,28 @@ pub(crate) struct Transacted {
     pub(crate) before: AddressMap<EvmAccount>,
 }
 
-/// Runs a transaction. An error means that it did not start, or that the engine or a read failed.
-pub(crate) fn transact<'a>(reads: &'a Reads<'a>, request: Request<'_>) -> Result<Transacted, RunResult> {
+/// The reason why revm has no result for a transaction.
+pub(crate) enum Aborted {
+    /// The transaction did not start, and used no gas.
+    Refused(RunResult),
+    /// The transaction loaded more code than its gas limit allows (C26).
+    TooMuchCode,
+    /// The engine or a read failed.
+    Fault,
+}
+
+/// Runs a transaction.
+pub(crate) fn transact<'a>(reads: &'a Reads<'a>, request: Request<'_>) -> Result<Transacted, Aborted> {
     let Request { environment, block, transaction, nonce } = request;
-    let mut database = Database::new(reads);
-    let sender = database.account(transaction.caller).map_err(|ReadFailed| RunResult::Fault)?;
+    let mut database = Database::new(reads, transaction.gas_limit);
+    let sender = database.account(transaction.caller).map_err(|ReadFailed| Aborted::Fault)?;
     sender.nonce = nonce.unwrap_or(sender.nonce);
     let may_deploy = environment.mode == ContractMode::Open || sender.roles.has(Roles::DEPLOYER);
     if transaction.kind.is_create() && !may_deploy {
-        return Err(RunResult::NotPermitted);
+        return Err(Aborted::Refused(RunResult::NotPermitted));
     }
     if transaction.value > U256::from(sender.balance.0) {
-        return Err(RunResult::InsufficientBalance);
+        return Err(Aborted::Refused(RunResult::InsufficientBalance));
     }
     let mut context = MainnetContext::new(database, FORK);
     (context.block, context.tx) = (block, transaction);
@@ -102,21 +112,24 @@ pub(crate) fn transact<'a>(reads: &'a Reads<'a>, request: Request<'_>) -> Result
         frame_stack: FrameStack::new(),
     };
     let mut evm = PermissionedEvm { inner, may_deploy, open: environment.open };
-    let result = MainnetHandler::default().run(&mut evm).map_err(refusal)?;
+    let result = MainnetHandler::default().run(&mut evm);
     let journal = &mut evm.inner.ctx.journaled_state;
+    if journal.database.loaded_too_much_code() {
+        return Err(Aborted::TooMuchCode);
+    }
     Ok(Transacted {
-        result,
+        result: result.map_err(aborted)?,
         after: journal.finalize(),
         before: std::mem::take(&mut journal.database.accounts),
     })
 }
 
-fn refusal(error: EVMError<ReadFailed>) -> RunResult {
+fn aborted(error: EVMError<ReadFailed>) -> Aborted {
     match error {
         EVMError::Transaction(InvalidTransaction::LackOfFundForMaxFee { .. }) => {
-            RunResult::InsufficientBalance
+            Aborted::Refused(RunResult::InsufficientBalance)
         }
-        EVMError::Transaction(reason) => RunResult::Halted(reason.to_string()),
-        _ => RunResult::Fault,
+        EVMError::Transaction(reason) => Aborted::Refused(RunResult::Halted(reason.to_string())),
+        _ => Aborted::Fault,
     }
 }

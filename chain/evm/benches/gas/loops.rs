@@ -14,8 +14,8 @@ pub(crate) enum Counter {
     Slot,
     /// The address of an account.
     Account,
-    /// The address of a contract with the largest code.
-    LargeContract,
+    /// The address of a contract with a short code.
+    Contract,
     /// An unused slot or address.
     Unused,
 }
@@ -26,7 +26,12 @@ pub(crate) struct Loop {
     pub(crate) body: Vec<u8>,
     pub(crate) input: Vec<u8>,
     pub(crate) counter: Counter,
+    /// Whether the loop first loads as many of the largest contracts as its gas limit allows.
+    pub(crate) loads_code: bool,
 }
+
+/// The number of the largest contracts that a call with the highest gas limit may load (C26).
+pub(crate) const LOADED: u128 = 682;
 
 /// The loop ends when less gas than this is left, so that its effects are written.
 const RESERVE: u32 = 700_000;
@@ -36,17 +41,24 @@ fn push(value: u32) -> Vec<u8> {
 }
 
 impl Loop {
-    /// Returns the contract. Its call data is the counter's first value, followed by the input.
+    /// Returns the contract. Its call data is the counter's first value, the first large contract, and the input.
     pub(crate) fn code(&self) -> Vec<u8> {
-        let start = [CALLDATASIZE, PUSH1, 32, PUSH0, CALLDATACOPY, PUSH0, CALLDATALOAD];
-        let end =
-            [vec![PUSH1, 1, ADD], push(RESERVE), vec![GAS, GT, PUSH1, start.len() as u8, JUMPI]].concat();
+        let loads =
+            [DUP1, EXTCODESIZE, POP, PUSH1, 1, ADD].repeat(if self.loads_code { LOADED as usize } else { 0 });
+        let arguments = [POP, CALLDATASIZE, PUSH1, 64, PUSH0, CALLDATACOPY, PUSH0, CALLDATALOAD];
+        let start = [&[PUSH1, 32, CALLDATALOAD][..], &loads, &arguments].concat();
+        let end = [vec![PUSH1, 1, ADD], push(RESERVE), vec![GAS, GT], push(start.len() as u32), vec![JUMPI]]
+            .concat();
         [&start[..], &[JUMPDEST], &self.body, &end].concat()
+    }
+
+    fn after_large_code(self) -> Self {
+        Self { name: format!("large code, then {}", self.name), loads_code: true, ..self }
     }
 }
 
 fn opcodes(name: &str, counter: Counter, body: &[u8]) -> Loop {
-    Loop { name: name.into(), body: body.to_vec(), input: Vec::new(), counter }
+    Loop { name: name.into(), body: body.to_vec(), input: Vec::new(), counter, loads_code: false }
 }
 
 fn digits(text: &str) -> Vec<u8> {
@@ -73,7 +85,7 @@ fn calls(name: &str, number: u16, input: Vec<u8>, gas: Vec<u8>) -> Loop {
         gas,
         vec![STATICCALL, POP],
     ];
-    Loop { name: name.into(), body: body.concat(), input, counter: Counter::Slot }
+    Loop { name: name.into(), body: body.concat(), input, counter: Counter::Slot, loads_code: false }
 }
 
 fn precompile(name: &str, number: u16, input: Vec<u8>) -> Loop {
@@ -109,7 +121,8 @@ fn signatures() -> Vec<Loop> {
     vec![
         precompile("ecrecover", 1, ecrecover),
         precompile("P-256 verification", 0x100, [[hash.0, r.0, s.0].concat(), generator].concat()),
-        calls("KZG point evaluation", 10, kzg, push(50_000)),
+        calls("KZG point evaluation", 10, kzg.clone(), push(50_000)),
+        calls("KZG point evaluation", 10, kzg, push(50_000)).after_large_code(),
     ]
 }
 
@@ -160,9 +173,8 @@ fn state_and_opcodes() -> Vec<Loop> {
         opcodes("SSTORE, new", Unused, &[GAS, DUP2, SSTORE]),
         opcodes("cold BALANCE", Account, &[DUP1, BALANCE, POP]),
         opcodes("cold BALANCE, absent", Unused, &[DUP1, BALANCE, POP]),
-        opcodes("cold BALANCE of a contract", LargeContract, &[DUP1, BALANCE, POP]),
-        opcodes("cold EXTCODESIZE, large code", LargeContract, &[DUP1, EXTCODESIZE, POP]),
-        opcodes("cold CALL, large code", LargeContract, &call(0)),
+        opcodes("cold CALL of a contract", Contract, &call(0)),
+        opcodes("cold SLOAD", Slot, &[DUP1, SLOAD, POP]).after_large_code(),
         opcodes("CALL with value", Account, &call(1)),
         opcodes("CALL that creates an account", Unused, &call(1)),
         opcodes("CREATE2, empty", Unused, &create(0)),

@@ -11,7 +11,7 @@
 
 mod loops;
 
-use loops::{Counter, Loop};
+use loops::{Counter, LOADED, Loop};
 use quorate_evm::EvmExecutor;
 use quorate_ledger::fixture::{commit, next_block};
 use quorate_ledger::{GenesisState, Ledger, LedgerOptions};
@@ -42,6 +42,9 @@ const UNUSED_FROM: u128 = 3 << 40;
 const LOOPS_FROM: u128 = 4 << 40;
 /// The contract that has all slots. It delegates to the loop that its call value selects.
 const OWNER: u128 = 5 << 40;
+const CONTRACTS_FROM: u128 = 6 << 40;
+/// Enough contracts for the five runs of one loop.
+const CONTRACTS: u128 = 5 * STRIDE;
 
 fn address(number: u128) -> Address {
     Address::from_word(number.into())
@@ -70,9 +73,9 @@ fn genesis(entries: u128, loops: &[Loop]) -> GenesisState {
     let funded = |roles| Account { balance: Amount(1 << 60), nonce: Nonce(1), ..Account::new(None, roles) };
     let large = (0..STRIDE)
         .map(|n| (LARGE_FROM + n, [&[0][..], &n.to_be_bytes(), &[0x5b; CODE_BYTES_MAX - 17]].concat()));
-    for (number, code) in
-        (LOOPS_FROM..).zip(loops.iter().map(Loop::code)).chain([(OWNER, owner_code())]).chain(large)
-    {
+    let small = (CONTRACTS_FROM..CONTRACTS_FROM + CONTRACTS).map(|number| (number, vec![0]));
+    let loops = (LOOPS_FROM..).zip(loops.iter().map(Loop::code));
+    for (number, code) in loops.chain([(OWNER, owner_code())]).chain(large).chain(small) {
         let hash = Word::keccak(&code);
         state.insert(StateKey::Account(address(number).account()), StateValue::Account(funded(Roles::NONE)));
         state.insert(StateKey::Contract(address(number)), StateValue::Contract(hash));
@@ -96,10 +99,11 @@ fn run(ledger: &mut Ledger, number: u128, one: &Loop, unread: u128) -> f64 {
     let first = match one.counter {
         Counter::Slot => unread,
         Counter::Account => ACCOUNTS_FROM + unread,
-        Counter::LargeContract => LARGE_FROM,
+        Counter::Contract => CONTRACTS_FROM + unread % CONTRACTS,
         Counter::Unused => UNUSED_FROM + unread,
     };
-    let input = Bytes::new([&Word::from(first).0[..], &one.input].concat()).unwrap();
+    let large = LARGE_FROM + unread / STRIDE % (STRIDE / LOADED) * LOADED;
+    let input = Bytes::new([&Word::from(first).0[..], &Word::from(large).0, &one.input].concat()).unwrap();
     let step = Instruction::CallContract {
         address: address(OWNER),
         value: Amount(number),

@@ -40,7 +40,7 @@ fn contracts_see_the_block_without_fees() {
         1_003.into(),
         seconds.into(),
         u128::from(EVM_CHAIN).into(),
-        31_250_000.into(),
+        20_000_000.into(),
         Word(parent.result.0),
         1.into(),
         zero,

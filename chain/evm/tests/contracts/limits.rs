@@ -27,11 +27,11 @@ fn the_gas_limit_is_reserved_and_the_spent_gas_is_charged() {
     };
     assert_eq!(charged(&mut world, wallet(2), 21_000, &[]), 30);
     assert_eq!(
-        charged(&mut world, wallet(2), 9_021_000, &[]),
+        charged(&mut world, wallet(2), 5_781_000, &[]),
         72_030u64.div_ceil(16),
         "reserving is not free"
     );
-    assert_eq!(charged(&mut world, burner, 146_001, &[]), 30 + 1_001, "a failure is charged too");
+    assert_eq!(charged(&mut world, burner, 101_001, &[]), 30 + 1_001, "a failure is charged too");
     charged(&mut world, setter, 50_000, &set(1, 1));
     let before_refund = 21_000 + 62 * 4 + 4 + 16 + 11 + 5_000;
     assert_eq!(charged(&mut world, setter, 50_000, &set(1, 0)), gas_work(before_refund));
@@ -91,6 +91,26 @@ fn the_largest_contract_is_deployed_and_no_larger_one() {
     assert_eq!(world.validate(&world.block(vec![sized(TRANSACTION_BYTES_MAX).unwrap()])), Ok(()));
     assert!(sized(TRANSACTION_BYTES_MAX + 1).is_err());
     assert!(Bytes::<INPUT_BYTES_MAX>::new(vec![0; INPUT_BYTES_MAX + 1]).is_err());
+}
+
+#[test]
+fn a_call_may_load_one_byte_of_distinct_code_per_gas_and_one_largest_contract() {
+    let mut world = World::new();
+    let large = [1, 2, 3, 3].map(|byte| {
+        let init = deploying(&vec![byte; CODE_BYTES_MAX]);
+        let receipt = world.commit(vec![world.ethereum(1, None, 0, 6_000_000, &init)]).remove(0);
+        let [Event::ContractRan { created: Some(address), .. }] = *receipt.events else {
+            panic!("{receipt:?}")
+        };
+        address
+    });
+    let code = large.map(|address| [&[PUSH20][..], &address.0, &[EXTCODESIZE, POP]].concat()).concat();
+    let (loader, needed) = (world.deploy(&code), (2 * CODE_BYTES_MAX + code.len()) as u64);
+    let mut run = |gas| world.commit(vec![world.ethereum(1, Some(loader), 0, gas, &[])]).remove(0);
+    assert!(matches!(*run(needed).events, [Event::ContractRan { gas_used: ..32_000, .. }]));
+    let receipt = run(needed - 1);
+    assert_eq!(outcome(&receipt), Err(Halted));
+    assert!(matches!(*receipt.events, [Event::ContractFailed { gas_used, .. }] if gas_used == needed - 1));
 }
 
 #[test]

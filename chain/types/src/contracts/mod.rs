@@ -21,7 +21,7 @@ pub use settings::{ContractMode, ContractSettings, ContractsEntry, EVM_CHAIN_ID_
 /// The gas that every Ethereum transaction costs before its data and its execution.
 pub const BASE_GAS: u64 = 21_000;
 /// The gas that one work unit pays for.
-pub const GAS_PER_WORK: u64 = 125;
+pub const GAS_PER_WORK: u64 = 80;
 /// Maximum sum of the gas limits in one transaction.
 pub const TRANSACTION_GAS_MAX: u64 = 1 << 24;
 /// Maximum sum of the gas limits in one block, whatever the chain parameters allow.

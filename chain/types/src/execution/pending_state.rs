@@ -162,6 +162,13 @@ impl<'a, R: StateReader> Draft<'a, R> {
         Ok(slot)
     }
 
+    /// Returns an entry, and keeps it so that a following change does not read the parent's state again.
+    #[cfg(feature = "v0_5")]
+    pub(super) fn load(&mut self, key: StateKey) -> Result<Option<&StateValue>, StateError> {
+        let slot = self.slot(key)?;
+        Ok(self.slots[slot].value.as_ref())
+    }
+
     /// An account where it is; `None` if there is none.
     pub(super) fn account(&mut self, id: AccountId) -> Result<Option<&Account>, StateError> {
         let slot = self.slot(StateKey::Account(id))?;

@@ -78,7 +78,7 @@ fn write_account<R: StateReader>(
     if change.balance == before.balance && (!is_contract || change.nonce == before.nonce) {
         return Ok(0);
     }
-    let existing = draft.account_entry(owner)?;
+    let existing = draft.account(owner)?.cloned();
     let is_new = existing.is_none();
     let mut account = existing.unwrap_or_else(|| Account {
         quota: Limits::of_account(draft.parameters).empty(draft.timestamp_ms),
@@ -115,8 +115,8 @@ fn write_slot<R: StateReader>(
     key: StateKey,
     value: Word,
 ) -> Outcome<u64> {
-    let payer = match draft.get(&key)? {
-        Some(StateValue::Slot(_, payer)) => Some(payer),
+    let payer = match draft.load(key.clone())? {
+        Some(StateValue::Slot(_, payer)) => Some(*payer),
         _ => None,
     };
     if value == Word::ZERO {
