@@ -1,7 +1,7 @@
 //! The time that this node spends executing contracts, which the consensus core's timers do not count.
 //!
 //! A block full of gas can take a hundred times as long as the blocks before it, and any account can cause one. That delay is
-//! not the primary's fault, and a new primary would have to execute the same block. The core's clock therefore stands still
+//! not the primary's fault, and a new primary would have to execute the same block. The core's clock therefore is paused
 //! while this node executes a block with contract calls. Gas bounds that time (C26, C27), and a primary that proposes nothing
 //! causes no execution, so it is replaced as quickly as before.
 
@@ -46,7 +46,7 @@ impl ContractTime {
 }
 
 #[test]
-fn the_remaining_time_stands_still_during_execution_and_never_goes_back() {
+fn the_remaining_time_is_paused_during_execution_and_never_goes_back() {
     let (time, origin) = (ContractTime::default(), monotonic());
     let spin = || {
         let began = monotonic();

@@ -1,6 +1,5 @@
 //! The executor's mempool operations: insertion, expiry, and reports of waiting transactions to other tasks.
 
-use super::block_space::BlockSpace;
 use super::governance_queue::{COPIES_MAX, Subject};
 use super::{Executor, next_nonce};
 #[cfg(test)]
@@ -94,10 +93,10 @@ impl Executor {
     }
 
     /// R38: whether a committed block could have held the transaction that has waited longest as well.
-    pub(super) fn had_room(&self, block: &Block, waiting: &Upcoming) -> bool {
+    pub(super) fn had_room(&mut self, block: &Block, waiting: &Upcoming) -> bool {
         let Some(oldest) = &waiting.oldest else { return false };
         let Ok(rules) = self.ledger.rules() else { return false };
-        BlockSpace::of(rules, block.transactions.iter().chain([oldest])).fits(self.ledger.parameters())
+        self.room.had_room(rules, self.ledger.parameters(), &block.transactions, oldest)
     }
 
     /// Tells the core and others where the pool and the chain are.

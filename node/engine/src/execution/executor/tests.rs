@@ -5,7 +5,7 @@ use crate::messages::Insertion;
 use crate::network::wire_format::{BATCH_BYTES_MAX, Batch};
 use crate::test_support::{Chain, links, transaction, transactions};
 use quorate_types::codec::encode;
-use tokio::sync::oneshot;
+use tokio::sync::{mpsc, oneshot};
 
 /// One that nobody listens to.
 fn executor(ledger: Ledger) -> Executor {

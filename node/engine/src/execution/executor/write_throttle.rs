@@ -11,6 +11,9 @@
 //!   not full    │ no        │ absent: no timer runs (R32)
 //! ```
 //!
+//! A contract call is also due if the bucket covers it with a second's refill to spare. A primary could otherwise censor all
+//! calls by emitting a few logs in each block.
+//!
 //! A contract call could write a byte for every 8 gas of its limit, but most calls write almost nothing. The bucket must cover
 //! that worst case for all calls of one block. It is then charged only for the bytes that the block really wrote, and proposals
 //! in flight hold nothing back for their calls. A generous gas limit therefore does not lower the rate of calls.
@@ -22,8 +25,8 @@
 //! A stream of small writers could keep the bucket too low for a call with a high gas limit forever. Once such a call has waited
 //! as long as an empty bucket takes to fill, the others must leave its share in the bucket.
 //!
-//! Each node keeps its own bucket from the blocks that it commits. A backup suspects the primary only once its own bucket is
-//! full, and by then the primary has had enough allowance for any transaction for several seconds.
+//! Each node keeps its own bucket from the blocks that it commits. By the time that a transaction is due at a backup,
+//! the primary has had enough allowance for it for at least a second.
 
 use quorate_mempool::Chance;
 use quorate_types::contracts::{GAS_PER_BYTE, TRANSACTION_GAS_MAX};
@@ -213,11 +216,9 @@ impl Allowance {
         match excess(state, transaction, self.left) {
             Ok(0) => Chance::Due,
             Ok(excess) if excess <= self.left_for(transaction) => {
-                if self.is_full {
-                    Chance::Due
-                } else {
-                    Chance::Excused
-                }
+                let has_margin =
+                    transaction.gas_limit() > 0 && excess + EXCESS_PER_SECOND <= self.left_for(transaction);
+                if self.is_full || has_margin { Chance::Due } else { Chance::Excused }
             }
             _ => {
                 self.is_short = true;

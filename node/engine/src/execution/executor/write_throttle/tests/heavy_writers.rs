@@ -47,3 +47,13 @@ fn a_heavy_writer_leaves_enough_for_the_highest_gas_limit() {
     assert!(rest.expected > EXCESS_MAX / 3, "proposals in flight hold back what it may write");
     assert_eq!(rest.after(&Empty, &light).map(|after| after.expected), Some(rest.expected));
 }
+
+#[test]
+fn a_few_logs_do_not_excuse_the_omission_of_a_call() {
+    let chance = |spent| {
+        let bucket = Bucket { spent, at: Instant::now() + Duration::from_secs(3_600) };
+        Pace { bucket, ..Pace::new() }.allowance().chance(&Empty, &call(2, 1_000_000))
+    };
+    let spent = [10_000, EXCESS_MAX - EXCESS_PER_SECOND, EXCESS_MAX];
+    assert_eq!(spent.map(chance), [Chance::Due, Chance::Excused, Chance::None]);
+}

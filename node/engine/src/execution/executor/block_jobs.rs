@@ -1,0 +1,166 @@
+//! The executor's operations on blocks: storage, validation, execution and commit.
+
+use super::write_throttle::is_too_heavy;
+use super::{Executor, block_space, parameters_after};
+use crate::mempool::transaction_cache::Verdict;
+use crate::telemetry::transaction_trace;
+use quorate_consensus::message::EpochContext;
+use quorate_consensus::{Input, SealedBlock};
+use quorate_ledger::{CommittedBlock, ExecutedBlock, Ledger, LedgerError};
+use quorate_types::certificate::PATH_HEADERS_MAX;
+use quorate_types::codec::List;
+use quorate_types::execution::BlockError;
+use quorate_types::{BlockHash, CommitCertificate, Header, Transaction};
+use std::collections::HashSet;
+use std::sync::Arc;
+use std::time::Instant;
+
+type Path = List<Header, 0, PATH_HEADERS_MAX>;
+/// One of the ledger's ways to make a block final.
+type Settle = fn(&mut Ledger, BlockHash, Path, CommitCertificate) -> Result<Arc<CommittedBlock>, LedgerError>;
+
+impl Executor {
+    /// Makes a body durable.
+    pub(super) fn store(&mut self, block: &SealedBlock) -> Result<(), LedgerError> {
+        self.ledger.append_body(block.block())?;
+        self.ledger.sync()
+    }
+
+    /// Whether the block may be prepared; says so to the core.
+    pub(super) fn validate(&self, block: &SealedBlock) -> bool {
+        let transactions = &block.block().transactions;
+        let unsure: Vec<_> = transactions.iter().filter(|one| !self.pool.contains(one.id())).collect();
+        let verdicts = self.links.known.verify(self.ledger.reader().chain(), &unsure, &self.links.metrics);
+        let forged = unsure.iter().zip(verdicts).filter(|(_, verdict)| *verdict == Verdict::Forged);
+        let forged: HashSet<_> = forged.map(|(transaction, _)| transaction.id()).collect();
+        let verdict = self.ledger.validate(block.block(), |id| !forged.contains(&id));
+        if let Err(error) = &verdict {
+            tracing::warn!(
+                height = block.height().0,
+                block = %block.hash(),
+                %error,
+                "refused a proposed block because it failed validation"
+            );
+        }
+        // R6 in a stricter reading, for votes on fresh blocks only: what is certified is committed whatever it weighs.
+        let parent = self.ledger.reader_at(block.header().parent);
+        let heavy = verdict.is_ok() && parent.is_some_and(|state| is_too_heavy(&state, block.block()));
+        if heavy {
+            tracing::warn!(
+                height = block.height().0,
+                block = %block.hash(),
+                "not voting for a proposed block, because it would cause far more disk writes than its size \
+                 justifies"
+            );
+        }
+        let has_parent = self.ledger.executed(block.header().parent).is_some();
+        if heavy || has_parent && verdict.as_ref().is_err_and(BlockError::is_peer_fault) {
+            self.links.metrics.invalid_proposals.inc();
+        }
+        let valid = verdict.is_ok() && !heavy;
+        self.answer(Input::Validated { block: block.hash(), valid });
+        valid
+    }
+
+    /// Executes a block in the ledger. The time that a block with contract calls takes does not count against the primary.
+    fn execute_timed(&mut self, block: &SealedBlock) -> Result<ExecutedBlock, LedgerError> {
+        let calls_contracts =
+            block.block().transactions.iter().any(|transaction| transaction.gas_limit() > 0);
+        let mut execute = || self.ledger.execute(block.block());
+        if calls_contracts { self.links.contract_time.count(execute) } else { execute() }
+    }
+
+    pub(super) fn execute(&mut self, block: &SealedBlock) -> Result<(), LedgerError> {
+        match self.execute_timed(block) {
+            Ok(executed) => {
+                transaction_trace::tell(block.block().transactions.iter(), "executed", Some(block.height()));
+                if block.block().transactions.iter().any(Transaction::is_decision) {
+                    self.decision_block = Some(block.hash());
+                    self.answer(parameters_after(&self.ledger, block.hash()));
+                }
+                self.answer(Input::Executed {
+                    block: block.hash(),
+                    result: executed.hash(),
+                    ends_epoch: executed.ends_epoch,
+                });
+            }
+            // Its parent was dropped by a commit or a view meanwhile, or ended the epoch: nobody waits for it.
+            Err(error) if !error.is_fatal() => {
+                tracing::debug!(
+                    block = %block.hash(),
+                    %error,
+                    "skipped the execution of a block that is no longer needed"
+                );
+            }
+            Err(error) => return Err(error),
+        }
+        Ok(())
+    }
+
+    pub(super) fn commit(
+        &mut self,
+        block: &SealedBlock,
+        certificate: CommitCertificate,
+        path: Vec<Header>,
+        settle: Settle,
+    ) -> Result<(), LedgerError> {
+        let path = Path::new(path)
+            .map_err(|error| LedgerError::Damaged { height: block.height(), what: error.0 })?;
+        self.execute_timed(block)?;
+        // R47b: q Commits are enough to say so; the journal follows.
+        let committed = settle(&mut self.ledger, block.hash(), path, certificate)?;
+        self.last_commit = Instant::now();
+        let height = block.height();
+        self.pool.committed(height, &committed.block.transactions);
+        self.pace.find_heavy_writers(&committed.block.transactions, &committed.receipts);
+        self.pace.committed(&committed.block, self.ledger.written());
+        self.links.known.committed(&committed.block.transactions);
+        transaction_trace::tell(committed.block.transactions.iter(), "committed", Some(height));
+        self.links.metrics.block(committed.block.transactions.len());
+        self.links.metrics.contracts.committed(&committed.receipts);
+        self.links.committed.send_replace(height);
+        self.uncheckpointed = true;
+        if self.ledger.tip().ends_epoch {
+            self.begin_epoch();
+        }
+        if let Err(error) = self.ledger.rules() {
+            // What was committed is good, and another program goes on from here.
+            self.checkpoint()?;
+            return Err(error.into());
+        }
+        self.review_probes(&committed.block);
+        self.was_limited_by_gas =
+            block_space::is_limited_by_gas(&committed.block.transactions, self.ledger.parameters());
+        let waiting = self.waiting();
+        if self.had_room(&committed.block, &waiting) {
+            self.answer(Input::Room(height));
+        }
+        self.tell(waiting);
+        Ok(())
+    }
+
+    /// R45: the certificate of the block that ended the epoch is durable; the core may vote in the next one.
+    fn begin_epoch(&self) {
+        let context = epoch_at_tip(&self.ledger);
+        tracing::info!(
+            epoch = context.epoch.0,
+            validators = context.set.quorum().n(),
+            "a new epoch has started with a changed validator set"
+        );
+        // The core's task knows which key has a seat.
+        self.answer(Input::EpochStarted { context, me: None });
+    }
+}
+
+/// The epoch that begins with the child of the tip, which ended the one before.
+fn epoch_at_tip(ledger: &Ledger) -> EpochContext {
+    let tip = ledger.tip();
+    EpochContext {
+        chain: ledger.reader().chain(),
+        epoch: tip.epoch,
+        set: Arc::clone(&tip.validators),
+        start_height: tip.height,
+        start_block: tip.block,
+        start_result: tip.result.hash(),
+    }
+}
