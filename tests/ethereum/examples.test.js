@@ -1,5 +1,6 @@
 // Runs the commands of docs/building/contracts.md, and then tests the example contracts with ethers and viem.
 
+import "./asset-token.test.js";
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -31,7 +31,7 @@ pub(crate) fn run_of(transacted: Transacted) -> Run {
 }
 
 /// Returns `None` for a log that exceeds the limits, which the gas limit rules out.
-fn log(log: revm::primitives::Log) -> Option<Log> {
+pub(crate) fn log(log: revm::primitives::Log) -> Option<Log> {
     let topics = List::new(log.topics().iter().map(|topic| Word(topic.0)).collect()).ok()?;
     Some(Log::new(ours(log.address), topics, Bytes::new(log.data.data.to_vec()).ok()?))
 }

@@ -1,6 +1,7 @@
 //! Applies Quorate's rules for permissions to every call frame (C14, C19, C20).
 
 use crate::database::{Database, ours};
+use crate::trace::Recorder;
 use quorate_types::contracts::CREATE2_FACTORY;
 use revm::context::{ContextTr, FrameStack};
 use revm::handler::evm::{ContextDbError, FrameInitResult};
@@ -8,6 +9,7 @@ use revm::handler::instructions::EthInstructions;
 use revm::handler::{
     EthFrame, EthPrecompiles, EvmTr, FrameInitOrResult, FrameResult, ItemOrResult, MainnetContext, MainnetEvm,
 };
+use revm::inspector::InspectorEvmTr;
 use revm::interpreter::interpreter::EthInterpreter;
 use revm::interpreter::interpreter_action::FrameInit;
 use revm::interpreter::{CallInputs, CallOutcome, FrameInput, Gas, InstructionResult, InterpreterResult};
@@ -17,7 +19,7 @@ type Context<'a> = MainnetContext<Database<'a>>;
 
 /// Ethereum's EVM with a check before each call.
 pub(crate) struct PermissionedEvm<'a> {
-    pub(crate) inner: MainnetEvm<Context<'a>>,
+    pub(crate) inner: MainnetEvm<Context<'a>, Recorder>,
     /// Whether the transaction's sender may create contracts.
     pub(crate) may_deploy: bool,
     /// Whether unknown addresses can receive value.
@@ -82,5 +84,27 @@ impl<'a> EvmTr for PermissionedEvm<'a> {
         result: FrameResult,
     ) -> Result<Option<FrameResult>, ContextDbError<Self::Context>> {
         self.inner.frame_return_result(result)
+    }
+}
+
+impl InspectorEvmTr for PermissionedEvm<'_> {
+    type Inspector = Recorder;
+
+    fn all_inspector(
+        &self,
+    ) -> (&Self::Context, &Self::Instructions, &Self::Precompiles, &FrameStack<Self::Frame>, &Recorder) {
+        self.inner.all_inspector()
+    }
+
+    fn all_mut_inspector(
+        &mut self,
+    ) -> (
+        &mut Self::Context,
+        &mut Self::Instructions,
+        &mut Self::Precompiles,
+        &mut FrameStack<Self::Frame>,
+        &mut Recorder,
+    ) {
+        self.inner.all_mut_inspector()
     }
 }

@@ -25,6 +25,8 @@ mod code_cache;
 mod database;
 mod effects;
 mod frames;
+mod replay;
+mod trace;
 mod transact;
 
 use code_cache::CodeCache;
@@ -39,6 +41,9 @@ use revm::context::{BlockEnv, TxEnv};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicU64, Ordering};
 use transact::{Aborted, Request, Transacted};
+
+pub use replay::{Trace, TraceError};
+pub use trace::{Frame, FrameKind, TRACE_BYTES_MAX};
 
 /// The version of revm that runs the contracts. Its types appear in [`EvmExecutor::run_in`].
 pub use revm;
@@ -93,7 +98,8 @@ impl EvmExecutor {
         block: BlockEnv,
         transaction: TxEnv,
     ) -> Result<(Run, Vec<quorate_types::execution::AccountChange>), StateError> {
-        let request = Request { environment, block, nonce: Some(transaction.nonce), transaction };
+        let request =
+            Request { environment, block, nonce: Some(transaction.nonce), transaction, recorder: None };
         self.guarded(
             state,
             request,

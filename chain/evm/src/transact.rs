@@ -2,6 +2,7 @@
 
 use crate::database::{Database, ReadFailed, Reads};
 use crate::frames::PermissionedEvm;
+use crate::trace::Recorder;
 use quorate_types::contracts::ContractMode;
 use quorate_types::execution::{Call, Environment, EvmAccount, RunResult};
 use quorate_types::state::Roles;
@@ -11,6 +12,7 @@ use revm::context::{BlockEnv, Evm, FrameStack, JournalTr, TxEnv};
 use revm::context_interface::block::BlobExcessGasAndPrice;
 use revm::handler::instructions::EthInstructions;
 use revm::handler::{EthPrecompiles, Handler, MainnetContext, MainnetHandler};
+use revm::inspector::InspectorHandler;
 use revm::primitives::hardfork::SpecId;
 use revm::primitives::{Address, AddressMap, Bytes, TxKind, U256};
 use revm::state::EvmState;
@@ -25,6 +27,7 @@ pub(crate) struct Request<'a> {
     pub(crate) transaction: TxEnv,
     /// The nonce that the EVM sees for the sender, if it is not the one in the state.
     pub(crate) nonce: Option<u64>,
+    pub(crate) recorder: Option<&'a mut Recorder>,
 }
 
 impl<'a> Request<'a> {
@@ -61,7 +64,7 @@ impl<'a> Request<'a> {
             max_fee_per_blob_gas: 0,
             authorization_list: Vec::new(),
         };
-        Self { environment, block, transaction, nonce: call.nonce }
+        Self { environment, block, transaction, nonce: call.nonce, recorder: None }
     }
 }
 
@@ -86,7 +89,7 @@ pub(crate) enum Aborted {
 
 /// Runs a transaction.
 pub(crate) fn transact<'a>(reads: &'a Reads<'a>, request: Request<'_>) -> Result<Transacted, Aborted> {
-    let Request { environment, block, transaction, nonce } = request;
+    let Request { environment, block, transaction, nonce, recorder } = request;
     let mut database = Database::new(reads, transaction.gas_limit);
     let sender = database.account(transaction.caller).map_err(|ReadFailed| Aborted::Fault)?;
     sender.nonce = nonce.unwrap_or(sender.nonce);
@@ -106,13 +109,21 @@ pub(crate) fn transact<'a>(reads: &'a Reads<'a>, request: Request<'_>) -> Result
     context.cfg.disable_eip3607 = true;
     let inner = Evm {
         ctx: context,
-        inspector: (),
+        inspector: Recorder::default(),
         instruction: EthInstructions::new_mainnet_with_spec(FORK),
         precompiles: EthPrecompiles::new(FORK),
         frame_stack: FrameStack::new(),
     };
     let mut evm = PermissionedEvm { inner, may_deploy, open: environment.open };
-    let result = MainnetHandler::default().run(&mut evm);
+    let result = match recorder {
+        None => MainnetHandler::default().run(&mut evm),
+        Some(recorder) => {
+            evm.inner.inspector = std::mem::take(recorder);
+            let result = MainnetHandler::default().inspect_run(&mut evm);
+            *recorder = std::mem::take(&mut evm.inner.inspector);
+            result
+        }
+    };
     let journal = &mut evm.inner.ctx.journaled_state;
     if journal.database.loaded_too_much_code() {
         return Err(Aborted::TooMuchCode);

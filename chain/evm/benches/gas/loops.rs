@@ -1,8 +1,9 @@
 //! The most expensive loops that a contract can run, for the gas that they pay.
 
+use quorate_types::contracts::asset_address;
 use quorate_types::crypto::ecdsa::{P256Key, Secp256k1Key};
 use quorate_types::transaction::signing_digest;
-use quorate_types::{Address, Word};
+use quorate_types::{Address, AssetId, Word};
 use revm::bytecode::opcode::*;
 use revm::handler::EthPrecompiles;
 use revm::primitives::hardfork::SpecId;
@@ -16,6 +17,8 @@ pub(crate) enum Counter {
     Account,
     /// The address of a contract with a short code.
     Contract,
+    /// The address of a linked native account that does not hold the asset, which takes the most reads.
+    Linked,
     /// An unused slot or address.
     Unused,
 }
@@ -32,6 +35,8 @@ pub(crate) struct Loop {
 
 /// The number of the largest contracts that a call with the highest gas limit may load (C26).
 pub(crate) const LOADED: u128 = 682;
+
+pub(crate) const ASSET: AssetId = AssetId([9; 32]);
 
 /// The loop ends when less gas than this is left, so that its effects are written.
 const RESERVE: u32 = 700_000;
@@ -191,6 +196,26 @@ fn state_and_opcodes() -> Vec<Loop> {
     ]
 }
 
+/// Calls the linked asset. `arguments` stores the arguments from offset 32, and the others are 0.
+fn asset(name: &str, signature: &str, arguments: &[u8]) -> Loop {
+    let selector = [&[PUSH4][..], &Word::keccak(signature.as_bytes()).0[..4], &[PUSH0, MSTORE]].concat();
+    let call =
+        [&[PUSH0, PUSH0, PUSH1, 100, PUSH1, 28, PUSH0, PUSH20][..], &asset_address(ASSET).0, &[GAS, CALL]]
+            .concat();
+    // Halts unless the call succeeded, by copying more return data than there is.
+    let check = [ISZERO, PUSH1, 64, MUL, PUSH0, PUSH0, RETURNDATACOPY];
+    opcodes(name, Counter::Linked, &[&selector[..], arguments, &call, &check].concat())
+}
+
+fn assets() -> Vec<Loop> {
+    let one = [DUP1, PUSH1, 32, MSTORE];
+    let two = [&one[..], &[PUSH1, 1, ADD, DUP1, PUSH1, 64, MSTORE]].concat();
+    vec![
+        asset("asset, cold balanceOf", "balanceOf(address)", &one),
+        asset("asset, cold transferFrom", "transferFrom(address,address,uint256)", &two),
+    ]
+}
+
 pub(crate) fn all() -> Vec<Loop> {
     let blake2 = [&65_536u32.to_be_bytes()[..], &[1; 209]].concat();
     let hashes = [(2, "SHA-256"), (3, "RIPEMD-160"), (4, "identity")]
@@ -199,6 +224,7 @@ pub(crate) fn all() -> Vec<Loop> {
     let modexps = sizes
         .into_iter()
         .flat_map(|(base, exponent, modulus)| [1, 0].map(|last| modexp(base, exponent, modulus, last)));
-    let others = [state_and_opcodes(), signatures(), curves(), vec![precompile("BLAKE2 F", 9, blake2)]];
+    let others =
+        [state_and_opcodes(), assets(), signatures(), curves(), vec![precompile("BLAKE2 F", 9, blake2)]];
     others.into_iter().flatten().chain(hashes).chain(modexps).collect()
 }

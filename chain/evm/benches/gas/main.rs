@@ -11,11 +11,11 @@
 
 mod loops;
 
-use loops::{Counter, LOADED, Loop};
+use loops::{ASSET, Counter, LOADED, Loop};
 use quorate_evm::EvmExecutor;
 use quorate_ledger::fixture::{commit, next_block};
 use quorate_ledger::{GenesisState, Ledger, LedgerOptions};
-use quorate_types::codec::Bytes;
+use quorate_types::codec::{Bytes, Text};
 use quorate_types::contracts::*;
 use quorate_types::crypto::SecretKey;
 use quorate_types::execution::gas_work;
@@ -67,6 +67,33 @@ fn owner_code() -> Vec<u8> {
     .concat()
 }
 
+/// Returns an address in the range of native accounts.
+fn linked(number: u128) -> Address {
+    let mut address = address(number);
+    address.0[..4].copy_from_slice(&[0xff, 0xff, 0xff, 0xfe]);
+    address
+}
+
+/// Adds a linked asset, and enough linked accounts for the runs of both loops that call it.
+fn add_asset(state: &mut BTreeMap<StateKey, StateValue>) {
+    let (issuer, symbol) = (Some(key().public().into()), Text::new("EUR").unwrap());
+    let asset = Asset {
+        issuer,
+        symbol,
+        decimals: 2,
+        rules: AssetRules::default(),
+        supply_max: None,
+        supply: Amount(0),
+    };
+    state.insert(StateKey::Asset(ASSET), StateValue::Asset(asset));
+    state.insert(StateKey::Link(asset_address(ASSET)), StateValue::Link(ids::Digest(ASSET.0)));
+    for number in 0..2 * CONTRACTS {
+        let id = Word::keccak(&number.to_be_bytes()).0;
+        state.insert(StateKey::Link(linked(number)), StateValue::Link(ids::Digest(id)));
+        state.insert(StateKey::Account(AccountId(id)), StateValue::Account(Account::default()));
+    }
+}
+
 /// Creates a state that is half storage slots and half accounts, with the loops and many large contracts.
 fn genesis(entries: u128, loops: &[Loop]) -> GenesisState {
     let mut state = BTreeMap::new();
@@ -86,6 +113,7 @@ fn genesis(entries: u128, loops: &[Loop]) -> GenesisState {
         state.insert(StateKey::Account(account), StateValue::Account(Account::default()));
         state.insert(StateKey::Slot(address(OWNER), n.into()), StateValue::Slot(1.into(), account));
     }
+    add_asset(&mut state);
     state.insert(StateKey::Account(key().public().into()), StateValue::Account(funded(Roles::MEMBER)));
     state.insert(StateKey::Rules, StateValue::Rules(RulesEntry { version: 3, decided: TimestampMs(1) }));
     let settings = ContractSettings::new(ContractMode::Open, 1);
@@ -97,10 +125,11 @@ fn genesis(entries: u128, loops: &[Loop]) -> GenesisState {
 /// Runs a loop once, and returns the microseconds per work unit. `unread` is the first entry that no run has used.
 fn run(ledger: &mut Ledger, number: u128, one: &Loop, unread: u128) -> f64 {
     let first = match one.counter {
-        Counter::Slot => unread,
-        Counter::Account => ACCOUNTS_FROM + unread,
-        Counter::Contract => CONTRACTS_FROM + unread % CONTRACTS,
-        Counter::Unused => UNUSED_FROM + unread,
+        Counter::Slot => address(unread),
+        Counter::Account => address(ACCOUNTS_FROM + unread),
+        Counter::Contract => address(CONTRACTS_FROM + unread % CONTRACTS),
+        Counter::Linked => linked(unread % (2 * CONTRACTS)),
+        Counter::Unused => address(UNUSED_FROM + unread),
     };
     let large = LARGE_FROM + unread / STRIDE % (STRIDE / LOADED) * LOADED;
     let input = Bytes::new([&Word::from(first).0[..], &Word::from(large).0, &one.input].concat()).unwrap();

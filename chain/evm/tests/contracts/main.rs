@@ -4,10 +4,15 @@
 
 mod accounts;
 mod activation;
+mod assets;
 mod bytecode;
 mod differential;
 mod encoding;
 mod execution;
+mod hostile;
 mod limits;
+mod puppet;
+mod token;
+mod traces;
 mod witnesses;
 mod world;

@@ -21,7 +21,7 @@ pub static PREINSTALLED: [(Address, &[u8]); 2] =
     [(CREATE2_FACTORY, &FACTORY_CODE), (MULTICALL3, include_bytes!("multicall3.bin"))];
 
 #[allow(clippy::panic)]
-const fn literal<const N: usize>(digits: &[u8]) -> [u8; N] {
+pub(super) const fn literal<const N: usize>(digits: &[u8]) -> [u8; N] {
     match hex::const_decode_to_array(digits) {
         Ok(bytes) => bytes,
         Err(_) => panic!("a constant has the wrong hex digits"),

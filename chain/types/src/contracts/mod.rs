@@ -7,12 +7,14 @@
 // Protocol rules C1 to C29.
 
 mod addresses;
+mod asset_token;
 mod ethereum_transaction;
 mod events;
 mod rejection;
 mod settings;
 
 pub use addresses::{CREATE2_FACTORY, LinkKind, MULTICALL3, PREINSTALLED, account_address, asset_address};
+pub use asset_token::{ASSET_CODE, ASSET_CODE_HASH, AssetSlot};
 pub use ethereum_transaction::{AccessList, EthereumTransaction, sign_ethereum_transaction};
 pub use events::{BalanceChange, Log};
 pub use rejection::ContractRejection;

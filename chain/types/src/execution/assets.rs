@@ -4,7 +4,7 @@ use super::accounts::make;
 use super::ensure;
 use super::pending_state::{Draft, Outcome};
 use super::permission::{Act, Who, acting, is_chain_admin, living, not_closed, permitted};
-use super::wallets::is_contract;
+use super::wallets::{is_contract, is_zero_address};
 use crate::ids::{AccountId, Amount, AssetId};
 use crate::instruction::DECIMALS_MAX;
 use crate::receipt::{Event, ExecutionError};
@@ -161,6 +161,11 @@ fn give<R: StateReader>(
     amount: Amount,
 ) -> Outcome {
     not_closed(draft.account(to)?.ok_or(ExecutionError::UnknownAccount)?)?;
+    // A `Transfer` log with the zero address means a burn (C34).
+    ensure(
+        asset == AssetId::NATIVE || !is_zero_address(draft.rules.switches(), to),
+        ExecutionError::NotPermitted,
+    )?;
     let more = |held: u128| held.checked_add(amount.0).ok_or(ExecutionError::BalanceOverflow);
     change(draft, payer, to, asset, more)
 }
@@ -189,7 +194,7 @@ fn change<R: StateReader>(
 
 /// Puts what an account holds of an asset that is not the native one. An empty holding has no balance; the
 /// holder's account counts the others.
-fn put_holding<R: StateReader>(
+pub(super) fn put_holding<R: StateReader>(
     draft: &mut Draft<'_, R>,
     payer: AccountId,
     holder: AccountId,

@@ -12,7 +12,7 @@ use crate::contracts::{
     CREATE2_FACTORY, ContractSettings, ContractsEntry, EthereumTransaction, LinkKind, REVERT_BYTES_MAX,
     account_address, asset_address,
 };
-use crate::ids::{AccountId, Address, AssetId, Digest, Height, TimestampMs};
+use crate::ids::{AccountId, Address, AssetId, Digest, Height, TimestampMs, TransactionId};
 use crate::instruction::Instruction;
 use crate::parameters::Parameters;
 use crate::receipt::{Event, ExecutionError};
@@ -106,9 +106,10 @@ pub(super) fn run<R: StateReader>(
     draft: &mut Draft<'_, R>,
     actor: AccountId,
     instruction: &Instruction,
+    transaction: TransactionId,
 ) -> Outcome {
     let (mut gas_used, mut revert_data) = (0, Vec::new());
-    let outcome = start(draft, actor, instruction).and_then(|run| {
+    let outcome = start(draft, actor, instruction, transaction).and_then(|run| {
         let limit = instruction.gas_limit().unwrap_or_default();
         draft.contracts.extra_work += gas_work(run.gas_spent.min(limit)).saturating_sub(minimum_work(limit));
         gas_used = run.gas_used;
@@ -136,6 +137,7 @@ fn start<R: StateReader>(
     draft: &mut Draft<'_, R>,
     actor: AccountId,
     instruction: &Instruction,
+    transaction: TransactionId,
 ) -> Outcome<Run> {
     let Some(engine) = draft.contracts.engine else {
         let problem =
@@ -159,7 +161,7 @@ fn start<R: StateReader>(
     };
     // Only a simulation gets here while contracts are off, because such a block is invalid.
     let environment = draft.contracts.environment.as_ref().ok_or(ExecutionError::NotPermitted)?;
-    Ok(engine.run(draft, environment, &call)?)
+    Ok(engine.run(draft, environment, &Call { transaction: Some(transaction), ..call })?)
 }
 
 fn succeed<R: StateReader>(

@@ -102,7 +102,7 @@ pub(super) fn execute_step<R: StateReader>(
         Instruction::LinkAddress { kind, id } => contract_steps::link(draft, actor, *kind, *id),
         #[cfg(feature = "v0_5")]
         Instruction::Ethereum { .. } | Instruction::CallContract { .. } => {
-            contract_steps::run(draft, actor, instruction)
+            contract_steps::run(draft, actor, instruction, transaction.id())
         }
     }
 }

@@ -4,7 +4,7 @@
 //! quotas and the check that no money was created.
 
 use crate::contracts::{AccessList, BLOCK_GAS_MAX, ContractMode, ContractsEntry, GAS_PER_WORK, Log};
-use crate::ids::{Address, Amount, Height, ResultHash, TimestampMs, Word};
+use crate::ids::{Address, Amount, Height, ResultHash, TimestampMs, TransactionId, Word};
 use crate::parameters::Parameters;
 use crate::receipt::Event;
 use crate::state::{StateError, StateReader};
@@ -83,13 +83,15 @@ pub struct Call<'a> {
     pub input: &'a [u8],
     /// The addresses and slots that are warm from the start (EIP-2930).
     pub access_list: AccessList,
+    /// The transaction that makes the call, or `None` outside a block. It does not affect the result.
+    pub transaction: Option<TransactionId>,
 }
 
 impl<'a> Call<'a> {
     /// Creates a call with the sender's nonce in the state and an empty access list.
     #[must_use]
     pub const fn new(sender: Address, to: Option<Address>, value: Word, gas: u64, input: &'a [u8]) -> Self {
-        Self { sender, nonce: None, to, value, gas, input, access_list: Vec::new() }
+        Self { sender, nonce: None, to, value, gas, input, access_list: Vec::new(), transaction: None }
     }
 }
 

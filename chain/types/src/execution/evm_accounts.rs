@@ -19,7 +19,7 @@ pub struct EvmAccount {
     /// The nonce. It is at least 1 for a reserved address and for a frozen or closed account, so that no contract can
     /// be created there.
     pub nonce: u64,
-    /// The hash of the code, or `None` if the address is not a contract.
+    /// The hash of the code, or `None` if the address is neither a contract nor a linked asset.
     pub code_hash: Option<Word>,
 }
 
@@ -43,13 +43,15 @@ impl EvmAccount {
 /// # Errors
 /// Fails if the state cannot be read.
 pub fn evm_account<R: StateReader + ?Sized>(state: &R, address: Address) -> Result<EvmAccount, StateError> {
-    let owner = match address.0 {
-        [0xff, 0xff, 0xff, 0xff, ..] => None,
-        [0xff, 0xff, 0xff, 0xfe, ..] => state.link(address)?.map(|id| AccountId(id.0)),
-        _ => Some(address.account()),
-    };
+    let owner = state.address_owner(address)?;
     let Some(account) = owner.map(|id| state.account_entry(id)).transpose()?.flatten() else {
-        return Ok(EvmAccount { owner, nonce: address.is_reserved().into(), ..EvmAccount::default() });
+        let code_hash = if address.is_asset() { state.code_hash(address)? } else { None };
+        return Ok(EvmAccount {
+            owner,
+            nonce: address.is_reserved().into(),
+            code_hash,
+            ..EvmAccount::default()
+        });
     };
     let is_blocked = address.is_reserved() || account.status != AccountStatus::Active;
     // A contract never has a role (C13), which saves one read for every account that can transact.

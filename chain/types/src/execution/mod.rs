@@ -15,6 +15,8 @@
 
 mod accounts;
 mod admins;
+#[cfg(feature = "v0_5")]
+mod asset_changes;
 mod assets;
 #[cfg(feature = "random")]
 mod block_validation;

@@ -19,6 +19,11 @@ pub(super) fn is_wallet(switches: &Switches, id: AccountId) -> bool {
     false
 }
 
+/// Returns whether the account is that of the Ethereum address 0.
+pub(super) fn is_zero_address(switches: &Switches, id: AccountId) -> bool {
+    is_wallet(switches, id) && id.0.ends_with(&[0; 20])
+}
+
 /// Returns whether the account is a contract.
 pub(super) fn is_contract<R: StateReader>(draft: &Draft<'_, R>, id: AccountId) -> Result<bool, StateError> {
     #[cfg(feature = "v0_5")]

@@ -1,19 +1,21 @@
-//! Applies the changes of a successful EVM transaction to the ledger (C13, C22, C23).
+//! Applies the changes of a successful EVM transaction to the ledger (C13, C21, C22, C23).
 //!
 //! The result does not depend on the order of the changes. Only the actor's quota or a fault of the engine can fail
 //! this stage, so a callee cannot fail its caller here.
 
+use super::asset_changes::asset_changes;
+use super::assets::put_holding;
 use super::engine::AccountChange;
 use super::evm_accounts::{EvmAccount, evm_account};
 use super::pending_state::{Draft, Outcome, entry_bytes};
 use super::quota::Limits;
 use crate::codec::Bytes;
-use crate::contracts::{BalanceChange, PREINSTALLED};
+use crate::contracts::{AssetSlot, BalanceChange, PREINSTALLED};
 use crate::ids::{AccountId, Address, Amount, AssetId, Nonce, Word};
 use crate::receipt::ExecutionError;
-use crate::state::{Account, Roles, StateKey, StateReader, StateValue};
+use crate::state::{Account, Holding, Roles, StateKey, StateReader, StateValue};
 
-/// Writes the changes, and returns the balances that changed in ascending order of account.
+/// Writes the changes, and returns the balances that changed in ascending order of account and asset.
 pub(super) fn write_back<R: StateReader>(
     draft: &mut Draft<'_, R>,
     actor: AccountId,
@@ -22,23 +24,56 @@ pub(super) fn write_back<R: StateReader>(
     let accounts = changes.iter().map(|change| evm_account(draft, change.address));
     let accounts = accounts.collect::<Result<Vec<_>, _>>()?;
     burn_lost_value(draft, changes, &accounts)?;
-    let (mut balances, mut new_bytes) = (Vec::new(), 0);
+    let (mut balances, mut holdings, mut new_bytes) = (Vec::new(), Vec::new(), 0);
     for (change, before) in changes.iter().zip(&accounts) {
-        let Some(owner) = before.owner.filter(|_| !before.rejects_value()) else { continue };
-        if change.balance != before.balance {
-            balances.push(BalanceChange::new(owner, AssetId::NATIVE, before.balance, change.balance));
+        let is_asset = change.address.is_asset();
+        if is_asset {
+            holdings.extend(asset_changes(draft, change)?);
+        } else {
+            let Some(owner) = before.owner.filter(|_| !before.rejects_value()) else { continue };
+            if change.balance != before.balance {
+                balances.push(BalanceChange::new(owner, AssetId::NATIVE, before.balance, change.balance));
+            }
+            new_bytes += write_account(draft, owner, change, before)?;
         }
-        new_bytes += write_account(draft, owner, change, before)?;
-        for (slot, value) in &change.slots {
+        for (slot, value) in
+            change.slots.iter().filter(|(slot, _)| !is_asset || AssetSlot::of(*slot).is_none())
+        {
             new_bytes += write_slot(draft, actor, StateKey::Slot(change.address, *slot), *value)?;
         }
     }
-    // All refunds have been made, so they count before the charge.
+    // Only a balance that rises can need a new entry, so this order makes all refunds before the first charge.
+    holdings.sort_unstable_by_key(|change| change.after > change.before);
+    for change in &holdings {
+        write_holding(draft, actor, change)?;
+    }
     if new_bytes > 0 {
         draft.charge_state(actor, 0, new_bytes)?;
     }
-    balances.sort_unstable_by_key(|change| change.account);
+    balances.extend(holdings);
+    balances.sort_unstable_by_key(|change| (change.account, change.asset));
     Ok(balances)
+}
+
+/// Writes the balance of an asset, and gives its holder an account if it has none.
+fn write_holding<R: StateReader>(
+    draft: &mut Draft<'_, R>,
+    actor: AccountId,
+    change: &BalanceChange,
+) -> Outcome {
+    if draft.account(change.account)?.is_none() {
+        let account = StateValue::Account(new_account(draft));
+        draft.put_paid(StateKey::Account(change.account), Some(account), actor, None)?;
+    }
+    put_holding(draft, actor, change.account, change.asset, Holding { amount: change.after, frozen: false })
+}
+
+/// Returns the account for an unknown address.
+fn new_account<R: StateReader>(draft: &Draft<'_, R>) -> Account {
+    Account {
+        quota: Limits::of_account(draft.parameters).empty(draft.timestamp_ms),
+        ..Account::new(None, if draft.parameters.open { Roles::MEMBER } else { Roles::NONE })
+    }
 }
 
 /// Lowers the native supply by the value that was destroyed or sent to an address that cannot hold it.
@@ -80,13 +115,10 @@ fn write_account<R: StateReader>(
     }
     let existing = draft.account(owner)?.cloned();
     let is_new = existing.is_none();
-    let mut account = existing.unwrap_or_else(|| Account {
-        quota: Limits::of_account(draft.parameters).empty(draft.timestamp_ms),
-        ..Account::new(None, if draft.parameters.open && !is_contract { Roles::MEMBER } else { Roles::NONE })
-    });
+    let mut account = existing.unwrap_or_else(|| new_account(draft));
     let mut new_bytes = 0;
     if let Some((hash, code)) = &change.code {
-        draft.authority_changed |= account.roles != Roles::NONE;
+        draft.authority_changed |= !is_new && account.roles != Roles::NONE;
         account =
             Account { holdings: account.holdings, quota: account.quota, ..Account::new(None, Roles::NONE) };
         for (key, value) in code_entries(change.address, *hash, code).ok_or(ExecutionError::EngineFault)? {

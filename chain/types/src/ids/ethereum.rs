@@ -79,6 +79,12 @@ impl Address {
         matches!(self.0, [0xff, 0xff, 0xff, 0xfe | 0xff, ..])
     }
 
+    /// Returns whether the address is in the range that is reserved for assets.
+    #[must_use]
+    pub const fn is_asset(self) -> bool {
+        matches!(self.0, [0xff, 0xff, 0xff, 0xff, ..])
+    }
+
     /// Returns the id of the wallet account or contract at this address. A reserved address belongs to its linked
     /// owner instead, which [`crate::execution::evm_account`] looks up.
     #[must_use]

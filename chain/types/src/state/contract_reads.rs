@@ -1,9 +1,10 @@
 //! Typed reads of the state entries that protocol version 3 adds.
 
+use super::asset_storage;
 use super::entry::{StateKey, StateValue};
 use super::version::{StateError, StateReader};
-use crate::contracts::ContractsEntry;
-use crate::ids::{AccountId, Address, BlockHash, Digest, Word};
+use crate::contracts::{ASSET_CODE, ASSET_CODE_HASH, AssetSlot, ContractsEntry};
+use crate::ids::{AccountId, Address, AssetId, BlockHash, Digest, Word};
 
 /// Typed access to the entries of protocol version 3. Every [`StateReader`] implements it.
 ///
@@ -17,8 +18,12 @@ pub trait ContractReader: StateReader {
         }
     }
 
-    /// Returns the hash of a contract's code, or `None` if the address is not a contract.
+    /// Returns the hash of a contract's code, or `None` if the address is not a contract. A linked asset has
+    /// [`ASSET_CODE`].
     fn code_hash(&self, address: Address) -> Result<Option<Word>, StateError> {
+        if address.is_asset() {
+            return Ok(self.link(address)?.map(|_| ASSET_CODE_HASH));
+        }
         match self.get(&StateKey::Contract(address))? {
             Some(StateValue::Contract(hash)) => Ok(Some(hash)),
             _ => Ok(None),
@@ -27,14 +32,24 @@ pub trait ContractReader: StateReader {
 
     /// Returns the code with a hash that [`Self::code_hash`] returned. Missing code is an error.
     fn code(&self, hash: Word) -> Result<Vec<u8>, StateError> {
+        if hash == ASSET_CODE_HASH {
+            return Ok(ASSET_CODE.to_vec());
+        }
         match self.get(&StateKey::Code(hash))? {
             Some(StateValue::Code(code)) => Ok(code.to_vec()),
             _ => Err(StateError::Missing(format!("the contract code with the hash {hash} is missing"))),
         }
     }
 
-    /// Returns the value of a contract's storage slot.
+    /// Returns the value of a contract's storage slot. The [`AssetSlot`]s of a linked asset show its native state.
     fn storage(&self, address: Address, slot: Word) -> Result<Word, StateError> {
+        if address.is_asset()
+            && let Some(slot) = AssetSlot::of(slot)
+        {
+            return self
+                .linked_asset(address)?
+                .map_or(Ok(Word::ZERO), |asset| asset_storage::read(self, asset, slot));
+        }
         match self.get(&StateKey::Slot(address, slot))? {
             Some(StateValue::Slot(value, _)) => Ok(value),
             _ => Ok(Word::ZERO),
@@ -43,10 +58,19 @@ pub trait ContractReader: StateReader {
 
     /// Returns the id of the account or asset that a reserved address is linked to, if any.
     fn link(&self, address: Address) -> Result<Option<Digest>, StateError> {
-        match self.get(&StateKey::Link(address))? {
-            Some(StateValue::Link(id)) => Ok(Some(id)),
-            _ => Ok(None),
-        }
+        asset_storage::link(self, address)
+    }
+
+    /// Returns the asset that is an ERC-20 token at this address, if any.
+    fn linked_asset(&self, address: Address) -> Result<Option<AssetId>, StateError> {
+        let link = if address.is_asset() { self.link(address)? } else { None };
+        Ok(link.map(|id| AssetId(id.0)))
+    }
+
+    /// Returns the id of the account that holds an address's balances, whether or not it exists. It is `None` for an
+    /// asset's address, and for a reserved address that is not linked.
+    fn address_owner(&self, address: Address) -> Result<Option<AccountId>, StateError> {
+        asset_storage::owner(self, address)
     }
 
     /// Returns the hash of the block with this EVM block number, if the state still has it.

@@ -8,6 +8,8 @@
 
 mod account;
 mod asset;
+#[cfg(feature = "v0_5")]
+mod asset_storage;
 mod changes;
 #[cfg(feature = "v0_5")]
 mod contract_reads;

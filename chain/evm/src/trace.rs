@@ -1,0 +1,238 @@
+//! Records the calls that an EVM transaction makes (C33).
+
+use crate::database::{Database, ours, word};
+use crate::effects;
+use quorate_types::contracts::Log;
+use quorate_types::execution::{Call, Run, RunResult};
+use quorate_types::{Address, Word};
+use revm::Inspector;
+use revm::context::CreateScheme;
+use revm::handler::MainnetContext;
+use revm::interpreter::{
+    CallInputs, CallOutcome, CallScheme, CreateInputs, CreateOutcome, InstructionResult, InterpreterResult,
+};
+use revm::primitives::{self as evm, U256};
+
+/// Maximum size of the traces that one request records, in bytes. A contract can pass the same megabyte to thousands of calls.
+pub const TRACE_BYTES_MAX: usize = 8 << 20;
+/// The size that a frame or a log counts beside its data.
+const ITEM_BYTES: usize = 256;
+
+/// The operation that started a frame.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+#[allow(missing_docs, reason = "the variants are opcodes")]
+pub enum FrameKind {
+    Call,
+    StaticCall,
+    DelegateCall,
+    CallCode,
+    Create,
+    Create2,
+    SelfDestruct,
+}
+
+impl FrameKind {
+    /// Returns the opcode's name, such as `DELEGATECALL`.
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Call => "CALL",
+            Self::StaticCall => "STATICCALL",
+            Self::DelegateCall => "DELEGATECALL",
+            Self::CallCode => "CALLCODE",
+            Self::Create => "CREATE",
+            Self::Create2 => "CREATE2",
+            Self::SelfDestruct => "SELFDESTRUCT",
+        }
+    }
+}
+
+/// One call, creation or self-destruction. A trace lists frames in the order of their start, so each follows its caller.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Frame {
+    /// The number of callers above the frame. It is 0 for the first frame of a step.
+    pub depth: usize,
+    /// The operation that started the frame.
+    pub kind: FrameKind,
+    /// The address that executed the operation.
+    pub from: Address,
+    /// The address whose code ran, the new contract, or the heir of a self-destruction. A failed creation has none.
+    pub to: Option<Address>,
+    /// The value of `CALLVALUE`, or the balance that a self-destruction moved.
+    pub value: Word,
+    /// The gas limit. For the first frame, it is that of the step.
+    pub gas: u64,
+    /// The gas that the frame and its callees used. For the first frame, it is that of the receipt.
+    pub gas_used: u64,
+    /// The call data or the init code.
+    pub input: Vec<u8>,
+    /// The returned data, the revert data or the new code.
+    pub output: Vec<u8>,
+    /// The cause of a failure, in geth's wording where it has one.
+    pub error: Option<String>,
+    /// The frame's own logs, each with the number of frames that it had started by then. A failure of the frame or of one of
+    /// its callers undoes them, but they stay in this list.
+    pub logs: Vec<(usize, Log)>,
+}
+
+impl Frame {
+    fn new(kind: FrameKind, from: Address, to: Option<Address>, value: Word, gas: u64) -> Self {
+        let (input, output, logs) = (Vec::new(), Vec::new(), Vec::new());
+        Self { depth: 0, kind, from, to, value, gas, gas_used: 0, input, output, error: None, logs }
+    }
+}
+
+/// Collects the frames of one step after another, up to [`TRACE_BYTES_MAX`] in all.
+#[derive(Debug, Default)]
+pub(crate) struct Recorder {
+    frames: Vec<Frame>,
+    /// The positions of the running frames, each with the number of frames that it has started.
+    running: Vec<(usize, usize)>,
+    bytes: usize,
+}
+
+impl Recorder {
+    pub(crate) const fn is_full(&self) -> bool {
+        self.bytes > TRACE_BYTES_MAX
+    }
+
+    const fn has_room(&mut self, bytes: usize) -> bool {
+        self.bytes = self.bytes.saturating_add(bytes);
+        !self.is_full()
+    }
+
+    fn start(&mut self, frame: Frame, length: usize, input: impl FnOnce() -> Vec<u8>) {
+        if self.has_room(ITEM_BYTES + length) {
+            self.frames.push(Frame { depth: self.running.len(), input: input(), ..frame });
+            if let Some((_, started)) = self.running.last_mut() {
+                *started += 1;
+            }
+            self.running.push((self.frames.len() - 1, 0));
+        }
+    }
+
+    fn end(&mut self, result: &InterpreterResult) -> Option<&mut Frame> {
+        let (position, _) = self.running.pop().filter(|_| self.has_room(result.output.len()))?;
+        let frame = &mut self.frames[position];
+        frame.gas_used = if result.is_halt() { frame.gas } else { result.gas.total_gas_spent() };
+        (frame.output, frame.error) = (result.output.to_vec(), error(result.result));
+        Some(frame)
+    }
+
+    /// Returns the frames of the step that has just run.
+    pub(crate) fn finish(&mut self, call: &Call<'_>, run: &Run) -> Vec<Frame> {
+        let refusal = match &run.result {
+            RunResult::Success(_) | RunResult::Reverted(_) => None,
+            RunResult::Halted(reason) => Some(reason.clone()),
+            RunResult::InsufficientBalance => error(InstructionResult::OutOfFunds),
+            RunResult::NotPermitted => Some("the sender does not have the deployer role".into()),
+            _ => Some("the EVM crashed".into()),
+        };
+        if self.frames.is_empty() {
+            let kind = if call.to.is_some() { FrameKind::Call } else { FrameKind::Create };
+            let frame = Frame::new(kind, call.sender, call.to, call.value, call.gas);
+            self.start(frame, call.input.len(), || call.input.to_vec());
+        }
+        // These frames did not end, because the step was refused or aborted.
+        for (position, _) in self.running.drain(..) {
+            let frame = &mut self.frames[position];
+            (frame.gas_used, frame.error) = (frame.gas, refusal.clone());
+        }
+        if let Some(first) = self.frames.first_mut() {
+            (first.gas, first.gas_used) = (call.gas, run.gas_used);
+        }
+        std::mem::take(&mut self.frames)
+    }
+}
+
+fn error(result: InstructionResult) -> Option<String> {
+    use InstructionResult::*;
+    let text = match result {
+        _ if result.is_ok() => return None,
+        Revert => "execution reverted",
+        OutOfGas | MemoryOOG | MemoryLimitOOG | PrecompileOOG | InvalidOperandOOG | ReentrancySentryOOG => {
+            "out of gas"
+        }
+        OutOfFunds => "insufficient balance for transfer",
+        CallTooDeep => "max call depth exceeded",
+        OpcodeNotFound | NotActivated => "invalid opcode",
+        InvalidFEOpcode => "invalid opcode: INVALID",
+        InvalidJump => "invalid jump destination",
+        StateChangeDuringStaticCall | CallNotAllowedInsideStatic => "write protection",
+        StackUnderflow => "stack underflow",
+        StackOverflow => "stack limit reached",
+        OutOfOffset => "return data out of bounds",
+        CreateCollision => "contract address collision",
+        CreateContractSizeLimit => "max code size exceeded",
+        CreateContractStartingWithEF => "invalid code: must not begin with 0xef",
+        CreateInitCodeSizeLimit => "max initcode size exceeded",
+        PrecompileError => "precompiled failed",
+        other => return Some(format!("{other:?}")),
+    };
+    Some(text.into())
+}
+
+impl<'a> Inspector<MainnetContext<Database<'a>>> for Recorder {
+    fn call(
+        &mut self,
+        context: &mut MainnetContext<Database<'a>>,
+        call: &mut CallInputs,
+    ) -> Option<CallOutcome> {
+        let (kind, from) = match call.scheme {
+            CallScheme::Call => (FrameKind::Call, call.caller),
+            CallScheme::StaticCall => (FrameKind::StaticCall, call.caller),
+            CallScheme::DelegateCall => (FrameKind::DelegateCall, call.target_address),
+            CallScheme::CallCode => (FrameKind::CallCode, call.target_address),
+        };
+        let (to, value) = (Some(ours(call.bytecode_address)), word(call.call_value()));
+        let frame = Frame::new(kind, ours(from), to, value, call.gas_limit);
+        self.start(frame, call.input.len(), || call.input.bytes(context).into());
+        None
+    }
+
+    fn call_end(&mut self, _: &mut MainnetContext<Database<'a>>, _: &CallInputs, outcome: &mut CallOutcome) {
+        self.end(&outcome.result);
+    }
+
+    fn create(
+        &mut self,
+        _: &mut MainnetContext<Database<'a>>,
+        create: &mut CreateInputs,
+    ) -> Option<CreateOutcome> {
+        let kind =
+            if create.scheme() == CreateScheme::Create { FrameKind::Create } else { FrameKind::Create2 };
+        let frame = Frame::new(kind, ours(create.caller()), None, word(create.value()), create.gas_limit());
+        self.start(frame, create.init_code().len(), || create.init_code().to_vec());
+        None
+    }
+
+    fn create_end(
+        &mut self,
+        _: &mut MainnetContext<Database<'a>>,
+        _: &CreateInputs,
+        outcome: &mut CreateOutcome,
+    ) {
+        if let Some(frame) = self.end(&outcome.result) {
+            frame.to = outcome.address.filter(|_| outcome.result.is_ok()).map(ours);
+        }
+    }
+
+    fn selfdestruct(&mut self, contract: evm::Address, heir: evm::Address, value: U256) {
+        self.start(
+            Frame::new(FrameKind::SelfDestruct, ours(contract), Some(ours(heir)), word(value), 0),
+            0,
+            Vec::new,
+        );
+        self.running.pop();
+    }
+
+    fn log(&mut self, _: &mut MainnetContext<Database<'a>>, log: evm::Log) {
+        if self.has_room(ITEM_BYTES + log.data.data.len())
+            && let Some((&(position, started), log)) = self.running.last().zip(effects::log(log))
+        {
+            self.frames[position].logs.push((started, log));
+        }
+    }
+}

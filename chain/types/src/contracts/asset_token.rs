@@ -1,0 +1,62 @@
+//! The code and the storage layout that make a linked asset an ERC-20 token (C21).
+
+use super::addresses::literal;
+use crate::ids::{Address, Word};
+
+/// The bytecode at the address of every linked asset. Its source is `AssetToken.sol`.
+pub static ASSET_CODE: &[u8] = include_bytes!("asset_token.bin");
+/// The Keccak-256 hash of [`ASSET_CODE`].
+pub const ASSET_CODE_HASH: Word =
+    Word(literal(b"85fad4c685ddbe2c1d6c71a0808cbc790e50df7634b2944a8e95114e584c3f36"));
+
+const BALANCE: &[u8; 12] = b"quorate/bal/";
+const STATUS: &[u8; 12] = b"quorate/sts/";
+const FIELD: &[u8; 12] = b"quorate/ast/";
+
+/// A storage slot of an asset's address that shows native state. All other slots, such as allowances, are ordinary.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum AssetSlot {
+    /// A holder's balance. It is the only one of these slots that the code writes.
+    Balance(Address),
+    /// The bits that say whether a holder may send and receive.
+    Status(Address),
+    /// The asset's supply.
+    Supply,
+    /// The asset's symbol from the first byte, and its length in the last byte.
+    Symbol,
+    /// The asset's decimals.
+    Decimals,
+}
+
+impl AssetSlot {
+    /// Returns the meaning of a slot, or `None` for an ordinary one.
+    #[must_use]
+    pub fn of(slot: Word) -> Option<Self> {
+        let holder = Address::from_word(slot);
+        match slot.0.first_chunk()? {
+            BALANCE => Some(Self::Balance(holder)),
+            STATUS => Some(Self::Status(holder)),
+            _ => [Self::Supply, Self::Symbol, Self::Decimals].into_iter().find(|field| field.word() == slot),
+        }
+    }
+
+    /// Returns the slot's number.
+    #[must_use]
+    pub fn word(self) -> Word {
+        let (prefix, mut word) = match self {
+            Self::Balance(holder) => (BALANCE, Word::from(holder)),
+            Self::Status(holder) => (STATUS, Word::from(holder)),
+            Self::Supply => (FIELD, Word::ZERO),
+            Self::Symbol => (FIELD, Word::from(1)),
+            Self::Decimals => (FIELD, Word::from(2)),
+        };
+        word.0[..12].copy_from_slice(prefix);
+        word
+    }
+}
+
+#[test]
+fn the_code_has_its_hash() {
+    assert_eq!(Word::keccak(ASSET_CODE), ASSET_CODE_HASH);
+}
