@@ -31,7 +31,9 @@ use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 use write_throttle::{LOOK_AGAIN, Pace};
 
-pub(crate) use links::{Ends, INSERTS_WAITING_MAX, Links};
+#[cfg(test)]
+pub(crate) use links::INSERTS_WAITING_MAX;
+pub(crate) use links::{Ends, Links};
 
 impl Job {
     const fn stage(&self) -> Option<Stage> {
