@@ -3,13 +3,15 @@
 use crate::topology::Plan;
 use quorate_rpc_client::types::node::Status;
 use quorate_rpc_client::{Client, ClientError};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use tokio::sync::mpsc;
 
 /// How often each validator is asked.
 const ASK_EVERY: Duration = Duration::from_millis(100);
 /// How long an answer may take.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(1);
+/// How long a ready quorum waits for the other validators' APIs, because a client may ask any of them first.
+const GRACE: Duration = Duration::from_secs(3);
 /// Reports that may wait to be read.
 const REPORTS_MAX: usize = 16;
 
@@ -37,7 +39,14 @@ pub(crate) fn watch(plan: Plan) -> std::io::Result<mpsc::Receiver<Report>> {
         let quorum = furthest.map_or_else(|| plan.quorum(), |health| health.quorum as usize);
         let ready =
             clients.iter().filter(|client| client.status().is_ok_and(|s| is_ready(&s, quorum))).count();
-        if ready >= quorum { Report::Ready } else { Report::Waiting { ready, quorum } }
+        if ready < quorum {
+            return Report::Waiting { ready, quorum };
+        }
+        let began = Instant::now();
+        while began.elapsed() < GRACE && clients.iter().any(|client| client.status().is_err()) {
+            std::thread::sleep(ASK_EVERY);
+        }
+        Report::Ready
     })
 }
 
