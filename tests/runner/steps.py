@@ -115,6 +115,15 @@ STEPS = {
         deadline_seconds=3600,
         environment={**LINTED, "RUSTDOCFLAGS": "-D warnings"},
     ),
+    "sdk-core": Step(
+        "full",
+        "the SDKs' WebAssembly module, reproduced from its source",
+        "cargo test --locked --workspace --test artefact -- --ignored the_core_of_the_sdks",
+        "cargo",
+        needs_build=True,
+        nice=10,
+        environment=LINTED,
+    ),
     "release": Step(
         "full",
         "the release build, and a smoke test of its binary",
@@ -197,6 +206,12 @@ STEPS = {
         "named",
         "ethers, viem, web3.py, web3j, go-ethereum, Ignition and forge script with default settings, under load",
         "tests/ethereum/check.sh clients {quorate}",
+        needs_build=True,
+    ),
+    "ethereum-third-party": Step(
+        "named",
+        "native assets with Uniswap, Safe, ERC-4337, MetaMask and Blockscout's requests, and after disaster recovery",
+        "tests/ethereum/check.sh third-party {quorate}",
         needs_build=True,
     ),
     "wycheproof": Step(

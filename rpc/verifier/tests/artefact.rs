@@ -73,7 +73,7 @@ fn it_is_what_this_source_gives_byte_for_byte() {
 }
 
 #[test]
-#[ignore = "needs the rustc that built the artefact, with the target wasm32-unknown-unknown"]
+#[ignore = "manual: compiles for five minutes, so the step `sdk-core` runs it"]
 fn the_core_of_the_sdks_is_what_its_source_gives_byte_for_byte() {
     check_reproduction(&folder().join("../sdk/python/src/quorate/core.wasm"), "rpc/sdk/wasm/build.sh");
 }
