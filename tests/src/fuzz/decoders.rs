@@ -122,16 +122,19 @@ pub fn transaction(data: &[u8]) {
     assert_eq!(decode::<Vec<Transaction>>(&inside), Ok(vec![transaction]));
 }
 
+/// Encodes an RLP list of items that are already encoded.
+pub(super) fn rlp_list(items: &[u8]) -> Vec<u8> {
+    let mut header = Vec::new();
+    alloy_rlp::Header { list: true, payload_length: items.len() }.encode(&mut header);
+    [&header, items].concat()
+}
+
 /// Decodes a raw Ethereum transaction. If it decodes, encoding its fields with the RLP library gives the same bytes.
 pub fn ethereum_transaction(data: &[u8]) {
     let Ok(decoded) = EthereumTransaction::decode(data) else { return };
     let number =
         |word: Word| alloy_rlp::encode(&word.0[word.0.iter().take_while(|byte| **byte == 0).count()..]);
-    let list = |items: Vec<Vec<u8>>| {
-        let (mut bytes, payload) = (Vec::new(), items.concat());
-        alloy_rlp::Header { list: true, payload_length: payload.len() }.encode(&mut bytes);
-        [bytes, payload].concat()
-    };
+    let list = |items: Vec<Vec<u8>>| rlp_list(&items.concat());
     let access = |(address, slots): &(Address, Vec<Word>)| {
         list(vec![
             alloy_rlp::encode(address.0),

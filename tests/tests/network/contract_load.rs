@@ -65,6 +65,8 @@ impl Burner {
             Self::logs(),
             // GAS DUP1 SSTORE
             Self::of("new slots", "5a8055", ""),
+            // GAS SLOAD POP
+            Self::of("cold reads", "5a5450", ""),
             Self::ecrecover(),
             Self::precompile("modexp", 5, &modexp),
             Self::precompile("bn254 mul", 7, &format!("{:064x}{:064x}{}", 1, 2, "2f".repeat(32))),

@@ -1,5 +1,6 @@
 //! Seeds with the transactions and witnesses of protocol version 3.
 
+use crate::fuzz::decoders::rlp_list;
 use crate::fuzz::genuine::CHAIN;
 use quorate_types::codec::Bytes;
 use quorate_types::contracts::{LinkKind, sign_ethereum_transaction};
@@ -14,11 +15,7 @@ fn wallet() -> Secp256k1Key {
 
 /// Returns two signed transactions of type 2, and one each of the other forms with a made-up signature.
 pub(super) fn raw_transactions() -> Vec<Vec<u8>> {
-    let list = |items: &[&[u8]]| {
-        let (mut bytes, payload) = (Vec::new(), items.concat());
-        alloy_rlp::Header { list: true, payload_length: payload.len() }.encode(&mut bytes);
-        [bytes, payload].concat()
-    };
+    let list = |items: &[&[u8]]| rlp_list(&items.concat());
     let (address, slot) = (alloy_rlp::encode([7u8; 20]), alloy_rlp::encode([8u8; 32]));
     let accesses = list(&[&list(&[&address, &list(&[&slot, &slot])])]);
     let (start, value_and_input) = ([0x80, 1, 0x83, 1, 0, 0], [0x80, 0x82, 1, 2]);
