@@ -86,6 +86,8 @@ pub struct Server {
     diagnosis: Arc<OnceLock<watch::Receiver<Diagnosis>>>,
     mempool: Arc<OnceLock<Box<dyn MempoolAccess>>>,
     history: Arc<OnceLock<History>>,
+    #[cfg(feature = "v0_5")]
+    traces: Arc<OnceLock<Box<dyn crate::trace_source::TraceSource>>>,
 }
 
 /// Which server.
@@ -175,6 +177,8 @@ impl Server {
         let diagnosis = Arc::clone(&api.diagnosis);
         let mempool = Arc::clone(&api.mempool);
         let history = Arc::clone(&api.history);
+        #[cfg(feature = "v0_5")]
+        let traces = Arc::clone(&api.traces);
         let routes = match kind {
             Kind::Clients(before, _) => {
                 tokio::spawn(recent_activity::follow(api.clone()));
@@ -195,7 +199,20 @@ impl Server {
         let bind = |source| ServeError::Bind { address: config.listen, source };
         let listener = listen(config.listen).map_err(bind)?;
         let address = listener.local_addr().map_err(bind)?;
-        Ok(Self { listener, address, router, config, tls, guard, stopping, diagnosis, mempool, history })
+        Ok(Self {
+            listener,
+            address,
+            router,
+            config,
+            tls,
+            guard,
+            stopping,
+            diagnosis,
+            mempool,
+            history,
+            #[cfg(feature = "v0_5")]
+            traces,
+        })
     }
 
     /// Adds the node's findings to health reports and metrics. Only the first call has an effect.
@@ -218,6 +235,14 @@ impl Server {
     #[must_use]
     pub fn with_history(self, history: History) -> Self {
         let _ = self.history.set(history);
+        self
+    }
+
+    /// Lets the API trace transactions. Without it, `trace_tx` fails with `not_indexed`. Only the first call has an effect.
+    #[cfg(feature = "v0_5")]
+    #[must_use]
+    pub fn with_traces(self, traces: impl crate::trace_source::TraceSource + 'static) -> Self {
+        let _ = self.traces.set(Box::new(traces));
         self
     }
 

@@ -116,7 +116,7 @@ pub struct ConfigFile {
     /// queries for heights beyond `retain_states` need it. A devnet turns it on. See
     /// `docs/operating/history.md`.
     ///
-    /// Default: `false`.
+    /// Default: `false`, or `true` with `ethereum_listen`.
     pub history: Option<bool>,
     /// The minimum number of recent blocks to keep. Setting it enables pruning. See
     /// `docs/operating/pruning.md`.

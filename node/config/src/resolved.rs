@@ -132,7 +132,7 @@ impl NodeConfig {
             ledger: settings.ledger()?,
             retention: settings.keeping()?,
             disk_reserve_bytes: settings.disk_reserve_bytes.unwrap_or(DISK_RESERVE_BYTES),
-            history: settings.history.unwrap_or(false),
+            history: settings.history.unwrap_or(settings.ethereum_listen.is_some()),
             keep_pool: settings.keep_pool.unwrap_or(true),
             configured: configured(settings)?,
             peer_watcher: PeerWatcher::new(clean.unwrap_or(home), settings),

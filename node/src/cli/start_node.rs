@@ -102,7 +102,7 @@ pub(crate) struct NodeArgs {
     #[arg(long, env = "QUORATE_RETAIN_STATES", value_name = "HEIGHTS")]
     retain_states: Option<u32>,
     /// Index the history of all kept blocks, for statements, charts, fast searches and the state at any height
-    /// [default: false].
+    /// [default: false, or true with ethereum_listen].
     #[arg(long, env = "QUORATE_HISTORY", value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
     history: Option<bool>,
     /// Prune old blocks, but keep at least this many [default: no pruning].

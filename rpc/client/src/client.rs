@@ -277,6 +277,16 @@ impl Client {
         Ok(value)
     }
 
+    /// Returns the internal calls of a committed transaction, by its id or Keccak-256 hash. They have no proof.
+    ///
+    /// # Errors
+    /// Fails in the same cases as [`Self::tx`]. The reason is `pruned` or `not_indexed` if the node no longer has the
+    /// state before the transaction's block.
+    #[cfg(feature = "v0_5")]
+    pub fn trace_tx(&self, id: TransactionId) -> Result<quorate_rpc_types::traces::TraceView, ClientError> {
+        self.ask(&quorate_rpc_types::traces::TraceTx::new(id))
+    }
+
     /// Returns an account's current balances, nonce, keys, roles and quota.
     ///
     /// # Errors

@@ -1,8 +1,11 @@
 //! The errors of the Ethereum API. Codes and wording follow geth wherever libraries parse them.
 
 use jsonrpsee_types::ErrorObjectOwned;
+use quorate_evm::{TRACE_BYTES_MAX, TraceError};
 use quorate_history::HistoryError;
 use quorate_ledger::LedgerError;
+use quorate_rpc::ApiError;
+use quorate_types::Height;
 use quorate_types::state::StateError;
 use serde_json::Value;
 use std::fmt::Display;
@@ -18,11 +21,13 @@ pub(crate) struct Error {
     code: i32,
     pub(crate) message: String,
     data: Option<Value>,
+    /// The same error in the native API, where `trace_tx` can cause it.
+    native: Option<Box<ApiError>>,
 }
 
 impl Error {
     fn new(code: i32, message: impl Into<String>) -> Self {
-        Self { code, message: message.into(), data: None }
+        Self { code, message: message.into(), data: None, native: None }
     }
 
     /// Creates geth's general error, which it uses for rejected transactions and failed calls.
@@ -57,15 +62,26 @@ impl Error {
         Self::new(PRUNED, format!("pruned history unavailable: {detail}"))
     }
 
-    fn pruned_state() -> Self {
-        Self::pruned(
-            "this node no longer has the state of that block. Use the block \"latest\", or a node with a higher \
-             retain_states or with history = true",
-        )
+    fn pruned_state(first: Height, last: Height) -> Self {
+        Self::pruned("this node no longer has the state of that block. Use a later block, or a node that keeps more blocks")
+            .or_native(ApiError::Pruned { first, last })
+    }
+
+    /// Creates the error for a past state on a node that does not index history.
+    pub(crate) fn without_history() -> Self {
+        let cause = "this node keeps only the states of recent blocks, because it does not index history. Use another \
+                     node, or ask its operator to set history = true";
+        Self::pruned(cause).or_native(ApiError::NotIndexed(cause.to_owned()))
+    }
+
+    fn behind(wanted: Height, height: Height) -> Self {
+        Self::rejected(format!("{}. Retry later", HistoryError::Behind { wanted, height }))
+            .or_native(ApiError::Behind { wanted, height })
     }
 
     pub(crate) fn stopping() -> Self {
         Self::rejected("the node is stopping. Retry after it has restarted, or use another node")
+            .or_native(ApiError::Stopping)
     }
 
     pub(crate) fn contracts_off() -> Self {
@@ -74,6 +90,15 @@ impl Error {
 
     pub(crate) fn with_data(self, data: Value) -> Self {
         Self { data: Some(data), ..self }
+    }
+
+    /// Sets the error that a client of the native API gets instead.
+    pub(crate) fn or_native(self, native: ApiError) -> Self {
+        Self { native: Some(Box::new(native)), ..self }
+    }
+
+    pub(crate) fn into_native(self) -> ApiError {
+        self.native.map_or(ApiError::Internal, |native| *native)
     }
 
     pub(crate) const fn is_pruned(&self) -> bool {
@@ -90,7 +115,7 @@ impl From<Error> for ErrorObjectOwned {
 impl From<StateError> for Error {
     fn from(error: StateError) -> Self {
         match error {
-            StateError::Pruned { .. } => Self::pruned_state(),
+            StateError::Pruned { first, last } => Self::pruned_state(first, last),
             error => Self::internal(error),
         }
     }
@@ -99,9 +124,22 @@ impl From<StateError> for Error {
 impl From<LedgerError> for Error {
     fn from(error: LedgerError) -> Self {
         match error {
-            LedgerError::Pruned { .. } => Self::pruned_state(),
+            LedgerError::Pruned { first, last } => Self::pruned_state(first, last),
             LedgerError::NotIndexed { .. } => Self::rejected(error.to_string()),
             LedgerError::State(error) => error.into(),
+            error => Self::internal(error),
+        }
+    }
+}
+
+impl From<TraceError> for Error {
+    fn from(error: TraceError) -> Self {
+        match error {
+            TraceError::State(error) => error.into(),
+            TraceError::TooLarge => Self::limit(format!(
+                "{error}. Trace one transaction at a time, or replay it in a local fork with `cast run`"
+            ))
+            .or_native(ApiError::ResponseTooLarge(TRACE_BYTES_MAX)),
             error => Self::internal(error),
         }
     }
@@ -110,8 +148,9 @@ impl From<LedgerError> for Error {
 impl From<HistoryError> for Error {
     fn from(error: HistoryError) -> Self {
         match error {
-            HistoryError::Pruned { .. } | HistoryError::NotIndexed(_) => Self::pruned_state(),
-            HistoryError::Behind { .. } => Self::rejected(format!("{error}. Retry later")),
+            HistoryError::Pruned { first, last } => Self::pruned_state(first, last),
+            HistoryError::NotIndexed(_) => Self::without_history(),
+            HistoryError::Behind { wanted, height } => Self::behind(wanted, height),
             HistoryError::Ledger(error) => error.into(),
             error => Self::internal(error),
         }

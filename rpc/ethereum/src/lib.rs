@@ -7,7 +7,8 @@
 //!  request ─► methods ─┬─► submission ─► the node's mempool
 //!                      ├─► lookups, accounts, node_info ─► chain ─► ledger
 //!                      ├─► calls ─► low-priority threads ─► EVM
-//!                      └─► logs, filters, subscriptions ─► chain ─► ledger
+//!                      ├─► traces ─► low-priority threads ─► EVM
+//!                      └─► logs, filters, subscriptions ─► chain ─► index, ledger
 //! ```
 //!
 //! | File | Content |
@@ -19,6 +20,7 @@
 //! | `submission.rs`, `recent_submissions.rs` | `eth_sendRawTransaction`, and the hashes of pending transactions |
 //! | `lookups.rs`, `accounts.rs`, `node_info.rs` | the methods that read blocks, the state and the node's status |
 //! | `calls/` | `eth_call`, gas estimates and overrides |
+//! | `traces/` | the `debug_trace*` methods, and [`Tracer`], which also serves the native `trace_tx` |
 //! | `logs/`, `subscriptions.rs` | log queries, polled filters and `eth_subscribe` |
 //! | `workers.rs`, `metrics.rs` | the threads for expensive requests, and their metrics |
 
@@ -39,9 +41,11 @@ mod params;
 mod recent_submissions;
 mod submission;
 mod subscriptions;
+mod traces;
 mod workers;
 
 pub use metrics::Metrics;
+pub use traces::Tracer;
 
 use context::Context;
 use futures::FutureExt;
@@ -64,7 +68,7 @@ pub struct EthereumApi {
 
 impl EthereumApi {
     /// Starts the threads for calls and log queries, which end when this value is dropped. If `history` indexes past
-    /// states, they are served too.
+    /// states, they are served too, and log queries use its index.
     ///
     /// # Errors
     /// Fails if a thread cannot be started.
@@ -73,10 +77,11 @@ impl EthereumApi {
         mempool: impl MempoolAccess + 'static,
         history: Option<History>,
         genesis_time: TimestampMs,
+        tracer: Tracer,
         metrics: Metrics,
     ) -> std::io::Result<Self> {
         let chain = chain::Chain::new(node.reader.clone(), history, genesis_time);
-        let context = Context::start(node, chain, Box::new(mempool), metrics)?;
+        let context = Context::start(node, chain, Box::new(mempool), tracer, metrics)?;
         Ok(Self { context: Arc::new(context), filters: Filters::default() })
     }
 }

@@ -7,6 +7,7 @@ use crate::encoding::{Data, Json, Quantity, json};
 use crate::error::{Error, Result};
 use crate::logs::filters::{Filter, Filters};
 use crate::params::{BlockId, Params};
+use crate::traces::debug_methods;
 use crate::{accounts, logs, lookups, node_info, submission};
 use quorate_types::{Address, Word};
 use serde::Serialize;
@@ -18,6 +19,7 @@ use std::sync::Arc;
 enum Group {
     Send,
     Call,
+    Trace,
     State,
     Block,
     Filter,
@@ -31,6 +33,10 @@ const METHODS: &[(&str, Group, usize)] = &[
     ("eth_estimateGas", Group::Call, 4),
     ("eth_createAccessList", Group::Call, 3),
     ("eth_fillTransaction", Group::Call, 1),
+    ("debug_traceTransaction", Group::Trace, 2),
+    ("debug_traceBlockByHash", Group::Trace, 2),
+    ("debug_traceBlockByNumber", Group::Trace, 2),
+    ("debug_traceCall", Group::Trace, 3),
     ("eth_getBalance", Group::State, 2),
     ("eth_getCode", Group::State, 2),
     ("eth_getStorageAt", Group::State, 3),
@@ -92,6 +98,7 @@ pub(crate) async fn call(
             Group::Send => json(&submission::send(context, &params.required::<Data>(0)?.0).await?),
             // Boxing keeps the future of a submission small, because a batch holds hundreds of them.
             Group::Call => Box::pin(call_method(context, client, method, params)).await,
+            Group::Trace => Box::pin(trace_method(context, client, method, params)).await,
             Group::State => Box::pin(state_method(context, method, params)).await,
             Group::Block => Box::pin(block_method(context, method, params)).await,
             Group::Filter => Box::pin(filter_method(context, filters, client, method, params)).await,
@@ -149,6 +156,25 @@ async fn call_method(
         "eth_estimateGas" => json(&calls::estimate_gas(context, client, request).await?),
         "eth_createAccessList" => json(&calls::create_access_list(context, client, request).await?),
         "eth_fillTransaction" => json(&calls::fill_transaction(context, client, request).await?),
+        _ => Err(unsupported(method)),
+    }
+}
+
+async fn trace_method(
+    context: &Arc<Context>,
+    client: IpAddr,
+    method: &str,
+    params: &Params<'_>,
+) -> Result<Json> {
+    match method {
+        "debug_traceTransaction" => debug_methods::transaction(context, client, params).await,
+        "debug_traceBlockByHash" => {
+            debug_methods::block(context, client, BlockId::Hash(params.required(0)?), params).await
+        }
+        "debug_traceBlockByNumber" => {
+            debug_methods::block(context, client, params.required(0)?, params).await
+        }
+        "debug_traceCall" => debug_methods::call(context, client, params).await,
         _ => Err(unsupported(method)),
     }
 }

@@ -2,6 +2,7 @@
 
 use crate::error::{Error, Result};
 use crate::metrics::PoolMetrics;
+use quorate_rpc::{ApiError, Rejection};
 use std::collections::VecDeque;
 use std::net::IpAddr;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -13,6 +14,11 @@ use tokio::sync::oneshot;
 const QUEUED_JOBS_MAX: usize = 256;
 
 type Job = Box<dyn FnOnce() + Send>;
+
+/// Returns the number of threads in a pool.
+pub(crate) fn thread_count() -> usize {
+    std::thread::available_parallelism().map_or(0, |cores| cores.get() / 2).clamp(2, 8)
+}
 
 /// The time at which a job must stop. Jobs check it themselves, because a thread cannot be interrupted.
 #[derive(Clone, Copy, Debug)]
@@ -31,7 +37,8 @@ impl Deadline {
         if self.has_passed() {
             return Err(Error::limit(
                 "execution aborted (timeout): the request is too expensive, or the node is busy. Retry later",
-            ));
+            )
+            .or_native(ApiError::Timeout));
         }
         Ok(())
     }
@@ -139,8 +146,9 @@ impl Workers {
             self.metrics.jobs.dec();
             self.metrics.refused.inc();
             return Err(Error::limit(
-                "too many calls or log queries are waiting on this node. Retry shortly",
-            ));
+                "too many calls, traces or log queries are waiting on this node. Retry shortly",
+            )
+            .or_native(Rejection::Busy.into()));
         }
         self.queue.changed.notify_one();
         result.await.map_err(|_| Error::stopping())?

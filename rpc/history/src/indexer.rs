@@ -7,6 +7,8 @@ use crate::store::{Entry, Store};
 use crate::terms::Term;
 use quorate_ledger::{BlockWithChanges, CommittedBlock};
 use quorate_rpc_types::movements::TransactionRow;
+#[cfg(feature = "v0_5")]
+use quorate_rpc_types::publishers::PUBLICATION_PREFIX;
 use quorate_types::codec::encode;
 use quorate_types::state::{Account, Changes, StateKey, StateValue};
 use quorate_types::{AccountId, AssetId, Height, OrganisationId, StateRoot, TimestampMs};
@@ -83,7 +85,16 @@ impl<'a> Indexer<'a> {
                     self.list(Table::Symbols, &[&symbol_hash(&asset.symbol), &id.0], true);
                 }
                 (StateKey::Organisation(id), _) => self.list(Table::Organisations, &[&id.0], exists),
-                (StateKey::Data(namespace, key), _) => self.list(Table::Data, &[&namespace.0, key], exists),
+                (StateKey::Data(namespace, key), _) => {
+                    self.list(Table::Data, &[&namespace.0, key], exists);
+                    // The keys of a publication's other entries are longer than that of its head.
+                    #[cfg(feature = "v0_5")]
+                    if let Some(hash) = key.strip_prefix(PUBLICATION_PREFIX.as_bytes())
+                        && hash.len() == "0x".len() + 64
+                    {
+                        self.list(Table::Publishers, &[hash, &namespace.0], exists);
+                    }
+                }
                 _ => {}
             }
         }
@@ -121,6 +132,10 @@ impl<'a> Indexer<'a> {
             let terms = Term::all_of(&row, transaction, receipt);
             self.entries.extend(terms.into_iter().map(|term| (term.key(position), Some(Vec::new()))));
             self.entries.push((Table::Rows.key(&[&position.bytes()]), Some(encode(&row))));
+        }
+        #[cfg(feature = "v0_5")]
+        for term in Term::of_block(&committed.receipts) {
+            self.entries.push((term.key(Position::new(header.height, 0)), Some(Vec::new())));
         }
     }
 

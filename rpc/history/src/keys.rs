@@ -25,6 +25,9 @@ pub(crate) enum Table {
     Members = 6,
     /// Namespace, key.
     Data = 7,
+    /// Hash of a contract's code as text, account that has published an ABI or sources for it.
+    #[cfg(feature = "v0_5")]
+    Publishers = 15,
     /// Address, id of an asset that the account has ever held.
     EverHeld = 16,
     /// Key hash. The value is the entry's current value hash.

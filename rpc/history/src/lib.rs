@@ -9,11 +9,13 @@
 //!
 //! The lists of assets, holders, organisations, accounts and data entries are always indexed. With [`Options::history`],
 //! the index also has every version of the state and its Merkle tree, and a summary and search terms for each transaction.
+//! The terms include the addresses and first topics of logs.
 //!
 //! | File | Content |
 //! | --- | --- |
 //! | `follower.rs` | [`Follower`], the threads that open, rebuild and update the index |
 //! | `indexer.rs`, `past_tree.rs`, `terms.rs` | the entries that a block causes |
+//! | `logs.rs` | the logs of a transaction, including those derived from native transfers |
 //! | `keys.rs` | the tables and their keys |
 //! | `store/` | the ordered key-value store |
 //! | `query/` | [`Query`], with one function for each API method |
@@ -22,6 +24,8 @@ mod error;
 mod follower;
 mod indexer;
 mod keys;
+#[cfg(feature = "v0_5")]
+pub mod logs;
 mod past_tree;
 mod query;
 mod store;
@@ -29,6 +33,8 @@ mod terms;
 
 pub use error::HistoryError;
 pub use follower::Follower;
+#[cfg(feature = "v0_5")]
+pub use query::LogBlocks;
 pub use query::{PastState, Query};
 
 use quorate_ledger::GenesisState;

@@ -1,5 +1,8 @@
 //! Search terms, under which transactions are indexed, and the intersection of their posting lists.
 
+#[cfg(feature = "v0_5")]
+mod contracts;
+
 use crate::error::Result;
 use crate::keys::{Position, Table, damaged, short_hash};
 use crate::store::Store;
@@ -63,6 +66,8 @@ impl Term {
             terms.extend(parties.map(|account| Self::holding(account, movement.asset)));
             terms.extend(words(&movement.memo).iter().map(|word| Self::word(word)));
         }
+        #[cfg(feature = "v0_5")]
+        terms.extend(Self::of_contracts(transaction, receipt));
         terms.sort_unstable();
         terms.dedup();
         terms

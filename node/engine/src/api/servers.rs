@@ -4,7 +4,7 @@ use super::mempool_access::MempoolQueries;
 use crate::error::EngineError;
 use crate::runtime::failure::Fatal;
 use quorate_config::NodeConfig;
-use quorate_ethereum_api::{EthereumApi, Metrics as EthereumMetrics};
+use quorate_ethereum_api::{EthereumApi, Metrics as EthereumMetrics, Tracer};
 use quorate_governance::disaster_recovery::last_block;
 use quorate_history::{Follower, Options};
 use quorate_ledger::Reader;
@@ -47,7 +47,7 @@ fn start_index(config: &Arc<NodeConfig>, reader: Reader) -> Result<Follower, Eng
         .map_err(|error| EngineError::Stopped(format!("cannot start the thread of the index: {error}")))
 }
 
-/// Creates the metrics of the Ethereum API, and makes `/metrics` include them.
+/// Creates the metrics of the Ethereum API and of traces, and makes `/metrics` include them.
 fn add_ethereum_metrics(view: &mut NodeView) -> EthereumMetrics {
     let (metrics, others) = (EthereumMetrics::default(), view.metrics.clone());
     let shown = metrics.clone();
@@ -69,7 +69,7 @@ pub(crate) async fn start(
 ) -> Result<Servers, EngineError> {
     let (stop, stopped) = watch::channel(());
     let ended = |error: tokio::task::JoinError| EngineError::Stopped(error.to_string());
-    let ethereum = config.ethereum.clone().map(|server| (server, add_ethereum_metrics(&mut view)));
+    let metrics = add_ethereum_metrics(&mut view);
     let before = config.genesis.predecessor().map(|old| {
         let history = config.home.join("genesis.history");
         quorate_rpc::Before::new(old.name.to_string(), last_block(old), old.is_complete(), history)
@@ -77,15 +77,18 @@ pub(crate) async fn start(
     let server = clients.spawn(RpcServer::bind_with(config.rpc.clone(), view.clone(), before, recoveries));
     let server = server.await.map_err(ended)??.with_diagnosis(diagnosis).with_mempool(mempool.clone());
     let index = start_index(config, view.reader.clone())?;
-    let server = server.with_history(index.history());
+    let genesis_time = config.genesis.timestamp_ms();
+    let tracer = Tracer::start(view.reader.clone(), Some(index.history()), genesis_time, &metrics);
+    let tracer = tracer.map_err(EngineError::system("cannot start the threads for traces"))?;
+    let server = server.with_history(index.history()).with_traces(tracer.clone());
     let rpc_address = server.local_addr();
     tracing::info!(rpc = %rpc_address, "listening for clients");
     clients.spawn(super::token_reload::start(config.token_watcher.clone(), server.tokens(), stopped.clone()));
     let tokens = server.tokens();
     let mut servers = vec![server];
-    if let Some((settings, metrics)) = ethereum {
-        let genesis_time = config.genesis.timestamp_ms();
-        let api = EthereumApi::start(view.clone(), mempool, Some(index.history()), genesis_time, metrics);
+    if let Some(settings) = config.ethereum.clone() {
+        let api =
+            EthereumApi::start(view.clone(), mempool, Some(index.history()), genesis_time, tracer, metrics);
         let api = Arc::new(api.map_err(EngineError::system("cannot start the threads of the Ethereum API"))?);
         let server = RpcServer::bind_service(settings, view.clone(), api, tokens);
         let server = clients.spawn(server).await.map_err(ended)??;

@@ -2,11 +2,13 @@
 //!
 //! They run on low-priority threads. The gas limit bounds the time and memory of one run.
 
+mod asset_errors;
 mod overlay;
 mod request;
-mod revert_reason;
+pub(crate) mod revert_reason;
 mod simulation;
 
+pub(crate) use overlay::Overlay;
 pub(crate) use request::CallRequest;
 
 use crate::accounts;
@@ -29,11 +31,12 @@ const ESTIMATE_PRECISION: u64 = 64;
 /// The number of runs after which an access list is returned even if it still changes the call's path.
 const ACCESS_LIST_RUNS: usize = 8;
 
-async fn simulate<T: Send + 'static>(
+/// Runs `method` on the state that the request names.
+pub(crate) async fn simulate<T: Send + 'static>(
     context: &Arc<Context>,
     client: IpAddr,
     request: CallRequest,
-    method: fn(&mut Simulation<'_>) -> Result<T>,
+    method: impl Fn(&mut Simulation<'_>) -> Result<T> + Send + 'static,
 ) -> Result<T> {
     let shared = Arc::clone(context);
     let job = move |deadline| {
@@ -46,6 +49,7 @@ async fn simulate<T: Send + 'static>(
 
 pub(crate) async fn call(context: &Arc<Context>, client: IpAddr, request: CallRequest) -> Result<Json> {
     simulate(context, client, request, |simulation| {
+        simulation.show_later_links();
         json(&Data(simulation.outcome(simulation.run(simulation.call.gas)?.result)?.output))
     })
     .await

@@ -3,25 +3,30 @@
 use super::request::AccountOverride;
 use crate::error::{Error, Result};
 use crate::workers::Deadline;
+use quorate_ledger::Reader;
 use quorate_types::codec::Bytes;
-use quorate_types::contracts::CODE_BYTES_MAX;
+use quorate_types::contracts::{AssetSlot, CODE_BYTES_MAX};
 use quorate_types::execution::evm_account;
-use quorate_types::state::{Account, Roles, StateError, StateKey, StateReader, StateValue};
-use quorate_types::{Address, Amount, BlockHash, Nonce, Word};
+use quorate_types::state::{
+    Account, ContractReader, Holding, Roles, StateError, StateKey, StateReader, StateValue,
+};
+use quorate_types::{AccountId, Address, Amount, AssetId, BlockHash, Nonce, Word};
 use std::collections::{BTreeMap, BTreeSet};
 
-pub(super) struct Overlay<'a> {
+pub(crate) struct Overlay<'a> {
     base: &'a dyn StateReader,
     entries: BTreeMap<StateKey, Option<StateValue>>,
     /// The addresses whose committed storage is hidden.
     cleared: BTreeSet<Address>,
+    /// The ledger whose latest state supplies the links that `base` lacks.
+    links: Option<&'a Reader>,
     /// Reads fail after this time, which is the only way to stop a running call.
     deadline: Deadline,
 }
 
 impl<'a> Overlay<'a> {
-    pub(super) const fn new(base: &'a dyn StateReader, deadline: Deadline) -> Self {
-        Self { base, entries: BTreeMap::new(), cleared: BTreeSet::new(), deadline }
+    pub(crate) const fn new(base: &'a dyn StateReader, deadline: Deadline) -> Self {
+        Self { base, entries: BTreeMap::new(), cleared: BTreeSet::new(), links: None, deadline }
     }
 
     /// Records a block's hash, as the start of the next block would (C18).
@@ -30,20 +35,91 @@ impl<'a> Overlay<'a> {
         self.entries.insert(key, Some(StateValue::RecentBlock(number, hash)));
     }
 
+    pub(super) const fn add_links_of(&mut self, reader: &'a Reader) {
+        self.links = Some(reader);
+    }
+
+    /// Returns a link that was made after the base state. Links are permanent. An asset must exist in the base state.
+    fn later_link(&self, address: Address) -> std::result::Result<Option<StateValue>, StateError> {
+        let Some(reader) = self.links else { return Ok(None) };
+        match reader.get(&StateKey::Link(address)).map_err(|error| StateError::Store(error.to_string()))? {
+            Some(StateValue::Link(id)) if address.is_asset() => {
+                Ok(self.base.get(&StateKey::Asset(AssetId(id.0)))?.map(|_| StateValue::Link(id)))
+            }
+            link => Ok(link),
+        }
+    }
+
+    /// Returns an account, or the one that an unknown address gets when it receives something (C22).
+    fn account_or_new(&self, owner: AccountId) -> Result<Account> {
+        let roles = if self.base.parameters()?.open { Roles::MEMBER } else { Roles::NONE };
+        Ok(self.account_entry(owner)?.unwrap_or_else(|| Account::new(None, roles)))
+    }
+
+    /// Overrides balances and allowances in the storage of a linked asset (C21).
+    fn apply_to_asset(&mut self, address: Address, changes: &AccountOverride) -> Result<()> {
+        let invalid = |cause: &str| cannot_override(address, cause);
+        let asset = self
+            .base
+            .linked_asset(address)?
+            .ok_or_else(|| invalid("no asset is linked to it at that block"))?;
+        let AccountOverride { balance: None, nonce: None, code: None, state: None, state_diff } = changes
+        else {
+            return Err(invalid(
+                "it is a native asset. Use stateDiff to override its balances and allowances",
+            ));
+        };
+        for (slot, value) in state_diff.iter().flatten() {
+            match AssetSlot::of(*slot) {
+                None => self.set_slot(address, *slot, *value, address.account()),
+                Some(AssetSlot::Balance(holder)) => {
+                    let unlinked = || invalid(&format!("the holder {holder} is not linked to an account"));
+                    self.set_balance(
+                        self.base.address_owner(holder)?.ok_or_else(unlinked)?,
+                        asset,
+                        capped(*value),
+                    )?;
+                }
+                Some(_) => return Err(invalid(&format!("the slot {slot} of a native asset is read-only"))),
+            }
+        }
+        Ok(())
+    }
+
+    /// Replaces a holder's balance. A frozen holder stays frozen.
+    fn set_balance(&mut self, owner: AccountId, asset: AssetId, amount: Amount) -> Result<()> {
+        let key = StateKey::Balance(owner, asset);
+        let frozen = match self.base.get(&key)? {
+            Some(StateValue::Balance(holding)) => holding.frozen,
+            _ => {
+                matches!(self.base.get(&StateKey::HoldingNote(owner, asset))?, Some(StateValue::HoldingNote(note)) if note.frozen)
+            }
+        };
+        self.entries.insert(key, Some(StateValue::Balance(Holding { amount, frozen })));
+        let account = self.account_or_new(owner)?;
+        self.entries.insert(StateKey::Account(owner), Some(StateValue::Account(account)));
+        Ok(())
+    }
+
+    fn set_slot(&mut self, address: Address, slot: Word, value: Word, payer: AccountId) {
+        let entry = (value != Word::ZERO).then_some(StateValue::Slot(value, payer));
+        self.entries.insert(StateKey::Slot(address, slot), entry);
+    }
+
     pub(super) fn apply(&mut self, address: Address, changes: &AccountOverride) -> Result<()> {
-        let invalid =
-            |cause: &str| Error::invalid_params(format!("cannot override {address}, because {cause}"));
+        if address.is_asset() {
+            return self.apply_to_asset(address, changes);
+        }
+        let invalid = |cause: &str| cannot_override(address, cause);
         if changes.state.is_some() && changes.state_diff.is_some() {
             return Err(invalid("it has both state and stateDiff"));
         }
         let owner = evm_account(self.base, address)?.owner;
         let owner = owner.filter(|_| !address.is_reserved() || changes.code.is_none());
-        let owner =
-            owner.ok_or_else(|| invalid("the address is reserved for a native account or an asset"))?;
-        let mut account = self.base.account_entry(owner)?.unwrap_or_else(|| Account::new(None, Roles::NONE));
+        let owner = owner.ok_or_else(|| invalid("the address is reserved for a native account"))?;
+        let mut account = self.account_or_new(owner)?;
         if let Some(balance) = changes.balance {
-            // Tools ask for the largest word to mean "enough".
-            account.balance = Amount(balance.0.to_u128().unwrap_or(u128::MAX));
+            account.balance = capped(balance.0);
         }
         account.nonce = changes.nonce.map_or(account.nonce, |nonce| Nonce(nonce.0));
         if let Some(code) = &changes.code {
@@ -63,11 +139,19 @@ impl<'a> Overlay<'a> {
             self.cleared.insert(address);
         }
         for (slot, value) in changes.state.iter().chain(&changes.state_diff).flatten() {
-            let entry = (*value != Word::ZERO).then_some(StateValue::Slot(*value, owner));
-            self.entries.insert(StateKey::Slot(address, *slot), entry);
+            self.set_slot(address, *slot, *value, owner);
         }
         Ok(())
     }
+}
+
+fn cannot_override(address: Address, cause: &str) -> Error {
+    Error::invalid_params(format!("cannot override {address}, because {cause}"))
+}
+
+/// Limits a balance to 128 bits. Tools ask for the largest word to mean "enough".
+fn capped(balance: Word) -> Amount {
+    Amount(balance.to_u128().unwrap_or(u128::MAX))
 }
 
 impl StateReader for Overlay<'_> {
@@ -78,6 +162,9 @@ impl StateReader for Overlay<'_> {
         match (self.entries.get(key), key) {
             (Some(entry), _) => Ok(entry.clone()),
             (None, StateKey::Slot(address, _)) if self.cleared.contains(address) => Ok(None),
+            (None, StateKey::Link(address)) => {
+                self.base.get(key)?.map_or_else(|| self.later_link(*address), |link| Ok(Some(link)))
+            }
             (None, _) => self.base.get(key),
         }
     }

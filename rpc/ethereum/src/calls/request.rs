@@ -87,6 +87,15 @@ pub(super) struct BlockOverrides {
     base_fee_per_gas: Option<BigQuantity>,
 }
 
+/// The options of `debug_traceCall` that concern the call.
+#[derive(Debug, Default, Deserialize)]
+#[serde(rename_all = "camelCase", expecting = "an object with trace options")]
+struct TraceCallOptions {
+    state_overrides: Option<BTreeMap<Address, AccountOverride>>,
+    block_overrides: Option<BlockOverrides>,
+    tx_index: Option<IgnoredAny>,
+}
+
 /// All parameters of a call.
 #[derive(Clone, Debug)]
 pub(crate) struct CallRequest {
@@ -98,9 +107,31 @@ pub(crate) struct CallRequest {
 
 impl CallRequest {
     pub(crate) fn parse(params: &Params<'_>) -> Result<Self> {
+        Self::with_overrides(params, params.or_default(2)?, params.or_default(3)?)
+    }
+
+    /// Parses the parameters of `debug_traceCall`, whose options contain the overrides.
+    pub(crate) fn parse_traced(params: &Params<'_>) -> Result<Self> {
+        let options: TraceCallOptions = params.or_default(2)?;
+        if options.tx_index.is_some() {
+            return Err(Error::invalid_params(
+                "txIndex is not supported. A call runs after all transactions of its block",
+            ));
+        }
+        Self::with_overrides(
+            params,
+            options.state_overrides.unwrap_or_default(),
+            options.block_overrides.unwrap_or_default(),
+        )
+    }
+
+    fn with_overrides(
+        params: &Params<'_>,
+        state_overrides: BTreeMap<Address, AccountOverride>,
+        block_overrides: BlockOverrides,
+    ) -> Result<Self> {
         let transaction: TransactionRequest = params.required(0)?;
         transaction.check()?;
-        let block_overrides: BlockOverrides = params.or_default(3)?;
         if block_overrides.fee_recipient.unwrap_or_default() != Address::default()
             || block_overrides.base_fee_per_gas.unwrap_or_default().0 != Word::ZERO
         {
@@ -108,12 +139,7 @@ impl CallRequest {
                 "cannot override feeRecipient or baseFeePerGas, because they are always 0 on this chain",
             ));
         }
-        Ok(Self {
-            transaction,
-            block: params.or_default(1)?,
-            state_overrides: params.or_default(2)?,
-            block_overrides,
-        })
+        Ok(Self { transaction, block: params.or_default(1)?, state_overrides, block_overrides })
     }
 
     /// Moves a request for the latest block to the next block, in which its transaction would run (C36).

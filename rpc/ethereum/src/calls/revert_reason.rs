@@ -6,7 +6,7 @@ const ERROR_SELECTOR: [u8; 4] = [0x08, 0xc3, 0x79, 0xa0];
 const PANIC_SELECTOR: [u8; 4] = [0x4e, 0x48, 0x7b, 0x71];
 
 /// Returns the reason as geth words it, or `None` for a custom error or malformed data.
-pub(super) fn decode(data: &[u8]) -> Option<String> {
+pub(crate) fn decode(data: &[u8]) -> Option<String> {
     let (selector, arguments) = data.split_first_chunk()?;
     match *selector {
         ERROR_SELECTOR => {

@@ -2,14 +2,15 @@
 
 use super::overlay::Overlay;
 use super::request::CallRequest;
-use super::revert_reason;
+use super::{asset_errors, revert_reason};
 use crate::chain::StateView;
 use crate::context::Context;
 use crate::error::{Error, Result};
 use crate::params::BlockId;
 use crate::submission::{check_input, insufficient_funds, not_a_deployer, wrong_chain};
 use crate::workers::Deadline;
-use quorate_evm::EvmExecutor;
+use quorate_evm::{EvmExecutor, Frame};
+use quorate_ledger::Reader;
 use quorate_types::contracts::{
     AccessList, BASE_GAS, CODE_BYTES_MAX, CREATE2_FACTORY, ContractMode, GAS_PER_WORK, TRANSACTION_GAS_MAX,
 };
@@ -18,17 +19,18 @@ use quorate_types::execution::{
 };
 use quorate_types::parameters::Parameters;
 use quorate_types::receipt::ExecutionError;
-use quorate_types::state::{ContractReader, Roles, StateError};
+use quorate_types::state::{ContractReader, Roles};
 use quorate_types::{Address, TimestampMs, Word};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 /// An upper bound on the work units that an Ethereum transaction costs for its signature, size and base gas.
 const FIXED_WORK: u64 = 256;
 
-pub(super) struct Simulation<'a> {
+pub(crate) struct Simulation<'a> {
     /// The requested call, with the highest gas limit that it may have.
     pub(super) call: Call<'a>,
     evm: &'a EvmExecutor,
+    reader: &'a Reader,
     state: Overlay<'a>,
     environment: Environment,
     parameters: Parameters,
@@ -62,6 +64,7 @@ impl<'a> Simulation<'a> {
         Ok(Self {
             call,
             evm: &context.evm,
+            reader: &context.chain.reader,
             state,
             environment,
             parameters,
@@ -78,8 +81,16 @@ impl<'a> Simulation<'a> {
         is_equal
     }
 
+    /// Lets a call to an asset's address use links that were made after its block. The API shows an asset's `Transfer` logs
+    /// from before its link too (C34), and indexers call `balanceOf` at the block of each log.
+    pub(super) fn show_later_links(&mut self) {
+        if self.call.to.is_some_and(|to| to.is_asset()) {
+            self.state.add_links_of(self.reader);
+        }
+    }
+
     /// Converts the result of reading the overlay, which fails after the deadline.
-    fn in_time<T>(&self, result: std::result::Result<T, StateError>) -> Result<T> {
+    fn in_time<T>(&self, result: std::result::Result<T, impl Into<Error>>) -> Result<T> {
         result.or_else(|error| self.deadline.check().and_then(|()| Err(error.into())))
     }
 
@@ -95,13 +106,36 @@ impl<'a> Simulation<'a> {
         self.in_time(self.evm.run_with_accesses(&self.state, &self.environment, &call))
     }
 
+    /// Returns the frames of the call, and the cause if it succeeds in the EVM but its transaction would fail.
+    pub(crate) fn trace(&self) -> Result<(Vec<Frame>, Option<String>)> {
+        let (run, frames) = self.in_time(self.evm.trace_call(&self.state, &self.environment, &self.call))?;
+        match run.result {
+            RunResult::Reverted(_) | RunResult::Halted(_) => Ok((frames, None)),
+            RunResult::Success(effects) => Ok((frames, self.late_failure(&effects)?)),
+            refused => self.outcome(refused).map(|_| (frames, None)),
+        }
+    }
+
+    /// Explains revert data if it stems from a native asset. This runs the call again.
+    fn asset_refusal(&self, data: &[u8]) -> Option<String> {
+        let explanation = asset_errors::explain(data)?;
+        let (_, frames) = self.evm.trace_call(&self.state, &self.environment, &self.call).ok()?;
+        let source = frames.iter().rfind(|frame| frame.error.is_some() && frame.output == data)?;
+        source.to?.is_asset().then_some(explanation)
+    }
+
     /// Returns the effects of a run, or the error with which its transaction would fail.
     pub(super) fn outcome(&self, result: RunResult) -> Result<Effects> {
         let sender = self.call.sender;
         Err(match result {
-            RunResult::Success(effects) => return self.check_quota(&effects).map(|()| effects),
+            RunResult::Success(effects) => match self.late_failure(&effects)? {
+                Some(cause) => Error::rejected(cause),
+                None => return Ok(effects),
+            },
             RunResult::Reverted(data) if data.is_empty() => Error::reverted(self.refusal()?, &data),
-            RunResult::Reverted(data) => Error::reverted(revert_reason::decode(&data), &data),
+            RunResult::Reverted(data) => {
+                Error::reverted(revert_reason::decode(&data).or_else(|| self.asset_refusal(&data)), &data)
+            }
             RunResult::Halted(reason) => Error::rejected(self.exception(reason)),
             RunResult::InsufficientBalance => insufficient_funds(
                 sender,
@@ -158,20 +192,20 @@ impl<'a> Simulation<'a> {
         Ok(Some(format!("the address {} cannot receive value, because {cause}", to.checksummed())))
     }
 
-    /// Applies the state quota (C22). It is skipped for an unknown sender, and if the state is overridden.
-    fn check_quota(&self, effects: &Effects) -> Result<()> {
+    /// Returns the cause if the effects cannot be applied, such as the state quota (C22). The check is skipped for an unknown
+    /// sender, and if the state is overridden.
+    fn late_failure(&self, effects: &Effects) -> Result<Option<String>> {
         if effects.accounts.is_empty() || self.has_overrides {
-            return Ok(());
+            return Ok(None);
         }
         let sender = self.in_time(evm_account(&self.state, self.call.sender))?;
-        let Some(actor) = sender.owner.filter(|_| sender.status.is_some()) else { return Ok(()) };
-        match self.in_time(check_effects(&self.state, &self.parameters, actor, effects))? {
-            None => Ok(()),
-            Some(error @ ExecutionError::StateQuota) => Err(Error::rejected(format!(
+        let Some(actor) = sender.owner.filter(|_| sender.status.is_some()) else { return Ok(None) };
+        Ok(self.in_time(check_effects(&self.state, &self.parameters, actor, effects))?.map(|error| match error {
+            ExecutionError::StateQuota => format!(
                 "{error}. Clear storage that the sender paid for, or ask the validators to raise the quota"
-            ))),
-            Some(error) => Err(Error::rejected(error.to_string())),
-        }
+            ),
+            error => error.to_string(),
+        }))
     }
 }
 
@@ -205,7 +239,7 @@ fn environment(
             parameters,
             view.height,
             view.timestamp_ms,
-            context.chain.parent_result(view.height)?,
+            context.chain.parent_result(view)?,
         )
     };
     // Libraries run temporary contracts in calls without a sender, for example to verify signatures (ERC-6492).

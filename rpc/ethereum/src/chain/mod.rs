@@ -13,6 +13,7 @@ use crate::params::BlockId;
 use blocks::Summaries;
 use quorate_history::{History, Query};
 use quorate_ledger::{CommittedBlock, Reader, StateAt};
+use quorate_rpc::ApiError;
 use quorate_types::state::{ContractReader, StateReader};
 use quorate_types::{BlockHash, Height, ResultHash, TimestampMs, TransactionId, Word};
 use std::sync::Arc;
@@ -61,6 +62,8 @@ pub(crate) struct StateView<'a> {
     pub(crate) state: &'a dyn StateReader,
     pub(crate) height: Height,
     pub(crate) timestamp_ms: TimestampMs,
+    /// The result hash of the block's parent, if the index has supplied it.
+    parent_result: Option<ResultHash>,
 }
 
 impl Chain {
@@ -71,6 +74,11 @@ impl Chain {
 
     pub(crate) const fn has_history(&self) -> bool {
         self.history.is_some()
+    }
+
+    /// Prepares queries of the index as of a block.
+    pub(crate) fn index(&self, height: Height) -> Query<'_> {
+        Query::new(&self.reader, self.history.as_ref(), height, self.genesis_time)
     }
 
     /// Reads the latest state.
@@ -126,6 +134,7 @@ impl Chain {
     fn pruned_block(&self, head: Head) -> Error {
         let first = head.number_of(self.reader.first_block());
         Error::pruned(format_args!("this node has only the blocks from {first} on"))
+            .or_native(ApiError::Pruned { first: self.reader.first_block(), last: head.height })
     }
 
     pub(crate) fn block_hash(&self, head: Head, height: Height) -> Result<Word> {
@@ -137,9 +146,10 @@ impl Chain {
     }
 
     /// Returns the value of `PREVRANDAO` in a committed block.
-    pub(crate) fn parent_result(&self, height: Height) -> Result<ResultHash> {
-        if height == Height::ZERO {
-            return Ok(ResultHash::default());
+    pub(crate) fn parent_result(&self, view: &StateView<'_>) -> Result<ResultHash> {
+        let height = view.height;
+        if height == Height::ZERO || view.parent_result.is_some() {
+            return Ok(view.parent_result.unwrap_or_default());
         }
         if let Ok(parent) = self.reader.at(height.previous()) {
             return Ok(parent.tip().result.hash());
@@ -163,7 +173,12 @@ impl Chain {
     /// Reads the state after a block. It is never the state of another block.
     pub(crate) fn with_state<T>(&self, id: BlockId, read: impl Fn(&StateView<'_>) -> Result<T>) -> Result<T> {
         let recent = |state: &StateAt| {
-            read(&StateView { state, height: state.height(), timestamp_ms: state.tip().timestamp_ms })
+            read(&StateView {
+                state,
+                height: state.height(),
+                timestamp_ms: state.tip().timestamp_ms,
+                parent_result: None,
+            })
         };
         if id.is_tip() {
             return self.with_latest(recent);
@@ -171,10 +186,17 @@ impl Chain {
         let height = self.resolve_existing(self.head()?, id)?;
         match self.reader.at(height).map_err(Error::from).and_then(|state| recent(&state)) {
             Err(error) if error.is_pruned() && self.has_history() => {
-                let query = Query::new(&self.reader, self.history.as_ref(), height, self.genesis_time);
+                let query = self.index(height);
                 let state = query.state_at(height)?;
-                read(&StateView { state: &state, height, timestamp_ms: state.after().timestamp_ms })
+                let parent_result = state.header().ok().map(|header| header.parent_result);
+                read(&StateView {
+                    state: &state,
+                    height,
+                    timestamp_ms: state.after().timestamp_ms,
+                    parent_result,
+                })
             }
+            Err(error) if error.is_pruned() => Err(Error::without_history()),
             result => result,
         }
     }

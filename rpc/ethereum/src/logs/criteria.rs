@@ -79,6 +79,11 @@ impl Criteria {
             && self.topics.iter().zip(log.topics.iter()).all(|(wanted, topic)| allows(wanted, topic))
     }
 
+    /// Returns the addresses and the first topics, by which logs are indexed.
+    pub(super) fn indexed_values(&self) -> (&[Address], &[Word]) {
+        (&self.addresses, self.topics.first().map_or(&[], Vec::as_slice))
+    }
+
     /// Rejects a range that ends before it starts, or that names a block by its hash. Neither can get new logs.
     pub(crate) fn check_open_ended(&self) -> Result<()> {
         match (self.from, self.to) {

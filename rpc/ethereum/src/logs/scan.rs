@@ -1,4 +1,4 @@
-//! Scans a range of blocks for logs, within a budget (C37).
+//! Scans a range of blocks for logs, within a budget. It skips the blocks that the index rules out (C37).
 
 use super::criteria::{Criteria, invalid_range};
 use crate::chain::objects::{self, InBlock};
@@ -14,7 +14,7 @@ use quorate_types::Height;
 use std::net::IpAddr;
 use std::sync::Arc;
 
-/// Maximum number of blocks in the range of one query.
+/// Maximum number of blocks in the range of a query that cannot use the index.
 const LOG_RANGE_BLOCKS_MAX: u64 = 1_000_000;
 /// Maximum number of logs in the result of a query over several blocks.
 const LOGS_MAX: usize = 10_000;
@@ -59,7 +59,16 @@ struct Scan<'a> {
 impl Scan<'_> {
     /// Collects the logs up to the block `last`, or until the budget is used. It always makes progress.
     fn run(&mut self, chain: &Chain, last: Height) -> Result<()> {
+        let (index, (addresses, topics)) = (chain.index(last), self.criteria.indexed_values());
+        // Each value costs a lookup, which does not pay for the few new blocks of a filter or subscription.
+        let is_long = last.0.saturating_sub(self.position.height.0) > (addresses.len() + topics.len()) as u64;
+        let mut candidates = is_long.then(|| index.log_blocks(addresses, topics)).flatten();
         while self.position.height <= last {
+            let next = candidates.as_mut().map(|blocks| blocks.next_from(self.position.height));
+            if let Some(next) = next.filter(|next| *next > self.position.height) {
+                self.position = Position::start_of(next);
+                continue;
+            }
             if let Some(block) = chain.block(self.head, self.position.height)?
                 && !self.finish_block(&block)?
             {
@@ -139,7 +148,8 @@ fn query(chain: &Chain, criteria: &Criteria, deadline: Deadline) -> Result<Json>
         _ => chain.resolve(head, id)?.ok_or_else(|| Error::rejected("unknown block")),
     };
     let (first, last) = (height(criteria.from)?, height(criteria.to)?);
-    check_range(head, first, last)?;
+    let (addresses, topics) = criteria.indexed_values();
+    check_range(head, first, last, chain.has_history() && addresses.len() + topics.len() > 0)?;
     let whole_block = Budget { logs: usize::MAX, bytes: usize::MAX, deadline };
     let budget = if first == last { whole_block } else { Budget::of_query(deadline) };
     let mut scan = Scan { head, criteria, budget, position: Position::start_of(first), logs: Vec::new() };
@@ -155,7 +165,7 @@ fn query(chain: &Chain, criteria: &Criteria, deadline: Deadline) -> Result<Json>
     Err(too_large(&cause, head, first, scan.position.height))
 }
 
-fn check_range(head: Head, first: Height, last: Height) -> Result<()> {
+fn check_range(head: Head, first: Height, last: Height, is_indexed: bool) -> Result<()> {
     if last > head.height {
         return Err(Error::invalid_params("block range extends beyond current head block"));
     }
@@ -163,7 +173,7 @@ fn check_range(head: Head, first: Height, last: Height) -> Result<()> {
     if first > last.next() {
         return Err(invalid_range());
     }
-    if last.0.saturating_sub(first.0) >= LOG_RANGE_BLOCKS_MAX {
+    if !is_indexed && last.0.saturating_sub(first.0) >= LOG_RANGE_BLOCKS_MAX {
         let cause = format!("query exceeds max block range {LOG_RANGE_BLOCKS_MAX}");
         return Err(too_large(&cause, head, first, Height(first.0 + LOG_RANGE_BLOCKS_MAX)));
     }
@@ -184,8 +194,9 @@ mod tests {
     #[test]
     fn a_range_beyond_the_limit_is_rejected_with_one_that_fits() {
         let head = Head { height: Height(2 * LOG_RANGE_BLOCKS_MAX), offset: 15 };
-        assert_eq!(check_range(head, Height(1), Height(LOG_RANGE_BLOCKS_MAX)), Ok(()));
-        let error = check_range(head, Height(1), Height(LOG_RANGE_BLOCKS_MAX + 1)).unwrap_err();
+        assert_eq!(check_range(head, Height(1), Height(LOG_RANGE_BLOCKS_MAX), false), Ok(()));
+        assert_eq!(check_range(head, Height(0), head.height, true), Ok(()));
+        let error = check_range(head, Height(1), Height(LOG_RANGE_BLOCKS_MAX + 1), false).unwrap_err();
         assert!(error.message.ends_with("[0x10, 0xf424f]"), "{}", error.message);
         assert!(head.height_of(14).unwrap_err().is_pruned());
     }

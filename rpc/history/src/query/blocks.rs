@@ -25,7 +25,7 @@ impl Query<'_> {
         self.reader.header(height)?.ok_or_else(|| self.pruned(None))
     }
 
-    fn indexed_header(&self, store: &Store, height: Height) -> Result<Header> {
+    pub(super) fn indexed_header(&self, store: &Store, height: Height) -> Result<Header> {
         let header = store.version(Table::Headers, &[], height)?.map(|bytes| store.decode::<Header>(&bytes));
         header.transpose()?.filter(|header| header.height == height).ok_or_else(|| self.pruned(Some(store)))
     }

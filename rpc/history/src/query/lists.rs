@@ -8,6 +8,8 @@ use quorate_rpc_types::lists::{
     AccountRow, DataRow, HolderRow, ListAccounts, ListAssets, ListData, ListHolders, ListOrganisations,
     Order, Page,
 };
+#[cfg(feature = "v0_5")]
+use quorate_rpc_types::publishers::{ListPublishers, PUBLICATION_PREFIX, PublisherRow};
 use quorate_rpc_types::state::{After, Asset, AssetView, Organisation, OrganisationView, StateCall};
 use quorate_types::codec::Bytes;
 use quorate_types::instruction::DATA_KEY_BYTES_MAX;
@@ -178,6 +180,26 @@ impl Query<'_> {
             row.amount = holding.amount;
             row.frozen = holding.frozen;
             Ok((holding.amount.0 > 0).then_some(row))
+        })
+    }
+
+    /// Lists the accounts that have published an ABI or sources for a contract's code.
+    ///
+    /// # Errors
+    /// Fails like [`Self::list_assets`].
+    #[cfg(feature = "v0_5")]
+    pub fn list_publishers(&self, call: &ListPublishers) -> Result<Page<PublisherRow>> {
+        let hash = call.code_hash.to_string();
+        let head = Bytes::new(format!("{PUBLICATION_PREFIX}{hash}").into_bytes()).unwrap_or_default();
+        let list = Table::Publishers.key(&[hash.as_bytes()]);
+        self.page(&Range::new(list, call.cursor.as_ref(), call.order, call.limit), |state, key| {
+            let mut row = PublisherRow::default();
+            row.publisher = AccountId(id(key));
+            row.written = match StateReader::get(state, &StateKey::Data(row.publisher, head.clone()))? {
+                Some(StateValue::Data(entry)) => entry.height,
+                _ => return Ok(None),
+            };
+            Ok(Some(row))
         })
     }
 

@@ -2,6 +2,8 @@
 
 mod blocks;
 mod lists;
+#[cfg(feature = "v0_5")]
+mod log_blocks;
 mod merkle_paths;
 mod past_state;
 mod search;
@@ -9,6 +11,8 @@ mod series;
 mod statement;
 mod statement_proof;
 
+#[cfg(feature = "v0_5")]
+pub use log_blocks::LogBlocks;
 pub use past_state::PastState;
 
 use crate::error::{HistoryError, Result};

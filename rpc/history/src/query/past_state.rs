@@ -8,11 +8,11 @@ use crate::store::Store;
 use quorate_rpc_types::state::After;
 use quorate_types::codec::List;
 use quorate_types::proof::{Content, EntryProof, Hexed, Proof};
-use quorate_types::state::tree::Prefix;
+use quorate_types::state::tree::{Digest, Prefix};
 use quorate_types::state::{
     BALANCES_MAX, Holdings, StateError, StateKey, StateReader, StateValue, value_hash,
 };
-use quorate_types::{AccountId, AssetId, Height, StateRoot};
+use quorate_types::{AccountId, AssetId, Header, Height, StateRoot};
 use std::cell::RefCell;
 use std::collections::BTreeSet;
 
@@ -51,6 +51,14 @@ impl PastState<'_> {
         self.after
     }
 
+    /// Returns the header of the block, without reading its transactions.
+    ///
+    /// # Errors
+    /// Fails if the block is pruned, or if its state is the one with which the index starts.
+    pub fn header(&self) -> Result<Header> {
+        self.kept(self.query.indexed_header(self.store, self.after.height))
+    }
+
     /// Returns a result only if the height was not pruned while it was read.
     fn kept<T>(&self, result: Result<T>) -> Result<T> {
         self.query.check_kept(Some(self.store), self.after.height)?;
@@ -58,7 +66,10 @@ impl PastState<'_> {
     }
 
     fn value(&self, key: &StateKey) -> Result<Option<StateValue>> {
-        Ok(self.kept(past_tree::entry(self.store, &key.hash(), self.after.height))?.map(|(_, value)| value))
+        let indexed = self.query.indexed.as_ref().map_or(self.after.height, |indexed| indexed.height);
+        let bytes = self.kept(self.store.state_version(key.hash().0, self.after.height, indexed))?;
+        let version = (!bytes.is_empty()).then(|| self.store.decode::<(Digest, StateValue)>(&bytes));
+        Ok(version.transpose()?.map(|(_, value)| value))
     }
 
     pub(super) fn root(&self) -> Result<StateRoot> {

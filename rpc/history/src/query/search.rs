@@ -39,6 +39,12 @@ impl<'a> Filter<'a> {
         terms.extend(call.receiver.map(Term::receiver));
         terms.extend(call.asset.map(Term::asset));
         terms.extend(call.digest.map(Term::document));
+        #[cfg(feature = "v0_5")]
+        match (call.contract, call.topic) {
+            (Some(address), Some(topic)) => terms.push(Term::log(address, topic)),
+            (None, Some(_)) => return Err(HistoryError::Invalid("topic also needs contract".to_owned())),
+            (address, None) => terms.extend(address.map(Term::contract)),
+        }
         Ok(Self { call, words, terms })
     }
 

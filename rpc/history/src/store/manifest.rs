@@ -9,7 +9,7 @@ use std::io::{ErrorKind, Write};
 use std::path::Path;
 
 /// The version of the files and of `keys.rs`. An index with another version is rebuilt.
-const FORMAT: u32 = 2;
+const FORMAT: u32 = 3;
 const NAME: &str = "manifest";
 
 /// The part of the chain that an index covers.

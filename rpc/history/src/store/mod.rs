@@ -46,6 +46,7 @@ pub(crate) struct Store {
     committing: Mutex<()>,
     numbers: AtomicU64,
     damage: OnceLock<String>,
+    newest: RwLock<values::NewestVersions>,
 }
 
 fn read<T>(lock: &RwLock<T>) -> RwLockReadGuard<'_, T> {
@@ -73,6 +74,7 @@ impl Store {
             committing: Mutex::new(()),
             numbers: AtomicU64::new(ids.iter().map(|id| id.number.saturating_add(1)).max().unwrap_or(0)),
             damage: OnceLock::new(),
+            newest: RwLock::default(),
         })
     }
 
@@ -181,18 +183,29 @@ impl Store {
     /// Returns the value of the first key at or after `key` that shares its first `shared` bytes, in the newest run that
     /// has one. Runs of blocks above `height` are skipped. The table must have no deletions.
     pub(crate) fn find(&self, key: &[u8], shared: usize, height: Height) -> Result<Option<Vec<u8>>> {
+        self.find_with(key, shared, height, |_, value| value.to_vec())
+    }
+
+    /// Passes the key and the value that [`Self::find`] finds to `convert`.
+    fn find_with<T>(
+        &self,
+        key: &[u8],
+        shared: usize,
+        height: Height,
+        convert: impl FnOnce(&[u8], &[u8]) -> T,
+    ) -> Result<Option<T>> {
         let matches = |found: &[u8]| found.starts_with(&key[..shared]);
         let memory = read(&self.memory);
         let next = memory.entries.range::<[u8], _>((Included(key), Unbounded)).next();
-        if let Some((_, value)) = next.filter(|(found, _)| matches(found)) {
-            return Ok(value.clone());
+        if let Some((found, value)) = next.filter(|(found, _)| matches(found)) {
+            return Ok(value.as_deref().map(|value| convert(found, value)));
         }
         let runs = self.runs();
         drop(memory);
         for run in runs.iter().rev().filter(|run| run.id.first_height <= height.0) {
             let cursor = self.note_damage(RunCursor::seek(run, key, false))?;
-            if let Some((_, value)) = cursor.entry().filter(|(found, _)| matches(found)) {
-                return Ok(value.map(<[u8]>::to_vec));
+            if let Some((found, value)) = cursor.entry().filter(|(found, _)| matches(found)) {
+                return Ok(value.map(|value| convert(found, value)));
             }
         }
         Ok(None)

@@ -1,0 +1,44 @@
+//! Converts the engine's frames into those of the API.
+
+use crate::error::{Error, Result};
+use quorate_evm as evm;
+use quorate_rpc_types::traces::{Frame, FrameBytes, FrameKind, FrameLog};
+
+/// Converts the frames of one step, and drops the logs that a failure has undone. `is_undone` is set if the step's
+/// transaction failed.
+pub(crate) fn convert(recorded: Vec<evm::Frame>, is_undone: bool) -> Result<Vec<Frame>> {
+    // The depth of the outermost failed frame that is still running.
+    let mut failed: Option<usize> = None;
+    let convert = |recorded: evm::Frame| {
+        failed.take_if(|depth| *depth >= recorded.depth);
+        failed = failed.or(recorded.error.as_ref().map(|_| recorded.depth));
+        let mut frame = Frame::default();
+        (frame.depth, frame.kind) = (recorded.depth as u32, kind(recorded.kind)?);
+        (frame.from, frame.to, frame.value) = (recorded.from, recorded.to, recorded.value);
+        (frame.gas, frame.gas_used, frame.error) = (recorded.gas, recorded.gas_used, recorded.error);
+        (frame.input, frame.output) = (bytes(recorded.input)?, bytes(recorded.output)?);
+        if failed.is_none() && !is_undone {
+            let logs = recorded.logs.into_iter();
+            frame.logs = logs.map(|(position, log)| FrameLog::new(position as u32, log)).collect();
+        }
+        Ok(frame)
+    };
+    recorded.into_iter().map(convert).collect()
+}
+
+fn bytes(data: Vec<u8>) -> Result<FrameBytes> {
+    FrameBytes::new(data).map_err(|error| Error::internal(error.0))
+}
+
+fn kind(kind: evm::FrameKind) -> Result<FrameKind> {
+    Ok(match kind {
+        evm::FrameKind::Call => FrameKind::Call,
+        evm::FrameKind::StaticCall => FrameKind::StaticCall,
+        evm::FrameKind::DelegateCall => FrameKind::DelegateCall,
+        evm::FrameKind::CallCode => FrameKind::CallCode,
+        evm::FrameKind::Create => FrameKind::Create,
+        evm::FrameKind::Create2 => FrameKind::Create2,
+        evm::FrameKind::SelfDestruct => FrameKind::SelfDestruct,
+        other => return Err(Error::internal(format_args!("the API has no frame for {}", other.name()))),
+    })
+}

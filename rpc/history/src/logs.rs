@@ -1,0 +1,61 @@
+//! The logs of a transaction as Ethereum tools see them (C34).
+//!
+//! They are the logs that contracts emitted, and an ERC-20 `Transfer` log for each native transfer, mint or burn of an
+//! asset other than the native unit.
+
+use quorate_types::codec::{Bytes, List};
+use quorate_types::contracts::{Log, account_address, asset_address};
+use quorate_types::receipt::{Event, Receipt};
+use quorate_types::{AccountId, Address, Amount, AssetId, Word};
+use std::borrow::Cow;
+use std::sync::LazyLock;
+
+static TRANSFER_TOPIC: LazyLock<Word> = LazyLock::new(|| Word::keccak(b"Transfer(address,address,uint256)"));
+
+/// Returns the logs of a receipt in order.
+pub fn of_receipt(receipt: &Receipt) -> impl Iterator<Item = Cow<'_, Log>> {
+    receipt.events.iter().flat_map(of_event)
+}
+
+/// Returns the logs of a contract call, or the `Transfer` log of a native movement.
+pub fn of_event(event: &Event) -> impl Iterator<Item = Cow<'_, Log>> {
+    emitted(event).iter().map(Cow::Borrowed).chain(movement(event).and_then(transfer_log).map(Cow::Owned))
+}
+
+/// Returns the number of items in [`of_event`], without building them.
+#[must_use]
+pub fn count(event: &Event) -> usize {
+    emitted(event).len() + usize::from(movement(event).is_some())
+}
+
+fn emitted(event: &Event) -> &[Log] {
+    if let Event::ContractRan { logs, .. } = event { logs } else { &[] }
+}
+
+/// A native transfer, mint or burn.
+struct Movement {
+    asset: AssetId,
+    from: Option<AccountId>,
+    to: Option<AccountId>,
+    amount: Amount,
+}
+
+/// Returns the movement of an asset other than the native unit, which has no ERC-20 address.
+fn movement(event: &Event) -> Option<Movement> {
+    let movement = match *event {
+        Event::Transferred { from, to, asset, amount } => {
+            Movement { asset, from: Some(from), to: Some(to), amount }
+        }
+        Event::Minted { asset, to, amount } => Movement { asset, from: None, to: Some(to), amount },
+        Event::Burned { asset, from, amount } => Movement { asset, from: Some(from), to: None, amount },
+        _ => return None,
+    };
+    (movement.asset != AssetId::NATIVE).then_some(movement)
+}
+
+fn transfer_log(Movement { asset, from, to, amount }: Movement) -> Option<Log> {
+    let topic =
+        |account: Option<AccountId>| Word::from(account.map_or_else(Address::default, account_address));
+    let topics = List::new(vec![*TRANSFER_TOPIC, topic(from), topic(to)]).ok()?;
+    Some(Log::new(asset_address(asset), topics, Bytes::new(Word::from(amount.0).0.to_vec()).ok()?))
+}

@@ -1,0 +1,61 @@
+//! The search terms of contracts and logs (C37).
+
+use super::Term;
+use crate::keys::short_hash;
+use crate::logs;
+use quorate_types::contracts::EthereumTransaction;
+use quorate_types::receipt::{Event, Receipt};
+use quorate_types::{Address, Instruction, Transaction, Word};
+use std::collections::BTreeSet;
+
+impl Term {
+    /// The transaction calls the address directly, creates a contract there, or has a log from it.
+    pub(crate) fn contract(address: Address) -> Self {
+        Self(short_hash(32, &[&address.0]))
+    }
+
+    /// The transaction has a log from this address with this first topic.
+    pub(crate) fn log(address: Address, topic: Word) -> Self {
+        Self(short_hash(33, &[&address.0, &topic.0]))
+    }
+
+    /// The block has a log from this address.
+    pub(crate) fn log_address(address: Address) -> Self {
+        Self(short_hash(34, &[&address.0]))
+    }
+
+    /// The block has a log with this first topic.
+    pub(crate) fn log_topic(topic: Word) -> Self {
+        Self(short_hash(35, &[&topic.0]))
+    }
+
+    /// Returns a transaction's terms for contracts and logs.
+    pub(super) fn of_contracts(transaction: &Transaction, receipt: &Receipt) -> Vec<Self> {
+        let sources = log_sources([receipt]);
+        let mut addresses: BTreeSet<_> = sources.iter().map(|(address, _)| *address).collect();
+        addresses
+            .extend(transaction.ethereum_raw().and_then(|raw| EthereumTransaction::decode(raw).ok()?.to));
+        for step in transaction.body().instructions.iter() {
+            if let Instruction::CallContract { address, .. } = step.instruction {
+                addresses.insert(address);
+            }
+        }
+        addresses.extend(receipt.events.iter().flat_map(Event::new_contracts));
+        let logs = sources.into_iter().filter_map(|(address, topic)| Some(Self::log(address, topic?)));
+        addresses.into_iter().map(Self::contract).chain(logs).collect()
+    }
+
+    /// Returns the terms that are stored once per block, because log queries read whole blocks.
+    pub(crate) fn of_block(receipts: &[Receipt]) -> BTreeSet<Self> {
+        let terms = |(address, topic): (Address, Option<Word>)| {
+            [Some(Self::log_address(address)), topic.map(Self::log_topic)].into_iter().flatten()
+        };
+        log_sources(receipts).into_iter().flat_map(terms).collect()
+    }
+}
+
+/// Returns the distinct addresses and first topics of the logs in some receipts.
+fn log_sources<'a>(receipts: impl IntoIterator<Item = &'a Receipt>) -> BTreeSet<(Address, Option<Word>)> {
+    let all = receipts.into_iter().flat_map(logs::of_receipt);
+    all.map(|log| (log.address, log.topics.first().copied())).collect()
+}

@@ -1,0 +1,17 @@
+//! The interface through which the API obtains traces, because this crate does not link the EVM.
+
+use crate::errors::ApiError;
+use futures::future::BoxFuture;
+use quorate_rpc_types::contracts::{ContractRead, ContractReadView};
+use quorate_rpc_types::traces::TraceView;
+use quorate_types::Height;
+use std::fmt::Debug;
+
+/// A service that executes committed transactions again. It limits its own time, threads and queue.
+pub trait TraceSource: Debug + Send + Sync {
+    /// Returns the trace of the transaction at position `index` of the committed block at `height`.
+    fn trace(&self, height: Height, index: u32) -> BoxFuture<'_, Result<TraceView, ApiError>>;
+
+    /// Runs a call without changing the state.
+    fn read(&self, call: ContractRead) -> BoxFuture<'_, Result<ContractReadView, ApiError>>;
+}
