@@ -107,6 +107,9 @@ def check_state(net: Devnet, tables: Tables) -> None:
     same("accounts", [picked(row, *columns, *(f"is_{role}" for role in ROLES)) for row in tables["accounts"]], listed)
     held = [{"account": one["address"], **plain(balance)} for one in accounts for balance in one["balances"]]
     same("balances", tables["balances"], [{name: one[name] for name in ("account", "asset", "amount")} for one in held if one["amount"]])
+    for asset in tables["assets"]:
+        listed = [picked(plain(one), "address", "amount") for one in pages(net, "list_holders", id=asset["id"])]
+        same(f"the holders of {asset['id']}", [picked(row, "account", "amount") for row in tables["balances"] if row["asset"] == asset["id"]], listed)
     listed = [picked(one, "account", "asset") for one in held if one.get("frozen")]
     same("frozen holders", [picked(row, "account", "asset") for row in tables["frozen_holders"]], listed)
     keys = [(one["address"], entry["key"]) for one in accounts for entry in pages(net, "list_data", namespace=one["address"])]
@@ -125,11 +128,12 @@ def check_records(workload: Workload, tables: Tables) -> None:
     columns = ("height", "tx_index", "sender", "recipient", "asset", "amount", "memo")
     sent = sorted(workload.movements, key=lambda movement: movement[:2])
     same("movements", [picked(row, *columns) for row in tables["movements"] if row["height"] and row["kind"] != "contract"], sent)
-    net: dict[tuple[int, int], Counter[str]] = {place: Counter() for place in workload.contract_changes}
+    net: dict[tuple[int, int], Counter[tuple[str, str]]] = {place: Counter() for place in workload.contract_changes}
     for row in tables["postings"]:
         if row["kind"] == "contract":
-            net[row["height"], row["tx_index"]][row["account"]] += row["amount"] * (1 if row["direction"] == "in" else -1)
+            net[row["height"], row["tx_index"]][row["account"], row["asset"]] += row["amount"] * (1 if row["direction"] == "in" else -1)
     same("the net effects of contract calls", net, workload.contract_changes)
+    assert any(row["kind"] == "contract" and row["asset"] != NATIVE for row in tables["movements"]), "no contract has moved a linked asset"
     for table, column in (("movements", "memo"), ("data_entries", "key"), ("data_entries", "value"), ("documents", "metadata")):
         for row in tables[table]:
             try:

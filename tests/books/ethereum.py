@@ -10,6 +10,10 @@ CREATE2_FACTORY = "0x4e59b44847b379578588920ca78fbf26c0b4956c"
 PAYER = bytes.fromhex(
     "60348060095f395ff3365f5f376040360615600f57365ffd5b365fa0365f555f5b803611601f57005b5f5f5f5f846020013585355af150604001601756"
 )
+#: The init code of a contract that reads triples of token, address and amount, and calls each token's `transfer`.
+TOKEN_PAYER = bytes.fromhex(
+    "60328060095f395ff363a9059cbb5f525f5b803611601057005b6040816020016020375f5f6044601c5f85355af1602b575f5ffd5b606001600856"
+)
 #: Init code that destroys the new contract together with its balance.
 BURNER = bytes.fromhex("30ff")
 
@@ -89,6 +93,21 @@ def account_of(address: str) -> str:
 def payments(pairs: list[tuple[str, int]]) -> bytes:
     """Returns the input with which `PAYER` pays these amounts to these addresses."""
     return b"".join(int(address, 16).to_bytes(32, "big") + amount.to_bytes(32, "big") for address, amount in pairs)
+
+
+def token_of(asset: str) -> str:
+    """Returns the ERC-20 address of an asset."""
+    return "0xffffffff" + asset[:32]
+
+
+def words(*values: str | int) -> bytes:
+    """Returns the ABI encoding of addresses and numbers."""
+    return b"".join((int(value, 16) if isinstance(value, str) else value).to_bytes(32, "big") for value in values)
+
+
+def calldata(signature: str, *arguments: str | int) -> bytes:
+    """Returns the input that calls a function with addresses and numbers."""
+    return keccak(signature.encode())[:4] + words(*arguments)
 
 
 def bequest(heir: str) -> bytes:

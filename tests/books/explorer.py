@@ -110,7 +110,10 @@ def transaction_ids(net: Devnet, **filters: str) -> list[str | None]:
 def changes(workload: Workload, account: str, asset: str) -> list[tuple[int, int, str | None]]:
     """Returns the height, signed amount and counterparty of each of an account's movements, oldest first."""
     found = []
-    for height, _, sender, to, moved, amount, _ in sorted(workload.movements, key=lambda movement: movement[:2]):
+    # A transaction's call precedes its native transfer. A call reports only balances that have changed.
+    by_calls = [transfer for transfer in workload.token_transfers if transfer[5] and transfer[2] != transfer[3]]
+    movements = by_calls + [movement[:6] for movement in workload.movements]
+    for height, _, sender, to, moved, amount in sorted(movements, key=lambda movement: movement[:2]):
         sides = ((sender, -amount, to), (to, amount, sender))
         found += [(height, signed, other) for own, signed, other in sides if own == account and moved == asset]
     return found

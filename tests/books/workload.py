@@ -24,10 +24,14 @@ from ethereum import (
     BURNER,
     CREATE2_FACTORY,
     PAYER,
+    TOKEN_PAYER,
     Wallet,
     account_of,
     bequest,
+    calldata,
     payments,
+    token_of,
+    words,
 )
 from signing import Key
 
@@ -61,6 +65,7 @@ HOSTILE_TEXTS = [
     b"\xff" * 256,
 ]
 LARGEST = 2**128 - 1
+TOKEN_CALLS = ("transfer", "transferFrom", "payout")
 
 
 @dataclass(eq=False)
@@ -81,6 +86,8 @@ class Draft:
     sponsor: Account | None = None
     #: The changes of native balances that its contract calls should make, by account.
     changes: list[tuple[str, int]] = field(default_factory=list)
+    #: The sender, recipient, asset and amount of each ERC-20 transfer that its contract calls should make.
+    token_transfers: list[tuple[str, str, str, int]] = field(default_factory=list)
 
 
 def step(kind: str, /, **fields: Any) -> Step:
@@ -112,10 +119,15 @@ class Workload:
         self.balances: Counter[tuple[str, str]] = Counter()
         #: The height, transaction index, sender, recipient, asset, amount and hexadecimal memo of each movement.
         self.movements: list[tuple[int, int, str | None, str | None, str, int, str | None]] = []
+        #: The height, transaction index, sender, recipient, asset and amount of each ERC-20 transfer of a linked asset.
+        self.token_transfers: list[tuple[int, int, str, str, str, int]] = []
         self.data_keys: set[tuple[str, bytes]] = set()
-        #: The net changes of native balances in each transaction with contract calls, by its height and index.
-        self.contract_changes: dict[tuple[int, int], Counter[str]] = {}
+        #: The net changes by account and asset in each transaction with contract calls, by its height and index.
+        self.contract_changes: dict[tuple[int, int], Counter[tuple[str, str]]] = {}
         self.payer = ""
+        self.token_payer = ""
+        #: The assets that are linked to their ERC-20 addresses.
+        self.tokens: list[str] = []
         #: The Ethereum address of each account that contracts pay.
         self.payees: dict[str, str] = {}
 
@@ -146,9 +158,13 @@ class Workload:
     def record(self, draft: Draft, committed: Any) -> None:
         if committed["receipt"]["status"] != "success":
             return
-        for changed, change in draft.changes:
-            self.contract_changes.setdefault((committed["height"], committed["index"]), Counter())[changed] += change
-            self.balances[changed, NATIVE] += change
+        changes = [((changed, NATIVE), change) for changed, change in draft.changes]
+        for debited, credited, token, moved in draft.token_transfers:
+            changes += [((debited, token), -moved), ((credited, token), moved)]
+            self.token_transfers.append((committed["height"], committed["index"], debited, credited, token, moved))
+        for holding, change in changes:
+            self.contract_changes.setdefault((committed["height"], committed["index"]), Counter())[holding] += change
+            self.balances[holding] += change
         created = (event["asset"] for event in committed["receipt"]["events"] if event["type"] == "asset_created")
         for one in draft.steps:
             actor, kind = one.get("actor", draft.sender.address), one["type"]
@@ -167,9 +183,11 @@ class Workload:
 
     def must(self, sender: Account, *steps: Step, co_signers: tuple[Account, ...] = ()) -> None:
         """Sends a transaction that has to succeed."""
-        draft = Draft(sender, list(steps), list(co_signers))
+        self.succeed(Draft(sender, list(steps), list(co_signers)))
+
+    def succeed(self, draft: Draft) -> None:
         committed = self.submit(draft)
-        assert committed["receipt"]["status"] == "success", (steps, committed)
+        assert committed["receipt"]["status"] == "success", (draft.steps, committed)
         self.record(draft, committed)
 
     def set_up(self) -> None:
@@ -200,6 +218,7 @@ class Workload:
         self.must(bank, step("create_asset", symbol="BOND29", decimals=0, rules={"mint": True}, supply=0, supply_max=1000))
         self.must(bank, step("mint", asset=list(self.issuers)[-1], to=insurer, amount=250))
         self.set_up_contracts()
+        self.set_up_tokens()
 
     def new_address(self) -> str:
         return "0x00" + self.random.randbytes(19).hex()
@@ -228,13 +247,49 @@ class Workload:
         heir = self.new_address()
         self.create(bequest(heir), heir)
 
-    def create(self, code: bytes, heir: str | None = None) -> None:
-        """Runs init code through the factory with 7 units. They go to the heir, stay in the new contract, or are burned."""
+    def set_up_tokens(self) -> None:
+        """Links assets that already have holders, and moves them with each kind of token call."""
+        self.token_payer = self.create(TOKEN_PAYER)[0]
+        self.tokens = [asset for asset, issuer in self.issuers.items() if self.balances[issuer.address, asset] > 1000]
+        for asset in self.tokens:
+            funding = step("transfer", to=account_of(self.token_payer), asset=asset, amount=1000, memo=b"Escrow")
+            self.must(self.issuers[asset], step("link_address", kind="asset", id=asset), funding)
+        for kind in TOKEN_CALLS:
+            self.succeed(self.token_call(self.members[0], self.members[1], kind))
+
+    def token_call(self, sender: Account, other: Account, kind: str) -> Draft:
+        """Returns a transaction that moves linked assets with one of `TOKEN_CALLS`. A recipient may have no account yet."""
+        unknown = self.new_address()
+        payees = [*self.payees.items(), (account_of(unknown), unknown)]
+        asset, (payee, address) = self.random.choice(self.tokens), self.random.choice(payees)
+        amount = self.random.randint(0, min(self.balances[one.address, asset] for one in (sender, other)) // 50)
+
+        def call(target: str, data: bytes, **more: Any) -> Step:
+            return step("call_contract", address=target, value=0, gas=600_000, input=data, **more)
+
+        if kind == "payout":
+            paid = [(self.random.choice(self.tokens), one, self.random.randint(1, 9)) for one in self.random.sample(payees, 3)]
+            data = b"".join(words(token_of(token), to, part) for token, (_, to), part in paid)
+            moved = [(account_of(self.token_payer), to, token, part) for token, (to, _), part in paid]
+            return Draft(sender, [call(self.token_payer, data)], token_transfers=moved)
+        if kind == "transfer":
+            # The memo of the native transfer must not end up on the movement of the call.
+            transfer = call(token_of(asset), calldata("transfer(address,uint256)", address, amount))
+            return Draft(sender, [transfer, self.payment(sender, other)], token_transfers=[(sender.address, payee, asset, amount)])
+        # The owner is debited in another account's transaction, which the proof of its statement must count.
+        spender, owner = (self.net.call("ethereum_address", address=one.address)["ethereum_address"] for one in (sender, other))
+        approve = call(token_of(asset), calldata("approve(address,uint256)", spender, amount), actor=other)
+        take = call(token_of(asset), calldata("transferFrom(address,address,uint256)", owner, address, amount))
+        return Draft(sender, [approve, take], [other], token_transfers=[(other.address, payee, asset, amount)])
+
+    def create(self, code: bytes, heir: str | None = None) -> list[str]:
+        """Runs init code through the factory with 7 units, and returns their holders. Those are the heir, the new contract or nobody."""
         call = step("call_contract", address=CREATE2_FACTORY, value=7, gas=300_000, input=self.random.randbytes(32) + code)
         committed = self.submit(Draft(self.admin, [call]))
         assert committed["receipt"]["status"] == "success", committed
-        holders = [heir] if heir else committed["receipt"]["events"][-1]["contracts"]
+        holders: list[str] = [heir] if heir else committed["receipt"]["events"][-1]["contracts"]
         self.record(Draft(self.admin, [], changes=[(self.admin.address, -7), *((account_of(one), 7) for one in holders)]), committed)
+        return holders
 
     def contract_call(self, sender: Account, other: Account) -> Draft:
         """Returns a transaction in which either account pays the contract, and the contract pays up to three accounts or reverts."""
@@ -276,9 +331,11 @@ class Workload:
         other = self.random.choice([member for member in self.members if member is not sender])
         asset = self.random.choice(list(self.issuers))
         pay, again = self.payment(sender, other), self.payment(sender, self.random.choice(self.members))
-        kind = self.random.choice(["pay"] * 8 + ["data", "call"] * 4 + ["run", "swap", "sponsored", "supply", "supply", "anchor", "new", "fail"])
+        kind = self.random.choice(["pay"] * 8 + ["data", "call", "token"] * 4 + ["run", "swap", "sponsored", "supply", "supply", "anchor", "new", "fail"])
         if kind == "call":
             return self.contract_call(sender, other)
+        if kind == "token":
+            return self.token_call(sender, other, self.random.choice(TOKEN_CALLS))
         if kind == "swap":
             return Draft(sender, [pay, self.payment(other, sender, actor=other)], [other])
         if kind == "sponsored":

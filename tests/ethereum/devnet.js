@@ -58,9 +58,13 @@ export async function startDevnet(...options) {
     manifest,
     urls: manifest.validators.map((validator) => validator.ethereum),
     keys: manifest.ethereum.accounts.map((account) => account.private_key),
-    async stop() {
+    /** Stops the validators, and keeps their directories. */
+    async halt() {
       child.kill();
       await exited;
+    },
+    async stop() {
+      await this.halt();
       rmSync(scratch, { recursive: true });
     },
   };

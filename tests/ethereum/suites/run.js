@@ -25,6 +25,10 @@ const SUITES = {
     files: "test/{token,access,proxy}/**/*.test.js",
     command: ["hardhat", "--config", join(HERE, "openzeppelin.cjs"), "test", "--no-compile"],
   },
+  "native-asset": {
+    files: "test/token/ERC20/ERC20.test.js",
+    command: ["hardhat", "--config", join(HERE, "native-asset.cjs"), "test", "--no-compile"],
+  },
   "uniswap-core": UNISWAP,
   "uniswap-periphery": UNISWAP,
 };
@@ -79,7 +83,8 @@ if (suite.chainId) await setChainId(devnet, suite.chainId);
 const results = process.env.SUITE_RESULTS ?? join(HERE, `${name}.results.json`);
 rmSync(results, { force: true });
 const network = { SUITE_URLS: devnet.urls.join(" "), SUITE_KEYS: devnet.keys.join(" ") };
-const env = { ...process.env, ...suite.env, ...network, SUITE_RESULTS: results };
+const native = { SUITE_DEVNET: devnet.directory, SUITE_NATIVE_URL: devnet.manifest.validators[0].rpc };
+const env = { ...process.env, ...suite.env, ...network, ...native, SUITE_RESULTS: results };
 const files = chosen.length > 0 ? chosen : globSync(suite.files, { cwd: checkout }).sort();
 const child = spawn(join("node_modules/.bin", program), [...options, ...files], { cwd: checkout, env, stdio: "inherit" });
 process.on("exit", () => child.kill());
