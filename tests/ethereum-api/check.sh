@@ -3,7 +3,9 @@
 #
 #   tests/ethereum-api/check.sh PROGRAM [UNITTEST OPTIONS]     PROGRAM is the binary `quorate`
 #   tests/ethereum-api/check.sh PROGRAM --schemas [CHECKOUT]   validates responses against ethereum/execution-apis
+#   tests/ethereum-api/check.sh PROGRAM --foundry [OPTIONS]    compares traces with anvil, and forks with anvil and cast
 #
+# --foundry installs anvil and cast with npm, uses port 21510 too, and reads SEED and TRANSACTIONS (default 1 and 1000).
 # CHECKOUT is a clone of https://github.com/ethereum/execution-apis, and defaults to $EXECUTION_APIS. The tests use the
 # ports 21500 to 21502. Exits with 77 if Python, its packages or OpenSSL are not available.
 set -uo pipefail
@@ -29,5 +31,12 @@ venv=${CARGO_TARGET_DIR:-target}/ethereum-api-check
     skip "the Python packages cannot be installed"
 if [ "${1:-}" = --schemas ]; then
     exec "$venv/bin/python" -B tests/ethereum-api/schemas.py "$checkout"
+fi
+if [ "${1:-}" = --foundry ]; then
+    shift
+    npm install --silent --ignore-scripts --prefix "$venv/foundry" @foundry-rs/anvil@1.7.1 @foundry-rs/cast@1.7.1 ||
+        skip "anvil and cast cannot be installed with npm"
+    for directory in "$(realpath "$venv")"/foundry/node_modules/@foundry-rs/*-*/bin; do PATH=$directory:$PATH; done
+    set -- --pattern foundry_checks.py "$@"
 fi
 exec "$venv/bin/python" -B -m unittest discover --start-directory tests/ethereum-api "$@"

@@ -60,6 +60,30 @@ def call(method: str, *params: Any) -> Any:
     return reply["result"]
 
 
+def when_indexed(method: str, *params: Any) -> Any:
+    """Calls a method, and repeats it while the node is building the index that it needs."""
+
+    def attempt() -> list[Any]:
+        try:
+            return [call(method, *params)]
+        except RpcError as error:
+            if "Retry later" not in error.message:
+                raise
+            return []
+
+    return wait_for(attempt)[0]
+
+
+def native_get(path: str) -> str:
+    """Returns the body of a response from the native API, which may be an error."""
+    connection = http.client.HTTPConnection("127.0.0.1", NATIVE_PORT, timeout=PATIENCE_SECONDS)
+    try:
+        connection.request("GET", path)
+        return connection.getresponse().read().decode()
+    finally:
+        connection.close()
+
+
 def nonce(wallet: Wallet) -> int:
     return int(call("eth_getTransactionCount", wallet.address, "pending"), 16)
 
@@ -120,13 +144,21 @@ class Node:
         if "panicked" in log or "Ethereum API failed" in log:
             raise AssertionError(log)
 
-    def run(self, *arguments: str) -> str:
-        return subprocess.run([PROGRAM, *arguments], check=True, stdout=subprocess.PIPE, text=True).stdout
+    def run(self, *arguments: str, check: bool = True) -> str:
+        return subprocess.run([PROGRAM, *arguments], check=check, stdout=subprocess.PIPE, stderr=None if check else subprocess.DEVNULL, text=True).stdout
 
-    def native(self, *arguments: str) -> Any:
+    def native(self, *arguments: str, check: bool = True) -> Any:
         """Commits a native transaction from the chain admin, and returns the command's JSON output."""
         key = str(self.directory / self.accounts[0]["key_file"])
-        return json.loads(self.run("tx", *arguments, "--key", key, "--rpc", f"http://127.0.0.1:{NATIVE_PORT}", "--wait", "--json"))
+        options = ["--key", key, "--rpc", f"http://127.0.0.1:{NATIVE_PORT}", "--wait", "--json"]
+        return json.loads(self.run("tx", *arguments, *options, check=check))
+
+    def create_asset(self, holder: str, amount: int) -> tuple[str, str]:
+        """Creates an asset that is not linked, and pays `amount` to `holder`. Returns the asset's id and ERC-20 address."""
+        created = self.native("create-asset", "--symbol", os.urandom(4).hex(), "--supply", str(2 * amount), "--freezable")
+        asset = created["receipt"]["events"][0]["asset"]
+        self.native("transfer", "--asset", asset, "--to", holder, "--amount", str(amount))
+        return asset, "0xffffffff" + asset[:32]
 
 
 class NodeTest(unittest.TestCase):

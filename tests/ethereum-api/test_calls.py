@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from typing import Any
 
-from harness import NodeTest, RpcError, call, transact, wait_for
+from harness import NodeTest, call, transact, wait_for, when_indexed
 from wallet import TOKEN, Wallet, data, encode_call, init_code, word
 
 TARGET = "0x" + "77" * 20
@@ -115,12 +115,9 @@ class Calls(NodeTest):
         self.fails(4444, "pruned history unavailable", "eth_call", {"to": receiver}, numbers[0])
         self.node.start("--history", "--retain-states", "2")
         self.addCleanup(self.node.start)
-
-        def past_balance() -> Any:
-            try:
-                return call("eth_call", {"to": receiver}, numbers[0], {receiver: {"code": "0x47" + RETURN}})
-            except RpcError as error:
-                self.assertIn("Retry later", error.message)
-                return None
-
-        self.assertEqual(wait_for(past_balance), word(before + 1))
+        self.assertEqual(when_indexed("eth_call", {"to": receiver}, numbers[0], {receiver: {"code": "0x47" + RETURN}}), word(before + 1))
+        # Each later block changes the balance again, so the index must not serve a cached version for it.
+        for _ in range(2):
+            balances = [int(when_indexed("eth_getBalance", receiver, number), 16) - before for number in numbers]
+            self.assertEqual(balances, list(range(1, len(numbers) + 1)))
+            numbers += [transact(wallet, receiver, value=1)["blockNumber"] for _ in range(4)]

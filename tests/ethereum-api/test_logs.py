@@ -94,6 +94,7 @@ class Pruning(NodeTest):
             transact(wallet, first["contractAddress"], bytes.fromhex(word(1)[2:]))
         wait_for(lambda: call("eth_capabilities")["blocks"]["oldestBlock"] != "0x0")
         self.fails(4444, "only the blocks from", "eth_getLogs", {"fromBlock": "earliest"})
+        self.fails(4444, "only the blocks from", "eth_getLogs", {"fromBlock": "0x1", "address": wallet.address})
         self.fails(4444, "only the blocks from", "eth_getBlockByNumber", first["blockNumber"], False)
         self.fails(4444, "only the blocks from", "eth_getBlockReceipts", first["blockNumber"])
         self.assertIsNone(call("eth_getTransactionReceipt", first["transactionHash"]))

@@ -24,7 +24,7 @@ use quorate_types::{Address, TimestampMs, Word};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 /// An upper bound on the work units that an Ethereum transaction costs for its signature, size and base gas.
-const FIXED_WORK: u64 = 256;
+const FIXED_WORK: u64 = 320;
 
 pub(crate) struct Simulation<'a> {
     /// The requested call, with the highest gas limit that it may have.

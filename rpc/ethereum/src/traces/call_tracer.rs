@@ -42,15 +42,17 @@ struct LogObject<'a> {
     address: Address,
     topics: &'a [Word],
     data: Data<&'a [u8]>,
+    index: Quantity,
     position: Quantity,
 }
 
 impl<'a> CallObject<'a> {
-    fn new(frame: &'a Frame, config: TracerConfig) -> Self {
-        let log = |FrameLog { position, log, .. }: &'a FrameLog| LogObject {
+    fn new(frame: &'a Frame, log_indexes: &[usize], config: TracerConfig) -> Self {
+        let log = |(FrameLog { position, log, .. }, index): (&'a FrameLog, &usize)| LogObject {
             address: log.address,
             topics: &log.topics,
             data: Data(&log.data),
+            index: (*index).into(),
             position: Quantity(if config.only_top_call { 0 } else { u64::from(*position) }),
         };
         Self {
@@ -64,19 +66,41 @@ impl<'a> CallObject<'a> {
             output: (!frame.output.is_empty()).then_some(Data(&frame.output)),
             error: frame.error.as_deref(),
             revert_reason: frame.error.as_ref().and_then(|_| revert_reason::decode(&frame.output)),
-            logs: frame.logs.iter().filter(|_| config.with_log).map(log).collect(),
+            logs: frame.logs.iter().zip(log_indexes).filter(|_| config.with_log).map(log).collect(),
         }
     }
 }
 
-/// Returns the tree of frames whose first one is the root.
-pub(super) fn tree(frames: &[Frame], config: TracerConfig) -> Result<Json> {
+/// Numbers the logs of each frame in the order in which they were emitted, starting at `first`.
+fn log_indexes(frames: &[Frame], first: usize) -> Vec<Vec<usize>> {
+    let (mut indexes, mut next) = (vec![Vec::new(); frames.len()], first..);
+    let mut number_until = |frame: usize, position: u32| {
+        let rest = frames[frame].logs.iter().skip(indexes[frame].len());
+        indexes[frame].extend(next.by_ref().take(rest.take_while(|log| log.position <= position).count()));
+    };
+    // The running frames, each with the number of frames that it has started.
+    let mut running: Vec<(usize, u32)> = Vec::new();
+    for (at, frame) in frames.iter().enumerate() {
+        running.drain(frame.depth as usize..).rev().for_each(|(ended, _)| number_until(ended, u32::MAX));
+        if let Some((caller, started)) = running.last_mut() {
+            number_until(*caller, *started);
+            *started += 1;
+        }
+        running.push((at, 0));
+    }
+    running.into_iter().rev().for_each(|(ended, _)| number_until(ended, u32::MAX));
+    indexes
+}
+
+/// Returns the tree of frames whose first one is the root. `first_log` is the index in its block of the first log.
+pub(super) fn tree(frames: &[Frame], first_log: usize, config: TracerConfig) -> Result<Json> {
     let (mut text, mut depth) = (Vec::new(), None);
     let close = |text: &mut Vec<u8>, levels: u32| {
         text.push(b'}');
         text.extend(b"]}".repeat(levels as usize));
     };
-    for frame in frames.iter().take(if config.only_top_call { 1 } else { usize::MAX }) {
+    let numbered = frames.iter().zip(log_indexes(frames, first_log));
+    for (frame, log_indexes) in numbered.take(if config.only_top_call { 1 } else { usize::MAX }) {
         match depth.replace(frame.depth) {
             None => {}
             Some(previous) if frame.depth > previous => text.extend(b",\"calls\":["),
@@ -85,7 +109,8 @@ pub(super) fn tree(frames: &[Frame], config: TracerConfig) -> Result<Json> {
                 text.push(b',');
             }
         }
-        serde_json::to_writer(&mut text, &CallObject::new(frame, config)).map_err(Error::internal)?;
+        serde_json::to_writer(&mut text, &CallObject::new(frame, &log_indexes, config))
+            .map_err(Error::internal)?;
         // The object stays open for its callees.
         text.pop();
     }

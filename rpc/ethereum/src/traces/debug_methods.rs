@@ -30,7 +30,11 @@ pub(crate) async fn transaction(context: &Context, client: IpAddr, params: &Para
         let missing = || Error::rejected("transaction not found");
         let (head, block, position) = replayer.chain.find(hash)?.ok_or_else(missing)?;
         let one = shown(&block).find(|one| one.position == position).ok_or_else(missing)?;
-        tree(&of_transaction(&one, replayer.transaction(head, &block, position, deadline)?), config)
+        tree(
+            &of_transaction(&one, replayer.transaction(head, &block, position, deadline)?),
+            one.first_log_index,
+            config,
+        )
     };
     context.tracer.run(client, job).await
 }
@@ -54,7 +58,10 @@ fn trace_block(replayer: &Replayer, id: BlockId, config: TracerConfig, deadline:
     let mut traces = Vec::new();
     for one in shown(&block) {
         let frames = of_transaction(&one, std::mem::take(&mut views[one.position]));
-        traces.push(TransactionTrace { tx_hash: hash_of(one.transaction), result: tree(&frames, config)? });
+        traces.push(TransactionTrace {
+            tx_hash: hash_of(one.transaction),
+            result: tree(&frames, one.first_log_index, config)?,
+        });
     }
     json(&traces)
 }
@@ -67,7 +74,7 @@ pub(crate) async fn call(context: &Arc<Context>, client: IpAddr, params: &Params
         if let Some((root, cause)) = frames.first_mut().zip(failure) {
             fail(root, &cause);
         }
-        tree(&frames, config)
+        tree(&frames, 0, config)
     })
     .await
 }

@@ -16,7 +16,11 @@ pub(crate) fn convert(recorded: Vec<evm::Frame>, is_undone: bool) -> Result<Vec<
         (frame.depth, frame.kind) = (recorded.depth as u32, kind(recorded.kind)?);
         (frame.from, frame.to, frame.value) = (recorded.from, recorded.to, recorded.value);
         (frame.gas, frame.gas_used, frame.error) = (recorded.gas, recorded.gas_used, recorded.error);
-        (frame.input, frame.output) = (bytes(recorded.input)?, bytes(recorded.output)?);
+        frame.input = bytes(recorded.input)?;
+        // The engine also records the code that a halted creation has returned, which its caller never sees.
+        if frame.error.as_deref().is_none_or(|error| error == "execution reverted") {
+            frame.output = bytes(recorded.output)?;
+        }
         if failed.is_none() && !is_undone {
             let logs = recorded.logs.into_iter();
             frame.logs = logs.map(|(position, log)| FrameLog::new(position as u32, log)).collect();

@@ -10,6 +10,7 @@
 mod call_tracer;
 pub(crate) mod debug_methods;
 pub(crate) mod frames;
+mod native_read;
 mod options;
 mod replay;
 
@@ -22,6 +23,7 @@ use futures::future::BoxFuture;
 use quorate_history::History;
 use quorate_ledger::Reader;
 use quorate_rpc::{ApiError, TraceSource};
+use quorate_rpc_types::contracts::{ContractRead, ContractReadView};
 use quorate_rpc_types::traces::TraceView;
 use quorate_types::{Height, TimestampMs};
 use replay::Replayer;
@@ -68,6 +70,11 @@ impl Tracer {
 }
 
 impl TraceSource for Tracer {
+    fn read(&self, call: ContractRead) -> BoxFuture<'_, std::result::Result<ContractReadView, ApiError>> {
+        let job = move |replayer: &Replayer, deadline| native_read::read(replayer, &call, deadline);
+        self.run(NATIVE_CLIENT, job).map(|result| result.map_err(Error::into_native)).boxed()
+    }
+
     fn trace(&self, height: Height, index: u32) -> BoxFuture<'_, std::result::Result<TraceView, ApiError>> {
         let job = move |replayer: &Replayer, deadline| {
             let head = replayer.chain.head()?;

@@ -18,7 +18,7 @@ use std::ops::Range;
 pub(super) struct Replayer {
     pub(super) chain: Chain,
     /// A separate engine, so that traces cannot evict the executor's cached code.
-    evm: EvmExecutor,
+    pub(super) evm: EvmExecutor,
     metrics: TraceMetrics,
 }
 

@@ -181,6 +181,12 @@ impl Chain {
         self.index = Some((follower.history(), follower));
     }
 
+    /// Returns a handle that stays at its height when the index stops.
+    #[cfg(feature = "v0_5")]
+    pub(crate) fn history(&self) -> History {
+        self.index.as_ref().unwrap().0.clone()
+    }
+
     pub(crate) fn tip(&self) -> Height {
         self.reader.tip().height
     }
