@@ -103,6 +103,11 @@ fn decoders() {
 }
 
 #[test]
+fn contract_interfaces() {
+    check(&["contract_abi", "storage_path"], 200);
+}
+
+#[test]
 fn proofs() {
     check(&["certificates", "list_proof", "state_proof"], 60);
 }

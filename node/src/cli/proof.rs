@@ -1,8 +1,11 @@
 //! `quorate proof`.
 
+mod contracts;
 mod ended_epoch;
 mod file;
 
+use contracts::Interpretation;
+pub(super) use contracts::{Explanation, explain_code, explain_storage, layout_of};
 use ended_epoch::ended_epoch;
 
 use super::amounts::Units;
@@ -42,7 +45,8 @@ pub(crate) enum ProofCommand {
 #[derive(Debug, Args)]
 pub(crate) struct SaveArgs {
     /// The API method to call: account, asset, organisation, data, document, file, query_state, validators,
-    /// seat, rules, consensus_params, contract_settings, ethereum_address, block, header, block_results, tx or statement.
+    /// seat, rules, consensus_params, contract_settings, ethereum_address, contract_code, block, header, block_results, tx or
+    /// statement. For contract storage, use `quorate contract prove`.
     method: String,
     /// The method's parameters, such as address=quorate1… or height=12.
     #[arg(value_name = "NAME=VALUE")]
@@ -78,6 +82,8 @@ pub(crate) struct VerifyArgs {
     copy: Option<PathBuf>,
     #[command(flatten)]
     export: Export,
+    #[command(flatten)]
+    interpretation: Interpretation,
 }
 
 pub(crate) fn run(command: &ProofCommand, output: Output) -> Result<(), CliError> {
@@ -187,18 +193,20 @@ fn verify(args: &VerifyArgs, output: Output) -> Result<(), CliError> {
     if let Some(Err(error)) = file.map(|file| file.keep(&trusted)) {
         output.progress(&format!("warning: {error}"));
     }
+    let explanation = args.interpretation.explain(&saved, &verified.value)?;
     let ended = ended_epoch(&saved, &trusted);
     if is_statement && (args.export.is_requested() || !output.is_json()) {
         let (statement, assurance) = verified_statement(&verified.value)?;
         return args.export.write(statement, || Ok(None), &assurance, output);
     }
-    print_verified(args, &saved, &verified, ended, output)
+    print_verified(args, &saved, &verified, explanation, ended, output)
 }
 
 fn print_verified(
     args: &VerifyArgs,
     saved: &SavedProof,
     verified: &Verified<Value>,
+    explanation: Option<Explanation>,
     ended: Option<Epoch>,
     output: Output,
 ) -> Result<(), CliError> {
@@ -211,6 +219,10 @@ fn print_verified(
     };
     let mut text = format!("proven for height {height}, {} ago: {what}\n{value}", age(at));
     let mut json = json!({ "height": height, "timestamp_ms": at, "value": verified.value, "method": saved.method, "params": saved.params });
+    if let Some(explanation) = explanation {
+        text = format!("{}proven for height {height}, {} ago", explanation.text, age(at));
+        explanation.fields.into_iter().for_each(|(name, value)| json[name] = value);
+    }
     if let Some(copy) = &args.copy {
         text = format!("{}\n{} matches the proof", text.trim_end(), copy.display());
     }

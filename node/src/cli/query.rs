@@ -9,8 +9,9 @@ mod pruned;
 mod text_output;
 
 pub(super) use lists::{ADDRESS_COLUMNS, Period};
+pub(super) use moment::Moment;
 pub(super) use paging::{bad_response, fetch};
-pub(super) use pruned::explain_pruned;
+pub(super) use pruned::{explain_missing_state, explain_pruned};
 
 use super::node_address::NodeAddress;
 use super::trust::Trust;
@@ -19,8 +20,7 @@ use serde::Deserialize;
 use super::amounts::{AssetArg, Units};
 use crate::error::CliError;
 use clap::Subcommand;
-use moment::{Moment, Selected};
-use pruned::explain_missing_state;
+use moment::Selected;
 use quorate_platform::output::Output;
 use quorate_rpc_client::Verified;
 use quorate_rpc_client::types::block::{
@@ -100,7 +100,7 @@ pub(crate) enum QueryCommand {
     ///
     /// The command also shows whether the address is linked, and whether it is a contract.
     Address {
-        /// An account's address, or an Ethereum address.
+        /// An account's address, an asset's id, or an Ethereum address.
         address: AnyAddress,
         #[command(flatten)]
         moment: Moment,
@@ -123,7 +123,7 @@ pub(crate) enum QueryCommand {
         #[command(flatten)]
         node: NodeAddress,
     },
-    /// Show an asset's symbol, issuer and supply.
+    /// Show an asset's symbol, issuer, supply and ERC-20 address.
     Asset {
         /// The asset's id, or its symbol if no other asset has it.
         asset: AssetArg,
@@ -259,7 +259,8 @@ pub(crate) fn run(command: &QueryCommand, output: Output) -> Result<(), CliError
         QueryCommand::Asset { asset, moment, node, trust } => {
             let id = find_asset(asset, node, trust)?;
             let call = |height| Asset { height, ..Asset::new(id) };
-            state(node, trust, Some(moment), call, text_output::asset, output)
+            let text = |view: &_, height| Ok(text_output::asset(view, token_row(id, height, node, trust)?));
+            state_with_height(node, trust, Some(moment), call, text, output)
         }
         QueryCommand::Data { namespace, key, moment, node, trust } => {
             let key = Bytes::<DATA_KEY_BYTES_MAX>::new(key.clone().into_bytes());
@@ -309,6 +310,22 @@ fn find_asset(asset: &AssetArg, node: &NodeAddress, trust: &Trust) -> Result<Ass
         )?;
     }
     Ok(id)
+}
+
+/// Returns the row with an asset's ERC-20 address, unless the chain has never had contracts.
+fn token_row(
+    id: AssetId,
+    height: Height,
+    node: &NodeAddress,
+    trust: &Trust,
+) -> Result<Option<(&'static str, String)>, CliError> {
+    // Nodes of earlier releases lack both methods.
+    let settings = node.client()?.ask(&ContractSettingsOf::new());
+    if id == AssetId::NATIVE || !settings.is_ok_and(|settings| settings.value.evm_chain_id != 0) {
+        return Ok(None);
+    }
+    let call = contracts::address_at(AnyAddress::Account(AccountId(id.0)), At::Height(height));
+    Ok(read(node, trust, call)?.value.as_ref().map(contracts::token_row))
 }
 
 fn mempool(node: &NodeAddress, output: Output) -> Result<(), CliError> {
@@ -382,6 +399,19 @@ fn state<C: StateCall + Clone>(
     text: fn(&C::Value, &Units) -> String,
     output: Output,
 ) -> Result<(), CliError> {
+    let text = |value: &C::Value, _| Ok(text(value, &Units::of(node, trust)?));
+    state_with_height(node, trust, moment, call, text, output)
+}
+
+/// Runs a state query as [`state`] does, and gives `text` the height of the result.
+fn state_with_height<C: StateCall + Clone>(
+    node: &NodeAddress,
+    trust: &Trust,
+    moment: Option<&Moment>,
+    call: impl FnOnce(At) -> C,
+    text: impl FnOnce(&C::Value, Height) -> Result<String, CliError>,
+    output: Output,
+) -> Result<(), CliError> {
     let selected = moment.map_or_else(|| Ok(Selected::default()), |moment| moment.select(node, trust));
     let selected = selected.map_err(|error| explain_pruned(error, node))?;
     let call = call(selected.height);
@@ -390,7 +420,7 @@ fn state<C: StateCall + Clone>(
     if read.is_proven && selected.note.is_some() {
         read.json["time_proven"] = json!(selected.is_proven);
     }
-    show(&read, &call.name(), |value| Ok(text(value, &Units::of(node, trust)?)), output)?;
+    show(&read, &call.name(), |value| text(value, read.height), output)?;
     Ok(selected.note.map_or(Ok(()), |note| output.text(&note))?)
 }
 

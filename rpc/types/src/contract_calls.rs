@@ -14,6 +14,12 @@ use quorate_types::{Address, Amount, Instruction, PublicKey, Signature, Transact
 pub const ESTIMATED_GAS: u64 = 0;
 /// Gas that an estimate adds, so that a call still succeeds if a storage slot is emptied before it runs.
 const SPARE_GAS: u64 = 25_000;
+/// The standard events whose second indexed argument receives something, and what that is.
+const GRANTS: [(&str, &str); 3] = [
+    ("Transfer(address,address,uint256)", "tokens"),
+    ("OwnershipTransferred(address,address)", "the contract's ownership"),
+    ("RoleGranted(bytes32,address,address)", "a role"),
+];
 
 /// Returns the call to the CREATE2 factory that deploys `init_code` at [`contract_address`].
 ///
@@ -81,6 +87,20 @@ pub fn revert_details(receipt: &ReceiptView) -> String {
     revert_data(receipt).map_or_else(String::new, |data| match revert_reason(data) {
         Some(reason) => format!(" with \"{reason}\""),
         None => format!(" with the data {}", hex::encode_prefixed(data)),
+    })
+}
+
+/// Returns what the CREATE2 factory receives according to a receipt's standard logs, such as `tokens`. The factory can
+/// never use it, but it is the `msg.sender` of every constructor that a native account runs.
+#[must_use]
+pub fn factory_grant(receipt: &ReceiptView) -> Option<&'static str> {
+    let logs = receipt.events.iter().flat_map(|event| match event {
+        Event::ContractRan { logs, .. } => &logs[..],
+        _ => &[],
+    });
+    logs.filter(|log| log.topics.get(2) == Some(&Word::from(CREATE2_FACTORY))).find_map(|log| {
+        let is_logged = |signature: &str| log.topics.first() == Some(&Word::keccak(signature.as_bytes()));
+        GRANTS.into_iter().find(|(signature, _)| is_logged(signature)).map(|(_, what)| what)
     })
 }
 

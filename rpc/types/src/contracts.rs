@@ -1,8 +1,13 @@
-//! Methods that read the contract settings and Ethereum addresses. Both support proofs.
+//! Methods that read the contract settings, Ethereum addresses and contracts. All but `contract_read` support proofs.
+
+pub use crate::contract_state::{
+    ContractCode, ContractCodeView, ContractRead, ContractReadView, ContractStorage, ContractStorageView,
+    STORAGE_SLOTS_MAX, SlotView,
+};
 
 use crate::state::{After, state_call};
-use quorate_types::contracts::{ContractMode, account_address, asset_address};
-use quorate_types::state::{ContractReader, StateError, StateReader};
+use quorate_types::contracts::{ASSET_CODE_HASH, ContractMode, account_address, asset_address};
+use quorate_types::state::{ContractReader, StateError, StateKey, StateReader};
 use quorate_types::{AccountId, Address, AssetId, Word};
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -17,10 +22,10 @@ state_call! {
 }
 
 state_call! {
-    /// Returns an account's Ethereum address or the owner of an Ethereum address, and whether it is linked or a contract.
+    /// Returns the Ethereum address of an account or asset, or the owner of one, and whether it is linked or a contract.
     #[non_exhaustive]
     EthereumAddress = "ethereum_address" -> EthereumAddressView {
-        /// An account's address in hexadecimal or bech32m, or an Ethereum address.
+        /// An account's address in hexadecimal or bech32m, an asset's id, or an Ethereum address.
         address: AnyAddress,
     }
     named |this| format!("address {}", this.address);
@@ -113,12 +118,12 @@ pub struct EthereumAddressView {
     /// The account at the address, or `null` if it does not exist or the reserved address in the request is not linked to
     /// an account.
     pub account: Option<AccountId>,
-    /// The asset to which the address is linked, or `null`.
+    /// The asset whose id is in the request or to which the address is linked, or `null`.
     pub asset: Option<AssetId>,
     /// Whether the Ethereum address leads to its owner. A reserved address does so only after `link_address` or the
     /// owner's first `call_contract`. The address of a wallet or contract always does.
     pub linked: bool,
-    /// The Keccak-256 hash of the contract's code, or `null` if the address is not a contract.
+    /// The Keccak-256 hash of the contract's code, or `null` if the address is neither a contract nor a linked asset.
     pub code_hash: Option<Word>,
 }
 
@@ -128,6 +133,13 @@ impl EthereumAddressView {
     /// # Errors
     /// Fails if the state cannot be read.
     pub fn read(state: &impl StateReader, address: AnyAddress) -> Result<Self, StateError> {
+        // An asset's id is a hash, so it is never the address of an account that somebody controls.
+        if let AnyAddress::Account(AccountId(id)) = address
+            && AssetId(id) != AssetId::NATIVE
+            && state.get(&StateKey::Asset(AssetId(id)))?.is_some()
+        {
+            return Self::of_asset(state, address, AssetId(id));
+        }
         let (ethereum_address, mut account) = match address {
             AnyAddress::Account(account) => (account_address(account), Some(account)),
             AnyAddress::Ethereum(address) => (address, (!address.is_reserved()).then(|| address.account())),
@@ -141,13 +153,21 @@ impl EthereumAddressView {
             let owner = owner.map(|id| AccountId(id.0)).filter(|_| view.asset.is_none());
             account = account.or(owner);
             view.linked = if account.is_some() { owner == account } else { view.asset.is_some() };
-        } else {
+        }
+        if !ethereum_address.is_reserved() || view.asset.is_some() {
             view.code_hash = state.code_hash(ethereum_address)?;
         }
         if let Some(account) = account {
             view.account = state.account_entry(account)?.map(|_| account);
         }
         Ok(view)
+    }
+
+    fn of_asset(state: &impl StateReader, address: AnyAddress, asset: AssetId) -> Result<Self, StateError> {
+        let ethereum_address = asset_address(asset);
+        let linked = state.linked_asset(ethereum_address)? == Some(asset);
+        let code_hash = linked.then_some(ASSET_CODE_HASH);
+        Ok(Self { address, ethereum_address, account: None, asset: Some(asset), linked, code_hash })
     }
 }
 

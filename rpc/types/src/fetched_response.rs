@@ -10,7 +10,8 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 /// A field that identifies a method's response, the method, and the fields that hold its parameters.
-const METHODS: [(&str, &str, &[&str]); 15] = [
+const METHODS: [(&str, &str, &[&str]); 16] = [
+    ("code", "contract_code", &["address"]),
     ("ethereum_address", "ethereum_address", &["address"]),
     ("evm_chain_id", "contract_settings", &[]),
     ("balances", "account", &["address"]),
@@ -58,6 +59,10 @@ fn request(result: &Value) -> Option<(&'static str, Value)> {
         let first = validators.first()?["index"].as_u64()?;
         let per_page = (validators.len() as u64..=100).find(|size| first.is_multiple_of(*size))?;
         return Some(("validators", json!({ "page": first / per_page + 1, "per_page": per_page })));
+    }
+    if let Some(slots) = result["slots"].as_array() {
+        let slots: Vec<_> = slots.iter().map(|entry| &entry["slot"]).collect();
+        return Some(("contract_storage", json!({ "address": result["address"], "slots": slots })));
     }
     let (_, method, fields) = METHODS.iter().find(|(sign, ..)| result.get(sign).is_some())?;
     let mut params: Value = fields.iter().map(|name| (*name, result[name].clone())).collect();

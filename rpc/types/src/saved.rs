@@ -4,7 +4,7 @@
 use crate::Call;
 use crate::block::{Block, BlockByHash, BlockCall, BlockResults, HeaderAt, Tx};
 #[cfg(feature = "v0_5")]
-use crate::contracts::{ContractSettingsOf, EthereumAddress};
+use crate::contracts::{ContractCode, ContractSettingsOf, ContractStorage, EthereumAddress};
 use crate::error::{RpcError, Unproven};
 use crate::folder::{FileAt, FileView};
 use crate::json;
@@ -49,6 +49,9 @@ pub struct SavedProof {
     /// Of a file: the transaction that wrote it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     signed: Option<Proof>,
+    /// The path of the Solidity variable for which storage slots were requested. Nothing proves it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    variable: Option<String>,
 }
 
 /// Reads the value of one kind of answer off its proof.
@@ -65,7 +68,33 @@ impl SavedProof {
             Err(error) => (None, Some(error)),
         };
         let light = Vec::new();
-        Self { quorate_proof: FORMAT, method: method.to_owned(), params, result, error, light, signed: None }
+        Self {
+            quorate_proof: FORMAT,
+            method: method.to_owned(),
+            params,
+            result,
+            error,
+            light,
+            signed: None,
+            variable: None,
+        }
+    }
+
+    /// Records the path of the Solidity variable that this proof of storage slots is for.
+    #[cfg(feature = "v0_5")]
+    #[must_use]
+    pub fn with_variable(self, path: &str) -> Self {
+        Self { variable: Some(path.to_owned()), ..self }
+    }
+
+    /// Returns the path of the Solidity variable that the file's author says it is for.
+    ///
+    /// Verification does not cover the path. Compute its slots from a layout that you trust, and take their values
+    /// from the verified result, as `quorate_abi::storage::read_proven` does.
+    #[cfg(feature = "v0_5")]
+    #[must_use]
+    pub fn variable(&self) -> Option<&str> {
+        self.variable.as_deref()
     }
 
     /// Returns the shared folder and the file that the response describes, without verifying them. Returns `None` if
@@ -133,6 +162,9 @@ impl SavedProof {
                 self.quorate_proof
             )));
         }
+        if self.variable.is_some() && self.method != "contract_storage" {
+            return Err(Unproven::Saved("only a proof of contract storage may name a `variable`".to_owned()));
+        }
         for end in &self.light {
             trusted.learn(end)?;
         }
@@ -156,6 +188,10 @@ impl SavedProof {
             ContractSettingsOf::METHOD => (Self::state::<ContractSettingsOf>, true),
             #[cfg(feature = "v0_5")]
             EthereumAddress::METHOD => (Self::state::<EthereumAddress>, true),
+            #[cfg(feature = "v0_5")]
+            ContractStorage::METHOD => (Self::state::<ContractStorage>, true),
+            #[cfg(feature = "v0_5")]
+            ContractCode::METHOD => (Self::state::<ContractCode>, true),
             Block::METHOD => (Self::block::<Block>, false),
             BlockByHash::METHOD => (Self::block::<BlockByHash>, false),
             BlockResults::METHOD => (Self::block::<BlockResults>, false),

@@ -6,6 +6,7 @@
 //! | file | what |
 //! | --- | --- |
 //! | `decoders.rs` | bytes from peers, clients and disk |
+//! | `contract_abi.rs` | storage paths and layouts, signatures and ABI-encoded data |
 //! | `proofs.rs` | what a client verifies, and forged |
 //! | `journal.rs` | files of the journal and of the ledger |
 //! | `archive.rs` | exported blocks, damaged and forged |
@@ -28,6 +29,7 @@
 
 mod archive;
 mod base;
+mod contract_abi;
 mod decoders;
 mod documents;
 mod genuine;
@@ -41,6 +43,7 @@ mod succession;
 
 pub use archive::archive;
 pub use base::base;
+pub use contract_abi::{contract_abi, storage_path};
 pub use decoders::{
     CHAIN_VALUES, chain_value, ethereum_transaction, evidence, hostile_lengths, message, record, transaction,
 };
@@ -60,11 +63,12 @@ pub use seeds::{CORPUS_BYTES_MAX, CORPUS_FILES_MAX, seeds};
 pub type Target = (&'static str, fn(&[u8]));
 
 /// All targets.
-pub const TARGETS: [Target; 22] = [
+pub const TARGETS: [Target; 24] = [
     ("archive", archive),
     ("base", base),
     ("certificates", certificates),
     ("chain_value", chain_value),
+    ("contract_abi", contract_abi),
     ("ethereum_transaction", ethereum_transaction),
     ("evidence", evidence),
     ("genesis_document", genesis_document),
@@ -81,6 +85,7 @@ pub const TARGETS: [Target; 22] = [
     ("replica_twice", replica_twice),
     ("replica_verified", replica_verified),
     ("state_proof", state_proof),
+    ("storage_path", storage_path),
     ("succession", succession),
     ("transaction", transaction),
 ];

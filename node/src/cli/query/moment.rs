@@ -32,6 +32,11 @@ pub(super) struct Selected {
 }
 
 impl Moment {
+    /// Returns only the height that the options select.
+    pub(crate) fn height(&self, node: &NodeAddress, trust: &Trust) -> Result<At, CliError> {
+        self.select(node, trust).map(|selected| selected.height)
+    }
+
     /// Finds the height. With a genesis document, it verifies the headers on both sides of the time.
     pub(super) fn select(&self, node: &NodeAddress, trust: &Trust) -> Result<Selected, CliError> {
         let Some(time) = self.at else {

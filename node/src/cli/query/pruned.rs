@@ -31,7 +31,7 @@ pub(crate) fn explain_pruned(mut error: CliError, node: &NodeAddress) -> CliErro
 
 /// Explains an error from reading the state at `at`. A node without `history` reports an older state as `pruned`, even
 /// if it still has the blocks from which to rebuild it.
-pub(super) fn explain_missing_state(mut error: CliError, node: &NodeAddress, at: At) -> CliError {
+pub(crate) fn explain_missing_state(mut error: CliError, node: &NodeAddress, at: At) -> CliError {
     if let CliError::Client(ClientError::Rpc(rpc)) | CliError::Refused(rpc) = &mut error
         && rpc.reason() == "pruned"
         && let Some(height) = at.height().filter(|height| lacks_only_history(node, *height))

@@ -2,25 +2,19 @@
 //!
 //! A lookup that fails counts as no finding, because the node reports its problem when it gets the transaction.
 
+use crate::cli::contract_output::revert_text;
 use crate::cli::receipts::failure;
 use crate::error::CliError;
+use quorate_abi::Abi;
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::block::ReceiptView;
-use quorate_rpc_client::types::contract_calls::{
-    ESTIMATED_GAS, created_address, revert_data, revert_details,
-};
-use quorate_rpc_client::types::contracts::{AnyAddress, ContractSettingsOf, EthereumAddress};
+use quorate_rpc_client::types::contract_calls::{ESTIMATED_GAS, created_address, factory_grant, revert_data};
+use quorate_rpc_client::types::contracts::{AnyAddress, ContractRead, ContractSettingsOf, EthereumAddress};
+use quorate_types::codec::Bytes;
 use quorate_types::contracts::{CODE_BYTES_MAX, CREATE2_FACTORY, ContractMode};
-use quorate_types::receipt::{Event, ExecutionError};
+use quorate_types::receipt::ExecutionError;
 use quorate_types::state::{AccountStatus, Roles};
 use quorate_types::{AccountId, Address, AssetId, Instruction, Step, Word};
-
-/// The standard events whose second indexed argument receives something, and what that is.
-const GRANTS: [(&str, &str); 3] = [
-    ("Transfer(address,address,uint256)", "tokens"),
-    ("OwnershipTransferred(address,address)", "the contract's ownership"),
-    ("RoleGranted(bytes32,address,address)", "a role"),
-];
 
 /// Returns the address that an account's user knows, which for a wallet or a contract is the Ethereum address.
 pub(super) fn name(account: AccountId) -> String {
@@ -68,37 +62,38 @@ pub(super) fn check_callee(node: &Client, steps: &[Step]) -> Result<(), CliError
 
 /// Rejects a transaction whose simulation gives something to the CREATE2 factory, which can never use it.
 pub(super) fn check_grants(receipt: &ReceiptView) -> Result<(), CliError> {
-    for event in &receipt.events {
-        let Event::ContractRan { logs, .. } = event else { continue };
-        for log in logs.iter().filter(|log| log.topics.get(2) == Some(&Word::from(CREATE2_FACTORY))) {
-            let is_logged = |signature: &str| log.topics.first() == Some(&Word::keccak(signature.as_bytes()));
-            if let Some((_, what)) = GRANTS.into_iter().find(|(signature, _)| is_logged(signature)) {
-                return Err(CliError::Usage(format!(
-                    "the transaction was not sent, because it would give {what} to the CREATE2 factory forever. The \
-                     factory is the constructor's msg.sender, so let the constructor take the owner as an argument, or \
-                     deploy from an Ethereum wallet. To send it anyway, give a gas limit"
-                )));
-            }
-        }
-    }
-    Ok(())
+    let Some(what) = factory_grant(receipt) else { return Ok(()) };
+    Err(CliError::Usage(format!(
+        "the transaction was not sent, because it would give {what} to the CREATE2 factory forever. The factory is the \
+         constructor's msg.sender, so let the constructor take the owner as an argument, or deploy from an Ethereum \
+         wallet. To send it anyway, give a gas limit"
+    )))
 }
 
 /// Returns the error of a failed receipt, with the contract's message or revert data, or else with the likely cause.
-pub(super) fn failure_of(node: &Client, sender: AccountId, steps: &[Step], receipt: &ReceiptView) -> String {
+pub(super) fn failure_of(
+    node: &Client,
+    sender: AccountId,
+    steps: &[Step],
+    receipt: &ReceiptView,
+    abi: Option<&Abi>,
+) -> String {
+    let empty = Abi::default();
+    let abi = abi.unwrap_or(&empty);
+    let details = revert_data(receipt).map(|data| format!(" with {}", revert_text(data, abi)));
     let reason =
-        receipt.error.map_or_else(|| "no reason given".to_owned(), failure) + &revert_details(receipt);
+        receipt.error.map_or_else(|| "no reason given".to_owned(), failure) + &details.unwrap_or_default();
     let is_unexplained = matches!(receipt.error, Some(ExecutionError::Reverted | ExecutionError::Halted))
         && revert_data(receipt).is_none();
     let step = receipt.instruction.and_then(|index| steps.get(usize::from(index))).filter(|_| is_unexplained);
-    match step.and_then(|step| cause(node, step.actor.unwrap_or(sender), &step.instruction)) {
+    match step.and_then(|step| cause(node, step.actor.unwrap_or(sender), &step.instruction, abi)) {
         Some(cause) => format!("{reason}. {cause}"),
         None => reason,
     }
 }
 
 /// Explains a call that failed without revert data, from the node's latest state.
-fn cause(node: &Client, actor: AccountId, call: &Instruction) -> Option<String> {
+fn cause(node: &Client, actor: AccountId, call: &Instruction, abi: &Abi) -> Option<String> {
     let Instruction::CallContract { address, .. } = call else { return None };
     if node.account(address.account()).is_ok_and(|account| account.status == AccountStatus::Frozen) {
         return Some(format!(
@@ -120,10 +115,19 @@ fn cause(node: &Client, actor: AccountId, call: &Instruction) -> Option<String> 
             name(actor)
         ));
     }
-    Some(format!(
-        "The constructor failed, or returned more than {CODE_BYTES_MAX} bytes of code. Check its arguments and the value. \
-         The factory hides the constructor's error, but `cast call --create` shows it"
-    ))
+    let data =
+        constructor_error(node, call).map(|data| format!(", by reverting with {}", revert_text(&data, abi)));
+    let cause = data.unwrap_or_else(|| format!(", or returned more than {CODE_BYTES_MAX} bytes of code"));
+    Some(format!("The constructor failed{cause}. Check its arguments and the value"))
+}
+
+/// Runs a deployment's init code by itself, because the factory does not pass on its revert data.
+fn constructor_error(node: &Client, deployment: &Instruction) -> Option<Vec<u8>> {
+    let Instruction::CallContract { input, value, .. } = deployment else { return None };
+    let mut request = ContractRead::new(CREATE2_FACTORY, Bytes::new(input.get(32..)?.to_vec()).ok()?);
+    (request.address, request.from, request.value) = (None, Some(CREATE2_FACTORY), *value);
+    let result = node.ask(&request).ok()?;
+    (!result.success && !result.output.is_empty()).then(|| result.output.to_vec())
 }
 
 /// Returns a warning if a step removes roles, because a user who adds one role can forget to repeat the others.

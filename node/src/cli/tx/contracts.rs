@@ -2,27 +2,30 @@
 
 use super::arguments::{SigningArgs, account_id, bad};
 use super::checks::{check_callee, check_grants, failure_of};
-use crate::cli::amounts::{AmountArg, Unit};
+use crate::cli::amounts::{AmountArg, AssetArg, Unit};
+use crate::cli::contract_output::{abi_at, log_json, log_text, logs_of, results_text};
 use crate::error::CliError;
 use clap::{Args, Subcommand};
+use quorate_abi::{Abi, Decoded};
 use quorate_input::FileKind;
 use quorate_platform::ErrorContext;
 use quorate_platform::files::read_as;
 use quorate_platform::output::Output;
 use quorate_rpc_client::Client;
-use quorate_rpc_client::types::block::{Outcome, ReceiptView};
+use quorate_rpc_client::types::block::{CommittedView, Outcome, ReceiptView};
 use quorate_rpc_client::types::contract_calls::{
     ESTIMATED_GAS, Estimated, GasEstimate, created_address, deployment, revert_data, revert_reason,
 };
 use quorate_rpc_client::types::state::Rules;
+use quorate_rpc_client::types::traces::TraceTx;
 use quorate_rpc_client::types::version_3::{check_version_3, needs_version_3};
 use quorate_types::codec::Bytes;
 use quorate_types::contracts::{BASE_GAS, CODE_BYTES_MAX, LinkKind, TRANSACTION_GAS_MAX};
 use quorate_types::receipt::{Event, ExecutionError};
 use quorate_types::{
-    AccountId, Address, AssetId, Digest, Instruction, PublicKey, Step, TransactionBody, Word,
+    AccountId, Address, Amount, Digest, Instruction, PublicKey, Step, TransactionBody, Word,
 };
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
 
@@ -73,9 +76,9 @@ pub(crate) enum ContractCommand {
         /// The address of the native account to link [default: the sending account].
         #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
         address: Option<AccountId>,
-        /// The id of an asset to link instead. The sender must be its issuer.
-        #[arg(long, value_name = "ID", conflicts_with = "address")]
-        asset: Option<AssetId>,
+        /// The id or symbol of an asset to link instead, which makes it an ERC-20 token. The sender must be its issuer.
+        #[arg(long, value_name = "ASSET", conflicts_with = "address")]
+        asset: Option<AssetArg>,
         #[command(flatten)]
         signing: SigningArgs,
     },
@@ -89,6 +92,16 @@ pub(crate) struct CallArgs {
     /// The gas limit [default: an estimate from simulating the transaction].
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(BASE_GAS..=TRANSACTION_GAS_MAX))]
     gas: Option<u64>,
+}
+
+impl CallArgs {
+    pub(crate) fn value(&self) -> Result<Amount, CliError> {
+        self.value.of_new(&Unit::native())
+    }
+
+    pub(crate) fn gas(&self) -> u64 {
+        self.gas.unwrap_or(ESTIMATED_GAS)
+    }
 }
 
 /// Bytes that are written in hex, with or without `0x`.
@@ -107,7 +120,7 @@ impl FromStr for Hex {
     }
 }
 
-fn salt(text: &str) -> Result<Word, String> {
+pub(crate) fn salt(text: &str) -> Result<Word, String> {
     let word = text.parse::<u128>().map(Word::from).or_else(|_| text.parse());
     word.map_err(|_| "expected a number, or 0x and 64 hex digits".to_owned())
 }
@@ -178,8 +191,8 @@ impl ContractCommand {
                 };
                 Ok(Instruction::CallContract {
                     address: *to,
-                    value: call.value.of_new(&Unit::native())?,
-                    gas: call.gas.unwrap_or(ESTIMATED_GAS),
+                    value: call.value()?,
+                    gas: call.gas(),
                     input: Bytes::new(input).map_err(bad("--input"))?,
                 })
             }
@@ -193,16 +206,11 @@ impl ContractCommand {
                     ));
                 }
                 code.extend(arguments);
-                deployment(
-                    &code,
-                    *salt,
-                    call.value.of_new(&Unit::native())?,
-                    call.gas.unwrap_or(ESTIMATED_GAS),
-                )
-                .map_err(|error| CliError::in_file(file, error))
+                deployment(&code, *salt, call.value()?, call.gas())
+                    .map_err(|error| CliError::in_file(file, error))
             }
             Self::LinkAddress { asset: Some(asset), .. } => {
-                Ok(Instruction::LinkAddress { kind: LinkKind::Asset, id: Digest(asset.0) })
+                Ok(Instruction::LinkAddress { kind: LinkKind::Asset, id: Digest(asset.of_issuer(sender)?.0) })
             }
             Self::LinkAddress { address, .. } => {
                 let account = address.unwrap_or(sender);
@@ -231,6 +239,7 @@ pub(super) fn check_version(
 pub(super) fn with_gas(
     node: &Client,
     body: TransactionBody,
+    abi: Option<&Abi>,
     output: Output,
 ) -> Result<TransactionBody, CliError> {
     let Some(mut estimate) = GasEstimate::new(&body) else { return Ok(body) };
@@ -258,7 +267,7 @@ pub(super) fn with_gas(
                 };
                 return Err(CliError::Usage(format!(
                     "the transaction was not sent, because it fails in a simulation: {}. {advice}",
-                    failure_of(node, body.account, &body.instructions, &receipt)
+                    failure_of(node, body.account, &body.instructions, &receipt, abi)
                 )));
             }
             _ => {}
@@ -268,12 +277,16 @@ pub(super) fn with_gas(
 
 /// Returns the addresses of the contracts that the steps of a successful transaction have deployed.
 pub(super) fn deployed(receipt: &ReceiptView, steps: &[Step]) -> Vec<Address> {
-    let created = steps.iter().filter_map(|step| created_address(&step.instruction));
-    created.filter(|_| receipt.status == Outcome::Success).collect()
+    if receipt.status == Outcome::Success { created(steps) } else { Vec::new() }
+}
+
+/// Returns the addresses of the contracts that the steps deploy if they succeed.
+pub(super) fn created(steps: &[Step]) -> Vec<Address> {
+    steps.iter().filter_map(|step| created_address(&step.instruction)).collect()
 }
 
 /// Returns the table rows for the contract calls and links in a receipt.
-pub(super) fn rows(receipt: &ReceiptView) -> Vec<(&'static str, String)> {
+pub(super) fn rows(receipt: &ReceiptView, abi: Option<&Abi>) -> Vec<(&'static str, String)> {
     let mut rows = Vec::new();
     for event in &receipt.events {
         match event {
@@ -281,14 +294,7 @@ pub(super) fn rows(receipt: &ReceiptView) -> Vec<(&'static str, String)> {
             Event::ContractFailed { gas_used, .. } => rows.push(("gas used", gas_used.to_string())),
             Event::ContractRan { gas_used, logs, .. } => {
                 rows.push(("gas used", gas_used.to_string()));
-                for log in logs.iter() {
-                    let mut lines = vec![log.address.checksummed()];
-                    lines.extend(log.topics.iter().map(|topic| format!("topic {topic}")));
-                    lines.extend(
-                        (!log.data.is_empty()).then(|| format!("data  {}", hex::encode_prefixed(&*log.data))),
-                    );
-                    rows.push(("log", lines.join("\n")));
-                }
+                rows.extend(logs.iter().map(|log| ("log", log_text(log, abi))));
             }
             _ => {}
         }
@@ -298,4 +304,46 @@ pub(super) fn rows(receipt: &ReceiptView) -> Vec<(&'static str, String)> {
         rows.push(("revert data", hex::encode_prefixed(data)));
     }
     rows
+}
+
+/// Describes the steps that call a function of the ABI or of a linked asset.
+pub(super) fn decoded_calls(steps: &[Step], abi: &Abi) -> Vec<String> {
+    let describe = |step: &Step| {
+        let Instruction::CallContract { address, input, .. } = &step.instruction else { return None };
+        let source = if address.is_asset() { "the asset's ERC-20 interface" } else { "your ABI" };
+        let call = abi_at(*address, abi).decode_call(input)?;
+        Some(format!("according to {source}, the call to {} is {call}", address.checksummed()))
+    };
+    steps.iter().filter_map(describe).collect()
+}
+
+/// Adds the fields `logs`, `revert` and `result` to a receipt's JSON, and returns the row with the result.
+pub(super) fn add_decoded(
+    json: &mut Value,
+    node: &Client,
+    steps: &[Step],
+    committed: &CommittedView,
+    abi: &Abi,
+) -> Option<(&'static str, String)> {
+    let result = result_of(node, steps, committed, abi);
+    json["logs"] = logs_of(&committed.receipt).map(|log| log_json(log, abi)).collect();
+    json["revert"] = json!(revert_data(&committed.receipt).and_then(|data| abi.decode_revert(data)));
+    json["result"] = json!(result);
+    Some(("result", results_text(&result?)))
+}
+
+/// Returns the results of the last call. Receipts lack them, so they are missing if the node cannot trace the transaction.
+fn result_of(node: &Client, steps: &[Step], committed: &CommittedView, abi: &Abi) -> Option<Decoded> {
+    let (address, input) = steps.iter().rev().find_map(|step| match &step.instruction {
+        Instruction::CallContract { address, input, .. } => Some((*address, input)),
+        _ => None,
+    })?;
+    let abi = abi_at(address, abi);
+    let has_results =
+        abi.items().iter().any(|item| !item.outputs.is_empty() && input.starts_with(&item.selector()));
+    if !has_results || committed.receipt.status != Outcome::Success {
+        return None;
+    }
+    let trace = node.ask(&TraceTx::new(committed.id)).ok()?;
+    abi.decode_output(input, &trace.steps.last()?.frames.first()?.output)
 }

@@ -2,6 +2,7 @@
 
 use super::send::{self, Signed, TRY_FOR, deliver, is_of_nonce};
 use crate::error::CliError;
+use quorate_abi::Abi;
 use quorate_platform::output::Output;
 use quorate_rpc_client::Client;
 use quorate_rpc_client::types::idempotency::{GUARD_STEPS, IdempotencyKey, fingerprint, is_repetition};
@@ -20,6 +21,8 @@ pub(super) struct Payment<'a> {
     pub(super) key: &'a IdempotencyKey,
     /// All steps, including those that enforce the key.
     pub(super) steps: &'a [Step],
+    /// The ABI that decodes the receipt.
+    pub(super) abi: Option<&'a Abi>,
 }
 
 impl Payment<'_> {
@@ -47,7 +50,9 @@ impl Payment<'_> {
                         self.key.to_string()
                     ));
                     return match &status.committed {
-                        Some(committed) => send::report(node, self.account, self.steps, committed, output),
+                        Some(committed) => {
+                            send::report(node, self.account, self.steps, committed, self.abi, output)
+                        }
                         None => Ok(output.answer(&status.message, &json!(status))?),
                     };
                 }
@@ -63,7 +68,7 @@ impl Payment<'_> {
                 _ => match deliver(node, &make()?, Signed::Now, true, output) {
                     Ok(Some(committed)) if has_time && is_repetition(&committed.receipt) => {}
                     Ok(Some(committed)) => {
-                        return send::report(node, self.account, self.steps, &committed, output);
+                        return send::report(node, self.account, self.steps, &committed, self.abi, output);
                     }
                     Ok(None) => {}
                     Err(CliError::Client(error)) if has_time && is_of_nonce(&error) => {}

@@ -15,17 +15,21 @@ mod sender;
 mod status;
 mod steps;
 
+use super::abi_files::AbiFiles;
 use super::account_keys::Unlocking;
 use super::amounts::{Unit, Units};
 use super::node_address::NodeAddress;
 use super::trust::Trust;
 use crate::error::CliError;
-use arguments::{SendingArgs, SigningArgs, bad};
+use arguments::SendingArgs;
+pub(super) use arguments::{SigningArgs, bad};
 use checks::{check_transfers, lost_roles, name};
 use clap::Subcommand;
 use commands::InstructionCommand;
+pub(super) use contracts::{CallArgs as ContractCallArgs, salt as parse_salt};
 use contracts::{ContractCommand, check_version, with_gas};
 use idempotent::Payment;
+use quorate_abi::Abi;
 use quorate_keys::OpenKey;
 use quorate_platform::files::check_out;
 use quorate_platform::output::Output;
@@ -82,6 +86,8 @@ pub(crate) enum TxCommand {
         #[arg(long)]
         online: bool,
         #[command(flatten)]
+        abis: AbiFiles,
+        #[command(flatten)]
         node: NodeAddress,
         #[command(flatten)]
         trust: Trust,
@@ -105,6 +111,8 @@ pub(crate) enum TxCommand {
         file: PathBuf,
         #[command(flatten)]
         sending: SendingArgs,
+        #[command(flatten)]
+        abis: AbiFiles,
     },
     /// Show what became of a transaction or a payment.
     ///
@@ -122,15 +130,20 @@ pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), CliError> {
     match command {
         TxCommand::Instruction(command) => {
             let (signing, instruction) = command.split();
-            make(&signing, output, |account, units| Ok(vec![instruction(account, units)?.into()]))
+            make(&signing, None, output, |account, units| Ok(vec![instruction(account, units)?.into()]))
         }
         TxCommand::Contract(command) => {
-            make(command.signing(), output, |account, _| Ok(vec![command.instruction(account)?.into()]))
+            make(command.signing(), None, output, |account, _| Ok(vec![command.instruction(account)?.into()]))
         }
         TxCommand::Message { file } => attach::message(&file, output),
         TxCommand::Attach(args) => attach::attach(&args, output),
-        TxCommand::Steps { file, signing } => make(&signing, output, |_, _| steps::read(&file, output)),
-        TxCommand::Sign { file, keys, unlocking, online, node, trust } => {
+        TxCommand::Steps { file, signing } => make(&signing, None, output, |_, _| steps::read(&file, output)),
+        TxCommand::Sign { file, keys, unlocking, online, abis, node, trust } => {
+            // A pipe can be read only once.
+            if file.is_file() {
+                let calls = contracts::decoded_calls(&file::read(&file)?.body.instructions, &abis.read()?);
+                calls.iter().for_each(|call| output.progress(call));
+            }
             let units = online.then(|| Units::of(&node, &trust)).transpose()?;
             if let Some(units) = &units {
                 chain_of(
@@ -141,10 +154,18 @@ pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), CliError> {
             }
             file::sign(&file, &open_keys(&keys, &unlocking)?, units.as_ref(), output)
         }
-        TxCommand::Submit { file, sending } => {
+        TxCommand::Submit { file, sending, abis } => {
+            let abi = abis.is_given().then(|| abis.read()).transpose()?;
             let (node, file) = (sending.node.client()?, file::read(&file)?);
             check_version(&node, &file.body, file.keys())?;
-            send::send(&node, &file::to_transaction(file, &node)?, Signed::Before, sending.wait, output)
+            send::send(
+                &node,
+                &file::to_transaction(file, &node)?,
+                Signed::Before,
+                sending.wait,
+                abi.as_ref(),
+                output,
+            )
         }
         TxCommand::Status(args) => status::show(&args, output),
         TxCommand::SkipNonce(args) => status::skip_nonces(&args, output),
@@ -161,9 +182,20 @@ fn chain_of(node: &Client, expected: [Option<ChainId>; 2], source: &str) -> Resu
     })
 }
 
+/// Signs one contract call, and sends it or writes it to a file. The ABI decodes its result, logs and errors.
+pub(super) fn send_with_abi(
+    args: &SigningArgs,
+    call: Instruction,
+    abi: &Abi,
+    output: Output,
+) -> Result<(), CliError> {
+    make(args, Some(abi), output, |_, _| Ok(vec![call.into()]))
+}
+
 /// Makes and signs a transaction, then sends it or writes it to a file.
 fn make(
     args: &SigningArgs,
+    abi: Option<&Abi>,
     output: Output,
     steps: impl FnOnce(AccountId, &Units) -> Result<Vec<Step>, CliError>,
 ) -> Result<(), CliError> {
@@ -202,18 +234,20 @@ fn make(
             None => next_nonce(&node, account)?,
         };
         check_transfers(&node, &body.instructions)?;
-        let mut file = TransactionFile::new(chain, with_gas(&node, body, output)?);
+        let mut file = TransactionFile::new(chain, with_gas(&node, body, abi, output)?);
         file::add_signatures(&mut file, &keys).map(|()| file)
     };
     let transaction = || file::to_transaction(sign()?, &node);
     match (&args.out, &args.idempotency_key) {
         (Some(path), _) => file::write(path, sign()?, &units, output),
-        (None, Some(key)) => Payment { account, key, steps: &instructions }.send(&node, transaction, output),
+        (None, Some(key)) => {
+            Payment { account, key, steps: &instructions, abi }.send(&node, transaction, output)
+        }
         // Its nonce is part of what was asked for.
         (None, None) if args.nonce.is_some() => {
-            send::send(&node, &transaction()?, Signed::Now, args.sending.wait, output)
+            send::send(&node, &transaction()?, Signed::Now, args.sending.wait, abi, output)
         }
-        (None, None) => send::anew(&node, transaction, args.sending.wait, output),
+        (None, None) => send::anew(&node, transaction, args.sending.wait, abi, output),
     }
 }
 
@@ -224,7 +258,7 @@ pub(super) fn send_alone(
     instruction: &Instruction,
     output: Output,
 ) -> Result<(), CliError> {
-    send::anew(node, || alone(node, key, instruction.clone()), true, output)
+    send::anew(node, || alone(node, key, instruction.clone()), true, None, output)
 }
 
 /// The same, for who has more to say than what became of it.
@@ -235,6 +269,25 @@ pub(super) fn commit_alone(
     output: Output,
 ) -> Result<(), CliError> {
     send::commit(node, || alone(node, key, instruction.clone()), output)
+}
+
+/// Commits one instruction of an account that may need several keys, and prints no receipt.
+pub(super) fn commit_as(
+    node: &Client,
+    account: AccountId,
+    keys: &[OpenKey],
+    instruction: &Instruction,
+    output: Output,
+) -> Result<(), CliError> {
+    let chain = node.status()?.chain_id;
+    let sign = || {
+        let body =
+            TransactionBody::new(chain, account, next_nonce(node, account)?, vec![instruction.clone()]);
+        let mut file = TransactionFile::new(chain, body.map_err(bad("the step"))?);
+        file::add_signatures(&mut file, keys)?;
+        file::to_transaction(file, node)
+    };
+    send::commit(node, sign, output)
 }
 
 fn alone(node: &Client, key: &OpenKey, instruction: Instruction) -> Result<Transaction, CliError> {

@@ -6,6 +6,7 @@
 use super::{checks, contracts};
 use crate::cli::receipts::failure;
 use crate::error::CliError;
+use quorate_abi::Abi;
 use quorate_platform::ErrorContext;
 use quorate_platform::output::Output;
 use quorate_platform::output::table;
@@ -28,9 +29,10 @@ pub(super) fn anew(
     node: &Client,
     make: impl Fn() -> Result<Transaction, CliError>,
     wait: bool,
+    abi: Option<&Abi>,
     output: Output,
 ) -> Result<(), CliError> {
-    with_next_nonce(|| send(node, &make()?, Signed::Now, wait, output))
+    with_next_nonce(|| send(node, &make()?, Signed::Now, wait, abi, output))
 }
 
 /// The same until it is committed, without a word of that.
@@ -83,14 +85,22 @@ pub(super) fn send(
     transaction: &Transaction,
     signed: Signed,
     wait: bool,
+    abi: Option<&Abi>,
     output: Output,
 ) -> Result<(), CliError> {
     let id = transaction.id();
     match deliver(node, transaction, signed, wait, output) {
-        Ok(None) => Ok(output.answer(&id.to_string(), &json!({ "id": id }))?),
+        Ok(None) => {
+            let (mut json, created) =
+                (json!({ "id": id }), contracts::created(&transaction.body().instructions));
+            if !created.is_empty() {
+                json["contracts"] = json!(created);
+            }
+            Ok(output.answer(&id.to_string(), &json)?)
+        }
         Ok(Some(committed)) => {
             let body = transaction.body();
-            report(node, body.account, &body.instructions, &committed, output)
+            report(node, body.account, &body.instructions, &committed, abi, output)
         }
         Err(error) => {
             if matches!(error, CliError::Unknown { .. }) {
@@ -199,12 +209,13 @@ pub(super) fn report(
     sender: AccountId,
     steps: &[Step],
     committed: &CommittedView,
+    abi: Option<&Abi>,
     output: Output,
 ) -> Result<(), CliError> {
     output.text(&committed.id.to_string())?;
     let CommittedView { height, index, receipt, .. } = committed;
     let failed =
-        (receipt.status == Outcome::Failed).then(|| checks::failure_of(node, sender, steps, receipt));
+        (receipt.status == Outcome::Failed).then(|| checks::failure_of(node, sender, steps, receipt, abi));
     let status = failed.as_ref().map_or_else(|| "success".to_owned(), |reason| format!("failed: {reason}"));
     let mut rows = vec![("height", height.to_string()), ("index", index.to_string())];
     for event in &receipt.events {
@@ -217,7 +228,10 @@ pub(super) fn report(
     if !deployed.is_empty() {
         json["contracts"] = json!(deployed);
     }
-    rows.extend(contracts::rows(receipt));
+    rows.extend(contracts::rows(receipt, abi));
+    if let Some(abi) = abi {
+        rows.extend(contracts::add_decoded(&mut json, node, steps, committed, abi));
+    }
     rows.push(("receipt", status));
     output.answer(&table(&rows), &json)?;
     match failed {

@@ -24,13 +24,17 @@ impl Client {
         Ok(())
     }
 
+    /// Waits until the node has this client's last receipt, because it may lack a new contract before that.
+    pub(crate) async fn catch_up(&self) -> Result<(), Error> {
+        let mut recent = Rules::new();
+        recent.min_height = Some(self.seen_height());
+        self.ask(&recent).await.map(drop)
+    }
+
     /// Returns the body with a gas limit for each contract call that has none.
     pub(crate) async fn with_gas(&self, body: &TransactionBody) -> Result<TransactionBody, Error> {
         let Some(mut estimate) = GasEstimate::new(body) else { return Ok(body.clone()) };
-        // A node that lags behind this client's last receipt may not have the contract yet.
-        let mut recent = Rules::new();
-        recent.min_height = Some(self.seen_height());
-        self.ask(&recent).await?;
+        self.catch_up().await?;
         loop {
             let simulated = self.ask(&estimate.request().map_err(Error::invalid)?).await?;
             match estimate.advance(simulated.receipt) {

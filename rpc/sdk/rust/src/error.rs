@@ -3,13 +3,14 @@
 use crate::receipt::Receipt;
 use quorate_rpc_types::RpcError;
 use quorate_rpc_types::block::ReceiptView;
-use quorate_rpc_types::contract_calls::revert_details;
+use quorate_rpc_types::contract_calls::{revert_data, revert_details};
+use quorate_rpc_types::contracts::ContractReadView;
 use quorate_types::Transaction;
 use quorate_types::codec::DecodeError;
 use quorate_types::ids::ParseIdError;
 use quorate_types::proof::ProofError;
 use quorate_types::text::shown;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::fmt::Display;
 use std::time::Duration;
 
@@ -127,6 +128,22 @@ impl Error {
         error
     }
 
+    /// Creates the error for a read that has failed in the EVM.
+    pub(crate) fn read_failed(result: &ContractReadView) -> Self {
+        let cause = result.error.as_deref().unwrap_or_default();
+        let message = format!("the call failed: {cause}");
+        let reason = if cause.contains("reverted") { "reverted" } else { "halted" };
+        let mut error = Self::new(ErrorKind::Rejected, &message);
+        let data = serde_json::json!({ "reason": reason, "revert_data": result.output });
+        error.0.rpc = Some(RpcError { code: 0, message, data });
+        error
+    }
+
+    pub(crate) fn with_note(mut self, note: impl Display) -> Self {
+        self.0.message = format!("{}. {note}", self.0.message);
+        self
+    }
+
     /// Creates the error for a transaction without a final status. `is_idempotent` states whether the call can be repeated.
     pub(crate) fn outcome_unknown(
         transaction: &Transaction,
@@ -208,6 +225,19 @@ impl Error {
         self.0.receipt.as_ref()
     }
 
+    /// Returns the data with which a contract has reverted a transaction, its simulation or a read, if there is any.
+    #[must_use]
+    pub fn revert_data(&self) -> Option<Vec<u8>> {
+        if let Some(receipt) = self.receipt() {
+            return revert_data(&receipt.committed.receipt).map(<[u8]>::to_vec);
+        }
+        let details = &self.rpc()?.data;
+        match details["revert_data"].as_str() {
+            Some(digits) => hex::decode(digits).ok().filter(|data| !data.is_empty()),
+            None => revert_data(&ReceiptView::deserialize(&details["receipt"]).ok()?).map(<[u8]>::to_vec),
+        }
+    }
+
     /// Checks whether another node might give a different result.
     pub(crate) fn is_of_node(&self) -> bool {
         matches!(self.kind(), ErrorKind::Unavailable | ErrorKind::Unverified)
@@ -259,6 +289,12 @@ impl From<ProofError> for Error {
 impl From<DecodeError> for Error {
     fn from(error: DecodeError) -> Self {
         Self::invalid(error.0)
+    }
+}
+
+impl From<quorate_abi::AbiError> for Error {
+    fn from(error: quorate_abi::AbiError) -> Self {
+        Self::invalid(error)
     }
 }
 

@@ -24,10 +24,12 @@
 //! `account.rs` takes a nonce from `nonces.rs` and signs. `delivery.rs` then submits the same bytes until it has proof of
 //! the outcome, through `failover.rs` and `verification.rs`.
 
+mod abi_calls;
 mod account;
 mod amount;
 mod batch;
 mod client;
+mod contract_proofs;
 mod contracts;
 mod delivery;
 mod error;
@@ -47,6 +49,7 @@ pub mod steps;
 mod trust;
 mod verification;
 
+pub use abi_calls::{Contract, ReadContractOptions};
 pub use account::{Account, SendOptions};
 pub use amount::{Asset, AssetAmount};
 pub use client::{Client, Settings};
@@ -57,6 +60,7 @@ pub use lists::{Items, ListCall, WholeStatement};
 pub use multi_party::sign_file;
 #[cfg(feature = "native")]
 pub use native::{ClientBuilder, FileCheckpoint, save_proof, signer_from_file, signer_from_key};
+pub use quorate_abi as abi;
 pub use quorate_keys as keys;
 pub use quorate_rpc_types as api;
 pub use quorate_rpc_types::proven::Verified;

@@ -38,6 +38,8 @@ pub fn seeds(target: &str) -> Vec<Vec<u8>> {
         "instructions" => noise(30, 400),
         "journal" => [vec![0], vec![1; 40]].into_iter().chain(noise(24, 200)).collect(),
         "succession" => super::succession::seeds(),
+        "contract_abi" => super::contract_abi::abi_seeds(),
+        "storage_path" => super::contract_abi::path_seeds(),
         "base" => super::base::seeds(),
         "archive" => archives(),
         "ledger" => ledger(),

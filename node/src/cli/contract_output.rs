@@ -1,0 +1,88 @@
+//! Formats a contract's logs, results, errors and variables, as text and as JSON.
+
+use quorate_abi::storage::Variable;
+use quorate_abi::{Abi, Decoded};
+use quorate_platform::output::table;
+use quorate_rpc_client::types::block::ReceiptView;
+use quorate_rpc_client::types::contract_calls::revert_reason;
+use quorate_types::Address;
+use quorate_types::contracts::Log;
+use quorate_types::receipt::Event;
+use quorate_types::text::shown;
+use serde_json::{Value, json};
+
+/// Returns the built-in ABI for an asset's address, and otherwise the user's.
+pub(super) fn abi_at(address: Address, given: &Abi) -> &Abi {
+    if address.is_asset() { Abi::asset() } else { given }
+}
+
+pub(super) fn logs_of(receipt: &ReceiptView) -> impl Iterator<Item = &Log> {
+    receipt.events.iter().flat_map(|event| match event {
+        Event::ContractRan { logs, .. } => &logs[..],
+        _ => &[],
+    })
+}
+
+fn event(log: &Log, abi: &Abi) -> Option<Decoded> {
+    abi_at(log.address, abi).decode_log(&log.topics, &log.data)
+}
+
+/// Returns a log's address, followed by lines with its event or else with its topics and data.
+pub(super) fn log_text(log: &Log, abi: Option<&Abi>) -> String {
+    let mut lines = vec![log.address.checksummed()];
+    if let Some(event) = abi.and_then(|abi| event(log, abi)) {
+        lines.push(event.to_string());
+    } else {
+        lines.extend(log.topics.iter().map(|topic| format!("topic {topic}")));
+        lines.extend((!log.data.is_empty()).then(|| format!("data  {}", hex::encode_prefixed(&*log.data))));
+    }
+    lines.join("\n")
+}
+
+/// Returns a log with the further field `event`, which is `null` if the ABI has no matching event.
+pub(super) fn log_json(log: &Log, abi: &Abi) -> Value {
+    let mut json = json!(log);
+    json["event"] = json!(event(log, abi));
+    json
+}
+
+/// Returns a receipt's logs as a table, and as a JSON array.
+pub(super) fn logs(receipt: &ReceiptView, abi: &Abi) -> (String, Value) {
+    let rows: Vec<_> = logs_of(receipt).map(|log| ("log", log_text(log, Some(abi)))).collect();
+    let text = match receipt.error {
+        Some(error) => format!("the transaction failed, so it has no logs: {error}\n"),
+        None if rows.is_empty() => "no contract emitted a log in this transaction\n".to_owned(),
+        None => table(&rows),
+    };
+    (text, logs_of(receipt).map(|log| log_json(log, abi)).collect())
+}
+
+/// Describes revert data: the contract's message, its custom error, or else the bytes.
+pub(super) fn revert_text(data: &[u8], abi: &Abi) -> String {
+    match (revert_reason(data), abi.decode_revert(data)) {
+        (Some(reason), _) => format!("\"{reason}\""),
+        (None, Some(error)) => error.to_string(),
+        (None, None) => format!("the data {}", hex::encode_prefixed(data)),
+    }
+}
+
+/// Returns a function's results on one line. A single result has no name.
+pub(super) fn results_text(results: &Decoded) -> String {
+    match &results.arguments[..] {
+        [only] => only.text.clone(),
+        _ => results.to_string().split_off(results.name.len()),
+    }
+}
+
+pub(super) fn variable_rows(variable: &Variable) -> [(&'static str, String); 4] {
+    let value = match &variable.value {
+        Value::String(text) if variable.value_types != "string" => text.clone(),
+        value => format!("{value:#}").lines().map(shown).collect::<Vec<_>>().join("\n"),
+    };
+    [
+        ("variable", shown(&variable.path).into_owned()),
+        ("type", shown(&variable.kind).into_owned()),
+        ("value", value),
+        ("slot", variable.slot.to_string()),
+    ]
+}
