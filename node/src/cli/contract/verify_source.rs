@@ -1,0 +1,174 @@
+//! `quorate contract verify-source`, which compiles published sources on the user's machine and compares the result with
+//! the contract's code.
+
+use super::publications::Publications;
+use crate::cli::node_address::NodeAddress;
+use crate::cli::trust::Trust;
+use crate::error::CliError;
+use clap::Args;
+use quorate_abi::published::{Comparison, Compiled, HashCheck, Kind, Metadata, Sources, check_hash};
+use quorate_platform::ErrorContext;
+use quorate_platform::output::{Output, table};
+use quorate_rpc_client::types::publishers::ListPublishers;
+use quorate_rpc_client::types::state::PER_PAGE_MAX;
+use quorate_types::text::shown;
+use quorate_types::{AccountId, Address, Word};
+use serde_json::{Value, json};
+use std::io::{Seek, Write};
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+#[derive(Debug, Args)]
+pub(crate) struct VerifySourceArgs {
+    /// The contract's address.
+    address: Address,
+    /// The Solidity compiler, in the version that built the contract. It is run with --standard-json.
+    #[arg(long, value_name = "PROGRAM", default_value = "solc")]
+    solc: PathBuf,
+    /// The account whose publication is compiled [default: the oldest that matches the hash in the code].
+    #[arg(long, value_name = "ADDRESS")]
+    publisher: Option<AccountId>,
+    #[command(flatten)]
+    trust: Trust,
+    #[command(flatten)]
+    node: NodeAddress,
+}
+
+/// A publication that has all of its source files.
+struct Complete {
+    publisher: AccountId,
+    metadata: Metadata,
+    /// The compiler's standard JSON input.
+    input: Value,
+    check: HashCheck,
+}
+
+pub(super) fn run(args: &VerifySourceArgs, output: Output) -> Result<(), CliError> {
+    let mut chain = Publications::new(&args.node, &args.trust)?;
+    let code = chain.code(args.address)?;
+    let Complete { publisher, metadata, input, .. } = choose(&mut chain, args, &code)?;
+    let (path, name) = metadata.target();
+    let contract = shown(&format!("{path}:{name}")).into_owned();
+    let wanted = shown(metadata.compiler());
+    output.progress(&format!("compiling {contract}, as published by {}", publisher.bech32m()));
+
+    let compiled = Compiled::parse(&compile(&args.solc, &input)?, &metadata).map_err(|error| {
+        let program = args.solc.display();
+        CliError::Usage(format!(
+            "{program} cannot compile the sources: {error}. They were built with solc {wanted}"
+        ))
+    })?;
+    let used = shown(compiled.compiler());
+    let comparison = compiled.compare(args.address, &code, &metadata).map_err(|error| {
+        let next = if used == wanted {
+            "Do not rely on this publication".to_owned()
+        } else {
+            format!("The publication names solc {wanted}, but this is {used}. Try again with that version")
+        };
+        CliError::Usage(format!("the source is not verified, because {error}. {next}"))
+    })?;
+    let mut rows = vec![
+        ("result", verdict(&comparison).to_owned()),
+        ("contract", contract.clone()),
+        ("publisher", publisher.bech32m()),
+        ("compiler", used.to_string()),
+    ];
+    let origin =
+        if chain.is_proven() { "proven" } else { "not proven. Pass --genesis to verify the node's response" };
+    rows.push(("code", origin.to_owned()));
+    rows.extend(comparison.immutables.iter().map(|value| ("immutable", value.to_string())));
+    let library =
+        |(name, address): (&String, &Address)| format!("{} at {}", shown(name), address.checksummed());
+    rows.extend(comparison.libraries.iter().map(|linked| ("library", library(linked))));
+    let answer = json!({
+        "address": args.address, "match": if comparison.is_exact { "exact" } else { "partial" }, "contract": contract,
+        "publisher": publisher, "compiler": used, "proven": chain.is_proven(), "immutables": comparison.immutables,
+        "libraries": comparison.libraries,
+    });
+    Ok(output.answer(&table(&rows), &answer)?)
+}
+
+const fn verdict(comparison: &Comparison) -> &'static str {
+    if comparison.is_exact {
+        "exact match: the source compiles to the contract's code, including its metadata hash"
+    } else {
+        "partial match: the source compiles to the same instructions, but its comments and names may differ"
+    }
+}
+
+/// Returns the oldest complete publication that matches the hash in the code, or else the oldest complete one.
+fn choose(chain: &mut Publications<'_>, args: &VerifySourceArgs, code: &[u8]) -> Result<Complete, CliError> {
+    let publishers = match args.publisher {
+        Some(publisher) => vec![publisher],
+        None => {
+            let mut call = ListPublishers::default();
+            call.code_hash = Word::keccak(code);
+            call.limit = Some(PER_PAGE_MAX);
+            let mut rows = chain.node.ask(&call)?.items;
+            rows.sort_by_key(|row| row.written);
+            rows.iter().take(PER_PAGE_MAX as usize).map(|row| row.publisher).collect()
+        }
+    };
+    let mut fallback = None;
+    for publisher in publishers {
+        match load(chain, publisher, code)? {
+            Some(found) if found.check != HashCheck::Differs => return Ok(found),
+            found => fallback = fallback.or(found),
+        }
+    }
+    fallback.ok_or_else(|| {
+        let nobody = args.publisher.map_or("nobody has".to_owned(), |one| format!("{} has not", one.bech32m()));
+        CliError::Usage(format!(
+            "{nobody} published the complete sources of {}. Ask its deployer to run `quorate contract publish`",
+            args.address.checksummed()
+        ))
+    })
+}
+
+/// Reads a publication. Returns `None` if it is malformed or lacks a source file, because anybody can publish anything.
+fn load(
+    chain: &mut Publications<'_>,
+    publisher: AccountId,
+    code: &[u8],
+) -> Result<Option<Complete>, CliError> {
+    let code_hash = Word::keccak(code);
+    let head = chain.head(publisher, code_hash)?.filter(|head| head.kind == Kind::Metadata);
+    let Some(head) = head else { return Ok(None) };
+    let Some(json) = chain.text(publisher, code_hash, head.interface)? else { return Ok(None) };
+    let Ok(metadata) = Metadata::parse(&json) else { return Ok(None) };
+    let sources = head.sources.map(|blob| chain.text(publisher, code_hash, blob)).transpose()?.flatten();
+    let sources: Sources = sources.and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default();
+    let input = metadata.compiler_input(&sources).ok();
+    Ok(input.map(|input| Complete { publisher, metadata, input, check: check_hash(code, &json) }))
+}
+
+/// Runs the compiler and returns its output. It runs in an empty directory, so that an `import` cannot read local files.
+fn compile(program: &Path, input: &Value) -> Result<Vec<u8>, CliError> {
+    let prepare = || -> std::io::Result<_> {
+        let mut file = tempfile::tempfile()?;
+        file.write_all(input.to_string().as_bytes())?;
+        file.rewind()?;
+        let is_path = program.components().count() > 1;
+        Ok((
+            file,
+            tempfile::tempdir()?,
+            if is_path { std::path::absolute(program)? } else { program.to_owned() },
+        ))
+    };
+    let (file, directory, absolute) =
+        prepare().map_err(CliError::system("cannot prepare the compiler's input"))?;
+    let result =
+        Command::new(absolute).arg("--standard-json").current_dir(directory.path()).stdin(file).output();
+    let failure = match result {
+        Ok(done) if done.status.success() => return Ok(done.stdout),
+        Ok(done) => {
+            let message: String = String::from_utf8_lossy(&done.stderr).trim().chars().take(500).collect();
+            format!("{} ({})", shown(&message), done.status)
+        }
+        Err(error) => error.to_string(),
+    };
+    Err(CliError::Usage(format!(
+        "cannot run the compiler {}: {failure}. Pass the path of solc as --solc",
+        program.display()
+    )))
+}

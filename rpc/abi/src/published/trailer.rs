@@ -1,0 +1,105 @@
+//! The hash of its metadata that solc appends to a contract's code.
+//!
+//! The code ends with a CBOR map, followed by the map's length in two bytes. Its entry `ipfs` is the IPFS hash of the
+//! metadata. The EVM never checks this trailer, so a deployer can append any hash to any code.
+
+use sha2::{Digest, Sha256};
+
+/// The size of the blocks into which IPFS splits a file.
+const BLOCK_BYTES: usize = 256 * 1024;
+
+/// The result of comparing metadata with the trailer of a contract's code.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum HashCheck {
+    /// The code carries the hash of this metadata. That does not show that the sources compile to the code.
+    Matches,
+    /// The code carries the hash of other metadata.
+    Differs,
+    /// The code has no trailer, or the trailer has no IPFS hash.
+    NoHash,
+}
+
+/// Compares the hash of `metadata` with the one at the end of `code`.
+#[must_use]
+pub fn check_hash(code: &[u8], metadata: &str) -> HashCheck {
+    match split(code).and_then(|(_, hash)| hash) {
+        Some(hash) if hash == ipfs_hash(metadata.as_bytes()) => HashCheck::Matches,
+        Some(_) => HashCheck::Differs,
+        None => HashCheck::NoHash,
+    }
+}
+
+/// Returns the code before the trailer, and the trailer's IPFS hash if it has one. Returns `None` without a trailer.
+pub(super) fn split(code: &[u8]) -> Option<(&[u8], Option<&[u8]>)> {
+    let (rest, length) = code.split_last_chunk()?;
+    let (program, trailer) = rest.split_at(rest.len().checked_sub(u16::from_be_bytes(*length).into())?);
+    let (&map, mut fields) = trailer.split_first().filter(|(map, _)| matches!(map, 0xa1..=0xb7))?;
+    let mut hash = None;
+    for _ in 0xa0..map {
+        let name = item(&mut fields)?;
+        let value = item(&mut fields)?;
+        if name == b"ipfs" {
+            hash = Some(value);
+        }
+    }
+    fields.is_empty().then_some((program, hash))
+}
+
+/// Takes a short string, a short byte string or a boolean from the start of `cbor`. Solc writes no other types.
+fn item<'a>(cbor: &mut &'a [u8]) -> Option<&'a [u8]> {
+    let length = match *cbor.split_off_first()? {
+        first @ (0x40..=0x57 | 0x60..=0x77) => first & 0x1f,
+        0x58 | 0x78 => *cbor.split_off_first()?,
+        0xf4 | 0xf5 => 0,
+        _ => return None,
+    };
+    cbor.split_off(..usize::from(length))
+}
+
+/// Returns the multihash that `ipfs add` and solc compute for a file of up to 43 MiB.
+#[must_use]
+pub fn ipfs_hash(file: &[u8]) -> Vec<u8> {
+    if file.len() <= BLOCK_BYTES {
+        return multihash(&leaf(file));
+    }
+    let mut node = Vec::new();
+    let mut sizes = [number(1, 2), number(3, file.len())].concat();
+    for block in file.chunks(BLOCK_BYTES) {
+        let child = leaf(block);
+        node.extend(field(
+            2,
+            &[field(1, &multihash(&child)), field(2, &[]), number(3, child.len())].concat(),
+        ));
+        sizes.extend(number(4, block.len()));
+    }
+    node.extend(field(1, &sizes));
+    multihash(&node)
+}
+
+/// Encodes one block as a UnixFS file within a DAG-PB node. Both formats use Protocol Buffers.
+fn leaf(block: &[u8]) -> Vec<u8> {
+    let data = if block.is_empty() { Vec::new() } else { field(2, block) };
+    field(1, &[number(1, 2), data, number(3, block.len())].concat())
+}
+
+fn multihash(node: &[u8]) -> Vec<u8> {
+    [&[0x12, 0x20], &Sha256::digest(node)[..]].concat()
+}
+
+fn number(tag: u8, mut value: usize) -> Vec<u8> {
+    let mut bytes = vec![tag << 3];
+    while value >= 0x80 {
+        bytes.push(value as u8 | 0x80);
+        value >>= 7;
+    }
+    bytes.push(value as u8);
+    bytes
+}
+
+fn field(tag: u8, contents: &[u8]) -> Vec<u8> {
+    let mut bytes = number(tag, contents.len());
+    bytes[0] |= 2;
+    bytes.extend_from_slice(contents);
+    bytes
+}
