@@ -55,6 +55,22 @@ impl Explorer {
         self.read(move |reader| Ok(render(&Labels::new(reader, &names)))).await
     }
 
+    /// Renders calls, logs or token amounts on a blocking thread, with the ABIs and tokens in `decoder`.
+    #[cfg(feature = "v0_5")]
+    pub(crate) async fn render_decoded(
+        &self,
+        decoder: crate::decoder::Decoder,
+        render: impl FnOnce(&Labels<'_>) -> Markup + Send + 'static,
+    ) -> Result<Markup, ExplorerError> {
+        let names = Arc::clone(&self.names);
+        self.read(move |reader| {
+            let mut labels = Labels::new(reader, &names);
+            labels.decoder = decoder;
+            Ok(render(&labels))
+        })
+        .await
+    }
+
     /// Runs an API method through [`Backend::query`].
     pub(crate) async fn call<C: Call + Sync>(&self, call: &C) -> Result<C::Answer, ExplorerError> {
         let internal = |error: serde_json::Error| {

@@ -17,6 +17,9 @@
 //! 5. `security_headers.rs` adds the content security policy. The templates already escape all text from the chain, so
 //!    the policy is a second defence against script injection.
 //!
+//! A page that shows contracts first collects their published ABIs with `contract_data/`, and renders with the resulting
+//! `decoder.rs`.
+//!
 //! On the pages listed in `live_pages.rs`, the browser then opens an event stream, which `live_updates.rs` serves.
 
 mod account_names;
@@ -24,6 +27,10 @@ mod backend;
 mod components;
 mod config;
 mod context;
+#[cfg(feature = "v0_5")]
+mod contract_data;
+#[cfg(feature = "v0_5")]
+mod decoder;
 mod error;
 mod extractors;
 mod filters;
@@ -33,6 +40,8 @@ mod pages;
 mod routes;
 mod security_headers;
 mod static_files;
+#[cfg(feature = "v0_5")]
+mod token_transfers;
 
 pub use backend::{
     Backend, BlockSigners, HistoryJob, LedgerJob, Pending, SecondStats, ValidatorSets, ValidatorStatus,

@@ -78,6 +78,16 @@ pub fn router<S>(backend: Arc<dyn Backend>, config: ExplorerConfig) -> Router<S>
         .route("/api", get(calls_page))
         .route("/search", get(search::page))
         .route("/live/{name}", get(live_updates::stream));
+    #[cfg(feature = "v0_5")]
+    {
+        use crate::pages::contract::{holders, logs, overview, source};
+        routes = routes
+            .route("/contracts/{address}", get(overview::page))
+            .route("/contracts/{address}/logs", get(logs::logs))
+            .route("/contracts/{address}/transfers", get(logs::transfers))
+            .route("/contracts/{address}/holders", get(holders::page))
+            .route("/contracts/{address}/source", get(source::page));
+    }
     for file in [&STYLE, &LIVE, &VERIFY, &VERIFIER, &MODULE] {
         routes = routes.route(&file.route(), get(async move |Segment(version)| file.response(&version)));
     }

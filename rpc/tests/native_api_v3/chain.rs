@@ -1,5 +1,6 @@
 //! A ledger with an EVM, a history index and an API server. Tests commit its blocks themselves.
 
+use crate::scripted_traces::ScriptedTraces;
 use quorate_evm::EvmExecutor;
 use quorate_history::{Follower, Options};
 use quorate_ledger::fixture::{commit, next_block};
@@ -97,6 +98,7 @@ fn genesis() -> GenesisState {
 
 pub(crate) struct Chain {
     pub(crate) client: Client,
+    pub(crate) scripted: ScriptedTraces,
     url: String,
     committed: watch::Sender<Height>,
     _runtime: Runtime,
@@ -129,12 +131,14 @@ impl Chain {
         let index = Follower::start(opened.reader, options).unwrap();
         let runtime = Runtime::new().unwrap();
         let server = runtime.block_on(Server::bind(ServerConfig::new((Ipv4Addr::LOCALHOST, 0).into()), view));
-        let server = server.unwrap().with_history(index.history());
+        let scripted = ScriptedTraces::default();
+        let server = server.unwrap().with_history(index.history()).with_traces(scripted.clone());
         let url = format!("http://{}", server.local_addr());
         runtime.spawn(server.run(std::future::pending()));
         let client = Client::new(&url).unwrap();
         Self {
             client,
+            scripted,
             url,
             committed,
             _runtime: runtime,
@@ -211,7 +215,12 @@ impl Chain {
 
     /// Commits a block with one transaction, and waits until the history index has it.
     pub(crate) fn commit(&mut self, transaction: Transaction) -> Receipt {
-        let mut block = next_block(&self.ledger, vec![transaction]);
+        self.commit_all(vec![transaction])
+    }
+
+    /// Commits a block as [`Self::commit`] does, and returns its first receipt.
+    pub(crate) fn commit_all(&mut self, transactions: Vec<Transaction>) -> Receipt {
+        let mut block = next_block(&self.ledger, transactions);
         block.header.timestamp_ms = TimestampMs(START_MS + 1_000 * block.header.height.0);
         let receipt = commit(&mut self.ledger, &block, &[0, 1, 2]).unwrap().receipts[0].clone();
         self.ledger.sync().unwrap();

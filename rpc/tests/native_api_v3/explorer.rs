@@ -4,7 +4,8 @@ use crate::chain::{Chain, call, id, payments};
 use quorate_types::contracts::account_address;
 use quorate_types::{Address, Word};
 
-fn assert_has(page: &str, parts: &[&str]) {
+#[track_caller]
+pub(crate) fn assert_has(page: &str, parts: &[&str]) {
     for part in parts {
         assert!(page.contains(part), "{part} is missing from {page}");
     }
@@ -27,7 +28,11 @@ fn the_search_finds_addresses_and_hashes() {
         ];
         assert_has(&chain.page(&format!("/explorer/{path}")), &parts);
     }
-    assert_has(&chain.page(&format!("/explorer/search?q={}", payer.checksummed())), &["this is a contract"]);
+    assert_has(&chain.page(&format!("/explorer/search?q={}", payer.checksummed())), &["<h1>Contract</h1>"]);
+    assert_has(
+        &chain.page(&format!("/explorer/accounts/{payer}")),
+        &["this is a contract", "/explorer/contracts/"],
+    );
     assert_has(&chain.page(&format!("/explorer/accounts/{}", id(0))), &[">not linked<"]);
     chain.send(0, call(payer, 0, &[]));
     let page = chain.page(&format!("/explorer/search?q={}", account_address(id(0))));

@@ -2,10 +2,14 @@
 
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a test program")]
 
+mod asset_tokens;
 mod chain;
 mod explorer;
+mod explorer_contracts;
+mod explorer_sources;
 mod file_evidence;
 mod movements;
 mod reads;
+mod scripted_traces;
 mod simulation;
 mod statements;

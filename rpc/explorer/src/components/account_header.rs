@@ -14,6 +14,11 @@ pub(crate) fn account_header(labels: &Labels<'_>, address: AccountId, current: &
         ("Statement", format!("{path}/statement")),
         ("Data entries", format!("{path}/data")),
     ];
+    #[cfg(feature = "v0_5")]
+    let places: Vec<_> = places
+        .into_iter()
+        .chain(labels.contract(address).map(|_| ("Contract", labels.account_path(address))))
+        .collect();
     html! {
         h1 { (current) @if let Some(name) = labels.account_name(address) { " · " bdi { (name) } } }
         p.subtitle { (full(&address.to_string())) }

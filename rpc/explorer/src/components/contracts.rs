@@ -1,5 +1,6 @@
-//! Describes contract calls, their logs and their revert data, without decoding them against an ABI.
+//! Describes contract calls, their logs and their revert data, and the Ethereum addresses of accounts and assets.
 
+use crate::components::decoded::{self, address, bytes, folded, linked_asset};
 use crate::components::formatting::{count, full};
 use crate::components::labels::Labels;
 use maud::{Markup, html};
@@ -11,8 +12,6 @@ use quorate_types::{AccountId, Address, Amount, AssetId, Digest, Transaction, Wo
 
 /// The maximum number of new contracts, of logs and of balance changes that a page shows for one call. The API returns all.
 const ITEMS_SHOWN_MAX: usize = 50;
-/// The maximum number of bytes that a page shows of one input or log. It holds any revert data.
-const BYTES_SHOWN_MAX: usize = 1_024;
 
 /// Returns the additional row in the details of an Ethereum transaction.
 pub(crate) fn transaction_facts(transaction: &Transaction) -> Option<(&'static str, Markup)> {
@@ -42,6 +41,18 @@ pub(crate) fn account_facts(labels: &Labels<'_>, account: AccountId) -> Option<(
     Some(("Ethereum address", html! { (full(&address.checksummed())) " " span.tag { (note) } }))
 }
 
+/// Shows an asset's ERC-20 address, unless it is the native asset or the chain has never had contracts.
+pub(crate) fn asset_facts(labels: &Labels<'_>, asset: AssetId) -> Option<(&'static str, Markup)> {
+    labels.entry(StateKey::Contracts).filter(|_| asset != AssetId::NATIVE)?;
+    let address = asset_address(asset);
+    let value = html! {
+        @if linked_asset(labels, address) == Some(asset) { (full(&address.checksummed())) } @else {
+            "none until the issuer runs " code { "quorate tx link-address --asset" }
+        }
+    };
+    Some(("ERC-20 address", value))
+}
+
 /// Describes the chain's contract settings for the parameters page.
 pub(crate) fn current_settings(labels: &Labels<'_>) -> Markup {
     let Some(StateValue::Contracts(entry)) = labels.entry(StateKey::Contracts) else {
@@ -58,27 +69,6 @@ pub(crate) fn current_settings(labels: &Labels<'_>) -> Markup {
 
 pub(crate) fn settings(settings: ContractSettings) -> Markup {
     html! { "the contract mode to " strong { (settings.mode) } " and the EVM chain id to " (settings.evm_chain_id) }
-}
-
-/// Shows an Ethereum address, with a link to its account or asset if that exists.
-pub(crate) fn address(labels: &Labels<'_>, address: Address) -> Markup {
-    let page = match labels.entry(StateKey::Link(address)) {
-        Some(StateValue::Link(id)) if asset_address(AssetId(id.0)) == address => Some(format!("assets/{id}")),
-        Some(StateValue::Link(id)) => Some(format!("accounts/{id}")),
-        _ => labels
-            .entry(StateKey::Account(address.account()))
-            .map(|_| format!("accounts/{}", address.account())),
-    };
-    let text = full(&address.checksummed());
-    html! { @if let Some(page) = page { a href={ "/explorer/" (page) } { (text) } } @else { (text) } }
-}
-
-fn bytes(bytes: &[u8]) -> Markup {
-    let (shown, rest) = bytes.split_at(bytes.len().min(BYTES_SHOWN_MAX));
-    html! {
-        (full(&hex::encode_prefixed(shown)))
-        @if !rest.is_empty() { " and " (count(rest.len(), "more byte")) }
-    }
 }
 
 pub(crate) fn ethereum(labels: &Labels<'_>, actor: AccountId, raw: &[u8]) -> Markup {
@@ -106,7 +96,12 @@ pub(crate) fn call(
             None => { "the value " (full(&value.to_string())) " and " }
         }
         "a gas limit of " (gas)
-        @if !input.is_empty() { ". " (if to.is_some() { "Input: " } else { "Init code: " }) (bytes(input)) }
+        @match to.and_then(|to| decoded::call(labels, to, input)) {
+            Some(function) => { div { (function) } (folded("Raw input", &bytes(input))) }
+            None if input.is_empty() => {}
+            None if to.is_none() => (folded("Init code", &bytes(input))),
+            None => { ". Input: " (bytes(input)) }
+        }
     }
 }
 
@@ -138,7 +133,7 @@ pub(crate) fn ran(
         @if !created.is_empty() || !logs.is_empty() || !balances.is_empty() {
             ul {
                 (items(created, "more contract", |one| html! { "It created the contract " (address(labels, *one)) }))
-                (items(logs, "more log", |one| log(labels, one)))
+                (items(logs, "more log", |log| html! { "Log of " (address(labels, log.address)) (decoded::log(labels, log)) }))
                 (items(balances, "more balance change", |change| html! {
                     "The balance of " (labels.account(change.account)) " changed from "
                     (labels.amount(change.before, change.asset)) " to " (labels.amount(change.after, change.asset))
@@ -156,17 +151,13 @@ fn items<T>(all: &[T], more: &str, show: impl Fn(&T) -> Markup) -> Markup {
     }
 }
 
-fn log(labels: &Labels<'_>, log: &Log) -> Markup {
-    html! {
-        "Log of " (address(labels, log.address))
-        @for (position, topic) in log.topics.iter().enumerate() { br; "Topic " (position) ": " (full(&topic.to_string())) }
-        @if !log.data.is_empty() { br; "Data: " (bytes(&log.data)) }
-    }
-}
-
-pub(crate) fn failed(gas_used: u64, revert_data: &[u8]) -> Markup {
+pub(crate) fn failed(labels: &Labels<'_>, gas_used: u64, revert_data: &[u8]) -> Markup {
     html! {
         "The call failed and used " (gas_used) " gas"
-        @if !revert_data.is_empty() { ". Revert data: " (bytes(revert_data)) }
+        @match decoded::revert(labels, None, revert_data) {
+            Some(reason) => { ". Reason: " (reason) (folded("Revert data", &bytes(revert_data))) }
+            None if revert_data.is_empty() => {}
+            None => { ". Revert data: " (bytes(revert_data)) }
+        }
     }
 }

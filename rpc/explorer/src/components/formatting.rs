@@ -66,13 +66,26 @@ pub(crate) fn as_of(height: Height) -> Markup {
 /// Shows an amount with its decimals. The stylesheet separates the groups of three digits, so a copied amount has no
 /// separators.
 pub(crate) fn decimal(amount: Amount, decimals: u8) -> Markup {
-    let text = amount.with_decimals(decimals);
+    grouped(&amount.with_decimals(decimals))
+}
+
+/// Shows a decimal number as [`decimal`] does.
+pub(crate) fn grouped(text: &str) -> Markup {
     let whole = text.find('.').unwrap_or(text.len());
     let (first, rest) = text[..whole].split_at((whole + 2) % 3 + 1);
     html! {
         (first)
         @for start in (0..rest.len()).step_by(3) { span.group { (rest[start..start + 3]) } }
         (text[whole..])
+    }
+}
+
+/// Returns the first `characters` of untrusted text, with its hidden characters escaped.
+#[cfg(feature = "v0_5")]
+pub(crate) fn clipped(text: &str, characters: usize) -> String {
+    match text.char_indices().nth(characters) {
+        Some((end, _)) => format!("{}…", shown(&text[..end])),
+        None => shown(text).into_owned(),
     }
 }
 

@@ -300,7 +300,7 @@ pub(crate) fn event(labels: &Labels<'_>, event: &Event) -> Markup {
             contracts::ran(labels, *gas_used, created, logs, balances)
         }
         #[cfg(feature = "v0_5")]
-        Event::ContractFailed { gas_used, revert_data } => contracts::failed(*gas_used, revert_data),
+        Event::ContractFailed { gas_used, revert_data } => contracts::failed(labels, *gas_used, revert_data),
         #[cfg(feature = "v0_5")]
         Event::AddressLinked { address, id } => contracts::linked(labels, *address, *id),
     }

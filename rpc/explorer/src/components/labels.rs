@@ -5,6 +5,8 @@
 
 use crate::account_names::Names;
 use crate::components::formatting::{decimal, readable, short, shortened};
+#[cfg(feature = "v0_5")]
+use crate::decoder::Decoder;
 use maud::{Markup, html};
 use quorate_ledger::Reader;
 use quorate_types::genesis::NATIVE_SYMBOL;
@@ -19,6 +21,8 @@ pub(crate) struct Labels<'a> {
     reader: &'a Reader,
     names: &'a Names,
     entries: Mutex<BTreeMap<StateKey, Option<StateValue>>>,
+    #[cfg(feature = "v0_5")]
+    pub(crate) decoder: Decoder,
 }
 
 /// The properties of an asset that are needed to display its amounts.
@@ -31,7 +35,13 @@ pub(crate) struct Unit {
 
 impl<'a> Labels<'a> {
     pub(crate) fn new(reader: &'a Reader, names: &'a Names) -> Self {
-        Self { reader, names, entries: Mutex::default() }
+        Self {
+            reader,
+            names,
+            entries: Mutex::default(),
+            #[cfg(feature = "v0_5")]
+            decoder: Decoder::default(),
+        }
     }
 
     pub(crate) fn entry(&self, key: StateKey) -> Option<StateValue> {
@@ -53,7 +63,33 @@ impl<'a> Labels<'a> {
         self.organisation_name(account.organisation?).map(|name| format!("account of {name}"))
     }
 
+    /// Returns the address of an account that is a contract.
+    #[cfg(feature = "v0_5")]
+    pub(crate) fn contract(&self, id: AccountId) -> Option<quorate_types::Address> {
+        id.wallet_address().filter(|address| self.entry(StateKey::Contract(*address)).is_some())
+    }
+
+    /// Returns the path of an account's page, or of its contract page if it is a contract.
+    #[cfg(feature = "v0_5")]
+    pub(crate) fn account_path(&self, id: AccountId) -> String {
+        match self.contract(id) {
+            Some(address) => format!("/explorer/contracts/{}", address.checksummed()),
+            None => format!("/explorer/accounts/{id}"),
+        }
+    }
+
+    /// Links to an account under its name and both ends of its address. A wallet or contract shows its Ethereum address.
     pub(crate) fn account(&self, id: AccountId) -> Markup {
+        #[cfg(feature = "v0_5")]
+        if let Some(address) = id.wallet_address() {
+            let name = self.contract(id).map(|_| "contract".to_owned()).or_else(|| self.account_name(id));
+            return html! {
+                a href=(self.account_path(id)) {
+                    @if let Some(name) = name { bdi.name { (name) } " " }
+                    (short(&address.checksummed()))
+                }
+            };
+        }
         html! {
             a href={ "/explorer/accounts/" (id) } {
                 @if let Some(name) = self.account_name(id) { bdi.name { (name) } " " }

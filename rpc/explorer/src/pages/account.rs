@@ -185,7 +185,7 @@ fn keys(labels: &Labels<'_>, account: &AccountView) -> Markup {
     }
 }
 
-fn balances(labels: &Labels<'_>, answer: &StateAnswer<AccountView>) -> Markup {
+pub(super) fn balances(labels: &Labels<'_>, answer: &StateAnswer<AccountView>) -> Markup {
     let account = &answer.value;
     let path = format!("/explorer/accounts/{}", account.address);
     let row = |balance: &BalanceView| {

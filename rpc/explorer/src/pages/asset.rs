@@ -1,5 +1,7 @@
 //! The asset page, `/explorer/assets/{id}`, and the list of the asset's holders, `/explorer/assets/{id}/holders`.
 
+#[cfg(feature = "v0_5")]
+use crate::components::contracts;
 use crate::components::error_page::{PageError, with_form};
 use crate::components::formatting::{as_of, count, decimal, full};
 use crate::components::forms::{form, order_field, pager, period_fields, text_field};
@@ -66,6 +68,8 @@ fn header(labels: &Labels<'_>, answer: &StateAnswer<AssetView>, current: &str) -
         ("Properties", html! { (rules(asset.rules)) }),
         ("As of", as_of(answer.height)),
     ];
+    #[cfg(feature = "v0_5")]
+    let rows: Vec<_> = contracts::asset_facts(labels, asset.id).into_iter().chain(rows).collect();
     html! {
         h1 { "Asset · " bdi { (labels.asset_text(asset.id)) } }
         (layout::facts(&rows))

@@ -8,6 +8,8 @@ pub(crate) mod asset_list;
 pub(crate) mod block;
 pub(crate) mod block_list;
 pub(crate) mod consensus;
+#[cfg(feature = "v0_5")]
+pub(crate) mod contract;
 pub(crate) mod data_entry;
 pub(crate) mod data_list;
 pub(crate) mod epochs;

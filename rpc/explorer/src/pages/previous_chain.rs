@@ -11,6 +11,7 @@ use crate::config::PreviousChain;
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::{Segment, UrlQuery, parse_id};
+use crate::filters::Filters;
 use crate::pages::transaction;
 use axum::extract::State;
 use axum::http::StatusCode;
@@ -242,9 +243,10 @@ pub(crate) async fn old_transaction(
 pub(crate) async fn any_transaction(
     State(explorer): State<Explorer>,
     Segment(id): Segment,
+    UrlQuery(filters): UrlQuery<Filters>,
 ) -> Result<Response, PageError> {
     let sought = transaction::parse_id_or_hash(&id)?;
-    match transaction::page(State(explorer.clone()), Segment(id)).await {
+    match transaction::page(State(explorer.clone()), Segment(id), &filters).await {
         Ok(page) => Ok(page.into_response()),
         Err(error) => {
             let place = place(&explorer, sought.0).await.ok_or(error)?;

@@ -95,6 +95,7 @@ pub(crate) async fn page(
 fn kind(place: &str) -> &'static str {
     match place.split('/').next() {
         Some("accounts") => "account",
+        Some("contracts") => "contract",
         Some("assets") => "asset",
         Some("organisations") => "organisation",
         _ => "validator",
@@ -123,6 +124,9 @@ fn by_ethereum_form(reader: &Reader, text: &str) -> Result<Option<String>, Explo
     if let Ok(address) = text.parse() {
         let owner = EthereumAddressView::read(&reader.latest()?, AnyAddress::Ethereum(address));
         let owner = owner.map_err(LedgerError::from)?;
+        if owner.code_hash.is_some() && owner.asset.is_none() {
+            return Ok(Some(format!("contracts/{}", owner.ethereum_address.checksummed())));
+        }
         return Ok(owner
             .asset
             .map(|id| format!("assets/{id}"))

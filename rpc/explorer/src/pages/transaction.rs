@@ -2,17 +2,20 @@
 //!
 //! It shows one committed transaction with its outcome, instructions and events.
 
-#[cfg(feature = "v0_5")]
-use crate::components::contracts;
 use crate::components::error_page::PageError;
 use crate::components::formatting::{block_link, full, signing_key, time};
 use crate::components::instructions_and_events::{event, instruction};
 use crate::components::labels::Labels;
 use crate::components::layout;
 use crate::components::transaction_table::movements;
+#[cfg(feature = "v0_5")]
+use crate::components::{contracts, tokens};
 use crate::context::Explorer;
 use crate::error::ExplorerError;
 use crate::extractors::{Segment, parse_id};
+use crate::filters::Filters;
+#[cfg(feature = "v0_5")]
+use crate::pages::contract::calls::with_calls;
 use crate::pages::{uncommitted_transaction, verify};
 use axum::extract::State;
 use maud::{Markup, html};
@@ -27,9 +30,11 @@ pub(super) fn parse_id_or_hash(text: &str) -> Result<TransactionId, ExplorerErro
     parse_id("id", &text.strip_prefix("0x").map_or_else(|| text.to_owned(), str::to_ascii_lowercase))
 }
 
+#[cfg_attr(not(feature = "v0_5"), expect(unused_variables, reason = "only contract calls have options"))]
 pub(crate) async fn page(
     State(explorer): State<Explorer>,
     Segment(id): Segment,
+    filters: &Filters,
 ) -> Result<Markup, PageError> {
     let id = parse_id_or_hash(&id)?;
     let (record, at) = match explorer.backend.transaction(id).await {
@@ -39,12 +44,18 @@ pub(crate) async fn page(
             return Ok(uncommitted_transaction::page(&explorer, id, &status));
         }
     };
-    let (id, labels) = (record.transaction.id(), explorer.labels());
+    let id = record.transaction.id();
+    #[cfg(feature = "v0_5")]
+    let content =
+        with_calls(&explorer, record, filters, move |labels, record| body(labels, record, at, block_link))
+            .await?;
+    #[cfg(not(feature = "v0_5"))]
+    let content = body(&explorer.labels(), &record, at, block_link);
     Ok(layout::page(
         "Transaction",
         &html! {
             h1 { "Transaction" }
-            (body(&labels, &record, at, block_link))
+            (content)
             p.neighbours {
                 a href={ "/v1/transactions/" (id) } { "JSON" }
                 (verify::links("tx", &format!("id={id}")))
@@ -62,13 +73,18 @@ pub(crate) fn body(
 ) -> Markup {
     let body = record.transaction.body();
     let moved = Movement::all_of(&body.instructions, &record.receipt.events);
+    #[cfg(feature = "v0_5")]
+    let transfers = tokens::transfers_section(labels, &record.receipt);
+    #[cfg(not(feature = "v0_5"))]
+    let transfers = html! {};
     html! {
         (status(record))
         @if !moved.is_empty() {
             h2 { "Amounts moved" }
             (movements(labels, &moved))
-            h2 { "Details" }
         }
+        (transfers)
+        @if !moved.is_empty() || !transfers.0.is_empty() { h2 { "Details" } }
         (origin(labels, record, at, link))
         h2 { "Instructions" }
         p.note { "What it asked for: the transaction's instructions run in this order, and either all or none take effect." }

@@ -1,0 +1,193 @@
+//! Shows addresses, decoded calls, logs and revert data, and names the ABI that decoded each.
+//!
+//! All names and values come from contracts or from their publishers, so they are escaped and shortened.
+
+use crate::components::formatting::{clipped, count, full, short};
+use crate::components::labels::Labels;
+use crate::decoder::Attached;
+use maud::{Markup, html};
+use quorate_abi::{Abi, Decoded, Item, ItemKind};
+use quorate_rpc_types::contract_calls::revert_reason;
+use quorate_types::contracts::Log;
+use quorate_types::state::{StateKey, StateValue};
+use quorate_types::{AccountId, Address, AssetId};
+
+/// The maximum number of bytes that a page shows of one input or log. It holds any revert data.
+const BYTES_SHOWN_MAX: usize = 1_024;
+/// The maximum number of arguments that a page shows of one call or log.
+const ARGUMENTS_MAX: usize = 24;
+/// The number of characters that a page shows of a name and of a value.
+const NAME_CHARACTERS: usize = 80;
+const VALUE_CHARACTERS: usize = 600;
+
+/// Returns the path of a contract's page.
+pub(crate) fn contract_path(address: Address) -> String {
+    format!("/explorer/contracts/{}", address.checksummed())
+}
+
+/// Returns the asset whose ERC-20 address this is.
+pub(crate) fn linked_asset(labels: &Labels<'_>, address: Address) -> Option<AssetId> {
+    match labels.entry(StateKey::Link(address)) {
+        Some(StateValue::Link(id)) if address.is_asset() => Some(AssetId(id.0)),
+        _ => None,
+    }
+}
+
+/// Returns the existing account that has this address.
+fn account(labels: &Labels<'_>, address: Address) -> Option<AccountId> {
+    match labels.entry(StateKey::Link(address)) {
+        Some(StateValue::Link(id)) => (!address.is_asset()).then_some(AccountId(id.0)),
+        _ => labels.entry(StateKey::Account(address.account())).map(|_| address.account()),
+    }
+}
+
+/// Shows a whole Ethereum address, with a link to its contract, account or asset if that exists.
+pub(crate) fn address(labels: &Labels<'_>, address: Address) -> Markup {
+    let text = full(&address.checksummed());
+    html! {
+        @if let Some(asset) = linked_asset(labels, address) {
+            a href={ "/explorer/assets/" (asset) } { bdi { (labels.unit(asset).symbol) } " " (text) }
+        } @else if let Some(account) = account(labels, address) {
+            a href=(labels.account_path(account)) { (text) }
+        } @else { (text) }
+    }
+}
+
+/// Shows an Ethereum address in a table cell.
+pub(crate) fn address_cell(labels: &Labels<'_>, address: Address) -> Markup {
+    match (linked_asset(labels, address), account(labels, address)) {
+        (Some(asset), _) => labels.symbol(asset),
+        (None, Some(account)) => labels.account(account),
+        (None, None) => short(&address.checksummed()),
+    }
+}
+
+pub(crate) fn bytes(bytes: &[u8]) -> Markup {
+    first_bytes(bytes, BYTES_SHOWN_MAX)
+}
+
+pub(crate) fn first_bytes(bytes: &[u8], limit: usize) -> Markup {
+    let (shown, rest) = bytes.split_at(bytes.len().min(limit));
+    html! {
+        (full(&hex::encode_prefixed(shown)))
+        @if !rest.is_empty() { " and " (count(rest.len(), "more byte")) }
+    }
+}
+
+/// Shows a function call, if an ABI of `to` or a standard signature fits it.
+pub(crate) fn call(labels: &Labels<'_>, to: Address, input: &[u8]) -> Option<Markup> {
+    show(labels, Some(to), input.len(), |abi| abi.decode_call(input))
+}
+
+/// Shows the values that a function call returned.
+pub(crate) fn output(labels: &Labels<'_>, to: Address, input: &[u8], output: &[u8]) -> Option<Markup> {
+    let (decoded, _) =
+        labels.decoder.decode(Some(to), output.len(), |abi| abi.decode_output(input, output))?;
+    Some(counted(labels, html! { span.decoded { (arguments(labels, &decoded)) } }))
+}
+
+/// Shows the reason in revert data. A contract can pass on the error of another one, so all of the page's ABIs are tried.
+pub(crate) fn revert(labels: &Labels<'_>, from: Option<Address>, data: &[u8]) -> Option<Markup> {
+    if let Some(reason) = revert_reason(&data[..data.len().min(BYTES_SHOWN_MAX)]) {
+        return Some(html! { bdi.decoded { "“" (clipped(&reason, VALUE_CHARACTERS)) "”" } });
+    }
+    // `decode_revert` also knows an asset's errors, which must not be attributed to a publisher.
+    let is_declared = |item: &Item| item.kind == ItemKind::Error && data.starts_with(&item.selector());
+    let decode = |abi: &Abi| abi.items().iter().any(is_declared).then(|| abi.decode_revert(data))?;
+    let with_abis_of = |address| show(labels, address, data.len(), decode);
+    with_abis_of(from).or_else(|| from.and_then(|_| with_abis_of(None)))
+}
+
+/// Shows a log as an event. Its raw topics and data are folded away if it could be decoded.
+pub(crate) fn log(labels: &Labels<'_>, log: &Log) -> Markup {
+    let event = show(labels, Some(log.address), log.data.len(), |abi| abi.decode_log(&log.topics, &log.data));
+    let raw = html! {
+        @for (position, topic) in log.topics.iter().enumerate() {
+            div { "Topic " (position) ": " (full(&topic.to_string())) }
+        }
+        @if !log.data.is_empty() { div { "Data: " (bytes(&log.data)) } }
+    };
+    match event {
+        Some(event) => html! { div { (event) } (folded("Raw log", &raw)) },
+        None => raw,
+    }
+}
+
+/// Hides raw bytes until the visitor asks for them.
+pub(crate) fn folded(summary: &str, raw: &Markup) -> Markup {
+    html! { details.raw { summary { (summary) } (raw) } }
+}
+
+fn show(
+    labels: &Labels<'_>,
+    address: Option<Address>,
+    bytes: usize,
+    decode: impl Fn(&Abi) -> Option<Decoded>,
+) -> Option<Markup> {
+    let (decoded, attached) = labels.decoder.decode(address, bytes, decode)?;
+    let markup = html! {
+        span.decoded { strong { (clipped(&decoded.name, NAME_CHARACTERS)) } "(" (arguments(labels, &decoded)) ")" }
+        @if let Some(attached) = attached { " " (tag(attached)) }
+        // The code of an asset is part of the protocol, so its ABI is certain.
+        @else if !address.is_some_and(Address::is_asset) { " " span.tag.faint { "standard signature" } }
+    };
+    Some(counted(labels, markup))
+}
+
+fn counted(labels: &Labels<'_>, markup: Markup) -> Markup {
+    labels.decoder.spend(markup.0.len());
+    markup
+}
+
+fn arguments(labels: &Labels<'_>, decoded: &Decoded) -> Markup {
+    let (shown, rest) = decoded.arguments.split_at(decoded.arguments.len().min(ARGUMENTS_MAX));
+    html! {
+        @for (position, argument) in shown.iter().enumerate() {
+            @if position > 0 { ", " }
+            @if !argument.name.is_empty() { bdi.faint { (clipped(&argument.name, NAME_CHARACTERS)) ": " } }
+            @match argument.value.as_str().filter(|_| argument.kind == "address").map(str::parse) {
+                Some(Ok(value)) => (address(labels, value)),
+                _ => bdi { (clipped(&argument.text, VALUE_CHARACTERS)) },
+            }
+        }
+        @if !rest.is_empty() { " and " (count(rest.len(), "more argument")) }
+    }
+}
+
+/// Links to the publication of an ABI, and says whether it was checked.
+fn tag(attached: &Attached) -> Markup {
+    let (class, text) =
+        if attached.matches_hash { ("tag faint", "ABI matches code") } else { ("tag warn", "unchecked ABI") };
+    html! { a class=(class) href={ (contract_path(attached.contract)) "/source?publisher=" (attached.publisher) } { (text) } }
+}
+
+/// Names the publisher of each ABI that a page has used. Call it after everything else is rendered.
+pub(crate) fn abi_notes(labels: &Labels<'_>) -> Markup {
+    let decoder = &labels.decoder;
+    let mut abis: Vec<_> = decoder.abis.iter().collect();
+    abis.sort_by_key(|(at, attached)| (*at, attached.contract));
+    abis.dedup_by_key(|(at, attached)| (*at, attached.contract));
+    html! {
+        @if !abis.is_empty() || !decoder.unused.is_empty() {
+            h2 #abis { "Published ABIs" }
+            ul.steps {
+                @for (at, attached) in abis { li {
+                    (address(labels, *at)) " is decoded with the ABI "
+                    @if *at != attached.contract { "of its current implementation " (address(labels, attached.contract)) ", " }
+                    "from " (labels.account(attached.publisher)) ". "
+                    @if attached.matches_hash { "It matches the metadata hash that the deployer put into the code. " }
+                    @else { "It was not checked against the code, so its names can be misleading. " }
+                    (tag(attached))
+                } }
+                @for contract in &decoder.unused { li {
+                    "The publications for " (address(labels, *contract)) " are not used, because none is known to match "
+                    "its code or to come from its deployer. "
+                    a href={ (contract_path(*contract)) "/source" } { "Show the publishers" }
+                } }
+            }
+        }
+        @if decoder.is_exhausted() {
+            p.note { "This page has reached its limit for decoding, so later items appear in hexadecimal." }
+        }
+    }
+}

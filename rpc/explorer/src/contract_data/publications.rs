@@ -1,0 +1,215 @@
+//! Finds the publications for a contract, and decides which one a page uses.
+//!
+//! Anybody can publish for any contract. A page therefore uses, in this order:
+//!
+//! 1. the publication that the visitor has chosen
+//! 2. the oldest publication whose metadata has the hash that the contract's code carries
+//! 3. the publication of the account that deployed the contract.
+
+use super::code::Contract;
+use super::{history, tokens};
+use crate::context::Explorer;
+use crate::decoder::{Attached, Decoder};
+use crate::error::ExplorerError;
+use quorate_abi::Abi;
+use quorate_abi::published::{
+    Blob, HashCheck, Head, Key, Kind, Metadata, Sources, Value, check_hash, head_key,
+};
+use quorate_ledger::Reader;
+use quorate_rpc_types::publishers::{ListPublishers, PublisherRow};
+use quorate_rpc_types::state::PER_PAGE_MAX;
+use quorate_types::state::StateReader;
+use quorate_types::{AccountId, Address};
+use std::sync::Arc;
+
+/// The maximum number of contracts whose ABIs one page looks up, and of tokens whose descriptions it reads.
+const CONTRACTS_MAX: usize = 12;
+/// The maximum number of bytes of ABIs and metadata after which one page starts no further lookup.
+const LOADED_BYTES_MAX: usize = 4 << 20;
+/// The number of searches for a creator that may fail for one page. Without an index, each takes the whole search time.
+const FAILED_SEARCHES: usize = 2;
+
+/// A publication whose ABI is valid.
+pub(crate) struct Published {
+    pub(crate) publisher: AccountId,
+    head: Head,
+    pub(crate) abi: Arc<Abi>,
+    /// The metadata and the result of comparing it with the code, unless the publication is a bare ABI.
+    pub(crate) metadata: Option<(Metadata, HashCheck)>,
+}
+
+impl Published {
+    pub(crate) fn matches_hash(&self) -> bool {
+        matches!(self.metadata, Some((_, HashCheck::Matches)))
+    }
+
+    /// Reads the source files. They are unchecked, and absent if their entries are missing or malformed.
+    pub(crate) fn sources(&self, reader: &Reader, contract: &Contract) -> Result<Sources, ExplorerError> {
+        let Some(blob) = self.head.sources else { return Ok(Sources::new()) };
+        let json = text(reader, contract, self.publisher, blob)?;
+        Ok(json.and_then(|json| serde_json::from_str(&json).ok()).unwrap_or_default())
+    }
+}
+
+/// The publications for one contract.
+pub(crate) struct Found {
+    /// The publication that pages use.
+    pub(crate) used: Option<Published>,
+    /// The first 100 publishers by address, sorted by the age of their publications.
+    pub(crate) publishers: Vec<PublisherRow>,
+}
+
+/// Looks up publications for one page.
+pub(crate) struct Finder<'a> {
+    explorer: &'a Explorer,
+    /// The publisher that the visitor has chosen.
+    chosen: Option<AccountId>,
+    loaded_bytes: usize,
+    failed_searches: usize,
+}
+
+impl<'a> Finder<'a> {
+    pub(crate) const fn new(explorer: &'a Explorer, chosen: Option<AccountId>) -> Self {
+        Self { explorer, chosen, loaded_bytes: 0, failed_searches: 0 }
+    }
+
+    pub(crate) async fn find(&mut self, contract: &Contract) -> Result<Found, ExplorerError> {
+        let mut call = ListPublishers::default();
+        call.code_hash = contract.code_hash;
+        call.limit = Some(PER_PAGE_MAX);
+        let mut publishers = self.explorer.call(&call).await?.items;
+        publishers.sort_by_key(|row| row.written);
+        let mut used = self.first(contract, self.chosen.into_iter().collect(), false).await?;
+        if used.is_none() {
+            used = self.first(contract, publishers.iter().map(|row| row.publisher).collect(), true).await?;
+        }
+        if used.is_none() && !publishers.is_empty() && self.failed_searches < FAILED_SEARCHES {
+            let creation = history::creation(self.explorer, contract.address).await.ok().flatten();
+            self.failed_searches += usize::from(creation.is_none());
+            let deployer =
+                creation.filter(|creation| creation.factory.is_none()).map(|creation| creation.actor);
+            used = self.first(contract, deployer.into_iter().collect(), false).await?;
+        }
+        Ok(Found { used, publishers })
+    }
+
+    /// Returns the first valid publication of these accounts. With `must_match`, it skips all unchecked ones.
+    async fn first(
+        &mut self,
+        contract: &Contract,
+        publishers: Vec<AccountId>,
+        must_match: bool,
+    ) -> Result<Option<Published>, ExplorerError> {
+        if publishers.is_empty() {
+            return Ok(None);
+        }
+        let contract = contract.clone();
+        let search = move |reader: &Reader| {
+            let mut bytes = 0;
+            for publisher in publishers {
+                let found = load(reader, &contract, publisher, must_match, &mut bytes)?;
+                // The publications for one contract get only half of the page's budget.
+                if found.is_some() || bytes >= LOADED_BYTES_MAX / 2 {
+                    return Ok((found, bytes));
+                }
+            }
+            Ok((None, bytes))
+        };
+        let (found, bytes) = self.explorer.read(search).await?;
+        self.loaded_bytes += bytes;
+        Ok(found)
+    }
+
+    /// Collects the ABIs of the first of these addresses, and the descriptions of the first of these tokens. A lookup that
+    /// fails is left out, because the page can still show the raw bytes.
+    pub(crate) async fn decoder(mut self, addresses: Vec<Address>, tokens: Vec<Address>) -> Decoder {
+        let mut decoder = Decoder::default();
+        for address in first_distinct(addresses) {
+            let Some(contract) = self.contract(address).await else { continue };
+            self.attach(&mut decoder, address, &contract).await;
+            if let Some((implementation, _)) = contract.implementation
+                && let Some(implementation) = self.contract(implementation).await
+            {
+                self.attach(&mut decoder, address, &implementation).await;
+            }
+        }
+        for address in first_distinct(tokens) {
+            decoder.tokens.insert(address, tokens::describe(self.explorer, address).await);
+        }
+        decoder
+    }
+
+    async fn contract(&self, address: Address) -> Option<Contract> {
+        self.explorer.read(move |reader| Contract::read(reader, address)).await.ok()?
+    }
+
+    /// Lets `decoder` use the publication for `contract` at `address`, which is the contract itself or its proxy.
+    async fn attach(&mut self, decoder: &mut Decoder, address: Address, contract: &Contract) {
+        if let Some((_, known)) = decoder.abis.iter().find(|(_, known)| known.contract == contract.address) {
+            return decoder.abis.push((address, known.clone()));
+        }
+        if self.loaded_bytes >= LOADED_BYTES_MAX || decoder.unused.contains(&contract.address) {
+            return;
+        }
+        match self.find(contract).await {
+            Ok(Found { used: Some(used), .. }) => {
+                let matches_hash = used.matches_hash();
+                decoder
+                    .abis
+                    .push((address, Attached::new(contract.address, used.publisher, matches_hash, used.abi)));
+            }
+            Ok(found) if !found.publishers.is_empty() => decoder.unused.push(contract.address),
+            _ => {}
+        }
+    }
+}
+
+/// Returns the first [`CONTRACTS_MAX`] different addresses that can be Solidity contracts.
+fn first_distinct(addresses: Vec<Address>) -> Vec<Address> {
+    let mut distinct = Vec::new();
+    for address in addresses {
+        if distinct.len() < CONTRACTS_MAX && !address.is_reserved() && !distinct.contains(&address) {
+            distinct.push(address);
+        }
+    }
+    distinct
+}
+
+/// Reads an account's publication, and adds its size to `bytes`. Returns `None` if it is absent or malformed.
+fn load(
+    reader: &Reader,
+    contract: &Contract,
+    publisher: AccountId,
+    must_match: bool,
+    bytes: &mut usize,
+) -> Result<Option<Published>, ExplorerError> {
+    let head =
+        value(reader, publisher, &head_key(contract.code_hash))?.and_then(|value| Head::parse(&value).ok());
+    let Some(head) = head.filter(|head| head.kind == Kind::Metadata || !must_match) else { return Ok(None) };
+    *bytes += head.interface.bytes();
+    let Some(json) = text(reader, contract, publisher, head.interface)? else { return Ok(None) };
+    let metadata = match check_hash(&contract.code, &json) {
+        check if must_match && check != HashCheck::Matches => return Ok(None),
+        _ if head.kind == Kind::Abi => None,
+        check => match Metadata::parse(&json) {
+            Ok(metadata) => Some((metadata, check)),
+            Err(_) => return Ok(None),
+        },
+    };
+    let abi = Abi::parse(metadata.as_ref().map_or(&json, |(metadata, _)| metadata.abi()));
+    Ok(abi.ok().map(|abi| Published { publisher, head, abi: Arc::new(abi), metadata }))
+}
+
+fn value(reader: &Reader, publisher: AccountId, key: &Key) -> Result<Option<Value>, ExplorerError> {
+    Ok(reader.at_tip(|state| state.judge(state.data_entry(publisher, key)))?.map(|entry| entry.value))
+}
+
+fn text(
+    reader: &Reader,
+    contract: &Contract,
+    publisher: AccountId,
+    blob: Blob,
+) -> Result<Option<String>, ExplorerError> {
+    let parts = blob.keys(contract.code_hash).map(|key| value(reader, publisher, &key));
+    Ok(blob.join(&parts.collect::<Result<Vec<_>, _>>()?).ok())
+}

@@ -1,0 +1,86 @@
+//! Asks Solidity tokens for their symbol and decimals, and computes their holders from their logs.
+
+use super::history::{Receipts, logs_of, transactions_of};
+use crate::context::Explorer;
+use crate::decoder::Token;
+use crate::error::ExplorerError;
+use crate::token_transfers::{Balances, TRANSFER, Transfer};
+use quorate_abi::Abi;
+use quorate_ledger::Reader;
+use quorate_rpc_types::contracts::ContractRead;
+use quorate_rpc_types::lists::Order;
+use quorate_rpc_types::state::PER_PAGE_MAX;
+use quorate_types::codec::Bytes;
+use quorate_types::{Address, Height, Word};
+
+/// The maximum number of pages of 100 transactions from which a list of holders is computed.
+const HOLDER_PAGES_MAX: usize = 20;
+/// The gas that a token gets to return its symbol or its decimals.
+const READ_GAS: u64 = 100_000;
+/// The number of digits of the largest 256-bit number.
+const DIGITS: u8 = 78;
+
+/// Asks a token for its description. A part is absent if the token lacks it or the node cannot run the call now.
+pub(crate) async fn describe(explorer: &Explorer, address: Address) -> Token {
+    let decimals = read(explorer, address, "decimals()").await.and_then(|text| text.parse().ok());
+    let symbol = read(explorer, address, "symbol()").await.filter(|symbol| !symbol.is_empty());
+    Token { symbol, decimals: decimals.filter(|decimals| *decimals <= DIGITS) }
+}
+
+async fn read(explorer: &Explorer, address: Address, signature: &str) -> Option<String> {
+    let hash = Word::keccak(signature.as_bytes());
+    let input = &hash.0[..4];
+    let mut call = ContractRead::new(address, Bytes::new(input.to_vec()).ok()?);
+    call.gas = Some(READ_GAS);
+    let output = explorer.call(&call).await.ok().filter(|answer| answer.success)?.output;
+    Abi::asset().decode_output(input, &output)?.value().as_str().map(str::to_owned)
+}
+
+/// The balances that follow from a token's `Transfer` logs.
+#[derive(Default)]
+pub(crate) struct Holders {
+    pub(crate) balances: Balances,
+    /// The number of logs that were added up.
+    pub(crate) transfers: usize,
+    /// The block up to which the logs were read.
+    pub(crate) height: Height,
+    /// Whether later logs may exist, which were not read.
+    pub(crate) is_cut: bool,
+    /// The first block that the node could search, if earlier ones are missing.
+    pub(crate) first_block: Option<Height>,
+}
+
+/// Adds up a token's transfers, oldest first, until the work for one request is done.
+pub(crate) async fn holders(explorer: &Explorer, address: Address) -> Result<Holders, ExplorerError> {
+    let mut call = transactions_of(address, Some(Order::Asc), None);
+    call.topic = Some(*TRANSFER);
+    call.limit = Some(PER_PAGE_MAX);
+    let mut holders = Holders::default();
+    let mut receipts = Receipts::default();
+    for _ in 0..HOLDER_PAGES_MAX {
+        let mut page = explorer.call(&call).await?;
+        // A short page means that the search ran out of time, as it does on a node without an index.
+        let is_slow = page.items.len() < PER_PAGE_MAX as usize;
+        let add_page = move |reader: &Reader| {
+            receipts.visit(reader, &mut page, |row, _, receipt| {
+                holders.height = row.height;
+                for transfer in logs_of(receipt).filter(|log| log.address == address).filter_map(Transfer::of)
+                {
+                    holders.balances.apply(&transfer);
+                    holders.transfers += 1;
+                }
+            })?;
+            holders.first_block = holders.first_block.or(page.first_block);
+            holders.is_cut = page.next.is_some();
+            if !holders.is_cut {
+                holders.height = page.height;
+            }
+            Ok((holders, receipts, page.next))
+        };
+        (holders, receipts, call.cursor) = explorer.read(add_page).await?;
+        if call.cursor.is_none() || is_slow || receipts.is_exhausted() {
+            break;
+        }
+    }
+    Ok(holders)
+}

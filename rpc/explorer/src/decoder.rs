@@ -1,0 +1,104 @@
+//! The ABIs and token descriptions with which one page decodes calls, logs and revert data.
+//!
+//! `contract_data` decides which publications a page may use. Without one, only standard signatures are decoded.
+
+use quorate_abi::{Abi, Decoded};
+use quorate_types::{AccountId, Address};
+use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, LazyLock};
+
+/// The maximum number of bytes that one page decodes and shows decoded. The rest appears in hexadecimal.
+const DECODED_BYTES_MAX: usize = 512 * 1024;
+/// The bytes that an attempt to decode counts beside its input.
+const ATTEMPT_BYTES: usize = 256;
+
+/// The parts of ERC-721 that an asset's ABI lacks.
+const ERC_721: &str = "\
+function safeTransferFrom(address from, address to, uint256 tokenId)
+function safeTransferFrom(address from, address to, uint256 tokenId, bytes data)
+function setApprovalForAll(address operator, bool approved)
+function ownerOf(uint256 tokenId) view returns (address)
+function tokenURI(uint256 tokenId) view returns (string)
+event Transfer(address indexed from, address indexed to, uint256 indexed tokenId)
+event Approval(address indexed owner, address indexed approved, uint256 indexed tokenId)
+event ApprovalForAll(address indexed owner, address indexed operator, bool approved)
+error ERC721InvalidOwner(address owner)
+error ERC721NonexistentToken(uint256 tokenId)
+error ERC721IncorrectOwner(address sender, uint256 tokenId, address owner)
+error ERC721InvalidSender(address sender)
+error ERC721InvalidReceiver(address receiver)
+error ERC721InsufficientApproval(address operator, uint256 tokenId)";
+
+static STANDARD: LazyLock<Abi> = LazyLock::new(|| {
+    let mut abi = Abi::asset().clone();
+    abi.extend(&Abi::parse(ERC_721).unwrap_or_default());
+    abi
+});
+
+/// A published ABI that a page uses.
+#[derive(Clone)]
+pub(crate) struct Attached {
+    /// The contract for whose code it was published. For a proxy, that can be the implementation.
+    pub(crate) contract: Address,
+    pub(crate) publisher: AccountId,
+    /// Whether the ABI is part of the metadata whose hash the contract's code carries.
+    pub(crate) matches_hash: bool,
+    abi: Arc<Abi>,
+    /// The bytes that each attempt counts for the ABI's longest declaration, because decoding walks its types.
+    weight_bytes: usize,
+}
+
+impl Attached {
+    pub(crate) fn new(contract: Address, publisher: AccountId, matches_hash: bool, abi: Arc<Abi>) -> Self {
+        let longest = abi.items().iter().map(|item| item.to_string().len()).max();
+        Self { contract, publisher, matches_hash, weight_bytes: longest.unwrap_or(0) / 4, abi }
+    }
+}
+
+/// The description that a Solidity token gives of itself.
+#[derive(Clone, Default)]
+pub(crate) struct Token {
+    pub(crate) symbol: Option<String>,
+    pub(crate) decimals: Option<u8>,
+}
+
+/// The knowledge of one page about the contracts that it shows.
+#[derive(Default)]
+pub(crate) struct Decoder {
+    /// The ABIs of each address, in the order in which they are tried.
+    pub(crate) abis: Vec<(Address, Attached)>,
+    /// The contracts whose publications are not used, because they are unchecked and not the creator's.
+    pub(crate) unused: Vec<Address>,
+    pub(crate) tokens: BTreeMap<Address, Token>,
+    spent_bytes: AtomicUsize,
+}
+
+impl Decoder {
+    /// Decodes `bytes` bytes with the ABIs of `address`, or with all ABIs if that is unknown, and then with the standard
+    /// signatures. Returns the result and the published ABI that produced it.
+    pub(crate) fn decode(
+        &self,
+        address: Option<Address>,
+        bytes: usize,
+        decode: impl Fn(&Abi) -> Option<Decoded>,
+    ) -> Option<(Decoded, Option<&Attached>)> {
+        let attempt = |abi: &Abi, weight: usize| {
+            // One large item must not use up the budget of the small ones after it.
+            (bytes <= DECODED_BYTES_MAX / 8 && self.spend(bytes + weight + ATTEMPT_BYTES))
+                .then(|| decode(abi))?
+        };
+        let mut own = self.abis.iter().filter(|(of, _)| address.is_none_or(|address| address == *of));
+        own.find_map(|(_, attached)| Some((attempt(&attached.abi, attached.weight_bytes)?, Some(attached))))
+            .or_else(|| Some((attempt(&STANDARD, 0)?, None)))
+    }
+
+    /// Counts bytes against the page's budget. Returns `false` if that is used up.
+    pub(crate) fn spend(&self, bytes: usize) -> bool {
+        self.spent_bytes.fetch_add(bytes, Ordering::Relaxed) < DECODED_BYTES_MAX
+    }
+
+    pub(crate) fn is_exhausted(&self) -> bool {
+        self.spent_bytes.load(Ordering::Relaxed) >= DECODED_BYTES_MAX
+    }
+}

@@ -1,0 +1,130 @@
+//! The logs of a contract, `/explorer/contracts/{address}/logs`, and its token transfers, `…/transfers`.
+
+use super::header::{header, open};
+use crate::components::decoded::{self, abi_notes, contract_path};
+use crate::components::error_page::{PageError, with_form};
+use crate::components::formatting::{block_link, count, moment, transaction_link};
+use crate::components::forms::{missing_history, time_pager};
+use crate::components::labels::Labels;
+use crate::components::layout::{number, table, text};
+use crate::components::tokens;
+use crate::context::Explorer;
+use crate::contract_data::history::{Receipts, logs_of, transactions_of};
+use crate::contract_data::publications::Finder;
+use crate::error::ExplorerError;
+use crate::extractors::{Segment, UrlQuery};
+use crate::filters::Filters;
+use crate::token_transfers::{TRANSFER, Transfer};
+use axum::extract::State;
+use axum::response::Response;
+use maud::{Markup, html};
+use quorate_ledger::Reader;
+use quorate_rpc_types::movements::TransactionRow;
+use quorate_types::Address;
+use quorate_types::contracts::Log;
+
+/// The maximum number of logs that a list shows for one transaction.
+const LOGS_MAX: usize = 10;
+
+/// The logs of one contract in one transaction.
+struct Group {
+    transaction: TransactionRow,
+    logs: Vec<Log>,
+    /// The number of further logs.
+    more: usize,
+}
+
+pub(crate) async fn logs(
+    State(explorer): State<Explorer>,
+    Segment(segment): Segment,
+    UrlQuery(filters): UrlQuery<Filters>,
+) -> Result<Response, PageError> {
+    let address = open(&explorer, &segment).await?.address;
+    Ok(with_form("Logs", &header(address, &filters, "Logs"), list(&explorer, address, &filters, false).await))
+}
+
+pub(crate) async fn transfers(
+    State(explorer): State<Explorer>,
+    Segment(segment): Segment,
+    UrlQuery(filters): UrlQuery<Filters>,
+) -> Result<Response, PageError> {
+    let address = open(&explorer, &segment).await?.address;
+    let top = header(address, &filters, "Token transfers");
+    Ok(with_form("Token transfers", &top, list(&explorer, address, &filters, true).await))
+}
+
+async fn list(
+    explorer: &Explorer,
+    address: Address,
+    filters: &Filters,
+    only_transfers: bool,
+) -> Result<Markup, ExplorerError> {
+    let finder = Finder::new(explorer, filters.parse("publisher")?);
+    let mut call = transactions_of(address, filters.order()?, filters.cursor());
+    call.topic = only_transfers.then_some(*TRANSFER);
+    let mut page = explorer.call(&call).await?;
+    let is_listed =
+        move |log: &&Log| log.address == address && (!only_transfers || Transfer::of(log).is_some());
+    let read = move |reader: &Reader| {
+        let mut groups = Vec::new();
+        Receipts::default().visit(reader, &mut page, |row, _, receipt| {
+            let mut all = logs_of(receipt).filter(is_listed);
+            let logs: Vec<_> = all.by_ref().take(LOGS_MAX).cloned().collect();
+            if !logs.is_empty() {
+                groups.push(Group { transaction: row.clone(), logs, more: all.count() });
+            }
+        })?;
+        Ok((groups, page))
+    };
+    let (groups, page) = explorer.read(read).await?;
+    let (noun, suffix) = if only_transfers { ("Transfer logs", "transfers") } else { ("logs", "logs") };
+    let path = format!("{}/{suffix}", contract_path(address));
+    let pager = time_pager(&path, filters, page.next.as_deref(), !groups.is_empty());
+    let results = if groups.is_empty() {
+        html! { p { "No " (noun) " found" @if page.next.is_some() { " in the blocks searched so far" } "." } }
+    } else if only_transfers {
+        let decoder = finder.decoder(Vec::new(), vec![address]).await;
+        explorer.render_decoded(decoder, move |labels| transfer_table(labels, &groups)).await?
+    } else {
+        let decoder = finder.decoder(vec![address], Vec::new()).await;
+        explorer.render_decoded(decoder, move |labels| log_list(labels, &groups)).await?
+    };
+    Ok(html! { (missing_history(page.first_block)) (results) (pager) })
+}
+
+fn more(group: &Group, noun: &str) -> Markup {
+    html! { a href={ "/explorer/transactions/" (group.transaction.id) } { (count(group.more, noun)) } }
+}
+
+fn log_list(labels: &Labels<'_>, groups: &[Group]) -> Markup {
+    html! {
+        @for group in groups {
+            @let row = &group.transaction;
+            div.card {
+                p { "Transaction " (transaction_link(row.id)) " " small { "block " (block_link(row.height)) ", " (moment(row.timestamp_ms)) } }
+                ul.steps {
+                    @for log in &group.logs { li { (decoded::log(labels, log)) } }
+                    @if group.more > 0 { li { (more(group, "more log")) } }
+                }
+            }
+        }
+        (abi_notes(labels))
+    }
+}
+
+fn transfer_table(labels: &Labels<'_>, groups: &[Group]) -> Markup {
+    let mut rows = Vec::new();
+    for group in groups {
+        let row = &group.transaction;
+        let lead = html! { (transaction_link(row.id)) " " small.line { (moment(row.timestamp_ms)) } };
+        for transfer in group.logs.iter().filter_map(Transfer::of) {
+            let [from, to, amount] = tokens::cells(labels, &transfer);
+            rows.push([lead.clone(), from, to, amount]);
+        }
+        if group.more > 0 {
+            rows.push([lead, html! {}, html! {}, more(group, "more transfer")]);
+        }
+    }
+    let columns = [text("Transaction"), text("From"), text("To"), number("Amount")];
+    table("As reported by the contract's Transfer logs", columns, rows)
+}

@@ -1,0 +1,125 @@
+//! The contract page, `/explorer/contracts/{address}`, with the contract's creator, balances, code and transactions.
+
+use super::header::{header, open};
+use crate::components::decoded::{address, contract_path, linked_asset};
+use crate::components::error_page::{PageError, section};
+use crate::components::formatting::{block_link, count, full, transaction_link};
+use crate::components::instructions_and_events::status_tag;
+use crate::components::labels::Labels;
+use crate::components::layout;
+use crate::context::Explorer;
+use crate::contract_data::code::Contract;
+use crate::contract_data::history::{Creation, creation, transactions_of};
+use crate::contract_data::publications::{Finder, Found};
+use crate::error::ExplorerError;
+use crate::extractors::{Segment, UrlQuery};
+use crate::filters::Filters;
+use crate::pages::{account, transaction_list, verify};
+use axum::extract::State;
+use axum::response::{IntoResponse, Redirect, Response};
+use maud::{Markup, html};
+use quorate_rpc_types::state::Account;
+use quorate_types::contracts::PREINSTALLED;
+use quorate_types::state::AccountStatus;
+
+pub(crate) async fn page(
+    State(explorer): State<Explorer>,
+    Segment(segment): Segment,
+    UrlQuery(filters): UrlQuery<Filters>,
+) -> Result<Response, PageError> {
+    if let Some(asset) = segment.parse().ok().and_then(|address| linked_asset(&explorer.labels(), address)) {
+        return Ok(Redirect::to(&format!("/explorer/assets/{asset}")).into_response());
+    }
+    let contract = open(&explorer, &segment).await?;
+    let (at, path) = (contract.address, contract_path(contract.address));
+    let transactions = match explorer.call(&transactions_of(at, filters.order()?, filters.cursor())).await {
+        Err(error @ ExplorerError::BadParameters(_)) => return Err(error.into()),
+        found => found.map(|page| transaction_list::results(&explorer, &path, &filters, &page, None)),
+    };
+    let top = match filters.cursor() {
+        Some(_) => html! {},
+        None => summary(&explorer, contract, &filters).await?,
+    };
+    let body = html! {
+        (header(at, &filters, "Overview"))
+        (top)
+        h2 #history { "Transactions" }
+        p.note {
+            "These transactions created the contract, called it directly, or have one of its logs. Its "
+            a href={ "/explorer/accounts/" (at.account()) } { "account page" }
+            " has the movements of its balances and its statements."
+        }
+        (section("Cannot load the transactions", transactions))
+    };
+    Ok(layout::page("Contract", &body).into_response())
+}
+
+async fn summary(
+    explorer: &Explorer,
+    contract: Contract,
+    filters: &Filters,
+) -> Result<Markup, ExplorerError> {
+    let answer = explorer.backend.account(Account::new(contract.address.account())).await?;
+    let created = creation(explorer, contract.address).await.ok().flatten();
+    let found = Finder::new(explorer, filters.parse("publisher")?).find(&contract).await;
+    let source = filters.only(&["publisher"]).url(&format!("{}/source", contract_path(contract.address)));
+    let render = move |labels: &Labels<'_>| {
+        let status = answer.value.status;
+        let mut rows = vec![
+            ("Status", status_tag(status)),
+            ("Creator", creator(labels, &contract, created.as_ref())),
+            (
+                "ABI and source",
+                section("Cannot load them", found.map(|found| publication(labels, &found, &source))),
+            ),
+            ("Code hash", full(&contract.code_hash.to_string())),
+        ];
+        if let Some((implementation, standard)) = contract.implementation {
+            rows.insert(1, ("Proxy for", html! { (address(labels, implementation)) " (" (standard) ")" }));
+        }
+        html! {
+            @if status == AccountStatus::Frozen {
+                p.badge.warn { "⚠ A chain admin has frozen this contract. It can be read, but cannot change anything." }
+            }
+            div.columns {
+                section #balances { h2 { "Balances" } (account::balances(labels, &answer)) }
+                section {
+                    h2 { "Details" }
+                    (layout::facts(&rows))
+                    p.neighbours {
+                        a href={ "/v1/contracts/" (contract.address) "/code" } { "Code as JSON" }
+                        (verify::links("contract_code", &format!("address={}", contract.address)))
+                    }
+                }
+            }
+            details {
+                summary { "Code (" (count(contract.code.len(), "byte")) ")" }
+                pre { (hex::encode_prefixed(&contract.code)) }
+            }
+        }
+    };
+    explorer.render(render).await
+}
+
+fn creator(labels: &Labels<'_>, contract: &Contract, creation: Option<&Creation>) -> Markup {
+    html! {
+        @if let Some(Creation { transaction, actor, factory }) = creation {
+            @if let Some(factory) = factory { "a call of " (address(labels, *factory)) " by " }
+            (labels.account(*actor)) " in transaction " (transaction_link(transaction.id))
+            ", block " (block_link(transaction.height))
+        } @else if PREINSTALLED.iter().any(|(address, _)| *address == contract.address) {
+            "none, because the chain installed this contract"
+        } @else { "unknown, because the creation is not in the history that this node could search" }
+    }
+}
+
+fn publication(labels: &Labels<'_>, found: &Found, source: &str) -> Markup {
+    html! {
+        @if let Some(used) = &found.used {
+            a href=(source) { @if used.matches_hash() { "Matches the hash in the code" } @else { "Not checked" } }
+            ", published by " (labels.account(used.publisher))
+        } @else {
+            a href=(source) { @if found.publishers.is_empty() { "Not published" } @else { "Only unchecked publications" } }
+        }
+    }
+}
