@@ -7,7 +7,7 @@ use quorate_types::state::{ContractReader, StateError, StateReader};
 use quorate_types::{Address, Word};
 use revm::bytecode::Bytecode;
 use revm::database_interface::DBErrorMarker;
-use revm::primitives::map::B256Set;
+use revm::primitives::map::B256Map;
 use revm::primitives::{self as evm, AddressMap, B256, KECCAK_EMPTY, U256};
 use revm::state::AccountInfo;
 use std::cell::Cell;
@@ -63,8 +63,8 @@ pub(crate) struct Database<'a> {
     reads: &'a Reads<'a>,
     /// The accounts that the call has loaded, as they were before it.
     pub(crate) accounts: AddressMap<EvmAccount>,
-    /// The hashes of the code that the call has loaded.
-    loaded_code: B256Set,
+    /// The code that the call has loaded. It counts once, so it must not be read again if the shared cache evicts it.
+    loaded_code: B256Map<Bytecode>,
     /// The bytes of code that the call may still load, or `None` once it has loaded too much (C26).
     code_allowance: Option<u64>,
 }
@@ -72,7 +72,7 @@ pub(crate) struct Database<'a> {
 impl<'a> Database<'a> {
     pub(crate) fn new(reads: &'a Reads<'a>, gas_limit: u64) -> Self {
         let code_allowance = Some(gas_limit.saturating_add(CODE_BYTES_MAX as u64));
-        Self { reads, accounts: AddressMap::default(), loaded_code: B256Set::default(), code_allowance }
+        Self { reads, accounts: AddressMap::default(), loaded_code: B256Map::default(), code_allowance }
     }
 
     pub(crate) const fn loaded_too_much_code(&self) -> bool {
@@ -112,12 +112,14 @@ impl revm::Database for Database<'_> {
     }
 
     fn code_by_hash(&mut self, hash: B256) -> Result<Bytecode, ReadFailed> {
-        let code = self.reads.code.get(hash, || self.reads.read(|state| state.code(Word(hash.0))))?;
-        // Ethereum charges the same gas for code of any size, but large code takes three times as long to load.
-        if self.loaded_code.insert(hash) {
-            let bytes = code.original_byte_slice().len() as u64;
-            self.code_allowance = self.code_allowance.and_then(|left| left.checked_sub(bytes));
+        if let Some(code) = self.loaded_code.get(&hash) {
+            return Ok(code.clone());
         }
+        let code = self.reads.code.get(hash, || self.reads.read(|state| state.code(Word(hash.0))))?;
+        self.loaded_code.insert(hash, code.clone());
+        // Ethereum charges the same gas for code of any size, but large code takes three times as long to load.
+        let bytes = code.original_byte_slice().len() as u64;
+        self.code_allowance = self.code_allowance.and_then(|left| left.checked_sub(bytes));
         self.code_allowance.map(|_| code).ok_or(ReadFailed)
     }
 

@@ -149,3 +149,22 @@ fn no_contract_is_created_at_a_frozen_address() {
     world.steps(ADMIN, vec![pay(future.account(), 1), set_status(future, AccountStatus::Frozen)]);
     assert_eq!(outcome(&world.send(1, None, 0, &[])), Err(Halted));
 }
+
+#[test]
+fn no_account_shares_the_address_of_a_native_account() {
+    let address = account_address(id(2));
+    assert_ne!(account_address(address.account()), address, "its payments would appear as that account's");
+}
+
+#[test]
+fn a_contract_cannot_take_an_account_out_of_a_frozen_organisation() {
+    let (mut world, organisation) = (World::new(), OrganisationId(key(7).public().0));
+    let account = Address(revm::primitives::Address::from(wallet(1).0).create(0).0.0).account();
+    let steps = vec![
+        Instruction::RegisterOrganisation { organisation, name: codec::Text::new("Bank").unwrap() },
+        Instruction::RegisterAccount { account, organisation: Some(organisation), roles: Roles::MEMBER },
+        Instruction::SetOrganisationStatus { organisation, status: AccountStatus::Frozen },
+    ];
+    assert_eq!(outcome(&world.steps(ADMIN, steps)), Ok(()));
+    assert_eq!(outcome(&world.send(1, None, 0, &deploying(&SETTER))), Err(Halted));
+}

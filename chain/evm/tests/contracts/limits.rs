@@ -25,13 +25,13 @@ fn the_gas_limit_is_reserved_and_the_spent_gas_is_charged() {
         world.commit(vec![world.ethereum(1, Some(to), 0, gas, input)]);
         spent(world) - 65
     };
-    assert_eq!(charged(&mut world, wallet(2), 21_000, &[]), 30);
+    assert_eq!(charged(&mut world, wallet(2), 21_000, &[]), 80);
     assert_eq!(
         charged(&mut world, wallet(2), 5_781_000, &[]),
-        72_030u64.div_ceil(16),
+        72_080u64.div_ceil(16),
         "reserving is not free"
     );
-    assert_eq!(charged(&mut world, burner, 101_001, &[]), 30 + 1_001, "a failure is charged too");
+    assert_eq!(charged(&mut world, burner, 101_001, &[]), 80 + 1_001, "a failure is charged too");
     charged(&mut world, setter, 50_000, &set(1, 1));
     let before_refund = 21_000 + 62 * 4 + 4 + 16 + 11 + 5_000;
     assert_eq!(charged(&mut world, setter, 50_000, &set(1, 0)), gas_work(before_refund));
@@ -111,6 +111,32 @@ fn a_call_may_load_one_byte_of_distinct_code_per_gas_and_one_largest_contract() 
     let receipt = run(needed - 1);
     assert_eq!(outcome(&receipt), Err(Halted));
     assert!(matches!(*receipt.events, [Event::ContractFailed { gas_used, .. }] if gas_used == needed - 1));
+}
+
+#[test]
+fn a_call_reads_each_code_once_although_the_cache_cannot_hold_it_all() {
+    struct Counting<'a>(&'a World, std::cell::Cell<u128>);
+    impl StateReader for Counting<'_> {
+        fn get(&self, key: &StateKey) -> Result<Option<StateValue>, StateError> {
+            self.1.set(self.1.get() + u128::from(matches!(key, StateKey::Code(_))));
+            self.0.get(key)
+        }
+    }
+    let (mut world, codes, first) = (World::new(), 600, 1 << 16);
+    let sizes =
+        [push(first + 2 * codes), vec![JUMPDEST, PUSH1, 1, SWAP1, SUB, DUP1, EXTCODESIZE, PUSH1, 33, JUMPI]];
+    let loader = world.deploy(&sizes.concat());
+    for number in first..first + 2 * codes {
+        let (address, code) = (Address::from_word(number.into()), (number % codes).to_be_bytes().to_vec());
+        let (hash, account) = (Word::keccak(&code), Account::new(None, Roles::NONE));
+        world.entries.insert(StateKey::Account(address.account()), StateValue::Account(account));
+        world.entries.insert(StateKey::Contract(address), StateValue::Contract(hash));
+        world.entries.insert(StateKey::Code(hash), StateValue::Code(Bytes::new(code).unwrap()));
+    }
+    let block = world.block(vec![world.ethereum(1, Some(loader), 0, 5_000_000, &[])]);
+    let state = Counting(&world, 0.into());
+    execute_block_with(&world.executor, &state, &Parameters::default(), &block).unwrap();
+    assert_eq!(state.1.get(), 1 + codes);
 }
 
 #[test]

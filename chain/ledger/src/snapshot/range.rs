@@ -6,7 +6,7 @@ use quorate_types::mistakes::Mistake;
 use quorate_types::state::tree::{Digest, EMPTY, KeyHash, Pair, Prefix, inner_digest, leaf_digest};
 use quorate_types::state::{StateKey, StateValue};
 
-/// Bytes of a range. The largest leaf has about half as many, so whatever has more can be divided.
+/// Bytes of a range. The largest leaf has about three quarters as many, so whatever has more can be divided.
 pub(crate) const RANGE_BYTES_MAX: usize = 1024 * 1024;
 
 /// An entry as a base and the store have it.

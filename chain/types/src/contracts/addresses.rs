@@ -44,7 +44,11 @@ pub enum LinkKind {
 /// it is linked.
 #[must_use]
 pub fn account_address(account: AccountId) -> Address {
-    account.wallet_address().unwrap_or_else(|| reserved(0xfe, &hash(Domain::Address, &account)))
+    // Before version 3, anybody could create an account with the name of another account's reserved address.
+    account
+        .wallet_address()
+        .filter(|address| !address.is_reserved())
+        .unwrap_or_else(|| reserved(0xfe, &hash(Domain::Address, &account)))
 }
 
 /// Returns the address that is reserved for an asset.

@@ -16,8 +16,8 @@ pub struct EvmAccount {
     pub roles: Roles,
     /// The balance of the native asset.
     pub balance: Amount,
-    /// The nonce. It is at least 1 for a reserved address and for a frozen or closed account, so that no contract can
-    /// be created there.
+    /// The nonce. It is at least 1 for a reserved address and if the account or its organisation is frozen or closed,
+    /// so that no contract can be created there.
     pub nonce: u64,
     /// The hash of the code, or `None` if the address is neither a contract nor a linked asset.
     pub code_hash: Option<Word>,
@@ -53,7 +53,12 @@ pub fn evm_account<R: StateReader + ?Sized>(state: &R, address: Address) -> Resu
             ..EvmAccount::default()
         });
     };
-    let is_blocked = address.is_reserved() || account.status != AccountStatus::Active;
+    // Creating a contract would remove the account from its organisation. Only the nonce 0 permits that.
+    let organisation =
+        account.organisation.filter(|_| account.nonce.0 == 0).map(|id| state.organisation_entry(id));
+    let is_blocked = address.is_reserved()
+        || account.status != AccountStatus::Active
+        || organisation.transpose()?.flatten().is_some_and(|it| it.status != AccountStatus::Active);
     // A contract never has a role (C13), which saves one read for every account that can transact.
     let may_be_contract = account.roles == Roles::NONE && !address.is_reserved();
     Ok(EvmAccount {

@@ -12,8 +12,8 @@ use crate::parameters::Parameters;
 use crate::state::{ContractReader, StateReader};
 use crate::transaction::Transaction;
 
-/// The work of a step that uses only the base gas.
-const STEP_WORK: u64 = 30;
+/// The work of a step that uses only the base gas. It covers loading a cold contract of the largest size.
+const STEP_WORK: u64 = 80;
 /// A step pays for at least this fraction of the work that its gas limit reserves.
 const RESERVATION_DIVISOR: u64 = 16;
 
