@@ -85,7 +85,7 @@ pub(crate) struct Executor {
     /// When the mempool was last examined, if a transaction in it was about to become due.
     early_since: Option<Instant>,
     pace: Pace,
-    room: block_space::RoomCheck,
+    gas_excuse: block_space::GasExcuse,
     /// Whether gas limits filled much of the last committed block, and the core has not been told of waiting transactions since.
     was_limited_by_gas: bool,
     probes: Probes,
@@ -112,7 +112,7 @@ impl Executor {
             decision_block: None,
             early_since: None,
             pace: Pace::new(),
-            room: block_space::RoomCheck::default(),
+            gas_excuse: block_space::GasExcuse::default(),
             was_limited_by_gas: false,
             probes: Probes::default(),
             pending: false,

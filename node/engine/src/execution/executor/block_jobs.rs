@@ -9,7 +9,7 @@ use quorate_consensus::{Input, SealedBlock};
 use quorate_ledger::{CommittedBlock, ExecutedBlock, Ledger, LedgerError};
 use quorate_types::certificate::PATH_HEADERS_MAX;
 use quorate_types::codec::List;
-use quorate_types::execution::BlockError;
+use quorate_types::execution::{BlockError, Rules};
 use quorate_types::{BlockHash, CommitCertificate, Header, Transaction};
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -26,14 +26,26 @@ impl Executor {
         self.ledger.sync()
     }
 
-    /// Whether the block may be prepared; says so to the core.
-    pub(super) fn validate(&self, block: &SealedBlock) -> bool {
-        let transactions = &block.block().transactions;
+    /// Validates a proposal. Its work is checked first, because that limit bounds the time for its signatures.
+    fn check(&self, block: &SealedBlock) -> Result<(), BlockError> {
+        let (transactions, parent) = (&block.block().transactions, block.header().parent);
+        let parameters = self.ledger.parameters_at(parent).unwrap_or_else(|| self.ledger.parameters());
+        if let Ok(rules) = Rules::known(self.ledger.version_at(parent))
+            && transactions.iter().map(|transaction| rules.work(transaction)).sum::<u64>()
+                > parameters.block_work_max
+        {
+            return Err(BlockError::TooLarge("work"));
+        }
         let unsure: Vec<_> = transactions.iter().filter(|one| !self.pool.contains(one.id())).collect();
         let verdicts = self.links.known.verify(self.ledger.reader().chain(), &unsure, &self.links.metrics);
         let forged = unsure.iter().zip(verdicts).filter(|(_, verdict)| *verdict == Verdict::Forged);
         let forged: HashSet<_> = forged.map(|(transaction, _)| transaction.id()).collect();
-        let verdict = self.ledger.validate(block.block(), |id| !forged.contains(&id));
+        self.ledger.validate(block.block(), |id| !forged.contains(&id))
+    }
+
+    /// Whether the block may be prepared; says so to the core.
+    pub(super) fn validate(&self, block: &SealedBlock) -> bool {
+        let verdict = self.check(block);
         if let Err(error) = &verdict {
             tracing::warn!(
                 height = block.height().0,
@@ -129,8 +141,8 @@ impl Executor {
             return Err(error.into());
         }
         self.review_probes(&committed.block);
-        self.was_limited_by_gas =
-            block_space::is_limited_by_gas(&committed.block.transactions, self.ledger.parameters());
+        self.was_limited_by_gas = self.gas_excuse.holds()
+            && block_space::is_limited_by_gas(&committed.block.transactions, self.ledger.parameters());
         let waiting = self.waiting();
         if self.had_room(&committed.block, &waiting) {
             self.answer(Input::Room(height));

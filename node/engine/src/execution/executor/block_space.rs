@@ -2,7 +2,7 @@
 //!
 //! A contract call takes the work and the gas of its gas limit, however little it uses. Two transactions can therefore fill a
 //! block, and the checks for a censoring or slow primary must not mistake such a block for an empty one. A faulty
-//! primary can fill blocks that way at little cost, so the excuse ends after a number of blocks.
+//! primary can fill blocks that way at little cost, so it loses that excuse if it does not serve waiting transactions.
 
 use quorate_types::contracts::{BLOCK_GAS_MAX, GAS_PER_BYTE};
 use quorate_types::execution::{EXCESS_MAX, Rules, gas_work};
@@ -17,27 +17,46 @@ const _: () = assert!(GAS_PROPOSED <= BLOCK_GAS_MAX);
 /// serves accounts in turn, so it needs as many blocks only if hundreds of calls reached it in a different order.
 const EXCUSED_BLOCKS: u32 = 256;
 
-/// Decides whether committed blocks had room for the transaction that has waited longest (R38).
+/// Decides whether gas limits excuse the primary from the checks for censorship and slowness (R38, R41, R60).
+///
+/// The excuse is withdrawn if the longest-waiting transaction is omitted for [`EXCUSED_BLOCKS`], or until it expires. It returns
+/// after as many blocks without either.
 #[derive(Debug, Default)]
-pub(super) struct RoomCheck {
+pub(super) struct GasExcuse {
     oldest: Option<TransactionId>,
     /// The blocks that were committed since it became the oldest.
-    blocks: u32,
+    omitted_by: u32,
+    /// The blocks until the excuse returns.
+    withdrawn_for: u32,
 }
 
-impl RoomCheck {
-    /// Checks whether a committed block could also have held `oldest`. Call it once for each block.
-    pub(super) fn had_room(
-        &mut self,
-        rules: &Rules,
-        parameters: &Parameters,
-        block: &[Transaction],
-        oldest: &Transaction,
-    ) -> bool {
-        let is_same = self.oldest.replace(oldest.id()) == Some(oldest.id());
-        self.blocks = if is_same { self.blocks.saturating_add(1) } else { 1 };
-        let counts = |other: &&Transaction| self.blocks <= EXCUSED_BLOCKS || other.gas_limit() == 0;
-        BlockSpace::of(rules, block.iter().filter(counts).chain([oldest])).fits(parameters)
+impl GasExcuse {
+    pub(super) const fn holds(&self) -> bool {
+        self.withdrawn_for == 0
+    }
+
+    /// Records a committed block, after which `oldest` has waited longest.
+    pub(super) fn committed(&mut self, oldest: Option<TransactionId>) {
+        let is_same = std::mem::replace(&mut self.oldest, oldest) == oldest && oldest.is_some();
+        self.omitted_by = if is_same { self.omitted_by.saturating_add(1) } else { 1 };
+        let is_overdue = self.omitted_by > EXCUSED_BLOCKS;
+        self.withdrawn_for = if is_overdue { EXCUSED_BLOCKS } else { self.withdrawn_for.saturating_sub(1) };
+    }
+
+    /// Records that the mempool gave up a transaction because of its age.
+    pub(super) fn expired(&mut self, id: TransactionId) {
+        if self.oldest == Some(id) {
+            self.withdrawn_for = EXCUSED_BLOCKS;
+        }
+    }
+
+    /// Returns the transactions of a block that count as used room.
+    pub(super) fn counted<'a>(
+        &self,
+        block: &'a [Transaction],
+    ) -> impl Iterator<Item = &'a Transaction> + use<'a> {
+        let holds = self.holds();
+        block.iter().filter(move |transaction| holds || transaction.gas_limit() == 0)
     }
 }
 
@@ -61,7 +80,7 @@ impl BlockSpace {
     }
 
     /// Checks whether an honest primary would put all these transactions into one block.
-    const fn fits(&self, parameters: &Parameters) -> bool {
+    pub(super) const fn fits(&self, parameters: &Parameters) -> bool {
         self.transactions <= parameters.block_transactions_max as usize
             && self.bytes <= parameters.block_bytes_max as usize
             && self.work <= parameters.block_work_max
@@ -104,13 +123,28 @@ mod tests {
 
     #[test]
     fn r38_gas_limits_excuse_the_omission_of_one_transaction_only_for_a_while() {
-        let (mut check, block) = (RoomCheck::default(), [ethereum(0, 9_000_000), ethereum(1, 9_000_000)]);
-        let mut had_room = |oldest: &Transaction| {
-            check.had_room(Rules::known(3).unwrap(), &Parameters::default(), &block, oldest)
+        let (mut excuse, block) = (GasExcuse::default(), [ethereum(0, 9_000_000), transaction(0, 1)]);
+        let mut counted = |oldest: u8| {
+            excuse.committed(Some(TransactionId([oldest; 32])));
+            excuse.counted(&block).count()
         };
-        for omitted in [ethereum(2, 3_000_000), ethereum(3, 3_000_000)] {
-            assert!((0..EXCUSED_BLOCKS).all(|_| !had_room(&omitted)));
-            assert!(had_room(&omitted) && had_room(&omitted));
-        }
+        assert!((0..EXCUSED_BLOCKS).all(|_| counted(1) == 2));
+        assert_eq!(counted(1), 1);
+        assert!(
+            (1..EXCUSED_BLOCKS).all(|_| counted(2) == 1),
+            "serving one transaction does not restore the excuse"
+        );
+        assert_eq!(counted(3), 2);
+    }
+
+    #[test]
+    fn r41_gas_limits_do_not_excuse_a_primary_that_lets_the_oldest_transaction_expire() {
+        let (mut excuse, [oldest, stuck]) =
+            (GasExcuse::default(), [1, 2].map(|byte| TransactionId([byte; 32])));
+        excuse.committed(Some(oldest));
+        excuse.expired(stuck);
+        assert!(excuse.holds());
+        excuse.expired(oldest);
+        assert!(!excuse.holds());
     }
 }

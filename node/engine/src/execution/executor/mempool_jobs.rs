@@ -1,5 +1,6 @@
 //! The executor's mempool operations: insertion, expiry, and reports of waiting transactions to other tasks.
 
+use super::block_space::BlockSpace;
 use super::governance_queue::{COPIES_MAX, Subject};
 use super::{Executor, next_nonce};
 #[cfg(test)]
@@ -92,11 +93,12 @@ impl Executor {
         upcoming
     }
 
-    /// R38: whether a committed block could have held the transaction that has waited longest as well.
+    /// R38: whether a committed block could have held the transaction that has waited longest as well. Call it once for each block.
     pub(super) fn had_room(&mut self, block: &Block, waiting: &Upcoming) -> bool {
-        let Some(oldest) = &waiting.oldest else { return false };
-        let Ok(rules) = self.ledger.rules() else { return false };
-        self.room.had_room(rules, self.ledger.parameters(), &block.transactions, oldest)
+        self.gas_excuse.committed(waiting.oldest.as_ref().map(Transaction::id));
+        let (Some(oldest), Ok(rules)) = (&waiting.oldest, self.ledger.rules()) else { return false };
+        let counted = self.gas_excuse.counted(&block.transactions);
+        BlockSpace::of(rules, counted.chain([oldest])).fits(self.ledger.parameters())
     }
 
     /// Tells the core and others where the pool and the chain are.
@@ -269,7 +271,9 @@ impl Executor {
 
     /// Gives up what has waited too long.
     pub(super) fn expire(&mut self) {
-        let given_up = self.pool.expire(pool_time()).len();
+        let expired = self.pool.expire(pool_time());
+        expired.iter().for_each(|transaction| self.gas_excuse.expired(transaction.id()));
+        let given_up = expired.len();
         if given_up > 0 {
             tracing::warn!(given_up, "removed expired transactions that had waited too long in the mempool");
         }

@@ -54,7 +54,7 @@ impl Executor {
 
     fn is_half_full(&self, block: &Block) -> bool {
         let (parameters, Ok(rules)) = (self.ledger.parameters(), self.ledger.rules()) else { return true };
-        let space = BlockSpace::of(rules, block.transactions.iter());
+        let space = BlockSpace::of(rules, self.gas_excuse.counted(&block.transactions));
         2 * space.transactions >= parameters.block_transactions_max as usize
             || 2 * space.bytes >= SMALL_BLOCK_BYTES.min(parameters.block_bytes_max as usize)
             || space.is_half_reserved(parameters)
