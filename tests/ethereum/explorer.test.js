@@ -69,7 +69,7 @@ test("Hardhat's artifacts decode calls, logs, errors and internal calls, and com
   await assertPage(`transactions/${opened.hash}`, call, "Opened(id: 1", "2.5 EUR", "transferFrom(", "returned id: 1");
   const failed = await escrow.release(9, { gasLimit: 100_000 });
   await assert.rejects(failed.wait());
-  await assertPage(`transactions/${failed.hash}`, "Reason: NotOpen(id: 9) ABI matches code", "✗ execution reverted");
+  await assertPage(`transactions/${failed.hash}`, "Reason: NotOpen(id: 9) ABI matches hash", "✗ execution reverted");
   await assertPage(`contracts/${token.target}/holders`, "2 holders", "999997.5 EUR");
   await assertPage(`contracts/${escrow.target}/source`, "Matches the hash in the code", "contract Escrow {");
 
@@ -80,7 +80,7 @@ test("Hardhat's artifacts decode calls, logs, errors and internal calls, and com
 });
 
 test("Foundry's artifacts find their sources, whatever the line endings, unless they have changed", async () => {
-  await project.shell("forge build contracts/Token.sol");
+  await project.shell("forge build --out out contracts/Token.sol");
   const { abi, bytecode } = project.json("out/Token.sol/Token.json");
   const { target } = await deploy(abi, bytecode.object);
   const source = project.path("contracts/Token.sol");
@@ -112,8 +112,9 @@ test("libraries and metadata of several IPFS blocks are verified", async () => {
 });
 
 test("a copied hash matches but does not compile, and other comments or no hash give a partial match", async () => {
-  const returning = (number) => `contract A { function f() external pure returns (uint) { return ${number}; } }`;
+  const returning = (number) => `/** @title Zürich 🏦 */ contract A { function f() external pure returns (uint) { return ${number}; } }`;
   const honest = compile(returning(0x1234)).A.evm.bytecode.object;
+  writeFileSync(project.path("A_meta.json"), JSON.stringify(project.json("A_meta.json"), null, 2));
   const forged = await deploy([], honest.replace("611234", "614321"));
   assert.equal((await publish(forged.target, "A_meta.json")).check, "hash_matches");
   await assert.rejects(verify(forged.target), /the compiled code differs/);

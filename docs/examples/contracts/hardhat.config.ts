@@ -6,7 +6,12 @@ export default defineConfig({
   plugins: [hardhatEthers, hardhatIgnition],
   solidity: {
     version: "0.8.39",
-    settings: { evmVersion: "osaka", optimizer: { enabled: true } },
+    settings: {
+      evmVersion: "osaka",
+      optimizer: { enabled: true },
+      // `quorate contract publish` needs solc's metadata, which Hardhat 3 omits by default.
+      outputSelection: { "*": { "*": ["metadata"] } },
+    },
   },
   networks: {
     devnet: {

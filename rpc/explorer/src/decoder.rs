@@ -2,6 +2,7 @@
 //!
 //! `contract_data` decides which publications a page may use. Without one, only standard signatures are decoded.
 
+use crate::error::ExplorerError;
 use quorate_abi::{Abi, Decoded};
 use quorate_types::{AccountId, Address};
 use std::collections::BTreeMap;
@@ -70,6 +71,8 @@ pub(crate) struct Decoder {
     pub(crate) abis: Vec<(Address, Attached)>,
     /// The contracts whose publications are not used, because they are unchecked and not the creator's.
     pub(crate) unused: Vec<Address>,
+    /// The reason why the lookup of publications stopped early.
+    pub(crate) failure: Option<ExplorerError>,
     pub(crate) tokens: BTreeMap<Address, Token>,
     spent_bytes: AtomicUsize,
 }

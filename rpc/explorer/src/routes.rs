@@ -87,6 +87,9 @@ pub fn router<S>(backend: Arc<dyn Backend>, config: ExplorerConfig) -> Router<S>
             .route("/contracts/{address}/transfers", get(logs::transfers))
             .route("/contracts/{address}/holders", get(holders::page))
             .route("/contracts/{address}/source", get(source::page));
+        for path in ["/tx/{hash}", "/address/{address}", "/token/{address}"] {
+            routes = routes.route(path, get(search::wallet_link));
+        }
     }
     for file in [&STYLE, &LIVE, &VERIFY, &VERIFIER, &MODULE] {
         routes = routes.route(&file.route(), get(async move |Segment(version)| file.response(&version)));

@@ -17,7 +17,7 @@ fn the_search_finds_addresses_and_hashes() {
     let sent = chain.ethereum(Some(payer), 0, b"<b>");
     let hash = Word::keccak(sent.ethereum_raw().unwrap()).to_string();
     chain.commit(sent.clone());
-    for path in [format!("search?q={hash}"), format!("transactions/{hash}")] {
+    for path in [format!("search?q={hash}"), format!("transactions/{hash}"), format!("tx/{hash}")] {
         let parts = [
             &*sent.id().to_string(),
             &hash,

@@ -86,7 +86,7 @@ fn a_matching_publication_beats_the_deployers_which_beats_a_strangers() {
     assert_has(&source_page(&chain, address, ""), &["Not checked", "bare ABI"]);
 
     publish(&mut chain, 2, &code, &Publication::metadata(genuine, vault(SOURCE)));
-    assert_has(&page(&chain, ""), &["genuine: ", "cause: ", "ABI matches code", &id(2).to_string()]);
+    assert_has(&page(&chain, ""), &["genuine: ", "cause: ", "ABI matches hash", &id(2).to_string()]);
     let source = source_page(&chain, address, "");
     assert_has(&source, &["was not compiled", "&lt;script&gt;alert(1)", "\\u{202e}", "&lt;b&gt;Vault"]);
     assert!(!source.contains("<script>alert") && !source.contains('\u{202e}'));

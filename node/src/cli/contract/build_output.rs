@@ -14,6 +14,8 @@ use serde_json::Value;
 use std::path::{Path, PathBuf};
 
 const ABI_ONLY: &str = "To publish the ABI without sources, pass --abi-only";
+const ENABLE_METADATA: &str = "Add `outputSelection: { \"*\": { \"*\": [\"metadata\"] } }` to the Solidity settings \
+    in Hardhat's configuration, and build again. That does not change the contract's code";
 
 /// Reads only the ABI of an artifact, a metadata file or an ABI file.
 pub(super) fn abi(path: &Path) -> Result<Publication, CliError> {
@@ -32,7 +34,7 @@ pub(super) fn read(path: &Path, root: Option<&Path>) -> Result<Publication, CliE
     let json = if let Some(json) = artifact["rawMetadata"].as_str().or(artifact["metadata"].as_str()) {
         json.to_owned()
     } else if artifact["compiler"].is_object() && artifact["output"].is_object() {
-        text.trim().to_owned()
+        unformatted(text.trim(), &artifact)
     } else if artifact["_format"].as_str().is_some_and(|format| format.starts_with("hh")) {
         let json;
         (json, build) = hardhat_build(&absolute, &artifact)?;
@@ -59,29 +61,44 @@ pub(super) fn read(path: &Path, root: Option<&Path>) -> Result<Publication, CliE
     Ok(Publication::metadata(json, sources))
 }
 
+/// Undoes an editor's formatting of a metadata file, which would change its hash. Solc writes compact, sorted ASCII.
+fn unformatted(text: &str, metadata: &Value) -> String {
+    if text.starts_with(r#"{"compiler":{"#) && text.is_ascii() {
+        return text.to_owned();
+    }
+    let mut sorted = metadata.clone();
+    sorted.sort_all_objects();
+    let escape = |unit: u16| match u8::try_from(unit) {
+        Ok(byte) if byte.is_ascii() => char::from(byte).to_string(),
+        _ => format!("\\u{unit:04x}"),
+    };
+    sorted.to_string().encode_utf16().map(escape).collect()
+}
+
 fn read_json(path: &Path) -> Result<Value, CliError> {
     serde_json::from_str(&read_text(path)?).map_err(|error| CliError::in_file(path, error))
 }
 
 /// Returns the metadata of a Hardhat artifact, and the build information that has the compiler's input.
 fn hardhat_build(path: &Path, artifact: &Value) -> Result<(String, Value), CliError> {
-    let missing = |what: &str| {
-        CliError::Usage(format!(
-            "cannot find {what} for {}. Use the artifact in its place under artifacts/, and compile the project again. \
-             {ABI_ONLY}",
-            path.display()
-        ))
+    let missing = |what: &str, next: &str| {
+        CliError::Usage(format!("cannot find {what} for {}. {next}. {ABI_ONLY}", path.display()))
     };
     let source = artifact["inputSourceName"].as_str().or(artifact["sourceName"].as_str()).unwrap_or_default();
     let name = artifact["contractName"].as_str().unwrap_or_default();
     let metadata =
         |build: &Value| build["output"]["contracts"][source][name]["metadata"].as_str().map(str::to_owned);
-    let file = build_info_path(path, artifact).ok_or_else(|| missing("Hardhat's build information"))?;
+    let file = build_info_path(path, artifact).ok_or_else(|| {
+        missing(
+            "Hardhat's build information",
+            "Build the project, and use the artifact in its place under artifacts/",
+        )
+    })?;
     let build = read_json(&file)?;
     // Hardhat 3 keeps the compiler's output in a second file.
     let output = file.with_extension("output.json");
     let json = if output.is_file() { metadata(&read_json(&output)?) } else { metadata(&build) };
-    Ok((json.ok_or_else(|| missing("solc's metadata"))?, build))
+    Ok((json.ok_or_else(|| missing("solc's metadata", ENABLE_METADATA))?, build))
 }
 
 fn build_info_path(path: &Path, artifact: &Value) -> Option<PathBuf> {

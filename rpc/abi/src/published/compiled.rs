@@ -59,7 +59,9 @@ impl Compiled {
         let output: Value = serde_json::from_slice(output).map_err(unknown)?;
         let mut messages = output["errors"].as_array().into_iter().flatten();
         if let Some(error) = messages.find(|message| message["severity"] == "error") {
-            return Err(PublicationError::new(error["message"].as_str().unwrap_or("it reported an error")));
+            return Err(PublicationError::new(
+                error["message"].as_str().unwrap_or("it reported an error").trim_end_matches('.'),
+            ));
         }
         let (path, name) = published.target();
         let contract = &output["contracts"][path][name];

@@ -119,6 +119,13 @@ impl Metadata {
         let mut settings = self.settings.clone();
         // Solc never records the model checker, which would start other programs.
         settings.retain(|name, _| !matches!(name.as_str(), "compilationTarget" | "modelChecker"));
+        // Without a trailer, solc records the default kind of hash, but rejects it as an input.
+        if let Some(Value::Object(options)) = settings.get_mut("metadata")
+            && options.get("appendCBOR") == Some(&Value::Bool(false))
+            && options.get("bytecodeHash") == Some(&Value::from("ipfs"))
+        {
+            options.remove("bytecodeHash");
+        }
         let (path, name) = self.target();
         let outputs = ["object", "immutableReferences", "linkReferences"];
         let mut outputs = outputs.map(|field| format!("evm.deployedBytecode.{field}")).to_vec();

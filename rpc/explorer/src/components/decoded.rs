@@ -157,7 +157,7 @@ fn arguments(labels: &Labels<'_>, decoded: &Decoded) -> Markup {
 /// Links to the publication of an ABI, and says whether it was checked.
 fn tag(attached: &Attached) -> Markup {
     let (class, text) =
-        if attached.matches_hash { ("tag faint", "ABI matches code") } else { ("tag warn", "unchecked ABI") };
+        if attached.matches_hash { ("tag faint", "ABI matches hash") } else { ("tag warn", "unchecked ABI") };
     html! { a class=(class) href={ (contract_path(attached.contract)) "/source?publisher=" (attached.publisher) } { (text) } }
 }
 
@@ -186,6 +186,7 @@ pub(crate) fn abi_notes(labels: &Labels<'_>) -> Markup {
                 } }
             }
         }
+        @if let Some(error) = &decoder.failure { p.note { "Cannot look up the published ABIs: " (error) "." } }
         @if decoder.is_exhausted() {
             p.note { "This page has reached its limit for decoding, so later items appear in hexadecimal." }
         }

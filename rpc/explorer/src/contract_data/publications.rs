@@ -148,7 +148,9 @@ impl<'a> Finder<'a> {
         if let Some((_, known)) = decoder.abis.iter().find(|(_, known)| known.contract == contract.address) {
             return decoder.abis.push((address, known.clone()));
         }
-        if self.loaded_bytes >= LOADED_BYTES_MAX || decoder.unused.contains(&contract.address) {
+        // An index that is behind makes each lookup wait, so the first failure ends them all.
+        let has_ended = self.loaded_bytes >= LOADED_BYTES_MAX || decoder.failure.is_some();
+        if has_ended || decoder.unused.contains(&contract.address) {
             return;
         }
         match self.find(contract).await {
@@ -159,7 +161,8 @@ impl<'a> Finder<'a> {
                     .push((address, Attached::new(contract.address, used.publisher, matches_hash, used.abi)));
             }
             Ok(found) if !found.publishers.is_empty() => decoder.unused.push(contract.address),
-            _ => {}
+            Ok(_) => {}
+            Err(error) => decoder.failure = Some(error),
         }
     }
 }

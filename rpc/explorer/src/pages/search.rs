@@ -91,6 +91,12 @@ pub(crate) async fn page(
     Ok((status, layout::page(title, &body)).into_response())
 }
 
+/// Serves the paths with which wallets link to an explorer (EIP-3091), such as `/tx/{hash}`.
+#[cfg(feature = "v0_5")]
+pub(crate) async fn wallet_link(crate::extractors::Segment(text): crate::extractors::Segment) -> Redirect {
+    Redirect::to(&crate::filters::Filters::default().with("q", text).url("/explorer/search"))
+}
+
 /// Names the kind of item whose page is at `place`.
 fn kind(place: &str) -> &'static str {
     match place.split('/').next() {
