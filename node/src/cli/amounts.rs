@@ -194,7 +194,7 @@ impl Units {
                 let word = |(name, value): (&String, &Value)| {
                     let amount = value.as_str().and_then(|text| text.parse().ok()).map(Amount);
                     let word = match (name.as_str(), amount, asset, &new) {
-                        ("amount" | "at_least", Some(amount), Some(asset), _) => {
+                        ("amount" | "at_least" | "before" | "after", Some(amount), Some(asset), _) => {
                             Some(self.words(asset, amount))
                         }
                         ("supply" | "supply_max", Some(amount), _, Some(unit)) => Some(unit.count(amount)),
@@ -291,6 +291,16 @@ impl AssetArg {
                 assets.iter().map(choice).collect::<Vec<_>>().join("\n"),
                 if page.next.is_some() { "\nList the others with: quorate query assets" } else { "" }
             ))),
+        }
+    }
+
+    /// Returns the id of an asset that `issuer` has created. It follows from the symbol, so no node is asked.
+    pub(crate) fn of_issuer(&self, issuer: AccountId) -> Result<AssetId, CliError> {
+        match self {
+            Self::Id(id) => Ok(*id),
+            Self::Symbol(symbol) => quorate_types::codec::Text::new(symbol.as_str())
+                .map(|symbol| quorate_types::state::asset_id(issuer, &symbol))
+                .map_err(|error| CliError::Usage(format!("invalid asset symbol: {error}"))),
         }
     }
 

@@ -12,7 +12,7 @@ use quorate_platform::{ErrorContext, PlatformError};
 use quorate_rpc_client::types::movements::display_text;
 use quorate_rpc_client::types::statement::{Csv, Line, Statement};
 use quorate_types::text::{is_hidden, shown};
-use quorate_types::{AccountId, Amount, TimestampMs};
+use quorate_types::{AccountId, Address, Amount, TimestampMs};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::io::{ErrorKind, Write};
@@ -255,10 +255,14 @@ impl Writer<'_> {
         let time = line.timestamp_ms.utc();
         let amount =
             format!("{}{}", if line.credit { '+' } else { '-' }, line.amount.with_decimals(decimals));
-        let counterparty = line.counterparty.map(AccountId::bech32m);
+        // Users know a wallet or a contract by its Ethereum address.
+        let name = |account: AccountId| {
+            account.wallet_address().map_or_else(|| account.bech32m(), Address::checksummed)
+        };
+        let counterparty = line.counterparty.map(name);
         let counterparty =
             counterparty.as_deref().unwrap_or(if line.contract { "(contract call)" } else { "" });
-        let rest = format!("{counterparty}  {}", display_text(&line.memo));
+        let rest = format!("{counterparty:ADDRESS_COLUMNS$}  {}", display_text(&line.memo));
         self.row([
             time.get(..19).unwrap_or(&time),
             line.kind(),

@@ -99,13 +99,17 @@ fn an_address_leads_to_its_owner_once_it_is_linked() {
         0,
         Instruction::CreateAsset { symbol, decimals: 2, rules, supply_max: None, supply: Amount(1) },
     );
+    let token = asset_address(asset);
+    assert_eq!(look_up(&chain, json!(asset)), json!([token, null, asset, false, false]));
+    assert_eq!(look_up(&chain, json!(token)), json!([token, null, null, false, false]));
     chain.send(0, Instruction::LinkAddress { kind: LinkKind::Asset, id: Digest(asset.0) });
     chain.send(0, Instruction::LinkAddress { kind: LinkKind::Account, id: Digest(id(1).0) });
     for address in [json!(id(1)), json!(reserved)] {
         assert_eq!(look_up(&chain, address), json!([reserved, id(1), null, true, false]));
     }
-    let token = asset_address(asset);
-    assert_eq!(look_up(&chain, json!(token)), json!([token, null, asset, true, false]));
+    for address in [json!(asset), json!(token)] {
+        assert_eq!(look_up(&chain, address), json!([token, null, asset, true, true]));
+    }
     assert_eq!(chain.refusal("ethereum_address", &json!({ "address": "0x12" })), "bad_parameters");
 }
 

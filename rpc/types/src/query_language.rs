@@ -81,7 +81,7 @@ impl Filter {
         }
         receipt.events.iter().any(|event| {
             self.event.as_deref().is_none_or(|name| name == event.name())
-                && self.asset.is_none_or(|asset| concerns(event, asset))
+                && self.asset.is_none_or(|asset| concerns(event, asset, &touched))
                 && self
                     .data
                     .as_ref()
@@ -138,13 +138,21 @@ impl Filter {
     }
 }
 
-/// Returns whether an event names an asset, or reports that a contract call changed a balance of it.
-fn concerns(event: &Event, asset: AssetId) -> bool {
-    #[cfg(feature = "v0_5")]
-    if event.balance_changes().iter().any(|change| change.asset == asset) {
-        return true;
+/// Returns whether an event names an asset, or reports that a contract call changed a balance of it. One call can move
+/// several assets, so it must have changed this asset's balance for each of the `holders`.
+#[cfg_attr(not(feature = "v0_5"), allow(unused_variables, reason = "only contract calls need the holders"))]
+fn concerns(event: &Event, asset: AssetId, holders: &[&AccountId]) -> bool {
+    match event {
+        #[cfg(feature = "v0_5")]
+        Event::ContractRan { balances, .. } => {
+            let changed =
+                || balances.iter().filter(|change| change.asset == asset).map(|change| change.account);
+            changed().next().is_some() && holders.iter().all(|holder| changed().any(|one| one == **holder))
+        }
+        #[cfg(feature = "v0_5")]
+        Event::AddressLinked { address, id } => address.is_asset() && id.0 == asset.0,
+        _ => event.asset() == Some(asset),
     }
-    event.asset() == Some(asset)
 }
 
 /// A condition that has one value.

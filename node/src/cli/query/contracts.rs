@@ -31,6 +31,7 @@ pub(super) fn address(view: &EthereumAddressView, _: &Units) -> String {
     let linked = match (view.ethereum_address.is_reserved(), view.linked) {
         (false, _) => "not needed",
         (true, true) => "yes",
+        (true, false) if view.ethereum_address.is_asset() => "no, so contracts cannot use the asset",
         (true, false) => "no, so the Ethereum address cannot receive payments",
     };
     let owner = match view.asset {
@@ -45,6 +46,12 @@ pub(super) fn address(view: &EthereumAddressView, _: &Units) -> String {
         ("linked", linked.to_owned()),
         ("contract", contract),
     ])
+}
+
+/// Returns the row that shows an asset's ERC-20 address.
+pub(super) fn token_row(view: &EthereumAddressView) -> (&'static str, String) {
+    let link = if view.linked { "linked" } else { "not linked" };
+    ("ERC-20", format!("{}, {link}", view.ethereum_address.checksummed()))
 }
 
 /// Returns the rows that describe a transaction's Ethereum hash, its keys other than Ed25519, and its contract calls.

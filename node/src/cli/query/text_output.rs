@@ -159,19 +159,21 @@ pub(super) fn nonces(view: &PendingNonceView) -> String {
     table(&rows) + advice
 }
 
-pub(super) fn asset(asset: &AssetView, _: &Units) -> String {
+pub(super) fn asset(asset: &AssetView, token: Option<(&'static str, String)>) -> String {
     let unit = Unit { symbol: asset.symbol.to_string(), decimals: asset.decimals };
     let issuer = asset.issuer.map_or_else(|| "the genesis document".to_owned(), AccountId::bech32m);
     let most = asset
         .supply_max
         .map_or_else(|| "no maximum".to_owned(), |max| format!("at most {}", unit.count(max)));
-    table(&[
+    let mut rows = vec![
         ("asset", asset.id.to_string()),
         ("symbol", asset.symbol.to_string()),
         ("issuer", issuer),
         ("supply", format!("{}, {most}", unit.count(asset.supply))),
         ("decimals", asset.decimals.to_string()),
-    ])
+    ];
+    rows.extend(token);
+    table(&rows)
 }
 
 /// Text as it is, with whatever is hidden in it written out; other bytes in hex.
