@@ -21,6 +21,7 @@ from pathlib import Path
 from urllib.parse import quote, urlencode
 
 from devnet import NATIVE, Devnet, free_ports, started, until
+from ethereum import account_of
 from workload import COMPANIES, Workload, step
 
 #: Elements that the explorer never uses, and that the hostile names, symbols and memos contain.
@@ -36,8 +37,9 @@ class Cell:
     links: list[str] = field(default_factory=list)
 
     def last_id(self) -> str | None:
-        """Returns the id at the end of the first link, if there is one."""
-        return self.links[0].rsplit("/", 1)[1] if self.links else None
+        """Returns the id at the end of the first link, if there is one. For a contract, that is the id of its account."""
+        last = self.links[0].rsplit("/", 1)[1] if self.links else None
+        return account_of(last.lower()) if last and last.startswith("0x") else last
 
     def units(self) -> int:
         """Returns the amount at the start of the cell, in the asset's smallest unit."""
@@ -147,6 +149,9 @@ def check_accounts(net: Devnet, workload: Workload) -> None:
     middle = net.height() // 3
     # In this batch, the second member takes part, but only others move the first asset.
     payees = {NATIVE: workload.members[1], next(iter(workload.issuers)): workload.members[2]}
+    # The workload may have spent the sender's whole balances.
+    workload.must(workload.admin, step("transfer", to=workload.members[0], asset=NATIVE, amount=100, memo=b""))
+    workload.must(workload.members[0], step("mint", asset=next(iter(workload.issuers)), to=workload.members[0], amount=1))
     workload.must(workload.members[0], *(step("transfer", to=to, asset=asset, amount=1, memo=b"") for asset, to in payees.items()))
     for member in workload.members[1::4]:
         path = f"accounts/{member.address}"

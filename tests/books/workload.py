@@ -275,7 +275,8 @@ class Workload:
         if kind == "transfer":
             # The memo of the native transfer must not end up on the movement of the call.
             transfer = call(token_of(asset), calldata("transfer(address,uint256)", address, amount))
-            return Draft(sender, [transfer, self.payment(sender, other)], token_transfers=[(sender.address, payee, asset, amount)])
+            fee = step("transfer", to=other, asset=NATIVE, amount=1, memo=self.text())
+            return Draft(sender, [transfer, fee], token_transfers=[(sender.address, payee, asset, amount)])
         # The owner is debited in another account's transaction, which the proof of its statement must count.
         spender, owner = (self.net.call("ethereum_address", address=one.address)["ethereum_address"] for one in (sender, other))
         approve = call(token_of(asset), calldata("approve(address,uint256)", spender, amount), actor=other)
