@@ -8,7 +8,7 @@ from network import WORK, Devnet, run
 @pytest.fixture(scope="session")
 def devnet(tmp_path_factory):
     """Four validators, for the tests that stop none. Each test uses accounts of its own."""
-    with Devnet(tmp_path_factory.mktemp("devnet"), 4) as devnet:
+    with Devnet(tmp_path_factory.mktemp("devnet"), 4, ethereum=True) as devnet:
         yield devnet
 
 

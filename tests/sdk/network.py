@@ -22,6 +22,7 @@ ROOT = Path(__file__).resolve().parents[2]
 PROGRAM = Path(os.environ["QUORATE_PROGRAM"])
 WORK = Path(os.environ["QUORATE_SDK_WORK"])
 TYPESCRIPT = ROOT / "rpc/sdk/typescript"
+VAULT = ROOT / "tests/sdk/contracts/Vault.json"
 #: The other tests use ports from 11,000 upwards.
 _ports = iter(range(9_000, 11_000, 20))
 
@@ -62,10 +63,12 @@ def run(*command, check=True, timeout=300, **options):
 class Devnet:
     """A devnet in `.quorate/devnet` of a directory. It stops at the end of a `with` block."""
 
-    def __init__(self, directory, validators, *options):
+    def __init__(self, directory, validators, *options, ethereum=False):
         self.directory, self.port = directory, free_ports()
         self.home, log = directory / ".quorate/devnet", directory / "devnet.log"
         self.urls = [f"http://127.0.0.1:{self.port + 2 * index}" for index in range(validators)]
+        self.ethereum = f"http://127.0.0.1:{self.port + 10}" if ethereum else None
+        options = [*options, "--ethereum-port", str(self.port + 10)] if ethereum else options
         self.genesis = self.home / "genesis.json"
         self.keys = [self.home / f"accounts/demo-{number}.json" for number in (1, 2)]
         with log.open("w") as output:

@@ -1,11 +1,14 @@
 /** An account that signs and sends transactions. */
 import type * as api from "./api.js";
 import type { Client } from "./client.js";
+import { type CallOptions, type Contract, type DeployOptions, succeeded } from "./contract.js";
 import { checkNames } from "./core.js";
 import type { Driver } from "./driver.js";
 import { type ErrorDetails, QuorateError } from "./errors.js";
+import { NativeProvider } from "./provider.js";
 import { Receipt } from "./records.js";
 import type { Signer } from "./signers.js";
+import type { CompilerOutput, SolidityArgument } from "./solidity.js";
 import { transfer } from "./steps.js";
 import { TransactionFile } from "./transaction-file.js";
 import type { Address, AddressLike, Amount, Asset } from "./values.js";
@@ -75,6 +78,30 @@ export class Account {
    */
   async send(steps: api.StepInput[], options: SendOptions = {}): Promise<Receipt> {
     return new Receipt(this.#client, await this.#run("send", argumentsOf(steps, options), options.coSigners));
+  }
+
+  /** Calls a function of a contract, as {@link send} does. If the contract reverts, the error's `revert` has the reason. */
+  async call(contract: Contract, name: string, args: SolidityArgument[] = [], options: CallOptions & SendOptions = {}): Promise<Receipt> {
+    checkNames(options, ["value", "gas", "idempotencyKey", "validUntil", "sponsor", "coSigners"]);
+    const { value, gas, ...rest } = options;
+    return this.#sendCall(contract, contract.step(name, args, { value, gas }), rest);
+  }
+
+  /** Deploys an artifact of Hardhat or Foundry through the CREATE2 factory, which is the constructor's `msg.sender`. */
+  async deploy(artifact: CompilerOutput, args: SolidityArgument[] = [], options: DeployOptions & SendOptions = {}): Promise<{ contract: Contract; receipt: Receipt }> {
+    checkNames(options, ["salt", "value", "gas", "idempotencyKey", "validUntil", "sponsor", "coSigners"]);
+    const { salt, value, gas, ...rest } = options;
+    const { contract, step } = this.#client.deployment(artifact, args, { salt, value, gas });
+    return { contract, receipt: await this.#sendCall(contract, step, rest) };
+  }
+
+  async #sendCall({ abi }: Contract, step: api.StepInput, options: SendOptions): Promise<Receipt> {
+    return new Receipt(this.#client, succeeded(await this.#run("send_call", { ...argumentsOf([step], options), abi }, options.coSigners)));
+  }
+
+  /** Returns an EIP-1193 provider that sends as this account, for viem's `custom` transport or ethers' `BrowserProvider`. */
+  provider(): NativeProvider {
+    return new NativeProvider((request) => this.#run("ethereum_request", { request }));
   }
 
   /** Sends many transactions much faster than {@link send}, and returns the receipt or the error of each, in the same order. */

@@ -566,11 +566,11 @@ export interface EthereumAddressViewAnswer {
   ethereum_address: Address;
   /** The account at the address, or `null` if it does not exist or the reserved address in the request is not linked to an account. */
   account: AccountId | null;
-  /** The asset to which the address is linked, or `null`. */
+  /** The asset whose id is in the request or to which the address is linked, or `null`. */
   asset: AssetId | null;
   /** Whether the Ethereum address leads to its owner. A reserved address does so only after `link_address` or the owner's first `call_contract`. The address of a wallet or contract always does. */
   linked: boolean;
-  /** The Keccak-256 hash of the contract's code, or `null` if the address is not a contract. */
+  /** The Keccak-256 hash of the contract's code, or `null` if the address is neither a contract nor a linked asset. */
   code_hash: Word | null;
   /** The height of the block whose resulting state was read. */
   height: Height;
@@ -596,6 +596,24 @@ export type AssetId = string;
 
 /** A 32-byte big-endian EVM word. */
 export type Word = string;
+
+/** The response to a state query. */
+export interface ContractCodeViewAnswer {
+  /** The address in the request. */
+  address: Address;
+  /** The Keccak-256 hash of the code, or `null` if the address is not a contract. */
+  code_hash: Word | null;
+  /** The code, in hexadecimal. */
+  code: string;
+  /** The height of the block whose resulting state was read. */
+  height: Height;
+  /** The timestamp of the block whose resulting state was read, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
+  age_ms: number;
+  /** The proof of the data. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+}
 
 /** The response to a state query. */
 export interface ValidatorsViewAnswer {
@@ -1292,6 +1310,67 @@ export interface CommittedView {
   receipt: ReceiptView;
 }
 
+/** The internal calls of a transaction, as returned by `trace_tx`. */
+export interface TraceView {
+  /** The transaction's id. */
+  id: TransactionId;
+  /** The height of the transaction's block. */
+  height: Height;
+  /** The transaction's position in its block, starting at 0. */
+  index: number;
+  /** The party that you must trust for this response. */
+  trust: Trust;
+  /** The cause of the transaction's failure, or `null` if it succeeded. A failure undoes all steps, including those whose frames succeeded. */
+  error: string | null;
+  /** The instructions that ran in the EVM, in order. */
+  steps: Array<StepTrace>;
+}
+
+/** The frames of one `ethereum` or `call_contract` instruction. */
+export interface StepTrace {
+  /** The instruction's position in the transaction, starting at 0. */
+  step: number;
+  /** The frames in the order of their start. A frame's caller is the nearest earlier frame with a lower depth. */
+  frames: Array<Frame>;
+}
+
+/** One call, creation or self-destruction in a trace. */
+export interface Frame {
+  /** The number of callers above the frame. It is 0 for the first frame of a step. */
+  depth: number;
+  /** The operation that started the frame. */
+  kind: FrameKind;
+  /** The address that executed the operation. */
+  from: Address;
+  /** The address whose code ran, the new contract, or the heir of a self-destruction. It is `null` for a failed creation. */
+  to: Address | null;
+  /** The value of `CALLVALUE`, or the balance that a self-destruction moved, as a 256-bit word. */
+  value: Word;
+  /** The gas limit. For the first frame, it is that of the instruction. */
+  gas: number;
+  /** The gas that the frame and its callees used. For the first frame, it includes the intrinsic gas and refunds. */
+  gas_used: number;
+  /** The call data or the init code. */
+  input: string;
+  /** The returned data, the revert data or the new code. */
+  output: string;
+  /** The cause of the frame's failure, or `null` if it succeeded. */
+  error: string | null;
+  /** The frame's own logs. The list is empty if a failure has undone them. */
+  logs: Array<FrameLog>;
+}
+
+/** The operation that started a frame. */
+export type FrameKind = "call" | "staticcall" | "delegatecall" | "callcode" | "create" | "create2" | "selfdestruct";
+
+/** A log with its place among the calls of its frame. */
+export interface FrameLog {
+  /** The number of frames that the log's frame had started before it. */
+  position: number;
+  /** The log. */
+  log: Log;
+}
+
 /** An account's nonces, as returned by `pending_nonce`. */
 export interface PendingNonceView {
   /** The account's next nonce after the latest committed block. */
@@ -1722,6 +1801,28 @@ export interface DataRow {
   written: Height;
 }
 
+/** One page of a list. */
+export interface PublisherRowPage {
+  /** The items. A page can be short or empty although more follow. */
+  items: Array<PublisherRow>;
+  /** The cursor of the next page, or `null` if this is the last one. */
+  next: string | null;
+  /** The height of the latest block that the page takes into account. */
+  height: Height;
+  /** The first block that the node can search. It is present only if earlier blocks are missing from the results, because they are pruned or not indexed. */
+  first_block?: Height | null;
+  /** Always `node`, because nothing proves that the list is correct and complete. */
+  trust: Trust;
+}
+
+/** An account that has published an ABI or sources. */
+export interface PublisherRow {
+  /** The account whose namespace holds the publication. */
+  publisher: AccountId;
+  /** The height at which the publication was last changed. */
+  written: Height;
+}
+
 /** An attestation with the signature of the validator that made it. */
 export interface SignedAttestation {
   /** The signed statement. */
@@ -1768,6 +1869,48 @@ export interface Written {
   value: string;
   /** The height of the block that last wrote the entry. */
   written: Height;
+}
+
+/** The response to a state query. */
+export interface ContractStorageViewAnswer {
+  /** The address in the request. */
+  address: Address;
+  /** The Keccak-256 hash of the contract's code, or `null` if the address is not a contract. */
+  code_hash: Word | null;
+  /** One item for each requested slot, in the order of the request. */
+  slots: Array<SlotView>;
+  /** The height of the block whose resulting state was read. */
+  height: Height;
+  /** The timestamp of the block whose resulting state was read, in Unix milliseconds. */
+  timestamp_ms: TimestampMs;
+  /** The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare `timestamp_ms` with your own clock if you do not trust the node. */
+  age_ms: number;
+  /** The proof of the data. It is present only if the request set `prove`. */
+  proof?: Proof | null;
+}
+
+/** A storage slot with its value. */
+export interface SlotView {
+  /** The slot's number. */
+  slot: Word;
+  /** The slot's value, which is zero if the slot is empty. */
+  value: Word;
+}
+
+/** The result of a call, as returned by `contract_read`. */
+export interface ContractReadView {
+  /** The height of the block in whose resulting state the call ran. */
+  height: Height;
+  /** The party that you must trust for this response. */
+  trust: Trust;
+  /** Whether the call succeeded. */
+  success: boolean;
+  /** The cause of the call's failure, or `null` if it succeeded. */
+  error: string | null;
+  /** The returned data or the revert data, in hexadecimal. The gas limit keeps it below 4 MiB. */
+  output: string;
+  /** The gas that the call used. */
+  gas_used: number;
 }
 
 /** A transaction as JSON and as bytes, as returned by `prepare_tx` and `decode_tx`. */
@@ -1921,6 +2064,40 @@ export interface BroadcastTxSyncRequest {
 export interface CheckTxRequest {
   /** The binary encoding of the signed transaction, in hexadecimal. */
   tx: string;
+}
+
+/** Runs a contract call without changing the state, and returns its output. The result has no proof. */
+export interface ContractReadRequest {
+  /** The contract's Ethereum address. With `null`, the input runs as init code. */
+  address?: string | null;
+  /** The call data, in hexadecimal. */
+  input: string;
+  /** The caller's Ethereum address. The default is address 0. */
+  from?: string | null;
+  /** The native units that the call sends. */
+  value?: string;
+  /** The gas limit. The default and the maximum are those of `eth_call`. */
+  gas?: number | null;
+  /** The height of the block in whose resulting state the call runs. The default is the latest block. */
+  height?: number | "latest";
+  /** The height that the node must have committed before it responds. */
+  min_height?: number | null;
+}
+
+/** Returns up to 200 storage slots of a contract or linked asset, read at one height and covered by one proof. */
+export interface ContractStorageRequest {
+  /** The contract's Ethereum address. */
+  address: string;
+  /** The slots, each as `0x` and 64 hexadecimal digits. */
+  slots: Array<string>;
+  /** The height of the block whose resulting state is read. The default is the latest block. A node keeps only the most recent states, unless it has `history` turned on. */
+  height?: number | "latest";
+  /** Whether to include a proof in the response. */
+  prove?: boolean;
+  /** The height that the node must have committed before it responds. If it does not get there in time, the query fails with `behind`. */
+  min_height?: number | null;
+  /** The maximum age of the block in milliseconds. If the block is older, the query fails with `stale`. */
+  max_age_ms?: number | null;
 }
 
 /** Returns up to 32 data entries of one namespace, read at the same height and covered by one proof. */
@@ -2994,8 +3171,14 @@ export interface Methods {
   consensus_params: { params: { height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: ParametersAnswer };
   /** Returns the current consensus view, the voting validators and the blocks that are being voted on. */
   consensus_state: { params: Record<string, never>; result: ConsensusView };
+  /** Returns the code of a contract or linked asset. The code is empty if the address is neither. */
+  contract_code: { params: { address: string; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: ContractCodeViewAnswer };
+  /** Runs a contract call without changing the state, and returns its output. The result has no proof. */
+  contract_read: { params: { address?: string | null; input: string; from?: string | null; value?: string; gas?: number | null; height?: number | "latest"; min_height?: number | null }; result: ContractReadView };
   /** Returns the contract mode and the EVM chain id. */
   contract_settings: { params: { height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: ContractSettingsViewAnswer };
+  /** Returns up to 200 storage slots of a contract or linked asset, read at one height and covered by one proof. */
+  contract_storage: { params: { address: string; slots: Array<string>; height?: number | "latest"; min_height?: number | null; max_age_ms?: number | null }; result: ContractStorageViewAnswer };
   /** Returns a data entry, which is a value stored under a key in an account's namespace. */
   data: { params: { namespace: AddressLike; key: string; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: DataViewAnswer };
   /** Returns up to 32 data entries of one namespace, read at the same height and covered by one proof. */
@@ -3006,7 +3189,7 @@ export interface Methods {
   document: { params: { account: AddressLike; digest: string; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: DocumentViewAnswer };
   /** Lists the epochs, newest first, each with its validators and the validator set change that started it. */
   epochs: { params: { before?: number; per_page?: number }; result: EpochsView };
-  /** Returns an account's Ethereum address or the owner of an Ethereum address, and whether it is linked or a contract. */
+  /** Returns the Ethereum address of an account or asset, or the owner of one, and whether it is linked or a contract. */
   ethereum_address: { params: { address: AddressLike; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: EthereumAddressViewAnswer };
   /** Returns the type, size and digest of a file, directory or symbolic link in a shared folder. */
   file: { params: { folder: AddressLike; path?: string; height?: number | "latest"; min_height?: number; max_age_ms?: number }; result: FileViewAnswer };
@@ -3032,8 +3215,10 @@ export interface Methods {
   list_holders: { params: { id: string; order?: "asc" | "desc" | null; cursor?: string; limit?: number }; result: HolderRowPage };
   /** Lists the organisations by id. */
   list_organisations: { params: { order?: "asc" | "desc" | null; cursor?: string; limit?: number }; result: OrganisationViewPage };
-  /** Lists committed transactions with their amounts and memos, by period, account, asset, memo or document. */
-  list_transactions: { params: { account?: AddressLike; sender?: AddressLike; receiver?: AddressLike; asset?: string; memo?: string; digest?: string; from?: string; to?: string; order?: "asc" | "desc" | null; cursor?: string; limit?: number }; result: TransactionRowPage };
+  /** Lists the accounts that have published an ABI or sources for a contract's code, by address. Nothing is checked. */
+  list_publishers: { params: { code_hash: string; order?: "asc" | "desc" | null; cursor?: string; limit?: number }; result: PublisherRowPage };
+  /** Lists committed transactions with their amounts and memos, by period, account, asset, memo, document or contract. */
+  list_transactions: { params: { account?: AddressLike; sender?: AddressLike; receiver?: AddressLike; asset?: string; memo?: string; digest?: string; contract?: string; topic?: string; from?: string; to?: string; order?: "asc" | "desc" | null; cursor?: string; limit?: number }; result: TransactionRowPage };
   /** Lists the peers that the node is connected to. */
   net_info: { params: Record<string, never>; result: NetInfoView };
   /** Returns the number of transactions in the node's mempool. */
@@ -3070,6 +3255,8 @@ export interface Methods {
   status: { params: Record<string, never>; result: Status };
   /** Returns the range of blocks and the state snapshots that the node stores, and its sync progress. */
   sync: { params: Record<string, never>; result: SyncView };
+  /** Executes a committed transaction again and returns its internal calls. The result has no proof. */
+  trace_tx: { params: { id: string }; result: TraceView };
   /** Returns a committed transaction and its receipt. */
   tx: { params: { id: string }; result: TransactionAnswerAnswer };
   /** Searches for committed transactions that match a query, newest first. */
@@ -3090,6 +3277,7 @@ export interface Lists {
   list_data: DataRow;
   list_holders: HolderRow;
   list_organisations: OrganisationView;
+  list_publishers: PublisherRow;
   list_transactions: TransactionRow;
   statement: Line;
 }

@@ -3,6 +3,7 @@ import { Account } from "./account.js";
 import type * as api from "./api.js";
 import { toHex } from "./bytes.js";
 import { type Checkpoint, FileCheckpoint } from "./checkpoints.js";
+import { Contract, type DeployOptions, deployment } from "./contract.js";
 import { Core, checkNames } from "./core.js";
 import { Driver } from "./driver.js";
 import { InvalidInput, Rejected, Unavailable } from "./errors.js";
@@ -10,6 +11,7 @@ import type { NodeOptions, TlsOptions } from "./platform.js";
 import { type GenesisSource, Proof, genesisHex } from "./proof.js";
 import { Receipt, TransactionEvent } from "./records.js";
 import { Signer } from "./signers.js";
+import type { CompilerOutput, SolidityArgument } from "./solidity.js";
 import { Statement, type StatementJson, type StatementOptions } from "./statement.js";
 import { Description, type TransactionFile } from "./transaction-file.js";
 import { Address, type AddressLike, Amount, Asset, type AssetJson, assetId } from "./values.js";
@@ -19,6 +21,8 @@ export interface ClientOptions {
   genesis?: GenesisSource;
   /** A recent validator set (`EPOCH:HASH`) from a source that you trust, which protects against stolen keys of earlier epochs. */
   trustedCheckpoint?: string;
+  /** The URL of a node's Ethereum API, which only `Account.provider` needs. */
+  ethereum?: string | NodeOptions;
   /** The API token for the nodes that are given only by their URL. */
   token?: string;
   /** The TLS settings for the nodes that are given only by their URL. */
@@ -59,18 +63,21 @@ export class Client {
   readonly #driver: Driver;
 
   constructor(nodes: string | (string | NodeOptions)[], options: ClientOptions = {}) {
-    checkNames(options, ["genesis", "trustedCheckpoint", "token", "tls", "timeoutMs", "requestTimeoutMs"]);
-    const known = [nodes].flat().map((node) => (typeof node === "string" ? { url: node, token: options.token, tls: options.tls } : node));
+    checkNames(options, ["genesis", "trustedCheckpoint", "ethereum", "token", "tls", "timeoutMs", "requestTimeoutMs"]);
+    const complete = (node: string | NodeOptions): NodeOptions => (typeof node === "string" ? { url: node, token: options.token, tls: options.tls } : node);
+    const known = [nodes].flat().map(complete);
+    const ethereum = options.ethereum === undefined ? [] : [complete(options.ethereum)];
     const core = new Core();
     core.run("connect", {
       urls: known.map((node) => node?.url),
+      ethereum: ethereum[0]?.url,
       genesis: options.genesis === undefined ? undefined : genesisHex(options.genesis),
       trusted_checkpoint: options.trustedCheckpoint,
       timeout_ms: options.timeoutMs,
       request_timeout_ms: options.requestTimeoutMs,
     });
     this.native = new Asset(core.run("native") as AssetJson);
-    this.#driver = new Driver(core, known);
+    this.#driver = new Driver(core, [...known, ...ethereum]);
   }
 
   /** Calls a method of the API. Those that have proofs, except `statement`, are verified if the client has a genesis document. */
@@ -122,6 +129,20 @@ export class Client {
       throw new InvalidInput("an account needs a signer, such as `await Signer.fromFile(PATH)`");
     }
     return new Account(this, this.#driver, all, new Address(address ?? all[0]));
+  }
+
+  /**
+   * Returns the contract at an address, or the ERC-20 token of a linked asset, which needs no ABI. The default storage layout
+   * is the one in the artifact, if `abi` is an artifact that has one.
+   */
+  contract(address: string | Asset, abi?: CompilerOutput, options: { layout?: CompilerOutput } = {}): Contract {
+    checkNames(options, ["layout"]);
+    return new Contract(this.#driver, address, abi, options.layout);
+  }
+
+  /** Returns the contract that an artifact will become, and the step that deploys it, for `send` or `prepare`. */
+  deployment(artifact: CompilerOutput, args: SolidityArgument[] = [], options: DeployOptions & { actor?: AddressLike } = {}): { contract: Contract; step: api.StepInput } {
+    return deployment(this.#driver, artifact, args, options);
   }
 
   /** Looks up the asset that `issuer` created with this symbol. */

@@ -1,6 +1,7 @@
 /** The SDK's errors. Each one states whether it is safe to repeat the call that threw it. */
 import type { ReceiptView, TransactionAnswer } from "./api.js";
 import { fromHex } from "./bytes.js";
+import { type Decoded, fromCore } from "./decoded.js";
 
 /** An error as the WebAssembly core reports it. */
 export interface ErrorDetails {
@@ -13,6 +14,8 @@ export interface ErrorDetails {
   data: Record<string, unknown> | null;
   transaction: { id: string; nonce: number; tx: string } | null;
   receipt: TransactionAnswer | null;
+  revert?: object | null;
+  revert_data?: string | null;
 }
 
 /** The base class of all errors of the SDK. */
@@ -35,6 +38,8 @@ export class QuorateError extends Error {
   readonly transaction?: Uint8Array;
   /** The first 1,024 bytes of the data with which a contract reverted. */
   readonly revertData?: Uint8Array;
+  /** The decoded error with which a contract reverted in `Account.call` or `Contract.read`. */
+  readonly revert?: Decoded;
 
   constructor(message: string, details: Partial<ErrorDetails> = {}) {
     super(message);
@@ -48,7 +53,9 @@ export class QuorateError extends Error {
     this.nonce = details.transaction?.nonce;
     this.transaction = details.transaction ? fromHex(details.transaction.tx) : undefined;
     const failure = (this.data as { receipt?: ReceiptView } | undefined)?.receipt?.events.find((event) => event.type === "contract_failed");
-    this.revertData = failure && fromHex(failure.revert_data);
+    const revertData = details.revert_data ?? failure?.revert_data;
+    this.revertData = revertData === undefined ? undefined : fromHex(revertData);
+    this.revert = details.revert ? (fromCore(details.revert) as Decoded) : undefined;
   }
 
   /** Converts an error of the WebAssembly core. */

@@ -1,8 +1,11 @@
 /** Proofs that can be saved and verified offline. */
 import { decoder, toBytes, toHex } from "./bytes.js";
-import { shared } from "./core.js";
+import { checkNames, shared } from "./core.js";
+import { type DecodedLog, fromCore } from "./decoded.js";
 import { MIB, files } from "./platform.js";
+import { type CompilerOutput, type SolidityArgument, type Variable, compilerText, toCore } from "./solidity.js";
 import { Statement, type StatementJson } from "./statement.js";
+import type { Asset } from "./values.js";
 
 /** The genesis document, as its JSON text or bytes or, in Node.js, as the path of its file. */
 export type GenesisSource = string | Uint8Array;
@@ -21,6 +24,36 @@ export interface ProvenResponse {
   value: unknown;
   height: number;
   timestamp_ms: number;
+}
+
+/** The facts that the verifier of a contract's proof supplies, because a proof file could lie about them. */
+export interface ContractTrust {
+  /** The contract or linked asset that the proof must be about. */
+  address: string | Asset | { readonly address: string };
+  trustedCheckpoint?: string;
+}
+
+/** The code at an address. Without a contract, `code` is `0x` and `codeHash` is `null`. */
+export interface ProvenCode {
+  address: string;
+  code: string;
+  codeHash: string | null;
+  height: number;
+  timestampMs: number;
+}
+
+/** The decoded logs that one contract emitted in a transaction. */
+export interface ProvenLogs {
+  transactionId: string;
+  logs: DecodedLog[];
+  height: number;
+  timestampMs: number;
+}
+
+/** Converts a result of the core, whose own fields have names in snake case. */
+export function resultFromCore(result: unknown): unknown {
+  const camel = (name: string): string => name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase());
+  return Object.fromEntries(Object.entries(result as object).map(([name, value]) => [camel(name), fromCore(value)]));
 }
 
 /** A response with its proof, in the file format of `quorate proof verify`. */
@@ -51,6 +84,30 @@ export class Proof {
   verifyStatement(genesis: GenesisSource, trustedCheckpoint?: string): Statement {
     const args = { proof: toHex(this.content), genesis: genesisHex(genesis), trusted_checkpoint: trustedCheckpoint };
     return new Statement(shared().run("verify_statement", args) as StatementJson);
+  }
+
+  #verifyContract(operation: string, genesis: GenesisSource, { address, trustedCheckpoint }: ContractTrust, more: object): unknown {
+    const args = { proof: toHex(this.content), genesis: genesisHex(genesis), trusted_checkpoint: trustedCheckpoint };
+    return resultFromCore(shared().run(operation, { ...args, contract: toCore((address as { address?: string } | undefined)?.address ?? address), ...more }));
+  }
+
+  /** Verifies the value of a storage variable. The slot is computed from your `layout`, which a linked asset does not need. */
+  verifyVariable(genesis: GenesisSource, options: ContractTrust & { layout?: CompilerOutput; name: string; keys?: SolidityArgument[] }): Variable {
+    checkNames(options, ["address", "layout", "name", "keys", "trustedCheckpoint"]);
+    const { layout, name, keys = [] } = options;
+    return this.#verifyContract("verify_variable", genesis, options, { layout: compilerText(layout), name, keys: toCore(keys) }) as Variable;
+  }
+
+  /** Verifies the code at an address. */
+  verifyCode(genesis: GenesisSource, options: ContractTrust): ProvenCode {
+    checkNames(options, ["address", "trustedCheckpoint"]);
+    return this.#verifyContract("verify_code", genesis, options, {}) as ProvenCode;
+  }
+
+  /** Verifies the proof of a receipt, and decodes the logs that one contract emitted. A linked asset needs no `abi`. */
+  verifyLogs(genesis: GenesisSource, options: ContractTrust & { abi?: CompilerOutput }): ProvenLogs {
+    checkNames(options, ["address", "abi", "trustedCheckpoint"]);
+    return this.#verifyContract("verify_logs", genesis, options, { abi: compilerText(options.abi) }) as ProvenLogs;
   }
 
   toString(): string {

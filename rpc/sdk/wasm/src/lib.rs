@@ -18,13 +18,20 @@
 //!
 //! An output frame has one of the fields `done`, `error`, `http`, `sleep_ms` and `sign`.
 
+mod contract_proofs;
+mod contracts;
+mod ethereum_port;
 #[cfg(target_arch = "wasm32")]
 mod exports;
 mod key_tables;
 mod keys;
+mod marked;
 mod offline;
 mod online;
+mod provider;
+mod rehearsal;
 mod tasks;
+mod trust;
 mod vectors;
 
 /// Processes one input frame, and returns the output frame. See the [crate documentation](crate).

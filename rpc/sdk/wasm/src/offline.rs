@@ -1,8 +1,8 @@
 //! The operations that need no node: addresses, amounts, encodings, transaction files and saved proofs.
 
 use crate::tasks::{Outcome, argument, bytes, text_file};
-use quorate_genesis::Genesis;
-use quorate_sdk::api::SavedProof;
+use crate::trust::proof_file;
+use crate::{contract_proofs, contracts};
 use quorate_sdk::api::building::{AssembledView, EncodedTxView, KeySignature};
 use quorate_sdk::api::description::describe;
 use quorate_sdk::api::steps::StepInput;
@@ -10,7 +10,6 @@ use quorate_sdk::types::codec::{List, Text, decode, encode};
 use quorate_sdk::types::contracts::account_address;
 use quorate_sdk::types::crypto::{Domain, KeyKind, signed_bytes};
 use quorate_sdk::types::execution::check_form;
-use quorate_sdk::types::proof::{LightClient, Pin};
 use quorate_sdk::types::state::asset_id;
 use quorate_sdk::types::transaction::KeyWitness;
 use quorate_sdk::types::{
@@ -55,7 +54,16 @@ pub(crate) fn run(operation: &str, arguments: &Value) -> Option<Outcome> {
             let (saved, trusted) = proof_file(arguments)?;
             Ok(json!(WholeStatement::verify(&saved, trusted)?))
         },
-        "deployment" => deployment,
+        "deployment" => |arguments| deployment(&bytes(arguments, "init_code")?, arguments),
+        "encode_deployment" => |arguments| deployment(&contracts::init_code(arguments)?, arguments),
+        "asset_address" => contracts::address_of_asset,
+        "open_contract" => contracts::open,
+        "encode_call" => contracts::encode_call,
+        "decode_logs" => contracts::decode_logs,
+        "decode_revert" => contracts::decode_revert,
+        "verify_variable" => contract_proofs::verify_variable,
+        "verify_code" => contract_proofs::verify_code,
+        "verify_logs" => contract_proofs::verify_logs,
         "attach_signature" => attach_signature,
         "read_transaction_file" => |arguments| Ok(file_json(&transaction_file(arguments)?)),
         "check_vectors" => crate::vectors::check,
@@ -114,20 +122,6 @@ fn decode_transaction(arguments: &Value) -> Outcome {
     )))
 }
 
-/// Reads a proof file, and the light client with which to verify it.
-fn proof_file(arguments: &Value) -> Result<(SavedProof, LightClient), Error> {
-    let unverified = |cause: &dyn std::fmt::Display| Error::new(ErrorKind::Unverified, cause);
-    let genesis = Genesis::from_json(&text_file(arguments, "genesis")?);
-    let mut trusted = genesis
-        .map_err(|error| Error::invalid(format_args!("the genesis document is invalid: {error}")))?
-        .to_light_client();
-    if let Some(checkpoint) = checkpoint(arguments)? {
-        trusted = trusted.pinned(checkpoint).map_err(Error::invalid)?;
-    }
-    let text = text_file(arguments, "proof").map_err(|error| unverified(&error))?;
-    Ok((SavedProof::from_json(&text).map_err(|error| unverified(&error))?, trusted))
-}
-
 fn verify_proof(arguments: &Value) -> Outcome {
     let (saved, trusted) = proof_file(arguments)?;
     let verified = saved.verify(trusted).map_err(|error| Error::new(ErrorKind::Unverified, error))?;
@@ -136,21 +130,12 @@ fn verify_proof(arguments: &Value) -> Outcome {
     )
 }
 
-pub(crate) fn checkpoint(arguments: &Value) -> Result<Option<Pin>, Error> {
-    let text: Option<String> = argument(arguments, "trusted_checkpoint")?;
-    text.map(|text| {
-        text.parse().map_err(|error| Error::invalid(format_args!("invalid trusted checkpoint: {error}")))
-    })
-    .transpose()
-}
-
 /// Returns the `input` of the call to the CREATE2 `factory`, and the new contract's `address`.
-fn deployment(arguments: &Value) -> Outcome {
-    let init_code = bytes(arguments, "init_code")?;
+fn deployment(init_code: &[u8], arguments: &Value) -> Outcome {
     let salt = argument::<Option<String>>(arguments, "salt")?.map(hex::decode_to_array).transpose();
     let salt = salt.map_err(|_| Error::invalid("a salt must have 32 bytes"))?.map_or(Word::ZERO, Word);
-    let mut call = json!(quorate_sdk::steps::deploy_contract(&init_code, salt, Amount(0), None)?);
-    let address = quorate_sdk::steps::contract_address(&init_code, salt).checksummed();
+    let mut call = json!(quorate_sdk::steps::deploy_contract(init_code, salt, Amount(0), None)?);
+    let address = quorate_sdk::steps::contract_address(init_code, salt).checksummed();
     Ok(json!({ "factory": call["address"].take(), "input": call["input"].take(), "address": address }))
 }
 

@@ -1,12 +1,14 @@
 //! The operations that use nodes or signers. Each instance of the module has one client, which `connect` creates.
 
-use crate::offline::{checkpoint, file_json, steps, transaction_file};
+use crate::offline::{file_json, steps, transaction_file};
 use crate::tasks::{EffectHost, EffectSigner, Outcome, argument, bytes, error_json, text_file};
+use crate::trust::checkpoint;
+use crate::{contract_proofs, contracts};
 use quorate_sdk::api::block::{
     Block, BlockAnswer, BlockByHash, BlockCall, BlockResults, Commit, CommitView, HeaderAt, SentTx,
     TransactionAnswer, Tx,
 };
-use quorate_sdk::api::contracts::{ContractSettingsOf, EthereumAddress};
+use quorate_sdk::api::contracts::{ContractCode, ContractSettingsOf, ContractStorage, EthereumAddress};
 use quorate_sdk::api::folder::FileAt;
 use quorate_sdk::api::state::{self, StateCall};
 use quorate_sdk::api::status::{PaymentStatus, SignedTxStatus, TxStatus};
@@ -54,6 +56,15 @@ pub(crate) async fn run(operation: &str, arguments: &Value) -> Outcome {
         "prepare" => {
             file_json(&account(client, arguments)?.prepare(steps(arguments)?, options(arguments)?).await?)
         }
+        "send_call" => {
+            let account = account(client, arguments)?;
+            contracts::send(client, &account, steps(arguments)?, options(arguments)?, arguments).await?
+        }
+        "read_contract" => contracts::read(client, arguments).await?,
+        "contract_variable" => contract_proofs::variable(client, arguments).await?,
+        "prove_variable" => contract_proofs::prove_variable(client, arguments).await?,
+        "prove_code" => contract_proofs::prove_code(client, arguments).await?,
+        "ethereum_request" => crate::provider::run(client, &account(client, arguments)?, arguments).await?,
         "skip_nonce" => json!(account(client, arguments)?.skip_nonce(argument(arguments, "nonce")?).await?),
         "send_many" => {
             let each = arguments["transactions"].as_array().into_iter().flatten();
@@ -81,6 +92,9 @@ fn connect(arguments: &Value) -> Outcome {
         [("timeout_ms", &mut settings.timeout), ("request_timeout_ms", &mut settings.request_timeout)]
     {
         *setting = argument::<Option<u64>>(arguments, name)?.map_or(*setting, Duration::from_millis);
+    }
+    if let Some(url) = argument::<Option<String>>(arguments, "ethereum")? {
+        crate::ethereum_port::connect(&url, settings.urls.len(), settings.request_timeout)?;
     }
     CLIENT.set(Some(Client::with_host(settings, EffectHost)?));
     Ok(Value::Null)
@@ -121,6 +135,8 @@ async fn call(client: &Client, method: &str, arguments: &Value) -> Outcome {
         state::Validators::METHOD => state::<state::Validators>(client, arguments).await,
         ContractSettingsOf::METHOD => state::<ContractSettingsOf>(client, arguments).await,
         EthereumAddress::METHOD => state::<EthereumAddress>(client, arguments).await,
+        ContractStorage::METHOD => state::<ContractStorage>(client, arguments).await,
+        ContractCode::METHOD => state::<ContractCode>(client, arguments).await,
         FileAt::METHOD => state::<FileAt>(client, arguments).await,
         Block::METHOD => block::<Block>(client, arguments).await,
         BlockByHash::METHOD => block::<BlockByHash>(client, arguments).await,

@@ -121,17 +121,27 @@ async fn perform(header: Value, body: Vec<u8>) -> EffectResult {
     poll_fn(|_| RESULT.take().map_or(Poll::Pending, Poll::Ready)).await
 }
 
+/// Has the host send a request to the node at this position in its list.
+pub(crate) async fn post(
+    node: usize,
+    path: &'static str,
+    content_type: &'static str,
+    body: Vec<u8>,
+    timeout: Duration,
+) -> Result<Response, String> {
+    let http =
+        json!({ "node": node, "path": path, "content_type": content_type, "timeout_ms": millis(timeout) });
+    let result = perform(json!({ "http": http }), body).await;
+    result.failure.map_or_else(|| Ok(Response::new(result.status, result.body)), Err)
+}
+
 /// The [`Host`] whose I/O the host language performs.
 pub(crate) struct EffectHost;
 
 impl Host for EffectHost {
     fn request(&self, request: Request) -> BoxFuture<'_, Result<Response, String>> {
-        Box::pin(async move {
-            let Request { node, path, content_type, body, timeout, .. } = request;
-            let http = json!({ "node": node, "path": path, "content_type": content_type, "timeout_ms": millis(timeout) });
-            let result = perform(json!({ "http": http }), body).await;
-            result.failure.map_or_else(|| Ok(Response::new(result.status, result.body)), Err)
-        })
+        let Request { node, path, content_type, body, timeout, .. } = request;
+        Box::pin(post(node, path, content_type, body, timeout))
     }
 
     fn sleep(&self, time: Duration) -> BoxFuture<'_, ()> {

@@ -2,13 +2,16 @@
 
 from . import api, encoding, errors, steps
 from ._async_client import AsyncAccount, AsyncClient, AsyncReceipt
+from ._async_solidity import AsyncContract
 from ._checkpoints import Checkpoint, FileCheckpoint
 from ._client import Account, Client, Receipt
+from ._decoded import Decoded, DecodedLog, ProvenCode, ProvenLogs, Variable
 from ._http import Node
 from ._proofs import Proof
 from ._records import Event, Payment, Transfer
 from ._signatures import Assertion, KeyKind
 from ._signers import CallbackSigner, CommandSigner, LocalSigner, Pkcs11Signer, Signer
+from ._solidity import Contract
 from ._statements import Movement, Statement
 from ._transaction_file import Description, TransactionFile
 from ._values import Address, AddressLike, Amount, Asset
@@ -23,11 +26,15 @@ __all__ = [
     "Asset",
     "AsyncAccount",
     "AsyncClient",
+    "AsyncContract",
     "AsyncReceipt",
     "CallbackSigner",
     "Checkpoint",
     "Client",
     "CommandSigner",
+    "Contract",
+    "Decoded",
+    "DecodedLog",
     "Description",
     "Event",
     "FileCheckpoint",
@@ -38,12 +45,15 @@ __all__ = [
     "Payment",
     "Pkcs11Signer",
     "Proof",
+    "ProvenCode",
+    "ProvenLogs",
     "QuorateError",
     "Receipt",
     "Signer",
     "Statement",
     "TransactionFile",
     "Transfer",
+    "Variable",
     "api",
     "encoding",
     "errors",

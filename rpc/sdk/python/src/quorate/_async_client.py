@@ -12,9 +12,12 @@ from typing_extensions import Self
 
 from . import api
 from . import steps as builders
+from ._abi import CompilerOutput, compiler_text, succeeded, to_core
 from ._async_driver import AsyncDriver
 from ._async_methods import AsyncMethods
+from ._async_solidity import AsyncContract
 from ._checkpoints import Checkpoint, FileCheckpoint
+from ._contracts import artifact_deployment
 from ._core import Core
 from ._files import PathLike
 from ._http import Node
@@ -36,6 +39,7 @@ class AsyncClient:
         *,
         genesis: PathLike | bytes | None = None,
         trusted_checkpoint: str | None = None,
+        ethereum: str | Node | None = None,
         token: str | None = None,
         tls: ssl.SSLContext | None = None,
         timeout: float = 60,
@@ -45,15 +49,18 @@ class AsyncClient:
 
         With `genesis`, which is the path or the bytes of the genesis document, the client verifies responses. Without it, it
         trusts the nodes. `timeout` is the time in seconds for which a call tries to learn the outcome of a transaction.
+        `ethereum` is the URL of a node's Ethereum API, which only the providers for web3.py need.
         """
-        listed = [nodes] if isinstance(nodes, (str, Node)) else nodes
+        native = [nodes] if isinstance(nodes, (str, Node)) else list(nodes)
+        listed = native if ethereum is None else [*native, ethereum]
         known = [node if isinstance(node, Node) else Node(node, token, tls) for node in listed]
         if not all((node.token or "").strip().isprintable() and (node.token or "").isascii() for node in known):
             raise InvalidInput("an API token contains characters that HTTP does not allow")
         core = Core()
         core.run(
             "connect",
-            urls=[node.url for node in known],
+            urls=[node.url for node in known[: len(native)]],
+            ethereum=None if ethereum is None else known[-1].url,
             genesis=None if genesis is None else genesis_hex(genesis),
             trusted_checkpoint=trusted_checkpoint,
             timeout_ms=round(timeout * 1000),
@@ -84,6 +91,27 @@ class AsyncClient:
         if not all(isinstance(one, Signer) for one in (signer, *more_signers)):
             raise InvalidInput("an account needs a signer, such as Signer.from_file(PATH). To read one, use client.api.account")
         return AsyncAccount(self, Address(signer if address is None else address), [signer, *more_signers])
+
+    def contract(self, address: str | Asset, abi: CompilerOutput | None = None, *, layout: CompilerOutput | None = None) -> AsyncContract:
+        """Returns the contract at an address, or the ERC-20 token of a linked asset, which needs no ABI.
+
+        The default storage layout is the one in the artifact, if `abi` is an artifact that has one.
+        """
+        return AsyncContract(self._driver, address, abi, layout)
+
+    def deployment(
+        self,
+        artifact: CompilerOutput,
+        *arguments: Any,
+        salt: int | bytes = 0,
+        value: int | None = None,
+        gas: int | None = None,
+        actor: AddressLike | None = None,
+    ) -> tuple[AsyncContract, api.StepInput]:
+        """Returns the contract that an artifact will become, and the step that deploys it, for `send` or `prepare`."""
+        text = compiler_text(artifact)
+        address, step = artifact_deployment(text, to_core(arguments), salt, value, gas, actor)
+        return self.contract(address, text), step
 
     async def asset(self, symbol: str, *, issuer: AddressLike) -> Asset:
         """Looks up the asset that `issuer` created with this symbol."""
@@ -237,6 +265,37 @@ class AsyncAccount:
         """
         payment = Payment(steps, idempotency_key=idempotency_key, valid_until=valid_until, sponsor=sponsor)
         return AsyncReceipt(self._client, await self._run("send", vars(payment), co_signers))
+
+    async def call(
+        self,
+        contract: AsyncContract,
+        name: str,
+        *arguments: Any,
+        value: int | None = None,
+        gas: int | None = None,
+        idempotency_key: str | None = None,
+        valid_until: int | None = None,
+    ) -> AsyncReceipt:
+        """Calls a function of a contract, as `send` does. If the contract reverts, the error's `revert` has the reason."""
+        step = contract.step(name, *arguments, value=value, gas=gas)
+        return await self._send_call(contract, Payment([step], idempotency_key=idempotency_key, valid_until=valid_until))
+
+    async def deploy(
+        self,
+        artifact: CompilerOutput,
+        *arguments: Any,
+        salt: int | bytes = 0,
+        value: int | None = None,
+        gas: int | None = None,
+        idempotency_key: str | None = None,
+        valid_until: int | None = None,
+    ) -> tuple[AsyncContract, AsyncReceipt]:
+        """Deploys an artifact of Hardhat or Foundry through the CREATE2 factory, which is the constructor's `msg.sender`."""
+        contract, step = self._client.deployment(artifact, *arguments, salt=salt, value=value, gas=gas)
+        return contract, await self._send_call(contract, Payment([step], idempotency_key=idempotency_key, valid_until=valid_until))
+
+    async def _send_call(self, contract: AsyncContract, payment: Payment) -> AsyncReceipt:
+        return AsyncReceipt(self._client, succeeded(await self._run("send_call", {**vars(payment), "abi": contract.abi})))
 
     async def send_many(self, payments: Iterable[Payment], *, co_signers: Sequence[Signer] = ()) -> list[AsyncReceipt | QuorateError]:
         """Sends many transactions much faster than `send`, and returns the receipt or the error of each, in the same order."""

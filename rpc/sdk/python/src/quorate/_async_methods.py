@@ -102,9 +102,22 @@ class AsyncMethods:
         """Returns the current consensus view, the voting validators and the blocks that are being voted on."""
         return cast("api.ConsensusView", await self._call("consensus_state", {}))
 
+    async def contract_code(self, address: str, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.ContractCodeViewAnswer:
+        """Returns the code of a contract or linked asset. The code is empty if the address is neither."""
+        return cast("api.ContractCodeViewAnswer", await self._call("contract_code", {"address": address, "height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
+
+    async def contract_read(self, input: str, address: str | None = None, from_: str | None = None, value: str | None = None, gas: int | None = None, height: int | str | None = None, min_height: int | None = None) -> api.ContractReadView:
+        """Runs a contract call without changing the state, and returns its output. The result has no proof."""
+        return cast("api.ContractReadView", await self._call("contract_read", {"address": address, "input": input, "from": from_, "value": value, "gas": gas, "height": height, "min_height": min_height}))
+
     async def contract_settings(self, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.ContractSettingsViewAnswer:
         """Returns the contract mode and the EVM chain id."""
         return cast("api.ContractSettingsViewAnswer", await self._call("contract_settings", {"height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
+
+    async def contract_storage(self, address: str, slots: list[str], height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.ContractStorageViewAnswer:
+        """Returns up to 200 storage slots of a contract or linked asset, read at one height and covered by one
+        proof."""
+        return cast("api.ContractStorageViewAnswer", await self._call("contract_storage", {"address": address, "slots": slots, "height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
 
     async def data(self, namespace: AddressLike, key: str, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.DataViewAnswer:
         """Returns a data entry, which is a value stored under a key in an account's namespace."""
@@ -127,7 +140,7 @@ class AsyncMethods:
         return cast("api.EpochsView", await self._call("epochs", {"before": before, "per_page": per_page}))
 
     async def ethereum_address(self, address: AddressLike, height: int | str | None = None, min_height: int | None = None, max_age_ms: int | None = None) -> api.EthereumAddressViewAnswer:
-        """Returns an account's Ethereum address or the owner of an Ethereum address, and whether it is linked or a
+        """Returns the Ethereum address of an account or asset, or the owner of one, and whether it is linked or a
         contract."""
         return cast("api.EthereumAddressViewAnswer", await self._call("ethereum_address", {"address": address, "height": height, "min_height": min_height, "max_age_ms": max_age_ms}))
 
@@ -205,13 +218,23 @@ class AsyncMethods:
         """Yields the items of all pages of `list_organisations`, without verifying them."""
         return self._items("list_organisations", "items", {"order": order, "cursor": cursor, "limit": limit})
 
-    async def list_transactions(self, account: AddressLike | None = None, sender: AddressLike | None = None, receiver: AddressLike | None = None, asset: str | None = None, memo: str | None = None, digest: str | None = None, from_: str | None = None, to: str | None = None, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> api.TransactionRowPage:
-        """Lists committed transactions with their amounts and memos, by period, account, asset, memo or document."""
-        return cast("api.TransactionRowPage", await self._call("list_transactions", {"account": account, "sender": sender, "receiver": receiver, "asset": asset, "memo": memo, "digest": digest, "from": from_, "to": to, "order": order, "cursor": cursor, "limit": limit}))
+    async def list_publishers(self, code_hash: str, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> api.PublisherRowPage:
+        """Lists the accounts that have published an ABI or sources for a contract's code, by address. Nothing is
+        checked."""
+        return cast("api.PublisherRowPage", await self._call("list_publishers", {"code_hash": code_hash, "order": order, "cursor": cursor, "limit": limit}))
 
-    def iter_transactions(self, account: AddressLike | None = None, sender: AddressLike | None = None, receiver: AddressLike | None = None, asset: str | None = None, memo: str | None = None, digest: str | None = None, from_: str | None = None, to: str | None = None, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> AsyncIterator[api.TransactionRow]:
+    def iter_publishers(self, code_hash: str, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> AsyncIterator[api.PublisherRow]:
+        """Yields the items of all pages of `list_publishers`, without verifying them."""
+        return self._items("list_publishers", "items", {"code_hash": code_hash, "order": order, "cursor": cursor, "limit": limit})
+
+    async def list_transactions(self, account: AddressLike | None = None, sender: AddressLike | None = None, receiver: AddressLike | None = None, asset: str | None = None, memo: str | None = None, digest: str | None = None, contract: str | None = None, topic: str | None = None, from_: str | None = None, to: str | None = None, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> api.TransactionRowPage:
+        """Lists committed transactions with their amounts and memos, by period, account, asset, memo, document or
+        contract."""
+        return cast("api.TransactionRowPage", await self._call("list_transactions", {"account": account, "sender": sender, "receiver": receiver, "asset": asset, "memo": memo, "digest": digest, "contract": contract, "topic": topic, "from": from_, "to": to, "order": order, "cursor": cursor, "limit": limit}))
+
+    def iter_transactions(self, account: AddressLike | None = None, sender: AddressLike | None = None, receiver: AddressLike | None = None, asset: str | None = None, memo: str | None = None, digest: str | None = None, contract: str | None = None, topic: str | None = None, from_: str | None = None, to: str | None = None, order: Literal["asc", "desc"] | None = None, cursor: str | None = None, limit: int | None = None) -> AsyncIterator[api.TransactionRow]:
         """Yields the items of all pages of `list_transactions`, without verifying them."""
-        return self._items("list_transactions", "items", {"account": account, "sender": sender, "receiver": receiver, "asset": asset, "memo": memo, "digest": digest, "from": from_, "to": to, "order": order, "cursor": cursor, "limit": limit})
+        return self._items("list_transactions", "items", {"account": account, "sender": sender, "receiver": receiver, "asset": asset, "memo": memo, "digest": digest, "contract": contract, "topic": topic, "from": from_, "to": to, "order": order, "cursor": cursor, "limit": limit})
 
     async def net_info(self) -> api.NetInfoView:
         """Lists the peers that the node is connected to."""
@@ -297,6 +320,10 @@ class AsyncMethods:
     async def sync(self) -> api.SyncView:
         """Returns the range of blocks and the state snapshots that the node stores, and its sync progress."""
         return cast("api.SyncView", await self._call("sync", {}))
+
+    async def trace_tx(self, id: str) -> api.TraceView:
+        """Executes a committed transaction again and returns its internal calls. The result has no proof."""
+        return cast("api.TraceView", await self._call("trace_tx", {"id": id}))
 
     async def tx(self, id: str) -> api.TransactionAnswerAnswer:
         """Returns a committed transaction and its receipt."""

@@ -17,9 +17,25 @@ def hex_text(name: str, value: str | bytes | None) -> str | None:
     return value.hex() if isinstance(value, (bytes, bytearray)) else value and value.strip()
 
 
+def _salt_text(salt: int | bytes) -> str | None:
+    return f"{salt:064x}" if isinstance(salt, int) else hex_text("salt", salt)
+
+
 def _deployment(init_code: str | bytes, salt: int | bytes) -> Any:
-    digits = f"{salt:064x}" if isinstance(salt, int) else hex_text("salt", salt)
-    return shared().run("deployment", init_code=hex_text("init_code", init_code), salt=digits)
+    return shared().run("deployment", init_code=hex_text("init_code", init_code), salt=_salt_text(salt))
+
+
+def _factory_step(call: dict[str, str], value: int | None, gas: int | None, actor: AddressLike | None) -> api.StepInput:
+    fields = {"address": call["factory"], "input": call["input"], "value": units_text(value), "gas": gas, "actor": actor}
+    return make_step({"type": "call_contract", **fields})
+
+
+def artifact_deployment(
+    artifact: str | None, arguments: list[Any], salt: int | bytes, value: int | None, gas: int | None, actor: AddressLike | None
+) -> tuple[str, api.StepInput]:
+    """Returns the address of the contract that an artifact will become, and the step that deploys it."""
+    call = shared().run("encode_deployment", artifact=artifact, arguments=arguments, salt=_salt_text(salt), value=units_text(value))
+    return call["address"], _factory_step(call, value, gas, actor)
 
 
 def contract_address(init_code: str | bytes, *, salt: int | bytes = 0) -> str:
@@ -34,6 +50,4 @@ def deploy_contract(
 
     `init_code` includes the constructor's arguments. Without `gas`, the SDK estimates the limit.
     """
-    call = _deployment(init_code, salt)
-    fields = {"address": call["factory"], "input": call["input"], "value": units_text(value), "gas": gas, "actor": actor}
-    return make_step({"type": "call_contract", **fields})
+    return _factory_step(_deployment(init_code, salt), value, gas, actor)

@@ -95,7 +95,7 @@ class Connections:
             self._address = url.hostname or "", url.port or (443 if url.scheme == "https" else 80)
             self._host = url.netloc if url.netloc.isascii() else url.netloc.encode("idna").decode()
         except ValueError as error:
-            raise InvalidInput(f"the URL {node.url} has an invalid host or port") from error
+            raise InvalidInput(f"the URL {url.scheme}://{url.netloc} has an invalid host or port") from error
         self._node, self._prefix = node, quote(url.path.rstrip("/"), safe="/%:=&+,;!$'()*")
         self._tls = (node.tls or ssl.create_default_context()) if url.scheme == "https" else None
         self._idle: list[socket.socket] = []

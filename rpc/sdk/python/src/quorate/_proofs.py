@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any, cast
 
 from . import _files
+from ._abi import CompilerOutput, compiler_text, to_core
 from ._core import shared
+from ._decoded import DecodedLog, ProvenCode, ProvenLogs, Variable, from_core
 from ._statements import Statement
+from ._values import Asset
 
 GENESIS_BYTES = 32 * _files.MIB
 
@@ -45,3 +49,31 @@ class Proof:
         """Verifies the proof of a statement as `verify` does. Check that its account, asset and period are the expected ones."""
         arguments = {"proof": self.content.hex(), "genesis": genesis_hex(genesis), "trusted_checkpoint": trusted_checkpoint}
         return Statement.from_json(shared().run("verify_statement", **arguments))
+
+    def _verify_contract(self, operation: str, genesis: _files.PathLike | bytes, address: str | Asset, **more: Any) -> Any:
+        return from_core(shared().run(operation, proof=self.content.hex(), genesis=genesis_hex(genesis), contract=to_core(address), **more))
+
+    def verify_variable(
+        self,
+        genesis: _files.PathLike | bytes,
+        *,
+        address: str | Asset,
+        name: str,
+        keys: Sequence[Any] = (),
+        layout: CompilerOutput | None = None,
+        trusted_checkpoint: str | None = None,
+    ) -> Variable:
+        """Verifies the value of a storage variable. The slot is computed from your `layout`, which a linked asset does not need."""
+        path = {"layout": compiler_text(layout), "name": name, "keys": to_core(keys)}
+        return Variable(**self._verify_contract("verify_variable", genesis, address, trusted_checkpoint=trusted_checkpoint, **path))
+
+    def verify_code(self, genesis: _files.PathLike | bytes, *, address: str | Asset, trusted_checkpoint: str | None = None) -> ProvenCode:
+        """Verifies the code at an address."""
+        return ProvenCode(**self._verify_contract("verify_code", genesis, address, trusted_checkpoint=trusted_checkpoint))
+
+    def verify_logs(
+        self, genesis: _files.PathLike | bytes, *, address: str | Asset, abi: CompilerOutput | None = None, trusted_checkpoint: str | None = None
+    ) -> ProvenLogs:
+        """Verifies the proof of a receipt, and decodes the logs that one contract emitted. A linked asset needs no `abi`."""
+        proven = self._verify_contract("verify_logs", genesis, address, abi=compiler_text(abi), trusted_checkpoint=trusted_checkpoint)
+        return ProvenLogs(**{**proven, "logs": [DecodedLog(**log) for log in proven["logs"]]})

@@ -646,12 +646,32 @@ class EthereumAddressViewAnswer(TypedDict):
     """The account at the address, or `null` if it does not exist or the reserved address in the request is not linked
     to an account."""
     asset: AssetId | None
-    """The asset to which the address is linked, or `null`."""
+    """The asset whose id is in the request or to which the address is linked, or `null`."""
     linked: bool
     """Whether the Ethereum address leads to its owner. A reserved address does so only after `link_address` or the
     owner's first `call_contract`. The address of a wallet or contract always does."""
     code_hash: Word | None
-    """The Keccak-256 hash of the contract's code, or `null` if the address is not a contract."""
+    """The Keccak-256 hash of the contract's code, or `null` if the address is neither a contract nor a linked asset."""
+    height: Height
+    """The height of the block whose resulting state was read."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the block whose resulting state was read, in Unix milliseconds."""
+    age_ms: int
+    """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
+    `timestamp_ms` with your own clock if you do not trust the node."""
+    proof: NotRequired[Proof | None]
+    """The proof of the data. It is present only if the request set `prove`."""
+
+
+class ContractCodeViewAnswer(TypedDict):
+    """The response to a state query."""
+
+    address: Address
+    """The address in the request."""
+    code_hash: Word | None
+    """The Keccak-256 hash of the code, or `null` if the address is not a contract."""
+    code: str
+    """The code, in hexadecimal."""
     height: Height
     """The height of the block whose resulting state was read."""
     timestamp_ms: TimestampMs
@@ -2079,6 +2099,60 @@ class TxStatusView(TypedDict):
     if the request set `prove`."""
 
 
+FrameKind: TypeAlias = Literal["call", "staticcall", "delegatecall", "callcode", "create", "create2", "selfdestruct"]
+
+
+class FrameLog(TypedDict):
+    """A log with its place among the calls of its frame."""
+
+    position: int
+    """The number of frames that the log's frame had started before it."""
+    log: Log
+    """The log."""
+
+
+Frame = TypedDict("Frame", {
+    "depth": int,
+    "kind": FrameKind,
+    "from": Address,
+    "to": Address | None,
+    "value": Word,
+    "gas": int,
+    "gas_used": int,
+    "input": str,
+    "output": str,
+    "error": str | None,
+    "logs": list[FrameLog],
+})
+
+
+class StepTrace(TypedDict):
+    """The frames of one `ethereum` or `call_contract` instruction."""
+
+    step: int
+    """The instruction's position in the transaction, starting at 0."""
+    frames: list[Frame]
+    """The frames in the order of their start. A frame's caller is the nearest earlier frame with a lower depth."""
+
+
+class TraceView(TypedDict):
+    """The internal calls of a transaction, as returned by `trace_tx`."""
+
+    id: TransactionId
+    """The transaction's id."""
+    height: Height
+    """The height of the transaction's block."""
+    index: int
+    """The transaction's position in its block, starting at 0."""
+    trust: Trust
+    """The party that you must trust for this response."""
+    error: str | None
+    """The cause of the transaction's failure, or `null` if it succeeded. A failure undoes all steps, including those
+    whose frames succeeded."""
+    steps: list[StepTrace]
+    """The instructions that ran in the EVM, in order."""
+
+
 class PendingNonceView(TypedDict):
     """An account's nonces, as returned by `pending_nonce`."""
 
@@ -2584,6 +2658,31 @@ class DataRowPage(TypedDict):
     """Always `node`, because nothing proves that the list is correct and complete."""
 
 
+class PublisherRow(TypedDict):
+    """An account that has published an ABI or sources."""
+
+    publisher: AccountId
+    """The account whose namespace holds the publication."""
+    written: Height
+    """The height at which the publication was last changed."""
+
+
+class PublisherRowPage(TypedDict):
+    """One page of a list."""
+
+    items: list[PublisherRow]
+    """The items. A page can be short or empty although more follow."""
+    next: str | None
+    """The cursor of the next page, or `null` if this is the last one."""
+    height: Height
+    """The height of the latest block that the page takes into account."""
+    first_block: NotRequired[Height | None]
+    """The first block that the node can search. It is present only if earlier blocks are missing from the results,
+    because they are pruned or not indexed."""
+    trust: Trust
+    """Always `node`, because nothing proves that the list is correct and complete."""
+
+
 class Attestation(TypedDict):
     """A validator's statement of its latest committed block, made in response to a client's challenge. It shows that
     the validator knew of no later block after the challenge was created. It does not prove that the block is final,
@@ -2637,6 +2736,52 @@ class DataManyViewAnswer(TypedDict):
     `timestamp_ms` with your own clock if you do not trust the node."""
     proof: NotRequired[Proof | None]
     """The proof of the data. It is present only if the request set `prove`."""
+
+
+class SlotView(TypedDict):
+    """A storage slot with its value."""
+
+    slot: Word
+    """The slot's number."""
+    value: Word
+    """The slot's value, which is zero if the slot is empty."""
+
+
+class ContractStorageViewAnswer(TypedDict):
+    """The response to a state query."""
+
+    address: Address
+    """The address in the request."""
+    code_hash: Word | None
+    """The Keccak-256 hash of the contract's code, or `null` if the address is not a contract."""
+    slots: list[SlotView]
+    """One item for each requested slot, in the order of the request."""
+    height: Height
+    """The height of the block whose resulting state was read."""
+    timestamp_ms: TimestampMs
+    """The timestamp of the block whose resulting state was read, in Unix milliseconds."""
+    age_ms: int
+    """The age of the block in milliseconds, by the node's clock. The proof does not cover this value, so compare
+    `timestamp_ms` with your own clock if you do not trust the node."""
+    proof: NotRequired[Proof | None]
+    """The proof of the data. It is present only if the request set `prove`."""
+
+
+class ContractReadView(TypedDict):
+    """The result of a call, as returned by `contract_read`."""
+
+    height: Height
+    """The height of the block in whose resulting state the call ran."""
+    trust: Trust
+    """The party that you must trust for this response."""
+    success: bool
+    """Whether the call succeeded."""
+    error: str | None
+    """The cause of the call's failure, or `null` if it succeeded."""
+    output: str
+    """The returned data or the revert data, in hexadecimal. The gas limit keeps it below 4 MiB."""
+    gas_used: int
+    """The gas that the call used."""
 
 
 class Description(TypedDict):
@@ -3246,6 +3391,36 @@ class CheckTxRequest(TypedDict):
 
     tx: str
     """The binary encoding of the signed transaction, in hexadecimal."""
+
+
+ContractReadRequest = TypedDict("ContractReadRequest", {
+    "address": NotRequired[str | None],
+    "input": str,
+    "from": NotRequired[str | None],
+    "value": NotRequired[str],
+    "gas": NotRequired[int | None],
+    "height": NotRequired[int | str],
+    "min_height": NotRequired[int | None],
+})
+
+
+class ContractStorageRequest(TypedDict):
+    """Returns up to 200 storage slots of a contract or linked asset, read at one height and covered by one proof."""
+
+    address: str
+    """The contract's Ethereum address."""
+    slots: list[str]
+    """The slots, each as `0x` and 64 hexadecimal digits."""
+    height: NotRequired[int | str]
+    """The height of the block whose resulting state is read. The default is the latest block. A node keeps only the
+    most recent states, unless it has `history` turned on."""
+    prove: NotRequired[bool]
+    """Whether to include a proof in the response."""
+    min_height: NotRequired[int | None]
+    """The height that the node must have committed before it responds. If it does not get there in time, the query
+    fails with `behind`."""
+    max_age_ms: NotRequired[int | None]
+    """The maximum age of the block in milliseconds. If the block is older, the query fails with `stale`."""
 
 
 class DataManyRequest(TypedDict):

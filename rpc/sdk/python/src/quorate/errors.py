@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
+from . import _decoded
+
 
 class QuorateError(Exception):
     """The base class of all errors of the SDK."""
@@ -23,8 +25,11 @@ class QuorateError(Exception):
         #: The details that the node sent with its error, or the failed transaction with its receipt.
         self.data: dict[str, Any] = details.get("data") or receipt
         events = self.data.get("receipt", {}).get("events", [])
+        reverts = [one["revert_data"] for one in [details, *events] if one.get("revert_data") is not None]
         #: The first 1,024 bytes of the data with which a contract reverted, or `None` if no contract call failed.
-        self.revert_data: bytes | None = next((bytes.fromhex(one["revert_data"]) for one in events if "revert_data" in one), None)
+        self.revert_data: bytes | None = bytes.fromhex(reverts[0]) if reverts else None
+        #: The decoded error with which a contract reverted in `Account.call` or `Contract.read`.
+        self.revert = _decoded.Decoded(**_decoded.from_core(details["revert"])) if details.get("revert") else None
         #: The id of the transaction that the error is about.
         self.transaction_id: str | None = transaction.get("id") or receipt.get("id")
         #: The nonce of a transaction that has no receipt.

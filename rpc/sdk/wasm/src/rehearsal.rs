@@ -1,0 +1,83 @@
+//! Simulates a contract call before it is signed, to find its gas limit and two mistakes that lose funds.
+
+use quorate_sdk::api::block::ReceiptView;
+use quorate_sdk::api::contract_calls::{Estimated, GasEstimate, factory_grant};
+use quorate_sdk::api::contracts::{AnyAddress, ContractRead, EthereumAddress};
+use quorate_sdk::types::codec::Bytes;
+use quorate_sdk::types::contracts::{CREATE2_FACTORY, account_address};
+use quorate_sdk::types::text::shown;
+use quorate_sdk::types::{AccountId, Address, Instruction, Nonce, TransactionBody, Word};
+use quorate_sdk::{Client, Error};
+
+/// Returns the gas limit for a call that has none, or the receipt with which the call would fail.
+pub(crate) async fn gas_limit(
+    client: &Client,
+    sender: AccountId,
+    call: &Instruction,
+) -> Result<Result<u64, ReceiptView>, Error> {
+    check_callee(client, call).await?;
+    let body = TransactionBody::new(client.chain_id().await?, sender, Nonce::ZERO, vec![call.clone()])?;
+    let Some(mut estimate) = GasEstimate::new(&body) else {
+        return Ok(Ok(call.gas_limit().unwrap_or_default()));
+    };
+    loop {
+        let receipt = client.ask(&estimate.request().map_err(Error::invalid)?).await?.receipt;
+        check_grants(&receipt)?;
+        match estimate.advance(receipt) {
+            Estimated::Done(body) => {
+                return Ok(Ok(body
+                    .instructions
+                    .iter()
+                    .filter_map(|step| step.instruction.gas_limit())
+                    .sum()));
+            }
+            Estimated::Fails(receipt) => return Ok(Err(receipt)),
+            _ => {}
+        }
+    }
+}
+
+/// Checks whether an address has code, or returns `None` if no node says. It waits for this client's last transaction.
+pub(crate) async fn has_code(client: &Client, address: Address) -> Option<bool> {
+    let found = client.state(EthereumAddress::new(AnyAddress::Ethereum(address))).await;
+    Some(found.ok()?.value?.code_hash.is_some())
+}
+
+/// Rejects call data for an address without code, because the EVM lets such a call succeed and transfers its value.
+async fn check_callee(client: &Client, call: &Instruction) -> Result<(), Error> {
+    let Instruction::CallContract { address, input, .. } = call else { return Ok(()) };
+    let is_precompile = matches!(Word::from(*address).to_u128(), Some(0x01..=0x11 | 0x100));
+    // Without contracts, the factory is missing too, and the simulation names that cause.
+    let is_exempt = input.is_empty() || is_precompile || *address == CREATE2_FACTORY;
+    if has_code(client, *address).await != Some(false) || is_exempt {
+        return Ok(());
+    }
+    Err(Error::invalid(format_args!(
+        "there is no contract or linked asset at {}, so the call would run no code. Check the address. To send the \
+         call anyway, give a gas limit",
+        address.checksummed()
+    )))
+}
+
+/// Rejects a call that gives something to the CREATE2 factory, which can never use it.
+fn check_grants(receipt: &ReceiptView) -> Result<(), Error> {
+    let Some(what) = factory_grant(receipt) else { return Ok(()) };
+    Err(Error::invalid(format_args!(
+        "the transaction was not sent, because it would give {what} to the CREATE2 factory forever. The factory is \
+         the constructor's msg.sender, so let the constructor take the owner as an argument. To send it anyway, give \
+         a gas limit"
+    )))
+}
+
+/// Runs a deployment's constructor without the factory, which drops revert data. Returns the cause and that data if it fails.
+pub(crate) async fn constructor_failure(
+    client: &Client,
+    sender: AccountId,
+    call: &Instruction,
+) -> Option<(String, Vec<u8>)> {
+    let Instruction::CallContract { address: CREATE2_FACTORY, input, value, .. } = call else { return None };
+    let mut creation = ContractRead::new(CREATE2_FACTORY, Bytes::new(input.get(32..)?.to_vec()).ok()?);
+    (creation.address, creation.from, creation.value) = (None, Some(account_address(sender)), *value);
+    let result = client.ask(&creation).await.ok()?;
+    Some((shown(&result.error?).into_owned(), result.output.to_vec()))
+}
