@@ -4,6 +4,8 @@
 //   quorateVerifier.verify(savedText, genesisText);
 //   // { valid: true, chain_id, method, params, value, text, height, timestamp_ms } or { valid: false, chain_id, reason }
 //   quorateVerifier.verify(savedText, genesisText, { pin: "EPOCH:HASH", known });     // `known` of an earlier answer
+//   quorateVerifier.verify(savedText, genesisText, { layout: layoutText, variable: "balances[0x…]" });
+//   // A proof of contract storage then also has `variable` or `variable_problem`.
 const quorateVerifier = (() => {
   let module = null;
 
@@ -25,10 +27,10 @@ const quorateVerifier = (() => {
       module = await WebAssembly.compile(given instanceof Response ? await given.arrayBuffer() : given);
     },
 
-    verify(savedText, genesisText, { pin, known } = {}) {
+    verify(savedText, genesisText, { pin, known, layout, variable } = {}) {
       if (!module) throw new Error("the verifier is not loaded");
       try {
-        return run([savedText, genesisText, pin ?? "", known ?? ""]);
+        return run([savedText, genesisText, pin ?? "", known ?? "", layout ?? "", variable ?? ""]);
       } catch (error) {
         return { valid: false, chain_id: null, reason: `The verifier failed in this browser: ${error.message}. The file may be too large. Try "quorate proof verify" instead.` };
       }

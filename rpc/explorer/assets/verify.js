@@ -8,6 +8,7 @@
   let genesis = null;
   let chain = null;
   let saved = null;
+  let layout = "";
   // What the browser does not keep lasts as long as the page.
   const unkept = new Map();
 
@@ -20,8 +21,10 @@
     word.textContent = title;
     line.append(word, `: ${why}`);
     at("verdict").replaceChildren(line);
-    at("statement").hidden = true;
-    at("statement").replaceChildren();
+    for (const section of [at("statement"), at("contract")]) {
+      section.hidden = true;
+      section.replaceChildren();
+    }
     at("value").hidden = !detail;
     at("value").textContent = detail ?? "";
   }
@@ -38,6 +41,7 @@
     return node;
   }
 
+  const factList = (facts) => element("dl", "facts", ...facts.map(([name, ...value]) => element("div", "", element("dt", "", name), element("dd", "", ...value))));
   const utc = (ms) => `${new Date(ms).toISOString().replace("T", " ").replace(/(\.000)?Z/, "")} UTC`;
   const ESCAPES = { "\n": "\\n", "\r": "\\r", "\t": "\\t" };
   const visible = (text) => text.replace(/[\p{C}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]/gu, (one) => ESCAPES[one] ?? `\\u{${one.codePointAt(0).toString(16)}}`);
@@ -117,15 +121,76 @@
       ["Asset", element("bdi", "", visible(symbol)), ...(issuer ? [", issued by ", id(issuer)] : [" (native asset)"])],
       ["Asset id", id(asset)],
       ["Balances", `The opening balance is as of ${block(opening)}, and the closing balance as of ${block(closing)}${closingTime}.`],
-    ].map(([name, ...value]) => element("div", "", element("dt", "", name), element("dd", "", ...value)));
-    at("statement").append(element("h2", "", "Statement"), element("dl", "facts", ...facts), movementTable(statement));
+    ];
+    at("statement").append(element("h2", "", "Statement"), factList(facts), movementTable(statement));
     at("statement").hidden = false;
+  }
+
+  const code = (text) => element("code", "bytes", text);
+  const prefixed = (hex) => `0x${hex.replace(/^0x/, "")}`;
+
+  function addContract(title, ...content) {
+    at("contract").append(element("h2", "", title), ...content);
+    at("contract").hidden = false;
+  }
+
+  // The verifier has computed the variable's slot from the user's layout. The file's own label is never shown unchecked.
+  function showStorage({ value: { address, code_hash: hash, slots }, variable, variable_problem: problem }, when) {
+    if (problem) show("warn", `the raw slots below are valid, ${when}. ${problem}`, null, "⚠ Variable not verified");
+    else if (variable) show("ok", `the variable below had this value, ${when}.`);
+    else if (hash === null) show("ok", `there is no contract or linked asset at this address, ${when}.`);
+    else show("ok", `the raw slots below are valid, ${when}. To read a variable, name it and select the contract's storage layout.`);
+    if (variable) {
+      const text = typeof variable.value === "string" && variable.type !== "string" ? variable.value : variable.text;
+      const facts = [["Contract", code(address)], ["Variable", code(visible(variable.path))], ["Type", code(visible(variable.type))], ["Value", element("pre", "", text)]];
+      addContract("Variable", factList(facts), element("p", "note", variable.assumption));
+    }
+    const rows = slots.map(({ slot, value }) => ["Slot", code(prefixed(slot)), " holds ", code(prefixed(value))]);
+    addContract("Raw storage", factList([["Contract", code(address)], ["Code hash", hash ? code(prefixed(hash)) : "None"], ...rows]));
+  }
+
+  function showCode({ value: { address, code_hash: hash, code: digits } }, when) {
+    if (hash === null) show("ok", `there is no contract or linked asset at this address, ${when}.`);
+    else show("ok", `the contract had the code below, ${when}. Compare it with the compiler's deployed bytecode.`, prefixed(digits));
+    const size = `${prefixed(digits).length / 2 - 1} bytes`;
+    addContract("Code", factList([["Contract", code(address)], ["Code hash", hash ? code(prefixed(hash)) : "None"], ["Size", size]]));
+  }
+
+  // The events of ERC-20 and ERC-721 by their first topic. ERC-721 indexes the third argument, and ERC-20 has it as data.
+  const EVENTS = {
+    "0xddf252ad1be2c89b69c2b068fc378daa952ba7f163c4a11628f55a4df523b3ef": ["Transfer", "from", "to"],
+    "0x8c5be1e5ebec7d5bd14f71427d1e84f3dd0314c0f7b2291e5b200ac8c7c3b925": ["Approval", "owner", "spender"],
+  };
+
+  function standardEvent(topics, words) {
+    const [signature, first, second, number, ...more] = [...topics, ...words];
+    const isAddress = (word) => /^0x0{24}/.test(word);
+    if (topics.length < 3 || !EVENTS[signature] || number?.length !== 66 || more.length || !isAddress(first) || !isAddress(second)) return [];
+    const [name, one, other] = EVENTS[signature];
+    const last = topics.length === 4 ? "tokenId" : "value";
+    return [["Event", code(`${name}(${one}: 0x${first.slice(26)}, ${other}: 0x${second.slice(26)}, ${last}: ${BigInt(number)})`)]];
+  }
+
+  // A transaction can have thousands of logs. The JSON below the list has them all.
+  const LOGS_SHOWN = 100;
+
+  function showLogs({ receipt }) {
+    const logs = receipt.events.flatMap((event) => (event.type === "contract_ran" ? event.logs : []));
+    logs.slice(0, LOGS_SHOWN).forEach((log, index) => {
+      const topics = log.topics.map(prefixed);
+      const words = (prefixed(log.data).slice(2).match(/.{1,64}/g) ?? []).map(prefixed);
+      const raw = [...topics.map((topic, position) => [`Topic ${position}`, code(topic)]), ["Data", code(prefixed(log.data))]];
+      addContract(`Log ${index + 1} of ${logs.length}`, factList([["Emitted by", code(log.address)], ...standardEvent(topics, words), ...raw]));
+    });
+    if (logs.length) at("contract").append(element("p", "note", "Any contract can emit any event, so check the address that emitted it."));
   }
 
   // Verifies by all that is known of the chain, and keeps what that teaches.
   function verify() {
     const name = `quorate-known-${chain}`;
-    const found = quorateVerifier.verify(saved ?? "", genesis, { pin: at("epoch").value.trim(), known: recall(name) });
+    const variable = at("variable").value.trim();
+    const found = quorateVerifier.verify(saved ?? "", genesis, { pin: at("epoch").value.trim(), known: recall(name), layout, variable });
+    at("solidity").hidden = found.method !== "contract_storage";
     if (found.known) remember(name, found.known);
     const kept = unkept.has(name) ? "This browser will not remember it, so write it down and enter it next time." : "This browser has saved it for your next visit.";
     const known = recall(name) ? `The latest verified checkpoint is ${found.trusted}. ${kept}` : "No validator set change has been verified yet.";
@@ -163,8 +228,12 @@
     const { prove, ...asked } = found.params;
     const question = [found.method, ...Object.entries(asked).map(([name, value]) => `${name} ${value}`)].join(", ");
     const answer = found.value === null ? "the requested item does not exist" : "the result below is valid";
+    const when = `as of block ${found.height} (${time})`;
     if (found.method === "statement") showStatement(found.value);
-    else show("ok", `${answer}, as of block ${found.height} (${time}). Query: ${question}.`, found.value && found.text);
+    else if (found.method === "contract_storage" && found.value) showStorage(found, when);
+    else if (found.method === "contract_code" && found.value) showCode(found, when);
+    else show("ok", `${answer}, ${when}. Query: ${question}.`, found.value && found.text);
+    if (found.method === "tx" && found.value) showLogs(found.value);
     if (found.ended === undefined) return;
     const textContent = `⚠ This proof was signed in epoch ${found.ended}, which has ended. An attacker who has since stolen that epoch's validator keys could have forged it.`;
     add("p", { className: "badge warn", textContent });
@@ -228,6 +297,12 @@
     saved = await read(file);
     check();
   });
+  at("layout").addEventListener("change", async (event) => {
+    const [file] = event.target.files;
+    layout = file ? await read(file) : "";
+    check();
+  });
+  at("variable").addEventListener("change", check);
   at("verify").addEventListener("submit", (event) => event.preventDefault());
   at("epoch").addEventListener("change", () => {
     if (chain) remember(`quorate-epoch-${chain}`, at("epoch").value.trim() || null);

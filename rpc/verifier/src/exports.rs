@@ -5,8 +5,8 @@
 use std::cell::RefCell;
 
 thread_local! {
-    /// The bytes of the saved proof, the genesis document, the pin, and what is known.
-    static INPUTS: RefCell<[Vec<u8>; 4]> = const { RefCell::new([const { Vec::new() }; 4]) };
+    /// The bytes of the saved proof, the genesis document, the pin, what is known, the storage layout and the variable.
+    static INPUTS: RefCell<[Vec<u8>; 6]> = const { RefCell::new([const { Vec::new() }; 6]) };
     static ANSWER: RefCell<String> = const { RefCell::new(String::new()) };
 }
 
@@ -23,8 +23,17 @@ extern "C" fn put(input: u32, byte: u32) {
 /// Verifies what was put, and forgets it. Gives the length of the answer in bytes.
 #[unsafe(no_mangle)]
 extern "C" fn verify() -> u32 {
-    let [saved, genesis, pin, known] = INPUTS.take();
+    #[cfg_attr(
+        not(feature = "v0_5"),
+        allow(unused_variables, reason = "only protocol version 3 has contracts")
+    )]
+    let [saved, genesis, pin, known, layout, path] = INPUTS.take();
     let (pin, known) = (String::from_utf8_lossy(&pin), String::from_utf8_lossy(&known));
+    #[cfg(feature = "v0_5")]
+    let (layout, path) = (String::from_utf8_lossy(&layout), String::from_utf8_lossy(&path));
+    #[cfg(feature = "v0_5")]
+    let answer = crate::verify_variable(&saved, &genesis, &pin, &known, &layout, &path);
+    #[cfg(not(feature = "v0_5"))]
     let answer = crate::verify_trusting(&saved, &genesis, &pin, &known);
     let length = answer.len() as u32;
     ANSWER.set(answer);

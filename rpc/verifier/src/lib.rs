@@ -4,11 +4,14 @@
 //! | file | what |
 //! | --- | --- |
 //! | `reason.rs` | why a proof does not hold, in plain words |
+//! | `variable.rs` | the Solidity variable in a proof of contract storage |
 //! | `exports.rs` | what JavaScript calls |
 
 #[cfg(target_arch = "wasm32")]
 mod exports;
 mod reason;
+#[cfg(feature = "v0_5")]
+mod variable;
 
 use quorate_genesis::{DOCUMENT_BYTES_MAX, Genesis, GenesisError};
 use quorate_rpc_types::json::{parse, reader};
@@ -25,7 +28,7 @@ use serde_json::{Map, Value, json};
 /// genesis document is unsound.
 #[must_use]
 pub fn verify(saved: &[u8], genesis: &[u8]) -> String {
-    let mut answer = answer(saved, genesis, "", "");
+    let mut answer = answer(saved, genesis, "", "", Wanted::default());
     // Who keeps nothing is spared what there is to keep.
     answer.retain(|name, _| name != "known" && name != "trusted");
     Value::Object(answer).to_string()
@@ -42,15 +45,40 @@ pub fn verify(saved: &[u8], genesis: &[u8]) -> String {
 /// | `evidence` | it contradicts `known` | the text of a file that shows the fork |
 #[must_use]
 pub fn verify_trusting(saved: &[u8], genesis: &[u8], pin: &str, known: &str) -> String {
-    Value::Object(answer(saved, genesis, pin, known)).to_string()
+    Value::Object(answer(saved, genesis, pin, known, Wanted::default())).to_string()
 }
 
-fn answer(saved: &[u8], genesis: &[u8], pin: &str, known: &str) -> Map<String, Value> {
+/// Verifies a proof like [`verify_trusting`], and decodes the Solidity variable at `path` in a proof of contract storage.
+///
+/// `layout` is the text of solc's storage layout, which a linked asset does not need. An empty `path` stands for the one
+/// that the file names. The answer then has `variable`, or `variable_problem` if the proven slots do not show its value.
+#[cfg(feature = "v0_5")]
+#[must_use]
+pub fn verify_variable(
+    saved: &[u8],
+    genesis: &[u8],
+    pin: &str,
+    known: &str,
+    layout: &str,
+    path: &str,
+) -> String {
+    Value::Object(answer(saved, genesis, pin, known, Wanted { layout, path })).to_string()
+}
+
+/// The storage layout and the variable that the user has supplied. Either can be empty.
+#[derive(Clone, Copy, Default)]
+#[cfg_attr(not(feature = "v0_5"), allow(dead_code, reason = "only protocol version 3 has contracts"))]
+struct Wanted<'a> {
+    layout: &'a str,
+    path: &'a str,
+}
+
+fn answer(saved: &[u8], genesis: &[u8], pin: &str, known: &str, wanted: Wanted<'_>) -> Map<String, Value> {
     let mut answer = Answer(Map::new());
     answer.set("chain_id", Value::Null);
     let judged = trust(genesis, pin, known, &mut answer).and_then(|trusted| {
         answer.trusts(&trusted);
-        judge(saved, trusted, &mut answer)
+        judge(saved, trusted, wanted, &mut answer)
     });
     answer.set("valid", judged.is_ok().into());
     if let Err(reason) = judged {
@@ -101,7 +129,13 @@ fn read_genesis(text: &str) -> Result<Genesis, GenesisError> {
 }
 
 /// Puts what the file proves into the answer; or says in a sentence why it proves no answer.
-fn judge(saved: &[u8], mut trusted: LightClient, answer: &mut Answer) -> Result<(), String> {
+#[cfg_attr(not(feature = "v0_5"), allow(unused_variables, reason = "only protocol version 3 has contracts"))]
+fn judge(
+    saved: &[u8],
+    mut trusted: LightClient,
+    wanted: Wanted<'_>,
+    answer: &mut Answer,
+) -> Result<(), String> {
     let text = text::read(saved.to_vec()).map_err(|error| Unproven::Saved(error.to_string()));
     let saved = match text.and_then(|text| Saved::from_json(&text)).map_err(|error| reason::of(&error))? {
         Saved::Proof(saved) => saved,
@@ -124,6 +158,15 @@ fn judge(saved: &[u8], mut trusted: LightClient, answer: &mut Answer) -> Result<
         && proof.block.header.epoch < trusted.epoch()
     {
         answer.set("ended", proof.block.header.epoch.0.into());
+    }
+    #[cfg(feature = "v0_5")]
+    if saved.method == "contract_storage"
+        && let Some(path) = Some(wanted.path).filter(|path| !path.is_empty()).or(saved.variable())
+    {
+        match variable::read(&verified.value, wanted.layout, path) {
+            Ok(variable) => answer.set("variable", variable),
+            Err(problem) => answer.set("variable_problem", problem.into()),
+        }
     }
     answer.set("method", saved.method.into());
     answer.set("params", saved.params);

@@ -104,9 +104,16 @@ fn form() -> Markup {
             button #forget type="button" hidden { "Forget the verified validator sets" }
             label for="proof" { "Proof file, statement with proofs or fork evidence file" }
             input #proof type="file" accept=".json,.proof,application/json";
+            div.fields #solidity hidden {
+                label for="layout" { "Storage layout of the contract, from a source that you trust (not needed for a linked asset)" }
+                input #layout type="file" accept=".json,application/json";
+                label for="variable" { "Variable and keys (optional if the proof file names them)" }
+                input #variable type="text" placeholder="balances[0x…]" autocomplete="off" spellcheck="false";
+            }
         }
         div #verdict role="status" {}
         section #statement hidden aria-label="Verified statement" {}
+        section #contract hidden aria-label="Verified contract data" {}
         pre #value hidden tabindex="0" aria-label="Verified result" {}
     }
 }
