@@ -10,6 +10,8 @@ use quorate_platform::files::read_as;
 use serde_json::Value;
 use std::path::{Path, PathBuf};
 
+const SELECT: &str = "Select one with --contract NAME";
+
 #[derive(Debug, Default, Args)]
 pub(crate) struct AbiFiles {
     /// A contract's ABI as JSON, as an artifact of Hardhat or Foundry, or as one signature per line. Repeat the option
@@ -54,7 +56,7 @@ impl LayoutFile {
                 "this is not JSON. Write the layout with `forge inspect CONTRACT storageLayout --json`";
             return Err(CliError::in_file(path, cause));
         }
-        from_json(path, &text, self.contract.as_deref(), Layout::from_json).map(Some)
+        from_json(path, &text, (self.contract.as_deref(), SELECT), Layout::from_json).map(Some)
     }
 }
 
@@ -75,18 +77,20 @@ fn is_json(text: &str) -> bool {
 fn from_json<T>(
     path: &Path,
     text: &str,
-    contract: Option<&str>,
+    (contract, advice): (Option<&str>, &str),
     read: fn(&Value) -> Result<T, AbiError>,
 ) -> Result<T, CliError> {
     quorate_input::json::check(text, FileKind::OTHER).map_err(|error| CliError::in_file(path, error))?;
     let json: Value = serde_json::from_str(text).map_err(|error| CliError::in_file(path, error))?;
-    select_contract(&json, contract).and_then(read).map_err(|error| CliError::in_file(path, error))
+    let selected = select_contract(&json, contract)
+        .map_err(|error| CliError::in_file(path, format!("{error}. {advice}")))?;
+    read(selected).map_err(|error| CliError::in_file(path, error))
 }
 
 fn abi(path: &Path) -> Result<Abi, CliError> {
     let text = text(path)?;
     if is_json(&text) {
-        return from_json(path, &text, None, Abi::from_json);
+        return from_json(path, &text, (None, "Give the artifact of one contract"), Abi::from_json);
     }
     Abi::parse(&text).map_err(|error| CliError::in_file(path, error))
 }
@@ -95,7 +99,7 @@ fn abi(path: &Path) -> Result<Abi, CliError> {
 pub(super) fn artifact(path: &Path, contract: Option<&str>, abis: &AbiFiles) -> Result<Artifact, CliError> {
     let text = text(path)?;
     if is_json(&text) {
-        let mut artifact = from_json(path, &text, contract, Artifact::from_json)?;
+        let mut artifact = from_json(path, &text, (contract, SELECT), Artifact::from_json)?;
         artifact.abi.extend(&abis.read()?);
         return Ok(artifact);
     }

@@ -35,6 +35,7 @@ pub(crate) struct ProofArgs {
 }
 
 #[derive(Debug, Args)]
+#[command(override_usage = "quorate contract prove [OPTIONS] <ADDRESS> <VARIABLE|--slot <SLOT>|--code>")]
 #[command(group(ArgGroup::new("subject").required(true).args(["variable", "slots", "code"])))]
 pub(crate) struct ProveArgs {
     /// The Ethereum address of the contract or linked asset.
