@@ -1,10 +1,11 @@
 //! Presents the ledger's state to revm.
 
 use crate::code_cache::CodeCache;
+use crate::conversions::{ours, word};
+use quorate_types::Word;
 use quorate_types::contracts::CODE_BYTES_MAX;
 use quorate_types::execution::{EvmAccount, evm_account};
 use quorate_types::state::{ContractReader, StateError, StateReader};
-use quorate_types::{Address, Word};
 use revm::bytecode::Bytecode;
 use revm::database_interface::DBErrorMarker;
 use revm::primitives::map::B256Map;
@@ -86,14 +87,6 @@ impl<'a> Database<'a> {
             Entry::Vacant(new) => new.insert(self.reads.read(|state| evm_account(state, ours(address)))?),
         })
     }
-}
-
-pub(crate) const fn ours(address: evm::Address) -> Address {
-    Address(address.0.0)
-}
-
-pub(crate) const fn word(number: U256) -> Word {
-    Word(number.to_be_bytes())
 }
 
 impl revm::Database for Database<'_> {

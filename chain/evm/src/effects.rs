@@ -1,9 +1,8 @@
 //! Converts revm's output into the ledger's types.
 
-use crate::database::{ours, word};
+use crate::conversions::{log, ours, word};
 use crate::transact::{FORK, Transacted};
-use quorate_types::codec::{Bytes, List};
-use quorate_types::contracts::{AccessList, Log};
+use quorate_types::contracts::AccessList;
 use quorate_types::execution::{AccountChange, Call, Effects, EvmAccount, Run, RunResult};
 use quorate_types::{Address, Amount, Word};
 use revm::context::result::ExecutionResult;
@@ -28,12 +27,6 @@ pub(crate) fn run_of(transacted: Transacted) -> Run {
         ExecutionResult::Halt { reason, .. } => RunResult::Halted(reason.to_string()),
     };
     Run::new(gas.tx_gas_used(), gas.total_gas_spent().max(gas.floor_gas()), result)
-}
-
-/// Returns `None` for a log that exceeds the limits, which the gas limit rules out.
-pub(crate) fn log(log: revm::primitives::Log) -> Option<Log> {
-    let topics = List::new(log.topics().iter().map(|topic| Word(topic.0)).collect()).ok()?;
-    Some(Log::new(ours(log.address), topics, Bytes::new(log.data.data.to_vec()).ok()?))
 }
 
 /// Returns the accounts that the transaction changed, in ascending order of address.

@@ -1,6 +1,7 @@
 //! Applies Quorate's rules for permissions to every call frame (C14, C19, C20).
 
-use crate::database::{Database, ours};
+use crate::conversions::ours;
+use crate::database::Database;
 use crate::trace::Recorder;
 use quorate_types::contracts::CREATE2_FACTORY;
 use revm::context::{ContextTr, FrameStack};

@@ -22,6 +22,7 @@
 // Any change to a result is a change of consensus, and so is an update of revm that causes one (C29).
 
 mod code_cache;
+mod conversions;
 mod database;
 mod effects;
 mod frames;

@@ -1,7 +1,7 @@
 //! Records the calls that an EVM transaction makes (C33).
 
-use crate::database::{Database, ours, word};
-use crate::effects;
+use crate::conversions::{self, ours, word};
+use crate::database::Database;
 use quorate_types::contracts::Log;
 use quorate_types::execution::{Call, Run, RunResult};
 use quorate_types::{Address, Word};
@@ -230,7 +230,7 @@ impl<'a> Inspector<MainnetContext<Database<'a>>> for Recorder {
 
     fn log(&mut self, _: &mut MainnetContext<Database<'a>>, log: evm::Log) {
         if self.has_room(ITEM_BYTES + log.data.data.len())
-            && let Some((&(position, started), log)) = self.running.last().zip(effects::log(log))
+            && let Some((&(position, started), log)) = self.running.last().zip(conversions::log(log))
         {
             self.frames[position].logs.push((started, log));
         }
