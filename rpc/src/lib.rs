@@ -13,6 +13,7 @@
 //! | `config.rs` | limits and their defaults |
 //! | `view.rs` | what the node shows, takes and answers |
 //! | `mempool_access.rs` | the interface to the node's mempool |
+//! | `trace_source.rs` | the interface to the node's tracer |
 //! | `errors/` | every error with its code, reason and HTTP status; the table of them |
 //! | `route_table.rs` | the table of calls: JSON-RPC, REST and `openapi.rs` follow from it |
 //! | `schemas.rs` | rewrites JSON Schemas into the forms that client generators support |
@@ -63,6 +64,8 @@ mod statement_download;
 mod test_chain;
 mod tls;
 mod tokens;
+#[cfg(feature = "v0_5")]
+mod trace_source;
 mod view;
 mod websocket;
 
@@ -87,6 +90,8 @@ pub use server::{ServeError, Server};
 pub use service::{JsonRpcService, Notifications, ServiceResult};
 pub use tls::{TlsError, TlsFiles};
 pub use tokens::{Token, Tokens};
+#[cfg(feature = "v0_5")]
+pub use trace_source::TraceSource;
 #[deprecated = "it is called `Presence`"]
 #[doc(hidden)]
 pub use view::Presence as Heard;

@@ -8,7 +8,9 @@ use quorate_rpc_types::Call;
 use quorate_rpc_types::block::{Block, BlockByHash, BlockResults, Commit, HeaderAt, Light, SentTx, Tx};
 use quorate_rpc_types::building::{AssembleTx, DecodeTx, PrepareTx};
 #[cfg(feature = "v0_5")]
-use quorate_rpc_types::contracts::{ContractSettingsOf, EthereumAddress};
+use quorate_rpc_types::contracts::{
+    ContractCode, ContractRead, ContractSettingsOf, ContractStorage, EthereumAddress,
+};
 use quorate_rpc_types::epochs::Epochs;
 use quorate_rpc_types::folder::FileAt;
 use quorate_rpc_types::history::{BalanceHistory, BlockAt, OrganisationActivity};
@@ -20,6 +22,8 @@ use quorate_rpc_types::node::{
     Attest, AttestSettled, ConsensusState, Genesis, HealthOf, NetInfo, NumUnconfirmedTxs, StatusOf,
     UnconfirmedTxs,
 };
+#[cfg(feature = "v0_5")]
+use quorate_rpc_types::publishers::ListPublishers;
 use quorate_rpc_types::recovery::RecoveryOf;
 use quorate_rpc_types::search::{BlockSearch, Blockchain, PollEvents, TxSearch};
 use quorate_rpc_types::state::{
@@ -32,6 +36,8 @@ use quorate_rpc_types::submit::{
     BroadcastEvidence, BroadcastTxAsync, BroadcastTxCommit, BroadcastTxSync, CheckTx, SimulateTx,
 };
 use quorate_rpc_types::sync::{Search, SyncOf};
+#[cfg(feature = "v0_5")]
+use quorate_rpc_types::traces::TraceTx;
 use schemars::generate::{SchemaGenerator, SchemaSettings};
 use schemars::{JsonSchema, Schema};
 use serde_json::value::{RawValue, to_raw_value};
@@ -205,6 +211,8 @@ impl Growing {
         self.read("/contract_settings", Never, |api, call: ContractSettingsOf| api.state(call));
         #[cfg(feature = "v0_5")]
         self.read("/ethereum_addresses/{address}", Never, |api, call: EthereumAddress| api.state(call));
+        #[cfg(feature = "v0_5")]
+        self.read("/contracts/{address}/code", Never, |api, call: ContractCode| api.state(call));
         self.read("/validators", Never, |api, call: Validators| api.state(call));
         self.read("/seats/{identity}", Never, |api, call: SeatOf| api.state(call));
         self.read("/epochs", Never, |api, call: Epochs| api.epochs(call));
@@ -226,6 +234,8 @@ impl Growing {
         self.read("/transactions/{id}", Always, |api, call: Tx| api.transaction(call));
         self.read("/accounts/{address}/sent/{nonce}", OnChain, |api, call: SentTx| api.sent(call));
         self.read("/transactions/{id}/status", Never, |api, call: TxStatus| api.tx_status(call));
+        #[cfg(feature = "v0_5")]
+        self.read("/transactions/{id}/trace", Never, |api, call: TraceTx| api.trace_tx(call));
         self.read("/accounts/{address}/payment", Never, |api, call: PaymentStatus| api.payment_status(call));
         self.read("/accounts/{address}/nonce", Never, |api, call: PendingNonce| api.pending_nonce(call));
         self.read("/events/poll", Never, |api, call: PollEvents| api.poll_events(call));
@@ -247,12 +257,18 @@ impl Growing {
         self.read("/accounts/{address}/balance_history", Never, |api, call: BalanceHistory| api.indexed(move |query| query.balance_history(&call)));
         self.read("/accounts/{address}/statement", Never, |api, call: StatementOf| api.statement(call));
         self.read("/lists/data/{namespace}", Never, |api, call: ListData| api.indexed(move |query| query.list_data(&call)));
+        #[cfg(feature = "v0_5")]
+        self.read("/lists/publishers/{code_hash}", Never, |api, call: ListPublishers| api.indexed(move |query| query.list_publishers(&call)));
     }
 
     fn add_posts(&mut self) {
         self.post("/attest", Scope::Read, |api, call: Attest| api.attest(call));
         self.post("/attest/settled", Scope::Read, |api, call: AttestSettled| api.attest_settled(call));
         self.post("/data", Scope::Read, |api, call: DataMany| api.data_many(call));
+        #[cfg(feature = "v0_5")]
+        self.post("/contract_storage", Scope::Read, |api, call: ContractStorage| api.much_state(call));
+        #[cfg(feature = "v0_5")]
+        self.post("/contract_read", Scope::Read, |api, call: ContractRead| api.contract_read(call));
         self.post("/transactions/prepare", Scope::Read, |api, call: PrepareTx| api.prepare_tx(call));
         self.post("/transactions/assemble", Scope::Read, |api, call: AssembleTx| api.assemble_tx(call));
         self.post("/transactions/decode", Scope::Read, |api, call: DecodeTx| api.decode_tx(call));

@@ -3,6 +3,8 @@
 #
 #   tests/ethereum/check.sh examples PROGRAM              the guide's commands, the example contracts, ethers and viem
 #   tests/ethereum/check.sh clients PROGRAM               five client libraries, Ignition and forge script, under load
+#   tests/ethereum/check.sh third-party PROGRAM           Uniswap, Safe, ERC-4337, MetaMask and Blockscout with native assets
+#   tests/ethereum/check.sh explorer PROGRAM              published sources, their verification, and the explorer's pages
 #   tests/ethereum/check.sh suite PROGRAM NAME CHECKOUT   another project's tests (see docs/internals/testing.md)
 #   tests/ethereum/check.sh lint                          ESLint, and the type checker on the examples
 #
@@ -14,8 +16,8 @@ work=$target/ethereum
 task=${1:-}
 case $task:$# in
     lint:1) ;;
-    examples:2 | clients:2 | suite:[4-9] | suite:??) QUORATE_PROGRAM=$(realpath "$2") ;;
-    *) sed -n '2,9s/^# \?//p' "$0" >&2; exit 2 ;;
+    examples:2 | clients:2 | explorer:2 | third-party:2 | suite:[4-9] | suite:??) QUORATE_PROGRAM=$(realpath "$2") ;;
+    *) sed -n '2,11s/^# \?//p' "$0" >&2; exit 2 ;;
 esac
 
 has_node() {
@@ -40,10 +42,14 @@ if command -v flock >/dev/null 2>&1; then flock 9; fi
 cp -R "$root/tests/ethereum/." "$work"
 rm -rf "$work/example"
 cp -R "$root/docs/examples/contracts" "$work/example"
-if ! cmp -s "$work/package-lock.json" "$work/node_modules/installed.json"; then
-    echo "== installing the npm packages"
-    (cd "$work" && npm ci --loglevel error --ignore-scripts && cp package-lock.json node_modules/installed.json)
-fi
+install_packages() {
+    if ! cmp -s "$1/package-lock.json" "$1/node_modules/installed.json"; then
+        echo "== installing the npm packages"
+        (cd "$1" && npm ci --loglevel error --ignore-scripts && cp package-lock.json node_modules/installed.json)
+    fi
+}
+install_packages "$work"
+if [ "$task" = third-party ]; then install_packages "$work/third-party"; fi
 exec 9>&-
 
 # Foundry's launchers in node_modules/.bin hide exit statuses, so the tests call its binaries directly.
@@ -52,5 +58,6 @@ export QUORATE_PROGRAM QUORATE_ROOT=$root
 case $task in
     lint) cd "$work" && npm run --silent lint ;;
     suite) exec node "$work/suites/run.js" "${@:3}" ;;
+    third-party) cd "$work/third-party" && exec node --test --test-concurrency 1 --test-reporter spec ./*.test.js ;;
     *) cd "$work" && exec node --test-reporter spec "$task.test.js" ;;
 esac

@@ -157,7 +157,7 @@ STEPS = {
     ),
     "ethereum-api": Step(
         "full",
-        "the Ethereum API: methods, errors, filters, subscriptions and access controls",
+        "the Ethereum API: methods, errors, traces, filters, subscriptions and access controls",
         "tests/ethereum-api/check.sh {quorate}",
         needs_build=True,
     ),
@@ -197,7 +197,7 @@ STEPS = {
     "package": Step("full", "the Debian package", "tests/package/check.sh {quorate}", needs_build=True),
     "outside": Step(
         "named",
-        "the SDKs installed from git, and clients generated from the OpenAPI document",
+        "the SDKs installed from git and used with viem, ethers and web3.py, and clients generated from OpenAPI",
         "tests/sdk/check.sh {quorate} -m outside",
         needs_build=True,
         deadline_seconds=3600,
@@ -206,6 +206,12 @@ STEPS = {
         "named",
         "ethers, viem, web3.py, web3j, go-ethereum, Ignition and forge script with default settings, under load",
         "tests/ethereum/check.sh clients {quorate}",
+        needs_build=True,
+    ),
+    "explorer-contracts": Step(
+        "named",
+        "publishing and verifying the output of Hardhat, Foundry and solc, and the explorer's pages about it",
+        "tests/ethereum/check.sh explorer {quorate}",
         needs_build=True,
     ),
     "ethereum-third-party": Step(
@@ -230,6 +236,12 @@ STEPS = {
         "named",
         "webhooks through outages of a minute, 22 kills, state sync and proactive recovery",
         "tests/webhooks/check.sh {quorate} --long",
+        needs_build=True,
+    ),
+    "ethereum-foundry": Step(
+        "named",
+        "callTracer against anvil for 1,000 random transactions, and forks with anvil and cast under load",
+        "tests/ethereum-api/check.sh {quorate} --foundry",
         needs_build=True,
     ),
     "ethereum-schemas": Step(

@@ -3,10 +3,13 @@
 //!
 //! Exit codes: 0 done, 1 failed (a transaction that was committed as failed, or a damaged ledger, too), 2 wrong arguments.
 
+mod abi_files;
 mod account_keys;
 mod amounts;
 mod backup;
 mod bench;
+mod contract;
+mod contract_output;
 mod devnet;
 mod events;
 mod files;
@@ -83,6 +86,9 @@ enum Command {
     /// Sign and submit transactions.
     #[command(subcommand)]
     Tx(tx::TxCommand),
+    /// Deploy, call, trace and prove Solidity contracts.
+    #[command(subcommand)]
+    Contract(contract::ContractCommand),
     /// Query a node for blocks, accounts and its status.
     #[command(subcommand)]
     Query(query::QueryCommand),
@@ -185,6 +191,7 @@ pub(crate) fn run() -> ExitCode {
         Command::Backup(command) => backup::run(&command, output),
         Command::SupportBundle(args) => support::run(&args, output),
         Command::Tx(command) => tx::run(command, output),
+        Command::Contract(command) => contract::run(&command, output),
         Command::Query(command) => query::run(&command, output),
         Command::Statement(args) => statement::run(&args, output),
         Command::Index(args) => index::run(&args, output),

@@ -19,6 +19,8 @@ mod simulation;
 mod state;
 pub(crate) mod submission;
 pub(crate) mod sync;
+#[cfg(feature = "v0_5")]
+mod traces;
 mod transaction_search;
 mod transaction_status;
 pub(crate) mod transactions;
@@ -91,6 +93,9 @@ pub(crate) struct Shared {
     pub(crate) mempool: Arc<OnceLock<Box<dyn MempoolAccess>>>,
     /// The index for lists and history, if the node has set one.
     pub(crate) history: Arc<OnceLock<quorate_history::History>>,
+    /// The tracer, if the node has set one.
+    #[cfg(feature = "v0_5")]
+    pub(crate) traces: Arc<OnceLock<Box<dyn crate::trace_source::TraceSource>>>,
     /// The clock that limits the duration of searches. Tests replace it.
     search_clock: fn() -> std::time::Instant,
 }
@@ -132,6 +137,8 @@ impl Api {
             diagnosis: Arc::default(),
             mempool: Arc::default(),
             history: Arc::default(),
+            #[cfg(feature = "v0_5")]
+            traces: Arc::default(),
             search_clock: std::time::Instant::now,
             view,
         })))

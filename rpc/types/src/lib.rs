@@ -11,7 +11,8 @@
 //!
 //! - [`state`] reads accounts, assets, data entries, chain parameters and validators.
 //! - [`block`] reads blocks, transactions and receipts.
-//! - `contracts` reads the contract settings and Ethereum addresses. It needs the feature `v0_5`.
+//! - `contracts` reads the contract settings, Ethereum addresses, code and storage. It needs the feature `v0_5`.
+//! - `traces` returns the internal calls of a transaction. It needs the feature `v0_5`.
 //! - [`submit`] submits, checks and simulates transactions.
 //! - [`status`] reports what became of a transaction, and an account's pending nonce.
 //! - [`building`] encodes and decodes transactions for clients that have no SDK.
@@ -52,6 +53,8 @@ pub mod call;
 #[cfg(feature = "v0_5")]
 pub mod contract_calls;
 #[cfg(feature = "v0_5")]
+mod contract_state;
+#[cfg(feature = "v0_5")]
 pub mod contracts;
 pub mod description;
 pub mod epochs;
@@ -70,6 +73,8 @@ pub mod lists;
 pub mod movements;
 pub mod node;
 pub mod proven;
+#[cfg(feature = "v0_5")]
+pub mod publishers;
 pub mod query_language;
 pub mod recovery;
 mod saved;
@@ -81,6 +86,8 @@ pub mod steps;
 pub mod submit;
 pub mod sync;
 mod time;
+#[cfg(feature = "v0_5")]
+pub mod traces;
 pub mod transaction_file;
 #[cfg(feature = "v0_5")]
 pub mod version_3;

@@ -49,7 +49,7 @@ call! {
 }
 
 call! {
-    /// Lists committed transactions with their amounts and memos, by period, account, asset, memo or document.
+    /// Lists committed transactions with their amounts and memos, by period, account, asset, memo, document or contract.
     #[derive(Default)]
     #[non_exhaustive]
     ListTransactions = "list_transactions" -> Page<TransactionRow> {
@@ -71,6 +71,15 @@ call! {
         /// The digest of a document that the transaction anchored.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         digest: Option<Digest>,
+        /// An Ethereum address that the transaction calls directly, at which it creates a contract, or from which it has a
+        /// log. Native movements of an asset count as `Transfer` logs from the asset's address.
+        #[cfg(feature = "v0_5")]
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        contract: Option<quorate_types::Address>,
+        /// The first topic of a log from `contract`, which is the hash of an event's signature.
+        #[cfg(feature = "v0_5")]
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        topic: Option<quorate_types::Word>,
         /// The start of the period. The default is the start of the chain.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         from: Option<Time>,

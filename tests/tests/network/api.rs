@@ -133,14 +133,21 @@ fn cases(
     ]);
     let plain = ["health", "status", "links", "net_info", "recovery", "sync", "genesis"];
     all.extend(plain.map(|method| (method, case(json!({}), no(), "bad_parameters"))));
+    all.insert("trace_tx", case(json!({ "id": sent.id() }), json!({ "id": "00".repeat(32) }), "not_found"));
     all.extend(of_members(node).into_iter().chain(of_lists(node, address)));
     all.extend(of_folders(address).into_iter().chain(of_applications(sent)).chain(of_contracts(address)));
     all
 }
 
 /// Returns the cases of the methods about contracts.
-fn of_contracts(address: AccountId) -> [(&'static str, Case); 2] {
+fn of_contracts(address: AccountId) -> [(&'static str, Case); 5] {
+    let contract = quorate_types::contracts::MULTICALL3;
+    let slots = |count: usize| json!({ "address": contract, "slots": vec![quorate_types::Word::ZERO; count] });
+    let read = |height: Value| json!({ "address": contract, "input": "42cbb15c", "height": height });
     [
+        ("contract_code", case(json!({ "address": contract }), json!({ "address": "0xee" }), "bad_parameters")),
+        ("contract_storage", case(slots(200), slots(201), "bad_parameters")),
+        ("contract_read", case(read(json!("latest")), read(json!(9999)), "behind")),
         ("contract_settings", case(json!({ "prove": true }), json!({ "height": 9999 }), "behind")),
         (
             "ethereum_address",
@@ -171,7 +178,7 @@ fn of_applications(sent: &Transaction) -> [(&'static str, Case); 8] {
 }
 
 /// Returns the cases of the methods for lists, history and statements.
-fn of_lists(node: &Client, address: AccountId) -> [(&'static str, Case); 11] {
+fn of_lists(node: &Client, address: AccountId) -> [(&'static str, Case); 12] {
     let organisation = node.ask(&Validators::default()).unwrap().value.validators[0].validator.organisation;
     let missing =
         |name: &str, good: Value| case(json!({ name: good }), json!({ name: "ee".repeat(32) }), "not_found");
@@ -186,6 +193,7 @@ fn of_lists(node: &Client, address: AccountId) -> [(&'static str, Case); 11] {
         ("list_accounts", missing("organisation", json!(organisation))),
         ("list_holders", missing("id", json!("00".repeat(32)))),
         ("list_data", missing("namespace", json!(address))),
+        ("list_publishers", invalid("code_hash", &format!("0x{}", "ee".repeat(32)))),
         ("organisation_activity", missing("id", json!(organisation))),
         ("balance_history", missing("address", json!(address))),
         ("statement", missing("address", json!(address))),

@@ -27,6 +27,7 @@ mod bench;
 mod browser;
 mod chain;
 mod command_checks;
+mod contract_abi;
 mod contract_load;
 mod contract_setup;
 mod contract_upgrade;
