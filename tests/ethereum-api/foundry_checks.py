@@ -13,7 +13,18 @@ from collections import Counter
 from collections.abc import Iterator
 from typing import Any
 
-from harness import ETHEREUM_PORT, PATIENCE_SECONDS, NodeTest, RpcError, call, nonce, receipt, request, transact, wait_for
+from harness import (
+    ETHEREUM_PORT,
+    PATIENCE_SECONDS,
+    NodeTest,
+    RpcError,
+    call,
+    nonce,
+    receipt,
+    request,
+    transact,
+    wait_for,
+)
 from programs import Generator
 from wallet import CHAIN_ID, data, encode_call, word
 

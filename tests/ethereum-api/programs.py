@@ -47,15 +47,16 @@ class Generator:
     """Makes random programs that call each other. They do not read the block, so they run alike on any chain."""
 
     def __init__(self, seed: int, wallets: list[str]) -> None:
-        self.random = random.Random(seed)  # noqa: S311
+        self.random = random.Random(seed)
         self.wallets = [int(address, 16) for address in wallets]
         #: The addresses of the deployed programs.
         self.contracts: list[int] = []
 
     def target(self) -> int:
-        unused = 2**100 + self.random.randrange(20)
+        unused = (1 << 100) + self.random.randrange(20)
         others = [self.random.choice(PRECOMPILES), self.random.choice(self.wallets), unused]
-        return self.random.choice(self.contracts[-12:] if self.contracts and self.random.random() < 0.7 else others)
+        addresses: list[int] = self.contracts[-12:] if self.contracts and self.random.random() < 0.7 else others
+        return self.random.choice(addresses)
 
     def input(self) -> bytes:
         return self.random.randbytes(self.random.choice([0, 4, 32, 36, 64, 128]))

@@ -42,7 +42,7 @@ class Traces(NodeTest):
         done = transact(wallet, outer)
         sent = done["transactionHash"]
         tree = call("debug_traceTransaction", sent, tracer(withLog=True))
-        callees = [
+        callees: list[Any] = [
             ("CALL", "execution reverted", [], [("CALL", None, [], [])]),
             ("DELEGATECALL", None, [(1, 0)], []),
             ("STATICCALL", "write protection", [], []),
@@ -74,7 +74,8 @@ class Traces(NodeTest):
             sent = "0x" + self.steps(*steps)
             return call("debug_traceTransaction", sent, tracer(withLog=True))
 
-        ran, paid = ("CALL", None, [(1, 0)], []), trace(pay)
+        ran: Any = ("CALL", None, [(1, 0)], [])
+        paid = trace(pay)
         topic = int(paid["logs"][0]["topics"][0], 16)
         self.assertEqual((shape(paid), paid["to"]), (("CALL", None, [(topic, 0)], []), token))
         self.assertEqual(shape(trace(step)), ran)

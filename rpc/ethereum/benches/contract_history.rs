@@ -1,11 +1,12 @@
 //! Measures log queries and historical calls on a long chain, through the Ethereum API's HTTP port.
 //!
 //! ```text
-//! cargo bench -p quorate-ethereum-api --bench contract_history -- [BLOCKS]
+//! cargo bench -p quorate-ethereum-api --bench contract_history -- [BLOCKS [DIRECTORY]]
 //! ```
 //!
 //! Each block has one call, which updates a counter and emits ten logs. A thousand contracts share the calls, and one rare
-//! contract gets twenty. The chain takes about 4 GB in `TMPDIR` per million blocks. Each figure is the median of five rounds.
+//! contract gets twenty. The chain is kept in `DIRECTORY` for further runs, if you name one. Each figure is the median of five
+//! rounds.
 
 #![allow(clippy::unwrap_used, clippy::panic, reason = "a benchmark")]
 
@@ -82,7 +83,7 @@ fn genesis() -> GenesisState {
 /// Commits the blocks. Their signatures are placeholders, because the ledger does not verify any.
 fn generate(ledger: &mut Ledger, blocks: u64) {
     let (sender, mut certificate) = (sender(), None);
-    for height in 1..=blocks {
+    for height in ledger.tip().height.0 + 1..=blocks {
         let address = contract(called_at(height, blocks));
         let step =
             Instruction::CallContract { address, value: Amount(0), gas: 60_000, input: Bytes::default() };
@@ -194,18 +195,18 @@ fn report(name: &str, measure: impl FnMut(u64) -> f64) -> f64 {
 }
 
 fn main() {
-    let blocks = std::env::args().skip(1).find(|argument| argument != "--bench");
-    let blocks: u64 = blocks.map_or(1_000_000, |text| text.parse().unwrap());
+    let mut arguments = std::env::args().skip(1).filter(|argument| argument != "--bench");
+    let blocks: u64 = arguments.next().map_or(1_000_000, |text| text.parse().unwrap());
     assert!(blocks >= 2_000, "the chain needs at least 2,000 blocks");
-    let (directory, start) = (tempfile::tempdir().unwrap(), Instant::now());
+    let (temporary, start) = (tempfile::tempdir().unwrap(), Instant::now());
+    let directory = arguments.next().map_or_else(|| temporary.path().to_owned(), Into::into);
     let options = LedgerOptions { retain_states: 1_024, ..LedgerOptions::default() };
-    let opened = options.with_executor(Arc::new(EvmExecutor::default())).open(directory.path(), &genesis());
+    let opened = options.with_executor(Arc::new(EvmExecutor::default())).open(&directory, &genesis());
     let mut ledger = opened.unwrap().ledger;
     generate(&mut ledger, blocks);
     println!("{blocks} blocks with {} logs were generated in {:.0?}", 10 * blocks, start.elapsed());
 
-    let (mut options, start) =
-        (Options::new(directory.path().join("history"), || Ok(genesis())), Instant::now());
+    let (mut options, start) = (Options::new(directory.join("history"), || Ok(genesis())), Instant::now());
     options.history = true;
     let follower = Follower::start(ledger.reader(), options).unwrap();
     while follower.history().height() != Some(Height(blocks)) {

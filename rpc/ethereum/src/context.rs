@@ -4,7 +4,6 @@ use crate::chain::Chain;
 use crate::error::{Error, Result};
 use crate::metrics::Metrics;
 use crate::recent_submissions::RecentSubmissions;
-use crate::traces::Tracer;
 use crate::workers::{Workers, thread_count};
 use quorate_evm::EvmExecutor;
 use quorate_rpc::{MempoolAccess, NodeView};
@@ -30,7 +29,6 @@ pub(crate) struct Context {
     pub(crate) evm: EvmExecutor,
     pub(crate) calls: Workers,
     pub(crate) log_queries: Workers,
-    pub(crate) tracer: Tracer,
     pub(crate) submissions: RecentSubmissions,
     pub(crate) metrics: Metrics,
     mempool: Box<dyn MempoolAccess>,
@@ -42,7 +40,6 @@ impl Context {
         node: NodeView,
         chain: Chain,
         mempool: Box<dyn MempoolAccess>,
-        tracer: Tracer,
         metrics: Metrics,
     ) -> std::io::Result<Self> {
         let threads = thread_count();
@@ -52,7 +49,6 @@ impl Context {
             evm: EvmExecutor::default(),
             calls: Workers::start("eth-call", threads, CALL_TIME, metrics.pool("calls"))?,
             log_queries: Workers::start("eth-logs", threads, LOG_QUERY_TIME, metrics.pool("logs"))?,
-            tracer,
             submissions: RecentSubmissions::default(),
             metrics,
             mempool,

@@ -64,6 +64,7 @@ use std::sync::Arc;
 pub struct EthereumApi {
     context: Arc<Context>,
     filters: Filters,
+    tracer: Tracer,
 }
 
 impl EthereumApi {
@@ -81,8 +82,8 @@ impl EthereumApi {
         metrics: Metrics,
     ) -> std::io::Result<Self> {
         let chain = chain::Chain::new(node.reader.clone(), history, genesis_time);
-        let context = Context::start(node, chain, Box::new(mempool), tracer, metrics)?;
-        Ok(Self { context: Arc::new(context), filters: Filters::default() })
+        let context = Context::start(node, chain, Box::new(mempool), metrics)?;
+        Ok(Self { context: Arc::new(context), filters: Filters::default(), tracer })
     }
 }
 
@@ -96,7 +97,9 @@ impl JsonRpcService for EthereumApi {
     }
 
     fn call<'a>(&'a self, client: IpAddr, method: &'a str, params: &'a str) -> BoxFuture<'a, ServiceResult> {
-        methods::call(&self.context, &self.filters, client, method, params).map(|result| Ok(result?)).boxed()
+        methods::call(&self.context, &self.filters, &self.tracer, client, method, params)
+            .map(|result| Ok(result?))
+            .boxed()
     }
 
     fn subscribe(&self, params: &str) -> Result<Notifications, ErrorObjectOwned> {

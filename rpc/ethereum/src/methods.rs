@@ -7,7 +7,7 @@ use crate::encoding::{Data, Json, Quantity, json};
 use crate::error::{Error, Result};
 use crate::logs::filters::{Filter, Filters};
 use crate::params::{BlockId, Params};
-use crate::traces::debug_methods;
+use crate::traces::{Tracer, debug_methods};
 use crate::{accounts, logs, lookups, node_info, submission};
 use quorate_types::{Address, Word};
 use serde::Serialize;
@@ -83,6 +83,7 @@ const METHODS: &[(&str, Group, usize)] = &[
 pub(crate) async fn call(
     context: &Arc<Context>,
     filters: &Filters,
+    tracer: &Tracer,
     client: IpAddr,
     method: &str,
     params: &str,
@@ -98,7 +99,7 @@ pub(crate) async fn call(
             Group::Send => json(&submission::send(context, &params.required::<Data>(0)?.0).await?),
             // Boxing keeps the future of a submission small, because a batch holds hundreds of them.
             Group::Call => Box::pin(call_method(context, client, method, params)).await,
-            Group::Trace => Box::pin(trace_method(context, client, method, params)).await,
+            Group::Trace => Box::pin(trace_method(context, tracer, client, method, params)).await,
             Group::State => Box::pin(state_method(context, method, params)).await,
             Group::Block => Box::pin(block_method(context, method, params)).await,
             Group::Filter => Box::pin(filter_method(context, filters, client, method, params)).await,
@@ -162,18 +163,17 @@ async fn call_method(
 
 async fn trace_method(
     context: &Arc<Context>,
+    tracer: &Tracer,
     client: IpAddr,
     method: &str,
     params: &Params<'_>,
 ) -> Result<Json> {
     match method {
-        "debug_traceTransaction" => debug_methods::transaction(context, client, params).await,
+        "debug_traceTransaction" => debug_methods::transaction(tracer, client, params).await,
         "debug_traceBlockByHash" => {
-            debug_methods::block(context, client, BlockId::Hash(params.required(0)?), params).await
+            debug_methods::block(tracer, client, BlockId::Hash(params.required(0)?), params).await
         }
-        "debug_traceBlockByNumber" => {
-            debug_methods::block(context, client, params.required(0)?, params).await
-        }
+        "debug_traceBlockByNumber" => debug_methods::block(tracer, client, params.required(0)?, params).await,
         "debug_traceCall" => debug_methods::call(context, client, params).await,
         _ => Err(unsupported(method)),
     }

@@ -1,9 +1,9 @@
 //! `debug_traceTransaction`, `debug_traceBlockByNumber`, `debug_traceBlockByHash` and `debug_traceCall`.
 
 use super::call_tracer::{fail, of_transaction, tree};
-use super::frames;
 use super::options::TracerConfig;
 use super::replay::Replayer;
+use super::{Tracer, frames};
 use crate::calls::{self, CallRequest};
 use crate::chain::transactions::{hash_of, shown};
 use crate::context::Context;
@@ -24,7 +24,7 @@ struct TransactionTrace {
     result: Json,
 }
 
-pub(crate) async fn transaction(context: &Context, client: IpAddr, params: &Params<'_>) -> Result<Json> {
+pub(crate) async fn transaction(tracer: &Tracer, client: IpAddr, params: &Params<'_>) -> Result<Json> {
     let (hash, config) = (params.required(0)?, TracerConfig::parse(params, 1)?);
     let job = move |replayer: &Replayer, deadline| {
         let missing = || Error::rejected("transaction not found");
@@ -36,17 +36,12 @@ pub(crate) async fn transaction(context: &Context, client: IpAddr, params: &Para
             config,
         )
     };
-    context.tracer.run(client, job).await
+    tracer.run(client, job).await
 }
 
-pub(crate) async fn block(
-    context: &Context,
-    client: IpAddr,
-    id: BlockId,
-    params: &Params<'_>,
-) -> Result<Json> {
+pub(crate) async fn block(tracer: &Tracer, client: IpAddr, id: BlockId, params: &Params<'_>) -> Result<Json> {
     let config = TracerConfig::parse(params, 1)?;
-    context.tracer.run(client, move |replayer, deadline| trace_block(replayer, id, config, deadline)).await
+    tracer.run(client, move |replayer, deadline| trace_block(replayer, id, config, deadline)).await
 }
 
 fn trace_block(replayer: &Replayer, id: BlockId, config: TracerConfig, deadline: Deadline) -> Result<Json> {

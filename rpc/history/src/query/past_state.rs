@@ -25,6 +25,7 @@ pub struct PastState<'a> {
     query: &'a Query<'a>,
     store: &'a Store,
     after: After,
+    header: Option<Header>,
     read: RefCell<BTreeSet<StateKey>>,
 }
 
@@ -39,8 +40,11 @@ impl Query<'_> {
             return Err(HistoryError::Behind { wanted: height, height: self.height });
         }
         self.check_kept(Some(store), height)?;
-        let after = After { height, timestamp_ms: self.time_of(Some(store), height)? };
-        Ok(PastState { query: self, store, after, read: RefCell::default() })
+        let header = self.indexed_header(store, height).ok();
+        let time =
+            header.as_ref().map_or_else(|| self.time_of(Some(store), height), |it| Ok(it.timestamp_ms));
+        let after = After { height, timestamp_ms: time? };
+        Ok(PastState { query: self, store, after, header, read: RefCell::default() })
     }
 }
 
@@ -51,12 +55,10 @@ impl PastState<'_> {
         self.after
     }
 
-    /// Returns the header of the block, without reading its transactions.
-    ///
-    /// # Errors
-    /// Fails if the block is pruned, or if its state is the one with which the index starts.
-    pub fn header(&self) -> Result<Header> {
-        self.kept(self.query.indexed_header(self.store, self.after.height))
+    /// Returns the header of the block, or `None` for the state with which the index starts.
+    #[must_use]
+    pub const fn header(&self) -> Option<&Header> {
+        self.header.as_ref()
     }
 
     /// Returns a result only if the height was not pruned while it was read.

@@ -13,7 +13,7 @@ pub(crate) use manifest::Coverage;
 use crate::error::{HistoryError, Result};
 use merge::Merged;
 use quorate_types::{BlockHash, Height};
-use run::{Run, RunCursor, RunId, RunWriter};
+use run::{Run, RunId, RunWriter};
 use std::collections::BTreeMap;
 use std::ops::Bound::{Included, Unbounded};
 use std::path::{Path, PathBuf};
@@ -203,9 +203,8 @@ impl Store {
         let runs = self.runs();
         drop(memory);
         for run in runs.iter().rev().filter(|run| run.id.first_height <= height.0) {
-            let cursor = self.note_damage(RunCursor::seek(run, key, false))?;
-            if let Some((found, value)) = cursor.entry().filter(|(found, _)| matches(found)) {
-                return Ok(value.map(|value| convert(found, value)));
+            if let Some((found, value)) = self.note_damage(run.find(key, shared))? {
+                return Ok(value.map(|value| convert(&found, &value)));
             }
         }
         Ok(None)

@@ -8,6 +8,7 @@
 //!
 //! `shared` is the number of leading bytes that a key has in common with the previous key on its page.
 
+use super::Entry;
 use crate::error::{HistoryError, Result};
 use borsh::{BorshDeserialize, BorshSerialize};
 use std::fs::File;
@@ -75,14 +76,75 @@ impl Run {
         Ok(Self { id, bytes, file, pages: pages.ok_or_else(damaged)? })
     }
 
+    fn damaged(&self, number: usize) -> HistoryError {
+        HistoryError::Unusable(format!("page {number} of the run {} is damaged", self.id.number))
+    }
+
     fn page(&self, number: usize) -> Result<Page> {
-        let damaged =
-            || HistoryError::Unusable(format!("page {number} of the run {} is damaged", self.id.number));
+        Page::decode(self.read(number)?).ok_or_else(|| self.damaged(number))
+    }
+
+    /// Returns the first entry at or after `key` if it shares the key's first `shared` bytes. Unlike a cursor, this does not
+    /// decode the whole page.
+    pub(super) fn find(&self, key: &[u8], shared: usize) -> Result<Option<Entry>> {
+        let number = self.pages.partition_point(|(last, _)| **last < *key);
+        if number == self.pages.len() {
+            return Ok(None);
+        }
+        let bytes = self.read(number)?;
+        let content = unseal(&bytes).ok_or_else(|| self.damaged(number))?;
+        // The keys before the result are lower than `key`, and the last of them has `equal` bytes in common with it.
+        let (mut at, mut equal) = (0, 0);
+        loop {
+            let entry = Stored::at(content, &mut at).ok_or_else(|| self.damaged(number))?;
+            if entry.shared > equal {
+                continue;
+            }
+            let (rest, wanted) = (&content[entry.rest], &key[entry.shared..]);
+            if rest >= wanted {
+                let found = [&key[..entry.shared], rest].concat();
+                let value = entry.value.map(|value| content[value].to_vec());
+                return Ok(found.starts_with(&key[..shared]).then_some((found, value)));
+            }
+            equal = entry.shared + rest.iter().zip(wanted).take_while(|(one, other)| one == other).count();
+        }
+    }
+
+    fn read(&self, number: usize) -> Result<Vec<u8>> {
+        let damaged = || self.damaged(number);
         let start = number.checked_sub(1).map_or(0, |previous| self.pages[previous].1);
         let length = self.pages[number].1.checked_sub(start).filter(|length| *length <= self.bytes);
         let mut bytes = vec![0; length.and_then(|length| usize::try_from(length).ok()).ok_or_else(damaged)?];
         self.file.read_exact_at(&mut bytes, start).map_err(|_| damaged())?;
-        Page::decode(bytes).ok_or_else(damaged)
+        Ok(bytes)
+    }
+}
+
+/// An entry as it is stored, with ranges of its page.
+struct Stored {
+    shared: usize,
+    rest: Range<usize>,
+    value: Option<Range<usize>>,
+}
+
+impl Stored {
+    /// Reads the entry at `at`, and moves `at` behind it. Returns `None` unless the whole entry is on the page.
+    fn at(content: &[u8], at: &mut usize) -> Option<Self> {
+        let &[shared, length] = content.get(*at..)?.first_chunk()?;
+        let rest = *at + 2..*at + 2 + usize::from(length);
+        *at = rest.end;
+        let mut size = 0;
+        for shift in [0, 7, 14, 21] {
+            let byte = *content.get(*at)?;
+            *at += 1;
+            size |= usize::from(byte & 0x7f) << shift;
+            if byte < 0x80 {
+                break;
+            }
+        }
+        let value = size.checked_sub(1).map(|length| *at..*at + length);
+        *at += size.saturating_sub(1);
+        (*at <= content.len()).then_some(Self { shared: shared.into(), rest, value })
     }
 }
 
@@ -100,29 +162,17 @@ impl Page {
         let mut keys = Vec::with_capacity(2 * content.len());
         let mut entries = Vec::with_capacity(content.len() / 24);
         let (mut at, mut previous) = (0, 0..0);
-        while let Some(&[shared, rest]) = content.get(at..at + 2) {
-            let (shared, rest) = (usize::from(shared), usize::from(rest));
+        while at < content.len() {
+            let Stored { shared, rest, value } = Stored::at(content, &mut at)?;
             let start = keys.len();
             keys.extend_from_within(
                 (shared <= previous.len()).then_some(previous.start..previous.start + shared)?,
             );
-            keys.extend_from_slice(content.get(at + 2..at + 2 + rest)?);
-            at += 2 + rest;
-            let mut size = 0;
-            for shift in [0, 7, 14, 21] {
-                let byte = *content.get(at)?;
-                at += 1;
-                size |= usize::from(byte & 0x7f) << shift;
-                if byte < 0x80 {
-                    break;
-                }
-            }
-            let value = size.checked_sub(1).map(|length| at..at + length);
-            at += size.saturating_sub(1);
+            keys.extend_from_slice(&content[rest]);
             previous = start..keys.len();
             entries.push((previous.clone(), value));
         }
-        (at == content.len() && !entries.is_empty()).then_some(Self { bytes, keys, entries })
+        (!entries.is_empty()).then_some(Self { bytes, keys, entries })
     }
 }
 
