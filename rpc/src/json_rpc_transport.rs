@@ -152,7 +152,7 @@ impl JsonRpc {
         let Some(request) = Request::read(text) else { return Some(unreadable(text)) };
         match &self.methods {
             Methods::Native(calls, documents) => {
-                request.reply(self.call(calls, documents, &request, allowed).await)
+                request.reply(self.call(calls, documents, &request, allowed, client).await)
             }
             Methods::Service(service) => {
                 request.reply_with(self.call_service(service.as_ref(), &request, allowed, client).await)
@@ -191,6 +191,7 @@ impl JsonRpc {
         documents: &Documents,
         request: &Request<'_>,
         allowed: Allowed,
+        client: IpAddr,
     ) -> Result<Box<RawValue>, ApiError> {
         let answer = if request.method == "rpc.discover" {
             allowed.check(Scope::Read)?;
@@ -206,7 +207,7 @@ impl JsonRpc {
                 return Err(ApiError::UnknownMethod(format!("method {method:?}{there}")));
             };
             allowed.check(entry.scope)?;
-            entry.run(self.api.clone(), Params::Text(request.params())).await?
+            entry.run(self.api.for_client(client), Params::Text(request.params())).await?
         };
         if answer.get().len() > self.response_bytes_max {
             return Err(ApiError::ResponseTooLarge(self.response_bytes_max));

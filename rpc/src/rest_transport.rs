@@ -1,6 +1,7 @@
 //! The calls as REST resources under `/v1`, made from the table, and what only makes sense over HTTP.
 
 use crate::body::{is_json, read_error};
+use crate::connections::Connection;
 use crate::errors::ApiError;
 use crate::events;
 use crate::handlers::Api;
@@ -44,9 +45,15 @@ pub(crate) fn routes(calls: &Calls, documents: Arc<Documents>, body_bytes_max: u
         .merge(crate::statement_download::routes());
     for entry in calls.entries.values() {
         let called = Arc::clone(entry);
-        let answer = async move |State(api), Extension(allowed), path, query, headers, body| {
+        let answer = async move |State(api): State<Api>,
+                                 Extension(allowed),
+                                 connection: Extension<Arc<Connection>>,
+                                 path,
+                                 query,
+                                 headers,
+                                 body| {
             let asked = Asked { path, query, headers, body, body_bytes_max };
-            answer(api, &called, allowed, asked).await
+            answer(api.for_client(connection.address), &called, allowed, asked).await
         };
         // A key may be empty.
         if let Some(unnamed) = entry.path.strip_suffix(NAMED_BY_KEY) {

@@ -124,6 +124,7 @@ class Transactions(NodeTest):
         self.assertEqual(log["topics"], [TRANSFER, minted["topics"][2], word(wallet.address)])
         found = call("eth_getTransactionByHash", paid)
         self.assertEqual((found["type"], found["r"], found["to"]), ("0x0", "0x0", log["address"]))
+        self.assertEqual((found["gas"], receipt(paid)["gasUsed"]), (hex(21_000), "0x0"))
         self.assertTrue(found["from"].startswith("0xfffffffe") and log["address"].startswith("0xffffffff"))
 
     def test_blocks_form_a_chain_from_genesis(self) -> None:

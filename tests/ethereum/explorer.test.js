@@ -87,6 +87,8 @@ test("Foundry's artifacts find their sources, whatever the line endings, unless 
   writeFileSync(source, readFileSync(source, "utf8").replaceAll("\n", "\r\n"));
   assert.equal((await publish(target, "out/Token.sol/Token.json")).check, "hash_matches");
   assert.equal((await verify(target)).match, "exact");
+  const solcjs = join(import.meta.dirname, "node_modules/.bin/solcjs");
+  assert.equal((await contract("verify-source", target, "--solc", solcjs)).match, "exact");
   appendFileSync(source, "// later");
   await assert.rejects(publish(target, "out/Token.sol/Token.json"), /Token.sol has changed/);
   assert.equal((await publish(target, "out/Token.sol/Token.json", "--abi-only")).check, "none");

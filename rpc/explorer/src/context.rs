@@ -73,12 +73,19 @@ impl Explorer {
 
     /// Runs an API method through [`Backend::query`].
     pub(crate) async fn call<C: Call + Sync>(&self, call: &C) -> Result<C::Answer, ExplorerError> {
-        let internal = |error: serde_json::Error| {
-            tracing::error!(%error, method = C::METHOD, "cannot convert a query of an explorer page");
-            ExplorerError::Internal
-        };
-        let params = serde_json::to_value(call).map_err(internal)?;
-        serde_json::from_str(&self.backend.query(C::METHOD, params).await?).map_err(internal)
+        let params = serde_json::to_value(call).map_err(unconvertible::<C>)?;
+        serde_json::from_str(&self.backend.query(C::METHOD, params).await?).map_err(unconvertible::<C>)
+    }
+
+    /// Runs an API method whose response can have megabytes, and parses that on a blocking thread.
+    #[cfg(feature = "v0_5")]
+    pub(crate) async fn call_large<C: Call<Answer: Send + 'static> + Sync + 'static>(
+        &self,
+        call: &C,
+    ) -> Result<C::Answer, ExplorerError> {
+        let params = serde_json::to_value(call).map_err(unconvertible::<C>)?;
+        let json = self.backend.query(C::METHOD, params).await?;
+        self.read(move |_| serde_json::from_str(&json).map_err(unconvertible::<C>)).await
     }
 
     /// Returns all assets for a menu, or `None` if the node cannot list them on one page.
@@ -113,4 +120,10 @@ impl Explorer {
             .await?;
         result.await.map_err(|_| ExplorerError::Internal)
     }
+}
+
+#[allow(clippy::needless_pass_by_value, reason = "it is an argument of `map_err`")]
+fn unconvertible<C: Call>(error: serde_json::Error) -> ExplorerError {
+    tracing::error!(%error, method = C::METHOD, "cannot convert a query of an explorer page");
+    ExplorerError::Internal
 }

@@ -45,16 +45,17 @@ pub(crate) struct Attached {
     pub(crate) publisher: AccountId,
     /// Whether the ABI is part of the metadata whose hash the contract's code carries.
     pub(crate) matches_hash: bool,
-    abi: Arc<Abi>,
-    /// The bytes that each attempt counts for the ABI's longest declaration, because decoding walks its types.
-    weight_bytes: usize,
+    /// Whether the ABI is that of another address, which only the called contract's storage names as its implementation.
+    pub(crate) is_borrowed: bool,
+    pub(crate) abi: Arc<Abi>,
+    /// The result of [`weight_bytes`] for the ABI.
+    pub(crate) weight_bytes: usize,
 }
 
-impl Attached {
-    pub(crate) fn new(contract: Address, publisher: AccountId, matches_hash: bool, abi: Arc<Abi>) -> Self {
-        let longest = abi.items().iter().map(|item| item.to_string().len()).max();
-        Self { contract, publisher, matches_hash, weight_bytes: longest.unwrap_or(0) / 4, abi }
-    }
+/// Returns the bytes that each attempt to decode counts for an ABI's longest declaration, because decoding walks its types.
+/// It formats the whole ABI, so call it on a blocking thread.
+pub(crate) fn weight_bytes(abi: &Abi) -> usize {
+    abi.items().iter().map(|item| item.to_string().len()).max().unwrap_or(0) / 4
 }
 
 /// The description that a Solidity token gives of itself.

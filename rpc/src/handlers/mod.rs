@@ -40,6 +40,7 @@ use reads::Reads;
 use recent_activity::Recent;
 use recent_submissions::HandedOver;
 use serde_json::value::RawValue;
+use std::net::{IpAddr, Ipv4Addr};
 use std::ops::Deref;
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -51,12 +52,17 @@ pub const QUERY_BYTES_MAX: usize = quorate_rpc_types::query_language::QUERY_BYTE
 
 /// What the doors share.
 #[derive(Clone, Debug)]
-pub(crate) struct Api(Arc<Shared>);
+pub(crate) struct Api {
+    shared: Arc<Shared>,
+    /// The client whose share of the tracer's queue a call uses. The explorer's pages share the unspecified address.
+    #[cfg_attr(not(feature = "v0_5"), allow(dead_code, reason = "only contract calls use it"))]
+    client: IpAddr,
+}
 
 impl Deref for Api {
     type Target = Shared;
     fn deref(&self) -> &Shared {
-        &self.0
+        &self.shared
     }
 }
 
@@ -117,7 +123,7 @@ impl Api {
         stopping: watch::Receiver<bool>,
     ) -> Result<Self, serde_json::Error> {
         let began: Option<Began> = serde_json::from_str(&view.genesis_json).ok();
-        Ok(Self(Arc::new(Shared {
+        let shared = Arc::new(Shared {
             reads: Reads::new(view.reader.clone(), config.reads_max),
             waiting: Arc::new(Semaphore::new(config.waiting_max)),
             subscriptions: Arc::new(Semaphore::new(config.subscriptions_max)),
@@ -141,7 +147,13 @@ impl Api {
             traces: Arc::default(),
             search_clock: std::time::Instant::now,
             view,
-        })))
+        });
+        Ok(Self { shared, client: Ipv4Addr::UNSPECIFIED.into() })
+    }
+
+    /// Returns a handle whose calls count as those of `client`.
+    pub(crate) fn for_client(&self, client: IpAddr) -> Self {
+        Self { shared: Arc::clone(&self.shared), client }
     }
 
     /// Replaces the search clock with one that advances by a millisecond each time it is read.
@@ -150,7 +162,7 @@ impl Api {
         use std::cell::Cell;
         // A search runs on one thread, so other tests cannot advance its clock.
         thread_local!(static NOW: Cell<std::time::Instant> = Cell::new(std::time::Instant::now()));
-        Arc::get_mut(&mut self.0).unwrap().search_clock =
+        Arc::get_mut(&mut self.shared).unwrap().search_clock =
             || NOW.replace(NOW.get() + Duration::from_millis(1));
     }
 

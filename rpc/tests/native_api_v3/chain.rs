@@ -99,7 +99,7 @@ fn genesis() -> GenesisState {
 pub(crate) struct Chain {
     pub(crate) client: Client,
     pub(crate) scripted: ScriptedTraces,
-    url: String,
+    pub(crate) url: String,
     committed: watch::Sender<Height>,
     _runtime: Runtime,
     index: Follower,

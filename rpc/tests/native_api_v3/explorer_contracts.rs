@@ -7,6 +7,8 @@ use quorate_types::codec::{Bytes, Text};
 use quorate_types::contracts::{LinkKind, asset_address};
 use quorate_types::state::{AccountStatus, AssetRules, asset_id};
 use quorate_types::{Address, Amount, Digest, Instruction, Transaction, TransactionId, Word};
+use serde_json::json;
+use std::net::Ipv4Addr;
 
 /// The code of a contract whose input is a count, three topics and data. It emits that many logs, and adds a different
 /// number below the count to the last topic of each.
@@ -198,4 +200,21 @@ fn internal_calls_are_a_bounded_tree() {
         &chain.page(&format!("/explorer/transactions/{costly}?calls=show")),
         &["first 200 of 303 calls"],
     );
+}
+
+#[test]
+fn each_client_and_the_explorer_have_their_own_share_of_the_tracer() {
+    let (mut chain, payer) = Chain::with_payer();
+    let sent = chain.send(0, call(payer, 0, &[])).transaction;
+    chain.scripted.0.set(trace_of(sent, 0..1)).unwrap();
+    chain.page(&format!("/v1/transactions/{sent}/trace"));
+    for (method, params) in
+        [("trace_tx", json!([sent])), ("contract_read", json!({ "address": payer, "input": "" }))]
+    {
+        let request = json!({ "jsonrpc": "2.0", "id": 1, "method": method, "params": params });
+        ureq::post(&chain.url).content_type("application/json").send(request.to_string()).unwrap();
+    }
+    chain.page(&format!("/explorer/transactions/{sent}"));
+    let visitor = Ipv4Addr::LOCALHOST;
+    assert_eq!(*chain.scripted.1.lock().unwrap(), [visitor, visitor, visitor, Ipv4Addr::UNSPECIFIED]);
 }

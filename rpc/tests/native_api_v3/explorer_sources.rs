@@ -6,18 +6,20 @@ use crate::explorer_contracts::{EMITTER, deploy, emit, page_of_call, word};
 use quorate_abi::published::{Head, Metadata, Publication, Sources, head_key, ipfs_hash};
 use quorate_rpc_types::contract_calls::{contract_address, deployment};
 use quorate_rpc_types::traces::{Frame, StepTrace, TraceView};
+use quorate_types::receipt::Event;
 use quorate_types::{Address, Amount, Instruction, Word};
 use serde_json::{Value, json};
 
 /// The code of a contract that reverts with its input.
 const REVERTER: &str = "365f5f37365ffd";
+const IMPLEMENTATION_SLOT: &str = "360894a13ba1a3210667c828492db98dca3e2076cc3735a920a3ca505d382bbc";
 const SOURCE: &str = "contract Vault { /* </pre><script>alert(1)</script> \u{202e} */ }";
 
 fn abi(signatures: &str) -> Value {
     quorate_abi::Abi::parse(signatures).unwrap().to_json()
 }
 
-fn metadata(signatures: &str, sources: &Sources) -> String {
+pub(crate) fn metadata(signatures: &str, sources: &Sources) -> String {
     let hashed = |(path, text): (&String, &String)| {
         (path.clone(), json!({ "keccak256": Word::keccak(text.as_bytes()) }))
     };
@@ -28,12 +30,12 @@ fn metadata(signatures: &str, sources: &Sources) -> String {
         .to_string()
 }
 
-fn vault(text: &str) -> Sources {
+pub(crate) fn vault(text: &str) -> Sources {
     [("Vault.sol".to_owned(), text.to_owned())].into()
 }
 
 /// Appends the trailer that solc writes for this metadata.
-fn with_trailer(code: &str, metadata: &str) -> Vec<u8> {
+pub(crate) fn with_trailer(code: &str, metadata: &str) -> Vec<u8> {
     let hash = hex::encode(ipfs_hash(metadata.as_bytes()));
     hex::decode(format!("{code}a264697066735822{hash}64736f6c634300081e0033")).unwrap()
 }
@@ -82,7 +84,7 @@ fn a_matching_publication_beats_the_deployers_which_beats_a_strangers() {
     assert_has(&source_page(&chain, address, &chosen), &["Not checked", "hash of other sources"]);
 
     publish(&mut chain, 0, &code, &bare("function pay(uint256 claimed)"));
-    assert_has(&page(&chain, ""), &["claimed: ", "unchecked ABI", "It was not checked"]);
+    assert_has(&page(&chain, ""), &["claimed: ", "unchecked ABI", "ABI was not checked"]);
     assert_has(&source_page(&chain, address, ""), &["Not checked", "bare ABI"]);
 
     publish(&mut chain, 2, &code, &Publication::metadata(genuine, vault(SOURCE)));
@@ -110,6 +112,57 @@ fn calling_a_factory_does_not_make_an_account_the_deployer() {
 }
 
 #[test]
+fn calling_a_factory_from_a_constructor_does_not_make_an_account_the_deployer() {
+    let (mut chain, _) = Chain::with_payer();
+    let factory = deploy_natively(&mut chain, &hex::decode("6360015ff35f526004601c5ff000").unwrap());
+    let init = hex::decode(format!("5f5f5f5f5f73{}5af160025ff3", hex::encode(factory.0))).unwrap();
+    let receipt = chain.commit(chain.ethereum(None, 0, &init));
+    let Event::ContractRan { created: Some(wrapper), .. } = receipt.events[0] else { panic!("{receipt:?}") };
+    let child = receipt.events[0].new_contracts().iter().find(|one| **one != wrapper).unwrap();
+    let is_indirect = |address| {
+        chain.page(&format!("/explorer/contracts/{address}")).contains("deployment of another contract")
+    };
+    assert_eq!([*child, wrapper].map(is_indirect), [true, false]);
+}
+
+#[test]
+fn a_contract_that_writes_the_proxy_slot_does_not_get_the_tag_of_a_matching_abi() {
+    let (mut chain, _) = Chain::with_payer();
+    let json = metadata("function pay(uint256 a)", &vault(""));
+    let code = with_trailer(REVERTER, &json);
+    let digits = hex::encode(deploy(&mut chain, "", &code).0);
+    publish(&mut chain, 1, &code, &Publication::metadata(json, vault("")));
+    let impostor = deploy(&mut chain, &format!("73{digits}7f{IMPLEMENTATION_SLOT}55"), &[0]);
+    let page = page_of_call(&mut chain, impostor, &input("pay(uint256)", &word(5)));
+    assert!(page.contains("ABI of another address") && !page.contains("ABI matches hash"));
+    for page in
+        [page, chain.page(&format!("/explorer/contracts/{impostor}")), source_page(&chain, impostor, "")]
+    {
+        assert_has(&page, &["storage names", "not checked that it forwards calls"]);
+    }
+}
+
+#[test]
+fn an_older_copy_of_the_metadata_does_not_hide_the_sources() {
+    let json = metadata("function f()", &vault("the genuine source"));
+    let code = with_trailer(REVERTER, &json);
+    // The second copy uses up the budget of the search, so only the deployer's publication can be found.
+    for (copy, publisher) in [(Sources::new(), 2), (vault(&" ".repeat((2 << 20) - 20)), 0)] {
+        let (mut chain, _) = Chain::with_payer();
+        let address = deploy_natively(&mut chain, &code);
+        publish(&mut chain, 1, &code, &Publication::metadata(json.clone(), copy));
+        publish(
+            &mut chain,
+            publisher,
+            &code,
+            &Publication::metadata(json.clone(), vault("the genuine source")),
+        );
+        assert_has(&source_page(&chain, address, ""), &["the genuine source"]);
+        assert_has(&source_page(&chain, address, &format!("?publisher={}", id(1))), &["lacks 1 source file"]);
+    }
+}
+
+#[test]
 fn a_proxy_is_decoded_with_the_abi_of_its_implementation() {
     let (mut chain, _) = Chain::with_payer();
     let code = hex::decode(REVERTER).unwrap();
@@ -122,10 +175,9 @@ fn a_proxy_is_decoded_with_the_abi_of_its_implementation() {
     );
     assert_has(&source_page(&chain, implementation, ""), &["Not checked", "no IPFS metadata hash"]);
     let digits = hex::encode(implementation.0);
-    let slot = "360894a13ba1a3210667c828492db98dca3e2076cc3735a920a3ca505d382bbc";
     let clone = hex::decode(format!("363d3d373d3d3d363d73{digits}5af43d82803e903d91602b57fd5bf3")).unwrap();
     let proxies = [
-        ("EIP-1967", deploy(&mut chain, &format!("73{digits}7f{slot}55"), &[0])),
+        ("EIP-1967", deploy(&mut chain, &format!("73{digits}7f{IMPLEMENTATION_SLOT}55"), &[0])),
         ("EIP-1167", deploy(&mut chain, "", &clone)),
     ];
     for (standard, proxy) in proxies {
@@ -134,7 +186,9 @@ fn a_proxy_is_decoded_with_the_abi_of_its_implementation() {
             &[standard, &implementation.checksummed()],
         );
         let page = page_of_call(&mut chain, proxy, &input("pay(uint256)", &word(5)));
-        assert_has(&page, &["<strong>pay</strong>", "of its current implementation"]);
+        assert_has(&page, &["<strong>pay</strong>"]);
+        assert_eq!(page.contains("It forwards every call"), standard == "EIP-1167");
+        assert_eq!(page.contains("ABI of another address"), standard == "EIP-1967");
     }
 }
 

@@ -12,4 +12,5 @@ mod movements;
 mod reads;
 mod scripted_traces;
 mod simulation;
+mod source_comparison;
 mod statements;

@@ -5,21 +5,25 @@ use quorate_rpc::{ApiError, TraceSource};
 use quorate_rpc_types::contracts::{ContractRead, ContractReadView};
 use quorate_rpc_types::traces::TraceView;
 use quorate_types::Height;
-use std::sync::{Arc, OnceLock};
+use std::net::IpAddr;
+use std::sync::{Arc, Mutex, OnceLock};
 
+/// The trace to return, and the client of each request so far.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct ScriptedTraces(pub(crate) Arc<OnceLock<TraceView>>);
+pub(crate) struct ScriptedTraces(pub(crate) Arc<OnceLock<TraceView>>, pub(crate) Arc<Mutex<Vec<IpAddr>>>);
 
 fn no_state() -> ApiError {
     ApiError::NotIndexed("the state is gone".to_owned())
 }
 
 impl TraceSource for ScriptedTraces {
-    fn trace(&self, _: Height, _: u32) -> BoxFuture<'_, Result<TraceView, ApiError>> {
+    fn trace(&self, client: IpAddr, _: Height, _: u32) -> BoxFuture<'_, Result<TraceView, ApiError>> {
+        self.1.lock().unwrap().push(client);
         Box::pin(async { self.0.get().cloned().ok_or_else(no_state) })
     }
 
-    fn read(&self, _: ContractRead) -> BoxFuture<'_, Result<ContractReadView, ApiError>> {
+    fn read(&self, client: IpAddr, _: ContractRead) -> BoxFuture<'_, Result<ContractReadView, ApiError>> {
+        self.1.lock().unwrap().push(client);
         Box::pin(async { Err(no_state()) })
     }
 }

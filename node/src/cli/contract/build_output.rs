@@ -86,8 +86,16 @@ fn hardhat_build(path: &Path, artifact: &Value) -> Result<(String, Value), CliEr
     };
     let source = artifact["inputSourceName"].as_str().or(artifact["sourceName"].as_str()).unwrap_or_default();
     let name = artifact["contractName"].as_str().unwrap_or_default();
-    let metadata =
-        |build: &Value| build["output"]["contracts"][source][name]["metadata"].as_str().map(str::to_owned);
+    let metadata = |build: &Value| match &build["output"]["contracts"][source][name] {
+        Value::Null => Err(missing(
+            &format!("the contract `{}:{}` in Hardhat's build information", shown(source), shown(name)),
+            "The artifact or its build information is damaged or outdated. Build the project again",
+        )),
+        contract => contract["metadata"]
+            .as_str()
+            .map(str::to_owned)
+            .ok_or_else(|| missing("solc's metadata", ENABLE_METADATA)),
+    };
     let file = build_info_path(path, artifact).ok_or_else(|| {
         missing(
             "Hardhat's build information",
@@ -98,7 +106,7 @@ fn hardhat_build(path: &Path, artifact: &Value) -> Result<(String, Value), CliEr
     // Hardhat 3 keeps the compiler's output in a second file.
     let output = file.with_extension("output.json");
     let json = if output.is_file() { metadata(&read_json(&output)?) } else { metadata(&build) };
-    Ok((json.ok_or_else(|| missing("solc's metadata", ENABLE_METADATA))?, build))
+    Ok((json?, build))
 }
 
 fn build_info_path(path: &Path, artifact: &Value) -> Option<PathBuf> {

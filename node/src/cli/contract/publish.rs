@@ -97,6 +97,7 @@ pub(super) fn publish(args: &PublishArgs, output: Output) -> Result<(), CliError
     };
     let mut publisher = Publisher::new(&args.publisher, output)?;
     let (account, code_hash, address) = (publisher.account, publisher.code_hash, args.publisher.address);
+    reject_asset(address)?;
     let (check, meaning) = check(&publication, &publisher.code, args)?;
     let entries = publication.entries(code_hash).map_err(|error| CliError::in_file(&args.artifact, error))?;
     let keys: Vec<_> = entries.iter().map(|(key, _)| key.clone()).collect();
@@ -128,6 +129,18 @@ pub(super) fn publish(args: &PublishArgs, output: Output) -> Result<(), CliError
         "bytes": bytes, "entries_written": written, "page": page,
     });
     Ok(output.answer(&text, &answer)?)
+}
+
+/// Fails if the contract at `address` is a linked asset.
+pub(super) fn reject_asset(address: Address) -> Result<(), CliError> {
+    if address.is_asset() {
+        return Err(CliError::Usage(format!(
+            "{} is a linked asset. Its ERC-20 code is built into the protocol, so it has no source to publish or \
+             verify. Give the address of a deployed contract",
+            address.checksummed()
+        )));
+    }
+    Ok(())
 }
 
 /// Returns the result of the explorer's check, as a JSON value and in words.

@@ -2,6 +2,7 @@
 //! the contract's code.
 
 use super::publications::Publications;
+use super::publish::reject_asset;
 use crate::cli::node_address::NodeAddress;
 use crate::cli::trust::Trust;
 use crate::error::CliError;
@@ -46,7 +47,8 @@ struct Complete {
 pub(super) fn run(args: &VerifySourceArgs, output: Output) -> Result<(), CliError> {
     let mut chain = Publications::new(&args.node, &args.trust)?;
     let code = chain.code(args.address)?;
-    let Complete { publisher, metadata, input, .. } = choose(&mut chain, args, &code)?;
+    reject_asset(args.address)?;
+    let Complete { publisher, metadata, input, check } = choose(&mut chain, args, &code)?;
     let (path, name) = metadata.target();
     let contract = shown(&format!("{path}:{name}")).into_owned();
     let wanted = shown(metadata.compiler());
@@ -59,7 +61,7 @@ pub(super) fn run(args: &VerifySourceArgs, output: Output) -> Result<(), CliErro
         ))
     })?;
     let used = shown(compiled.compiler());
-    let comparison = compiled.compare(args.address, &code, &metadata).map_err(|error| {
+    let comparison = compiled.compare(args.address, &code, &metadata, check).map_err(|error| {
         let next = if used == wanted {
             "Do not rely on this publication".to_owned()
         } else {
@@ -80,6 +82,10 @@ pub(super) fn run(args: &VerifySourceArgs, output: Output) -> Result<(), CliErro
     let library =
         |(name, address): (&String, &Address)| format!("{} at {}", shown(name), address.checksummed());
     rows.extend(comparison.libraries.iter().map(|linked| ("library", library(linked))));
+    rows.push((
+        "not checked",
+        "the constructor's code, and the storage with any function pointers in it".to_owned(),
+    ));
     let answer = json!({
         "address": args.address, "match": if comparison.is_exact { "exact" } else { "partial" }, "contract": contract,
         "publisher": publisher, "compiler": used, "proven": chain.is_proven(), "immutables": comparison.immutables,
@@ -92,7 +98,8 @@ const fn verdict(comparison: &Comparison) -> &'static str {
     if comparison.is_exact {
         "exact match: the source compiles to the contract's code, including its metadata hash"
     } else {
-        "partial match: the source compiles to the same instructions, but its comments and names may differ"
+        "partial match: the source compiles to the contract's code except for its metadata hash and compiler version, \
+         so comments and names may differ"
     }
 }
 

@@ -2,8 +2,9 @@
 //!
 //! Three parts of the code are unknown to the compiler: the values of immutable variables, the addresses of linked
 //! libraries, and a library's own address. The comparison takes them from the deployed code, and reports them.
+//! Apart from these, only the metadata's digest and the compiler's version in the final trailer may differ.
 
-use super::{Metadata, PublicationError, trailer};
+use super::{HashCheck, Metadata, PublicationError, trailer};
 use quorate_types::{Address, Word};
 use serde::Deserialize;
 use serde_json::Value;
@@ -56,7 +57,11 @@ impl Compiled {
     pub fn parse(output: &[u8], published: &Metadata) -> Result<Self, PublicationError> {
         let unknown =
             |error| PublicationError::new(format_args!("its output is not solc's standard JSON: {error}"));
-        let output: Value = serde_json::from_slice(output).map_err(unknown)?;
+        // Solcjs prints notices before its JSON.
+        let notices =
+            output.split_inclusive(|byte| *byte == b'\n').take_while(|line| line.starts_with(b">>>"));
+        let start: usize = notices.map(<[u8]>::len).sum();
+        let output: Value = serde_json::from_slice(&output[start..]).map_err(unknown)?;
         let mut messages = output["errors"].as_array().into_iter().flatten();
         if let Some(error) = messages.find(|message| message["severity"] == "error") {
             return Err(PublicationError::new(
@@ -78,7 +83,8 @@ impl Compiled {
         self.metadata.compiler()
     }
 
-    /// Compares the output with the `code` at `address`, and its ABI with the published one.
+    /// Compares the output with the `code` at `address`, and its ABI with the published one. `check` is the result of
+    /// [`check_hash`](super::check_hash) for the published metadata.
     ///
     /// # Errors
     /// Fails if the code or the ABI differs.
@@ -87,6 +93,7 @@ impl Compiled {
         address: Address,
         code: &[u8],
         published: &Metadata,
+        check: HashCheck,
     ) -> Result<Comparison, PublicationError> {
         let differs = || PublicationError::new("the compiled code differs from the code on the chain");
         let mut digits = self.bytecode.object.clone().into_bytes();
@@ -109,9 +116,12 @@ impl Compiled {
         }
         // Without a trailer from the compiler, bytes that look like one could be part of the program.
         let has_trailer = self.metadata.setting("metadata")["appendCBOR"] != false;
-        let ours = trailer::split(&expected).filter(|_| has_trailer);
-        let is_same_program = ours.zip(trailer::split(code)).is_some_and(|(ours, theirs)| ours.0 == theirs.0);
-        if expected != code && !is_same_program {
+        let ours = trailer::parse(&expected).filter(|_| has_trailer).unwrap_or_default();
+        // A jump can reach the trailer, so all of its other bytes must be equal. That includes the trailers of embedded
+        // contracts, which cannot be told from constants.
+        let is_variable = |position| ours.variable.iter().any(|range| range.contains(&position));
+        let is_same = |position| expected[position] == code[position] || is_variable(position);
+        if expected.len() != code.len() || !(0..code.len()).all(is_same) {
             return Err(differs());
         }
         let abi = |metadata: &Metadata| serde_json::from_str::<Value>(metadata.abi()).ok();
@@ -120,7 +130,12 @@ impl Compiled {
                 "the published ABI is not the one that the source compiles to",
             ));
         }
-        comparison.is_exact = expected == code && ours.is_some_and(|(_, hash)| hash.is_some());
+        if expected != code && check == HashCheck::Matches && self.compiler() == published.compiler() {
+            return Err(PublicationError::new(
+                "the code carries the hash of the published metadata, but the same compiler produces other bytes",
+            ));
+        }
+        comparison.is_exact = expected == code && ours.hash.is_some();
         Ok(comparison)
     }
 }

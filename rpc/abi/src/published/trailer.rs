@@ -4,6 +4,7 @@
 //! metadata. The EVM never checks this trailer, so a deployer can append any hash to any code.
 
 use sha2::{Digest, Sha256};
+use std::ops::Range;
 
 /// The size of the blocks into which IPFS splits a file.
 const BLOCK_BYTES: usize = 256 * 1024;
@@ -23,27 +24,43 @@ pub enum HashCheck {
 /// Compares the hash of `metadata` with the one at the end of `code`.
 #[must_use]
 pub fn check_hash(code: &[u8], metadata: &str) -> HashCheck {
-    match split(code).and_then(|(_, hash)| hash) {
+    match parse(code).and_then(|trailer| trailer.hash) {
         Some(hash) if hash == ipfs_hash(metadata.as_bytes()) => HashCheck::Matches,
         Some(_) => HashCheck::Differs,
         None => HashCheck::NoHash,
     }
 }
 
-/// Returns the code before the trailer, and the trailer's IPFS hash if it has one. Returns `None` without a trailer.
-pub(super) fn split(code: &[u8]) -> Option<(&[u8], Option<&[u8]>)> {
+/// The parts of a trailer that depend on more than the program.
+#[derive(Default)]
+pub(super) struct Trailer<'a> {
+    /// The IPFS hash of the metadata, if the trailer has one.
+    pub(super) hash: Option<&'a [u8]>,
+    /// The positions in the code of the metadata's digest and of the compiler's version.
+    pub(super) variable: Vec<Range<usize>>,
+}
+
+/// Parses the trailer at the end of `code`. Returns `None` if there is none.
+pub(super) fn parse(code: &[u8]) -> Option<Trailer<'_>> {
     let (rest, length) = code.split_last_chunk()?;
-    let (program, trailer) = rest.split_at(rest.len().checked_sub(u16::from_be_bytes(*length).into())?);
-    let (&map, mut fields) = trailer.split_first().filter(|(map, _)| matches!(map, 0xa1..=0xb7))?;
-    let mut hash = None;
+    let cbor = &rest[rest.len().checked_sub(u16::from_be_bytes(*length).into())?..];
+    let (&map, mut fields) = cbor.split_first().filter(|(map, _)| matches!(map, 0xa1..=0xb7))?;
+    let mut trailer = Trailer::default();
     for _ in 0xa0..map {
         let name = item(&mut fields)?;
         let value = item(&mut fields)?;
         if name == b"ipfs" {
-            hash = Some(value);
+            trailer.hash = Some(value);
         }
+        let variable_bytes = match (name, value.len()) {
+            (b"ipfs", 34) | (b"bzzr0" | b"bzzr1", 32) => 32,
+            (b"solc", 3) => 3,
+            _ => continue,
+        };
+        let end = rest.len() - fields.len();
+        trailer.variable.push(end - variable_bytes..end);
     }
-    fields.is_empty().then_some((program, hash))
+    fields.is_empty().then_some(trailer)
 }
 
 /// Takes a short string, a short byte string or a boolean from the start of `cbor`. Solc writes no other types.

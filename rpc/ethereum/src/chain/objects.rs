@@ -9,6 +9,10 @@ use quorate_types::receipt::{Event, ReceiptStatus};
 use quorate_types::{Address, Header, Instruction, Transaction, Word};
 use serde::{Deserialize, Serialize};
 
+/// The gas limit that is shown for a native transaction without a contract call, although it uses no gas. Tools such as
+/// Foundry cannot replay a block that has a transaction with a lower limit.
+const INTRINSIC_GAS: u64 = 21_000;
+
 /// The fields that name the block of a transaction or log.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct InBlock {
@@ -92,7 +96,7 @@ impl<'a> TransactionObject<'a> {
                 return Ok(Self { to: Some(*address), value, input: Data(input), ..object });
             }
         }
-        Ok(object)
+        Ok(Self { gas: Quantity(INTRINSIC_GAS), ..object })
     }
 
     /// Keeps the offered fees, which are part of the signed bytes. The price that was paid is always 0.
@@ -204,5 +208,24 @@ impl ReceiptObject {
             logs: logs.map(|(one, index)| log(block, shown, hash, index, &one)).collect::<Result<_>>()?,
             logs_bloom: Data(bloom::of_logs(shown.logs())),
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use quorate_types::codec::Bytes;
+    use quorate_types::crypto::SecretKey;
+    use quorate_types::{AccountId, Amount, AssetId, ChainId, Nonce, TransactionBody};
+
+    #[test]
+    fn a_native_transfer_has_a_gas_limit_that_an_evm_accepts() {
+        let (chain, key) = (ChainId([7; 32]), SecretKey::from_seed(&[1; 32]));
+        let to: AccountId = key.public().into();
+        let pay =
+            Instruction::Transfer { to, asset: AssetId([3; 32]), amount: Amount(1), memo: Bytes::default() };
+        let body = TransactionBody::new(chain, to, Nonce(0), vec![pay]).unwrap();
+        let transaction = Transaction::sign(body, chain, &[&key]).unwrap();
+        assert_eq!(TransactionObject::pending(&transaction).unwrap().gas.0, 21_000);
     }
 }

@@ -27,14 +27,12 @@ use quorate_rpc_types::contracts::{ContractRead, ContractReadView};
 use quorate_rpc_types::traces::TraceView;
 use quorate_types::{Height, TimestampMs};
 use replay::Replayer;
-use std::net::{IpAddr, Ipv4Addr};
+use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
 /// The time limit of a trace.
 const TRACE_TIME: Duration = Duration::from_secs(10);
-/// All requests of the native API count as this client, so together they get half of the queue.
-const NATIVE_CLIENT: IpAddr = IpAddr::V4(Ipv4Addr::UNSPECIFIED);
 
 /// Executes committed transactions again on low-priority threads. A clone shares the threads, which end with the last one.
 #[derive(Clone, Debug)]
@@ -70,18 +68,27 @@ impl Tracer {
 }
 
 impl TraceSource for Tracer {
-    fn read(&self, call: ContractRead) -> BoxFuture<'_, std::result::Result<ContractReadView, ApiError>> {
+    fn read(
+        &self,
+        client: IpAddr,
+        call: ContractRead,
+    ) -> BoxFuture<'_, std::result::Result<ContractReadView, ApiError>> {
         let job = move |replayer: &Replayer, deadline| native_read::read(replayer, &call, deadline);
-        self.run(NATIVE_CLIENT, job).map(|result| result.map_err(Error::into_native)).boxed()
+        self.run(client, job).map(|result| result.map_err(Error::into_native)).boxed()
     }
 
-    fn trace(&self, height: Height, index: u32) -> BoxFuture<'_, std::result::Result<TraceView, ApiError>> {
+    fn trace(
+        &self,
+        client: IpAddr,
+        height: Height,
+        index: u32,
+    ) -> BoxFuture<'_, std::result::Result<TraceView, ApiError>> {
         let job = move |replayer: &Replayer, deadline| {
             let head = replayer.chain.head()?;
             let block = replayer.chain.block(head, height)?;
             let block = block.ok_or_else(|| Error::internal("height 0 has no transactions"))?;
             replayer.transaction(head, &block, index as usize, deadline)
         };
-        self.run(NATIVE_CLIENT, job).map(|result| result.map_err(Error::into_native)).boxed()
+        self.run(client, job).map(|result| result.map_err(Error::into_native)).boxed()
     }
 }

@@ -156,9 +156,15 @@ fn arguments(labels: &Labels<'_>, decoded: &Decoded) -> Markup {
 
 /// Links to the publication of an ABI, and says whether it was checked.
 fn tag(attached: &Attached) -> Markup {
-    let (class, text) =
-        if attached.matches_hash { ("tag faint", "ABI matches hash") } else { ("tag warn", "unchecked ABI") };
-    html! { a class=(class) href={ (contract_path(attached.contract)) "/source?publisher=" (attached.publisher) } { (text) } }
+    let (class, text) = match (attached.is_borrowed, attached.matches_hash) {
+        (true, _) => ("tag warn", "ABI of another address"),
+        (false, true) => ("tag faint", "ABI matches hash"),
+        (false, false) => ("tag warn", "unchecked ABI"),
+    };
+    // All matching publications have the same ABI, and the source page prefers one that has the sources too.
+    let query =
+        if attached.matches_hash { String::new() } else { format!("?publisher={}", attached.publisher) };
+    html! { a class=(class) href={ (contract_path(attached.contract)) "/source" (query) } { (text) } }
 }
 
 /// Names the publisher of each ABI that a page has used. Call it after everything else is rendered.
@@ -173,10 +179,16 @@ pub(crate) fn abi_notes(labels: &Labels<'_>) -> Markup {
             ul.steps {
                 @for (at, attached) in abis { li {
                     (address(labels, *at)) " is decoded with the ABI "
-                    @if *at != attached.contract { "of its current implementation " (address(labels, attached.contract)) ", " }
+                    @if *at != attached.contract { "of " (address(labels, attached.contract)) ", " }
                     "from " (labels.account(attached.publisher)) ". "
-                    @if attached.matches_hash { "It matches the metadata hash that the deployer put into the code. " }
-                    @else { "It was not checked against the code, so its names can be misleading. " }
+                    @if attached.is_borrowed {
+                        "Its storage names that address as its implementation. It was not checked that it forwards "
+                        "calls, so the names can be misleading. "
+                    } @else if *at != attached.contract { "It forwards every call to that address. " }
+                    @if attached.matches_hash && attached.is_borrowed {
+                        "The ABI matches the metadata hash only in the code of that other address. "
+                    } @else if attached.matches_hash { "The ABI matches the metadata hash that the deployer put into the code. " }
+                    @else { "The ABI was not checked against the code, so its names can be misleading. " }
                     (tag(attached))
                 } }
                 @for contract in &decoder.unused { li {

@@ -16,8 +16,17 @@ pub(crate) struct Contract {
     pub(crate) address: Address,
     pub(crate) code_hash: Word,
     pub(crate) code: Arc<[u8]>,
-    /// The address to which the contract forwards calls if it is a proxy, and the standard that says so.
-    pub(crate) implementation: Option<(Address, &'static str)>,
+    /// The address to which the contract forwards calls if it is a proxy, and the evidence for that.
+    pub(crate) implementation: Option<(Address, Proxy)>,
+}
+
+/// The evidence that a contract is a proxy.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Proxy {
+    /// The code is that of EIP-1167, so it forwards every call.
+    Clone,
+    /// The slot of EIP-1967 has a value. Any contract can write that slot without forwarding calls.
+    Slot,
 }
 
 impl Contract {
@@ -33,10 +42,10 @@ impl Contract {
         let code = state.code(code_hash)?;
         let cloned = code.strip_prefix(CLONE_START).and_then(|rest| rest.strip_suffix(CLONE_END));
         let implementation = match cloned.and_then(|bytes| bytes.try_into().ok()) {
-            Some(bytes) => Some((Address(bytes), "EIP-1167")),
+            Some(bytes) => Some((Address(bytes), Proxy::Clone)),
             None => Some(state.storage(address, implementation_slot())?)
                 .filter(|value| *value != Word::ZERO)
-                .map(|value| (Address::from_word(value), "EIP-1967")),
+                .map(|value| (Address::from_word(value), Proxy::Slot)),
         };
         Ok(Some(Self { address, code_hash, code: code.into(), implementation }))
     }

@@ -110,8 +110,18 @@ pub(crate) struct Creation {
     pub(crate) transaction: TransactionRow,
     /// The account for which the creating step acted.
     pub(crate) actor: AccountId,
-    /// The contract that the step called, if that chose the new contract's code. The actor is then not its author.
-    pub(crate) factory: Option<Address>,
+    pub(crate) origin: Origin,
+}
+
+/// The way in which a step created a contract.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Origin {
+    /// The actor supplied the init code, directly or to the CREATE2 factory. Only then is the actor the deployer.
+    Deployment,
+    /// The step called this contract, and other code chose the init code.
+    Call(Address),
+    /// The step deployed another contract, whose constructor may have called anybody's factory.
+    Constructor,
 }
 
 /// Looks for the creation of a contract among its first transactions.
@@ -148,9 +158,14 @@ fn creation_in(
     let body = transaction.body();
     let runs = receipt.events.iter().filter(|event| matches!(event, Event::ContractRan { .. }));
     let mut steps = body.instructions.iter().filter(|step| runs_contract(step)).zip(runs);
-    let (step, _) = steps.find(|(_, event)| event.new_contracts().contains(&address))?;
-    let factory = target(step).filter(|_| through_create2_factory(step) != Some(address));
-    Some(Creation { transaction: row.clone(), actor: body.actor(step), factory })
+    let (step, event) = steps.find(|(_, event)| event.new_contracts().contains(&address))?;
+    let is_own = matches!(event, Event::ContractRan { created, .. } if *created == Some(address));
+    let origin = if is_own || through_create2_factory(step) == Some(address) {
+        Origin::Deployment
+    } else {
+        target(step).map_or(Origin::Constructor, Origin::Call)
+    };
+    Some(Creation { transaction: row.clone(), actor: body.actor(step), origin })
 }
 
 /// Returns the address of the contract whose init code a step passes to the CREATE2 factory.

@@ -3,13 +3,14 @@
 //! Anybody can publish for any contract. A page therefore uses, in this order:
 //!
 //! 1. the publication that the visitor has chosen
-//! 2. the oldest publication whose metadata has the hash that the contract's code carries
+//! 2. the oldest publication whose metadata has the hash that the contract's code carries. The contract's pages prefer one
+//!    that has all source files.
 //! 3. the publication of the account that deployed the contract.
 
-use super::code::Contract;
+use super::code::{Contract, Proxy};
 use super::{history, tokens};
 use crate::context::Explorer;
-use crate::decoder::{Attached, Decoder};
+use crate::decoder::{Attached, Decoder, weight_bytes};
 use crate::error::ExplorerError;
 use quorate_abi::Abi;
 use quorate_abi::published::{
@@ -29,11 +30,23 @@ const LOADED_BYTES_MAX: usize = 4 << 20;
 /// The number of searches for a creator that may fail for one page. Without an index, each takes the whole search time.
 const FAILED_SEARCHES: usize = 2;
 
+/// The condition that a search puts on a publication. Each includes those before it.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Need {
+    /// The ABI is valid.
+    Abi,
+    /// The metadata has the hash that the code carries.
+    Hash,
+    /// Every source file is present with the hash that the metadata records.
+    Sources,
+}
+
 /// A publication whose ABI is valid.
 pub(crate) struct Published {
     pub(crate) publisher: AccountId,
     head: Head,
     pub(crate) abi: Arc<Abi>,
+    weight_bytes: usize,
     /// The metadata and the result of comparing it with the code, unless the publication is a bare ABI.
     pub(crate) metadata: Option<(Metadata, HashCheck)>,
 }
@@ -73,32 +86,61 @@ impl<'a> Finder<'a> {
         Self { explorer, chosen, loaded_bytes: 0, failed_searches: 0 }
     }
 
-    pub(crate) async fn find(&mut self, contract: &Contract) -> Result<Found, ExplorerError> {
+    /// Finds the publication for a page that shows or links to the sources. Anybody can copy matching metadata, so an older
+    /// copy without the sources must not hide a complete publication.
+    pub(crate) async fn find_source(&mut self, contract: &Contract) -> Result<Found, ExplorerError> {
+        let mut found = self.find(contract).await?;
+        let is_default = |used: &Published| used.matches_hash() && Some(used.publisher) != self.chosen;
+        if found.publishers.len() > 1 && found.used.as_ref().is_some_and(is_default) {
+            let all = found.publishers.iter().map(|row| row.publisher).collect();
+            let mut complete = self.first(contract, all, Need::Sources).await?;
+            // Large publications of other accounts can use up the budget of that search.
+            if complete.is_none() {
+                let deployer = self.deployer(contract).await;
+                complete = self.first(contract, deployer.into_iter().collect(), Need::Sources).await?;
+            }
+            found.used = complete.or(found.used);
+        }
+        Ok(found)
+    }
+
+    async fn find(&mut self, contract: &Contract) -> Result<Found, ExplorerError> {
         let mut call = ListPublishers::default();
         call.code_hash = contract.code_hash;
         call.limit = Some(PER_PAGE_MAX);
         let mut publishers = self.explorer.call(&call).await?.items;
         publishers.sort_by_key(|row| row.written);
-        let mut used = self.first(contract, self.chosen.into_iter().collect(), false).await?;
+        let mut used = self.first(contract, self.chosen.into_iter().collect(), Need::Abi).await?;
         if used.is_none() {
-            used = self.first(contract, publishers.iter().map(|row| row.publisher).collect(), true).await?;
+            used = self
+                .first(contract, publishers.iter().map(|row| row.publisher).collect(), Need::Hash)
+                .await?;
         }
-        if used.is_none() && !publishers.is_empty() && self.failed_searches < FAILED_SEARCHES {
-            let creation = history::creation(self.explorer, contract.address).await.ok().flatten();
-            self.failed_searches += usize::from(creation.is_none());
-            let deployer =
-                creation.filter(|creation| creation.factory.is_none()).map(|creation| creation.actor);
-            used = self.first(contract, deployer.into_iter().collect(), false).await?;
+        if used.is_none() && !publishers.is_empty() {
+            let deployer = self.deployer(contract).await;
+            used = self.first(contract, deployer.into_iter().collect(), Need::Abi).await?;
         }
         Ok(Found { used, publishers })
     }
 
-    /// Returns the first valid publication of these accounts. With `must_match`, it skips all unchecked ones.
+    /// Returns the account that supplied the contract's init code, if the node can find it.
+    async fn deployer(&mut self, contract: &Contract) -> Option<AccountId> {
+        if self.failed_searches >= FAILED_SEARCHES {
+            return None;
+        }
+        let creation = history::creation(self.explorer, contract.address).await.ok().flatten();
+        self.failed_searches += usize::from(creation.is_none());
+        creation
+            .filter(|creation| creation.origin == history::Origin::Deployment)
+            .map(|creation| creation.actor)
+    }
+
+    /// Returns the first publication of these accounts that meets `need`.
     async fn first(
         &mut self,
         contract: &Contract,
         publishers: Vec<AccountId>,
-        must_match: bool,
+        need: Need,
     ) -> Result<Option<Published>, ExplorerError> {
         if publishers.is_empty() {
             return Ok(None);
@@ -107,7 +149,7 @@ impl<'a> Finder<'a> {
         let search = move |reader: &Reader| {
             let mut bytes = 0;
             for publisher in publishers {
-                let found = load(reader, &contract, publisher, must_match, &mut bytes)?;
+                let found = load(reader, &contract, publisher, need, &mut bytes)?;
                 // The publications for one contract get only half of the page's budget.
                 if found.is_some() || bytes >= LOADED_BYTES_MAX / 2 {
                     return Ok((found, bytes));
@@ -126,11 +168,12 @@ impl<'a> Finder<'a> {
         let mut decoder = Decoder::default();
         for address in first_distinct(addresses) {
             let Some(contract) = self.contract(address).await else { continue };
-            self.attach(&mut decoder, address, &contract).await;
-            if let Some((implementation, _)) = contract.implementation
+            self.attach(&mut decoder, address, &contract, false).await;
+            if let Some((implementation, proxy)) = contract.implementation
                 && let Some(implementation) = self.contract(implementation).await
             {
-                self.attach(&mut decoder, address, &implementation).await;
+                let is_borrowed = proxy == Proxy::Slot && implementation.address != address;
+                self.attach(&mut decoder, address, &implementation, is_borrowed).await;
             }
         }
         for address in first_distinct(tokens) {
@@ -144,9 +187,15 @@ impl<'a> Finder<'a> {
     }
 
     /// Lets `decoder` use the publication for `contract` at `address`, which is the contract itself or its proxy.
-    async fn attach(&mut self, decoder: &mut Decoder, address: Address, contract: &Contract) {
+    async fn attach(
+        &mut self,
+        decoder: &mut Decoder,
+        address: Address,
+        contract: &Contract,
+        is_borrowed: bool,
+    ) {
         if let Some((_, known)) = decoder.abis.iter().find(|(_, known)| known.contract == contract.address) {
-            return decoder.abis.push((address, known.clone()));
+            return decoder.abis.push((address, Attached { is_borrowed, ..known.clone() }));
         }
         // An index that is behind makes each lookup wait, so the first failure ends them all.
         let has_ended = self.loaded_bytes >= LOADED_BYTES_MAX || decoder.failure.is_some();
@@ -155,10 +204,15 @@ impl<'a> Finder<'a> {
         }
         match self.find(contract).await {
             Ok(Found { used: Some(used), .. }) => {
-                let matches_hash = used.matches_hash();
-                decoder
-                    .abis
-                    .push((address, Attached::new(contract.address, used.publisher, matches_hash, used.abi)));
+                let attached = Attached {
+                    contract: contract.address,
+                    publisher: used.publisher,
+                    matches_hash: used.matches_hash(),
+                    is_borrowed,
+                    abi: used.abi,
+                    weight_bytes: used.weight_bytes,
+                };
+                decoder.abis.push((address, attached));
             }
             Ok(found) if !found.publishers.is_empty() => decoder.unused.push(contract.address),
             Ok(_) => {}
@@ -178,14 +232,16 @@ fn first_distinct(addresses: Vec<Address>) -> Vec<Address> {
     distinct
 }
 
-/// Reads an account's publication, and adds its size to `bytes`. Returns `None` if it is absent or malformed.
+/// Reads an account's publication, and adds its size to `bytes`. Returns `None` if it is absent or malformed, or
+/// does not meet `need`.
 fn load(
     reader: &Reader,
     contract: &Contract,
     publisher: AccountId,
-    must_match: bool,
+    need: Need,
     bytes: &mut usize,
 ) -> Result<Option<Published>, ExplorerError> {
+    let must_match = need != Need::Abi;
     let head =
         value(reader, publisher, &head_key(contract.code_hash))?.and_then(|value| Head::parse(&value).ok());
     let Some(head) = head.filter(|head| head.kind == Kind::Metadata || !must_match) else { return Ok(None) };
@@ -200,7 +256,17 @@ fn load(
         },
     };
     let abi = Abi::parse(metadata.as_ref().map_or(&json, |(metadata, _)| metadata.abi()));
-    Ok(abi.ok().map(|abi| Published { publisher, head, abi: Arc::new(abi), metadata }))
+    let Ok(abi) = abi else { return Ok(None) };
+    let published =
+        Published { publisher, head, weight_bytes: weight_bytes(&abi), abi: Arc::new(abi), metadata };
+    if let (Need::Sources, Some((metadata, _))) = (need, &published.metadata) {
+        *bytes += head.sources.map_or(0, Blob::bytes);
+        let sources = published.sources(reader, contract)?;
+        if metadata.paths().any(|path| metadata.file(path, &sources).is_none()) {
+            return Ok(None);
+        }
+    }
+    Ok(Some(published))
 }
 
 fn value(reader: &Reader, publisher: AccountId, key: &Key) -> Result<Option<Value>, ExplorerError> {

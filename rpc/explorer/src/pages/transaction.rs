@@ -64,7 +64,7 @@ pub(crate) async fn page(
     ))
 }
 
-/// What it asked for and did, on this chain or the one before; `link` leads to its block.
+/// Shows the instructions and the results of a transaction on this chain or the previous one. `link` leads to its block.
 pub(crate) fn body(
     labels: &Labels<'_>,
     record: &TransactionRecord,
@@ -87,7 +87,7 @@ pub(crate) fn body(
         @if !moved.is_empty() || !transfers.0.is_empty() { h2 { "Details" } }
         (origin(labels, record, at, link))
         h2 { "Instructions" }
-        p.note { "What it asked for: the transaction's instructions run in this order, and either all or none take effect." }
+        p.note { "The instructions run in this order. Either all of them take effect, or none does." }
         ol.steps start="0" {
             @for step in body.instructions.iter() {
                 li { (instruction(labels, body.actor(step), &step.instruction)) }

@@ -36,7 +36,7 @@ pub(crate) async fn with_calls(
     let finder = Finder::new(explorer, filters.parse("publisher")?);
     let id = record.transaction.id();
     let trace = if filters.get("calls").is_some() || is_cheap(explorer, &record).await {
-        Some(explorer.call(&TraceTx::new(id)).await)
+        Some(explorer.call_large(&TraceTx::new(id)).await)
     } else {
         None
     };

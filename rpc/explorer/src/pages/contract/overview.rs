@@ -8,8 +8,8 @@ use crate::components::instructions_and_events::status_tag;
 use crate::components::labels::Labels;
 use crate::components::layout;
 use crate::context::Explorer;
-use crate::contract_data::code::Contract;
-use crate::contract_data::history::{Creation, creation, transactions_of};
+use crate::contract_data::code::{Contract, Proxy};
+use crate::contract_data::history::{Creation, Origin, creation, transactions_of};
 use crate::contract_data::publications::{Finder, Found};
 use crate::error::ExplorerError;
 use crate::extractors::{Segment, UrlQuery};
@@ -61,7 +61,7 @@ async fn summary(
 ) -> Result<Markup, ExplorerError> {
     let answer = explorer.backend.account(Account::new(contract.address.account())).await?;
     let created = creation(explorer, contract.address).await.ok().flatten();
-    let found = Finder::new(explorer, filters.parse("publisher")?).find(&contract).await;
+    let found = Finder::new(explorer, filters.parse("publisher")?).find_source(&contract).await;
     let source = filters.only(&["publisher"]).url(&format!("{}/source", contract_path(contract.address)));
     let render = move |labels: &Labels<'_>| {
         let status = answer.value.status;
@@ -74,8 +74,19 @@ async fn summary(
             ),
             ("Code hash", full(&contract.code_hash.to_string())),
         ];
-        if let Some((implementation, standard)) = contract.implementation {
-            rows.insert(1, ("Proxy for", html! { (address(labels, implementation)) " (" (standard) ")" }));
+        if let Some((implementation, proxy)) = contract.implementation {
+            let link = address(labels, implementation);
+            let row = match proxy {
+                Proxy::Clone => ("Proxy for", html! { (link) " (EIP-1167)" }),
+                Proxy::Slot => (
+                    "Possible proxy",
+                    html! {
+                        "Its storage names " (link) " as its implementation (EIP-1967). "
+                        "It was not checked that it forwards calls."
+                    },
+                ),
+            };
+            rows.insert(1, row);
         }
         html! {
             @if status == AccountStatus::Frozen {
@@ -103,8 +114,12 @@ async fn summary(
 
 fn creator(labels: &Labels<'_>, contract: &Contract, creation: Option<&Creation>) -> Markup {
     html! {
-        @if let Some(Creation { transaction, actor, factory }) = creation {
-            @if let Some(factory) = factory { "a call of " (address(labels, *factory)) " by " }
+        @if let Some(Creation { transaction, actor, origin }) = creation {
+            @match origin {
+                Origin::Deployment => {},
+                Origin::Call(factory) => { "a call of " (address(labels, *factory)) " by " },
+                Origin::Constructor => { "other code, during the deployment of another contract by " },
+            }
             (labels.account(*actor)) " in transaction " (transaction_link(transaction.id))
             ", block " (block_link(transaction.height))
         } @else if PREINSTALLED.iter().any(|(address, _)| *address == contract.address) {

@@ -10,7 +10,7 @@ use crate::components::forms::{form, text_field};
 use crate::components::labels::Labels;
 use crate::components::layout::{facts, table, text};
 use crate::context::Explorer;
-use crate::contract_data::code::Contract;
+use crate::contract_data::code::{Contract, Proxy};
 use crate::contract_data::publications::{Finder, Found, Published};
 use crate::error::ExplorerError;
 use crate::extractors::{Segment, UrlQuery};
@@ -44,16 +44,21 @@ pub(crate) async fn page(
 
 async fn body(explorer: &Explorer, contract: Contract, filters: Filters) -> Result<Markup, ExplorerError> {
     let chosen: Option<AccountId> = filters.parse("publisher")?;
-    let found = Finder::new(explorer, chosen).find(&contract).await?;
+    let found = Finder::new(explorer, chosen).find_source(&contract).await?;
     let names = explorer.names.clone();
     let render = move |reader: &Reader| {
         let labels = Labels::new(reader, &names);
         let shown = found.used.as_ref().map(|used| publication(reader, &labels, &contract, used, &filters));
         Ok(html! {
-            @if let Some((implementation, _)) = contract.implementation {
+            @if let Some((implementation, proxy)) = contract.implementation {
                 p {
-                    "This contract is a proxy. Its functions are those of " (address(&labels, implementation))
-                    ", which has its own " a href={ (contract_path(implementation)) "/source" } { "ABI and source" } "."
+                    @if proxy == Proxy::Clone {
+                        "This contract forwards every call to " (address(&labels, implementation)) ". "
+                    } @else {
+                        "This contract's storage names " (address(&labels, implementation)) " as its implementation. "
+                        "It was not checked that it forwards calls. "
+                    }
+                    "The implementation has its own " a href={ (contract_path(implementation)) "/source" } { "ABI and source" } "."
                 }
             }
             @if let Some(chosen) = chosen.filter(|one| found.used.as_ref().is_none_or(|used| used.publisher != *one)) {
