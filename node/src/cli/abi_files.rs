@@ -45,6 +45,13 @@ impl AbiFiles {
             Ok(merged)
         })
     }
+
+    /// Returns the artifacts among the files. A file without init code is skipped.
+    pub(super) fn artifacts(&self) -> Vec<Artifact> {
+        // A pipe can be read only once.
+        let files = self.abis.iter().filter(|path| path.is_file());
+        files.filter_map(|path| Artifact::parse(&text(path).ok()?).ok()).collect()
+    }
 }
 
 impl LayoutFile {

@@ -2,17 +2,20 @@
 //!
 //! Each asset's symbol and decimals are requested from a node once, and are verified if the command verifies proofs.
 
+use super::links::{name, unlinked_asset};
 use super::node_address::NodeAddress;
 use super::trust::Trust;
 use crate::error::CliError;
 use quorate_ledger::NATIVE_SYMBOL;
+use quorate_rpc_client::types::contracts::{AnyAddress, EthereumAddress, EthereumAddressView};
 use quorate_rpc_client::types::description::{AssetLabel, assets_of};
 use quorate_rpc_client::types::lists::ListAssets;
 use quorate_rpc_client::types::state::{Account, AccountView, Asset, AssetView, StateCall};
 use quorate_rpc_client::{Client, VerifyingClient};
+use quorate_types::contracts::asset_address;
 use quorate_types::instruction::SYMBOL_BYTES_MAX;
 use quorate_types::text::shown;
-use quorate_types::{AccountId, Amount, AssetId, ChainId, TransactionBody};
+use quorate_types::{AccountId, Address, Amount, AssetId, ChainId, TransactionBody};
 use serde_json::{Map, Value};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -130,7 +133,8 @@ impl Units {
             .map(|label| Unit { symbol: label.symbol.to_string(), decimals: label.decimals }))
     }
 
-    fn label(&self, asset: AssetId) -> Result<Option<AssetLabel>, CliError> {
+    /// Returns the issuer, symbol and decimals of an issued asset, or `None` if there is no such asset.
+    pub(crate) fn label(&self, asset: AssetId) -> Result<Option<AssetLabel>, CliError> {
         if asset == AssetId::NATIVE {
             return Ok(None);
         }
@@ -251,6 +255,14 @@ impl Units {
 pub(crate) enum AssetArg {
     Id(AssetId),
     Symbol(String),
+    /// The ERC-20 address of a linked asset.
+    Token(Address),
+}
+
+/// Returns the asset in a node's response about an address. It needs no proof, because the address is derived from the id.
+fn linked_asset(address: Address, found: Option<EthereumAddressView>) -> Result<AssetId, CliError> {
+    let asset = found.and_then(|found| found.asset).filter(|asset| asset_address(*asset) == address);
+    asset.ok_or_else(|| CliError::Usage(format!("{}. Until then, give its id", unlinked_asset(address))))
 }
 
 impl FromStr for AssetArg {
@@ -259,6 +271,13 @@ impl FromStr for AssetArg {
     fn from_str(text: &str) -> Result<Self, String> {
         if text.len() <= SYMBOL_BYTES_MAX {
             return Ok(Self::Symbol(text.to_owned()));
+        }
+        if text.starts_with("0x") && text.len() == 42 {
+            return match text.parse::<Address>() {
+                Ok(address) if address.is_asset() => Ok(Self::Token(address)),
+                Ok(_) => Err("not the address of a native asset, which starts with 0xffffffff".to_owned()),
+                Err(error) => Err(format!("invalid Ethereum address: {error}")),
+            };
         }
         text.parse()
             .map(Self::Id)
@@ -271,6 +290,10 @@ impl AssetArg {
     pub(crate) fn find(&self, client: &Client) -> Result<AssetId, CliError> {
         let symbol = match self {
             Self::Id(id) => return Ok(*id),
+            Self::Token(address) => {
+                let found = client.ask(&EthereumAddress::new(AnyAddress::Ethereum(*address)))?;
+                return linked_asset(*address, Some(found.value));
+            }
             Self::Symbol(symbol) => symbol,
         };
         let mut call = ListAssets::default();
@@ -294,14 +317,34 @@ impl AssetArg {
         }
     }
 
-    /// Returns the id of an asset that `issuer` has created. It follows from the symbol, so no node is asked.
-    pub(crate) fn of_issuer(&self, issuer: AccountId) -> Result<AssetId, CliError> {
-        match self {
-            Self::Id(id) => Ok(*id),
-            Self::Symbol(symbol) => quorate_types::codec::Text::new(symbol.as_str())
-                .map(|symbol| quorate_types::state::asset_id(issuer, &symbol))
-                .map_err(|error| CliError::Usage(format!("invalid asset symbol: {error}"))),
-        }
+    /// Returns the id of an asset for a step that only its issuer can send, such as `link`. A symbol selects one of the
+    /// sender's own assets.
+    pub(crate) fn of_issuer(
+        &self,
+        sender: AccountId,
+        verb: &str,
+        units: &Units,
+    ) -> Result<AssetId, CliError> {
+        let symbol = match self {
+            Self::Id(id) => return Ok(*id),
+            Self::Token(address) => {
+                return linked_asset(
+                    *address,
+                    units.ask(EthereumAddress::new(AnyAddress::Ethereum(*address)))?,
+                );
+            }
+            Self::Symbol(symbol) => symbol,
+        };
+        let id = quorate_types::codec::Text::new(symbol.as_str())
+            .map(|symbol| quorate_types::state::asset_id(sender, &symbol))
+            .map_err(|error| CliError::Usage(format!("invalid asset symbol: {error}")))?;
+        units.label(id)?.map(|_| id).ok_or_else(|| {
+            CliError::Usage(format!(
+                "only an asset's issuer can {verb} it, and {} has issued no asset with the symbol {symbol:?}. Check the \
+                 symbol and --key",
+                name(sender)
+            ))
+        })
     }
 
     /// Checks that the asset which a node has chosen for a symbol has that symbol.

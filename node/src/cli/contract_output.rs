@@ -3,8 +3,10 @@
 use quorate_abi::storage::Variable;
 use quorate_abi::{Abi, Decoded};
 use quorate_platform::output::table;
+use quorate_rpc_client::Client;
 use quorate_rpc_client::types::block::ReceiptView;
 use quorate_rpc_client::types::contract_calls::revert_reason;
+use quorate_rpc_client::types::contracts::ContractCode;
 use quorate_types::Address;
 use quorate_types::contracts::Log;
 use quorate_types::receipt::Event;
@@ -49,8 +51,15 @@ pub(super) fn log_json(log: &Log, abi: &Abi) -> Value {
 /// Returns a receipt's logs as a table, and as a JSON array.
 pub(super) fn logs(receipt: &ReceiptView, abi: &Abi) -> (String, Value) {
     let rows: Vec<_> = logs_of(receipt).map(|log| ("log", log_text(log, Some(abi)))).collect();
+    let moves = |event: &Event| {
+        matches!(event, Event::Transferred { .. } | Event::Minted { .. } | Event::Burned { .. })
+    };
     let text = match receipt.error {
         Some(error) => format!("the transaction failed, so it has no logs: {error}\n"),
+        None if rows.is_empty() && receipt.events.iter().any(moves) => {
+            "no contract emitted a log in this transaction. Its receipt has the native movements as the events \
+             `transferred`, `minted` or `burned`, which `quorate query tx ID --json` shows\n".to_owned()
+        }
         None if rows.is_empty() => "no contract emitted a log in this transaction\n".to_owned(),
         None => table(&rows),
     };
@@ -64,6 +73,20 @@ pub(super) fn revert_text(data: &[u8], abi: &Abi) -> String {
         (None, Some(error)) => error.to_string(),
         (None, None) => format!("the data {}", hex::encode_prefixed(data)),
     }
+}
+
+/// Explains a revert without data, if the contract's code lacks the selector. Compilers omit its leading zeros.
+pub(super) fn missing_function(node: &Client, address: Address, input: &[u8]) -> Option<String> {
+    let selector = input.get(..4)?;
+    let digits = selector.get(selector.iter().position(|byte| *byte != 0)?..)?;
+    let code = node.ask(&ContractCode::new(address)).ok()?.value.code;
+    (!code.is_empty() && !code.windows(digits.len()).any(|bytes| bytes == digits)).then(|| {
+        format!(
+            "The function may not exist, because the contract's code does not contain its selector {}. Check the \
+             address and the function's signature",
+            hex::encode_prefixed(selector)
+        )
+    })
 }
 
 /// Returns a function's results on one line. A single result has no name.

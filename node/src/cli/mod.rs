@@ -18,6 +18,7 @@ mod help;
 mod index;
 mod keys;
 mod ledger;
+mod links;
 mod node_address;
 mod parameter_checks;
 mod parsing;

@@ -13,6 +13,7 @@ pub(super) use moment::Moment;
 pub(super) use paging::{bad_response, fetch};
 pub(super) use pruned::{explain_missing_state, explain_pruned};
 
+use super::links::AccountArg;
 use super::node_address::NodeAddress;
 use super::trust::Trust;
 use serde::Deserialize;
@@ -88,7 +89,7 @@ pub(crate) enum QueryCommand {
     /// like gas in Ethereum, except that nobody buys it.
     Account {
         /// The account's address.
-        address: AccountId,
+        address: AccountArg,
         #[command(flatten)]
         moment: Moment,
         #[command(flatten)]
@@ -123,9 +124,9 @@ pub(crate) enum QueryCommand {
         #[command(flatten)]
         node: NodeAddress,
     },
-    /// Show an asset's symbol, issuer, supply and ERC-20 address.
+    /// Show an asset's symbol, issuer, supply, rules and ERC-20 address.
     Asset {
-        /// The asset's id, or its symbol if no other asset has it.
+        /// The asset's id, its ERC-20 address, or its symbol if no other asset has it.
         asset: AssetArg,
         #[command(flatten)]
         moment: Moment,
@@ -242,7 +243,8 @@ pub(crate) fn run(command: &QueryCommand, output: Output) -> Result<(), CliError
             ask(node, &PendingNonce { address: *address }, text_output::nonces, output)
         }
         QueryCommand::Account { address, moment, node, trust } => {
-            let call = |height| Account { height, ..Account::new(*address) };
+            let address = address.find(&node.client()?)?;
+            let call = |height| Account { height, ..Account::new(address) };
             state(node, trust, Some(moment), call, text_output::account, output)
         }
         QueryCommand::Address { address, moment, node, trust } => state(

@@ -1,6 +1,7 @@
 //! `quorate statement`, which prints or saves an account statement.
 
 use super::amounts::AssetArg;
+use super::links::AccountArg;
 use super::node_address::NodeAddress;
 use super::proof::save_to;
 use super::query::{Period, bad_response, explain_pruned, fetch};
@@ -12,7 +13,6 @@ use quorate_platform::output::Output;
 use quorate_rpc_client::types::Call;
 use quorate_rpc_client::types::statement::{STATEMENT_PAGE_MAX, Statement, StatementAnswer, StatementOf};
 use quorate_rpc_client::{Client, SavedProof};
-use quorate_types::AccountId;
 use serde::Deserialize;
 use serde_json::json;
 use std::path::PathBuf;
@@ -24,8 +24,8 @@ use std::path::PathBuf;
 #[derive(Debug, Args)]
 pub(crate) struct StatementArgs {
     /// The account's address.
-    address: AccountId,
-    /// The asset's id, or its symbol if no other asset has it [default: the native asset].
+    address: AccountArg,
+    /// The asset's id, its ERC-20 address, or its symbol if no other asset has it [default: the native asset].
     #[arg(long)]
     asset: Option<AssetArg>,
     #[command(flatten)]
@@ -52,7 +52,7 @@ pub(crate) fn run(args: &StatementArgs, output: Output) -> Result<(), CliError> 
 fn export(args: &StatementArgs, output: Output) -> Result<(), CliError> {
     let client = args.node.client()?;
     let mut call = StatementOf::default();
-    call.address = args.address;
+    call.address = args.address.find(&client)?;
     call.asset = args.asset.as_ref().map(|asset| asset.find(&client)).transpose()?;
     (call.from, call.to) = (args.period.from, args.period.to);
     if args.proof.is_none() && args.trust.genesis().is_none() {

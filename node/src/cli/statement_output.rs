@@ -3,6 +3,7 @@
 //! The end of a statement is written only after all movements have led to the closing balance. A file gets its name only
 //! after that.
 
+use crate::cli::links::name;
 use crate::cli::query::{ADDRESS_COLUMNS, bad_response};
 use crate::error::CliError;
 use clap::{Args, ValueEnum};
@@ -12,7 +13,7 @@ use quorate_platform::{ErrorContext, PlatformError};
 use quorate_rpc_client::types::movements::display_text;
 use quorate_rpc_client::types::statement::{Csv, Line, Statement};
 use quorate_types::text::{is_hidden, shown};
-use quorate_types::{AccountId, Address, Amount, TimestampMs};
+use quorate_types::{AccountId, Amount, TimestampMs};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::io::{ErrorKind, Write};
@@ -255,10 +256,6 @@ impl Writer<'_> {
         let time = line.timestamp_ms.utc();
         let amount =
             format!("{}{}", if line.credit { '+' } else { '-' }, line.amount.with_decimals(decimals));
-        // Users know a wallet or a contract by its Ethereum address.
-        let name = |account: AccountId| {
-            account.wallet_address().map_or_else(|| account.bech32m(), Address::checksummed)
-        };
         let counterparty = line.counterparty.map(name);
         let counterparty =
             counterparty.as_deref().unwrap_or(if line.contract { "(contract call)" } else { "" });
@@ -316,7 +313,7 @@ fn heading(statement: &Statement) -> String {
     };
     let (opening, closing) = (statement.opening.height, statement.closing.height);
     table(&[
-        ("account", statement.account.bech32m()),
+        ("account", name(statement.account)),
         ("asset", format!("{} ({})", shown(&statement.symbol), statement.asset)),
         ("issuer", issuer),
         ("period", format!("{from} to {to}")),

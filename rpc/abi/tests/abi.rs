@@ -119,6 +119,11 @@ fn the_files_of_solc_hardhat_and_foundry_give_the_same_artifact() {
     assert_fails(artifact.init_code(&[]), "constructor(address first, uint256 most): expected 2 arguments");
     assert_fails(Artifact::from_json(&json!({ "abi": [], "bytecode": "0x" })), "no code");
     assert_fails(Artifact::from_json(&json!({ "abi": [], "bytecode": "0x__$ab$__" })), "libraries");
+    let unlinked = json!({ "object": "0x__$ab$__", "linkReferences": { "src/Math.sol": { "Math": [] } } });
+    assert_fails(Artifact::from_json(&json!({ "abi": [], "bytecode": unlinked })), "`src/Math.sol:Math`");
+    let arguments = artifact.abi.encode_constructor(&[json!(HOLDER), json!(5)]).unwrap();
+    assert_eq!(artifact.abi.decode_constructor(&arguments).unwrap().value()["most"], "5");
+    assert_eq!(artifact.abi.decode_constructor(&[&arguments[..], &[0; 32]].concat()), None);
     assert_fails(
         Abi::from_json(&json!({ "contracts": { "a.sol": { "A": {}, "B": {} } } })),
         "`a.sol:A`, `a.sol:B`",

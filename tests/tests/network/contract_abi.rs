@@ -87,6 +87,7 @@ fn contracts_are_called_and_proven_with_an_abi_and_a_layout() {
     logs_and_code_are_proven(&session, &transaction);
     a_linked_asset_needs_no_abi_or_layout(&session);
     a_multisig_account_calls_through_a_file(&session);
+    a_signer_sees_what_is_deployed(&session);
     tokio::runtime::Runtime::new().unwrap().block_on(Box::pin(the_sdk_does_the_same(&session)));
 }
 
@@ -102,6 +103,7 @@ fn calls_are_decoded(session: &Session) -> String {
     assert_says(
         &trace,
         &[
+            "step 1, from ",
             "\n  CALL ",
             "\n    STATICCALL ",
             " count() ",
@@ -235,11 +237,19 @@ fn a_linked_asset_needs_no_abi_or_layout(session: &Session) {
     let mut events = created["receipt"]["events"].as_array().unwrap().iter();
     let asset = events.find_map(|event| event["asset"].as_str()).unwrap();
     let (token, me, holder) = (asset_address(asset.parse().unwrap()), session.account, Address([9; 20]));
-    session.fails(&format!("contract prove {token} totalSupply"), &["no contract or linked asset"]);
+    session.fails(
+        &format!("contract prove {token} totalSupply"),
+        &["no contract or linked asset", "tx link-address"],
+    );
+    session.fails(&format!("contract read {token} totalSupply"), &["issuer must first link"]);
+    session.fails(&format!("contract call {token} transfer {holder} 1 SIGNED"), &["issuer must first link"]);
     session.text(&format!("tx link-address --asset {asset} SIGNED"));
+    mistakes_with_an_asset_are_explained(session, asset, token);
     let paid = session.text(&format!("contract call {token} transfer {holder} 30 SIGNED"));
     assert_says(&paid, &["Transfer(from: ", "value: 30)", "result    true"]);
-    session.text(&format!("contract call {token} approve {holder} 4 SIGNED"));
+    assert_says(&session.text(&format!("query holders {token}")), &[&holder.checksummed()]);
+    session.text(&format!("contract call {token} approve {holder} 4 --key {} --out @approval", session.key));
+    assert_says(&session.text("tx submit @approval --wait"), &["Approval(owner: ", "result    true"]);
     session.fails(
         &format!("contract call {token} transfer {holder} 1e9 SIGNED"),
         &["ERC20InsufficientBalance("],
@@ -270,6 +280,51 @@ fn a_linked_asset_needs_no_abi_or_layout(session: &Session) {
     let most =
         session.json(&format!("contract prove {token} GENESIS {}", statuses.collect::<Vec<_>>().join(" ")));
     assert_eq!(most["value"]["slots"][199]["value"], json!(Word::from(6)));
+}
+
+fn mistakes_with_an_asset_are_explained(session: &Session, asset: &str, token: Address) {
+    let advice = ["is an asset's id", &token.checksummed()];
+    session.fails(&format!("contract deploy REGISTRY {asset} 1 SIGNED"), &advice);
+    session.fails(&format!("contract read CONTRACT balances {asset} --abi REGISTRY"), &advice);
+    assert_says(
+        &session.text(&format!("query asset {token}")),
+        &["not mintable, not burnable, not freezable"],
+    );
+    let me = session.account;
+    assert_says(&session.text(&format!("query account {}", account_address(me))), &[&me.bech32m()]);
+    session.fails(
+        &format!("contract call {token} transfer {me} 12.50 SIGNED"),
+        &["smallest unit", "2 decimals"],
+    );
+    session.fails(&format!("contract call {token} mint() SIGNED"), &["may not exist"]);
+    let transfer = run(&session.arguments(&format!("tx transfer --to {token} --amount 1 SIGNED")));
+    assert_says(&text(&transfer), &["error: ", "not an account"]);
+
+    let other = session.json("keys account --out @other")["address"].as_str().unwrap().to_owned();
+    session.fails(
+        &format!("contract call {token} transfer {other} 1 SIGNED"),
+        &["ERC20InvalidReceiver", "tx link-address --address"],
+    );
+    let balance = run(&session.arguments(&format!("contract read {token} balanceOf {other}")));
+    assert_says(&text(&balance), &["is not linked"]);
+    for name in ["BOND", asset] {
+        session.fails(&format!("tx link-address --asset {name} --key @other"), &["only an asset's issuer"]);
+    }
+    let freeze = format!("tx freeze-holder --asset BOND --holder {other} --account {me} --out @freeze");
+    assert_says(&session.text(&freeze), &["BOND issued by"]);
+}
+
+fn a_signer_sees_what_is_deployed(session: &Session) {
+    let me = session.account;
+    session.text(&format!("contract deploy REGISTRY {me} 77 --account {me} --out @deployment"));
+    let review = |abi: &str| text(&run(&session.arguments(&format!("tx sign @deployment --abi {abi}"))));
+    let shown = review("REGISTRY");
+    assert_says(&shown, &["deploys a contract at 0x", "matches your artifact", "most: 77)"]);
+    assert!(!shown.contains("not described here"), "{shown}");
+    fs::write(session.devnet.beside("another"), r#"{"abi": [], "bytecode": "0x00"}"#).unwrap();
+    assert_says(&review("@another"), &["does NOT match"]);
+    let call = run(&session.arguments("tx sign @call --abi @another"));
+    assert_says(&text(&call), &["matches no function of your ABI"]);
 }
 
 fn a_multisig_account_calls_through_a_file(session: &Session) {

@@ -2,7 +2,8 @@
 
 use super::function::FunctionArgs;
 use crate::cli::abi_files::usage;
-use crate::cli::contract_output::revert_text;
+use crate::cli::contract_output::{missing_function, revert_text};
+use crate::cli::links::{unlinked_account, unlinked_asset, unlinked_receiver};
 use crate::cli::node_address::NodeAddress;
 use crate::cli::query::{Moment, explain_pruned};
 use crate::cli::trust::Trust;
@@ -39,20 +40,33 @@ fn caller(text: &str) -> Result<Address, String> {
 }
 
 pub(super) fn run(args: &ReadArgs, output: Output) -> Result<(), CliError> {
-    let (call, abi) = args.function.encode()?;
     let (node, address) = (args.node.client()?, args.function.address);
-    let mut request = ContractRead::new(address, Bytes::new(call.data).map_err(bad("the arguments"))?);
+    let (call, abi) = args.function.encode(&node)?;
+    let mut request =
+        ContractRead::new(address, Bytes::new(call.data.clone()).map_err(bad("the arguments"))?);
     (request.from, request.height) = (args.from, args.moment.height(&args.node, &Trust::default())?);
     let result = node.ask(&request).map_err(|error| explain_pruned(error.into(), &args.node))?;
+    let height = At::Height(result.height);
     if !result.success {
-        let cause = match &result.output[..] {
-            [] => result.error.unwrap_or_default(),
-            data => format!("the contract reverted with {}", revert_text(data, &abi)),
+        let (cause, note) = match &result.output[..] {
+            [] => (result.error.unwrap_or_default(), missing_function(&node, address, &call.data)),
+            data => (
+                format!("the contract reverted with {}", revert_text(data, &abi)),
+                unlinked_receiver(&node, data, height),
+            ),
         };
+        let cause = cause + &note.map_or_else(String::new, |note| format!(". {note}"));
         return Err(CliError::Usage(format!("{} failed: {cause}", call.function.signature())));
     }
     if result.output.is_empty() {
-        check_code(&node, address, At::Height(result.height))?;
+        check_code(&node, address, height)?;
+    }
+    if address.is_asset()
+        && call.function.name == "balanceOf"
+        && let Some(holder) = call.data.last_chunk()
+        && let Some(note) = unlinked_account(&node, Address(*holder), height)
+    {
+        output.progress(&format!("note: {note}"));
     }
     let (decoded, raw) =
         (call.function.decode_result(&result.output).map_err(usage)?, hex::encode_prefixed(&*result.output));
@@ -80,6 +94,9 @@ fn check_code(node: &Client, address: Address, height: At) -> Result<(), CliErro
     let mut call = EthereumAddress::new(AnyAddress::Ethereum(address));
     call.height = height;
     if node.ask(&call).is_ok_and(|found| found.value.code_hash.is_none()) {
+        if address.is_asset() {
+            return Err(CliError::Usage(unlinked_asset(address)));
+        }
         return Err(CliError::Usage(format!(
             "there is no contract or linked asset at {} at this height. Check the address and --rpc",
             address.checksummed()

@@ -8,10 +8,14 @@ use crate::error::CliError;
 use clap::Args;
 use quorate_abi::{Abi, Decoded};
 use quorate_platform::output::Output;
-use quorate_rpc_client::types::block::parse_id_or_hash;
+use quorate_rpc_client::Client;
+use quorate_rpc_client::types::block::{Tx, parse_id_or_hash};
+use quorate_rpc_client::types::call::Provable;
+use quorate_rpc_client::types::idempotency::{GUARD_STEPS, IdempotencyKey, is_unique_marker};
 use quorate_rpc_client::types::traces::{Frame, FrameKind, TraceTx, TraceView};
+use quorate_types::codec::List;
 use quorate_types::text::shown;
-use quorate_types::{Address, TransactionId, Word};
+use quorate_types::{Address, ChainId, Height, TransactionBody, TransactionId, Word};
 use serde_json::{Value, json};
 
 /// The number of bytes of undecoded data that the text shows.
@@ -32,15 +36,18 @@ pub(crate) struct TraceArgs {
 
 pub(super) fn run(args: &TraceArgs, output: Output) -> Result<(), CliError> {
     let abi = args.abis.read()?;
-    let trace = args.node.client()?.ask(&TraceTx::new(args.id));
+    let node = args.node.client()?;
+    let trace = node.ask(&TraceTx::new(args.id));
     let trace = trace.map_err(|error| explain_pruned(error.into(), &args.node))?;
     if output.is_json() {
         return Ok(output.answer("", &trace_json(&trace, &abi))?);
     }
-    let mut lines = Vec::new();
+    let (mut lines, hidden) = (Vec::new(), unnumbered_steps(&node, args.id).unwrap_or_default());
     for step in &trace.steps {
         let sender = step.frames.first().map(|frame| format!(", from {}", frame.from.checksummed()));
-        lines.push(format!("step {}{}", step.step, sender.unwrap_or_default()));
+        let index = step.step as usize;
+        let number = index + 1 - hidden.iter().filter(|at| **at < index).count();
+        lines.push(format!("step {number}{}", sender.unwrap_or_default()));
         tree(&step.frames, &abi, &mut lines);
     }
     if trace.steps.is_empty() {
@@ -51,6 +58,22 @@ pub(super) fn run(args: &TraceArgs, output: Output) -> Result<(), CliError> {
         None => format!("at height {}, succeeded", trace.height),
     });
     Ok(output.text(&lines.join("\n"))?)
+}
+
+/// Returns the indexes of the steps that only make a transaction unique, which `tx sign` does not count either.
+fn unnumbered_steps(node: &Client, id: TransactionId) -> Option<Vec<usize>> {
+    let sent = node.ask(&Tx { id, prove: false }).ok()?.split().0.transaction;
+    let body = TransactionBody {
+        chain: ChainId::default().into(),
+        account: sent.account,
+        nonce: sent.nonce,
+        valid_until: Height::ZERO,
+        sponsor: None,
+        instructions: List::new(sent.instructions).ok()?,
+    };
+    let guards = IdempotencyKey::of(&body).map_or(0, |_| GUARD_STEPS);
+    let steps = body.instructions.iter().enumerate();
+    Some(steps.filter(|(at, step)| *at < guards || is_unique_marker(step)).map(|(at, _)| at).collect())
 }
 
 const fn is_creation(frame: &Frame) -> bool {

@@ -2,6 +2,7 @@
 
 use super::function::{FunctionArgs, values};
 use crate::cli::abi_files::{self, AbiFiles, usage};
+use crate::cli::links::check_asset_ids;
 use crate::cli::tx::{ContractCallArgs, SigningArgs, bad, parse_salt, send_with_abi};
 use crate::error::CliError;
 use clap::Args;
@@ -48,6 +49,7 @@ pub(crate) struct CallArgs {
 pub(super) fn deploy(args: &DeployArgs, output: Output) -> Result<(), CliError> {
     let artifact = abi_files::artifact(&args.artifact, args.contract.as_deref(), &args.abis)?;
     let code = artifact.init_code(&values(&args.arguments)).map_err(usage)?;
+    check_asset_ids(&args.signing.node().client()?, &args.arguments, &code)?;
     let value = args.call.value()?;
     artifact.abi.constructor().map_or(Ok(()), |constructor| check_payable(constructor, value))?;
     let instruction = deployment(&code, args.salt, value, args.call.gas());
@@ -56,7 +58,7 @@ pub(super) fn deploy(args: &DeployArgs, output: Output) -> Result<(), CliError> 
 }
 
 pub(super) fn call(args: &CallArgs, output: Output) -> Result<(), CliError> {
-    let (call, abi) = args.function.encode()?;
+    let (call, abi) = args.function.encode(&args.signing.node().client()?)?;
     let (value, gas) = (args.call.value()?, args.call.gas());
     if call.function.is_read_only() && gas == ESTIMATED_GAS {
         return Err(CliError::Usage(format!(

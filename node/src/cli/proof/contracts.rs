@@ -94,8 +94,13 @@ fn is_asset(proven: &Value) -> bool {
 }
 
 fn contract_rows(address: Address, code_hash: Option<Word>) -> Vec<(&'static str, String)> {
-    let hash = code_hash
-        .map_or_else(|| "none, so the address is not a contract".to_owned(), |hash| hash.to_string());
+    let hash = match code_hash {
+        Some(hash) => hash.to_string(),
+        None if address.is_asset() => {
+            "none, so the address is not a contract. An asset's issuer must first link it with `quorate tx link-address`".to_owned()
+        }
+        None => "none, so the address is not a contract".to_owned(),
+    };
     vec![("contract", address.checksummed()), ("code hash", hash)]
 }
 

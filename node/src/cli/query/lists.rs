@@ -3,6 +3,7 @@
 use super::paging::Paging;
 use super::text_output::word;
 use crate::cli::amounts::{AssetArg, Unit, Units};
+use crate::cli::links::name;
 use crate::cli::trust::Trust;
 use crate::error::CliError;
 use clap::{Args, Subcommand};
@@ -50,7 +51,7 @@ pub(crate) enum ListCommand {
     },
     /// List the accounts that hold an asset, with their balances.
     Holders {
-        /// The asset's id, or its symbol if no other asset has it.
+        /// The asset's id, its ERC-20 address, or its symbol if no other asset has it.
         asset: AssetArg,
         #[command(flatten)]
         paging: Paging,
@@ -145,7 +146,7 @@ pub(super) fn run(command: &ListCommand, output: Output) -> Result<(), CliError>
                     _ => format!("{} units", row.amount),
                 };
                 let frozen = if row.frozen { ", frozen" } else { "" };
-                format!("{}  {:>24}{frozen}", row.address.bech32m(), shown(&amount))
+                format!("{:ADDRESS_COLUMNS$}  {:>24}{frozen}", name(row.address), shown(&amount))
             };
             paging.print(&call, &format!("{:ADDRESS_COLUMNS$}  {:>24}", "holder", "balance"), line, output)
         }

@@ -165,12 +165,16 @@ pub(super) fn asset(asset: &AssetView, token: Option<(&'static str, String)>) ->
     let most = asset
         .supply_max
         .map_or_else(|| "no maximum".to_owned(), |max| format!("at most {}", unit.count(max)));
+    let rules =
+        [(asset.rules.mint, "mintable"), (asset.rules.burn, "burnable"), (asset.rules.freeze, "freezable")];
+    let rules = rules.map(|(is_set, rule)| format!("{}{rule}", if is_set { "" } else { "not " }));
     let mut rows = vec![
         ("asset", asset.id.to_string()),
         ("symbol", asset.symbol.to_string()),
         ("issuer", issuer),
         ("supply", format!("{}, {most}", unit.count(asset.supply))),
         ("decimals", asset.decimals.to_string()),
+        ("rules", rules.join(", ")),
     ];
     rows.extend(token);
     table(&rows)

@@ -67,6 +67,10 @@ pub(crate) struct SigningArgs {
 }
 
 impl SigningArgs {
+    pub(crate) const fn node(&self) -> &NodeAddress {
+        &self.sending.node
+    }
+
     /// Returns the steps that enforce the time options.
     pub(super) fn time_conditions(&self) -> Result<Vec<Step>, CliError> {
         let from = self.require_time_from.map(Time::start);
@@ -85,6 +89,10 @@ impl SigningArgs {
 /// Parses an account's address, and names the mistake in a text that looks like an Ethereum address.
 pub(super) fn account_id(text: &str) -> Result<AccountId, String> {
     text.parse::<AccountId>().map_err(|error| match text.parse::<Address>() {
+        Ok(address) if address.is_asset() => {
+            "this address is reserved for an asset, which is not an account and cannot receive payments"
+                .to_owned()
+        }
         Ok(_) => {
             "this address is reserved. Use the quorate1… address that `quorate query address` shows for it"
                 .to_owned()

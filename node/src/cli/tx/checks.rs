@@ -2,11 +2,13 @@
 //!
 //! A lookup that fails counts as no finding, because the node reports its problem when it gets the transaction.
 
-use crate::cli::contract_output::revert_text;
+use crate::cli::contract_output::{missing_function, revert_text};
+use crate::cli::links::{name, unlinked_asset, unlinked_receiver};
 use crate::cli::receipts::failure;
 use crate::error::CliError;
 use quorate_abi::Abi;
 use quorate_rpc_client::Client;
+use quorate_rpc_client::types::At;
 use quorate_rpc_client::types::block::ReceiptView;
 use quorate_rpc_client::types::contract_calls::{ESTIMATED_GAS, created_address, factory_grant, revert_data};
 use quorate_rpc_client::types::contracts::{AnyAddress, ContractRead, ContractSettingsOf, EthereumAddress};
@@ -15,11 +17,6 @@ use quorate_types::contracts::{CODE_BYTES_MAX, CREATE2_FACTORY, ContractMode};
 use quorate_types::receipt::ExecutionError;
 use quorate_types::state::{AccountStatus, Roles};
 use quorate_types::{AccountId, Address, AssetId, Instruction, Step, Word};
-
-/// Returns the address that an account's user knows, which for a wallet or a contract is the Ethereum address.
-pub(super) fn name(account: AccountId) -> String {
-    account.wallet_address().map_or_else(|| account.bech32m(), Address::checksummed)
-}
 
 fn has_code(node: &Client, address: Address) -> Option<bool> {
     let found = node.ask(&EthereumAddress::new(AnyAddress::Ethereum(address))).ok()?;
@@ -52,6 +49,9 @@ pub(super) fn check_callee(node: &Client, steps: &[Step]) -> Result<(), CliError
     let is_precompile = matches!(Word::from(*address).to_u128(), Some(0x01..=0x11 | 0x100));
     if is_precompile || has_code(node, *address) != Some(false) {
         return Ok(());
+    }
+    if address.is_asset() {
+        return Err(CliError::Usage(unlinked_asset(*address)));
     }
     Err(CliError::Usage(format!(
         "there is no contract at {}, so the call would run no code. Check the address and --rpc, or pay an account with \
@@ -86,7 +86,16 @@ pub(super) fn failure_of(
     let is_unexplained = matches!(receipt.error, Some(ExecutionError::Reverted | ExecutionError::Halted))
         && revert_data(receipt).is_none();
     let step = receipt.instruction.and_then(|index| steps.get(usize::from(index))).filter(|_| is_unexplained);
-    match step.and_then(|step| cause(node, step.actor.unwrap_or(sender), &step.instruction, abi)) {
+    let cause = step.and_then(|step| cause(node, step.actor.unwrap_or(sender), &step.instruction, abi));
+    let cause = cause.or_else(|| match &step?.instruction {
+        Instruction::CallContract { address, input, .. }
+            if receipt.error == Some(ExecutionError::Reverted) && *address != CREATE2_FACTORY =>
+        {
+            missing_function(node, *address, input)
+        }
+        _ => None,
+    });
+    match cause.or_else(|| unlinked_receiver(node, revert_data(receipt)?, At::Latest)) {
         Some(cause) => format!("{reason}. {cause}"),
         None => reason,
     }

@@ -1,7 +1,7 @@
 //! One command an instruction.
 
 use super::arguments::{SigningArgs, account_id, bad};
-use crate::cli::amounts::{AmountArg, Unit, Units};
+use crate::cli::amounts::{AmountArg, AssetArg, Unit, Units};
 use crate::error::CliError;
 use clap::{Subcommand, ValueEnum};
 use quorate_input::FileKind;
@@ -190,9 +190,9 @@ pub(crate) enum InstructionCommand {
     },
     /// Block or unblock an account's transfers of one asset.
     FreezeHolder {
-        /// The asset's id.
-        #[arg(long, value_name = "ID")]
-        asset: AssetId,
+        /// The asset's id, its ERC-20 address, or the symbol of an asset that the sender has issued.
+        #[arg(long, value_name = "ASSET")]
+        asset: AssetArg,
         /// The address of the account that holds the asset.
         #[arg(long, value_name = "ADDRESS", value_parser = account_id)]
         holder: AccountId,
@@ -400,7 +400,11 @@ impl InstructionCommand {
                 (signing, Box::new(make))
             }
             Self::FreezeHolder { asset, holder, thaw, signing } => {
-                (signing, fixed(Instruction::FreezeHolder { asset, holder, frozen: !thaw }))
+                let make = move |account, units: &Units| {
+                    let asset = asset.of_issuer(account, "freeze holders of", units)?;
+                    Ok(Instruction::FreezeHolder { asset, holder, frozen: !thaw })
+                };
+                (signing, Box::new(make))
             }
             Self::Put { data_key, value, file, namespace, signing } => {
                 let make = move |account, _: &Units| {

@@ -2,11 +2,12 @@
 
 use super::arguments::{SigningArgs, account_id, bad};
 use super::checks::{check_callee, check_grants, failure_of};
-use crate::cli::amounts::{AmountArg, AssetArg, Unit};
+use crate::cli::amounts::{AmountArg, AssetArg, Unit, Units};
 use crate::cli::contract_output::{abi_at, log_json, log_text, logs_of, results_text};
+use crate::cli::links::name;
 use crate::error::CliError;
 use clap::{Args, Subcommand};
-use quorate_abi::{Abi, Decoded};
+use quorate_abi::{Abi, Artifact, Decoded};
 use quorate_input::FileKind;
 use quorate_platform::ErrorContext;
 use quorate_platform::files::read_as;
@@ -113,7 +114,11 @@ impl FromStr for Hex {
 
     fn from_str(text: &str) -> Result<Self, String> {
         if text.contains("__$") {
-            return Err("the code has placeholders for libraries. Link them first".to_owned());
+            return Err(
+                "the code has placeholders for libraries. Compile with their addresses, for example with \
+                 `forge build --libraries FILE:NAME:ADDRESS`"
+                    .to_owned(),
+            );
         }
         let digits: String = text.split_whitespace().collect();
         hex::decode(digits).map(Self).map_err(|error| format!("expected hex digits: {error}"))
@@ -138,6 +143,10 @@ fn read_hex(path: &Path, arguments: &[u8]) -> Result<Vec<u8>, CliError> {
         let artifact: Value = serde_json::from_str(&text).map_err(|error| CliError::in_file(path, error))?;
         check_artifact(&artifact, arguments).map_err(|error| CliError::in_file(path, error))?;
         let code = code_in(&artifact["bytecode"]);
+        if code.is_some_and(|code| code.contains("__$")) {
+            // This error names the libraries.
+            Artifact::from_json(&artifact).map_err(|error| CliError::in_file(path, error))?;
+        }
         text =
             code.ok_or_else(|| CliError::in_file(path, "the artifact has no field `bytecode`"))?.to_owned();
     }
@@ -182,7 +191,7 @@ impl ContractCommand {
         }
     }
 
-    pub(super) fn instruction(&self, sender: AccountId) -> Result<Instruction, CliError> {
+    pub(super) fn instruction(&self, sender: AccountId, units: &Units) -> Result<Instruction, CliError> {
         match self {
             Self::Call { to, input, input_file, call, .. } => {
                 let input = match input_file {
@@ -210,7 +219,15 @@ impl ContractCommand {
                     .map_err(|error| CliError::in_file(file, error))
             }
             Self::LinkAddress { asset: Some(asset), .. } => {
-                Ok(Instruction::LinkAddress { kind: LinkKind::Asset, id: Digest(asset.of_issuer(sender)?.0) })
+                let id = asset.of_issuer(sender, "link", units)?;
+                if let Some(label) = units.label(id)?.filter(|label| label.issuer != sender) {
+                    return Err(CliError::Usage(format!(
+                        "only an asset's issuer can link it. The issuer is {}, but the sender is {}. Check --key",
+                        name(label.issuer),
+                        name(sender)
+                    )));
+                }
+                Ok(Instruction::LinkAddress { kind: LinkKind::Asset, id: Digest(id.0) })
             }
             Self::LinkAddress { address, .. } => {
                 let account = address.unwrap_or(sender);
@@ -304,17 +321,6 @@ pub(super) fn rows(receipt: &ReceiptView, abi: Option<&Abi>) -> Vec<(&'static st
         rows.push(("revert data", hex::encode_prefixed(data)));
     }
     rows
-}
-
-/// Describes the steps that call a function of the ABI or of a linked asset.
-pub(super) fn decoded_calls(steps: &[Step], abi: &Abi) -> Vec<String> {
-    let describe = |step: &Step| {
-        let Instruction::CallContract { address, input, .. } = &step.instruction else { return None };
-        let source = if address.is_asset() { "the asset's ERC-20 interface" } else { "your ABI" };
-        let call = abi_at(*address, abi).decode_call(input)?;
-        Some(format!("according to {source}, the call to {} is {call}", address.checksummed()))
-    };
-    steps.iter().filter_map(describe).collect()
 }
 
 /// Adds the fields `logs`, `revert` and `result` to a receipt's JSON, and returns the row with the result.

@@ -146,6 +146,11 @@ pub(super) fn show(
         next.clear();
     }
     for warning in &description.warnings {
+        // `tx sign` has decoded the call, which the shared description cannot do.
+        let warning = warning.replace(
+            "Its effects are not described here",
+            "Its effects depend on the contract's code and state",
+        );
         output.progress(&format!("warning: {warning}"));
     }
     Ok(output.answer(&(table(&rows) + &next), &json)?)

@@ -10,6 +10,7 @@ mod commands;
 mod contracts;
 mod file;
 mod idempotent;
+mod review;
 mod send;
 mod sender;
 mod status;
@@ -18,12 +19,13 @@ mod steps;
 use super::abi_files::AbiFiles;
 use super::account_keys::Unlocking;
 use super::amounts::{Unit, Units};
+use super::links::name;
 use super::node_address::NodeAddress;
 use super::trust::Trust;
 use crate::error::CliError;
 use arguments::SendingArgs;
 pub(super) use arguments::{SigningArgs, bad};
-use checks::{check_transfers, lost_roles, name};
+use checks::{check_transfers, lost_roles};
 use clap::Subcommand;
 use commands::InstructionCommand;
 pub(super) use contracts::{CallArgs as ContractCallArgs, salt as parse_salt};
@@ -132,16 +134,16 @@ pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), CliError> {
             let (signing, instruction) = command.split();
             make(&signing, None, output, |account, units| Ok(vec![instruction(account, units)?.into()]))
         }
-        TxCommand::Contract(command) => {
-            make(command.signing(), None, output, |account, _| Ok(vec![command.instruction(account)?.into()]))
-        }
+        TxCommand::Contract(command) => make(command.signing(), None, output, |account, units| {
+            Ok(vec![command.instruction(account, units)?.into()])
+        }),
         TxCommand::Message { file } => attach::message(&file, output),
         TxCommand::Attach(args) => attach::attach(&args, output),
         TxCommand::Steps { file, signing } => make(&signing, None, output, |_, _| steps::read(&file, output)),
         TxCommand::Sign { file, keys, unlocking, online, abis, node, trust } => {
             // A pipe can be read only once.
             if file.is_file() {
-                let calls = contracts::decoded_calls(&file::read(&file)?.body.instructions, &abis.read()?);
+                let calls = review::contract_steps(&file::read(&file)?.body.instructions, &abis)?;
                 calls.iter().for_each(|call| output.progress(call));
             }
             let units = online.then(|| Units::of(&node, &trust)).transpose()?;
@@ -155,8 +157,10 @@ pub(crate) fn run(command: TxCommand, output: Output) -> Result<(), CliError> {
             file::sign(&file, &open_keys(&keys, &unlocking)?, units.as_ref(), output)
         }
         TxCommand::Submit { file, sending, abis } => {
-            let abi = abis.is_given().then(|| abis.read()).transpose()?;
             let (node, file) = (sending.node.client()?, file::read(&file)?);
+            // The logs and results of linked assets are decoded without --abi.
+            let calls = file.body.instructions.iter().any(|step| step.instruction.gas_limit().is_some());
+            let abi = (calls || abis.is_given()).then(|| abis.read()).transpose()?;
             check_version(&node, &file.body, file.keys())?;
             send::send(
                 &node,

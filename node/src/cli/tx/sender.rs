@@ -1,7 +1,7 @@
 //! Opens a command's keys, finds its sending account, and supplies the randomness that makes its transaction unique.
 
-use super::checks::name;
 use crate::cli::account_keys::Unlocking;
+use crate::cli::links::name;
 use crate::error::CliError;
 use quorate_keys::OpenKey;
 use quorate_platform::ErrorContext;

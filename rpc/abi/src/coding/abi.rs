@@ -190,6 +190,17 @@ impl Abi {
         })
     }
 
+    /// Decodes the arguments that follow the init code, or returns `None` unless they are exactly the constructor's.
+    #[must_use]
+    pub fn decode_constructor(&self, data: &[u8]) -> Option<Decoded> {
+        let constructor = self.constructor();
+        let arguments = decode(constructor.map_or(&[][..], |item| &item.inputs).iter(), data)?;
+        let values: Vec<_> = arguments.iter().map(|argument| argument.value.clone()).collect();
+        let signature = constructor.map_or_else(|| "constructor()".to_owned(), Item::signature);
+        (self.encode_constructor(&values).ok()? == data)
+            .then(|| Decoded::new("constructor", signature, arguments))
+    }
+
     fn select(&self, kind: ItemKind, data: &[u8]) -> Option<(&Item, Decoded)> {
         let (selector, data) = data.split_first_chunk()?;
         self.of_kind(kind).filter(|item| item.selector() == *selector).take(CANDIDATES).find_map(|item| {

@@ -2,7 +2,7 @@
 
 use super::abi::Abi;
 use crate::compiler_output::{parse_json, select_contract};
-use crate::error::AbiError;
+use crate::error::{AbiError, listed};
 use quorate_types::contracts::CODE_BYTES_MAX;
 use serde_json::Value;
 
@@ -24,6 +24,25 @@ fn code<'a>(contract: &'a Value, field: &str, combined: &str) -> Option<&'a str>
     fields.into_iter().find_map(|json| json.as_str().or_else(|| json["object"].as_str()))
 }
 
+/// Returns the names of the libraries that a contract's init code needs, such as `src/Math.sol:Math`.
+fn libraries(contract: &Value) -> Vec<String> {
+    let places = [contract, &contract["bytecode"], &contract["evm"]["bytecode"]];
+    let files = places.into_iter().filter_map(|place| place["linkReferences"].as_object()).flatten();
+    let mut names = Vec::new();
+    for (file, libraries) in files.filter(|(file, _)| file.len() <= 1_024) {
+        names.extend(libraries.as_object().into_iter().flatten().map(|(name, _)| format!("{file}:{name}")));
+    }
+    names
+}
+
+fn unlinked(libraries: &[String]) -> AbiError {
+    let names = if libraries.is_empty() { String::new() } else { format!(": {}", listed(libraries)) };
+    AbiError::new(format!(
+        "the code has placeholders for libraries{names}. Deploy each library, and compile with its address, for example \
+         with `forge build --libraries FILE:NAME:ADDRESS`"
+    ))
+}
+
 impl Artifact {
     /// Creates an artifact from an ABI and init code in hexadecimal, as `solc --bin` writes it.
     ///
@@ -31,7 +50,9 @@ impl Artifact {
     /// Fails if the code is empty, is not hexadecimal or has unlinked libraries.
     pub fn new(abi: Abi, code: &str) -> Result<Self, AbiError> {
         if code.contains("__") {
-            return Err(AbiError::new("the code has placeholders for libraries. Link them first"));
+            // `solc --bin` names each library in a comment.
+            let names = code.lines().filter_map(|line| Some(line.split_once(" -> ")?.1.to_owned()));
+            return Err(unlinked(&names.collect::<Vec<_>>()));
         }
         let bytecode = hex::decode(code.split_whitespace().collect::<String>())
             .map_err(|error| AbiError::new(format!("the code is not hexadecimal: {error}")))?;
@@ -57,6 +78,9 @@ impl Artifact {
         let contract = select_contract(json, None)?;
         let init_code = code(contract, "bytecode", "bin")
             .ok_or_else(|| AbiError::new("there is no `bytecode`. Use an artifact of Hardhat or Foundry"))?;
+        if init_code.contains("__") {
+            return Err(unlinked(&libraries(contract)));
+        }
         let deployed = code(contract, "deployedBytecode", "bin-runtime").unwrap_or_default();
         let deployed_code_bytes = deployed.trim_start_matches("0x").len() / 2;
         Ok(Self { deployed_code_bytes, ..Self::new(Abi::from_json(contract)?, init_code)? })

@@ -100,7 +100,8 @@ impl Layout {
         let variables = layout["storage"].as_array().ok_or_else(|| {
             AbiError::new(
                 "there is no storage layout. Write one with `forge inspect CONTRACT storageLayout --json`, or add \
-                 storageLayout to solc's outputSelection",
+                 storageLayout to solc's outputSelection. Hardhat then writes it to artifacts/build-info/*.output.json, \
+                 not to the contract's artifact",
             )
         })?;
         Ok(Self { variables: variables.clone(), types: layout["types"].clone(), assumption: GIVEN })
@@ -188,8 +189,14 @@ pub fn known_slots(view: &Value) -> Result<Vec<(Word, Word)>, AbiError> {
     let known = known.ok_or_else(|| AbiError::new("this is not a proof of contract storage"))?;
     if view["code_hash"].is_null() {
         let address = view["address"].as_str().unwrap_or_default();
+        let advice = match address.parse::<Address>().is_ok_and(Address::is_asset) {
+            true => {
+                ". If this is an asset's address, its issuer must first link it with `quorate tx link-address --asset ASSET`"
+            }
+            false => "",
+        };
         return Err(AbiError::new(format!(
-            "there is no contract or linked asset at {address} at this height"
+            "there is no contract or linked asset at {address} at this height{advice}"
         )));
     }
     Ok(known)

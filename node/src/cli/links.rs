@@ -1,0 +1,111 @@
+//! Resolves the reserved Ethereum addresses of accounts and assets, and explains those that are not linked.
+//!
+//! For a note, a lookup that fails counts as no finding.
+
+use crate::error::CliError;
+use quorate_abi::Abi;
+use quorate_rpc_client::Client;
+use quorate_rpc_client::types::At;
+use quorate_rpc_client::types::contracts::{AnyAddress, EthereumAddress};
+use quorate_types::contracts::{account_address, asset_address};
+use quorate_types::{AccountId, Address, Word};
+use std::collections::BTreeSet;
+use std::str::FromStr;
+
+/// Returns the address that an account's user knows, which for a wallet or a contract is the Ethereum address.
+pub(super) fn name(account: AccountId) -> String {
+    account.wallet_address().map_or_else(|| account.bech32m(), Address::checksummed)
+}
+
+/// An account as it is typed.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum AccountArg {
+    Id(AccountId),
+    /// The reserved Ethereum address of a native account.
+    Reserved(Address),
+}
+
+impl FromStr for AccountArg {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        match text.parse::<Address>() {
+            Ok(address) if address.is_asset() => {
+                Err("this is the address of an asset, not of an account. Use `quorate query asset`"
+                    .to_owned())
+            }
+            Ok(address) if address.is_reserved() => Ok(Self::Reserved(address)),
+            _ => text.parse::<AccountId>().map(Self::Id).map_err(|error| error.to_string()),
+        }
+    }
+}
+
+impl AccountArg {
+    /// Returns the account's id. The node's response needs no proof, because the address is derived from the id.
+    pub(super) fn find(self, node: &Client) -> Result<AccountId, CliError> {
+        let address = match self {
+            Self::Id(id) => return Ok(id),
+            Self::Reserved(address) => address,
+        };
+        let owner = node.ask(&EthereumAddress::new(AnyAddress::Ethereum(address)))?.value.account;
+        owner.filter(|id| account_address(*id) == address).ok_or_else(|| {
+            CliError::Usage(format!(
+                "{} is reserved for a native account, but is not linked to one. Give the account's quorate1… address",
+                address.checksummed()
+            ))
+        })
+    }
+}
+
+/// Explains why an address in the range of assets has no code.
+pub(super) fn unlinked_asset(address: Address) -> String {
+    format!(
+        "there is no linked asset at {}. If this is an asset's address, its issuer must first link it with \
+         `quorate tx link-address --asset ASSET`",
+        address.checksummed()
+    )
+}
+
+/// Returns a note if the address is reserved for a native account and is not linked at this height.
+pub(super) fn unlinked_account(node: &Client, address: Address, height: At) -> Option<String> {
+    if !address.is_reserved() || address.is_asset() {
+        return None;
+    }
+    let mut call = EthereumAddress::new(AnyAddress::Ethereum(address));
+    call.height = height;
+    (!node.ask(&call).ok()?.value.linked).then(|| {
+        format!(
+            "The native account at {} is not linked, so contracts cannot pay it and see its balances as 0. Anybody \
+             can link it with `quorate tx link-address --address ACCOUNT`",
+            address.checksummed()
+        )
+    })
+}
+
+/// Returns a note if revert data rejects a receiver that is not linked.
+pub(super) fn unlinked_receiver(node: &Client, revert_data: &[u8], height: At) -> Option<String> {
+    let error =
+        Abi::asset().decode_revert(revert_data).filter(|error| error.name == "ERC20InvalidReceiver")?;
+    unlinked_account(node, error.value().as_str()?.parse().ok()?, height)
+}
+
+/// Rejects an asset's id that `data` encodes as an account's address. Both are 64 hex digits, so only a node can tell
+/// them apart.
+pub(super) fn check_asset_ids(node: &Client, arguments: &[String], data: &[u8]) -> Result<(), CliError> {
+    let words = arguments.iter().flat_map(|text| text.split(|c: char| !c.is_ascii_alphanumeric()));
+    let ids: BTreeSet<AccountId> =
+        words.filter(|word| word.len() == 64).filter_map(|word| word.parse().ok()).collect();
+    for id in ids {
+        let encoded = Word::from(account_address(id));
+        if data.windows(32).any(|bytes| bytes == encoded.0)
+            && let Some(asset) = node.ask(&EthereumAddress::new(AnyAddress::Account(id)))?.value.asset
+        {
+            return Err(CliError::Usage(format!(
+                "{asset} is an asset's id, but an `address` argument needs a 0x address or an account's address. Use \
+                 the asset's ERC-20 address {}, which `quorate query address ID` shows",
+                asset_address(asset).checksummed()
+            )));
+        }
+    }
+    Ok(())
+}
