@@ -142,10 +142,14 @@ fn cases(
 /// Returns the cases of the methods about contracts.
 fn of_contracts(address: AccountId) -> [(&'static str, Case); 5] {
     let contract = quorate_types::contracts::MULTICALL3;
-    let slots = |count: usize| json!({ "address": contract, "slots": vec![quorate_types::Word::ZERO; count] });
+    let slots =
+        |count: usize| json!({ "address": contract, "slots": vec![quorate_types::Word::ZERO; count] });
     let read = |height: Value| json!({ "address": contract, "input": "42cbb15c", "height": height });
     [
-        ("contract_code", case(json!({ "address": contract }), json!({ "address": "0xee" }), "bad_parameters")),
+        (
+            "contract_code",
+            case(json!({ "address": contract }), json!({ "address": "0xee" }), "bad_parameters"),
+        ),
         ("contract_storage", case(slots(200), slots(201), "bad_parameters")),
         ("contract_read", case(read(json!("latest")), read(json!(9999)), "behind")),
         ("contract_settings", case(json!({ "prove": true }), json!({ "height": 9999 }), "behind")),
