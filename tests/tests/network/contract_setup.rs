@@ -93,8 +93,8 @@ fn a_genesis_document_enables_contracts_and_an_ethereum_transaction_waits_for_it
     };
     assert_says(&submit(wallet.draft(None, 3_000_000, &[])).unwrap_err(), &["will never cover"]);
     // The opcode INVALID spends all gas, which is nearly the whole quota. The next transaction needs two seconds of refill.
-    let spent = chain.commit(0, &wallet.sign(None, 2_500_000, &[0xfe]));
-    let (waiting, other) = (wallet.draft(None, 270_000, &[]), wallet.draft(None, 60_000, &[]));
+    let spent = chain.commit(0, &wallet.sign(None, 1_600_000, &[0xfe]));
+    let (waiting, other) = (wallet.draft(None, 180_000, &[]), wallet.draft(None, 60_000, &[]));
     assert_eq!(submit(waiting.clone()), Ok(()));
     assert!(submit(other).is_err(), "a waiting transaction is never replaced");
     assert_eq!(chain.commit(0, &waiting).height, Height(spent.height.0 + 1));
