@@ -43,10 +43,17 @@ impl Consortium {
         self.model.apply(action);
     }
 
+    /// Copies a stopped node's home directory. The thread of its last reader may still be closing the store.
+    pub(super) async fn copy_home(&mut self, node: usize, to: &Path) {
+        let home = self.machines[node].home.path().to_owned();
+        self.until("the store is closed", |_| !home.join("data/state/open").exists()).await;
+        copy_directory(&home, to);
+    }
+
     async fn restore_disk(&mut self, node: usize) {
         let image = tempfile::tempdir().unwrap();
         self.stop(node, false).await;
-        copy_directory(self.machines[node].home.path(), image.path());
+        self.copy_home(node, image.path()).await;
         self.start(node).await;
         // With another validator stopped, the next certificate has this one's vote, so the others can show it that vote later.
         let other = validators().find(|other| *other != node).unwrap();
@@ -62,7 +69,7 @@ impl Consortium {
     }
 }
 
-pub(super) fn copy_directory(from: &Path, to: &Path) {
+fn copy_directory(from: &Path, to: &Path) {
     for entry in std::fs::read_dir(from).unwrap().map(Result::unwrap) {
         let target = to.join(entry.file_name());
         if entry.file_type().unwrap().is_dir() {

@@ -1,6 +1,5 @@
 //! All validators are restored from old disk images, while an observer still has the later blocks.
 
-use super::actions::copy_directory;
 use super::consortium::{Consortium, PAYER, payment};
 use super::model::validators;
 use super::script::{Keeps, Script};
@@ -24,7 +23,7 @@ async fn restored_validators_fetch_their_observers_blocks_and_certify_no_others(
             std::fs::create_dir_all(&directory).unwrap();
             std::fs::write(directory.join("observer.peer"), &peers[0]).unwrap();
         }
-        copy_directory(machine.home.path(), images[node].path());
+        consortium.copy_home(node, images[node].path()).await;
         consortium.start(node).await;
     }
     let rival = consortium.sign(PAYER, consortium.nonce(PAYER), payment());
