@@ -25,6 +25,8 @@ def lanes(cores: int) -> dict[str, int]:
         "release": 1,
         # These scripts call apt and use fixed ports, so they take turns.
         "tools": 1,
+        # The generated API requests take minutes on one core, and need neither apt nor fixed ports.
+        "api": 1,
         # Tests with real nodes wait for much of their time.
         "clusters": max(2, cores // 2),
         # The extra jobs keep the cores busy while other tests wait for a time-out or a disk.
@@ -47,12 +49,16 @@ class Step:
     #: Work that only needs CPU time gets a higher value, so that it does not delay tests with time-outs.
     nice: int = 0
     deadline_seconds: int = 1800
+    #: The steps that must end first, if they are part of the run.
+    after: tuple[str, ...] = ()
     environment: dict[str, str] = field(default_factory=dict)
 
     def job(self, name: str, artifacts: dict[str, str]) -> Job:
         """Returns the step's job, given the paths of the test build's binaries."""
         command = [word.format_map(artifacts) for word in shlex.split(self.command)]
-        return Job(name, name, command, self.lane, self.deadline_seconds, self.nice, environment=self.environment)
+        # The scripts with devnets start when the cores are free, which is when the last low-priority compilation ends.
+        after = ("released-api",) if self.lane == "tools" and self.needs_build else self.after
+        return Job(name, name, command, self.lane, self.deadline_seconds, self.nice, after, self.environment)
 
 
 #: Within a lane, the steps run in this order.
@@ -134,7 +140,14 @@ STEPS = {
         nice=8,
         deadline_seconds=4500,
     ),
-    "api": Step("full", "a devnet against its OpenAPI document", "tests/api/check.sh {quorate}", needs_build=True),
+    "api": Step(
+        "full",
+        "a devnet against its OpenAPI document",
+        "tests/api/check.sh {quorate}",
+        "api",
+        needs_build=True,
+        after=("tools", "alerts"),
+    ),
     "sdk": Step(
         "full",
         "the SDKs: packages, linters, guides, keys and payments under faults",
