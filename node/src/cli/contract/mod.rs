@@ -2,6 +2,8 @@
 //!
 //! `transact.rs` builds a step and hands it to the code of `quorate tx`, so all options for signing apply.
 
+#![allow(rustdoc::broken_intra_doc_links, reason = "the help texts show Solidity arrays and mappings")]
+
 mod build_output;
 mod function;
 mod prove;
