@@ -182,8 +182,8 @@ impl<'a> Simulation<'a> {
         if self.call.value == Word::ZERO || !cannot_receive {
             return Ok(self.frozen_contract(to).map(frozen));
         }
-        let cause = match to.0 {
-            [0xff, 0xff, 0xff, 0xff, ..] => "it is reserved for a native asset",
+        let cause = match to {
+            _ if to.is_asset() => "it is reserved for a native asset",
             _ if target.owner.is_none() => {
                 "it is reserved for a native account and is not linked. Link it with `quorate tx link-address`"
             }

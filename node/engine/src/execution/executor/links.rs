@@ -14,7 +14,7 @@ use tokio::sync::{mpsc, watch};
 /// Insertions of ingest that wait for the executor; ingest then waits too.
 pub(crate) const INSERTS_WAITING_MAX: usize = 4;
 
-/// What the executor tells others, and what it shares with them.
+/// The executor's sending ends of its channels, and the handles that it shares with other tasks.
 pub(crate) struct Links {
     pub(crate) core: mpsc::UnboundedSender<Input>,
     pub(crate) committed: watch::Sender<Height>,
@@ -26,7 +26,7 @@ pub(crate) struct Links {
     pub(crate) inserted: std::sync::mpsc::Receiver<()>,
     /// Nothing in it is verified again.
     pub(crate) known: VerifiedTransactions,
-    /// Who can read what the validators decide.
+    /// Tracks which peers run a release that can decode a transaction, such as a governance proposal.
     pub(crate) readers: Readers,
     pub(crate) contract_time: ContractTime,
     pub(crate) metrics: Metrics,
