@@ -1,13 +1,8 @@
 //! Recognises the `Transfer` logs of ERC-20 and ERC-721 tokens, and adds them up to balances.
 
-use quorate_types::contracts::Log;
+use quorate_types::contracts::{Log, TRANSFER_TOPIC};
 use quorate_types::{Address, Word};
 use std::collections::BTreeMap;
-use std::sync::LazyLock;
-
-/// The first topic of a `Transfer` log.
-pub(crate) static TRANSFER: LazyLock<Word> =
-    LazyLock::new(|| Word::keccak(b"Transfer(address,address,uint256)"));
 
 /// A transfer that a contract has reported. Address 0 stands for minting or burning.
 #[derive(Clone, Copy)]
@@ -23,10 +18,10 @@ pub(crate) struct Transfer {
 impl Transfer {
     pub(crate) fn of(log: &Log) -> Option<Self> {
         let (from, to, value, is_unique) = match (&log.topics[..], &log.data[..]) {
-            ([topic, from, to], data) if *topic == *TRANSFER => {
+            ([topic, from, to], data) if *topic == TRANSFER_TOPIC => {
                 (from, to, Word(data.try_into().ok()?), false)
             }
-            ([topic, from, to, id], []) if *topic == *TRANSFER => (from, to, *id, true),
+            ([topic, from, to, id], []) if *topic == TRANSFER_TOPIC => (from, to, *id, true),
             _ => return None,
         };
         let address = |word: &Word| Some(Address::from_word(*word)).filter(|one| Word::from(*one) == *word);

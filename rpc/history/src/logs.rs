@@ -4,13 +4,10 @@
 //! asset other than the native unit.
 
 use quorate_types::codec::{Bytes, List};
-use quorate_types::contracts::{Log, account_address, asset_address};
+use quorate_types::contracts::{Log, TRANSFER_TOPIC, account_address, asset_address};
 use quorate_types::receipt::{Event, Receipt};
 use quorate_types::{AccountId, Address, Amount, AssetId, Word};
 use std::borrow::Cow;
-use std::sync::LazyLock;
-
-static TRANSFER_TOPIC: LazyLock<Word> = LazyLock::new(|| Word::keccak(b"Transfer(address,address,uint256)"));
 
 /// Returns the logs of a receipt in order.
 pub fn of_receipt(receipt: &Receipt) -> impl Iterator<Item = Cow<'_, Log>> {
@@ -56,6 +53,6 @@ fn movement(event: &Event) -> Option<Movement> {
 fn transfer_log(Movement { asset, from, to, amount }: Movement) -> Option<Log> {
     let topic =
         |account: Option<AccountId>| Word::from(account.map_or_else(Address::default, account_address));
-    let topics = List::new(vec![*TRANSFER_TOPIC, topic(from), topic(to)]).ok()?;
+    let topics = List::new(vec![TRANSFER_TOPIC, topic(from), topic(to)]).ok()?;
     Some(Log::new(asset_address(asset), topics, Bytes::new(Word::from(amount.0).0.to_vec()).ok()?))
 }

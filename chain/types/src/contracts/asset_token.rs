@@ -8,6 +8,9 @@ pub static ASSET_CODE: &[u8] = include_bytes!("asset_token.bin");
 /// The Keccak-256 hash of [`ASSET_CODE`].
 pub const ASSET_CODE_HASH: Word =
     Word(literal(b"85fad4c685ddbe2c1d6c71a0808cbc790e50df7634b2944a8e95114e584c3f36"));
+/// The first topic of an ERC-20 or ERC-721 `Transfer` log.
+pub const TRANSFER_TOPIC: Word =
+    Word(literal(b"ddf252ad1be2c89b69c2b068fc378daa952ba7f163c4a11628f55a4df523b3ef"));
 
 const BALANCE: &[u8; 12] = b"quorate/bal/";
 const STATUS: &[u8; 12] = b"quorate/sts/";
@@ -59,4 +62,5 @@ impl AssetSlot {
 #[test]
 fn the_code_has_its_hash() {
     assert_eq!(Word::keccak(ASSET_CODE), ASSET_CODE_HASH);
+    assert_eq!(Word::keccak(b"Transfer(address,address,uint256)"), TRANSFER_TOPIC);
 }

@@ -14,7 +14,7 @@ mod rejection;
 mod settings;
 
 pub use addresses::{CREATE2_FACTORY, LinkKind, MULTICALL3, PREINSTALLED, account_address, asset_address};
-pub use asset_token::{ASSET_CODE, ASSET_CODE_HASH, AssetSlot};
+pub use asset_token::{ASSET_CODE, ASSET_CODE_HASH, AssetSlot, TRANSFER_TOPIC};
 pub use ethereum_transaction::{AccessList, EthereumTransaction, sign_ethereum_transaction};
 pub use events::{BalanceChange, Log};
 pub use rejection::ContractRejection;

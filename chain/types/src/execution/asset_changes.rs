@@ -17,9 +17,10 @@ pub(super) fn asset_changes<R: StateReader>(
     change: &AccountChange,
 ) -> Outcome<Vec<BalanceChange>> {
     let (mut balances, mut before, mut after) = (Vec::new(), 0u128, 0u128);
+    let asset = draft.linked_asset(change.address)?;
     for (slot, value) in &change.slots {
         let Some(slot) = AssetSlot::of(*slot) else { continue };
-        let (AssetSlot::Balance(holder), Some(asset)) = (slot, draft.linked_asset(change.address)?) else {
+        let (AssetSlot::Balance(holder), Some(asset)) = (slot, asset) else {
             return Err(EngineFault.into());
         };
         let (owner, amount) = draft.address_owner(holder)?.zip(value.to_u128()).ok_or(EngineFault)?;

@@ -4,13 +4,14 @@ use super::history::{Receipts, logs_of, transactions_of};
 use crate::context::Explorer;
 use crate::decoder::Token;
 use crate::error::ExplorerError;
-use crate::token_transfers::{Balances, TRANSFER, Transfer};
+use crate::token_transfers::{Balances, Transfer};
 use quorate_abi::Abi;
 use quorate_ledger::Reader;
 use quorate_rpc_types::contracts::ContractRead;
 use quorate_rpc_types::lists::Order;
 use quorate_rpc_types::state::PER_PAGE_MAX;
 use quorate_types::codec::Bytes;
+use quorate_types::contracts::TRANSFER_TOPIC;
 use quorate_types::{Address, Height, Word};
 
 /// The maximum number of pages of 100 transactions from which a list of holders is computed.
@@ -53,7 +54,7 @@ pub(crate) struct Holders {
 /// Adds up a token's transfers, oldest first, until the work for one request is done.
 pub(crate) async fn holders(explorer: &Explorer, address: Address) -> Result<Holders, ExplorerError> {
     let mut call = transactions_of(address, Some(Order::Asc), None);
-    call.topic = Some(*TRANSFER);
+    call.topic = Some(TRANSFER_TOPIC);
     call.limit = Some(PER_PAGE_MAX);
     let mut holders = Holders::default();
     let mut receipts = Receipts::default();

@@ -9,7 +9,7 @@ use quorate_sdk::abi::{Abi, AbiError, Artifact, Item, select_contract};
 use quorate_sdk::api::At;
 use quorate_sdk::api::contract_calls::{ESTIMATED_GAS, created_address, revert_reason};
 use quorate_sdk::api::contracts::AnyAddress;
-use quorate_sdk::types::contracts::{account_address, asset_address};
+use quorate_sdk::types::contracts::{TRANSFER_TOPIC, account_address, asset_address};
 use quorate_sdk::types::receipt::Event;
 use quorate_sdk::types::{AccountId, Address, Amount, AssetId, Instruction, Step, Word};
 use quorate_sdk::{Account, Client, Contract, Error, ErrorKind, ReadContractOptions, SendOptions};
@@ -116,8 +116,7 @@ pub(crate) fn logs(contract: &Contract, events: &[Event]) -> Value {
             _ => continue,
         };
         if asset != AssetId::NATIVE && asset_address(asset) == contract.address {
-            let signature = Word::keccak(b"Transfer(address,address,uint256)");
-            add(&[signature, topic(from), topic(to)], &Word::from(amount.0).0);
+            add(&[TRANSFER_TOPIC, topic(from), topic(to)], &Word::from(amount.0).0);
         }
     }
     logs.into()

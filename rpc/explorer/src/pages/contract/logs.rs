@@ -14,7 +14,7 @@ use crate::contract_data::publications::Finder;
 use crate::error::ExplorerError;
 use crate::extractors::{Segment, UrlQuery};
 use crate::filters::Filters;
-use crate::token_transfers::{TRANSFER, Transfer};
+use crate::token_transfers::Transfer;
 use axum::extract::State;
 use axum::response::Response;
 use maud::{Markup, html};
@@ -22,6 +22,7 @@ use quorate_ledger::Reader;
 use quorate_rpc_types::movements::TransactionRow;
 use quorate_types::Address;
 use quorate_types::contracts::Log;
+use quorate_types::contracts::TRANSFER_TOPIC;
 
 /// The maximum number of logs that a list shows for one transaction.
 const LOGS_MAX: usize = 10;
@@ -61,7 +62,7 @@ async fn list(
 ) -> Result<Markup, ExplorerError> {
     let finder = Finder::new(explorer, filters.parse("publisher")?);
     let mut call = transactions_of(address, filters.order()?, filters.cursor());
-    call.topic = only_transfers.then_some(*TRANSFER);
+    call.topic = only_transfers.then_some(TRANSFER_TOPIC);
     let mut page = explorer.call(&call).await?;
     let is_listed =
         move |log: &&Log| log.address == address && (!only_transfers || Transfer::of(log).is_some());
