@@ -64,6 +64,9 @@ impl Genesis {
             return Err(unfit("it has another state root or another protocol version"));
         }
         entries.retain(|key, _| !matches!(key, StateKey::Seat(_)));
+        // Vault descriptors are signed for the old chain id, and their keys may be what was lost (P14).
+        #[cfg(feature = "v0_5")]
+        entries.retain(|key, _| !matches!(key, StateKey::Vaults(_)));
         entries.values_mut().for_each(|value| self.carry_over(value));
         for seat in self.validator_set().validators() {
             if entries.insert(StateKey::Seated(seat.consensus), StateValue::Seated(Epoch::ZERO)).is_some() {
@@ -134,7 +137,11 @@ impl Genesis {
             | StateValue::Code(_)
             | StateValue::Slot(..)
             | StateValue::Link(_)
-            | StateValue::RecentBlock(..) => {}
+            | StateValue::RecentBlock(..)
+            | StateValue::Vaults(_)
+            | StateValue::Collection(_)
+            | StateValue::CollectionHead(_)
+            | StateValue::PrivateRecord(_) => {}
         }
     }
 

@@ -124,6 +124,10 @@ impl<'a> ParentState<'a> {
 }
 
 impl StateReader for ParentState<'_> {
+    fn chain_id(&self) -> Option<ChainId> {
+        Some(self.chain)
+    }
+
     #[inline]
     fn get(&self, key: &StateKey) -> Result<Option<StateValue>, StateError> {
         match &self.entries {

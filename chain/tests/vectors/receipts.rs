@@ -20,7 +20,8 @@ every! {
         UnknownData {} DocumentExists {} StateQuota {} ConditionBalance {} ConditionData {} ConditionHeight {}
         LastAdmin {}
     }
-    since_version_3 Reverted Halted EngineFault AddressTaken ConditionTime
+    since_version_3 Reverted Halted EngineFault AddressTaken ConditionTime UnknownCollection BadTerms StaleVersion
+    SignaturesExpired BadSignature TooFewSignatures RecordExists UnknownRecord RecordNotCurrent
 }
 
 every! {
@@ -51,7 +52,7 @@ every! {
         AdminNamed { account: account(5) }
         SeatChanged { left: None, joined: Some(identity_key(4).public()) }
     }
-    since_version_3 ContractsSet ContractRan ContractFailed AddressLinked
+    since_version_3 ContractsSet ContractRan ContractFailed AddressLinked VaultsSet CollectionSet PrivatePut PrivateErased
 }
 
 every! {

@@ -34,7 +34,7 @@ every! {
         Seat { 0: identity_key(0).public() }
         DataValue { 0: account(1), 1: long_key() }
     }
-    since_version_3 Contracts DebitsByOthers Contract Code Slot Link RecentBlock
+    since_version_3 Contracts DebitsByOthers Contract Code Slot Link RecentBlock Vaults Collection CollectionHead PrivateRecord
 }
 
 const QUOTA: Quota = Quota { spent: 25_000, at: TimestampMs(1_700_000_000_000), state_bytes: 321 };
@@ -109,7 +109,7 @@ every! {
             length: 2_000,
         } }
     }
-    since_version_3 Contracts DebitsByOthers Contract Code Slot Link RecentBlock
+    since_version_3 Contracts DebitsByOthers Contract Code Slot Link RecentBlock Vaults Collection CollectionHead PrivateRecord
 }
 
 /// Of a data entry whose value is apart.

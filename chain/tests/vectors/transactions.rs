@@ -83,6 +83,7 @@ every! {
         }
     }
     since_version_3 RequireTimeBefore RequireTimeFrom SetContracts Ethereum CallContract LinkAddress
+    RequirePrivate SetVaults SetCollection PutPrivate ErasePrivate
 }
 
 /// Member 2 gets the keys of number 7.

@@ -278,6 +278,29 @@ bytes32! {
     PublicKey
 }
 
+#[cfg(feature = "v0_5")]
+bytes32! {
+    /// The id of a collection of private records, which is the hash of its first terms.
+    CollectionId
+}
+#[cfg(feature = "v0_5")]
+bytes32! {
+    /// The salted hash that identifies a private record on the chain.
+    Commitment
+}
+
+#[cfg(feature = "v0_5")]
+impl Commitment {
+    /// The value that stands for no record in a state entry.
+    pub const NONE: Self = Self([0; 32]);
+
+    /// Returns the commitment, unless it is [`Self::NONE`].
+    #[must_use]
+    pub fn some(self) -> Option<Self> {
+        (self != Self::NONE).then_some(self)
+    }
+}
+
 impl AssetId {
     /// The id of the native asset, whose supply the genesis document distributes.
     pub const NATIVE: Self = Self([0; 32]);

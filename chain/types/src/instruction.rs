@@ -16,8 +16,10 @@ use crate::contracts::{ContractSettings, INPUT_BYTES_MAX, LinkKind};
 use crate::decision::{Approvals, Decision};
 use crate::ids::{AccountId, Amount, AssetId, Digest, Height, OrganisationId, PublicKey};
 #[cfg(feature = "v0_5")]
-use crate::ids::{Address, TimestampMs};
+use crate::ids::{Address, CollectionId, Commitment, Signature, TimestampMs};
 use crate::parameters::Parameters;
+#[cfg(feature = "v0_5")]
+use crate::private::{Terms, TermsSignatures, VaultDescriptor, VaultSignatures};
 use crate::state::{ACCOUNT_KEYS_MAX, AccountKey, AccountStatus, AssetRules, Roles};
 use crate::validator::{Card, NAME_BYTES_MAX, Presence, SeatChange};
 use borsh::{BorshDeserialize, BorshSerialize};
@@ -234,6 +236,14 @@ pub enum Instruction {
         /// The lowest height at which the transaction fails.
         height: Height,
     } = 66,
+    /// Fails the transaction unless a private record is current, which means not replaced, erased or expired.
+    #[cfg(feature = "v0_5")]
+    RequirePrivate {
+        /// The record's collection.
+        collection: CollectionId,
+        /// The record's commitment.
+        commitment: Commitment,
+    } = 67,
     /// Fails the transaction unless the time of its block is earlier than the given time.
     #[cfg(feature = "v0_5")]
     RequireTimeBefore {
@@ -319,6 +329,56 @@ pub enum Instruction {
         /// The id of the account or asset, in hexadecimal.
         id: Digest,
     } = 98,
+    /// Publishes the keys and addresses of an organisation's vaults, and revokes all its other vault keys. Any
+    /// actor can send the signed descriptor.
+    #[cfg(feature = "v0_5")]
+    SetVaults {
+        /// The organisation's new vault descriptor.
+        descriptor: VaultDescriptor,
+        /// The signature of the organisation's identity key on the descriptor.
+        signature: Signature,
+    } = 112,
+    /// Creates a collection of private records, or replaces its terms. Any actor can send the signed terms.
+    #[cfg(feature = "v0_5")]
+    SetCollection {
+        /// The collection's id, which is the hash of its version 1 terms.
+        collection: CollectionId,
+        /// The next version of the terms.
+        terms: Terms,
+        /// The signatures of all new members and more than half of the previous ones, in ascending order of
+        /// organisation.
+        signatures: TermsSignatures,
+    } = 113,
+    /// Commits a private record that enough members have stored. A vault creates this step for `private_put`, and
+    /// only the actor that the storage receipts name can use it.
+    #[cfg(feature = "v0_5")]
+    PutPrivate {
+        /// The record's collection.
+        collection: CollectionId,
+        /// The organisation that wrote the record.
+        // Borsh's generated code needs the name `writer` for itself.
+        #[serde(rename = "writer")]
+        written_by: OrganisationId,
+        /// The salted digest of the record's fields.
+        digest: Digest,
+        /// The current record that this one replaces, if any.
+        replaces: Option<Commitment>,
+        /// The latest block time at which the storage receipts can be used, in Unix milliseconds.
+        until_ms: TimestampMs,
+        /// The members' storage receipts, in ascending order of organisation.
+        receipts: VaultSignatures,
+    } = 114,
+    /// Marks a private record as permanently erased, after which the members' vaults delete it. A vault creates this
+    /// step for `private_erase`, and any actor can send it.
+    #[cfg(feature = "v0_5")]
+    ErasePrivate {
+        /// The record's collection.
+        collection: CollectionId,
+        /// The record's commitment.
+        commitment: Commitment,
+        /// The signatures of the members' vaults, in ascending order of organisation.
+        signatures: VaultSignatures,
+    } = 115,
 }
 
 impl Instruction {
@@ -350,6 +410,20 @@ impl Instruction {
         }
     }
 
+    /// Returns the number of identity and vault signatures that an instruction for private data carries.
+    #[cfg(feature = "v0_5")]
+    #[must_use]
+    pub fn private_signatures(&self) -> usize {
+        match self {
+            Self::SetVaults { .. } => 1,
+            Self::SetCollection { signatures, .. } => signatures.len(),
+            Self::PutPrivate { receipts: signatures, .. } | Self::ErasePrivate { signatures, .. } => {
+                signatures.len()
+            }
+            _ => 0,
+        }
+    }
+
     /// Returns the lowest protocol version whose blocks can contain the instruction.
     #[must_use]
     pub const fn protocol_version(&self) -> u16 {
@@ -367,7 +441,12 @@ impl Instruction {
             | Self::SetContracts { .. }
             | Self::Ethereum { .. }
             | Self::CallContract { .. }
-            | Self::LinkAddress { .. } => 3,
+            | Self::LinkAddress { .. }
+            | Self::RequirePrivate { .. }
+            | Self::SetVaults { .. }
+            | Self::SetCollection { .. }
+            | Self::PutPrivate { .. }
+            | Self::ErasePrivate { .. } => 3,
             // The other governance proposals are valid in every version, because they lead from one to the next.
             _ => 1,
         }

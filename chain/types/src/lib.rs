@@ -53,8 +53,8 @@
 //! - `random` enables the functions that need the operating system's random numbers: key generation,
 //!   randomised signing, batch verification of signatures, and block validation, which uses batch verification.
 //! - `schema` implements `schemars::JsonSchema` for the types that appear in the API.
-//! - `v0_5` adds protocol version 3: the module `contracts`, ECDSA keys and passkeys, and new variants of the
-//!   released enums. Without it, data of that version fails to decode. Enable it on every Quorate crate that
+//! - `v0_5` adds protocol version 3: the modules `contracts` and `private`, ECDSA keys and passkeys, and new
+//!   variants of the released enums. Without it, data of that version fails to decode. Enable it on every Quorate crate that
 //!   your program depends on.
 //! - `libsecp256k1` verifies secp256k1 signatures with the faster C library.
 //! - `mistakes` lets Quorate's own tests inject bugs. Never enable it in production.
@@ -76,6 +76,8 @@ pub mod merkle;
 #[doc(hidden)]
 pub mod mistakes;
 pub mod parameters;
+#[cfg(feature = "v0_5")]
+pub mod private;
 pub mod proof;
 pub mod quorum;
 pub mod receipt;
@@ -94,7 +96,7 @@ pub use ids::{
     ResultHash, ShortId, Signature, StateRoot, TimestampMs, TransactionId, ValidatorIndex, View,
 };
 #[cfg(feature = "v0_5")]
-pub use ids::{Address, Word};
+pub use ids::{Address, CollectionId, Commitment, Word};
 pub use instruction::{Instruction, Step};
 pub use rejection::Rejection;
 pub use transaction::{Transaction, TransactionBody};

@@ -151,6 +151,46 @@ pub enum ExecutionError {
     #[cfg(feature = "v0_5")]
     #[error("the address is already linked to another account or asset")]
     AddressTaken = 33,
+    /// The collection does not exist.
+    #[cfg(feature = "v0_5")]
+    #[error("the collection does not exist")]
+    UnknownCollection = 40,
+    /// The terms of a collection are invalid, or its first terms do not hash to its id.
+    #[cfg(feature = "v0_5")]
+    #[error("the collection's terms are invalid, or do not match its id")]
+    BadTerms = 41,
+    /// The vault descriptor's serial is not higher than the stored one, or the terms are not the next version.
+    #[cfg(feature = "v0_5")]
+    #[error(
+        "the descriptor's serial is not higher than the stored one, or the terms are not the next version"
+    )]
+    StaleVersion = 42,
+    /// The block time is later than the `until_ms` of the terms or the storage receipts.
+    #[cfg(feature = "v0_5")]
+    #[error("the signed terms or the storage receipts have expired")]
+    SignaturesExpired = 43,
+    /// An identity or vault signature in the step is invalid, or its signer is not entitled to sign.
+    #[cfg(feature = "v0_5")]
+    #[error(
+        "a signature in the step is invalid or not from a member. It may be for another actor, other terms or a revoked vault key"
+    )]
+    BadSignature = 44,
+    /// A signature that the step requires is missing, or its organisation is not active.
+    #[cfg(feature = "v0_5")]
+    #[error("the step lacks the signature of a member, or a member that signed a storage receipt is frozen")]
+    TooFewSignatures = 45,
+    /// The collection already contains the commitment.
+    #[cfg(feature = "v0_5")]
+    #[error("the collection already contains this record")]
+    RecordExists = 46,
+    /// The private record that the step requires, replaces or erases does not exist.
+    #[cfg(feature = "v0_5")]
+    #[error("the private record does not exist")]
+    UnknownRecord = 47,
+    /// The private record that the step requires or replaces is replaced, erased or expired.
+    #[cfg(feature = "v0_5")]
+    #[error("the private record has been replaced or erased, or has expired")]
+    RecordNotCurrent = 48,
     /// A `require_time_before` or `require_time_from` condition is not met.
     #[cfg(feature = "v0_5")]
     #[error("the block time does not meet the require_time_before or require_time_from step")]

@@ -6,7 +6,7 @@ use crate::ids::{
     ResultHash, Signature, StateRoot, TransactionId, ValidatorSetHash,
 };
 #[cfg(feature = "v0_5")]
-use crate::ids::{Address, Word};
+use crate::ids::{Address, CollectionId, Commitment, Word};
 use crate::proof::Hexed;
 use crate::state::Roles;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
@@ -65,6 +65,10 @@ text! {
         "A 20-byte Ethereum address.";
     Word: "^0x[0-9a-fA-F]{64}$",
         "A 32-byte big-endian EVM word.";
+    CollectionId: "^[0-9a-f]{64}$",
+        "The id of a collection of private records, in hexadecimal.";
+    Commitment: "^[0-9a-f]{64}$",
+        "The salted hash that identifies a private record, in hexadecimal.";
 }
 
 impl<T: JsonSchema, const MIN: usize, const MAX: usize> JsonSchema for List<T, MIN, MAX> {

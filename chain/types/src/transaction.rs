@@ -13,6 +13,8 @@
 mod ethereum_wrapper;
 #[cfg(feature = "v0_5")]
 mod key_witness;
+#[cfg(feature = "v0_5")]
+mod private_form;
 #[cfg(feature = "random")]
 mod signatures;
 mod stored_witness;
@@ -169,7 +171,7 @@ impl Transaction {
             ));
         }
         #[cfg(feature = "v0_5")]
-        ethereum_wrapper::check_form(&parts)?;
+        ethereum_wrapper::check_form(&parts).and_then(|()| private_form::check(&parts.body))?;
         let id = TransactionId(*blake3::hash(&bytes).as_bytes());
         Ok(Self(Arc::new(Inner { parts, bytes, id, is_recovered: false })))
     }

@@ -194,7 +194,11 @@ fn needs_instruction(event: &Event) -> bool {
         | Event::ContractsSet { .. }
         | Event::ContractRan { .. }
         | Event::ContractFailed { .. }
-        | Event::AddressLinked { .. } => false,
+        | Event::AddressLinked { .. }
+        | Event::VaultsSet { .. }
+        | Event::CollectionSet { .. }
+        | Event::PrivatePut { .. }
+        | Event::PrivateErased { .. } => false,
     }
 }
 

@@ -1,5 +1,8 @@
 //! Explains a transaction in sentences, for the people who must sign it.
 
+#[cfg(feature = "v0_5")]
+mod private;
+
 use crate::idempotency::{GUARD_STEPS, IdempotencyKey, is_unique_marker};
 use crate::state::AssetView;
 use quorate_types::codec::Text;
@@ -255,6 +258,12 @@ fn action(instruction: &Instruction, assets: &Assets<'_>) -> String {
         I::LinkAddress { id, .. } => {
             format!("permanently links the account {} to its Ethereum address", AccountId(id.0).bech32m())
         }
+        #[cfg(feature = "v0_5")]
+        I::RequirePrivate { .. }
+        | I::SetVaults { .. }
+        | I::SetCollection { .. }
+        | I::PutPrivate { .. }
+        | I::ErasePrivate { .. } => private::step(instruction),
         I::ChangeSeat { .. } | I::SetParameters { .. } | I::NameAdmin { .. } => {
             format!("applies the governance proposal {}", shown(&json!(instruction).to_string()))
         }

@@ -181,5 +181,15 @@ const fn type_name(instruction: &Instruction) -> &'static str {
         Instruction::CallContract { .. } => "call_contract",
         #[cfg(feature = "v0_5")]
         Instruction::LinkAddress { .. } => "link_address",
+        #[cfg(feature = "v0_5")]
+        Instruction::RequirePrivate { .. } => "require_private",
+        #[cfg(feature = "v0_5")]
+        Instruction::SetVaults { .. } => "set_vaults",
+        #[cfg(feature = "v0_5")]
+        Instruction::SetCollection { .. } => "set_collection",
+        #[cfg(feature = "v0_5")]
+        Instruction::PutPrivate { .. } => "put_private",
+        #[cfg(feature = "v0_5")]
+        Instruction::ErasePrivate { .. } => "erase_private",
     }
 }

@@ -338,6 +338,10 @@ fn another_block(height: Height, hash: BlockHash) -> LedgerError {
 }
 
 impl StateReader for Reader {
+    fn chain_id(&self) -> Option<ChainId> {
+        Some(self.shared.chain)
+    }
+
     fn get(&self, key: &StateKey) -> Result<Option<StateValue>, StateError> {
         (0..TIP_READS_MAX)
             .map(|_| self.shared.read(None, key))

@@ -23,7 +23,8 @@ impl Reader {
     pub fn snapshot_entries(
         &self,
         height: Height,
-    ) -> Result<impl Iterator<Item = Result<Vec<(StateKey, StateValue)>, LedgerError>>, LedgerError> {
+    ) -> Result<impl Iterator<Item = Result<Vec<(StateKey, StateValue)>, LedgerError>> + use<>, LedgerError>
+    {
         let pruned = || LedgerError::Pruned { first: self.first_block(), last: self.tip().height };
         let base = self.shelf().at(height).ok_or_else(pruned)?;
         let file = self.shelf().file(&base)?;

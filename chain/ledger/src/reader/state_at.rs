@@ -133,6 +133,10 @@ impl StateAt {
 }
 
 impl StateReader for StateAt {
+    fn chain_id(&self) -> Option<quorate_types::ChainId> {
+        Some(self.shared.chain)
+    }
+
     fn get(&self, key: &StateKey) -> Result<Option<StateValue>, StateError> {
         self.shared.read(Some(self.tip.height), key)
     }

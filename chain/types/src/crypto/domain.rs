@@ -70,6 +70,30 @@ pub enum Domain {
     /// The hash of a native account's id, from which its Ethereum address is derived.
     #[cfg(feature = "v0_5")]
     Address,
+    /// An identity key's signature on a vault descriptor.
+    #[cfg(feature = "v0_5")]
+    Vaults,
+    /// The hash of a collection's first terms, which is its id.
+    #[cfg(feature = "v0_5")]
+    Collection,
+    /// An identity key's signature on the terms of a collection.
+    #[cfg(feature = "v0_5")]
+    Terms,
+    /// The salted hash of a field of a private record.
+    #[cfg(feature = "v0_5")]
+    PrivateField,
+    /// The digest of a private record's fields.
+    #[cfg(feature = "v0_5")]
+    PrivateContents,
+    /// The commitment that identifies a private record.
+    #[cfg(feature = "v0_5")]
+    PrivateRecord,
+    /// A vault's signature on a storage receipt.
+    #[cfg(feature = "v0_5")]
+    PrivateHeld,
+    /// A vault's signature that agrees to erase a private record.
+    #[cfg(feature = "v0_5")]
+    PrivateErase,
 }
 
 impl Domain {
@@ -106,11 +130,27 @@ impl Domain {
             Self::Contracts => b"quorate/contracts/1\0",
             #[cfg(feature = "v0_5")]
             Self::Address => b"quorate/address/1\0",
+            #[cfg(feature = "v0_5")]
+            Self::Vaults => b"quorate/vaults/1\0",
+            #[cfg(feature = "v0_5")]
+            Self::Collection => b"quorate/collection/1\0",
+            #[cfg(feature = "v0_5")]
+            Self::Terms => b"quorate/terms/1\0",
+            #[cfg(feature = "v0_5")]
+            Self::PrivateField => b"quorate/private-field/1\0",
+            #[cfg(feature = "v0_5")]
+            Self::PrivateContents => b"quorate/private-contents/1\0",
+            #[cfg(feature = "v0_5")]
+            Self::PrivateRecord => b"quorate/private-record/1\0",
+            #[cfg(feature = "v0_5")]
+            Self::PrivateHeld => b"quorate/private-held/1\0",
+            #[cfg(feature = "v0_5")]
+            Self::PrivateErase => b"quorate/private-erase/1\0",
         }
     }
 
     /// The list of all domains.
-    pub const ALL: [Self; if cfg!(feature = "v0_5") { 27 } else { 25 }] = [
+    pub const ALL: [Self; if cfg!(feature = "v0_5") { 35 } else { 25 }] = [
         Self::Header,
         Self::Result,
         Self::Receipt,
@@ -140,6 +180,22 @@ impl Domain {
         Self::Contracts,
         #[cfg(feature = "v0_5")]
         Self::Address,
+        #[cfg(feature = "v0_5")]
+        Self::Vaults,
+        #[cfg(feature = "v0_5")]
+        Self::Collection,
+        #[cfg(feature = "v0_5")]
+        Self::Terms,
+        #[cfg(feature = "v0_5")]
+        Self::PrivateField,
+        #[cfg(feature = "v0_5")]
+        Self::PrivateContents,
+        #[cfg(feature = "v0_5")]
+        Self::PrivateRecord,
+        #[cfg(feature = "v0_5")]
+        Self::PrivateHeld,
+        #[cfg(feature = "v0_5")]
+        Self::PrivateErase,
     ];
 }
 

@@ -1,9 +1,9 @@
 //! Dispatches each kind of instruction to the function that executes it.
 
-#[cfg(feature = "v0_5")]
-use super::contract_steps;
 use super::pending_state::{Draft, Outcome};
 use super::{accounts, assets, data, ensure, governance_proposals};
+#[cfg(feature = "v0_5")]
+use super::{contract_steps, private_steps};
 use crate::ids::AccountId;
 use crate::instruction::Instruction;
 use crate::receipt::{Event, ExecutionError};
@@ -104,5 +104,11 @@ pub(super) fn execute_step<R: StateReader>(
         Instruction::Ethereum { .. } | Instruction::CallContract { .. } => {
             contract_steps::run(draft, actor, instruction, transaction.id())
         }
+        #[cfg(feature = "v0_5")]
+        Instruction::RequirePrivate { .. }
+        | Instruction::SetVaults { .. }
+        | Instruction::SetCollection { .. }
+        | Instruction::PutPrivate { .. }
+        | Instruction::ErasePrivate { .. } => private_steps::execute(draft, actor, instruction),
     }
 }

@@ -36,6 +36,8 @@ mod parameter_bounds;
 mod pending_state;
 mod permission;
 mod policy;
+#[cfg(feature = "v0_5")]
+mod private_steps;
 mod protocol_versions;
 mod quota;
 mod switches;
@@ -90,7 +92,8 @@ pub struct Executed {
 /// # Errors
 /// Fails if the state cannot be read, or if this release does not support the block's protocol version. A
 /// failed transaction is not an error, and is reported in its receipt. This function has no EVM, so it also fails
-/// for a block that calls a contract. Use `execute_block_with` for those.
+/// for a block that calls a contract. Use `execute_block_with` for those. Steps for private data need a state that
+/// implements [`StateReader::chain_id`].
 pub fn execute_block<R: StateReader>(
     parent_state: &R,
     parameters: &Parameters,

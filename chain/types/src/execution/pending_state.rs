@@ -3,7 +3,7 @@
 use super::protocol_versions::Rules;
 use super::quota::Limits;
 use crate::codec::encode;
-use crate::ids::{AccountId, Amount, AssetId, Height, OrganisationId, TimestampMs};
+use crate::ids::{AccountId, Amount, AssetId, ChainId, Height, OrganisationId, TimestampMs};
 use crate::parameters::Parameters;
 use crate::receipt::{Event, ExecutionError};
 use crate::state::{
@@ -73,6 +73,10 @@ pub(super) struct Draft<'a, R> {
 }
 
 impl<R: StateReader> StateReader for Draft<'_, R> {
+    fn chain_id(&self) -> Option<ChainId> {
+        self.parent.chain_id()
+    }
+
     fn get(&self, key: &StateKey) -> Result<Option<StateValue>, StateError> {
         match self.place(self.hasher.hash_one(key), key).map(|at| &self.slots[at]) {
             Some(slot) => Ok(slot.value.clone()),

@@ -41,7 +41,7 @@ pub struct Costs {
     pub instruction: fn(&Instruction) -> u64,
 }
 
-/// Work of verifying the approval of a validator.
+/// Work of verifying a validator's approval, or an identity or vault signature in a step for private data.
 const APPROVAL_WORK: u64 = 60;
 
 static FIRST: Rules = Rules {
@@ -92,6 +92,13 @@ pub(super) fn second_instruction_work(instruction: &Instruction) -> u64 {
         #[cfg(feature = "v0_5")]
         Instruction::LinkAddress { .. } => 12,
         #[cfg(feature = "v0_5")]
+        Instruction::RequirePrivate { .. } => 3,
+        #[cfg(feature = "v0_5")]
+        Instruction::SetVaults { .. }
+        | Instruction::SetCollection { .. }
+        | Instruction::PutPrivate { .. }
+        | Instruction::ErasePrivate { .. } => 40 + APPROVAL_WORK * instruction.private_signatures() as u64,
+        #[cfg(feature = "v0_5")]
         Instruction::Ethereum { gas, .. } | Instruction::CallContract { gas, .. } => {
             super::gas::gas_work(*gas)
         }
@@ -116,6 +123,15 @@ const _: () = assert!(
 );
 const _: () = assert!(
     5 + 15 * WITNESSES_MAX as u64 + 30 + decision_work(crate::validator::VALIDATORS_MAX + CARD_SIGNATURES)
+        <= TRANSACTION_WORK_MAX
+);
+// The dearest signatures, the dearest other steps, and as many identity and vault signatures as a transaction may carry.
+#[cfg(feature = "v0_5")]
+const _: () = assert!(
+    5 + 100 * WITNESSES_MAX as u64
+        + TRANSACTION_BYTES_MAX as u64 / 1024
+        + INSTRUCTIONS_MAX as u64 * (12 + 5 * crate::state::ACCOUNT_KEYS_MAX as u64 + 7)
+        + APPROVAL_WORK * crate::private::STEP_SIGNATURES_MAX as u64
         <= TRANSACTION_WORK_MAX
 );
 

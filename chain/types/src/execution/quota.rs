@@ -65,6 +65,11 @@ pub fn instruction_work(instruction: &Instruction) -> u64 {
         | Instruction::RequireTimeBefore { .. }
         | Instruction::RequireTimeFrom { .. }
         | Instruction::LinkAddress { .. }
+        | Instruction::RequirePrivate { .. }
+        | Instruction::SetVaults { .. }
+        | Instruction::SetCollection { .. }
+        | Instruction::PutPrivate { .. }
+        | Instruction::ErasePrivate { .. }
         | Instruction::Ethereum { .. }
         | Instruction::CallContract { .. } => super::protocol_versions::second_instruction_work(instruction),
     }

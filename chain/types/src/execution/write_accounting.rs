@@ -9,6 +9,8 @@
 //! block is paid for by its own bytes, and an entry is written once a block however often it changes.
 
 #[cfg(feature = "v0_5")]
+use crate::codec::encode;
+#[cfg(feature = "v0_5")]
 use crate::contracts::{BASE_GAS, GAS_PER_BYTE};
 use crate::ids::{AccountId, AssetId};
 use crate::instruction::{DATA_KEY_BYTES_MAX, DATA_VALUE_BYTES_MAX, Instruction};
@@ -50,6 +52,11 @@ const SEATS: u64 =
 /// The link of a reserved address.
 #[cfg(feature = "v0_5")]
 const LINK: u64 = entry(21 + 33);
+/// A collection's head, and a private record's entry.
+#[cfg(feature = "v0_5")]
+const HEAD: u64 = entry(33 + 41);
+#[cfg(feature = "v0_5")]
+const RECORD: u64 = entry(65 + 122);
 /// A data entry without name and value.
 const DATA: u64 = 37 + 77;
 
@@ -186,6 +193,7 @@ fn written<E: Entries>(entries: &mut E, transaction: &Transaction, enough: u64) 
 }
 
 /// The entries that a step changes: what it brings along, and what was there.
+#[allow(clippy::too_many_lines, reason = "one short arm for each instruction")]
 fn by_step<E: Entries>(
     entries: &mut E,
     actor: AccountId,
@@ -238,6 +246,19 @@ fn by_step<E: Entries>(
         Instruction::RequireTimeBefore { .. } | Instruction::RequireTimeFrom { .. } => 0,
         #[cfg(feature = "v0_5")]
         Instruction::SetContracts { .. } => entry(5_000),
+        #[cfg(feature = "v0_5")]
+        Instruction::RequirePrivate { .. } => 0,
+        #[cfg(feature = "v0_5")]
+        Instruction::SetVaults { .. } => entry(33 + encode(instruction).len() as u64),
+        #[cfg(feature = "v0_5")]
+        Instruction::SetCollection { .. } => {
+            let previous_payer = account(ACCOUNT_KEYS_MAX) + ORGANISATION;
+            entry(33 + encode(instruction).len() as u64) + HEAD + previous_payer + entries.payer(actor)?
+        }
+        #[cfg(feature = "v0_5")]
+        Instruction::PutPrivate { .. } => 2 * RECORD + HEAD + entries.payer(actor)?,
+        #[cfg(feature = "v0_5")]
+        Instruction::ErasePrivate { .. } => RECORD,
         #[cfg(feature = "v0_5")]
         Instruction::LinkAddress { .. } => LINK + entries.payer(actor)?,
         #[cfg(feature = "v0_5")]

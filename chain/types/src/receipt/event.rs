@@ -5,9 +5,9 @@ use crate::codec::Bytes;
 use crate::codec::List;
 #[cfg(feature = "v0_5")]
 use crate::contracts::{BalanceChange, ContractSettings, Log, OUTPUT_BOUND, REVERT_BYTES_MAX};
-#[cfg(feature = "v0_5")]
-use crate::ids::Address;
 use crate::ids::{AccountId, Amount, AssetId, Digest, OrganisationId, PublicKey};
+#[cfg(feature = "v0_5")]
+use crate::ids::{Address, CollectionId, Commitment};
 use crate::limits::DATA_KEY_BYTES_MAX;
 use crate::state::{AccountStatus, Roles};
 use arrayvec::ArrayVec;
@@ -200,11 +200,41 @@ pub enum Event {
         /// The id of the account or asset.
         id: Digest,
     } = 98,
+    /// An organisation published a vault descriptor.
+    #[cfg(feature = "v0_5")]
+    VaultsSet {
+        /// The organisation whose vaults were set.
+        organisation: OrganisationId,
+    } = 112,
+    /// A collection of private records was created, or its terms were replaced.
+    #[cfg(feature = "v0_5")]
+    CollectionSet {
+        /// The collection's id.
+        collection: CollectionId,
+        /// The version of the new terms. It is 1 for a new collection.
+        version: u32,
+    } = 113,
+    /// A private record was committed.
+    #[cfg(feature = "v0_5")]
+    PrivatePut {
+        /// The record's collection.
+        collection: CollectionId,
+        /// The record's commitment.
+        commitment: Commitment,
+    } = 114,
+    /// A private record was erased.
+    #[cfg(feature = "v0_5")]
+    PrivateErased {
+        /// The record's collection.
+        collection: CollectionId,
+        /// The record's commitment.
+        commitment: Commitment,
+    } = 115,
 }
 
 impl Event {
     /// The names of all event types, as they appear in the JSON field `type`.
-    pub const NAMES: [&'static str; if cfg!(feature = "v0_5") { 23 } else { 19 }] = [
+    pub const NAMES: [&'static str; if cfg!(feature = "v0_5") { 27 } else { 19 }] = [
         "organisation_registered",
         "organisation_status_set",
         "account_registered",
@@ -232,6 +262,14 @@ impl Event {
         "contract_failed",
         #[cfg(feature = "v0_5")]
         "address_linked",
+        #[cfg(feature = "v0_5")]
+        "vaults_set",
+        #[cfg(feature = "v0_5")]
+        "collection_set",
+        #[cfg(feature = "v0_5")]
+        "private_put",
+        #[cfg(feature = "v0_5")]
+        "private_erased",
     ];
 
     /// Returns the name of the event's type, as it appears in the JSON field `type`.
@@ -265,6 +303,14 @@ impl Event {
             Self::ContractFailed { .. } => 21,
             #[cfg(feature = "v0_5")]
             Self::AddressLinked { .. } => 22,
+            #[cfg(feature = "v0_5")]
+            Self::VaultsSet { .. } => 23,
+            #[cfg(feature = "v0_5")]
+            Self::CollectionSet { .. } => 24,
+            #[cfg(feature = "v0_5")]
+            Self::PrivatePut { .. } => 25,
+            #[cfg(feature = "v0_5")]
+            Self::PrivateErased { .. } => 26,
         };
         Self::NAMES[place]
     }
@@ -318,9 +364,13 @@ impl Event {
             Self::Transferred { from, to, .. } => [*from, *to].into_iter().collect(),
             Self::DataTransferred { namespace, from, to, .. } => [*namespace, *from, *to].into(),
             #[cfg(feature = "v0_5")]
-            Self::ContractsSet { .. } | Self::ContractRan { .. } | Self::ContractFailed { .. } => {
-                ArrayVec::new()
-            }
+            Self::ContractsSet { .. }
+            | Self::ContractRan { .. }
+            | Self::ContractFailed { .. }
+            | Self::VaultsSet { .. }
+            | Self::CollectionSet { .. }
+            | Self::PrivatePut { .. }
+            | Self::PrivateErased { .. } => ArrayVec::new(),
             #[cfg(feature = "v0_5")]
             Self::AddressLinked { address, id } => {
                 let account = AccountId(id.0);
@@ -341,6 +391,18 @@ impl Event {
             | Self::Minted { asset, .. }
             | Self::Burned { asset, .. }
             | Self::HolderFrozen { asset, .. } => Some(*asset),
+            _ => None,
+        }
+    }
+
+    /// Returns the collection of private records that the event concerns, if any.
+    #[cfg(feature = "v0_5")]
+    #[must_use]
+    pub const fn collection(&self) -> Option<CollectionId> {
+        match self {
+            Self::CollectionSet { collection, .. }
+            | Self::PrivatePut { collection, .. }
+            | Self::PrivateErased { collection, .. } => Some(*collection),
             _ => None,
         }
     }

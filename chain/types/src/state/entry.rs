@@ -9,9 +9,11 @@ use crate::contracts::{CODE_BYTES_MAX, ContractsEntry};
 use crate::crypto::{Domain, hash};
 use crate::ids::{AccountId, AssetId, Digest, Epoch, Height, OrganisationId, PublicKey, TimestampMs};
 #[cfg(feature = "v0_5")]
-use crate::ids::{Address, BlockHash, Word};
+use crate::ids::{Address, BlockHash, CollectionId, Commitment, Word};
 use crate::limits::{DATA_KEY_BYTES_MAX, DATA_VALUE_BYTES_MAX, METADATA_BYTES_MAX};
 use crate::parameters::Parameters;
+#[cfg(feature = "v0_5")]
+use crate::private::{CollectionEntry, CollectionHead, RecordEntry, VaultsEntry};
 use crate::validator::{ADDRESS_BYTES_MAX, ValidatorSet};
 use borsh::{BorshDeserialize, BorshSerialize};
 
@@ -78,6 +80,18 @@ pub enum StateKey {
     /// The key of a recent block's hash, by the low byte of its EVM block number.
     #[cfg(feature = "v0_5")]
     RecentBlock(u8) = 68,
+    /// The key of an organisation's vault descriptor.
+    #[cfg(feature = "v0_5")]
+    Vaults(OrganisationId) = 80,
+    /// The key of a collection's terms.
+    #[cfg(feature = "v0_5")]
+    Collection(CollectionId) = 81,
+    /// The key of the end of a collection's list of records.
+    #[cfg(feature = "v0_5")]
+    CollectionHead(CollectionId) = 82,
+    /// The key of the public facts about a private record.
+    #[cfg(feature = "v0_5")]
+    PrivateRecord(CollectionId, Commitment) = 83,
 }
 
 impl StateKey {
@@ -146,6 +160,18 @@ pub enum StateValue {
     /// A block's EVM block number and hash, stored under [`StateKey::RecentBlock`].
     #[cfg(feature = "v0_5")]
     RecentBlock(u64, BlockHash) = 68,
+    /// An organisation's vault descriptor, stored under [`StateKey::Vaults`].
+    #[cfg(feature = "v0_5")]
+    Vaults(Box<VaultsEntry>) = 80,
+    /// A collection's terms, stored under [`StateKey::Collection`].
+    #[cfg(feature = "v0_5")]
+    Collection(Box<CollectionEntry>) = 81,
+    /// The end of a collection's list of records, stored under [`StateKey::CollectionHead`].
+    #[cfg(feature = "v0_5")]
+    CollectionHead(CollectionHead) = 82,
+    /// The public facts about a private record, stored under [`StateKey::PrivateRecord`].
+    #[cfg(feature = "v0_5")]
+    PrivateRecord(Box<RecordEntry>) = 83,
 }
 
 /// Computes the hash that the Merkle tree stores for an entry. It covers both the key and the value.

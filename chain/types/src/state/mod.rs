@@ -15,6 +15,8 @@ mod changes;
 mod contract_reads;
 mod entry;
 mod holdings;
+#[cfg(feature = "v0_5")]
+mod private_reads;
 pub mod tree;
 mod version;
 
@@ -30,4 +32,6 @@ pub use entry::{
     StateValue, value_hash,
 };
 pub use holdings::{BALANCES_MAX, Holdings, balances};
+#[cfg(feature = "v0_5")]
+pub use private_reads::PrivateReader;
 pub use version::{StateError, StateReader, Version};

@@ -5,7 +5,7 @@ use super::changes::{Changes, Entry, Indexed};
 use super::entry::{DataEntry, RulesEntry, SeatEntry, StateKey, StateValue, value_hash};
 use super::tree::{KeyHash, LeafSource, Tree};
 use crate::codec::Bytes;
-use crate::ids::{AccountId, Epoch, Height, OrganisationId, PublicKey, StateRoot, TimestampMs};
+use crate::ids::{AccountId, ChainId, Epoch, Height, OrganisationId, PublicKey, StateRoot, TimestampMs};
 use crate::limits::DATA_KEY_BYTES_MAX;
 use crate::parameters::Parameters;
 use crate::validator::ValidatorSet;
@@ -51,6 +51,13 @@ pub trait StateReader {
     /// # Errors
     /// Fails if the state cannot be read.
     fn get(&self, key: &StateKey) -> Result<Option<StateValue>, StateError>;
+
+    /// Returns the id of the chain to which this state belongs, if the reader knows it. The default is `None`.
+    ///
+    /// Executing a step for private data needs the id, because the signatures in the step cover it.
+    fn chain_id(&self) -> Option<ChainId> {
+        None
+    }
 
     /// Returns the chain parameters.
     ///

@@ -155,6 +155,10 @@ fn capped(balance: Word) -> Amount {
 }
 
 impl StateReader for Overlay<'_> {
+    fn chain_id(&self) -> Option<quorate_types::ChainId> {
+        self.base.chain_id()
+    }
+
     fn get(&self, key: &StateKey) -> std::result::Result<Option<StateValue>, StateError> {
         if self.deadline.has_passed() {
             return Err(StateError::Store("the call has timed out".into()));

@@ -52,6 +52,16 @@ pub(crate) const fn kind(instruction: &Instruction) -> &'static str {
         Instruction::CallContract { .. } => "Call contract",
         #[cfg(feature = "v0_5")]
         Instruction::LinkAddress { .. } => "Link address",
+        #[cfg(feature = "v0_5")]
+        Instruction::RequirePrivate { .. } => "Require private record",
+        #[cfg(feature = "v0_5")]
+        Instruction::SetVaults { .. } => "Set vaults",
+        #[cfg(feature = "v0_5")]
+        Instruction::SetCollection { .. } => "Set collection",
+        #[cfg(feature = "v0_5")]
+        Instruction::PutPrivate { .. } => "Put private record",
+        #[cfg(feature = "v0_5")]
+        Instruction::ErasePrivate { .. } => "Erase private record",
     }
 }
 
@@ -173,6 +183,17 @@ pub(crate) fn instruction(labels: &Labels<'_>, actor: AccountId, instruction: &I
         }
         #[cfg(feature = "v0_5")]
         Instruction::LinkAddress { kind, id } => contracts::link(labels, *kind, *id),
+        #[cfg(feature = "v0_5")]
+        Instruction::RequirePrivate { collection, .. }
+        | Instruction::SetCollection { collection, .. }
+        | Instruction::PutPrivate { collection, .. }
+        | Instruction::ErasePrivate { collection, .. } => {
+            html! { "in the collection " code { (collection) } }
+        }
+        #[cfg(feature = "v0_5")]
+        Instruction::SetVaults { descriptor, .. } => {
+            html! { "of " (labels.organisation(descriptor.organisation)) }
+        }
     }
 }
 
@@ -303,6 +324,14 @@ pub(crate) fn event(labels: &Labels<'_>, event: &Event) -> Markup {
         Event::ContractFailed { gas_used, revert_data } => contracts::failed(labels, *gas_used, revert_data),
         #[cfg(feature = "v0_5")]
         Event::AddressLinked { address, id } => contracts::linked(labels, *address, *id),
+        #[cfg(feature = "v0_5")]
+        Event::CollectionSet { collection, .. }
+        | Event::PrivatePut { collection, .. }
+        | Event::PrivateErased { collection, .. } => {
+            html! { "The collection " code { (collection) } " changed" }
+        }
+        #[cfg(feature = "v0_5")]
+        Event::VaultsSet { organisation } => html! { (labels.organisation(*organisation)) " set its vaults" },
     }
 }
 

@@ -108,6 +108,10 @@ impl PastState<'_> {
 }
 
 impl StateReader for PastState<'_> {
+    fn chain_id(&self) -> Option<quorate_types::ChainId> {
+        Some(self.store.coverage().chain)
+    }
+
     fn get(&self, key: &StateKey) -> std::result::Result<Option<StateValue>, StateError> {
         self.read.borrow_mut().insert(key.clone());
         Ok(self.value(key)?)

@@ -1,0 +1,36 @@
+//! The rules for the lists in private data steps, without which a transaction does not decode (P1, P5, P12).
+
+use super::TransactionBody;
+use crate::codec::DecodeError;
+use crate::instruction::Instruction;
+use crate::private::STEP_SIGNATURES_MAX;
+
+/// Rejects lists that do not ascend strictly, and more signatures than one transaction may make the validators verify.
+pub(super) fn check(body: &TransactionBody) -> Result<(), DecodeError> {
+    let mut signatures = 0;
+    for step in body.instructions.iter() {
+        let is_sorted = match &step.instruction {
+            Instruction::SetVaults { descriptor, .. } => descriptor.vaults.is_sorted_by(|a, b| a.key < b.key),
+            Instruction::SetCollection { signatures, .. } => {
+                signatures.is_sorted_by(|a, b| a.organisation < b.organisation)
+            }
+            Instruction::PutPrivate { receipts: signatures, .. }
+            | Instruction::ErasePrivate { signatures, .. } => {
+                signatures.is_sorted_by(|a, b| a.organisation < b.organisation)
+            }
+            _ => continue,
+        };
+        if !is_sorted {
+            let problem = "the vault keys or the signers of a private data step must be distinct and in ascending order";
+            return Err(DecodeError(problem.into()));
+        }
+        signatures += step.instruction.private_signatures();
+    }
+    if signatures > STEP_SIGNATURES_MAX {
+        return Err(DecodeError(format!(
+            "the private data steps carry {signatures} signatures, but the limit is {STEP_SIGNATURES_MAX}. Use several \
+             transactions"
+        )));
+    }
+    Ok(())
+}
