@@ -12,6 +12,7 @@
 //! - [`state`] reads accounts, assets, data entries, chain parameters and validators.
 //! - [`block`] reads blocks, transactions and receipts.
 //! - `contracts` reads the contract settings, Ethereum addresses, code and storage. It needs the feature `v0_5`.
+//! - `private` writes, reads, erases and discloses private records. It needs the feature `v0_5`.
 //! - `traces` returns the internal calls of a transaction. It needs the feature `v0_5`.
 //! - [`submit`] submits, checks and simulates transactions.
 //! - [`status`] reports what became of a transaction, and an account's pending nonce.
@@ -72,6 +73,8 @@ pub mod links;
 pub mod lists;
 pub mod movements;
 pub mod node;
+#[cfg(feature = "v0_5")]
+pub mod private;
 pub mod proven;
 #[cfg(feature = "v0_5")]
 pub mod publishers;

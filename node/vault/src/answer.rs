@@ -1,0 +1,107 @@
+//! Answers the requests of other vaults, within limits for each of them.
+
+use crate::checked::Checked;
+use crate::error::{Result, VaultError};
+use crate::protocol::{Offer, Refusal, Request, Response};
+use crate::shared::Shared;
+use quorate_types::PublicKey;
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
+use tokio::sync::Semaphore;
+
+/// Maximum number of requests of one vault that are under way. An organisation has at most four vaults.
+const PEER_REQUESTS_MAX: usize = 128;
+/// Maximum number of fetches of one vault that are served at a time, and of its large offers that are fetched at a time.
+const PEER_TRANSFERS_MAX: usize = 2;
+
+/// The requests that one vault may still make.
+struct Allowance {
+    requests: Semaphore,
+    /// Fetches and large offers have separate limits, because two vaults' offers wait for each other's fetches.
+    fetches: Semaphore,
+    large_offers: Semaphore,
+}
+
+/// The allowances of the vaults that have requests under way.
+#[derive(Default)]
+pub(crate) struct Allowances(Mutex<BTreeMap<PublicKey, Arc<Allowance>>>);
+
+impl Allowances {
+    fn of(&self, key: PublicKey) -> Arc<Allowance> {
+        let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if !all.contains_key(&key) {
+            all.retain(|_, allowance| Arc::strong_count(allowance) > 1);
+        }
+        let new = || Allowance {
+            requests: Semaphore::new(PEER_REQUESTS_MAX),
+            fetches: Semaphore::new(PEER_TRANSFERS_MAX),
+            large_offers: Semaphore::new(PEER_TRANSFERS_MAX),
+        };
+        Arc::clone(all.entry(key).or_insert_with(|| Arc::new(new())))
+    }
+}
+
+/// Answers a request of the vault that has proven the key `from`.
+pub(crate) async fn answer(
+    shared: &Shared,
+    allowances: &Allowances,
+    from: PublicKey,
+    request: Request,
+) -> Response {
+    let allowance = allowances.of(from);
+    let Ok(_request) = allowance.requests.try_acquire() else { return Response::Refused(Refusal::Busy) };
+    let response = match request {
+        Request::Offer(offer) => take_offer(shared, &allowance, from, *offer).await,
+        Request::Fetch(collection, commitments) => {
+            let _turn = allowance.fetches.acquire().await;
+            shared.read(move |keeper| keeper.serve(from, collection, &commitments)).await
+        }
+        Request::FetchPart(collection, commitment, offset) => {
+            let _turn = allowance.fetches.acquire().await;
+            shared.read(move |keeper| keeper.serve_part(from, collection, commitment, offset)).await
+        }
+        Request::Erase(consent, signed) => {
+            shared.write(move |keeper| keeper.receive_consent(from, &consent, &signed)).await
+        }
+        Request::Status(collection) => {
+            let _turn = allowance.fetches.acquire().await;
+            shared.read(move |keeper| keeper.serve_report(from, collection)).await
+        }
+    };
+    response.unwrap_or_else(|error| {
+        Response::Refused(match error {
+            VaultError::CatchingUp => Refusal::CatchingUp,
+            VaultError::StorageLimit(..) | VaultError::DiskFull => Refusal::NoSpace,
+            VaultError::Storage(_) | VaultError::Stopped => Refusal::Failure,
+            _ => Refusal::NotShared,
+        })
+    })
+}
+
+async fn take_offer(
+    shared: &Shared,
+    allowance: &Allowance,
+    from: PublicKey,
+    mut offer: Offer,
+) -> Result<Response> {
+    let (claim, writer, bytes) = (offer.claim, offer.writer, offer.bytes);
+    let verify = |encoded: &[u8]| Checked::verify(claim.collection, writer, claim.commitment, encoded);
+    let (contents, _turn) = match offer.contents.take() {
+        Some(inline) => (verify(&inline.0), None),
+        None => {
+            let turn = allowance.large_offers.acquire().await;
+            let announced = offer.clone();
+            if let Some(refusal) = shared.read(move |keeper| keeper.check_offer(from, &announced)).await? {
+                return Ok(Response::Refused(refusal));
+            }
+            let fetched = shared.fetch_parts(from, claim.collection, claim.commitment, bytes).await;
+            (fetched.ok().and_then(|encoded| verify(&encoded)), Some(turn))
+        }
+    };
+    // The limits were checked for the announced size.
+    let Some(contents) = contents.filter(|contents| contents.encoded().len() == bytes as usize) else {
+        return Ok(Response::Refused(Refusal::Invalid));
+    };
+    let receipt = shared.write(move |keeper| keeper.accept_offer(from, &offer, &contents)).await?;
+    Ok(receipt.map_or_else(Response::Refused, Response::Receipt))
+}

@@ -1,0 +1,155 @@
+//! The terms and vault descriptors that a vault has verified itself, and the access decisions that follow from them
+//! (P15, P16).
+
+use crate::error::{Result, VaultError};
+use crate::transport::Peer;
+use quorate_rpc_types::private::SilentMember;
+use quorate_types::private::{CollectionEntry, Member, Terms, VaultDescriptor};
+use quorate_types::{ChainId, CollectionId, OrganisationId, PublicKey};
+use std::collections::BTreeMap;
+
+/// A collection of which the vault's organisation is or was a member.
+#[derive(Clone, Debug)]
+pub(crate) struct Collection {
+    /// The collection's number in the store.
+    pub(crate) row: i64,
+    /// The highest version of the terms that the vault has seen.
+    pub(crate) terms: Terms,
+    /// Whether the terms come from a chain that this one succeeds, so that their version binds nothing.
+    pub(crate) is_inherited: bool,
+    /// Whether every member has signed the terms for this chain.
+    pub(crate) is_signed: bool,
+}
+
+impl Collection {
+    pub(crate) fn new(
+        row: i64,
+        chain: ChainId,
+        id: CollectionId,
+        entry: CollectionEntry,
+        is_inherited: bool,
+    ) -> Self {
+        let CollectionEntry { terms, signatures, .. } = entry;
+        let has_signed = |member: &Member| {
+            let signed = signatures.iter().find(|signed| signed.organisation == member.organisation);
+            signed.is_some_and(|signed| terms.verify(chain, id, signed))
+        };
+        let is_signed = terms.members.iter().all(has_signed);
+        Self { row, terms, is_inherited, is_signed }
+    }
+}
+
+/// What the vault knows about a member of one of its collections.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Organisation {
+    pub(crate) name: String,
+    pub(crate) is_active: bool,
+    /// The descriptor with the highest serial whose signature is valid.
+    pub(crate) descriptor: Option<VaultDescriptor>,
+}
+
+/// A member of a collection, with a copy of what the vault knows about it.
+#[derive(Clone, Debug)]
+pub(crate) struct Contact {
+    pub(crate) id: OrganisationId,
+    pub(crate) known: Organisation,
+}
+
+impl Contact {
+    /// Returns the keys of the member's vaults.
+    pub(crate) fn keys(&self) -> impl Iterator<Item = PublicKey> + '_ {
+        self.known.descriptor.iter().flat_map(|descriptor| descriptor.vaults.iter().map(|vault| vault.key))
+    }
+
+    pub(crate) fn silent(&self, reason: impl ToString) -> SilentMember {
+        let mut silent = SilentMember::default();
+        (silent.organisation, silent.name, silent.reason) =
+            (self.id, self.known.name.clone(), reason.to_string());
+        silent
+    }
+}
+
+/// The reason that is reported for a member without a vault.
+pub(crate) const NO_VAULT: &str = "it has published no vault";
+
+/// The vault's collections and their members.
+#[derive(Debug)]
+pub(crate) struct Directory {
+    pub(crate) own: OrganisationId,
+    pub(crate) key: PublicKey,
+    pub(crate) collections: BTreeMap<CollectionId, Collection>,
+    pub(crate) organisations: BTreeMap<OrganisationId, Organisation>,
+}
+
+impl Directory {
+    pub(crate) const fn new(own: OrganisationId, key: PublicKey) -> Self {
+        Self { own, key, collections: BTreeMap::new(), organisations: BTreeMap::new() }
+    }
+
+    pub(crate) fn descriptor(&self, organisation: OrganisationId) -> Option<&VaultDescriptor> {
+        self.organisations.get(&organisation)?.descriptor.as_ref()
+    }
+
+    pub(crate) fn is_active(&self, organisation: OrganisationId) -> bool {
+        self.organisations.get(&organisation).is_some_and(|known| known.is_active)
+    }
+
+    pub(crate) fn lists(&self, organisation: OrganisationId, key: PublicKey) -> bool {
+        self.descriptor(organisation).is_some_and(|descriptor| descriptor.index_of(key).is_some())
+    }
+
+    /// Returns the organisation's own descriptor, if it lists this vault's key.
+    pub(crate) fn own_descriptor(&self) -> Result<&VaultDescriptor> {
+        let descriptor = self.descriptor(self.own).filter(|_| self.lists(self.own, self.key));
+        descriptor.ok_or(VaultError::KeyNotPublished(self.key))
+    }
+
+    /// Returns a collection whose data this vault may exchange. Its own organisation has then signed the current terms.
+    pub(crate) fn shared(&self, id: CollectionId) -> Result<&Collection> {
+        let collection = self.collections.get(&id).filter(|one| one.terms.member(self.own).is_some());
+        let collection = collection.ok_or(VaultError::NotMember(id))?;
+        if !collection.is_signed {
+            return Err(VaultError::TermsNotSigned(id));
+        }
+        self.own_descriptor().map(|_| collection)
+    }
+
+    /// Returns the members whose current descriptors list a key.
+    pub(crate) fn members_with<'a>(
+        &'a self,
+        terms: &'a Terms,
+        key: PublicKey,
+    ) -> impl Iterator<Item = &'a Member> {
+        terms.members.iter().filter(move |member| self.lists(member.organisation, key))
+    }
+
+    /// Returns all members of a collection, including the vault's own organisation.
+    pub(crate) fn contacts(&self, terms: &Terms) -> Vec<Contact> {
+        let known = |id| self.organisations.get(&id).cloned().unwrap_or_default();
+        terms
+            .members
+            .iter()
+            .map(|member| Contact { id: member.organisation, known: known(member.organisation) })
+            .collect()
+    }
+
+    /// Returns the other vaults of all shared collections, sorted and without duplicates.
+    pub(crate) fn peers(&self) -> Vec<Peer> {
+        let shared = self.collections.keys().filter_map(|id| self.shared(*id).ok());
+        let members = shared.flat_map(|collection| collection.terms.members.iter());
+        let descriptors: BTreeMap<_, _> = members
+            .filter_map(|member| Some((member.organisation, self.descriptor(member.organisation)?)))
+            .collect();
+        let mut peers = Vec::new();
+        for (organisation, descriptor) in descriptors {
+            let others = descriptor.vaults.iter().filter(|vault| vault.key != self.key);
+            peers.extend(others.map(|vault| Peer {
+                key: vault.key,
+                organisation,
+                address: vault.address.to_string(),
+            }));
+        }
+        peers.sort_unstable();
+        peers
+    }
+}

@@ -1,0 +1,49 @@
+//! The numbers that a vault publishes for metrics.
+
+use quorate_types::Height;
+
+/// A vault's gauges and counters, summed over all collections. They are at most a second old.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Figures {
+    /// Whether the vault has caught up with the chain and its storage works.
+    pub ready: bool,
+    /// Whether the vault's key is in its organisation's descriptor.
+    pub key_published: bool,
+    /// The height of the last block that the vault has applied.
+    pub height: Height,
+    /// The number of collections of which the organisation is a member.
+    pub collections: u64,
+    /// The number of stored records, including pending and retained ones.
+    pub stored: u64,
+    /// The bytes that count towards the storage limits.
+    pub stored_bytes: u64,
+    /// The stored bytes of the writer that has the most.
+    pub largest_writer_bytes: u64,
+    /// The number of stored records that are not committed.
+    pub pending: u64,
+    /// The number of readable records that the vault lacks.
+    pub missing: u64,
+    /// The number of erased or expired records that the vault has yet to delete.
+    pub to_delete: u64,
+    /// The time for which the oldest of those deletions has been due, in milliseconds.
+    pub overdue_ms: u64,
+    /// The number of erased records that the vault keeps, because its organisation had been removed.
+    pub retained: u64,
+    /// The number of other vaults with which this one shares a collection.
+    pub peers: u64,
+    /// The number of those vaults that are connected.
+    pub connected: u64,
+    /// The storage receipts signed since the start, including those for the organisation's own records.
+    pub receipts_total: u64,
+    /// The writes that failed since the start, because too few members stored the record.
+    pub failed_writes_total: u64,
+    /// The committed records that were fetched or imported since the start.
+    pub repaired_total: u64,
+    /// The erased, expired or abandoned records that were deleted since the start.
+    pub deleted_total: u64,
+    /// The stored records that were found damaged since the start.
+    pub damaged_total: u64,
+    /// The responses with wrong contents or signatures since the start.
+    pub invalid_responses_total: u64,
+}

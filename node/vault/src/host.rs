@@ -1,0 +1,97 @@
+//! What a vault needs from the node on which it runs.
+
+use quorate_types::private::CollectionEntry;
+use quorate_types::receipt::{Receipt, ReceiptStatus};
+use quorate_types::state::{StateError, StateReader};
+use quorate_types::{
+    Block, ChainId, CollectionId, Commitment, Height, Instruction, OrganisationId, TimestampMs,
+};
+
+/// A node's committed chain and clock. [`StateReader::get`] reads the state after the latest block.
+pub trait Host: StateReader + Send + Sync {
+    /// Returns the chain id.
+    fn chain(&self) -> ChainId;
+
+    /// Returns the latest committed block.
+    fn tip(&self) -> Position;
+
+    /// Returns whether the node has caught up with the chain. The vault serves nothing otherwise.
+    fn is_current(&self) -> bool;
+
+    /// Returns the node's own clock.
+    fn now(&self) -> TimestampMs;
+
+    /// Returns what a committed block changed for vaults, or `None` if the node no longer has the block.
+    ///
+    /// # Errors
+    /// Fails if the ledger cannot be read.
+    fn changes(&self, height: Height) -> Result<Option<Vec<Change>>, StateError>;
+
+    /// Starts a search for an organisation's collections in a state from which the node has all later blocks.
+    ///
+    /// # Errors
+    /// Fails if the node has no such state, or cannot read it.
+    fn scan(&self, member: OrganisationId) -> Result<CollectionScan, StateError>;
+}
+
+/// The height and the time of a block.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Position {
+    /// The block's height.
+    pub height: Height,
+    /// The block's time.
+    pub time_ms: TimestampMs,
+}
+
+/// A search of one state for the collections of a member.
+pub struct CollectionScan {
+    /// The height of the state.
+    pub height: Height,
+    /// The collections that were found. Each item takes a bounded time, and may be empty.
+    pub batches: Box<dyn Iterator<Item = Result<Vec<CollectionId>, StateError>> + Send>,
+}
+
+/// An effect of a block that matters to vaults.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Change {
+    /// An organisation's status or vault descriptor was set.
+    Organisation(OrganisationId),
+    /// A collection adopted these terms.
+    Terms(CollectionId, Box<CollectionEntry>),
+    /// A record was committed.
+    Record(CollectionId, Commitment),
+    /// A record was erased.
+    Erased(CollectionId, Commitment),
+}
+
+impl Change {
+    /// Returns the changes of a committed block in the order of their execution.
+    #[must_use]
+    pub fn of_block(block: &Block, receipts: &[Receipt]) -> Vec<Self> {
+        let executed = block.transactions.iter().zip(receipts);
+        let bodies = executed.filter(|(_, receipt)| receipt.status == ReceiptStatus::Success);
+        let steps = bodies.flat_map(|(transaction, _)| {
+            let body = transaction.body();
+            body.instructions.iter().map(|step| (body.actor(step), &step.instruction))
+        });
+        let change = |(payer, instruction): (_, &Instruction)| match *instruction {
+            Instruction::SetOrganisationStatus { organisation, .. } => Some(Self::Organisation(organisation)),
+            Instruction::SetVaults { ref descriptor, .. } => {
+                Some(Self::Organisation(descriptor.organisation))
+            }
+            Instruction::SetCollection { collection, ref terms, ref signatures } => {
+                let entry = CollectionEntry { terms: terms.clone(), signatures: signatures.clone(), payer };
+                Some(Self::Terms(collection, Box::new(entry)))
+            }
+            Instruction::PutPrivate { collection, written_by: writer, digest, .. } => {
+                Some(Self::Record(collection, quorate_types::private::commitment(collection, writer, digest)))
+            }
+            Instruction::ErasePrivate { collection, commitment, .. } => {
+                Some(Self::Erased(collection, commitment))
+            }
+            _ => None,
+        };
+        steps.filter_map(change).collect()
+    }
+}

@@ -1,0 +1,117 @@
+//! The jobs that give, receive and collect consent to an erasure (P10, P23).
+
+use super::Keeper;
+use crate::directory::Contact;
+use crate::error::{Result, VaultError};
+use crate::protocol::{Refusal, Response};
+use crate::store::{Erasure, Record};
+use quorate_rpc_types::private::{PrivateEraseView, RecordState};
+use quorate_types::codec::List;
+use quorate_types::private::{ErasureConsent, VaultSignature, VaultStatement};
+use quorate_types::{CollectionId, Commitment, Instruction, PublicKey};
+use std::collections::BTreeMap;
+
+/// This vault's consent to an erasure, and the members to send it to.
+pub(crate) struct ErasurePlan {
+    pub(crate) consent: ErasureConsent,
+    pub(crate) signature: VaultSignature,
+    pub(crate) members: Vec<Contact>,
+}
+
+impl Keeper {
+    fn committed(&self, id: CollectionId, commitment: Commitment) -> Result<Record> {
+        match self.store.record(self.known(id)?.row, commitment)? {
+            Some(record) if record.number.is_some() => Ok(record),
+            record => {
+                let state = record.map_or(RecordState::Unknown, |record| self.state_of(&record));
+                Err(VaultError::Record { commitment, state })
+            }
+        }
+    }
+
+    /// Records the operator's consent. If the chain has already erased the record, it returns `None` and deletes a retained
+    /// copy. The job must be durable.
+    pub(crate) fn consent(&self, id: CollectionId, commitment: Commitment) -> Result<Option<ErasurePlan>> {
+        let mut record = self.committed(id, commitment)?;
+        if record.erasure == Erasure::Retained {
+            (record.erasure, record.due_ms) = (Erasure::Erased, Some(self.settled_time()));
+            self.store.save(&mut record)?;
+        }
+        if record.erasure == Erasure::Erased {
+            return Ok(None);
+        }
+        let terms = &self.shared(id)?.terms;
+        let consent = ErasureConsent { collection: id, version: terms.version, commitment };
+        let signature = self.sign(&consent)?;
+        self.store.save_own_consent(&record, self.directory.own)?;
+        Ok(Some(ErasurePlan { consent, signature, members: self.directory.contacts(terms) }))
+    }
+
+    fn is_valid(&self, consent: &ErasureConsent, signed: &VaultSignature) -> bool {
+        let descriptor = self.directory.descriptor(signed.organisation);
+        descriptor.is_some_and(|descriptor| consent.verify(self.chain, descriptor, signed))
+    }
+
+    /// Stores the consent of the vault with the key `from`, and responds with this vault's own, if it has been given.
+    pub(crate) fn receive_consent(
+        &self,
+        from: PublicKey,
+        consent: &ErasureConsent,
+        signed: &VaultSignature,
+    ) -> Result<Response> {
+        let collection = self.shared(consent.collection)?;
+        let terms = &collection.terms;
+        let is_member =
+            terms.member(signed.organisation).is_some() && self.directory.lists(signed.organisation, from);
+        let record =
+            self.store.record(collection.row, consent.commitment)?.filter(|record| record.number.is_some());
+        Ok(Response::Refused(match record {
+            _ if !is_member => Refusal::NotShared,
+            _ if consent.version < terms.version => Refusal::TermsChanged,
+            None => Refusal::CatchingUp,
+            _ if consent.version > terms.version => Refusal::CatchingUp,
+            Some(record) if record.erasure != Erasure::None => Refusal::Committed,
+            _ if !self.is_valid(consent, signed) => Refusal::Invalid,
+            Some(record) => {
+                self.store.save_consent(&record, signed)?;
+                let has_agreed = self.store.consents(&record)?.contains(&None);
+                return Ok(Response::Consent(has_agreed.then(|| self.sign(consent)).transpose()?));
+            }
+        }))
+    }
+
+    /// Returns one signature for each member that has agreed, in ascending order. Signatures of revoked keys are left out.
+    pub(super) fn consents(&self, id: CollectionId, record: &Record) -> Result<Vec<VaultSignature>> {
+        let Ok(collection) = self.directory.shared(id) else { return Ok(Vec::new()) };
+        let consent = ErasureConsent {
+            collection: id,
+            version: collection.terms.version,
+            commitment: record.commitment,
+        };
+        let mut valid = BTreeMap::new();
+        for stored in self.store.consents(record)? {
+            let signed = stored.map_or_else(|| self.sign(&consent), Ok)?;
+            if self.is_valid(&consent, &signed) {
+                valid.entry(signed.organisation).or_insert(signed);
+            }
+        }
+        Ok(valid.into_values().collect())
+    }
+
+    /// Returns the consent that the vault has collected, with the step if it is enough.
+    pub(crate) fn erasure(&self, id: CollectionId, commitment: Commitment) -> Result<PrivateEraseView> {
+        let record = self.committed(id, commitment)?;
+        let mut signatures = self.consents(id, &record)?;
+        let mut view = PrivateEraseView::default();
+        view.erased = record.erasure != Erasure::None;
+        view.needed = self.known(id)?.terms.erasers;
+        view.signers = signatures.iter().map(|signed| signed.organisation).collect();
+        if signatures.len() >= view.needed.into() {
+            signatures.truncate(view.needed.into());
+            let step =
+                |signatures| Instruction::ErasePrivate { collection: id, commitment, signatures }.into();
+            view.step = List::new(signatures).ok().map(step);
+        }
+        Ok(view)
+    }
+}

@@ -1,0 +1,260 @@
+//! Applies committed blocks. Where blocks are missing, it compares the store with the state instead (P15, P20, P22).
+
+use super::Keeper;
+use crate::directory::{Collection, Organisation};
+use crate::error::{Result, VaultError};
+use crate::host::Change;
+use crate::store::{Erasure, Record};
+use quorate_types::private::{CollectionEntry, RecordEntry};
+use quorate_types::state::{AccountStatus, PrivateReader};
+use quorate_types::{CollectionId, Commitment, Height, OrganisationId};
+
+/// Maximum number of blocks that one round applies.
+const ROUND_BLOCKS_MAX: u64 = 1_024;
+/// The number of changes after which a round reads no further block, and of records that it compares.
+const ROUND_CHANGES: usize = 4_096;
+
+impl Keeper {
+    /// Loads everything that the keeper holds in memory from the store.
+    pub(super) fn load(&mut self) -> Result<()> {
+        self.height = self.store.bind(self.directory.own, self.chain)?;
+        (self.is_level, self.scan) = (false, None);
+        self.comparing.clear();
+        self.directory.collections.clear();
+        self.directory.organisations.clear();
+        self.refresh(self.directory.own)?;
+        for stored in self.store.collections()? {
+            if stored.is_comparing {
+                self.comparing.insert(stored.id, None);
+            }
+            self.track(
+                stored.id,
+                Collection::new(stored.row, self.chain, stored.id, stored.entry, stored.is_inherited),
+            )?;
+        }
+        self.publish_peers();
+        Ok(())
+    }
+
+    /// Does a bounded part of the work of catching up. Returns whether there is more.
+    pub(super) fn follow(&mut self) -> Result<bool> {
+        (self.tip, self.is_level) = (self.host.tip(), false);
+        match self.height {
+            None => self.transact(true, Self::search)?,
+            Some(height) if height < self.tip.height => self.apply_blocks(height)?,
+            Some(_) => {}
+        }
+        // A vault can be ahead of a ledger that was restored from a backup, and then waits for it.
+        if self.height != Some(self.tip.height) {
+            return Ok(self.height < Some(self.tip.height));
+        }
+        self.is_level = self.host.is_current();
+        if !self.comparing.is_empty() {
+            self.transact(false, Self::compare)?;
+        }
+        Ok(!self.comparing.is_empty())
+    }
+
+    /// Searches one batch of a state for the organisation's collections. At its end, all collections are compared.
+    fn search(&mut self) -> Result<()> {
+        let mut scan = self.scan.take().map_or_else(|| self.host.scan(self.directory.own), Ok)?;
+        if let Some(found) = scan.batches.next() {
+            found?.into_iter().try_for_each(|id| self.adopt_current_terms(id))?;
+            self.scan = Some(scan);
+            return Ok(());
+        }
+        for id in self.directory.collections.keys().copied().collect::<Vec<_>>() {
+            self.adopt_current_terms(id)?;
+            self.start_comparing(id)?;
+        }
+        for organisation in self.directory.organisations.keys().copied().collect::<Vec<_>>() {
+            self.refresh(organisation)?;
+        }
+        self.publish_peers();
+        self.height = Some(scan.height);
+        self.store.set_height(self.height)
+    }
+
+    fn apply_blocks(&mut self, applied: Height) -> Result<()> {
+        let (mut changes, mut height) = (Vec::new(), applied);
+        while height < self.tip.height
+            && height.0 - applied.0 < ROUND_BLOCKS_MAX
+            && changes.len() < ROUND_CHANGES
+        {
+            match self.host.changes(height.next())? {
+                Some(more) => changes.extend(more),
+                None if height > applied => break,
+                None if self.host.scan(self.directory.own)?.height > applied => {
+                    self.height = None;
+                    return Ok(());
+                }
+                None => return Err(VaultError::Storage(format!("the ledger lacks block {}", height.next()))),
+            }
+            height = height.next();
+        }
+        // Without changes, the height is saved by the next upkeep.
+        if !changes.is_empty() {
+            let changes_access =
+                changes.iter().any(|one| matches!(one, Change::Terms(..) | Change::Organisation(_)));
+            self.transact(changes_access, |keeper| {
+                changes.into_iter().try_for_each(|change| keeper.apply(change))?;
+                keeper.store.set_height(Some(height))
+            })?;
+            if changes_access {
+                self.publish_peers();
+            }
+        }
+        self.height = Some(height);
+        Ok(())
+    }
+
+    fn apply(&mut self, change: Change) -> Result<()> {
+        let (id, commitment, erased) = match change {
+            Change::Organisation(id) if self.directory.organisations.contains_key(&id) => {
+                return self.refresh(id);
+            }
+            Change::Organisation(_) => return Ok(()),
+            Change::Terms(id, entry) => return self.adopt_terms(id, *entry),
+            Change::Record(id, commitment) => (id, commitment, false),
+            Change::Erased(id, commitment) => (id, commitment, true),
+        };
+        let Some(collection) = self.directory.collections.get(&id) else { return Ok(()) };
+        // The state can be ahead of this block. An erasure counts when it comes, under the terms of that moment.
+        let entry = RecordEntry { erased, ..self.record_entry(id, commitment)? };
+        self.reconcile(collection, commitment, &entry, collection.terms.member(self.directory.own).is_some())
+    }
+
+    fn record_entry(&self, id: CollectionId, commitment: Commitment) -> Result<RecordEntry> {
+        let lacking = || VaultError::Storage(format!("the node's state lacks the record {commitment}"));
+        self.host.record_entry(id, commitment)?.ok_or_else(lacking)
+    }
+
+    /// Brings a record's row up to date with its state entry. `is_member` decides whether an erasure is carried out.
+    fn reconcile(
+        &self,
+        collection: &Collection,
+        commitment: Commitment,
+        entry: &RecordEntry,
+        is_member: bool,
+    ) -> Result<()> {
+        let stored = self.store.record(collection.row, commitment)?;
+        let mut record =
+            stored.clone().unwrap_or_else(|| Record::new(collection.row, commitment, entry.writer));
+        // The times are kept as first seen, so that a forged state cannot move a record past a member's `since_ms`.
+        if record.time_ms.is_none() {
+            (record.time_ms, record.expiry_ms) = (Some(entry.time_ms), entry.expiry_ms);
+        }
+        (record.number, record.claim) = (Some(entry.number), None);
+        let erasure = match entry.erased {
+            false => Erasure::None,
+            true if is_member || record.slot.is_none() => Erasure::Erased,
+            true => Erasure::Retained,
+        };
+        if erasure > record.erasure {
+            (record.erasure, record.due_ms) = (erasure, record.slot.map(|_| self.settled_time()));
+            self.store.remove_consents(&record)?;
+            if erasure == Erasure::Retained {
+                tracing::warn!(
+                    record = %commitment,
+                    "the members of a collection from which this organisation was removed have erased a record. The vault \
+                     keeps its copy until you delete it with `quorate private erase`"
+                );
+            }
+        }
+        record.wanted = self.wants(collection, &record);
+        if record.erasure != Erasure::Erased {
+            record.due_ms = record.expiry().filter(|_| record.wanted || record.slot.is_some());
+        }
+        if record.wanted {
+            self.signals.wanted.notify_one();
+        }
+        if stored.as_ref() == Some(&record) { Ok(()) } else { self.store.save(&mut record) }
+    }
+
+    fn adopt_current_terms(&mut self, id: CollectionId) -> Result<()> {
+        self.host.collection_entry(id)?.map_or(Ok(()), |entry| self.adopt_terms(id, entry))
+    }
+
+    /// Adopts terms that concern the organisation, unless the vault has seen their version or a later one (P15).
+    fn adopt_terms(&mut self, id: CollectionId, entry: CollectionEntry) -> Result<()> {
+        let (own, known) = (self.directory.own, self.directory.collections.get(&id));
+        let reads_since = entry.terms.member(own).map(|member| member.since_ms);
+        let is_newer = |known: &Collection| known.is_inherited || entry.terms.version > known.terms.version;
+        if !known.map_or(reads_since.is_some(), is_newer) {
+            return Ok(());
+        }
+        let read_since = known.and_then(|known| known.terms.member(own)).map(|member| member.since_ms);
+        let row = self.store.save_terms(id, &entry)?;
+        self.track(id, Collection::new(row, self.chain, id, entry, false))?;
+        if reads_since == read_since { Ok(()) } else { self.start_comparing(id) }
+    }
+
+    fn track(&mut self, id: CollectionId, collection: Collection) -> Result<()> {
+        for member in collection.terms.members.iter() {
+            if !self.directory.organisations.contains_key(&member.organisation) {
+                self.refresh(member.organisation)?;
+            }
+        }
+        self.directory.collections.insert(id, collection);
+        Ok(())
+    }
+
+    /// Reads an organisation's status and descriptor. A descriptor counts only with a valid signature and a higher serial.
+    fn refresh(&mut self, id: OrganisationId) -> Result<()> {
+        let mut descriptor = self.store.descriptor(id)?;
+        if let Some(entry) = self.host.vaults_entry(id)?
+            && entry.descriptor.organisation == id
+            && descriptor.as_ref().is_none_or(|stored| stored.serial < entry.descriptor.serial)
+            && entry.descriptor.verify(self.chain, &entry.signature)
+        {
+            self.store.save_descriptor(&entry.descriptor)?;
+            descriptor = Some(entry.descriptor);
+        }
+        let entry = self.host.organisation_entry(id)?;
+        let is_active = entry.as_ref().is_some_and(|entry| entry.status == AccountStatus::Active);
+        let name = entry.map(|entry| entry.name.to_string()).unwrap_or_default();
+        self.directory.organisations.insert(id, Organisation { name, is_active, descriptor });
+        Ok(())
+    }
+
+    fn publish_peers(&self) {
+        self.signals.peers.send_replace(self.directory.peers());
+        self.signals.wanted.notify_one();
+    }
+
+    fn start_comparing(&mut self, id: CollectionId) -> Result<()> {
+        let Some(collection) = self.directory.collections.get(&id) else { return Ok(()) };
+        self.comparing.insert(id, None);
+        self.store.set_comparing(collection.row, true)
+    }
+
+    /// Compares a bounded number of records with the state, from each collection's head back to its first record (P9).
+    fn compare(&mut self) -> Result<()> {
+        let mut budget = ROUND_CHANGES;
+        while budget > 0
+            && let Some((id, next)) = self.comparing.pop_first()
+        {
+            let Some(collection) = self.directory.collections.get(&id) else { continue };
+            let mut next = next.map_or_else(|| self.host.collection_head(id).map(|head| head.last), Ok)?;
+            let mut entries = Vec::new();
+            while next != Commitment::NONE && entries.len() < budget {
+                let entry = self.record_entry(id, next)?;
+                entries.push((std::mem::replace(&mut next, entry.previous), entry));
+            }
+            // The terms are read last, so that a removal is seen whenever an erasure after it is.
+            let current = self.host.collection_entry(id)?;
+            let is_member = current.is_some_and(|entry| entry.terms.member(self.directory.own).is_some());
+            for (commitment, entry) in entries.iter().rev() {
+                self.reconcile(collection, *commitment, entry, is_member)?;
+            }
+            budget = budget.saturating_sub(entries.len().max(1));
+            if next == Commitment::NONE {
+                self.store.set_comparing(collection.row, false)?;
+                self.signals.wanted.notify_one();
+            } else {
+                self.comparing.insert(id, Some(next));
+            }
+        }
+        Ok(())
+    }
+}

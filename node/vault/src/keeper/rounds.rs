@@ -1,0 +1,121 @@
+//! The keeper's loop, and the jobs that other tasks give it.
+
+use super::Keeper;
+use crate::error::{Result, VaultError};
+use tokio::sync::{mpsc, oneshot};
+
+/// Maximum number of jobs that share one transaction and its sync.
+const ROUND_JOBS_MAX: usize = 256;
+
+/// What the keeper is asked to do.
+pub(crate) enum Message {
+    Job(Job),
+    /// Applies new blocks, and does the upkeep that is due.
+    Tick,
+    Stop,
+}
+
+/// Sends a job's result, or the error with which its transaction failed.
+type Reply = Box<dyn FnOnce(Option<&VaultError>) + Send>;
+/// Runs a job. It also returns a storage error, which fails the whole transaction.
+type Work = Box<dyn FnOnce(&mut Keeper) -> (Reply, Option<VaultError>) + Send>;
+
+/// A function that runs on the keeper's thread.
+pub(crate) struct Job {
+    /// Whether the job's changes must be on disk before its result is sent.
+    durable: bool,
+    work: Work,
+}
+
+impl Job {
+    /// Creates a job, and the receiver of its result.
+    pub(crate) fn new<T: Send + 'static>(
+        durable: bool,
+        work: impl FnOnce(&mut Keeper) -> Result<T> + Send + 'static,
+    ) -> (Self, oneshot::Receiver<Result<T>>) {
+        let (sender, receiver) = oneshot::channel();
+        let work = move |keeper: &mut Keeper| {
+            let result = work(keeper);
+            let failure =
+                result.as_ref().err().filter(|error| matches!(error, VaultError::Storage(_))).cloned();
+            let reply = move |failure: Option<&VaultError>| {
+                drop(sender.send(failure.map_or(result, |failure| Err(failure.clone()))));
+            };
+            (Box::new(reply) as Reply, failure)
+        };
+        (Self { durable, work: Box::new(work) }, receiver)
+    }
+}
+
+impl Keeper {
+    /// Runs rounds until it is told to stop. It blocks on the disk, so a node gives it a thread of its own.
+    pub(crate) async fn run(mut self, mut messages: mpsc::Receiver<Message>) {
+        let mut has_more = true;
+        loop {
+            let mut batch = Vec::new();
+            if has_more {
+                batch.extend(std::iter::from_fn(|| messages.try_recv().ok()).take(ROUND_JOBS_MAX));
+            } else if messages.recv_many(&mut batch, ROUND_JOBS_MAX).await == 0 {
+                return;
+            }
+            let (mut jobs, mut is_second_over) = (Vec::new(), false);
+            for message in batch {
+                match message {
+                    Message::Job(job) => jobs.push(job),
+                    Message::Tick => is_second_over |= self.upkeep.tick(),
+                    Message::Stop => return,
+                }
+            }
+            has_more = self.round(jobs, is_second_over) && !messages.is_closed();
+        }
+    }
+
+    /// Runs one round. Returns whether there is more to do at once.
+    fn round(&mut self, jobs: Vec<Job>, is_second_over: bool) -> bool {
+        let failed_before = self.failure.clone();
+        if is_second_over && self.failure.take().is_some() {
+            self.failure = self.transact(true, Self::load).err();
+        }
+        let mut has_more = self.attempt(Self::follow);
+        self.run_jobs(jobs);
+        has_more |= self.attempt(|keeper| keeper.keep_up(is_second_over));
+        if is_second_over {
+            self.publish_figures();
+        }
+        match &self.failure {
+            Some(error) if failed_before.as_ref() != Some(error) => {
+                tracing::error!(%error, "the vault serves nothing until its storage works again. The node keeps running");
+            }
+            None if failed_before.is_some() => tracing::info!("the vault's storage works again"),
+            _ => {}
+        }
+        has_more && self.failure.is_none()
+    }
+
+    /// Runs a step unless the storage has failed, and records its failure.
+    fn attempt(&mut self, step: impl FnOnce(&mut Self) -> Result<bool>) -> bool {
+        self.failure.is_none() && step(self).map_err(|error| self.failure = Some(error)).unwrap_or(false)
+    }
+
+    fn run_jobs(&mut self, jobs: Vec<Job>) {
+        if jobs.is_empty() {
+            return;
+        }
+        if self.failure.is_none() {
+            self.failure = self.store.begin(jobs.iter().any(|job| job.durable)).err();
+        }
+        // After a failure, `ready` keeps every job from using the store.
+        let was_working = self.failure.is_none();
+        let mut replies = Vec::with_capacity(jobs.len());
+        for job in jobs {
+            let (reply, failure) = (job.work)(self);
+            self.failure = self.failure.take().or(failure);
+            replies.push(reply);
+        }
+        if was_working {
+            self.failure = self.failure.take().or_else(|| self.store.commit().err());
+        }
+        let failure = self.failure.as_ref().filter(|_| was_working).inspect(|_| self.store.roll_back());
+        replies.into_iter().for_each(|reply| reply(failure));
+    }
+}

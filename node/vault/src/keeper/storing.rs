@@ -1,0 +1,217 @@
+//! The jobs that store records: the organisation's own writes, the members' offers, and repairs (P17, P19, P20).
+
+use super::Keeper;
+use crate::checked::Checked;
+use crate::directory::Contact;
+use crate::error::{Result, VaultError};
+use crate::protocol::{FETCH_RECORDS_MAX, Offer, Refusal};
+use crate::settings::millis;
+use crate::store::{Erasure, Record, charged_bytes};
+use quorate_rpc_types::private::{ImportOutcome, RecordState};
+use quorate_types::private::{StorageClaim, VaultSignature, VaultStatement};
+use quorate_types::{AccountId, CollectionId, Commitment, OrganisationId, PublicKey, TimestampMs};
+
+/// The default time for which storage receipts are valid, in milliseconds.
+const DEFAULT_DEADLINE_MS: u64 = 3_600_000;
+
+/// The statement that the members must sign for a new record, and the members to ask.
+pub(crate) struct WritePlan {
+    pub(crate) claim: StorageClaim,
+    pub(crate) copies: usize,
+    pub(crate) members: Vec<Contact>,
+}
+
+/// A page of the records that the vault lacks, newest first, and the vaults that may have them.
+pub(crate) struct Wanted {
+    pub(crate) records: Vec<Record>,
+    pub(crate) sources: Vec<PublicKey>,
+}
+
+impl Keeper {
+    /// Checks a write of the vault's own organisation. The record must then be passed to [`Self::hold`].
+    pub(crate) fn plan_write(
+        &self,
+        record: &Checked,
+        actor: AccountId,
+        replaces: Option<Commitment>,
+        until_ms: Option<TimestampMs>,
+    ) -> Result<WritePlan> {
+        let (id, own) = (record.collection(), self.directory.own);
+        let terms = &self.shared(id)?.terms;
+        if !terms.member(own).is_some_and(|member| member.writes) {
+            return Err(VaultError::NotWriter(id));
+        }
+        if !self.directory.is_active(own) {
+            return Err(VaultError::Frozen);
+        }
+        replaces.map(|commitment| self.check_replaceable(id, commitment)).transpose()?;
+        let (now, ahead_ms) = (self.latest_time(), millis(self.settings.deadline_max));
+        let until_ms =
+            until_ms.unwrap_or(TimestampMs(now.0.saturating_add(DEFAULT_DEADLINE_MS.min(ahead_ms))));
+        if until_ms <= now || !self.accepts_deadline(until_ms) {
+            let (from, to) = (now.utc(), TimestampMs(now.0.saturating_add(ahead_ms)).utc());
+            return Err(VaultError::Invalid(format!(
+                "the deadline `until_ms` must be between {from} and {to}"
+            )));
+        }
+        self.check_space(own, record.encoded().len(), true)?;
+        let (version, commitment) = (terms.version, record.commitment());
+        let claim = StorageClaim { collection: id, version, commitment, actor, replaces, until_ms };
+        Ok(WritePlan { claim, copies: terms.copies.into(), members: self.directory.contacts(terms) })
+    }
+
+    /// Accepts a pending record too, because one transaction can commit a record and its replacement.
+    fn check_replaceable(&self, id: CollectionId, commitment: Commitment) -> Result<()> {
+        let record = self.describe(id, commitment)?;
+        match record.state {
+            _ if record.replaced_by.is_some() => Err(VaultError::Replaced(commitment)),
+            state @ (RecordState::Unknown | RecordState::Erased | RecordState::Expired) => {
+                Err(VaultError::Record { commitment, state })
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn latest_time(&self) -> TimestampMs {
+        self.tip.time_ms.max(self.host.now())
+    }
+
+    fn accepts_deadline(&self, until_ms: TimestampMs) -> bool {
+        let latest = self.latest_time().0.saturating_add(millis(self.settings.deadline_max));
+        (self.tip.time_ms.0..=latest).contains(&until_ms.0)
+    }
+
+    fn check_space(&self, writer: OrganisationId, contents_bytes: usize, is_pending: bool) -> Result<()> {
+        let (totals, bytes) = (self.store.totals_of_writer(writer)?, charged_bytes(contents_bytes));
+        if totals.bytes.saturating_add(bytes) > self.settings.writer_bytes_max {
+            return Err(VaultError::StorageLimit(writer, "writer_bytes_max"));
+        }
+        if is_pending && totals.pending_bytes.saturating_add(bytes) > self.settings.pending_bytes_max {
+            return Err(VaultError::StorageLimit(writer, "pending_bytes_max"));
+        }
+        // The database's log holds a second copy for a while.
+        let needed = self.settings.reserve_bytes.saturating_add(2 * bytes);
+        if self.store.free_bytes()? < needed { Err(VaultError::DiskFull) } else { Ok(()) }
+    }
+
+    /// Stores a pending record until its deadline, and signs the storage receipt. The job must be durable.
+    pub(crate) fn hold(&self, claim: &StorageClaim, contents: &Checked) -> Result<VaultSignature> {
+        let row = self.shared(claim.collection)?.row;
+        let stored = self.store.record(row, claim.commitment)?;
+        let mut record = stored.unwrap_or_else(|| Record::new(row, claim.commitment, contents.writer()));
+        let is_stored = self.read(&mut record)?.is_some();
+        record.claim = Some(*claim);
+        record.due_ms = record.due_ms.max(Some(claim.until_ms.next()));
+        if is_stored {
+            self.store.save(&mut record)?;
+        } else {
+            self.store.save_with_contents(&mut record, contents)?;
+        }
+        self.signals.count(|figures| figures.receipts_total += 1);
+        self.sign(claim)
+    }
+
+    pub(super) fn sign(&self, statement: &impl VaultStatement) -> Result<VaultSignature> {
+        let signed = statement.sign(self.chain, self.directory.own_descriptor()?, &self.settings.key);
+        signed.ok_or(VaultError::KeyNotPublished(self.directory.key))
+    }
+
+    /// Deletes a record of a failed write. It cannot be committed, because the writer's receipt never left this vault.
+    pub(crate) fn abandon(&self, claim: &StorageClaim) -> Result<()> {
+        let stored = self.store.record(self.known(claim.collection)?.row, claim.commitment)?;
+        let Some(record) = stored.filter(|record| record.number.is_none()) else { return Ok(()) };
+        let mut records = [record];
+        self.store.destroy_contents(&mut records)?;
+        self.store.remove(&records[0])
+    }
+
+    /// Checks whether the vault with the key `from` may offer this record. Returns the refusal if it may not.
+    pub(crate) fn check_offer(&self, from: PublicKey, offer: &Offer) -> Result<Option<Refusal>> {
+        let Offer { claim, writer, bytes, .. } = *offer;
+        let collection = self.shared(claim.collection)?;
+        let (terms, directory) = (&collection.terms, &self.directory);
+        let is_writer = terms.member(writer).is_some_and(|member| member.writes)
+            && directory.is_active(writer)
+            && directory.lists(writer, from);
+        let record = self.store.record(collection.row, claim.commitment)?;
+        Ok(Some(match record {
+            _ if !is_writer => Refusal::NotShared,
+            Some(record) if record.time_ms.is_some() => Refusal::Committed,
+            _ if claim.version > terms.version => Refusal::CatchingUp,
+            _ if claim.version < terms.version => Refusal::TermsChanged,
+            _ if !self.accepts_deadline(claim.until_ms) => Refusal::Deadline,
+            _ => return self.check_space(writer, bytes as usize, true).map(|()| None),
+        }))
+    }
+
+    /// Stores an offered record and signs its receipt. The job must be durable.
+    pub(crate) fn accept_offer(
+        &self,
+        from: PublicKey,
+        offer: &Offer,
+        contents: &Checked,
+    ) -> Result<Result<VaultSignature, Refusal>> {
+        match self.check_offer(from, offer)? {
+            None => self.hold(&offer.claim, contents).map(Ok),
+            // The other members' receipts were enough, and the block was faster than the offer.
+            Some(Refusal::Committed) => self.restore(contents, false).map(|_| Err(Refusal::Committed)),
+            Some(refusal) => Ok(Err(refusal)),
+        }
+    }
+
+    /// Stores the contents of a committed record. An operator's import may restore one that the vault would not fetch.
+    pub(crate) fn restore(&self, contents: &Checked, is_import: bool) -> Result<ImportOutcome> {
+        let row = self.known(contents.collection())?.row;
+        let stored = self.store.record(row, contents.commitment())?.filter(|record| record.number.is_some());
+        let Some(mut record) = stored else { return Ok(ImportOutcome::Unknown) };
+        if record.erasure != Erasure::None {
+            return Ok(ImportOutcome::Erased);
+        }
+        if record.is_expired(self.settled_time()) {
+            return Ok(ImportOutcome::Expired);
+        }
+        if self.read(&mut record)?.is_some() {
+            return Ok(ImportOutcome::AlreadyStored);
+        }
+        if !record.wanted && !is_import {
+            return Ok(ImportOutcome::Unknown);
+        }
+        match self.check_space(record.writer, contents.encoded().len(), false) {
+            Err(VaultError::StorageLimit(..) | VaultError::DiskFull) => return Ok(ImportOutcome::NoSpace),
+            checked => checked?,
+        }
+        record.due_ms = record.expiry();
+        self.store.save_with_contents(&mut record, contents)?;
+        self.signals.count(|figures| figures.repaired_total += 1);
+        Ok(ImportOutcome::Stored)
+    }
+
+    /// Fails unless the organisation is or was a member of the collection.
+    pub(crate) fn check_known(&self, id: CollectionId) -> Result<()> {
+        self.known(id).map(drop)
+    }
+
+    /// Returns the shared collections in which the vault lacks records.
+    pub(crate) fn incomplete_collections(&self) -> Result<Vec<CollectionId>> {
+        self.ready()?;
+        let mut incomplete = Vec::new();
+        for id in self.directory.collections.keys() {
+            if let Ok(collection) = self.shared(*id)
+                && !self.store.wanted_before(collection.row, u64::MAX, 1)?.is_empty()
+            {
+                incomplete.push(*id);
+            }
+        }
+        Ok(incomplete)
+    }
+
+    /// Returns the next page of missing records, which have numbers below `before`.
+    pub(crate) fn wanted(&self, id: CollectionId, before: u64) -> Result<Wanted> {
+        let collection = self.shared(id)?;
+        let records = self.store.wanted_before(collection.row, before, FETCH_RECORDS_MAX as u64)?;
+        let members = self.directory.contacts(&collection.terms);
+        let sources =
+            members.iter().flat_map(Contact::keys).filter(|key| *key != self.directory.key).collect();
+        Ok(Wanted { records, sources })
+    }
+}

@@ -1,0 +1,95 @@
+//! The keeper's periodic work: deleting records that are due, and scrubbing the others (P19, P20, P22).
+
+use super::Keeper;
+use crate::error::Result;
+use crate::settings::millis;
+use crate::store::Erasure;
+use quorate_types::TimestampMs;
+
+/// The number of ticks in a second.
+pub(crate) const TICKS_PER_SECOND: u32 = 20;
+/// Maximum number of records that one round deletes.
+const ROUND_DELETIONS_MAX: u64 = 256;
+/// The number of records that the scrub reads in a second.
+const SCRUB_RECORDS: u64 = 500;
+/// The number of bytes after which the scrub reads no further record in that second.
+const SCRUB_BYTES: u64 = 4 * 1024 * 1024;
+
+/// The progress of the periodic work.
+#[derive(Debug, Default)]
+pub(super) struct Schedule {
+    ticks: u32,
+    /// Whether the last round left records that are due.
+    is_deleting: bool,
+    scrub_slot: i64,
+    /// The time by the node's clock at which the last scrub ended.
+    scrubbed_ms: Option<TimestampMs>,
+}
+
+impl Schedule {
+    /// Counts a tick, and returns whether it ends a second.
+    pub(super) const fn tick(&mut self) -> bool {
+        self.ticks = (self.ticks + 1) % TICKS_PER_SECOND;
+        self.ticks == 0
+    }
+}
+
+impl Keeper {
+    /// Does the periodic work that is due. Returns whether there is more to do at once.
+    pub(super) fn keep_up(&mut self, is_second_over: bool) -> Result<bool> {
+        // A pending record is abandoned only if the store knows every committed one.
+        let can_delete = self.height == Some(self.tip.height) && self.comparing.is_empty();
+        if is_second_over || self.upkeep.is_deleting {
+            self.transact(false, |keeper| {
+                keeper.upkeep.is_deleting = can_delete && keeper.delete_due()?;
+                if is_second_over {
+                    keeper.scrub()?;
+                }
+                keeper.store.set_height(keeper.height)
+            })?;
+        }
+        Ok(self.upkeep.is_deleting)
+    }
+
+    /// Deletes erased and expired records, and pending ones whose receipts have run out. Returns whether more are due.
+    fn delete_due(&self) -> Result<bool> {
+        let mut due = self.store.due(self.settled_time(), ROUND_DELETIONS_MAX)?;
+        let deleted = self.store.destroy_contents(&mut due)?;
+        self.signals.count(|figures| figures.deleted_total += deleted as u64);
+        for record in &mut due {
+            if record.number.is_none() && record.erasure == Erasure::None {
+                self.store.remove(record)?;
+            } else {
+                (record.wanted, record.due_ms) = (false, None);
+                self.store.save(record)?;
+            }
+        }
+        Ok(due.len() as u64 == ROUND_DELETIONS_MAX)
+    }
+
+    /// Decrypts the next records, which authenticates them.
+    fn scrub(&mut self) -> Result<()> {
+        let now = self.host.now();
+        if self
+            .upkeep
+            .scrubbed_ms
+            .is_some_and(|ended| now.0.abs_diff(ended.0) < millis(self.settings.scrub_pause))
+        {
+            return Ok(());
+        }
+        let records = self.store.stored_from(self.upkeep.scrub_slot, SCRUB_RECORDS)?;
+        if records.is_empty() {
+            (self.upkeep.scrub_slot, self.upkeep.scrubbed_ms) = (0, Some(now));
+        }
+        let mut bytes = 0;
+        for mut record in records {
+            self.upkeep.scrub_slot = record.slot.unwrap_or(self.upkeep.scrub_slot) + 1;
+            bytes += record.bytes;
+            self.read(&mut record)?;
+            if bytes >= SCRUB_BYTES {
+                break;
+            }
+        }
+        Ok(())
+    }
+}

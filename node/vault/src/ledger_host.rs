@@ -1,0 +1,87 @@
+//! The [`Host`] of a vault that runs inside a node.
+
+use crate::host::{Change, CollectionScan, Host, Position};
+use crate::settings::millis;
+use quorate_ledger::{LedgerError, Reader};
+use quorate_types::genesis::GenesisState;
+use quorate_types::state::{StateError, StateKey, StateReader, StateValue};
+use quorate_types::{ChainId, CollectionId, Height, OrganisationId, TimestampMs};
+use std::time::{SystemTime, UNIX_EPOCH};
+
+/// A node's ledger and system clock.
+pub struct LedgerHost {
+    reader: Reader,
+    genesis: Box<dyn Fn() -> Result<GenesisState, String> + Send + Sync>,
+    is_current: Box<dyn Fn() -> bool + Send + Sync>,
+}
+
+impl LedgerHost {
+    /// Creates a host. `genesis` loads the state at height 0, which is needed only while there is no state snapshot.
+    /// `is_current` tells whether the node has caught up with the chain.
+    pub fn new(
+        reader: Reader,
+        genesis: impl Fn() -> Result<GenesisState, String> + Send + Sync + 'static,
+        is_current: impl Fn() -> bool + Send + Sync + 'static,
+    ) -> Self {
+        Self { reader, genesis: Box::new(genesis), is_current: Box::new(is_current) }
+    }
+}
+
+fn unreadable(error: LedgerError) -> StateError {
+    StateError::Store(error.to_string())
+}
+
+fn collections_of(
+    member: OrganisationId,
+    entries: impl IntoIterator<Item = (StateKey, StateValue)>,
+) -> Vec<CollectionId> {
+    let of_member = |entry| match entry {
+        (StateKey::Collection(id), StateValue::Collection(entry)) => entry.terms.member(member).map(|_| id),
+        _ => None,
+    };
+    entries.into_iter().filter_map(of_member).collect()
+}
+
+impl StateReader for LedgerHost {
+    fn get(&self, key: &StateKey) -> Result<Option<StateValue>, StateError> {
+        StateReader::get(&self.reader, key)
+    }
+}
+
+impl Host for LedgerHost {
+    fn chain(&self) -> ChainId {
+        self.reader.chain()
+    }
+
+    fn tip(&self) -> Position {
+        let tip = self.reader.tip();
+        Position { height: tip.height, time_ms: tip.timestamp_ms }
+    }
+
+    fn is_current(&self) -> bool {
+        (self.is_current)()
+    }
+
+    fn now(&self) -> TimestampMs {
+        TimestampMs(SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, millis))
+    }
+
+    fn changes(&self, height: Height) -> Result<Option<Vec<Change>>, StateError> {
+        let committed = self.reader.block(height).map_err(unreadable)?;
+        Ok(committed.map(|committed| Change::of_block(&committed.block, &committed.receipts)))
+    }
+
+    fn scan(&self, member: OrganisationId) -> Result<CollectionScan, StateError> {
+        if let Some(header) = self.reader.snapshot_headers().last() {
+            let batches = self.reader.snapshot_entries(header.height).map_err(unreadable)?;
+            let batches =
+                batches.map(move |entries| Ok(collections_of(member, entries.map_err(unreadable)?)));
+            return Ok(CollectionScan { height: header.height, batches: Box::new(batches) });
+        }
+        if self.reader.first_block() > Height(1) {
+            return Err(StateError::Store("the ledger is pruned and has no intact state snapshot".into()));
+        }
+        let found = collections_of(member, (self.genesis)().map_err(StateError::Store)?.entries);
+        Ok(CollectionScan { height: Height::ZERO, batches: Box::new(std::iter::once(Ok(found))) })
+    }
+}

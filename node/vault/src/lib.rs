@@ -1,0 +1,50 @@
+//! The vault, which stores one organisation's private records and exchanges them with the other members' vaults.
+//!
+//! The chain holds only a commitment to each record. A vault follows the committed blocks of its node, so it never delays
+//! a block. It stores and signs for new records, fetches the ones that it lacks, and deletes erased and expired ones.
+//!
+//! ```text
+//!  clients ──► Vault ──┐                       ┌──► Host: the node's state and blocks
+//!                      ├── jobs ──► keeper ────┤
+//!  members ──► answer ─┘   (bounded)  thread   └──► store: SQLite and a file of record keys
+//!     ▲
+//!     └── Transport ◄── writes, erasures, repair and status polls
+//! ```
+//!
+//! One thread, the *keeper*, owns the store and makes every access decision. It applies all new blocks before each batch
+//! of jobs, and replies only after the batch is committed, so concurrent writes share one sync. Everything that waits for
+//! another vault runs in asynchronous tasks.
+//!
+//! [`RunningVault::start`] starts a vault on TCP, and [`Vault`] is the handle for clients. [`RunningVault::start_on`] takes
+//! any [`Host`] and [`Transport`], so that tests can simulate the chain and the network.
+
+// Protocol rules P15 to P25.
+
+mod answer;
+mod checked;
+mod directory;
+mod error;
+mod figures;
+mod host;
+mod keeper;
+mod ledger_host;
+mod network;
+pub mod protocol;
+mod repair;
+mod running;
+mod settings;
+mod shared;
+mod status;
+mod store;
+mod transport;
+mod vault;
+mod write;
+
+pub use error::VaultError;
+pub use figures::Figures;
+pub use host::{Change, CollectionScan, Host, Position};
+pub use ledger_host::LedgerHost;
+pub use running::RunningVault;
+pub use settings::Settings;
+pub use transport::{Peer, Transport, Unreachable};
+pub use vault::Vault;

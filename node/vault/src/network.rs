@@ -1,0 +1,170 @@
+//! The [`Transport`] on TCP, with libp2p's Noise handshake and the vault key as the peer identity (P16).
+//!
+//! It is a second instance of the node's peer-to-peer layer, with its own port, key and protocol names. Fetches use that
+//! layer's requests, which are paced on slow links. All other messages are frames on its direct streams, so that many offers
+//! can be under way and none waits behind a fetch.
+
+use crate::error::{Result, VaultError};
+use crate::protocol::{Request, Response};
+use crate::transport::{Peer, Transport, Unreachable};
+use borsh::{BorshDeserialize, BorshSerialize};
+use futures::future::BoxFuture;
+use quorate_p2p::{Config, Event, Network, NetworkKey, PeerAddress};
+use quorate_types::codec::{decode, encode};
+use quorate_types::crypto::SecretKey;
+use quorate_types::{ChainId, PublicKey};
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use tokio::sync::{mpsc, oneshot};
+use tokio::task::JoinSet;
+
+/// The number of calls of `set_peers` for which one of several claimed addresses of a key is tried.
+const CALLS_PER_ADDRESS: usize = 5;
+
+/// A message on a direct stream. The sender of a request chooses the number, and the response repeats it.
+#[derive(BorshSerialize, BorshDeserialize)]
+enum Frame {
+    Request(u64, Request),
+    Response(u64, Response),
+}
+
+#[derive(Default)]
+struct State {
+    last_number: u64,
+    /// The requests that wait for a response. The vault's limits on calls bound them.
+    waiting: BTreeMap<(NetworkKey, u64), oneshot::Sender<Response>>,
+    calls_of_set_peers: usize,
+}
+
+/// The connections of a vault.
+pub(crate) struct Connections {
+    pub(crate) network: Network,
+    state: Mutex<State>,
+}
+
+/// Removes a request from the waiting ones when its caller stops waiting.
+struct Waiting<'a>(&'a Connections, (NetworkKey, u64));
+
+impl Drop for Waiting<'_> {
+    fn drop(&mut self) {
+        self.0.state().waiting.remove(&self.1);
+    }
+}
+
+impl Connections {
+    /// Listens without admitting anybody yet.
+    pub(crate) async fn listen(
+        key: &SecretKey,
+        chain: ChainId,
+        listen: SocketAddr,
+    ) -> Result<(Self, mpsc::Receiver<Event>)> {
+        let config = Config {
+            network_secret: *key.seed(),
+            chain: format!("{chain}/vault"),
+            listen,
+            peers: Vec::new(),
+        };
+        let (network, events) =
+            quorate_p2p::start(config).await.map_err(|error| VaultError::Start(error.to_string()))?;
+        Ok((Self { network, state: Mutex::default() }, events))
+    }
+
+    fn state(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    async fn fetch(&self, to: NetworkKey, request: &Request) -> Result<Response, Unreachable> {
+        let response = self.network.request(to, encode(request).into()).await;
+        decode(&response.map_err(|_| Unreachable::NotConnected)?).map_err(|_| Unreachable::Invalid)
+    }
+
+    async fn exchange_frames(&self, to: NetworkKey, request: Request) -> Result<Response, Unreachable> {
+        let (sender, response) = oneshot::channel();
+        let number = {
+            let mut state = self.state();
+            state.last_number += 1;
+            let number = state.last_number;
+            state.waiting.insert((to, number), sender);
+            number
+        };
+        let _waiting = Waiting(self, (to, number));
+        if !self.network.connected().contains(&to) {
+            return Err(Unreachable::NotConnected);
+        }
+        self.network.send(to, encode(&Frame::Request(number, request)).into());
+        response.await.map_err(|_| Unreachable::NotConnected)
+    }
+
+    /// Passes requests to `answer`, and responses to their callers, until the network is shut down.
+    ///
+    /// Each task keeps the received bytes, so that they count towards the sender's memory limit in the peer-to-peer layer.
+    pub(crate) async fn serve<F: Future<Output = Response> + Send + 'static>(
+        self: Arc<Self>,
+        mut events: mpsc::Receiver<Event>,
+        answer: impl Fn(PublicKey, Request) -> F,
+    ) {
+        let mut tasks = JoinSet::new();
+        while let Some(event) = events.recv().await {
+            while tasks.try_join_next().is_some() {}
+            match event {
+                Event::Direct { from, frame } => match decode(&frame) {
+                    Ok(Frame::Request(_, Request::Fetch(..) | Request::FetchPart(..))) | Err(_) => {}
+                    Ok(Frame::Request(number, request)) => {
+                        let (response, network) = (answer(PublicKey(from.0), request), self.network.clone());
+                        tasks.spawn(async move {
+                            network.send(from, encode(&Frame::Response(number, response.await)).into());
+                            drop(frame);
+                        });
+                    }
+                    Ok(Frame::Response(number, response)) => {
+                        let caller = self.state().waiting.remove(&(from, number));
+                        let _ = caller.map(|caller| caller.send(response));
+                    }
+                },
+                Event::Request { from, request: bytes, responder } => {
+                    let Ok(request) = decode(&bytes) else { continue };
+                    let response = answer(PublicKey(from.0), request);
+                    tasks.spawn(async move {
+                        responder.respond(encode(&response.await).into());
+                        drop(bytes);
+                    });
+                }
+                Event::Disconnected(key) => self.state().waiting.retain(|(to, _), _| *to != key),
+                Event::Gossip { verdict, .. } => verdict.reject(),
+                Event::Connected(_) => {}
+            }
+        }
+    }
+}
+
+impl Transport for Connections {
+    fn request(&self, to: PublicKey, request: Request) -> BoxFuture<'_, Result<Response, Unreachable>> {
+        Box::pin(async move {
+            match request {
+                Request::Fetch(..) | Request::FetchPart(..) => self.fetch(NetworkKey(to.0), &request).await,
+                _ => self.exchange_frames(NetworkKey(to.0), request).await,
+            }
+        })
+    }
+
+    /// A member can list another member's key under a false address, so all claimed addresses are tried in turn.
+    fn set_peers(&self, peers: &[Peer]) {
+        let turn = {
+            let mut state = self.state();
+            state.calls_of_set_peers = state.calls_of_set_peers.wrapping_add(1);
+            state.calls_of_set_peers / CALLS_PER_ADDRESS
+        };
+        let chosen = peers.chunk_by(|a, b| a.key == b.key).map(|claims| &claims[turn % claims.len()]);
+        let wanted: Vec<_> = chosen
+            .map(|peer| PeerAddress { key: NetworkKey(peer.key.0), address: Some(peer.address.clone()) })
+            .collect();
+        if wanted != self.network.admitted() {
+            self.network.set_peers(wanted);
+        }
+    }
+
+    fn connected(&self) -> usize {
+        self.network.connected().len()
+    }
+}

@@ -1,0 +1,155 @@
+//! The messages between vaults, in the canonical binary encoding.
+//!
+//! The discriminants never change meaning. A vault ignores a message that it cannot decode.
+
+use borsh::{BorshDeserialize, BorshSerialize};
+use quorate_types::codec::{Bytes, List};
+use quorate_types::private::{ErasureConsent, StorageClaim, VaultSignature};
+use quorate_types::{CollectionId, Commitment, Height, OrganisationId};
+use std::fmt;
+
+/// Maximum size of the contents that an offer carries. The receiver fetches larger contents.
+pub const INLINE_BYTES_MAX: usize = 48 * 1024;
+/// Maximum size of the contents in one response. A slow link still delivers this much before the request times out.
+pub const PART_BYTES_MAX: usize = 512 * 1024;
+/// Maximum number of records in one fetch.
+pub const FETCH_RECORDS_MAX: usize = 256;
+/// Maximum number of signed erasures in a report.
+pub const REPORTED_ERASURES_MAX: usize = 100;
+
+/// Encoded contents, or a part of them. `Debug` output omits the bytes.
+#[derive(Clone, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub struct Payload<const MAX: usize>(pub Bytes<MAX>);
+
+impl<const MAX: usize> Payload<MAX> {
+    /// Copies bytes into a payload. Returns `None` if there are more than `MAX`.
+    #[must_use]
+    pub fn of(bytes: &[u8]) -> Option<Self> {
+        (bytes.len() <= MAX).then(|| Bytes::new(bytes.to_vec()).ok().map(Self))?
+    }
+}
+
+impl<const MAX: usize> fmt::Debug for Payload<MAX> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("Payload(..)")
+    }
+}
+
+/// A writer's request to store a pending record and sign a storage receipt.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub struct Offer {
+    /// The statement to sign.
+    pub claim: StorageClaim,
+    /// The writing organisation, to which the sender's key must belong.
+    pub writer: OrganisationId,
+    /// The size of the encoded contents.
+    pub bytes: u32,
+    /// The encoded contents, if they are small.
+    pub contents: Option<Payload<INLINE_BYTES_MAX>>,
+}
+
+/// A request from one vault to another.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+#[borsh(use_discriminant = true)]
+#[repr(u8)]
+pub enum Request {
+    /// Offers a pending record. The response is [`Response::Receipt`].
+    Offer(Box<Offer>) = 1,
+    /// Requests records of a collection. The response is [`Response::Records`].
+    Fetch(CollectionId, List<Commitment, 1, FETCH_RECORDS_MAX>) = 2,
+    /// Requests a large record's contents from a byte offset. The response is [`Response::Part`].
+    FetchPart(CollectionId, Commitment, u32) = 3,
+    /// Passes on the sender's consent to an erasure. The response is [`Response::Consent`].
+    Erase(ErasureConsent, VaultSignature) = 4,
+    /// Requests the state of a collection. The response is [`Response::Report`].
+    Status(CollectionId) = 5,
+}
+
+/// A vault's response.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+#[borsh(use_discriminant = true)]
+#[repr(u8)]
+pub enum Response {
+    /// The request was refused.
+    Refused(Refusal) = 0,
+    /// The storage receipt for an offer.
+    Receipt(VaultSignature) = 1,
+    /// The first of the requested records, in order. The list ends when the response is full, or after a large record.
+    Records(List<Fetched, 0, FETCH_RECORDS_MAX>) = 2,
+    /// The next [`PART_BYTES_MAX`] bytes of a record's contents, or the rest of them.
+    Part(Payload<PART_BYTES_MAX>) = 3,
+    /// The responder's own consent to the erasure, if its operator has given it.
+    Consent(Option<VaultSignature>) = 4,
+    /// The state of a collection in the responding vault.
+    Report(Report) = 5,
+}
+
+/// The answer for one record of a fetch.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+#[borsh(use_discriminant = true)]
+#[repr(u8)]
+pub enum Fetched {
+    /// The vault does not have the record, or may not send it.
+    Absent = 0,
+    /// The encoded contents.
+    Contents(Payload<PART_BYTES_MAX>) = 1,
+    /// The size of contents that must be fetched in parts.
+    Large(u32) = 2,
+}
+
+/// The state of a collection in one vault.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub struct Report {
+    /// The height of the last block that the vault has applied.
+    pub height: Height,
+    /// Whether the vault is catching up with the chain.
+    pub catching_up: bool,
+    /// The number of readable records that the vault lacks.
+    pub missing: u64,
+    /// The number of erased or expired records that the vault has yet to delete.
+    pub to_delete: u64,
+    /// Records that are not erased yet, and whose erasure the vault has signed.
+    pub erasures_signed: List<Commitment, 0, REPORTED_ERASURES_MAX>,
+}
+
+/// The reason why a vault refused a request. The text completes a sentence about that vault's organisation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize, thiserror::Error)]
+#[borsh(use_discriminant = true)]
+#[repr(u8)]
+pub enum Refusal {
+    /// The vault has not applied the blocks that the request depends on.
+    #[error("its vault is catching up with the chain")]
+    CatchingUp = 1,
+    /// The sender has too many requests under way.
+    #[error("its vault is busy")]
+    Busy = 2,
+    /// In the responder's view of the chain, the sender is not entitled to make the request.
+    #[error("its vault does not share the collection with this vault")]
+    NotShared = 3,
+    /// The request is for earlier terms.
+    #[error("its vault already has later terms")]
+    TermsChanged = 4,
+    /// The offered record is already committed, or the record to erase is already erased.
+    #[error("its vault has already seen this on the chain")]
+    Committed = 5,
+    /// The offer's deadline has passed or is too far ahead.
+    #[error("its vault does not accept the deadline")]
+    Deadline = 6,
+    /// The writer has reached a storage limit, or the disk is nearly full.
+    #[error("its vault has no more space for this organisation's records")]
+    NoSpace = 7,
+    /// The contents or the signature in the request are invalid, or the contents could not be fetched.
+    #[error("its vault could not fetch or verify the data")]
+    Invalid = 8,
+    /// The vault's storage has failed, or the vault is stopping.
+    #[error("its vault has a storage failure, or is stopping")]
+    Failure = 9,
+}
+
+impl Refusal {
+    /// Returns whether the same request may succeed in a moment. A vault that is a block behind may not know the sender yet.
+    #[must_use]
+    pub const fn is_transient(self) -> bool {
+        matches!(self, Self::CatchingUp | Self::Busy | Self::NotShared)
+    }
+}

@@ -1,0 +1,146 @@
+//! Starts and stops a vault's thread and tasks.
+
+use crate::error::{Result, VaultError};
+use crate::host::Host;
+use crate::keeper::{Keeper, Message, Signals, TICKS_PER_SECOND};
+use crate::network::Connections;
+use crate::settings::Settings;
+use crate::shared::Shared;
+use crate::transport::Transport;
+use crate::vault::Vault;
+use crate::{repair, status};
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::{mpsc, oneshot};
+use tokio::task::JoinSet;
+use tokio::time::{sleep, timeout};
+
+/// The number of jobs that can wait for the keeper. The limits on calls and requests bound the senders that wait for room.
+const QUEUE_JOBS: usize = 1_024;
+
+/// The owner of a vault's thread and tasks. Dropping it stops them without waiting.
+pub struct RunningVault {
+    vault: Vault,
+    tasks: JoinSet<()>,
+    connections: Option<Arc<Connections>>,
+    /// Closed once the keeper has released the store and the host.
+    keeper_ended: Option<oneshot::Receiver<()>>,
+}
+
+impl RunningVault {
+    /// Opens the vault's files and listens for other vaults. The tasks run on the current tokio runtime.
+    ///
+    /// # Errors
+    /// Returns [`VaultError::Start`] if the files cannot be opened or the address cannot be used.
+    pub async fn start(settings: Settings, host: Arc<dyn Host>, listen: SocketAddr) -> Result<Self> {
+        let failed = |error: &dyn std::fmt::Display| VaultError::Start(error.to_string());
+        let (connections, events) = Connections::listen(&settings.key, host.chain(), listen).await?;
+        let connections = Arc::new(connections);
+        let transport = Arc::clone(&connections);
+        let opening = tokio::task::spawn_blocking(move || Self::open(settings, host, transport));
+        let (mut running, keeper) = opening.await.map_err(|error| failed(&error))??;
+        let thread = std::thread::Builder::new().name("vault".into());
+        thread.spawn(|| futures::executor::block_on(keeper)).map_err(|error| failed(&error))?;
+
+        let vault = running.vault();
+        let answer = move |from, request| {
+            let vault = vault.clone();
+            async move { vault.answer(from, request).await }
+        };
+        running.tasks.spawn(Arc::clone(&connections).serve(events, answer));
+        running.connections = Some(connections);
+        running.spawn_tasks();
+        Ok(running)
+    }
+
+    /// Starts a vault on another transport, with the keeper as a task of the current tokio runtime. That task blocks on the
+    /// disk, so this suits simulations with a paused clock.
+    ///
+    /// # Errors
+    /// Returns [`VaultError::Start`] if the files cannot be opened.
+    pub fn start_on(settings: Settings, host: Arc<dyn Host>, transport: Arc<dyn Transport>) -> Result<Self> {
+        let (mut running, keeper) = Self::open(settings, host, transport)?;
+        running.tasks.spawn(keeper);
+        running.spawn_tasks();
+        Ok(running)
+    }
+
+    fn open(
+        settings: Settings,
+        host: Arc<dyn Host>,
+        transport: Arc<dyn Transport>,
+    ) -> Result<(Self, impl Future<Output = ()> + Send + 'static)> {
+        let (chain, organisation, key) = (host.chain(), settings.organisation, settings.key.public());
+        let signals = Signals::default();
+        let keeper = Keeper::open(settings, host, signals.clone())?;
+        let (messages, received) = mpsc::channel(QUEUE_JOBS);
+        let (ended, keeper_ended) = oneshot::channel::<()>();
+        let run = async move {
+            keeper.run(received).await;
+            drop(ended);
+        };
+        let vault = Vault::new(Shared { chain, organisation, key, messages, signals, transport });
+        Ok((Self { vault, tasks: JoinSet::new(), connections: None, keeper_ended: Some(keeper_ended) }, run))
+    }
+
+    fn spawn_tasks(&mut self) {
+        let inner = Arc::clone(&self.vault.0);
+        self.tasks.spawn(async move {
+            let shared = &inner.shared;
+            tokio::join!(
+                tick(shared),
+                admit_peers(shared),
+                repair::run(shared),
+                status::poll(shared, &inner.polled)
+            );
+        });
+    }
+
+    /// Returns a handle to the vault.
+    #[must_use]
+    pub fn vault(&self) -> Vault {
+        self.vault.clone()
+    }
+
+    /// Returns the address on which the vault listens, unless it runs on another transport.
+    #[must_use]
+    pub fn local_address(&self) -> Option<SocketAddr> {
+        self.connections.as_ref().map(|connections| connections.network.local_address())
+    }
+
+    /// Stops the vault. It returns when the port, the files and the host are released.
+    pub async fn stop(mut self) {
+        if self.vault.0.shared.messages.send(Message::Stop).await.is_ok()
+            && let Some(ended) = self.keeper_ended.take()
+        {
+            let _ = ended.await;
+        }
+        self.tasks.shutdown().await;
+        if let Some(connections) = &self.connections {
+            connections.network.shutdown().await;
+        }
+    }
+}
+
+impl Drop for RunningVault {
+    fn drop(&mut self) {
+        // If the queue is full, the keeper ends once the last handle is dropped.
+        let _ = self.vault.0.shared.messages.try_send(Message::Stop);
+    }
+}
+
+async fn tick(shared: &Shared) {
+    while shared.messages.send(Message::Tick).await.is_ok() {
+        sleep(Duration::from_secs(1) / TICKS_PER_SECOND).await;
+    }
+}
+
+async fn admit_peers(shared: &Shared) {
+    let mut peers = shared.signals.peers.subscribe();
+    loop {
+        let current = peers.borrow_and_update().clone();
+        shared.transport.set_peers(&current);
+        let _ = timeout(Duration::from_secs(1), peers.changed()).await;
+    }
+}

@@ -1,0 +1,42 @@
+//! The members' consent to erasures under a collection's current terms (P23).
+
+use super::records::Record;
+use super::{Store, decoded, integer};
+use crate::error::Result;
+use quorate_types::codec::encode;
+use quorate_types::private::VaultSignature;
+use quorate_types::{Commitment, OrganisationId};
+use rusqlite::params;
+
+impl Store {
+    pub(crate) fn save_own_consent(&self, record: &Record, own: OrganisationId) -> Result<()> {
+        self.execute(
+            "REPLACE INTO consents VALUES (?, 1, ?, ?, NULL)",
+            params![record.collection, record.row, own.0],
+        )
+    }
+
+    /// Saves a verified signature of another vault, in place of an earlier one of its organisation.
+    pub(crate) fn save_consent(&self, record: &Record, signed: &VaultSignature) -> Result<()> {
+        let values = params![record.collection, record.row, signed.organisation.0, encode(signed)];
+        self.execute("REPLACE INTO consents VALUES (?, 0, ?, ?, ?)", values)
+    }
+
+    /// Returns the signatures for a record. `None` stands for this vault's own consent, which comes first.
+    pub(crate) fn consents(&self, record: &Record) -> Result<Vec<Option<VaultSignature>>> {
+        let sql = "SELECT signature FROM consents WHERE collection = ? AND own IN (0, 1) AND record = ? ORDER BY own DESC";
+        self.all(sql, params![record.collection, record.row], |row| decoded(row, 0))
+    }
+
+    pub(crate) fn remove_consents(&self, record: &Record) -> Result<()> {
+        let sql = "DELETE FROM consents WHERE collection = ? AND own IN (0, 1) AND record = ?";
+        self.execute(sql, params![record.collection, record.row])
+    }
+
+    /// Returns up to `limit` records whose erasure this vault has agreed to.
+    pub(crate) fn own_consents(&self, collection: i64, limit: u64) -> Result<Vec<Commitment>> {
+        let sql = "SELECT commitment FROM consents JOIN records ON records.row = consents.record
+                   WHERE consents.collection = ? AND own = 1 LIMIT ?";
+        self.all(sql, [collection, integer(limit)], |row| Ok(Commitment(row.get(0)?)))
+    }
+}

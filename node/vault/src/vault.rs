@@ -1,0 +1,201 @@
+//! The handle through which clients and other vaults use a vault.
+
+use crate::answer::{Allowances, answer};
+use crate::checked::Checked;
+use crate::error::{Result, VaultError};
+use crate::figures::Figures;
+use crate::protocol::{Request, Response};
+use crate::shared::Shared;
+use crate::status::{self, Polled};
+use crate::write;
+use quorate_rpc_types::private::{
+    CollectionStatus, ExportedRecord, Fields, ImportOutcome, PrivateErase, PrivateEraseView, PrivateExport,
+    PrivateExportView, PrivateGet, PrivateImport, PrivateImportView, PrivateList, PrivateListView,
+    PrivatePut, PrivatePutView, PrivateRecord, PrivateStatus, PrivateStatusView,
+};
+use quorate_types::private::{CONTENTS_BYTES_MAX, Contents};
+use quorate_types::{CollectionId, OrganisationId, PublicKey};
+use std::fmt;
+use std::sync::Arc;
+use tokio::sync::{Semaphore, SemaphorePermit};
+
+/// Maximum number of clients' calls that are under way.
+const CALLS_MAX: usize = 1_024;
+/// Maximum number of those calls that read contents at a time. Each may hold 5 MiB.
+const READS_MAX: usize = 4;
+/// Maximum bytes of the records that clients are writing at a time.
+const WRITING_BYTES_MAX: usize = 4 * CONTENTS_BYTES_MAX;
+
+pub(crate) struct Inner {
+    pub(crate) shared: Shared,
+    pub(crate) polled: Polled,
+    allowances: Allowances,
+    calls: Semaphore,
+    reads: Semaphore,
+    writing_bytes: Semaphore,
+}
+
+/// A handle to a running vault. It does not authenticate clients, so the caller must check their tokens (P24).
+///
+/// Every call fails with [`VaultError::CatchingUp`], [`VaultError::Busy`], [`VaultError::Storage`] or
+/// [`VaultError::Stopped`] while the vault cannot work. `min_height` in a request is left to the caller.
+#[derive(Clone)]
+pub struct Vault(pub(crate) Arc<Inner>);
+
+impl fmt::Debug for Vault {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Vault").field("key", &self.key()).finish_non_exhaustive()
+    }
+}
+
+impl Vault {
+    pub(crate) fn new(shared: Shared) -> Self {
+        Self(Arc::new(Inner {
+            shared,
+            polled: Polled::default(),
+            allowances: Allowances::default(),
+            calls: Semaphore::new(CALLS_MAX),
+            reads: Semaphore::new(READS_MAX),
+            writing_bytes: Semaphore::new(WRITING_BYTES_MAX),
+        }))
+    }
+
+    /// Returns the organisation to which the vault belongs.
+    #[must_use]
+    pub fn organisation(&self) -> OrganisationId {
+        self.0.shared.organisation
+    }
+
+    /// Returns the vault's public key.
+    #[must_use]
+    pub fn key(&self) -> PublicKey {
+        self.0.shared.key
+    }
+
+    fn admit(&self) -> Result<SemaphorePermit<'_>> {
+        self.0.calls.try_acquire().map_err(|_| VaultError::Busy)
+    }
+
+    async fn admit_read(&self) -> Result<[SemaphorePermit<'_>; 2]> {
+        Ok([self.admit()?, self.0.reads.acquire().await.map_err(|_| VaultError::Stopped)?])
+    }
+
+    /// Stores a record in enough members' vaults, and returns the step that commits it.
+    ///
+    /// # Errors
+    /// Fails if the record is invalid, if the organisation may not write it, or if too few members store it.
+    pub async fn put(&self, call: PrivatePut) -> Result<PrivatePutView> {
+        let _call = self.admit()?;
+        let bytes: usize = call.fields.0.values().map(|value| value.0.len()).sum();
+        let bytes = u32::try_from(bytes.min(CONTENTS_BYTES_MAX)).unwrap_or(u32::MAX);
+        let _bytes = self.0.writing_bytes.try_acquire_many(bytes).map_err(|_| VaultError::Busy)?;
+        write::put(&self.0.shared, call).await
+    }
+
+    /// Returns the state of a record, and its fields if the vault serves them.
+    ///
+    /// # Errors
+    /// Fails if the collection does not exist.
+    pub async fn get(&self, call: PrivateGet) -> Result<PrivateRecord> {
+        let (mut record, contents) = self.get_contents(call).await?;
+        record.fields = contents.as_ref().map(Fields::from);
+        Ok(record)
+    }
+
+    /// Returns a record like [`Self::get`], but with its contents in place of the fields, so that the caller can
+    /// [open](Contents::open) them for a disclosure.
+    ///
+    /// # Errors
+    /// Fails if the collection does not exist.
+    pub async fn get_contents(&self, call: PrivateGet) -> Result<(PrivateRecord, Option<Contents>)> {
+        let _call = self.admit_read().await?;
+        self.0.shared.read(move |keeper| keeper.get(&call)).await
+    }
+
+    /// Returns a page of a collection's records, or of those that match a search.
+    ///
+    /// # Errors
+    /// Fails if the organisation has never been a member of the collection.
+    pub async fn list(&self, call: PrivateList) -> Result<PrivateListView> {
+        let _call = self.admit_read().await?;
+        self.0.shared.read(move |keeper| keeper.list(&call)).await
+    }
+
+    /// Gives the organisation's consent to an erasure, and returns the step once enough members have agreed.
+    ///
+    /// # Errors
+    /// Fails if the record is not committed, or if the organisation is not a member.
+    pub async fn erase(&self, call: PrivateErase) -> Result<PrivateEraseView> {
+        let _call = self.admit()?;
+        write::erase(&self.0.shared, call).await
+    }
+
+    /// Returns a page of a collection's records with their seeds.
+    ///
+    /// # Errors
+    /// Fails if the organisation has never been a member of the collection.
+    pub async fn export(&self, call: PrivateExport) -> Result<PrivateExportView> {
+        let _call = self.admit_read().await?;
+        self.0.shared.read(move |keeper| keeper.export(call.collection, call.after)).await
+    }
+
+    /// Restores exported records that the chain lists, and that are neither erased nor expired.
+    ///
+    /// # Errors
+    /// Fails if the vault does not know the organisation as a present or former member of the collection.
+    pub async fn import(&self, call: PrivateImport) -> Result<PrivateImportView> {
+        let (_call, collection) = (self.admit_read().await?, call.collection);
+        let check = |record: ExportedRecord| {
+            let checked =
+                Checked::new(collection, record.writer, &record.fields.into_contents(record.seed.0).ok()?);
+            (checked.commitment() == record.commitment).then_some(checked)
+        };
+        let records: Vec<_> = call.records.into_inner().into_iter().map(check).collect();
+        let restore = move |keeper: &mut crate::keeper::Keeper| {
+            keeper.check_known(collection)?;
+            let restore = |record: &Option<_>| {
+                record.as_ref().map_or(Ok(ImportOutcome::Invalid), |one| keeper.restore(one, true))
+            };
+            records.iter().map(restore).collect()
+        };
+        let mut view = PrivateImportView::default();
+        view.outcomes = self.0.shared.write(restore).await?;
+        Ok(view)
+    }
+
+    /// Returns the vault's state, and asks the members of the collections that are `visible` for theirs. It also works
+    /// while the vault is catching up.
+    ///
+    /// # Errors
+    /// Fails if the request names a collection of which the organisation has never been a member.
+    pub async fn status(
+        &self,
+        call: PrivateStatus,
+        visible: impl Fn(CollectionId) -> bool + Send + 'static,
+    ) -> Result<PrivateStatusView> {
+        let _call = self.admit()?;
+        status::status(&self.0.shared, call, visible).await
+    }
+
+    /// Returns a collection's state as of the last poll, which is a few seconds old. This call does not wait.
+    #[must_use]
+    pub fn last_status(&self, collection: CollectionId) -> Option<CollectionStatus> {
+        self.0.polled.borrow().get(&collection).cloned()
+    }
+
+    /// Returns the numbers for metrics. This call does not wait.
+    #[must_use]
+    pub fn figures(&self) -> Figures {
+        let shared = &self.0.shared;
+        let mut figures = shared.signals.figures.borrow().clone();
+        figures.peers = shared.signals.peers.borrow().chunk_by(|a, b| a.key == b.key).count() as u64;
+        figures.connected = shared.transport.connected() as u64;
+        figures.ready &= !shared.messages.is_closed();
+        figures
+    }
+
+    /// Answers a request of another vault. The transport must have authenticated `from`.
+    pub async fn answer(&self, from: PublicKey, request: Request) -> Response {
+        answer(&self.0.shared, &self.0.allowances, from, request).await
+    }
+}

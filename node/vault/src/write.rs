@@ -1,0 +1,167 @@
+//! Collects the members' signatures for a new record or an erasure (P17, P23).
+
+use crate::checked::Checked;
+use crate::directory::{Contact, NO_VAULT};
+use crate::error::{Result, VaultError};
+use crate::keeper::{ErasurePlan, WritePlan};
+use crate::protocol::{INLINE_BYTES_MAX, Offer, PART_BYTES_MAX, Payload, Request, Response};
+use crate::shared::{PeerError, RESPONSE_TIMEOUT, Shared};
+use futures::future::join_all;
+use futures::stream::{FuturesUnordered, StreamExt};
+use quorate_rpc_types::private::{PrivateErase, PrivateEraseView, PrivatePut, PrivatePutView, SilentMember};
+use quorate_types::codec::List;
+use quorate_types::private::{StorageClaim, VaultSignature, VaultStatement};
+use quorate_types::{Instruction, OrganisationId, PublicKey};
+use std::collections::BTreeMap;
+use std::time::Duration;
+use tokio::sync::oneshot;
+
+/// The additional time that a member has for each part of a large record that it must fetch.
+const PART_TIME: Duration = Duration::from_millis(2_500);
+
+/// Stores a record here and in enough other vaults, and returns the step that commits it.
+pub(crate) async fn put(shared: &Shared, call: PrivatePut) -> Result<PrivatePutView> {
+    let PrivatePut { collection, fields, actor, replaces, until_ms, .. } = call;
+    let mut seed = [0; 32];
+    getrandom::fill(&mut seed)?;
+    let record = Checked::new(collection, shared.organisation, &fields.into_contents(seed)?);
+    let (writer, digest) = (record.writer(), record.digest());
+    let (bytes, contents) =
+        (u32::try_from(record.encoded().len()).unwrap_or(u32::MAX), Payload::of(record.encoded()));
+
+    // The plan leaves the keeper before the sync, so that all vaults sync at the same time.
+    let (planned, plan) = oneshot::channel();
+    let store = move |keeper: &mut crate::keeper::Keeper| {
+        let plan = keeper.plan_write(&record, actor, replaces, until_ms)?;
+        let claim = plan.claim;
+        drop(planned.send(plan));
+        keeper.hold(&claim, &record)
+    };
+    let own_receipt = shared.queue(true, store).await?;
+    let own_receipt = async { own_receipt.await.map_err(|_| VaultError::Stopped)? };
+    let Ok(plan) = plan.await else { return Err(own_receipt.await.err().unwrap_or(VaultError::Stopped)) };
+
+    let claim = plan.claim;
+    let offer = Offer { claim, writer, bytes, contents };
+    let (others, own) = tokio::join!(collect_receipts(shared, &plan, offer), own_receipt);
+    let mut receipts = match (others, own?) {
+        (Ok(others), own) => others.into_iter().chain([own]).collect::<Vec<_>>(),
+        (Err(error), _) => {
+            shared.signals.count(|figures| figures.failed_writes_total += 1);
+            // If this fails, the record is deleted at its deadline.
+            let _ = shared.read(move |keeper| keeper.abandon(&claim)).await;
+            return Err(error);
+        }
+    };
+    receipts.sort_unstable_by_key(|receipt| receipt.organisation);
+    let receipts = List::new(receipts).map_err(|error| VaultError::Invalid(error.0))?;
+    let step = Instruction::PutPrivate {
+        collection,
+        written_by: writer,
+        digest,
+        replaces,
+        until_ms: claim.until_ms,
+        receipts,
+    };
+    Ok(PrivatePutView::new(claim.commitment, step.by(actor)))
+}
+
+/// Offers a record to every vault of the active members. Returns as soon as `copies` − 1 other members have signed.
+async fn collect_receipts(shared: &Shared, plan: &WritePlan, offer: Offer) -> Result<Vec<VaultSignature>> {
+    let parts =
+        if offer.bytes as usize > INLINE_BYTES_MAX { offer.bytes.div_ceil(PART_BYTES_MAX as u32) } else { 0 };
+    let (request, wait) = (Request::Offer(Box::new(offer)), RESPONSE_TIMEOUT + parts * PART_TIME);
+    let mut offers = FuturesUnordered::new();
+    let mut silent = BTreeMap::new();
+    for member in &plan.members {
+        silent.insert(
+            member.id,
+            member.silent(if member.known.is_active { NO_VAULT } else { "it is frozen or closed" }),
+        );
+        for key in member.keys().filter(|key| member.known.is_active && *key != shared.key) {
+            let request = &request;
+            offers.push(async move {
+                (member, receipt(shared, member, &plan.claim, shared.insist(key, request, wait).await))
+            });
+        }
+    }
+    silent.remove(&shared.organisation);
+    let mut receipts: BTreeMap<OrganisationId, VaultSignature> = BTreeMap::new();
+    if plan.copies == 1 {
+        // Polling sends the offers, whose responses are not needed.
+        let _ = futures::poll!(offers.next());
+    }
+    while receipts.len() + 1 < plan.copies {
+        match offers.next().await {
+            Some((member, Ok(receipt))) if silent.remove(&member.id).is_some() => {
+                receipts.insert(member.id, receipt);
+            }
+            Some((member, Err(error))) => {
+                silent.entry(member.id).and_modify(|one| *one = member.silent(error));
+            }
+            Some(_) => {}
+            None => {
+                let (stored, needed) = (receipts.len() + 1, plan.copies);
+                return Err(VaultError::TooFewCopies {
+                    stored,
+                    needed,
+                    silent: silent.into_values().collect(),
+                });
+            }
+        }
+    }
+    Ok(receipts.into_values().collect())
+}
+
+/// Verifies a receipt, because a false one would make the writer's transaction fail.
+fn receipt(
+    shared: &Shared,
+    member: &Contact,
+    claim: &StorageClaim,
+    response: Result<Response, PeerError>,
+) -> Result<VaultSignature, PeerError> {
+    match (response?, &member.known.descriptor) {
+        (Response::Receipt(signed), Some(descriptor)) if claim.verify(shared.chain, descriptor, &signed) => {
+            Ok(signed)
+        }
+        _ => Err(shared.invalid()),
+    }
+}
+
+/// Gives this organisation's consent to an erasure, and exchanges it for that of the other members.
+pub(crate) async fn erase(shared: &Shared, call: PrivateErase) -> Result<PrivateEraseView> {
+    let PrivateErase { collection, commitment, .. } = call;
+    let mut silent = Vec::new();
+    if let Some(plan) = shared.write(move |keeper| keeper.consent(collection, commitment)).await? {
+        let told = join_all(plan.members.iter().map(|member| tell_member(shared, &plan, member))).await;
+        silent = told.into_iter().filter_map(Result::err).collect();
+    }
+    let mut view = shared.read(move |keeper| keeper.erasure(collection, commitment)).await?;
+    view.silent = silent;
+    Ok(view)
+}
+
+/// Sends the consent to all vaults of a member. It is enough if one of them responds.
+async fn tell_member(shared: &Shared, plan: &ErasurePlan, member: &Contact) -> Result<(), SilentMember> {
+    let keys = member.keys().filter(|key| *key != shared.key);
+    let told = join_all(keys.map(|key| tell_vault(shared, plan, key))).await;
+    match told.first() {
+        _ if member.id == shared.organisation || told.iter().any(Result::is_ok) => Ok(()),
+        Some(Err(error)) => Err(member.silent(error)),
+        _ => Err(member.silent(NO_VAULT)),
+    }
+}
+
+async fn tell_vault(shared: &Shared, plan: &ErasurePlan, key: PublicKey) -> Result<(), PeerError> {
+    let consent = plan.consent;
+    let signed = match shared.insist(key, &Request::Erase(consent, plan.signature), RESPONSE_TIMEOUT).await? {
+        Response::Consent(None) => return Ok(()),
+        Response::Consent(Some(signed)) => signed,
+        _ => return Err(shared.invalid()),
+    };
+    match shared.write(move |keeper| keeper.receive_consent(key, &consent, &signed)).await {
+        Ok(Response::Refused(crate::protocol::Refusal::Invalid)) => Err(shared.invalid()),
+        // The vault's own failures show in the result that is read next.
+        _ => Ok(()),
+    }
+}

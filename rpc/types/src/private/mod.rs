@@ -1,0 +1,20 @@
+//! Methods for private data.
+//!
+//! The methods whose names start with `private_` are answered by the node's vault, and need a token that names the
+//! collection. They write, read, search, erase, export and import records, and report the state of the members' vaults.
+
+mod archive;
+mod fields;
+mod records;
+mod status;
+
+pub use archive::{
+    ExportedRecord, IMPORT_RECORDS_MAX, ImportOutcome, PrivateExport, PrivateExportView, PrivateImport,
+    PrivateImportView,
+};
+pub use fields::{FieldValue, Fields};
+pub use records::{
+    PRIVATE_PAGE_MAX, PendingRecord, PrivateErase, PrivateEraseView, PrivateGet, PrivateList,
+    PrivateListView, PrivatePut, PrivatePutView, PrivateRecord, RecordState, SilentMember, UnexaminedRecord,
+};
+pub use status::{CollectionStatus, MemberVault, PrivateStatus, PrivateStatusView, VaultReport};
