@@ -86,8 +86,9 @@ impl Dialer {
             let Some(address) = peer.address.clone() else { continue };
             let target = match self.targets.remove(&peer.key) {
                 Some(target) if target.address == address => target,
-                _ => Target {
-                    occupant: previous.get(&address).map(|key| (*key, now)),
+                // Only a new key can be a rotation. A known key that moves must not be held back by another's claim.
+                known => Target {
+                    occupant: previous.get(&address).filter(|_| known.is_none()).map(|key| (*key, now)),
                     address,
                     pause: PAUSE_MIN,
                     quick: QUICK_DIALS,

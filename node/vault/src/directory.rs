@@ -2,10 +2,11 @@
 //! (P15, P16).
 
 use crate::error::{Result, VaultError};
+use crate::protocol::View;
 use crate::transport::Peer;
 use quorate_rpc_types::private::SilentMember;
 use quorate_types::private::{CollectionEntry, Member, Terms, VaultDescriptor};
-use quorate_types::{ChainId, CollectionId, OrganisationId, PublicKey};
+use quorate_types::{ChainId, CollectionId, OrganisationId, PublicKey, TimestampMs};
 use std::collections::BTreeMap;
 
 /// A collection of which the vault's organisation is or was a member.
@@ -15,27 +16,42 @@ pub(crate) struct Collection {
     pub(crate) row: i64,
     /// The highest version of the terms that the vault has seen.
     pub(crate) terms: Terms,
-    /// Whether the terms come from a chain that this one succeeds, so that their version binds nothing.
-    pub(crate) is_inherited: bool,
-    /// Whether every member has signed the terms for this chain.
+    /// Whether every member has signed the terms for this chain. Otherwise they are inherited from a predecessor chain, or
+    /// forged, and their version binds nothing.
     pub(crate) is_signed: bool,
 }
 
+/// Returns the members of `signers` that have a valid signature in the entry.
+fn count_signers(chain: ChainId, id: CollectionId, entry: &CollectionEntry, signers: &Terms) -> usize {
+    let has_signed = |member: &&Member| {
+        let signed = entry.signatures.iter().find(|signed| signed.organisation == member.organisation);
+        signed.is_some_and(|signed| entry.terms.verify(chain, id, signed))
+    };
+    signers.members.iter().filter(has_signed).count()
+}
+
 impl Collection {
-    pub(crate) fn new(
-        row: i64,
+    pub(crate) fn new(row: i64, chain: ChainId, id: CollectionId, entry: &CollectionEntry) -> Self {
+        let terms = entry.terms.clone();
+        let is_signed = (terms.version > 1 || terms.id() == id)
+            && count_signers(chain, id, entry, &terms) == terms.members.len();
+        Self { row, terms, is_signed }
+    }
+
+    /// Returns whether honest validators could have replaced these terms with `next` in a block after the time `since_ms`.
+    /// If versions were skipped, the members whose majority was needed are unknown.
+    pub(crate) fn may_become(
+        &self,
         chain: ChainId,
         id: CollectionId,
-        entry: CollectionEntry,
-        is_inherited: bool,
-    ) -> Self {
-        let CollectionEntry { terms, signatures, .. } = entry;
-        let has_signed = |member: &Member| {
-            let signed = signatures.iter().find(|signed| signed.organisation == member.organisation);
-            signed.is_some_and(|signed| terms.verify(chain, id, signed))
-        };
-        let is_signed = terms.members.iter().all(has_signed);
-        Self { row, terms, is_inherited, is_signed }
+        next: &CollectionEntry,
+        since_ms: TimestampMs,
+    ) -> bool {
+        let has_majority = || 2 * count_signers(chain, id, next, &self.terms) > self.terms.members.len();
+        next.terms.version > self.terms.version
+            && next.terms.until_ms >= since_ms
+            && Self::new(self.row, chain, id, next).is_signed
+            && (next.terms.version - 1 > self.terms.version || has_majority())
     }
 }
 
@@ -46,6 +62,8 @@ pub(crate) struct Organisation {
     pub(crate) is_active: bool,
     /// The descriptor with the highest serial whose signature is valid.
     pub(crate) descriptor: Option<VaultDescriptor>,
+    /// The time by the node's clock at which that descriptor replaced another one, if it did while the vault was running.
+    pub(crate) replaced_ms: Option<TimestampMs>,
 }
 
 /// A member of a collection, with a copy of what the vault knows about it.
@@ -112,6 +130,10 @@ impl Directory {
             return Err(VaultError::TermsNotSigned(id));
         }
         self.own_descriptor().map(|_| collection)
+    }
+
+    pub(crate) fn view(&self, chain: ChainId, terms: &Terms) -> View {
+        View::new(chain, terms, |member| self.descriptor(member).map_or(0, |descriptor| descriptor.serial))
     }
 
     /// Returns the members whose current descriptors list a key.

@@ -114,7 +114,14 @@ impl From<StateError> for VaultError {
 
 impl From<rusqlite::Error> for VaultError {
     fn from(error: rusqlite::Error) -> Self {
-        Self::Storage(error.to_string())
+        use rusqlite::ErrorCode::{DatabaseCorrupt, NotADatabase};
+        Self::Storage(match error.sqlite_error_code() {
+            Some(DatabaseCorrupt | NotADatabase) => format!(
+                "{error}. Stop the node and move the vault's directory away. The vault then fetches its records from the \
+                 other members"
+            ),
+            _ => error.to_string(),
+        })
     }
 }
 

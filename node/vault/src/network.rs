@@ -16,11 +16,12 @@ use quorate_types::{ChainId, PublicKey};
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Instant;
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
 
-/// The number of calls of `set_peers` for which one of several claimed addresses of a key is tried.
-const CALLS_PER_ADDRESS: usize = 5;
+/// The time for which one of several claimed addresses of a key is tried, in seconds.
+const SECONDS_PER_ADDRESS: u64 = 6;
 
 /// A message on a direct stream. The sender of a request chooses the number, and the response repeats it.
 #[derive(BorshSerialize, BorshDeserialize)]
@@ -34,13 +35,13 @@ struct State {
     last_number: u64,
     /// The requests that wait for a response. The vault's limits on calls bound them.
     waiting: BTreeMap<(NetworkKey, u64), oneshot::Sender<Response>>,
-    calls_of_set_peers: usize,
 }
 
 /// The connections of a vault.
 pub(crate) struct Connections {
     pub(crate) network: Network,
     state: Mutex<State>,
+    started: Instant,
 }
 
 /// Removes a request from the waiting ones when its caller stops waiting.
@@ -67,7 +68,7 @@ impl Connections {
         };
         let (network, events) =
             quorate_p2p::start(config).await.map_err(|error| VaultError::Start(error.to_string()))?;
-        Ok((Self { network, state: Mutex::default() }, events))
+        Ok((Self { network, state: Mutex::default(), started: Instant::now() }, events))
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
@@ -150,11 +151,7 @@ impl Transport for Connections {
 
     /// A member can list another member's key under a false address, so all claimed addresses are tried in turn.
     fn set_peers(&self, peers: &[Peer]) {
-        let turn = {
-            let mut state = self.state();
-            state.calls_of_set_peers = state.calls_of_set_peers.wrapping_add(1);
-            state.calls_of_set_peers / CALLS_PER_ADDRESS
-        };
+        let turn = (self.started.elapsed().as_secs() / SECONDS_PER_ADDRESS) as usize;
         let chosen = peers.chunk_by(|a, b| a.key == b.key).map(|claims| &claims[turn % claims.len()]);
         let wanted: Vec<_> = chosen
             .map(|peer| PeerAddress { key: NetworkKey(peer.key.0), address: Some(peer.address.clone()) })

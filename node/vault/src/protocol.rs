@@ -4,8 +4,8 @@
 
 use borsh::{BorshDeserialize, BorshSerialize};
 use quorate_types::codec::{Bytes, List};
-use quorate_types::private::{ErasureConsent, StorageClaim, VaultSignature};
-use quorate_types::{CollectionId, Commitment, Height, OrganisationId};
+use quorate_types::private::{ErasureConsent, MEMBERS_MAX, StorageClaim, Terms, VaultSignature};
+use quorate_types::{ChainId, CollectionId, Commitment, Height, OrganisationId, TimestampMs};
 use std::fmt;
 
 /// Maximum size of the contents that an offer carries. The receiver fetches larger contents.
@@ -35,6 +35,51 @@ impl<const MAX: usize> fmt::Debug for Payload<MAX> {
     }
 }
 
+/// The terms and descriptors by which a vault decides who may read a collection.
+///
+/// Contents travel with their sender's view, and a vault stores them only if its own is at least as new. A vault to which
+/// the validators show an old state therefore gets nothing that it could pass to a removed member or a revoked key (P15).
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub struct View {
+    /// The chain for which the terms and descriptors are signed.
+    pub chain: ChainId,
+    /// The version of the terms.
+    pub version: u32,
+    /// The hash of the terms.
+    pub terms: CollectionId,
+    /// The serial of each member's vault descriptor, or 0 if it has none.
+    pub serials: List<(OrganisationId, u64), 0, MEMBERS_MAX>,
+}
+
+impl View {
+    /// Creates the view of a vault that has these terms, and descriptors with these serials.
+    pub fn new(chain: ChainId, terms: &Terms, serial: impl Fn(OrganisationId) -> u64) -> Self {
+        let serials = terms.members.iter().map(|member| (member.organisation, serial(member.organisation)));
+        let serials = List::new(serials.collect()).unwrap_or_default();
+        Self { chain, version: terms.version, terms: terms.id(), serials }
+    }
+
+    /// Returns whether this view has the same terms as `sender`, and no older descriptor.
+    #[must_use]
+    pub fn covers(&self, sender: &Self) -> bool {
+        (self.chain, self.terms) == (sender.chain, sender.terms) && self.has_descriptors_of(sender)
+    }
+
+    /// Returns whether this view is at least as new as the one with which a record was exported. A successor chain has only
+    /// new signatures.
+    #[must_use]
+    pub fn follows(&self, exported: &Self) -> bool {
+        let has_terms = self.version > exported.version || self.terms == exported.terms;
+        self.chain != exported.chain || (has_terms && self.has_descriptors_of(exported))
+    }
+
+    fn has_descriptors_of(&self, other: &Self) -> bool {
+        let is_older =
+            |own: &(OrganisationId, u64)| other.serials.iter().any(|one| one.0 == own.0 && one.1 > own.1);
+        !self.serials.iter().any(is_older)
+    }
+}
+
 /// A writer's request to store a pending record and sign a storage receipt.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Offer {
@@ -42,6 +87,8 @@ pub struct Offer {
     pub claim: StorageClaim,
     /// The writing organisation, to which the sender's key must belong.
     pub writer: OrganisationId,
+    /// The sender's view of the collection.
+    pub view: View,
     /// The size of the encoded contents.
     pub bytes: u32,
     /// The encoded contents, if they are small.
@@ -57,7 +104,8 @@ pub enum Request {
     Offer(Box<Offer>) = 1,
     /// Requests records of a collection. The response is [`Response::Records`].
     Fetch(CollectionId, List<Commitment, 1, FETCH_RECORDS_MAX>) = 2,
-    /// Requests a large record's contents from a byte offset. The response is [`Response::Part`].
+    /// Requests a large record's contents from a byte offset, which is a multiple of [`PART_BYTES_MAX`].
+    /// The response is [`Response::Part`].
     FetchPart(CollectionId, Commitment, u32) = 3,
     /// Passes on the sender's consent to an erasure. The response is [`Response::Consent`].
     Erase(ErasureConsent, VaultSignature) = 4,
@@ -74,8 +122,9 @@ pub enum Response {
     Refused(Refusal) = 0,
     /// The storage receipt for an offer.
     Receipt(VaultSignature) = 1,
-    /// The first of the requested records, in order. The list ends when the response is full, or after a large record.
-    Records(List<Fetched, 0, FETCH_RECORDS_MAX>) = 2,
+    /// The sender's view, and the first of the requested records in order. The list ends when the response is full, or
+    /// after a large record.
+    Records(View, List<Fetched, 0, FETCH_RECORDS_MAX>) = 2,
     /// The next [`PART_BYTES_MAX`] bytes of a record's contents, or the rest of them.
     Part(Payload<PART_BYTES_MAX>) = 3,
     /// The responder's own consent to the erasure, if its operator has given it.
@@ -91,10 +140,10 @@ pub enum Response {
 pub enum Fetched {
     /// The vault does not have the record, or may not send it.
     Absent = 0,
-    /// The encoded contents.
-    Contents(Payload<PART_BYTES_MAX>) = 1,
-    /// The size of contents that must be fetched in parts.
-    Large(u32) = 2,
+    /// The record's time, unless the sender knows it only as pending, and the encoded contents.
+    Contents(Option<TimestampMs>, Payload<PART_BYTES_MAX>) = 1,
+    /// The record's time, and the size of contents that must be fetched in parts.
+    Large(Option<TimestampMs>, u32) = 2,
 }
 
 /// The state of a collection in one vault.

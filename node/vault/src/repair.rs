@@ -1,16 +1,20 @@
 //! Fetches the committed records that the vault may read but lacks (P20).
+//!
+//! No member can hold this up for long. Collections take turns page by page, each source has a time limit for a page, and
+//! the quickest source is asked first.
 
 use crate::checked::Checked;
 use crate::error::Result;
-use crate::keeper::Wanted;
-use crate::protocol::{Fetched, Request, Response};
+use crate::keeper::{Keeper, Source, Wanted};
+use crate::protocol::{Fetched, Request, Response, View};
 use crate::shared::{PeerError, RESPONSE_TIMEOUT, Shared};
 use crate::store::Record;
 use crate::transport::Unreachable;
+use futures::FutureExt;
 use quorate_rpc_types::private::ImportOutcome;
 use quorate_types::codec::List;
-use quorate_types::{CollectionId, PublicKey};
-use std::collections::{BTreeMap, VecDeque};
+use quorate_types::{CollectionId, Commitment, OrganisationId, PublicKey, TimestampMs};
+use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -19,27 +23,50 @@ const SETTLE: Duration = Duration::from_millis(100);
 /// The first pause after a pass that left records missing. It doubles while passes bring nothing.
 const FIRST_PAUSE: Duration = Duration::from_millis(250);
 const LONGEST_PAUSE: Duration = Duration::from_secs(8);
-/// The time for which a vault is not asked after it timed out or sent wrong data.
+/// The time after which a source gets no further request for a page.
+const PAGE_TIME: Duration = Duration::from_secs(4);
+/// The time for which a vault is not asked after it timed out, sent wrong data or was slow to send nothing.
 const SUSPENSION: Duration = Duration::from_secs(10);
+/// The time for which a writer's records are not fetched after one of them found no space.
+const NO_SPACE_PAUSE: Duration = Duration::from_secs(60);
 
 /// How useful a vault has been as a source.
 #[derive(Clone, Copy, Default)]
 struct Standing {
-    /// The time per delivered record in its last response. The quickest vault is asked first.
+    /// The time per stored record in its last response.
     cost: Duration,
     suspended_until: Option<Instant>,
+}
+
+/// A source's progress through a page.
+#[derive(Clone, Copy)]
+struct Progress {
+    /// The source has yet to be asked for the records with lower numbers.
+    before: u64,
+    spent: Duration,
+}
+
+/// A source's verified response.
+struct Delivery {
+    view: View,
+    /// The number of the last record that was answered.
+    reached: u64,
+    records: Vec<(Checked, Option<TimestampMs>)>,
 }
 
 struct Repair<'a> {
     shared: &'a Shared,
     sources: BTreeMap<PublicKey, Standing>,
+    /// The writers whose records found no space, and until when they are left out.
+    full: BTreeMap<OrganisationId, Instant>,
     /// The number of records that the current pass has stored.
     stored: usize,
 }
 
 /// Repairs the vault for as long as it runs.
 pub(crate) async fn run(shared: &Shared) {
-    let (mut repair, mut pause) = (Repair { shared, sources: BTreeMap::new(), stored: 0 }, FIRST_PAUSE);
+    let mut repair = Repair { shared, sources: BTreeMap::new(), full: BTreeMap::new(), stored: 0 };
+    let mut pause = FIRST_PAUSE;
     loop {
         sleep(SETTLE).await;
         repair.stored = 0;
@@ -51,110 +78,150 @@ pub(crate) async fn run(shared: &Shared) {
 }
 
 impl Repair<'_> {
-    /// Tries each missing record once, with the collections taking turns. Returns whether nothing was missing.
+    /// Tries each missing record at least once. Returns whether nothing was missing.
     async fn pass(&mut self) -> Result<bool> {
-        let incomplete = self.shared.read(|keeper| keeper.incomplete_collections()).await?;
-        self.sources.retain(|key, _| self.shared.signals.peers.borrow().iter().any(|peer| peer.key == *key));
-        let mut turns: VecDeque<_> = incomplete.iter().map(|id| (*id, u64::MAX)).collect();
-        while let Some((id, before)) = turns.pop_front() {
-            let Ok(wanted) = self.shared.read(move |keeper| keeper.wanted(id, before)).await else {
-                continue;
+        // For each collection under way, the next page has the records with lower numbers.
+        let mut cursors = BTreeMap::new();
+        let (mut has_news, mut is_complete) = (true, true);
+        while has_news || !cursors.is_empty() {
+            self.sources
+                .retain(|key, _| self.shared.signals.peers.borrow().iter().any(|peer| peer.key == *key));
+            self.full.retain(|_, until| *until > Instant::now());
+            let incomplete = if has_news {
+                self.shared.read(|keeper| keeper.incomplete_collections()).await?
+            } else {
+                Vec::new()
             };
-            if let Some(oldest) = wanted.records.last().and_then(|record| record.number)
-                && self.fetch_page(id, wanted).await
-            {
-                turns.push_back((id, oldest));
+            for id in incomplete {
+                is_complete = false;
+                // New records do not wait until a long backlog has been tried.
+                if cursors.contains_key(&id) {
+                    self.page(id, u64::MAX).await;
+                }
+                cursors.entry(id).or_insert(u64::MAX);
             }
+            for (id, before) in std::mem::take(&mut cursors) {
+                cursors.extend(self.page(id, before).await.map(|next| (id, next)));
+            }
+            has_news = !cursors.is_empty() && self.shared.signals.wanted.notified().now_or_never().is_some();
         }
-        Ok(incomplete.is_empty())
+        Ok(is_complete)
+    }
+
+    /// Tries the missing records with numbers below `before`. Returns where to go on, unless that is pointless.
+    async fn page(&mut self, id: CollectionId, before: u64) -> Option<u64> {
+        let mut wanted = self.shared.read(move |keeper| keeper.wanted(id, before)).await.ok()?;
+        let oldest = wanted.records.last()?.number;
+        wanted.records.retain(|record| !self.full.contains_key(&record.writer));
+        if wanted.records.is_empty() || self.ask_sources(id, wanted).await { oldest } else { None }
     }
 
     /// Asks the sources in turn for a page of records. Returns whether any of them responded.
-    async fn fetch_page(&mut self, id: CollectionId, Wanted { mut records, sources }: Wanted) -> bool {
-        // For each source, the records that it has yet to be asked for start at this number.
-        let mut next: BTreeMap<_, _> = sources.into_iter().map(|key| (key, u64::MAX)).collect();
+    async fn ask_sources(&mut self, id: CollectionId, Wanted { mut records, sources }: Wanted) -> bool {
+        let start = Progress { before: u64::MAX, spent: Duration::ZERO };
+        let mut open: BTreeMap<_, _> = sources.into_iter().map(|key| (key, start)).collect();
         let mut has_responded = false;
         loop {
             let (now, standing) =
                 (Instant::now(), |key: &PublicKey| self.sources.get(key).copied().unwrap_or_default());
-            next.retain(|key, before| {
-                records.last().is_some_and(|oldest| oldest.number < Some(*before))
+            open.retain(|key, progress| {
+                records.last().is_some_and(|oldest| oldest.number < Some(progress.before))
+                    && progress.spent < PAGE_TIME
                     && standing(key).suspended_until.is_none_or(|until| until <= now)
             });
-            let Some((&key, &before)) = next.iter().min_by_key(|(key, _)| standing(key).cost) else {
+            let Some((&key, &progress)) = open.iter().min_by_key(|(key, _)| standing(key).cost) else {
                 return has_responded;
             };
-            let asked: Vec<_> = records.iter().filter(|record| record.number < Some(before)).collect();
-            let fetched = self.fetch(key, id, &asked).await;
-            let delivered = fetched.as_ref().map_or(0, |(_, contents)| contents.len());
-            let mut standing =
-                Standing { cost: now.elapsed() * 100 / (100 * delivered as u32 + 1), suspended_until: None };
+            let asked: Vec<_> =
+                records.iter().filter(|record| record.number < Some(progress.before)).collect();
+            let (fetched, elapsed) = (self.fetch(key, id, &asked).await, now.elapsed());
+            let (mut spent, mut settled) = (progress.spent + elapsed, Vec::new());
+            open.remove(&key);
             match fetched {
-                Ok((reached, contents)) => {
+                Ok(delivery) => {
                     has_responded = true;
-                    next.insert(key, reached);
-                    let commitments: Vec<_> = contents.iter().map(Checked::commitment).collect();
-                    records.retain(|record| !commitments.contains(&record.commitment));
-                    if !self.store(contents).await {
-                        return false;
-                    }
+                    open.insert(key, Progress { before: delivery.reached, spent });
+                    settled = self.store(delivery).await;
+                    records.retain(|record| {
+                        !settled.contains(&record.commitment) && !self.full.contains_key(&record.writer)
+                    });
                 }
-                Err(error) => {
-                    next.remove(&key);
-                    if let PeerError::Unreachable(Unreachable::Timeout | Unreachable::Invalid) = error {
-                        tracing::warn!(vault = %key, %error, "cannot fetch private records from a member. Trying the others");
-                        standing =
-                            Standing { cost: SUSPENSION, suspended_until: Some(Instant::now() + SUSPENSION) };
-                    }
+                Err(error @ PeerError::Unreachable(Unreachable::Timeout | Unreachable::Invalid)) => {
+                    tracing::warn!(vault = %key, %error, "cannot fetch private records from a member. Trying the others");
+                    spent = SUSPENSION;
                 }
+                Err(_) => {}
             }
-            self.sources.insert(key, standing);
+            let is_useless = settled.is_empty() && spent >= PAGE_TIME;
+            let cost =
+                if is_useless { SUSPENSION * 100 } else { elapsed * 100 / (100 * settled.len() as u32 + 1) };
+            self.sources.insert(
+                key,
+                Standing { cost, suspended_until: is_useless.then(|| Instant::now() + SUSPENSION) },
+            );
         }
     }
 
-    /// Makes one request. Returns the number of the last record that was answered, and the verified contents.
+    /// Makes one request, and verifies the response.
     async fn fetch(
         &self,
         from: PublicKey,
         id: CollectionId,
         asked: &[&Record],
-    ) -> Result<(u64, Vec<Checked>), PeerError> {
+    ) -> Result<Delivery, PeerError> {
         let commitments = List::new(asked.iter().map(|record| record.commitment).collect());
         let request = Request::Fetch(id, commitments.map_err(|_| Unreachable::NotConnected)?);
-        let answers = match self.shared.ask(from, request, RESPONSE_TIMEOUT).await? {
-            Response::Records(answers) if !answers.is_empty() => answers,
+        let (view, answers) = match self.shared.ask(from, request, RESPONSE_TIMEOUT).await? {
+            Response::Records(view, answers) if !answers.is_empty() => (view, answers),
             _ => return Err(self.shared.invalid()),
         };
-        let (mut reached, mut contents) = (0, Vec::new());
+        let mut delivery = Delivery { view, reached: 0, records: Vec::new() };
         for (record, answer) in asked.iter().zip(answers.iter()) {
             let verify = |encoded: &[u8]| {
                 Checked::verify(id, record.writer, record.commitment, encoded)
                     .ok_or_else(|| self.shared.invalid())
             };
-            reached = record.number.unwrap_or(0);
+            delivery.reached = record.number.unwrap_or(0);
             match answer {
                 Fetched::Absent => {}
-                Fetched::Contents(payload) => contents.push(verify(&payload.0)?),
-                Fetched::Large(bytes) => {
-                    contents
-                        .push(verify(&self.shared.fetch_parts(from, id, record.commitment, *bytes).await?)?);
+                Fetched::Contents(time_ms, payload) => delivery.records.push((verify(&payload.0)?, *time_ms)),
+                Fetched::Large(time_ms, bytes) => {
+                    let encoded = self.shared.fetch_parts(from, id, record.commitment, *bytes).await?;
+                    delivery.records.push((verify(&encoded)?, *time_ms));
                     break;
                 }
             }
         }
-        Ok((reached, contents))
+        Ok(delivery)
     }
 
-    /// Stores fetched records. Returns whether the vault is able to go on.
-    async fn store(&mut self, contents: Vec<Checked>) -> bool {
-        if contents.is_empty() {
-            return true;
+    /// Stores fetched records. Returns those that no other source needs to be asked for.
+    async fn store(&mut self, Delivery { view, records, .. }: Delivery) -> Vec<Commitment> {
+        if records.is_empty() {
+            return Vec::new();
         }
-        let restore = move |keeper: &mut crate::keeper::Keeper| -> Result<Vec<_>> {
-            contents.iter().map(|one| keeper.restore(one, false)).collect()
+        let restore = move |keeper: &mut Keeper| -> Result<Vec<_>> {
+            let one = |(contents, time_ms): &(Checked, _)| {
+                Ok((
+                    contents.commitment(),
+                    contents.writer(),
+                    keeper.restore(contents, Source::Vault(&view), *time_ms)?,
+                ))
+            };
+            records.iter().map(one).collect()
         };
-        let Ok(outcomes) = self.shared.write(restore).await else { return false };
-        self.stored += outcomes.iter().filter(|outcome| **outcome == ImportOutcome::Stored).count();
-        true
+        let mut settled = Vec::new();
+        for (commitment, writer, outcome) in self.shared.write(restore).await.unwrap_or_default() {
+            match outcome {
+                ImportOutcome::Behind => continue,
+                ImportOutcome::Stored => self.stored += 1,
+                ImportOutcome::NoSpace => {
+                    self.full.insert(writer, Instant::now() + NO_SPACE_PAUSE);
+                }
+                _ => {}
+            }
+            settled.push(commitment);
+        }
+        settled
     }
 }

@@ -4,7 +4,8 @@ use crate::answer::{Allowances, answer};
 use crate::checked::Checked;
 use crate::error::{Result, VaultError};
 use crate::figures::Figures;
-use crate::protocol::{Request, Response};
+use crate::keeper::{Keeper, Source};
+use crate::protocol::{Request, Response, View};
 use crate::shared::Shared;
 use crate::status::{self, Polled};
 use crate::write;
@@ -13,6 +14,7 @@ use quorate_rpc_types::private::{
     PrivateExportView, PrivateGet, PrivateImport, PrivateImportView, PrivateList, PrivateListView,
     PrivatePut, PrivatePutView, PrivateRecord, PrivateStatus, PrivateStatusView,
 };
+use quorate_types::codec::decode;
 use quorate_types::private::{CONTENTS_BYTES_MAX, Contents};
 use quorate_types::{CollectionId, OrganisationId, PublicKey};
 use std::fmt;
@@ -148,13 +150,15 @@ impl Vault {
         let check = |record: ExportedRecord| {
             let checked =
                 Checked::new(collection, record.writer, &record.fields.into_contents(record.seed.0).ok()?);
-            (checked.commitment() == record.commitment).then_some(checked)
+            let (view, time_ms): (View, _) = decode(&record.origin).ok()?;
+            (checked.commitment() == record.commitment).then_some((checked, view, time_ms))
         };
         let records: Vec<_> = call.records.into_inner().into_iter().map(check).collect();
-        let restore = move |keeper: &mut crate::keeper::Keeper| {
+        let restore = move |keeper: &mut Keeper| {
             keeper.check_known(collection)?;
-            let restore = |record: &Option<_>| {
-                record.as_ref().map_or(Ok(ImportOutcome::Invalid), |one| keeper.restore(one, true))
+            let restore = |record: &Option<_>| match record {
+                Some((contents, view, time_ms)) => keeper.restore(contents, Source::Export(view), *time_ms),
+                None => Ok(ImportOutcome::Invalid),
             };
             records.iter().map(restore).collect()
         };

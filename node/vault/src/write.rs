@@ -3,21 +3,24 @@
 use crate::checked::Checked;
 use crate::directory::{Contact, NO_VAULT};
 use crate::error::{Result, VaultError};
-use crate::keeper::{ErasurePlan, WritePlan};
-use crate::protocol::{INLINE_BYTES_MAX, Offer, PART_BYTES_MAX, Payload, Request, Response};
+use crate::keeper::{ErasurePlan, Keeper, WritePlan};
+use crate::protocol::{INLINE_BYTES_MAX, Offer, PART_BYTES_MAX, Payload, Refusal, Request, Response};
 use crate::shared::{PeerError, RESPONSE_TIMEOUT, Shared};
 use futures::future::join_all;
 use futures::stream::{FuturesUnordered, StreamExt};
 use quorate_rpc_types::private::{PrivateErase, PrivateEraseView, PrivatePut, PrivatePutView, SilentMember};
 use quorate_types::codec::List;
 use quorate_types::private::{StorageClaim, VaultSignature, VaultStatement};
-use quorate_types::{Instruction, OrganisationId, PublicKey};
+use quorate_types::{Instruction, PublicKey};
 use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::sync::oneshot;
+use tokio::time::timeout;
 
 /// The additional time that a member has for each part of a large record that it must fetch.
 const PART_TIME: Duration = Duration::from_millis(2_500);
+/// The time for which a write that has enough receipts waits for one to use in place of an unsettled member's.
+const PREFERENCE_TIME: Duration = Duration::from_millis(250);
 
 /// Stores a record here and in enough other vaults, and returns the step that commits it.
 pub(crate) async fn put(shared: &Shared, call: PrivatePut) -> Result<PrivatePutView> {
@@ -31,7 +34,7 @@ pub(crate) async fn put(shared: &Shared, call: PrivatePut) -> Result<PrivatePutV
 
     // The plan leaves the keeper before the sync, so that all vaults sync at the same time.
     let (planned, plan) = oneshot::channel();
-    let store = move |keeper: &mut crate::keeper::Keeper| {
+    let store = move |keeper: &mut Keeper| {
         let plan = keeper.plan_write(&record, actor, replaces, until_ms)?;
         let claim = plan.claim;
         drop(planned.send(plan));
@@ -42,7 +45,7 @@ pub(crate) async fn put(shared: &Shared, call: PrivatePut) -> Result<PrivatePutV
     let Ok(plan) = plan.await else { return Err(own_receipt.await.err().unwrap_or(VaultError::Stopped)) };
 
     let claim = plan.claim;
-    let offer = Offer { claim, writer, bytes, contents };
+    let offer = Offer { claim, writer, view: plan.view.clone(), bytes, contents };
     let (others, own) = tokio::join!(collect_receipts(shared, &plan, offer), own_receipt);
     let mut receipts = match (others, own?) {
         (Ok(others), own) => others.into_iter().chain([own]).collect::<Vec<_>>(),
@@ -86,31 +89,30 @@ async fn collect_receipts(shared: &Shared, plan: &WritePlan, offer: Offer) -> Re
         }
     }
     silent.remove(&shared.organisation);
-    let mut receipts: BTreeMap<OrganisationId, VaultSignature> = BTreeMap::new();
-    if plan.copies == 1 {
+    let needed = plan.copies.saturating_sub(1);
+    if needed == 0 {
         // Polling sends the offers, whose responses are not needed.
         let _ = futures::poll!(offers.next());
     }
-    while receipts.len() + 1 < plan.copies {
-        match offers.next().await {
-            Some((member, Ok(receipt))) if silent.remove(&member.id).is_some() => {
-                receipts.insert(member.id, receipt);
-            }
-            Some((member, Err(error))) => {
+    let is_unsettled = |receipt: &VaultSignature| plan.unsettled.contains(&receipt.organisation);
+    let mut receipts: Vec<VaultSignature> = Vec::new();
+    while receipts.iter().filter(|receipt| !is_unsettled(receipt)).count() < needed {
+        let wait = if receipts.len() < needed { Duration::MAX } else { PREFERENCE_TIME };
+        match timeout(wait, offers.next()).await {
+            Ok(Some((member, Ok(receipt)))) => receipts.extend(silent.remove(&member.id).map(|_| receipt)),
+            Ok(Some((member, Err(error)))) => {
                 silent.entry(member.id).and_modify(|one| *one = member.silent(error));
             }
-            Some(_) => {}
-            None => {
-                let (stored, needed) = (receipts.len() + 1, plan.copies);
-                return Err(VaultError::TooFewCopies {
-                    stored,
-                    needed,
-                    silent: silent.into_values().collect(),
-                });
-            }
+            Ok(None) | Err(_) => break,
         }
     }
-    Ok(receipts.into_values().collect())
+    if receipts.len() < needed {
+        let (stored, silent) = (receipts.len() + 1, silent.into_values().collect());
+        return Err(VaultError::TooFewCopies { stored, needed: plan.copies, silent });
+    }
+    receipts.sort_by_key(is_unsettled);
+    receipts.truncate(needed);
+    Ok(receipts)
 }
 
 /// Verifies a receipt, because a false one would make the writer's transaction fail.
@@ -160,7 +162,7 @@ async fn tell_vault(shared: &Shared, plan: &ErasurePlan, key: PublicKey) -> Resu
         _ => return Err(shared.invalid()),
     };
     match shared.write(move |keeper| keeper.receive_consent(key, &consent, &signed)).await {
-        Ok(Response::Refused(crate::protocol::Refusal::Invalid)) => Err(shared.invalid()),
+        Ok(Response::Refused(Refusal::Invalid)) => Err(shared.invalid()),
         // The vault's own failures show in the result that is read next.
         _ => Ok(()),
     }

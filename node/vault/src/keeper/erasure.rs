@@ -8,6 +8,7 @@ use crate::store::{Erasure, Record};
 use quorate_rpc_types::private::{PrivateEraseView, RecordState};
 use quorate_types::codec::List;
 use quorate_types::private::{ErasureConsent, VaultSignature, VaultStatement};
+use quorate_types::state::PrivateReader;
 use quorate_types::{CollectionId, Commitment, Instruction, PublicKey};
 use std::collections::BTreeMap;
 
@@ -19,9 +20,16 @@ pub(crate) struct ErasurePlan {
 }
 
 impl Keeper {
+    /// Returns whether the chain lists a record that it has not erased. The vault's own row does not tell, because disaster
+    /// recovery can lose the block that committed or erased a record.
+    fn needs_erasure(&self, id: CollectionId, commitment: Commitment) -> Result<bool> {
+        Ok(self.host.record_entry(id, commitment)?.is_some_and(|entry| !entry.erased))
+    }
+
+    /// Returns the row of a record that was committed on this chain or its predecessor.
     fn committed(&self, id: CollectionId, commitment: Commitment) -> Result<Record> {
         match self.store.record(self.known(id)?.row, commitment)? {
-            Some(record) if record.number.is_some() => Ok(record),
+            Some(record) if record.time_ms.is_some() => Ok(record),
             record => {
                 let state = record.map_or(RecordState::Unknown, |record| self.state_of(&record));
                 Err(VaultError::Record { commitment, state })
@@ -33,11 +41,12 @@ impl Keeper {
     /// copy. The job must be durable.
     pub(crate) fn consent(&self, id: CollectionId, commitment: Commitment) -> Result<Option<ErasurePlan>> {
         let mut record = self.committed(id, commitment)?;
-        if record.erasure == Erasure::Retained {
-            (record.erasure, record.due_ms) = (Erasure::Erased, Some(self.settled_time()));
-            self.store.save(&mut record)?;
-        }
-        if record.erasure == Erasure::Erased {
+        if !self.needs_erasure(id, commitment)? {
+            // The state can be a block ahead, and that block then erases the record.
+            if record.erasure == Erasure::Retained || record.number.is_none() {
+                (record.erasure, record.due_ms) = (Erasure::Erased, Some(self.settled_time()));
+                self.store.save(&mut record)?;
+            }
             return Ok(None);
         }
         let terms = &self.shared(id)?.terms;
@@ -70,7 +79,7 @@ impl Keeper {
             _ if consent.version < terms.version => Refusal::TermsChanged,
             None => Refusal::CatchingUp,
             _ if consent.version > terms.version => Refusal::CatchingUp,
-            Some(record) if record.erasure != Erasure::None => Refusal::Committed,
+            _ if !self.needs_erasure(consent.collection, consent.commitment)? => Refusal::Committed,
             _ if !self.is_valid(consent, signed) => Refusal::Invalid,
             Some(record) => {
                 self.store.save_consent(&record, signed)?;
@@ -103,7 +112,7 @@ impl Keeper {
         let record = self.committed(id, commitment)?;
         let mut signatures = self.consents(id, &record)?;
         let mut view = PrivateEraseView::default();
-        view.erased = record.erasure != Erasure::None;
+        view.erased = !self.needs_erasure(id, commitment)?;
         view.needed = self.known(id)?.terms.erasers;
         view.signers = signatures.iter().map(|signed| signed.organisation).collect();
         if signatures.len() >= view.needed.into() {

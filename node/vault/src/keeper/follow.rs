@@ -5,7 +5,7 @@ use crate::directory::{Collection, Organisation};
 use crate::error::{Result, VaultError};
 use crate::host::Change;
 use crate::store::{Erasure, Record};
-use quorate_types::private::{CollectionEntry, RecordEntry};
+use quorate_types::private::{CollectionEntry, CollectionHead, RecordEntry};
 use quorate_types::state::{AccountStatus, PrivateReader};
 use quorate_types::{CollectionId, Commitment, Height, OrganisationId};
 
@@ -17,7 +17,8 @@ const ROUND_CHANGES: usize = 4_096;
 impl Keeper {
     /// Loads everything that the keeper holds in memory from the store.
     pub(super) fn load(&mut self) -> Result<()> {
-        self.height = self.store.bind(self.directory.own, self.chain)?;
+        (self.height, self.applied_ms) = self.store.bind(self.directory.own, self.chain, self.host.now())?;
+        self.store.prepare_keys()?;
         (self.is_level, self.scan) = (false, None);
         self.comparing.clear();
         self.directory.collections.clear();
@@ -27,10 +28,7 @@ impl Keeper {
             if stored.is_comparing {
                 self.comparing.insert(stored.id, None);
             }
-            self.track(
-                stored.id,
-                Collection::new(stored.row, self.chain, stored.id, stored.entry, stored.is_inherited),
-            )?;
+            self.track(stored.id, Collection::new(stored.row, self.chain, stored.id, &stored.entry))?;
         }
         self.publish_peers();
         Ok(())
@@ -48,7 +46,7 @@ impl Keeper {
         if self.height != Some(self.tip.height) {
             return Ok(self.height < Some(self.tip.height));
         }
-        self.is_level = self.host.is_current();
+        (self.is_level, self.applied_ms) = (self.host.is_current(), self.applied_ms.max(self.tip.time_ms));
         if !self.comparing.is_empty() {
             self.transact(false, Self::compare)?;
         }
@@ -72,7 +70,7 @@ impl Keeper {
         }
         self.publish_peers();
         self.height = Some(scan.height);
-        self.store.set_height(self.height)
+        self.store.set_position(self.height, self.applied_ms)
     }
 
     fn apply_blocks(&mut self, applied: Height) -> Result<()> {
@@ -98,7 +96,7 @@ impl Keeper {
                 changes.iter().any(|one| matches!(one, Change::Terms(..) | Change::Organisation(_)));
             self.transact(changes_access, |keeper| {
                 changes.into_iter().try_for_each(|change| keeper.apply(change))?;
-                keeper.store.set_height(Some(height))
+                keeper.store.set_position(Some(height), keeper.applied_ms)
             })?;
             if changes_access {
                 self.publish_peers();
@@ -114,7 +112,7 @@ impl Keeper {
                 return self.refresh(id);
             }
             Change::Organisation(_) => return Ok(()),
-            Change::Terms(id, entry) => return self.adopt_terms(id, *entry),
+            Change::Terms(id, entry) => return self.adopt_terms(id, &entry),
             Change::Record(id, commitment) => (id, commitment, false),
             Change::Erased(id, commitment) => (id, commitment, true),
         };
@@ -150,9 +148,11 @@ impl Keeper {
             true if is_member || record.slot.is_none() => Erasure::Erased,
             true => Erasure::Retained,
         };
+        if entry.erased {
+            self.store.remove_consents(&record)?;
+        }
         if erasure > record.erasure {
             (record.erasure, record.due_ms) = (erasure, record.slot.map(|_| self.settled_time()));
-            self.store.remove_consents(&record)?;
             if erasure == Erasure::Retained {
                 tracing::warn!(
                     record = %commitment,
@@ -172,20 +172,30 @@ impl Keeper {
     }
 
     fn adopt_current_terms(&mut self, id: CollectionId) -> Result<()> {
-        self.host.collection_entry(id)?.map_or(Ok(()), |entry| self.adopt_terms(id, entry))
+        self.host.collection_entry(id)?.map_or(Ok(()), |entry| self.adopt_terms(id, &entry))
     }
 
-    /// Adopts terms that concern the organisation, unless the vault has seen their version or a later one (P15).
-    fn adopt_terms(&mut self, id: CollectionId, entry: CollectionEntry) -> Result<()> {
+    /// Adopts terms that concern the organisation, unless they cannot follow the ones that the vault has (P15).
+    fn adopt_terms(&mut self, id: CollectionId, entry: &CollectionEntry) -> Result<()> {
         let (own, known) = (self.directory.own, self.directory.collections.get(&id));
         let reads_since = entry.terms.member(own).map(|member| member.since_ms);
-        let is_newer = |known: &Collection| known.is_inherited || entry.terms.version > known.terms.version;
-        if !known.map_or(reads_since.is_some(), is_newer) {
-            return Ok(());
+        match known {
+            None if reads_since.is_none() => return Ok(()),
+            Some(known) if known.is_signed && !known.may_become(self.chain, id, entry, self.applied_ms) => {
+                if entry.terms.version > known.terms.version {
+                    tracing::error!(
+                        collection = %id,
+                        "the node's state has terms that lack a signature or had expired, so the vault ignores them. Honest \
+                         validators do not accept such terms. Compare this node's blocks with those of other members"
+                    );
+                }
+                return Ok(());
+            }
+            _ => {}
         }
         let read_since = known.and_then(|known| known.terms.member(own)).map(|member| member.since_ms);
-        let row = self.store.save_terms(id, &entry)?;
-        self.track(id, Collection::new(row, self.chain, id, entry, false))?;
+        let row = self.store.save_terms(id, entry)?;
+        self.track(id, Collection::new(row, self.chain, id, entry))?;
         if reads_since == read_since { Ok(()) } else { self.start_comparing(id) }
     }
 
@@ -202,18 +212,19 @@ impl Keeper {
     /// Reads an organisation's status and descriptor. A descriptor counts only with a valid signature and a higher serial.
     fn refresh(&mut self, id: OrganisationId) -> Result<()> {
         let mut descriptor = self.store.descriptor(id)?;
+        let mut replaced_ms = self.directory.organisations.get(&id).and_then(|known| known.replaced_ms);
         if let Some(entry) = self.host.vaults_entry(id)?
             && entry.descriptor.organisation == id
             && descriptor.as_ref().is_none_or(|stored| stored.serial < entry.descriptor.serial)
             && entry.descriptor.verify(self.chain, &entry.signature)
         {
             self.store.save_descriptor(&entry.descriptor)?;
-            descriptor = Some(entry.descriptor);
+            replaced_ms = descriptor.replace(entry.descriptor).map(|_| self.host.now());
         }
         let entry = self.host.organisation_entry(id)?;
         let is_active = entry.as_ref().is_some_and(|entry| entry.status == AccountStatus::Active);
         let name = entry.map(|entry| entry.name.to_string()).unwrap_or_default();
-        self.directory.organisations.insert(id, Organisation { name, is_active, descriptor });
+        self.directory.organisations.insert(id, Organisation { name, is_active, descriptor, replaced_ms });
         Ok(())
     }
 
@@ -232,14 +243,21 @@ impl Keeper {
     fn compare(&mut self) -> Result<()> {
         let mut budget = ROUND_CHANGES;
         while budget > 0
-            && let Some((id, next)) = self.comparing.pop_first()
+            && let Some((id, rest)) = self.comparing.pop_first()
         {
             let Some(collection) = self.directory.collections.get(&id) else { continue };
-            let mut next = next.map_or_else(|| self.host.collection_head(id).map(|head| head.last), Ok)?;
+            let mut rest = rest.map_or_else(|| self.host.collection_head(id), Ok)?;
             let mut entries = Vec::new();
-            while next != Commitment::NONE && entries.len() < budget {
-                let entry = self.record_entry(id, next)?;
-                entries.push((std::mem::replace(&mut next, entry.previous), entry));
+            while rest.count > 0 && entries.len() < budget {
+                let entry = self.record_entry(id, rest.last)?;
+                if entry.number != rest.count {
+                    return Err(VaultError::Storage(format!(
+                        "the node's state misnumbers the record {}",
+                        rest.last
+                    )));
+                }
+                entries.push((rest.last, entry));
+                rest = CollectionHead { count: rest.count - 1, last: entry.previous };
             }
             // The terms are read last, so that a removal is seen whenever an erasure after it is.
             let current = self.host.collection_entry(id)?;
@@ -248,11 +266,11 @@ impl Keeper {
                 self.reconcile(collection, *commitment, entry, is_member)?;
             }
             budget = budget.saturating_sub(entries.len().max(1));
-            if next == Commitment::NONE {
+            if rest.count == 0 {
                 self.store.set_comparing(collection.row, false)?;
                 self.signals.wanted.notify_one();
             } else {
-                self.comparing.insert(id, Some(next));
+                self.comparing.insert(id, Some(rest));
             }
         }
         Ok(())

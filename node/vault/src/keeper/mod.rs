@@ -7,14 +7,16 @@ mod erasure;
 mod follow;
 mod reading;
 mod reports;
+mod restoring;
 mod rounds;
 mod storing;
 mod upkeep;
 
 pub(crate) use erasure::ErasurePlan;
 pub(crate) use reports::LocalStatus;
+pub(crate) use restoring::{Source, Wanted};
 pub(crate) use rounds::{Job, Message};
-pub(crate) use storing::{Wanted, WritePlan};
+pub(crate) use storing::WritePlan;
 pub(crate) use upkeep::TICKS_PER_SECOND;
 
 use crate::directory::{Collection, Directory};
@@ -25,8 +27,9 @@ use crate::settings::Settings;
 use crate::store::{Erasure, Record, Store};
 use crate::transport::Peer;
 use quorate_rpc_types::private::RecordState;
+use quorate_types::private::CollectionHead;
 use quorate_types::state::PrivateReader;
-use quorate_types::{ChainId, CollectionId, Commitment, Height, TimestampMs};
+use quorate_types::{ChainId, CollectionId, Height, TimestampMs};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use tokio::sync::{Notify, watch};
@@ -59,13 +62,15 @@ pub(crate) struct Keeper {
     directory: Directory,
     /// The last block that was applied, or `None` until the collections have been searched for.
     height: Option<Height>,
+    /// The time of the latest block that was the tip when the vault had applied it.
+    applied_ms: TimestampMs,
     /// The node's latest block at the start of this round.
     tip: Position,
     /// Whether the vault has applied `tip`, and the node has caught up.
     is_level: bool,
     scan: Option<CollectionScan>,
-    /// The collections whose records are being compared with the state, each with the next record once that has begun.
-    comparing: BTreeMap<CollectionId, Option<Commitment>>,
+    /// The collections whose records are being compared with the state, each with the rest of its list once that has begun.
+    comparing: BTreeMap<CollectionId, Option<CollectionHead>>,
     /// The storage error of the last round. The fields above are loaded again before the next one.
     failure: Option<VaultError>,
     upkeep: upkeep::Schedule,
@@ -85,6 +90,7 @@ impl Keeper {
                 store,
                 signals,
                 height: None,
+                applied_ms: TimestampMs::ZERO,
                 is_level: false,
                 scan: None,
                 comparing: BTreeMap::new(),

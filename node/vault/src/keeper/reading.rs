@@ -9,7 +9,7 @@ use quorate_rpc_types::private::{
     ExportedRecord, Fields, PRIVATE_PAGE_MAX, PendingRecord, PrivateExportView, PrivateGet, PrivateList,
     PrivateListView, PrivateRecord, RecordState, UnexaminedRecord,
 };
-use quorate_types::codec::{List, decode};
+use quorate_types::codec::{Bytes, List, decode, encode};
 use quorate_types::private::{Contents, Member};
 use quorate_types::state::PrivateReader;
 use quorate_types::{CollectionId, Commitment, Digest, PublicKey, TimestampMs};
@@ -21,6 +21,9 @@ const EXAMINED_RECORDS_MAX: u64 = 5_000;
 const EXAMINED_BYTES: u64 = 16 * 1024 * 1024;
 /// The number of stored bytes after which a page returns no further record.
 const PAGE_BYTES: u64 = 1024 * 1024;
+
+/// A record's time, unless it is pending, and its encoded contents.
+type Readable = (Option<TimestampMs>, Zeroizing<Vec<u8>>);
 
 fn unexamined(record: &Record, state: RecordState) -> UnexaminedRecord {
     let mut entry = UnexaminedRecord::default();
@@ -171,11 +174,13 @@ impl Keeper {
 
     pub(crate) fn export(&self, id: CollectionId, after: u64) -> Result<PrivateExportView> {
         let (mut page, mut bytes) = (PrivateExportView::default(), 0);
+        let view = self.directory.view(self.chain, &self.known(id)?.terms);
         let next = self.page(id, after, PRIVATE_PAGE_MAX.into(), |mut record| {
             if let Some(contents) = self.served(&mut record, true)? {
                 let mut exported = ExportedRecord::default();
                 (exported.commitment, exported.writer) = (record.commitment, record.writer);
                 (exported.seed, exported.fields) = (Digest(*contents.seed()), Fields::from(&contents));
+                exported.origin = Bytes::new(encode(&(&view, record.time_ms))).unwrap_or_default();
                 page.records.push(exported);
                 bytes += record.bytes;
             } else if self.state_of(&record) == RecordState::NotFetched {
@@ -193,13 +198,13 @@ impl Keeper {
         members.filter(|member| self.directory.is_active(member.organisation)).copied().collect()
     }
 
-    /// Returns a record's encoded contents if one of `readers` may read them.
+    /// Returns a record's time and encoded contents if one of `readers` may read them.
     fn read_for(
         &self,
         collection: &Collection,
         readers: &[Member],
         commitment: Commitment,
-    ) -> Result<Option<Zeroizing<Vec<u8>>>> {
+    ) -> Result<Option<Readable>> {
         let Some(mut record) = self.store.record(collection.row, commitment)? else { return Ok(None) };
         let may_read = match self.state_of(&record) {
             RecordState::Available => readers.iter().any(|member| Some(member.since_ms) <= record.time_ms),
@@ -209,7 +214,8 @@ impl Keeper {
             }
             _ => false,
         };
-        if may_read { self.read(&mut record) } else { Ok(None) }
+        let encoded = if may_read { self.read(&mut record)? } else { None };
+        Ok(encoded.map(|encoded| (record.time_ms, encoded)))
     }
 
     pub(crate) fn serve(
@@ -225,19 +231,22 @@ impl Keeper {
         }
         let (mut answers, mut room) = (Vec::new(), PART_BYTES_MAX);
         for commitment in commitments {
-            let Some(encoded) = self.read_for(collection, &readers, *commitment)? else {
+            let Some((time_ms, encoded)) = self.read_for(collection, &readers, *commitment)? else {
                 answers.push(Fetched::Absent);
                 continue;
             };
             let Some(payload) = Payload::of(&encoded) else {
-                answers.push(Fetched::Large(u32::try_from(encoded.len()).unwrap_or(u32::MAX)));
+                answers.push(Fetched::Large(time_ms, u32::try_from(encoded.len()).unwrap_or(u32::MAX)));
                 break;
             };
             let Some(left) = room.checked_sub(encoded.len()) else { break };
             room = left;
-            answers.push(Fetched::Contents(payload));
+            answers.push(Fetched::Contents(time_ms, payload));
         }
-        Ok(Response::Records(List::new(answers).unwrap_or_default()))
+        Ok(Response::Records(
+            self.directory.view(self.chain, &collection.terms),
+            List::new(answers).unwrap_or_default(),
+        ))
     }
 
     pub(crate) fn serve_part(
@@ -249,9 +258,9 @@ impl Keeper {
     ) -> Result<Response> {
         let collection = self.shared(id)?;
         let readers = self.readers(collection, from);
-        let encoded =
-            if readers.is_empty() { None } else { self.read_for(collection, &readers, commitment)? };
-        let rest = encoded.as_ref().and_then(|encoded| encoded.get(offset as usize..));
+        let is_valid = !readers.is_empty() && (offset as usize).is_multiple_of(PART_BYTES_MAX);
+        let encoded = if is_valid { self.read_for(collection, &readers, commitment)? } else { None };
+        let rest = encoded.as_ref().and_then(|(_, encoded)| encoded.get(offset as usize..));
         let part = rest.and_then(|rest| Payload::of(&rest[..rest.len().min(PART_BYTES_MAX)]));
         Ok(part.map_or(Response::Refused(Refusal::NotShared), Response::Part))
     }

@@ -1,30 +1,31 @@
-//! The jobs that store records: the organisation's own writes, the members' offers, and repairs (P17, P19, P20).
+//! The jobs that store pending records: the organisation's own writes and the members' offers (P17, P19).
 
 use super::Keeper;
+use super::restoring::Source;
 use crate::checked::Checked;
 use crate::directory::Contact;
 use crate::error::{Result, VaultError};
-use crate::protocol::{FETCH_RECORDS_MAX, Offer, Refusal};
+use crate::protocol::{Offer, Refusal, View};
 use crate::settings::millis;
-use crate::store::{Erasure, Record, charged_bytes};
-use quorate_rpc_types::private::{ImportOutcome, RecordState};
+use crate::store::{Record, charged_bytes};
+use quorate_rpc_types::private::RecordState;
 use quorate_types::private::{StorageClaim, VaultSignature, VaultStatement};
 use quorate_types::{AccountId, CollectionId, Commitment, OrganisationId, PublicKey, TimestampMs};
 
 /// The default time for which storage receipts are valid, in milliseconds.
 const DEFAULT_DEADLINE_MS: u64 = 3_600_000;
+/// The time for which other members' receipts are preferred to those of a member that replaced its descriptor, in
+/// milliseconds.
+const UNSETTLED_MS: u64 = 24 * 3_600_000;
 
 /// The statement that the members must sign for a new record, and the members to ask.
 pub(crate) struct WritePlan {
     pub(crate) claim: StorageClaim,
     pub(crate) copies: usize,
     pub(crate) members: Vec<Contact>,
-}
-
-/// A page of the records that the vault lacks, newest first, and the vaults that may have them.
-pub(crate) struct Wanted {
-    pub(crate) records: Vec<Record>,
-    pub(crate) sources: Vec<PublicKey>,
+    pub(crate) view: View,
+    /// The members that have just replaced their descriptors. Doing that again would invalidate their receipts.
+    pub(crate) unsettled: Vec<OrganisationId>,
 }
 
 impl Keeper {
@@ -57,7 +58,14 @@ impl Keeper {
         self.check_space(own, record.encoded().len(), true)?;
         let (version, commitment) = (terms.version, record.commitment());
         let claim = StorageClaim { collection: id, version, commitment, actor, replaces, until_ms };
-        Ok(WritePlan { claim, copies: terms.copies.into(), members: self.directory.contacts(terms) })
+        let (members, view) = (self.directory.contacts(terms), self.directory.view(self.chain, terms));
+        let is_recent = |replaced_ms: TimestampMs| replaced_ms.0.abs_diff(self.host.now().0) < UNSETTLED_MS;
+        let unsettled = members
+            .iter()
+            .filter(|one| one.known.replaced_ms.is_some_and(is_recent))
+            .map(|one| one.id)
+            .collect();
+        Ok(WritePlan { claim, copies: terms.copies.into(), members, view, unsettled })
     }
 
     /// Accepts a pending record too, because one transaction can commit a record and its replacement.
@@ -81,7 +89,12 @@ impl Keeper {
         (self.tip.time_ms.0..=latest).contains(&until_ms.0)
     }
 
-    fn check_space(&self, writer: OrganisationId, contents_bytes: usize, is_pending: bool) -> Result<()> {
+    pub(super) fn check_space(
+        &self,
+        writer: OrganisationId,
+        contents_bytes: usize,
+        is_pending: bool,
+    ) -> Result<()> {
         let (totals, bytes) = (self.store.totals_of_writer(writer)?, charged_bytes(contents_bytes));
         if totals.bytes.saturating_add(bytes) > self.settings.writer_bytes_max {
             return Err(VaultError::StorageLimit(writer, "writer_bytes_max"));
@@ -139,6 +152,7 @@ impl Keeper {
             Some(record) if record.time_ms.is_some() => Refusal::Committed,
             _ if claim.version > terms.version => Refusal::CatchingUp,
             _ if claim.version < terms.version => Refusal::TermsChanged,
+            _ if !directory.view(self.chain, terms).covers(&offer.view) => Refusal::CatchingUp,
             _ if !self.accepts_deadline(claim.until_ms) => Refusal::Deadline,
             _ => return self.check_space(writer, bytes as usize, true).map(|()| None),
         }))
@@ -154,64 +168,10 @@ impl Keeper {
         match self.check_offer(from, offer)? {
             None => self.hold(&offer.claim, contents).map(Ok),
             // The other members' receipts were enough, and the block was faster than the offer.
-            Some(Refusal::Committed) => self.restore(contents, false).map(|_| Err(Refusal::Committed)),
+            Some(Refusal::Committed) => {
+                self.restore(contents, Source::Vault(&offer.view), None).map(|_| Err(Refusal::Committed))
+            }
             Some(refusal) => Ok(Err(refusal)),
         }
-    }
-
-    /// Stores the contents of a committed record. An operator's import may restore one that the vault would not fetch.
-    pub(crate) fn restore(&self, contents: &Checked, is_import: bool) -> Result<ImportOutcome> {
-        let row = self.known(contents.collection())?.row;
-        let stored = self.store.record(row, contents.commitment())?.filter(|record| record.number.is_some());
-        let Some(mut record) = stored else { return Ok(ImportOutcome::Unknown) };
-        if record.erasure != Erasure::None {
-            return Ok(ImportOutcome::Erased);
-        }
-        if record.is_expired(self.settled_time()) {
-            return Ok(ImportOutcome::Expired);
-        }
-        if self.read(&mut record)?.is_some() {
-            return Ok(ImportOutcome::AlreadyStored);
-        }
-        if !record.wanted && !is_import {
-            return Ok(ImportOutcome::Unknown);
-        }
-        match self.check_space(record.writer, contents.encoded().len(), false) {
-            Err(VaultError::StorageLimit(..) | VaultError::DiskFull) => return Ok(ImportOutcome::NoSpace),
-            checked => checked?,
-        }
-        record.due_ms = record.expiry();
-        self.store.save_with_contents(&mut record, contents)?;
-        self.signals.count(|figures| figures.repaired_total += 1);
-        Ok(ImportOutcome::Stored)
-    }
-
-    /// Fails unless the organisation is or was a member of the collection.
-    pub(crate) fn check_known(&self, id: CollectionId) -> Result<()> {
-        self.known(id).map(drop)
-    }
-
-    /// Returns the shared collections in which the vault lacks records.
-    pub(crate) fn incomplete_collections(&self) -> Result<Vec<CollectionId>> {
-        self.ready()?;
-        let mut incomplete = Vec::new();
-        for id in self.directory.collections.keys() {
-            if let Ok(collection) = self.shared(*id)
-                && !self.store.wanted_before(collection.row, u64::MAX, 1)?.is_empty()
-            {
-                incomplete.push(*id);
-            }
-        }
-        Ok(incomplete)
-    }
-
-    /// Returns the next page of missing records, which have numbers below `before`.
-    pub(crate) fn wanted(&self, id: CollectionId, before: u64) -> Result<Wanted> {
-        let collection = self.shared(id)?;
-        let records = self.store.wanted_before(collection.row, before, FETCH_RECORDS_MAX as u64)?;
-        let members = self.directory.contacts(&collection.terms);
-        let sources =
-            members.iter().flat_map(Contact::keys).filter(|key| *key != self.directory.key).collect();
-        Ok(Wanted { records, sources })
     }
 }

@@ -42,11 +42,14 @@ impl Keeper {
         if is_second_over || self.upkeep.is_deleting {
             self.transact(false, |keeper| {
                 keeper.upkeep.is_deleting = can_delete && keeper.delete_due()?;
-                if is_second_over {
-                    keeper.scrub()?;
-                }
-                keeper.store.set_height(keeper.height)
+                keeper.store.set_position(keeper.height, keeper.applied_ms)
             })?;
+        }
+        // One unreadable page must not keep the vault from serving, exporting and deleting all other records.
+        if is_second_over && let Err(error) = self.transact(false, Self::scrub) {
+            tracing::error!(%error, "the scrub of the vault cannot read some records");
+            self.signals.count(|figures| figures.damaged_total += 1);
+            (self.upkeep.scrub_slot, self.upkeep.scrubbed_ms) = (0, Some(self.host.now()));
         }
         Ok(self.upkeep.is_deleting)
     }

@@ -3,7 +3,7 @@
 use super::records::Record;
 use super::{Store, integer};
 use crate::checked::Checked;
-use crate::error::Result;
+use crate::error::{Result, VaultError};
 use rusqlite::params;
 use zeroize::Zeroizing;
 
@@ -32,9 +32,33 @@ impl Store {
             self.execute("DELETE FROM free_slots WHERE slot = ?", [slot])?;
             return Ok(slot);
         }
-        let last =
-            self.first("SELECT max(slot) FROM contents", [], |row| Ok(row.get::<_, Option<i64>>(0)?))?;
-        Ok(last.flatten().map_or(0, |last| last + 1))
+        Ok(self.last_slot()?.map_or(0, |last| last + 1))
+    }
+
+    fn last_slot(&self) -> Result<Option<i64>> {
+        Ok(self.first("SELECT max(slot) FROM contents", [], |row| Ok(row.get(0)?))?.flatten())
+    }
+
+    /// Checks that the key file belongs to the database, and replaces all unused keys. A transaction that failed may have
+    /// left contents in the database's log under one of those.
+    pub(crate) fn prepare_keys(&self) -> Result<()> {
+        let last_slot = self.last_slot()?;
+        if let Some(slot) = last_slot {
+            let expected: Option<[u8; 32]> =
+                self.first("SELECT id FROM key_file", [], |row| Ok(row.get(0)?))?;
+            if expected.is_none() || self.keys.id(slot)? != expected {
+                let problem = "the file `record-keys` is missing, truncated or from another vault. Restore it together \
+                               with `records.sqlite`";
+                return Err(VaultError::Storage(problem.into()));
+            }
+        } else {
+            self.execute("DELETE FROM key_file", [])?;
+            self.execute("INSERT INTO key_file VALUES (?)", [self.keys.new_id()?])?;
+        }
+        let sql = "SELECT slot FROM free_slots WHERE slot < ?";
+        let free: Vec<i64> = self.all(sql, [last_slot.unwrap_or(0)], |row| Ok(row.get(0)?))?;
+        self.keys.replace(&free)?;
+        self.keys.replace_from(last_slot.map_or(0, |last| last + 1))
     }
 
     /// Returns a record's encoded contents, or `None` if they are absent or damaged.

@@ -1,4 +1,4 @@
-//! The file of record keys. The key of slot n is the 32 bytes at offset 32 n.
+//! The file of record keys. It starts with a random id of 32 bytes, and the key of slot n follows at offset 32 (n + 1).
 
 use crate::error::{Result, VaultError};
 use ring::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
@@ -15,7 +15,7 @@ const GROWTH_BYTES: usize = 64 * 1024;
 pub(super) struct KeyFile(File);
 
 fn offset(slot: i64) -> u64 {
-    slot.cast_unsigned().saturating_mul(KEY_BYTES)
+    slot.cast_unsigned().saturating_add(1).saturating_mul(KEY_BYTES)
 }
 
 fn unusable(_: ring::error::Unspecified) -> VaultError {
@@ -23,18 +23,38 @@ fn unusable(_: ring::error::Unspecified) -> VaultError {
 }
 
 impl KeyFile {
-    /// Opens or creates the file, which must contain the key of `last_slot`.
-    pub(super) fn open(path: &Path, last_slot: Option<i64>) -> Result<Self> {
-        let file =
-            OpenOptions::new().read(true).write(true).create(true).truncate(false).mode(0o600).open(path)?;
-        if last_slot.is_some_and(|slot| file.metadata().is_ok_and(|found| found.len() < offset(slot + 1))) {
-            let problem =
-                "the file `record-keys` is missing or truncated. Restore it together with `records.sqlite`";
-            return Err(VaultError::Storage(problem.into()));
+    /// Opens or creates the file.
+    pub(super) fn open(path: &Path) -> Result<Self> {
+        Ok(Self(
+            OpenOptions::new().read(true).write(true).create(true).truncate(false).mode(0o600).open(path)?,
+        ))
+    }
+
+    /// Returns the file's id, or `None` if the file is too short to contain the key of `last_slot`.
+    pub(super) fn id(&self, last_slot: i64) -> Result<Option<[u8; 32]>> {
+        let mut id = [0; 32];
+        let is_whole = self.0.metadata()?.len() >= offset(last_slot + 1);
+        Ok(is_whole.then(|| self.0.read_exact_at(&mut id, 0).map(|()| id)).transpose()?)
+    }
+
+    /// Gives the file a new id, which is durable after the next sync.
+    pub(super) fn new_id(&self) -> Result<[u8; 32]> {
+        let mut id = [0; 32];
+        getrandom::fill(&mut id)?;
+        self.0.write_all_at(&id, 0)?;
+        Ok(id)
+    }
+
+    /// Overwrites the keys from `first_slot` to the end of the file, and syncs it.
+    pub(super) fn replace_from(&self, first_slot: i64) -> Result<()> {
+        let length = self.0.metadata()?.len();
+        for at in (offset(first_slot)..length).step_by(GROWTH_BYTES) {
+            self.write_random(
+                at,
+                usize::try_from(length - at).map_or(GROWTH_BYTES, |rest| rest.min(GROWTH_BYTES)),
+            )?;
         }
-        // A process that was killed may have left keys that are written but not synced.
-        file.sync_all()?;
-        Ok(Self(file))
+        Ok(self.0.sync_all()?)
     }
 
     fn read(&self, slot: i64) -> Result<Zeroizing<[u8; 32]>> {

@@ -73,8 +73,7 @@ impl Store {
                 )));
             }
         }
-        let last_slot = database.query_row("SELECT max(slot) FROM contents", [], |row| row.get(0))?;
-        let keys = KeyFile::open(&path.join("record-keys"), last_slot)?;
+        let keys = KeyFile::open(&path.join("record-keys"))?;
         let directory = File::open(path)?;
         directory.sync_all()?;
         File::open(path.join(".."))?.sync_all()?;

@@ -4,7 +4,7 @@ use super::{Store, damaged_row, decoded, integer, number};
 use crate::error::{Result, VaultError};
 use quorate_types::codec::encode;
 use quorate_types::private::{CollectionEntry, VaultDescriptor};
-use quorate_types::{ChainId, CollectionId, Height, OrganisationId};
+use quorate_types::{ChainId, CollectionId, Height, OrganisationId, TimestampMs};
 use rusqlite::params;
 
 /// A row of the table `collections`.
@@ -12,58 +12,66 @@ pub(crate) struct StoredCollection {
     pub(crate) row: i64,
     pub(crate) id: CollectionId,
     pub(crate) entry: CollectionEntry,
-    pub(crate) is_inherited: bool,
     pub(crate) is_comparing: bool,
 }
 
-/// After disaster recovery, the successor chain may lack the last blocks of its predecessor. The contents stay, and each
-/// record counts as committed again once the new state confirms it (P14).
-const LEAVE_CHAIN: &str = "DELETE FROM descriptors; DELETE FROM consents;
-    UPDATE collections SET inherited = 1, comparing = 1;
-    UPDATE records SET number = NULL, wanted = 0, claim = NULL;";
+/// The time for which a vault keeps a record that a successor chain lacks, in milliseconds (30 days).
+const ORPHAN_MS: u64 = 30 * 86_400_000;
 
 impl Store {
-    /// Binds the store to an organisation and a chain. Returns the height of the last block that was applied.
-    pub(crate) fn bind(&self, organisation: OrganisationId, chain: ChainId) -> Result<Option<Height>> {
+    /// Binds the store to an organisation and a chain. Returns the last height that was applied, and its saved time.
+    pub(crate) fn bind(
+        &self,
+        organisation: OrganisationId,
+        chain: ChainId,
+        now: TimestampMs,
+    ) -> Result<(Option<Height>, TimestampMs)> {
         let read = |row: &rusqlite::Row<'_>| {
-            Ok((OrganisationId(row.get(0)?), ChainId(row.get(1)?), number(row, 2)?))
+            let position = (number(row, 2)?.map(Height), TimestampMs(number(row, 3)?.unwrap_or(0)));
+            Ok((OrganisationId(row.get(0)?), ChainId(row.get(1)?), position))
         };
-        match self.first("SELECT organisation, chain, height FROM vault", [], read)? {
+        match self.first("SELECT organisation, chain, height, time_ms FROM vault", [], read)? {
             Some((owner, ..)) if owner != organisation => {
                 return Err(VaultError::Storage(format!("it belongs to the organisation {owner}")));
             }
-            Some((_, stored, height)) if stored == chain => return Ok(height.map(Height)),
-            Some(_) => {
-                self.database.execute_batch(LEAVE_CHAIN)?;
-                self.execute("UPDATE vault SET chain = ?, height = NULL", [chain.0])?;
-            }
-            None => self.execute("INSERT INTO vault VALUES (?, ?, NULL)", [organisation.0, chain.0])?,
+            Some((_, stored, position)) if stored == chain => return Ok(position),
+            Some(_) => self.change_chain(chain, now)?,
+            None => self.execute("INSERT INTO vault VALUES (?, ?, NULL, 0)", [organisation.0, chain.0])?,
         }
-        Ok(None)
+        Ok((None, TimestampMs::ZERO))
     }
 
-    pub(crate) fn set_height(&self, height: Option<Height>) -> Result<()> {
-        self.execute(
-            "UPDATE vault SET height = ?1 WHERE height IS NOT ?1",
-            [height.map(|height| integer(height.0))],
-        )
+    /// After disaster recovery, the successor chain may lack the last blocks of its predecessor. Each record therefore counts
+    /// as pending until the new state confirms it (P14).
+    fn change_chain(&self, chain: ChainId, now: TimestampMs) -> Result<()> {
+        self.database.execute_batch(
+            "DELETE FROM descriptors; DELETE FROM consents; UPDATE collections SET comparing = 1;",
+        )?;
+        let sql = "UPDATE records SET number = NULL, wanted = 0, claim = NULL, due_ms = min(coalesce(due_ms, ?1), ?1)";
+        self.execute(sql, [integer(now.0.saturating_add(ORPHAN_MS))])?;
+        self.execute("UPDATE vault SET chain = ?, height = NULL, time_ms = 0", [chain.0])
+    }
+
+    pub(crate) fn set_position(&self, height: Option<Height>, time_ms: TimestampMs) -> Result<()> {
+        let sql = "UPDATE vault SET height = ?1, time_ms = ?2 WHERE height IS NOT ?1 OR time_ms != ?2";
+        self.execute(sql, params![height.map(|height| integer(height.0)), integer(time_ms.0)])
     }
 
     pub(crate) fn collections(&self) -> Result<Vec<StoredCollection>> {
-        self.all("SELECT row, id, entry, inherited, comparing FROM collections", [], |row| {
+        self.all("SELECT row, id, entry, comparing FROM collections", [], |row| {
             Ok(StoredCollection {
                 row: row.get(0)?,
                 id: CollectionId(row.get(1)?),
                 entry: decoded(row, 2)?.ok_or_else(damaged_row)?,
-                is_inherited: row.get(3)?,
-                is_comparing: row.get(4)?,
+                is_comparing: row.get(3)?,
             })
         })
     }
 
     /// Saves new terms, and drops the consent that was given under earlier ones. Returns the collection's row.
     pub(crate) fn save_terms(&self, id: CollectionId, entry: &CollectionEntry) -> Result<i64> {
-        let sql = "INSERT INTO collections VALUES (NULL, ?1, ?2, 0, 0) ON CONFLICT (id) DO UPDATE SET entry = ?2, inherited = 0";
+        let sql =
+            "INSERT INTO collections VALUES (NULL, ?1, ?2, 0) ON CONFLICT (id) DO UPDATE SET entry = ?2";
         self.execute(sql, params![id.0, encode(entry)])?;
         let row = self.first("SELECT row FROM collections WHERE id = ?", [id.0], |row| Ok(row.get(0)?))?;
         let row = row.ok_or_else(damaged_row)?;

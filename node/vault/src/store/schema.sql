@@ -1,14 +1,16 @@
 -- Format 1 of a vault's database. Times are Unix milliseconds, and structures use the canonical binary encoding.
 
 -- One row. `height` is the last block that was applied, or NULL before the collections have been searched for.
-CREATE TABLE vault (organisation BLOB NOT NULL, chain BLOB NOT NULL, height INTEGER);
+-- `time_ms` is the time of that block or an earlier one.
+CREATE TABLE vault (organisation BLOB NOT NULL, chain BLOB NOT NULL, height INTEGER, time_ms INTEGER NOT NULL);
+-- One row, with the random id at the start of the key file that belongs to this database.
+CREATE TABLE key_file (id BLOB NOT NULL);
 
 -- The highest terms and descriptors that the vault has seen. `comparing` is 1 until all records were compared with the state.
 CREATE TABLE collections (
     row INTEGER PRIMARY KEY,
     id BLOB NOT NULL UNIQUE,
     entry BLOB NOT NULL,
-    inherited INTEGER NOT NULL,
     comparing INTEGER NOT NULL
 );
 CREATE TABLE descriptors (organisation BLOB PRIMARY KEY, descriptor BLOB NOT NULL) WITHOUT ROWID;

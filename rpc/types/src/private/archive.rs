@@ -3,7 +3,7 @@
 use super::fields::Fields;
 use super::records::UnexaminedRecord;
 use crate::call::call;
-use quorate_types::codec::List;
+use quorate_types::codec::{Bytes, List};
 use quorate_types::{CollectionId, Commitment, Digest, OrganisationId};
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -64,6 +64,9 @@ pub struct ExportedRecord {
     pub seed: Digest,
     /// The record's fields.
     pub fields: Fields,
+    /// The record's time, terms and descriptor serials as the exporting vault knew them, in hexadecimal. A vault imports the
+    /// record only once it knows at least as much.
+    pub origin: Bytes<1024>,
 }
 
 impl fmt::Debug for ExportedRecord {
@@ -114,4 +117,6 @@ pub enum ImportOutcome {
     Invalid,
     /// The record was not stored, because its writer has reached the vault's storage limit or the disk is nearly full.
     NoSpace,
+    /// The record was not stored, because the node has older terms or descriptors than the exporting vault had.
+    Behind,
 }

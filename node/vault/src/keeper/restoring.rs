@@ -1,0 +1,97 @@
+//! The jobs that find and store the committed records which the vault lacks (P15, P20).
+
+use super::Keeper;
+use crate::checked::Checked;
+use crate::directory::Contact;
+use crate::error::{Result, VaultError};
+use crate::protocol::{FETCH_RECORDS_MAX, View};
+use crate::store::{Erasure, Record};
+use quorate_rpc_types::private::ImportOutcome;
+use quorate_types::{CollectionId, PublicKey, TimestampMs};
+
+/// A page of the records that the vault lacks, newest first, and the vaults that may have them.
+pub(crate) struct Wanted {
+    pub(crate) records: Vec<Record>,
+    pub(crate) sources: Vec<PublicKey>,
+}
+
+/// The origin of a record's contents, with the view that it had.
+#[derive(Clone, Copy)]
+pub(crate) enum Source<'a> {
+    Vault(&'a View),
+    /// An operator's import, which may restore a record that the vault would not fetch.
+    Export(&'a View),
+}
+
+impl Keeper {
+    /// Stores the contents of a committed record. `time_ms` is the record's time as the source knows it.
+    pub(crate) fn restore(
+        &self,
+        contents: &Checked,
+        source: Source<'_>,
+        time_ms: Option<TimestampMs>,
+    ) -> Result<ImportOutcome> {
+        let collection = self.known(contents.collection())?;
+        let stored = self
+            .store
+            .record(collection.row, contents.commitment())?
+            .filter(|record| record.number.is_some());
+        let Some(mut record) = stored else { return Ok(ImportOutcome::Unknown) };
+        if record.erasure != Erasure::None {
+            return Ok(ImportOutcome::Erased);
+        }
+        if record.is_expired(self.settled_time()) {
+            return Ok(ImportOutcome::Expired);
+        }
+        if self.read(&mut record)?.is_some() {
+            return Ok(ImportOutcome::AlreadyStored);
+        }
+        let own = self.directory.view(self.chain, &collection.terms);
+        let is_up_to_date = match source {
+            Source::Vault(_) if !record.wanted => return Ok(ImportOutcome::Unknown),
+            Source::Vault(view) => own.covers(view),
+            Source::Export(view) => own.follows(view),
+        };
+        // A later time would open the record to members whose `since_ms` excludes it.
+        if !is_up_to_date || time_ms.is_some_and(|time_ms| Some(time_ms) < record.time_ms) {
+            return Ok(ImportOutcome::Behind);
+        }
+        match self.check_space(record.writer, contents.encoded().len(), false) {
+            Err(VaultError::StorageLimit(..) | VaultError::DiskFull) => return Ok(ImportOutcome::NoSpace),
+            checked => checked?,
+        }
+        record.due_ms = record.expiry();
+        self.store.save_with_contents(&mut record, contents)?;
+        self.signals.count(|figures| figures.repaired_total += 1);
+        Ok(ImportOutcome::Stored)
+    }
+
+    /// Fails unless the organisation is or was a member of the collection.
+    pub(crate) fn check_known(&self, id: CollectionId) -> Result<()> {
+        self.known(id).map(drop)
+    }
+
+    /// Returns the shared collections in which the vault lacks records.
+    pub(crate) fn incomplete_collections(&self) -> Result<Vec<CollectionId>> {
+        self.ready()?;
+        let mut incomplete = Vec::new();
+        for id in self.directory.collections.keys() {
+            if let Ok(collection) = self.shared(*id)
+                && !self.store.wanted_before(collection.row, u64::MAX, 1)?.is_empty()
+            {
+                incomplete.push(*id);
+            }
+        }
+        Ok(incomplete)
+    }
+
+    /// Returns the next page of missing records, which have numbers below `before`.
+    pub(crate) fn wanted(&self, id: CollectionId, before: u64) -> Result<Wanted> {
+        let collection = self.shared(id)?;
+        let records = self.store.wanted_before(collection.row, before, FETCH_RECORDS_MAX as u64)?;
+        let members = self.directory.contacts(&collection.terms);
+        let sources =
+            members.iter().flat_map(Contact::keys).filter(|key| *key != self.directory.key).collect();
+        Ok(Wanted { records, sources })
+    }
+}
