@@ -13,10 +13,14 @@ pub(crate) fn read_error(rejection: &BytesRejection, body_bytes_max: usize) -> A
     if rejection.status() == StatusCode::PAYLOAD_TOO_LARGE {
         ApiError::BodyTooLarge(body_bytes_max)
     } else {
-        ApiError::BadParameters(
-            "the request body is incomplete, because reading it from the connection failed. Send the \
-             request again"
-                .to_owned(),
-        )
+        incomplete()
     }
+}
+
+/// Returns the error for a body that could not be read to its end.
+pub(crate) fn incomplete() -> ApiError {
+    ApiError::BadParameters(
+        "the request body is incomplete, because reading it from the connection failed. Send the request again"
+            .to_owned(),
+    )
 }

@@ -5,6 +5,7 @@ use crate::config::ServerConfig;
 use crate::connections::{Connection, Held};
 use crate::errors::ApiError;
 use crate::handlers::Api;
+use crate::live_tokens::Grant;
 use crate::openapi::Documents;
 use crate::permission::{Allowed, Scope};
 use crate::route_table::{Calls, Params};
@@ -206,7 +207,7 @@ impl JsonRpc {
                 };
                 return Err(ApiError::UnknownMethod(format!("method {method:?}{there}")));
             };
-            allowed.check(entry.scope)?;
+            entry.authorise(&self.api, allowed)?;
             entry.run(self.api.for_client(client), Params::Text(request.params())).await?
         };
         if answer.get().len() > self.response_bytes_max {
@@ -287,8 +288,8 @@ pub(crate) fn is_batch(text: &str) -> bool {
 
 /// POST to `/`.
 pub(crate) async fn handle(
-    State(json_rpc): State<JsonRpc>,
-    Extension(allowed): Extension<Allowed>,
+    State(mut json_rpc): State<JsonRpc>,
+    Extension(grant): Extension<Grant>,
     Extension(connection): Extension<Arc<Connection>>,
     headers: HeaderMap,
     body: Result<Bytes, BytesRejection>,
@@ -303,6 +304,15 @@ pub(crate) async fn handle(
     let Ok(text) = std::str::from_utf8(&body) else {
         return refuse(&ApiError::Parse);
     };
+    // Only a token that may write private records gets this far with a longer body.
+    #[cfg(feature = "v0_5")]
+    if text.len() > json_rpc.body_bytes_max
+        && !Request::read(text).is_some_and(|call| crate::private_requests::carries_records(&call.method))
+    {
+        return refuse(&ApiError::BodyTooLarge(json_rpc.body_bytes_max));
+    }
+    let allowed = grant.allowed;
+    json_rpc.api = json_rpc.api.granted(&grant);
     if is_batch(text) {
         return match json_rpc.batch(text, allowed, &connection, BTreeMap::new()).await {
             Ok(Some((answers, held))) => {

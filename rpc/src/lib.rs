@@ -14,6 +14,8 @@
 //! | `view.rs` | what the node shows, takes and answers |
 //! | `mempool_access.rs` | the interface to the node's mempool |
 //! | `trace_source.rs` | the interface to the node's tracer |
+//! | `vault_access.rs` | the interface to the node's vault |
+//! | `private_access.rs` `private_requests.rs` `private_params.rs` | the rights, size limits and parsing of private calls |
 //! | `errors/` | every error with its code, reason and HTTP status; the table of them |
 //! | `route_table.rs` | the table of calls: JSON-RPC, REST and `openapi.rs` follow from it |
 //! | `schemas.rs` | rewrites JSON Schemas into the forms that client generators support |
@@ -52,6 +54,12 @@ mod middleware;
 mod openapi;
 mod permission;
 mod previous_chain;
+#[cfg(feature = "v0_5")]
+mod private_access;
+#[cfg(feature = "v0_5")]
+mod private_params;
+#[cfg(feature = "v0_5")]
+mod private_requests;
 mod probes;
 mod rest_transport;
 mod route_table;
@@ -66,6 +74,8 @@ mod tls;
 mod tokens;
 #[cfg(feature = "v0_5")]
 mod trace_source;
+#[cfg(feature = "v0_5")]
+mod vault_access;
 mod view;
 mod websocket;
 
@@ -83,6 +93,8 @@ pub use live_tokens::LiveTokens;
 pub use mempool_access::{AccountQueue, MempoolAccess, MempoolAnswer};
 pub use openapi::{call_table, openapi_document};
 pub use previous_chain::Before;
+#[cfg(feature = "v0_5")]
+pub use private_access::{Collections, PrivateAccess, PrivateRight};
 pub use quorate_rpc_types::node::{InFlightView, PeerSaid};
 pub use quorate_rpc_types::submit::EvidenceView;
 pub use quorate_types::rejection::Rejection;
@@ -92,6 +104,8 @@ pub use tls::{TlsError, TlsFiles};
 pub use tokens::{Token, Tokens};
 #[cfg(feature = "v0_5")]
 pub use trace_source::TraceSource;
+#[cfg(feature = "v0_5")]
+pub use vault_access::{VaultAccess, VaultAnswer};
 #[deprecated = "it is called `Presence`"]
 #[doc(hidden)]
 pub use view::Presence as Heard;

@@ -2,6 +2,8 @@
 
 use crate::errors::ApiError;
 use crate::permission::Allowed;
+#[cfg(feature = "v0_5")]
+use crate::private_access::PrivateGrant;
 use crate::tokens::Tokens;
 use axum::body::Body;
 use axum::http::HeaderValue;
@@ -28,8 +30,14 @@ impl LiveTokens {
 
     /// Authenticates a request by its `Authorization` header.
     pub(crate) fn grant(&self, header: Option<&str>) -> Result<Grant, ApiError> {
-        let allowed = self.0.borrow().allow(header)?;
-        Ok(Grant { allowed, header: header.map(Arc::from), tokens: self.clone() })
+        let tokens = self.0.borrow();
+        Ok(Grant {
+            allowed: tokens.allow(header)?,
+            #[cfg(feature = "v0_5")]
+            private: PrivateGrant { access: tokens.private(header), is_confidential: false },
+            header: header.map(Arc::from),
+            tokens: self.clone(),
+        })
     }
 }
 
@@ -37,6 +45,8 @@ impl LiveTokens {
 #[derive(Clone, Debug)]
 pub(crate) struct Grant {
     pub(crate) allowed: Allowed,
+    #[cfg(feature = "v0_5")]
+    pub(crate) private: PrivateGrant,
     header: Option<Arc<str>>,
     tokens: LiveTokens,
 }
@@ -44,7 +54,13 @@ pub(crate) struct Grant {
 impl Grant {
     /// Waits until the request's token no longer has exactly these permissions.
     pub(crate) async fn withdrawn(self) {
-        let has_changed = |tokens: &Tokens| tokens.allow(self.header.as_deref()) != Ok(self.allowed);
+        let has_changed = |tokens: &Tokens| {
+            #[cfg(feature = "v0_5")]
+            if tokens.private(self.header.as_deref()) != self.private.access {
+                return true;
+            }
+            tokens.allow(self.header.as_deref()) != Ok(self.allowed)
+        };
         // The channel cannot close, because this grant holds a sender.
         let _ = self.tokens.0.subscribe().wait_for(has_changed).await;
     }

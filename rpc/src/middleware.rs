@@ -5,10 +5,14 @@ use crate::connections::{Connection, Held, network};
 use crate::errors::ApiError;
 use crate::live_tokens::{Grant, LiveTokens};
 use crate::permission::Scope;
+#[cfg(feature = "v0_5")]
+use crate::private_access::is_confidential;
+#[cfg(feature = "v0_5")]
+use crate::private_requests::{self, LargeBodies, PRIVATE_BODY_BYTES_MAX, WRITE_TIME};
 use crate::tokens;
 use crate::{json_rpc_transport, probes};
 use axum::body::{HttpBody, to_bytes};
-use axum::extract::{Request, State};
+use axum::extract::{DefaultBodyLimit, Request, State};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Uri, Version, header, request};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
@@ -20,6 +24,7 @@ use std::num::NonZeroU32;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::Semaphore;
+use tokio::time::timeout;
 use tower_http::cors::{AllowOrigin, Any as AnyOf, CorsLayer};
 
 /// Where a connection comes from.
@@ -46,6 +51,10 @@ pub(crate) struct Guard {
     rate: Option<DefaultKeyedRateLimiter<IpAddr>>,
     /// Whether the port serves only JSON-RPC. Its URL path may then be a token, and must never be logged or echoed.
     is_service: bool,
+    #[cfg(feature = "v0_5")]
+    has_tls: bool,
+    #[cfg(feature = "v0_5")]
+    large_bodies: LargeBodies,
 }
 
 /// The names that the server is called by, and the web pages that may use it.
@@ -112,6 +121,10 @@ impl Guard {
             tokens: LiveTokens::new(config.tokens.clone()),
             rate,
             is_service: false,
+            #[cfg(feature = "v0_5")]
+            has_tls: config.tls.is_some(),
+            #[cfg(feature = "v0_5")]
+            large_bodies: LargeBodies::default(),
         }
     }
 
@@ -130,9 +143,43 @@ impl Guard {
 
     /// A body that says it is too long is refused before a byte of it is read; one that does not say is cut
     /// off by the extractors at the same length.
-    fn is_too_long(&self, headers: &HeaderMap) -> bool {
-        let length = text(headers, header::CONTENT_LENGTH).and_then(|text| text.parse::<u64>().ok());
-        length.is_some_and(|length| length > self.body_bytes_max as u64)
+    fn check_length(&self, request: &Request, grant: Option<&Grant>) -> Result<(), ApiError> {
+        let limit = match grant {
+            #[cfg(feature = "v0_5")]
+            Some(grant) if self.may_write_records(request, grant) => self.private_body_bytes_max(),
+            _ => self.body_bytes_max,
+        };
+        match text(request.headers(), header::CONTENT_LENGTH).and_then(|text| text.parse::<u64>().ok()) {
+            Some(length) if length > limit as u64 => Err(ApiError::BodyTooLarge(limit)),
+            _ => Ok(()),
+        }
+    }
+
+    #[cfg(feature = "v0_5")]
+    fn may_write_records(&self, request: &Request, grant: &Grant) -> bool {
+        !self.is_service && private_requests::may_write(&grant.private, request.uri().path())
+    }
+
+    #[cfg(feature = "v0_5")]
+    fn private_body_bytes_max(&self) -> usize {
+        PRIVATE_BODY_BYTES_MAX.max(self.body_bytes_max)
+    }
+
+    /// Runs a request within its limits on size and time.
+    async fn run(&self, mut request: Request, next: Next) -> Result<Response, ApiError> {
+        #[cfg(feature = "v0_5")]
+        if request.extensions().get().is_some_and(|grant| self.may_write_records(&request, grant)) {
+            let run = async {
+                let (limit, body) = (self.private_body_bytes_max(), std::mem::take(request.body_mut()));
+                let (body, _memory) = self.large_bodies.read(body, self.body_bytes_max, limit).await?;
+                *request.body_mut() = body;
+                DefaultBodyLimit::max(limit).apply(&mut request);
+                Ok(next.run(request).await)
+            };
+            return timeout(self.timeout + WRITE_TIME, run).await.unwrap_or(Err(ApiError::Timeout));
+        }
+        DefaultBodyLimit::max(self.body_bytes_max).apply(&mut request);
+        timeout(self.timeout, next.run(request)).await.map_err(|_| ApiError::Timeout)
     }
 
     fn check(&self, request: &Request) -> Result<Grant, ApiError> {
@@ -160,15 +207,20 @@ impl Guard {
         {
             return Err(ApiError::RateLimited);
         }
-        if self.is_too_long(headers) {
-            return Err(ApiError::BodyTooLarge(self.body_bytes_max));
-        }
         let path = request.uri().path();
         let authorization = text(headers, header::AUTHORIZATION);
         // Wallets cannot send headers.
         let in_path = (self.is_service && authorization.is_none() && path != "/")
             .then(|| format!("Bearer {}", path.trim_matches('/')));
-        let grant = self.tokens.grant(authorization.or(in_path.as_deref()))?;
+        let grant = self.tokens.grant(authorization.or(in_path.as_deref()));
+        #[cfg(feature = "v0_5")]
+        let grant = grant.map(|mut grant| {
+            let peer = request.extensions().get().map(|Client(client)| client.ip());
+            grant.private.is_confidential = is_confidential(self.has_tls, peer, headers);
+            grant
+        });
+        self.check_length(request, grant.as_ref().ok())?;
+        let grant = grant?;
         // A password is sent by the browser itself, whichever page has it send a request.
         if let (Some(origin), Some(header)) = (text(headers, header::ORIGIN), authorization)
             && tokens::is_password(header)
@@ -227,10 +279,17 @@ pub(crate) async fn pass(State(guard): State<Arc<Guard>>, mut request: Request, 
     };
     let connection = request.extensions().get::<Arc<Connection>>().cloned();
     let _asking = connection.as_ref().map(Connection::ask);
-    let answer = tokio::time::timeout(guard.timeout, next.run(request)).await;
-    let mut answer = answer.map_or_else(|_| refuse(&ApiError::Timeout), |answer| grant.limit(answer));
     // What says nothing else is of this moment.
-    answer.headers_mut().entry(header::CACHE_CONTROL).or_insert(HeaderValue::from_static("no-cache"));
+    let caching = "no-cache";
+    #[cfg(feature = "v0_5")]
+    let caching = if private_requests::may_return_contents(&grant.private, request.uri().path()) {
+        "no-store"
+    } else {
+        caching
+    };
+    let answer = guard.run(request, next).await;
+    let mut answer = answer.map_or_else(|error| refuse(&error), |answer| grant.limit(answer));
+    answer.headers_mut().entry(header::CACHE_CONTROL).or_insert(HeaderValue::from_static(caching));
     match connection {
         Some(connection) => hold(answer, &connection).await.unwrap_or_else(|error| refuse(&error)),
         None => answer,

@@ -131,6 +131,12 @@ fn operation(entry: &Entry, schemas: &mut Map<String, Value>) -> Value {
                 .insert("KeySignature".to_owned(), std::mem::replace(signatures, reference("KeySignature")));
         }
         schemas.insert(name, request);
+        #[cfg(feature = "v0_5")]
+        if entry.scope == Scope::Private {
+            operation["tags"] = json!(["private"]);
+            operation["security"] = json!([{ "token": [] }]);
+            operation["requestBody"]["description"] = json!("The parameters as a JSON object.");
+        }
     } else {
         let parameter = |(name, schema): (&String, &Value)| {
             let mut schema = schema.clone();
@@ -241,7 +247,7 @@ fn open_api(calls: &Calls, version: &str) -> Value {
     statement_downloads(&mut paths);
     schemas.extend(other_schemas().as_object().cloned().unwrap_or_default());
     let schemas = for_generators(schemas);
-    let required = "An API token. It is required only if the node's operator has enabled tokens.";
+    let required = "An API token. Private calls always need one, and other calls only if the node's operator has enabled tokens.";
     let token = json!({ "type": "http", "scheme": "bearer", "description": required });
     json!({
         "openapi": "3.1.0",

@@ -9,6 +9,9 @@ pub(crate) enum Scope {
     Read,
     /// To hand over transactions.
     Submit,
+    /// To use private data. [`Allowed`] never grants it, and the handler checks the right and the collection.
+    #[cfg(feature = "v0_5")]
+    Private,
 }
 
 /// What a caller may.

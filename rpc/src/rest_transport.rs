@@ -5,6 +5,7 @@ use crate::connections::Connection;
 use crate::errors::ApiError;
 use crate::events;
 use crate::handlers::Api;
+use crate::live_tokens::Grant;
 use crate::openapi::Documents;
 use crate::permission::{Allowed, Scope};
 use crate::route_table::{Calls, Entry, Lasting, Params};
@@ -46,14 +47,14 @@ pub(crate) fn routes(calls: &Calls, documents: Arc<Documents>, body_bytes_max: u
     for entry in calls.entries.values() {
         let called = Arc::clone(entry);
         let answer = async move |State(api): State<Api>,
-                                 Extension(allowed),
+                                 Extension(grant): Extension<Grant>,
                                  connection: Extension<Arc<Connection>>,
                                  path,
                                  query,
                                  headers,
                                  body| {
             let asked = Asked { path, query, headers, body, body_bytes_max };
-            answer(api.for_client(connection.address), &called, allowed, asked).await
+            answer(api.granted(&grant).for_client(connection.address), &called, grant.allowed, asked).await
         };
         // A key may be empty.
         if let Some(unnamed) = entry.path.strip_suffix(NAMED_BY_KEY) {
@@ -74,7 +75,7 @@ struct Asked {
 }
 
 async fn answer(api: Api, entry: &Entry, allowed: Allowed, asked: Asked) -> Result<Response, ApiError> {
-    allowed.check(entry.scope)?;
+    entry.authorise(&api, allowed)?;
     let known = asked.headers.get(header::IF_NONE_MATCH).cloned();
     let query = asked.query.0.as_deref().unwrap_or("");
     let (answer, keep) = if entry.posted {

@@ -20,7 +20,6 @@ use crate::view::{NodeView, Recoveries};
 use crate::websocket::{self, Door};
 use crate::{admin_server, explorer_backend, json_rpc_transport, metrics, probes, rest_transport};
 use axum::Router;
-use axum::extract::DefaultBodyLimit;
 use axum::http::Uri;
 use axum::response::Redirect;
 use axum::routing::get;
@@ -88,6 +87,8 @@ pub struct Server {
     history: Arc<OnceLock<History>>,
     #[cfg(feature = "v0_5")]
     traces: Arc<OnceLock<Box<dyn crate::trace_source::TraceSource>>>,
+    #[cfg(feature = "v0_5")]
+    vault: Arc<OnceLock<Box<dyn crate::vault_access::VaultAccess>>>,
 }
 
 /// Which server.
@@ -179,6 +180,8 @@ impl Server {
         let history = Arc::clone(&api.history);
         #[cfg(feature = "v0_5")]
         let traces = Arc::clone(&api.traces);
+        #[cfg(feature = "v0_5")]
+        let vault = Arc::clone(&api.vault);
         let routes = match kind {
             Kind::Clients(before, _) => {
                 tokio::spawn(recent_activity::follow(api.clone()));
@@ -191,7 +194,6 @@ impl Server {
         let router = routes
             .method_not_allowed_fallback(|| async { ApiError::MethodNotAllowed })
             .with_state(api)
-            .layer(DefaultBodyLimit::max(config.body_bytes_max))
             .layer(axum::middleware::from_fn_with_state(Arc::clone(&guard), middleware::pass))
             .layer(middleware::cors(&guard))
             .layer(CatchPanicLayer::custom(middleware::panicked));
@@ -212,6 +214,8 @@ impl Server {
             history,
             #[cfg(feature = "v0_5")]
             traces,
+            #[cfg(feature = "v0_5")]
+            vault,
         })
     }
 
@@ -243,6 +247,14 @@ impl Server {
     #[must_use]
     pub fn with_traces(self, traces: impl crate::trace_source::TraceSource + 'static) -> Self {
         let _ = self.traces.set(Box::new(traces));
+        self
+    }
+
+    /// Lets the API answer private calls. Without it, they fail with `no_vault`. Only the first call has an effect.
+    #[cfg(feature = "v0_5")]
+    #[must_use]
+    pub fn with_vault(self, vault: impl crate::vault_access::VaultAccess + 'static) -> Self {
+        let _ = self.vault.set(Box::new(vault));
         self
     }
 

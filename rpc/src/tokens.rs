@@ -2,6 +2,8 @@
 
 use crate::errors::ApiError;
 use crate::permission::Allowed;
+#[cfg(feature = "v0_5")]
+use crate::private_access::PrivateAccess;
 use base64::prelude::{BASE64_STANDARD, Engine};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -34,7 +36,13 @@ impl Token {
 
 /// The tokens that a node knows. By default it wants none, and everybody may do everything.
 #[derive(Clone, Debug, Default)]
-pub struct Tokens(Option<Arc<BTreeMap<String, Allowed>>>);
+pub struct Tokens {
+    /// The permissions for public calls by the hash of each token, or `None` if those calls need no token.
+    public: Option<Arc<BTreeMap<String, Allowed>>>,
+    /// The rights to private data by the hash of each token.
+    #[cfg(feature = "v0_5")]
+    private: Arc<BTreeMap<String, Arc<PrivateAccess>>>,
+}
 
 impl Tokens {
     /// Of these; with none, everybody may do everything.
@@ -49,21 +57,45 @@ impl Tokens {
         let one = |token: &Token| {
             (token.blake3.to_ascii_lowercase(), Allowed { read: token.read, submit: token.submit })
         };
-        Self(Some(Arc::new(tokens.iter().map(one).collect())))
+        Self {
+            public: Some(Arc::new(tokens.iter().map(one).collect())),
+            #[cfg(feature = "v0_5")]
+            private: Arc::default(),
+        }
+    }
+
+    /// Gives a token rights to private data. This does not change who may make public calls. If those need a token, `token`
+    /// must also be among the tokens from which this value was created.
+    #[cfg(feature = "v0_5")]
+    #[must_use]
+    pub fn with_private(mut self, token: &Token, access: PrivateAccess) -> Self {
+        Arc::make_mut(&mut self.private).insert(token.blake3.to_ascii_lowercase(), Arc::new(access));
+        self
+    }
+
+    /// Returns the rights to private data of an `Authorization` header. A password has none, because a browser sends it by
+    /// itself.
+    #[cfg(feature = "v0_5")]
+    pub(crate) fn private(&self, header: Option<&str>) -> Option<Arc<PrivateAccess>> {
+        self.private.get(&hash(header.filter(|header| !is_password(header))?)?).cloned()
     }
 
     /// Whether a caller needs one.
     pub(crate) const fn are_wanted(&self) -> bool {
-        self.0.is_some()
+        self.public.is_some()
     }
 
     /// What the `Authorization` header of a request allows. Hashes are compared, so that the time this takes says nothing
     /// of a token.
     pub(crate) fn allow(&self, header: Option<&str>) -> Result<Allowed, ApiError> {
-        let Some(tokens) = &self.0 else { return Ok(Allowed { read: true, submit: true }) };
-        let hash = header.and_then(secret).map(|secret| blake3::hash(secret.as_bytes()).to_hex().to_string());
-        hash.and_then(|hash| tokens.get(&hash).copied()).ok_or(ApiError::Unauthenticated)
+        let Some(tokens) = &self.public else { return Ok(Allowed { read: true, submit: true }) };
+        header.and_then(hash).and_then(|hash| tokens.get(&hash).copied()).ok_or(ApiError::Unauthenticated)
     }
+}
+
+/// Returns the hash of the token in a header.
+fn hash(header: &str) -> Option<String> {
+    secret(header).map(|secret| blake3::hash(secret.as_bytes()).to_hex().to_string())
 }
 
 /// Whether a browser may have sent this header by itself.

@@ -78,11 +78,12 @@ impl Door {
 
 /// `GET /websocket`.
 pub(crate) async fn upgrade(
-    State(door): State<Door>,
+    State(mut door): State<Door>,
     Extension(grant): Extension<Grant>,
     Extension(connection): Extension<Arc<Connection>>,
     upgrade: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
 ) -> Response {
+    door.json_rpc.api = door.json_rpc.api.granted(&grant);
     match upgrade {
         Ok(upgrade) => upgrade
             .max_message_size(door.message_bytes_max)

@@ -4,7 +4,7 @@ use crate::error::ConfigError;
 use quorate_input::FileKind;
 use quorate_platform::ErrorContext;
 use quorate_platform::files;
-use quorate_rpc::{Token, Tokens};
+use quorate_rpc::{Collections, PrivateAccess, Token, Tokens};
 use serde::{Deserialize, Serialize};
 use std::fs::OpenOptions;
 use std::io::Write;
@@ -13,42 +13,68 @@ use std::path::{Path, PathBuf};
 
 /// Most tokens of a node.
 const TOKENS_MAX: usize = 1_024;
+/// Maximum number of collections that one token names.
+const TOKEN_COLLECTIONS_MAX: usize = 256;
 
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct TokenFile {
-    #[serde(default, deserialize_with = "tables")]
-    token: Vec<Token>,
+pub(crate) struct TokenFile {
+    /// Whether public calls need no token. It is set if the file was created for a token with only private rights.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) open: bool,
+    #[serde(default)]
+    pub(crate) token: Vec<TokenEntry>,
 }
 
-/// Reads tokens from tables only. Serde would also fill a token from a list, and so grant rights by position.
-fn tables<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Vec<Token>, D::Error> {
-    #[derive(Deserialize)]
-    #[serde(try_from = "toml::Table")]
-    struct Entry(Token);
-
-    impl TryFrom<toml::Table> for Entry {
-        type Error = toml::de::Error;
-
-        fn try_from(table: toml::Table) -> Result<Self, Self::Error> {
-            table.try_into().map(Self)
-        }
+impl TokenFile {
+    /// Returns whether public calls need no token. Any token with a public permission overrides `open`.
+    pub(crate) fn is_open(&self) -> bool {
+        self.open && self.token.iter().all(|entry| !entry.token.read && !entry.token.submit)
     }
-    Ok(Vec::<Entry>::deserialize(deserializer)?.into_iter().map(|entry| entry.0).collect())
+
+    pub(crate) fn tokens(&self) -> Tokens {
+        let all: Vec<_> = self.token.iter().map(|entry| entry.token.clone()).collect();
+        let public = if self.is_open() { Tokens::default() } else { Tokens::only(&all) };
+        let private = self.token.iter().filter_map(|entry| Some((&entry.token, entry.private.clone()?)));
+        private.fold(public, |tokens, (token, access)| tokens.with_private(token, access))
+    }
+}
+
+/// A token in `tokens.toml`.
+// It is read from a table only. Serde would also fill it from a list, and so grant rights by position.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(try_from = "toml::Table")]
+#[non_exhaustive]
+pub struct TokenEntry {
+    /// The token's name, hash and permissions for public calls.
+    #[serde(flatten)]
+    pub token: Token,
+    /// The token's rights to private data.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub private: Option<PrivateAccess>,
+}
+
+impl TryFrom<toml::Table> for TokenEntry {
+    type Error = toml::de::Error;
+
+    fn try_from(mut table: toml::Table) -> Result<Self, Self::Error> {
+        let private = table.remove("private").map(toml::Value::try_into::<toml::Table>).transpose()?;
+        Ok(Self { private: private.map(toml::Table::try_into).transpose()?, token: table.try_into()? })
+    }
 }
 
 fn path(home: &Path) -> PathBuf {
     home.join("tokens.toml")
 }
 
-/// Loads the API tokens of a node. Without the file, every client is served. If the file has no token, no client is served,
-/// so that removing the last token does not open the API.
+/// Loads the API tokens of a node. Without the file, public calls need no token. If the file has no token and lacks
+/// `open = true`, no client is served, so that removing the last token does not open the API.
 ///
 /// # Errors
 /// Fails if the file cannot be read or is malformed.
 pub fn load(home: &Path) -> Result<Tokens, ConfigError> {
     let Some(file) = file(home)? else { return Ok(Tokens::default()) };
-    if file.token.is_empty() {
+    if file.token.is_empty() && !file.open {
         let path = path(home);
         let path = path.display();
         tracing::warn!(
@@ -56,11 +82,19 @@ pub fn load(home: &Path) -> Result<Tokens, ConfigError> {
              remove the file and restart the node"
         );
     }
-    Ok(Tokens::only(&file.token))
+    Ok(file.tokens())
+}
+
+/// Returns whether the node's public calls need no token.
+///
+/// # Errors
+/// As [`load`].
+pub fn is_open(home: &Path) -> Result<bool, ConfigError> {
+    Ok(file(home)?.is_none_or(|file| file.is_open()))
 }
 
 /// `None`: there is no such file.
-fn file(home: &Path) -> Result<Option<TokenFile>, ConfigError> {
+pub(crate) fn file(home: &Path) -> Result<Option<TokenFile>, ConfigError> {
     let path = path(home);
     let Some(text) = files::read_optional(&path, FileKind::TOKENS)? else { return Ok(None) };
     let message = |error: toml::de::Error| error.to_string().trim_end().to_owned();
@@ -82,8 +116,39 @@ fn secret() -> Result<String, ConfigError> {
 /// # Errors
 /// Fails if the name is in use or the file cannot be written.
 pub fn add(home: &Path, name: &str, read: bool, submit: bool) -> Result<String, ConfigError> {
-    let mut file = file(home)?.unwrap_or_default();
-    if file.token.iter().any(|token| token.name == name) {
+    insert(home, name, read, submit, None)
+}
+
+/// Creates a token with rights to private data, and returns its secret. Without `read` and `submit`, it does not change
+/// whether public calls need a token.
+///
+/// # Errors
+/// Fails if the name is in use, if the token names too many collections, or if the file cannot be written.
+pub fn add_private(
+    home: &Path,
+    name: &str,
+    read: bool,
+    submit: bool,
+    access: PrivateAccess,
+) -> Result<String, ConfigError> {
+    if matches!(&access.collections, Collections::Only(ids) if ids.len() > TOKEN_COLLECTIONS_MAX) {
+        return Err(ConfigError::Invalid(format!(
+            "a token can name at most {TOKEN_COLLECTIONS_MAX} collections. Create several tokens, or name `all`"
+        )));
+    }
+    insert(home, name, read, submit, Some(access))
+}
+
+fn insert(
+    home: &Path,
+    name: &str,
+    read: bool,
+    submit: bool,
+    private: Option<PrivateAccess>,
+) -> Result<String, ConfigError> {
+    let mut file = file(home)?.unwrap_or_else(|| TokenFile { open: true, token: Vec::new() });
+    file.open = file.is_open() && private.is_some() && !read && !submit;
+    if file.token.iter().any(|entry| entry.token.name == name) {
         return Err(ConfigError::Invalid(format!(
             "a token named {name:?} already exists. Choose another name, or revoke it with `quorate token \
              remove`"
@@ -95,7 +160,7 @@ pub fn add(home: &Path, name: &str, read: bool, submit: bool) -> Result<String, 
         )));
     }
     let secret = secret()?;
-    file.token.push(Token::new(name, &secret, read, submit));
+    file.token.push(TokenEntry { token: Token::new(name, &secret, read, submit), private });
     write(home, &file)?;
     Ok(secret)
 }
@@ -106,8 +171,10 @@ pub fn add(home: &Path, name: &str, read: bool, submit: bool) -> Result<String, 
 /// Fails if no token has that name or the file cannot be written.
 pub fn remove(home: &Path, name: &str) -> Result<(), ConfigError> {
     let mut file = file(home)?.unwrap_or_default();
+    // Removing a token must not bring an overridden `open` into force.
+    file.open = file.is_open();
     let before = file.token.len();
-    file.token.retain(|token| token.name != name);
+    file.token.retain(|entry| entry.token.name != name);
     if file.token.len() == before {
         return Err(ConfigError::Invalid(format!(
             "there is no token named {name:?}. `quorate token list` shows the names"
@@ -121,11 +188,25 @@ pub fn remove(home: &Path, name: &str) -> Result<(), ConfigError> {
 /// # Errors
 /// As [`load`].
 pub fn list(home: &Path) -> Result<Vec<Token>, ConfigError> {
+    Ok(entries(home)?.into_iter().map(|entry| entry.token).collect())
+}
+
+/// Returns all tokens with their rights to private data, without their secrets.
+///
+/// # Errors
+/// As [`load`].
+pub fn entries(home: &Path) -> Result<Vec<TokenEntry>, ConfigError> {
     Ok(file(home)?.unwrap_or_default().token)
 }
 
 fn write(home: &Path, file: &TokenFile) -> Result<(), ConfigError> {
     let text = toml::to_string(file).map_err(|error| ConfigError::Invalid(error.to_string()))?;
+    if text.len() > FileKind::TOKENS.bytes_max() {
+        return Err(ConfigError::Invalid(
+            "cannot add the token, because tokens.toml would exceed its size limit. Revoke tokens first"
+                .to_owned(),
+        ));
+    }
     Ok(files::replace(&path(home), text.as_bytes())?)
 }
 
@@ -173,6 +254,17 @@ mod tests {
     }
 
     #[test]
+    fn a_token_names_a_limited_number_of_collections() {
+        let home = tempfile::tempdir().unwrap();
+        let add = |count: usize| {
+            let ids = (0..count).map(|id| format!("{id:064}").parse().unwrap()).collect();
+            let access = PrivateAccess::new(Collections::Only(ids), quorate_rpc::PrivateRight::ALL);
+            add_private(home.path(), &count.to_string(), false, false, access)
+        };
+        assert!(add(TOKEN_COLLECTIONS_MAX).is_ok() && add(TOKEN_COLLECTIONS_MAX + 1).is_err());
+    }
+
+    #[test]
     fn the_operators_token_is_made_once_and_private() {
         let home = tempfile::tempdir().unwrap();
         let secret = admin(home.path()).unwrap();
@@ -185,8 +277,9 @@ mod tests {
     #[test]
     fn a_node_has_so_many_tokens_and_no_more() {
         let home = tempfile::tempdir().unwrap();
-        let token = (1..TOKENS_MAX).map(|i| Token::new(&i.to_string(), "x", true, true)).collect();
-        write(home.path(), &TokenFile { token }).unwrap();
+        let token = (1..TOKENS_MAX).map(|i| Token::new(&i.to_string(), "x", true, true));
+        let token = token.map(|token| TokenEntry { token, private: None }).collect();
+        write(home.path(), &TokenFile { open: false, token }).unwrap();
         add(home.path(), "the last", true, true).unwrap();
         assert!(add(home.path(), "one more", true, true).is_err());
     }

@@ -1,6 +1,7 @@
 //! The settings of `config.toml`, and their precedence below environment variables and command-line options.
 
 use crate::error::ConfigError;
+use crate::vault::VaultTable;
 use quorate_input::FileKind;
 use quorate_platform::ErrorContext;
 use quorate_platform::files::read_optional;
@@ -181,6 +182,18 @@ pub struct ConfigFile {
     ///
     /// Default: `false`.
     pub log_json: Option<bool>,
+    /// The vault, which stores an organisation's private data. Write it as a `[vault]` table at the end of the
+    /// file. A change needs a restart. See `docs/operating/vaults.md`.
+    ///
+    /// `organisation` is the organisation's id, and is the only required key. `listen` is the address on which the
+    /// vault accepts other vaults. `key_file` and `directory` must be outside `data/`, `keys/` and `peers/`.
+    ///
+    /// `deadline_max_ms` limits how far ahead the deadline of a pending record may be. `writer_bytes_max` and
+    /// `pending_bytes_max` limit all stored bytes and the pending bytes of each writing organisation.
+    /// `scrub_pause_ms` is the pause between two integrity checks of all records. The example shows the defaults.
+    ///
+    /// Default: no vault.
+    pub vault: Option<VaultTable>,
 }
 
 impl ConfigFile {
@@ -232,6 +245,7 @@ impl ConfigFile {
             keep_pool: over.keep_pool.or(self.keep_pool),
             log: over.log.or(self.log),
             log_json: over.log_json.or(self.log_json),
+            vault: over.vault.or(self.vault),
         }
     }
 

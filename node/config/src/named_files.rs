@@ -18,7 +18,7 @@ pub(crate) fn clean_copy(clean: Option<&Path>, named: &Path) -> Option<PathBuf> 
 
 impl ConfigFile {
     /// Returns the paths that the settings name, by setting. The files for a remote signer are left out, because a
-    /// supervised node cannot have one.
+    /// supervised node cannot have one. So is the vault key, which must never be copied.
     pub fn named_files(&self) -> BTreeMap<String, Vec<PathBuf>> {
         let one = |path: &Option<PathBuf>| path.clone().map(|path| vec![path]);
         let settings = [
@@ -37,6 +37,7 @@ impl ConfigFile {
     pub fn validate(&self) -> Result<(), ConfigError> {
         self.ledger()?;
         self.keeping()?;
+        self.vault_config(Path::new(""))?;
         configured(self).map(drop)
     }
 }

@@ -8,6 +8,7 @@ use crate::api_tokens;
 use crate::config_file::ConfigFile;
 use crate::error::ConfigError;
 use crate::peers::{PeerConfig, configured};
+use crate::vault::VaultTable;
 use crate::webhooks;
 use quorate_rpc::Tokens;
 use quorate_webhooks::Target;
@@ -77,20 +78,63 @@ impl WatchedFile {
 pub struct TokenWatcher {
     folder: PathBuf,
     file: WatchedFile,
+    /// Whether public calls have needed no token since the start.
+    is_open: bool,
 }
 
 impl TokenWatcher {
     /// Starts watching. Call it before the tokens are first loaded, so that no change is missed.
     pub(crate) fn new(folder: &Path) -> Self {
-        Self { folder: folder.to_owned(), file: WatchedFile::new(folder.join("tokens.toml")) }
+        let file = WatchedFile::new(folder.join("tokens.toml"));
+        Self { folder: folder.to_owned(), file, is_open: api_tokens::is_open(folder).unwrap_or(false) }
     }
 
     /// Looks at the file, and returns the tokens if they are to replace the current ones.
     pub fn poll(&mut self) -> Option<Tokens> {
         let advice = "To revoke all tokens, write `token = []`. To serve every client, remove the file and restart the node";
-        let tokens = self.file.poll(advice, || api_tokens::list(&self.folder))?;
-        tracing::info!(tokens = tokens.len(), "reloaded the API tokens");
-        Some(Tokens::only(&tokens))
+        let mut file = self.file.poll(advice, || Ok(api_tokens::file(&self.folder)?.unwrap_or_default()))?;
+        if file.is_open() && !self.is_open {
+            tracing::warn!(
+                "tokens.toml has `open = true`, but public calls need a token until the node is restarted"
+            );
+        }
+        self.is_open &= file.is_open();
+        file.open = self.is_open;
+        tracing::info!(tokens = file.token.len(), "reloaded the API tokens");
+        Some(file.tokens())
+    }
+}
+
+/// A watcher of the `[vault]` table in `config.toml`, which cannot be reloaded.
+#[derive(Clone, Debug)]
+pub struct VaultWatcher {
+    folder: PathBuf,
+    seen: Version,
+    table: Option<VaultTable>,
+}
+
+impl VaultWatcher {
+    pub(crate) fn new(folder: &Path) -> Self {
+        let seen = version(&folder.join("config.toml"));
+        Self {
+            folder: folder.to_owned(),
+            seen,
+            table: ConfigFile::load(folder).ok().and_then(|file| file.vault),
+        }
+    }
+
+    /// Looks at the file, and logs that a restart is needed if the table has changed.
+    pub fn poll(&mut self) {
+        let now = version(&self.folder.join("config.toml"));
+        if std::mem::replace(&mut self.seen, now) != now
+            && let Ok(file) = ConfigFile::load(&self.folder)
+            && file.vault != self.table
+        {
+            tracing::warn!(
+                "the [vault] settings in config.toml have changed. Restart the node to apply them"
+            );
+            self.table = file.vault;
+        }
     }
 }
 

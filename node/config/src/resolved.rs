@@ -5,9 +5,10 @@ use crate::config_file::ConfigFile;
 use crate::error::ConfigError;
 use crate::home::load_genesis;
 use crate::peers::{PeerConfig, configured};
-use crate::reload::{PeerWatcher, TokenWatcher, WebhookWatcher};
+use crate::reload::{PeerWatcher, TokenWatcher, VaultWatcher, WebhookWatcher};
 use crate::retention::{DISK_RESERVE_BYTES, Retention};
 use crate::supervisor_notice::Notice;
+use crate::vault::VaultConfig;
 use crate::webhooks;
 use quorate_genesis::{Genesis, OwnKeys, member};
 use quorate_ledger::{GenesisState, LedgerOptions};
@@ -71,6 +72,10 @@ pub struct NodeConfig {
     pub webhooks: Vec<Target>,
     /// Reloads the webhook targets while the node runs.
     pub webhook_watcher: WebhookWatcher,
+    /// The vault for private data, if the node has one.
+    pub vault: Option<VaultConfig>,
+    /// Reports changes of the `[vault]` table while the node runs.
+    pub vault_watcher: VaultWatcher,
 }
 
 impl NodeConfig {
@@ -139,6 +144,8 @@ impl NodeConfig {
             token_watcher,
             webhook_watcher: WebhookWatcher::new(clean.unwrap_or(home)),
             webhooks: webhooks::load(clean.unwrap_or(home))?,
+            vault: settings.vault_config(home)?,
+            vault_watcher: VaultWatcher::new(clean.unwrap_or(home)),
             genesis_json: json.into(),
             signer,
             trust: told.into_iter().chain(settings.trust).max_by_key(|pin| pin.epoch),
@@ -149,6 +156,23 @@ impl NodeConfig {
             p2p_listen: settings.p2p_listen.unwrap_or(P2P_LISTEN),
             genesis,
         })
+    }
+}
+
+impl ConfigFile {
+    /// Validates the `[vault]` table against the other settings of the node in `home`.
+    ///
+    /// # Errors
+    /// Fails if the vault's port is taken, or if a limit is 0.
+    pub fn vault_config(&self, home: &Path) -> Result<Option<VaultConfig>, ConfigError> {
+        let others = [
+            ("rpc_listen", Some(self.rpc_listen())),
+            ("p2p_listen", Some(self.p2p_listen.unwrap_or(P2P_LISTEN))),
+            ("admin_listen", self.admin_listen),
+            ("probe_listen", self.probe_listen),
+            ("ethereum_listen", self.ethereum_listen),
+        ];
+        self.vault.as_ref().map(|vault| vault.resolve(home, &others)).transpose()
     }
 }
 

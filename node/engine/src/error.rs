@@ -32,6 +32,9 @@ pub enum EngineError {
     /// The peer-to-peer network could not start.
     #[error(transparent)]
     Network(#[from] quorate_p2p::Error),
+    /// The vault for private data could not start.
+    #[error(transparent)]
+    Vault(#[from] quorate_vault::VaultError),
     /// The node's keys are incomplete.
     #[error("{0}")]
     Invalid(String),

@@ -57,6 +57,7 @@ mod sync;
 mod telemetry;
 #[cfg(test)]
 mod test_support;
+mod vault;
 
 pub use block_stream::{BlockStream, Subscription};
 pub use error::EngineError;

@@ -35,7 +35,8 @@ pub(crate) enum BackupCommand {
     /// Write a backup of the ledger, even while the node runs.
     ///
     /// The backup is one gzip stream with the newest state snapshot, its proofs and the blocks after it. It
-    /// contains no keys and no older blocks. To save older blocks, use `quorate ledger export`.
+    /// contains no keys, no older blocks and no private records. To save older blocks, use `quorate ledger
+    /// export`. To save a vault's records, use `quorate private export`.
     #[command(visible_alias = "save")]
     Create {
         /// The node directory.
@@ -106,7 +107,7 @@ pub(crate) fn run(command: &BackupCommand, output: Output) -> Result<(), CliErro
     };
     let Backup { base, tip, timestamp_ms, epoch } = backup;
     let blocks = tip.0 - base.map_or(0, |base| base.height.0);
-    let text = table(&[
+    let mut rows = vec![
         ("backup", path.display().to_string()),
         (
             "snapshot",
@@ -116,8 +117,9 @@ pub(crate) fn run(command: &BackupCommand, output: Output) -> Result<(), CliErro
             ),
         ),
         ("blocks", format!("{blocks}, up to height {tip} of {}, in epoch {epoch}", timestamp_ms.utc())),
-        last,
-    ]);
+    ];
+    rows.extend(vault_note(command).map(|note| ("vault", note.to_owned())).into_iter().chain([last]));
+    let text = table(&rows);
     if matches!(command, BackupCommand::Create { .. }) && is_piped(path) {
         output.progress(text.trim_end());
         return Ok(());
@@ -127,6 +129,20 @@ pub(crate) fn run(command: &BackupCommand, output: Output) -> Result<(), CliErro
         "timestamp_ms": timestamp_ms, "epoch": epoch,
     });
     Ok(output.answer(&text, &json)?)
+}
+
+/// Returns what the command means for the node's vault, if the node has one.
+fn vault_note(command: &BackupCommand) -> Option<&'static str> {
+    let (home, note) = match command {
+        BackupCommand::Create { home, .. } => {
+            (home, "not included. Save its records with `quorate private export`")
+        }
+        BackupCommand::Restore { home, .. } => {
+            (home, "not restored. It fetches missing records from the other members' vaults")
+        }
+        BackupCommand::Verify { .. } => return None,
+    };
+    ConfigFile::load(home).ok()?.vault.map(|_| note)
 }
 
 /// Returns the next step after a restore, which depends on the keys in the node directory.

@@ -165,6 +165,8 @@ pub(crate) struct NodeArgs {
 const LEDGER_FILES_MAX: usize = 96;
 /// A peer that comes back connects before its old connection is gone.
 const CONNECTIONS_PER_PEER: usize = 2;
+/// The number of other vaults for whose connections a node with a vault keeps files free.
+const VAULT_PEERS: usize = 32;
 /// Connections of clients, however few files there are.
 const CLIENTS_MIN: usize = 16;
 
@@ -248,8 +250,13 @@ pub(crate) fn run(args: NodeArgs) -> Result<(), CliError> {
     let settings = ConfigFile::load(&configured_in)?.overridden_by(flags(args));
     let (log, _written) = Log::start(&settings)?;
     let mut config = NodeConfig::load(&home, clean.as_deref(), &settings)?;
+    // Opening the ledger can take long, so a missing key is reported first. A supervised node runs without its vault.
+    if let Some(vault) = config.vault.as_ref().filter(|_| clean.is_none()) {
+        vault.load_key()?;
+    }
     config.peer_watcher.take_if(|_| has_peer_option);
-    let share = clients_share(files, config.genesis.members().len() + config.configured.len());
+    let vaults = if config.vault.is_some() { VAULT_PEERS } else { 0 };
+    let share = clients_share(files, config.genesis.members().len() + config.configured.len() + vaults);
     let share = if config.ethereum.is_some() { share / 2 } else { share };
     for server in std::iter::once(&mut config.rpc).chain(&mut config.ethereum) {
         server.connections_max = server.connections_max.min(share);

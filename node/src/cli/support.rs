@@ -33,8 +33,8 @@ const CALLS: [&str; 5] = ["status", "sync", "recovery", "net_info", "consensus_s
 /// Collect diagnostic information in one file for a bug report.
 ///
 /// The bundle contains version information, redacted settings, the end of the log, the metrics and the output
-/// of `quorate why`. The command reads no keys, API tokens, webhook settings or ledger data. It leaves out
-/// anything that is unavailable, so it also works when the node is down.
+/// of `quorate why`. The command reads no keys, API tokens, webhook settings, ledger data or private records.
+/// It leaves out anything that is unavailable, so it also works when the node is down.
 ///
 /// The bundle names peers and their addresses, so review it before you share it.
 #[derive(Debug, Args)]

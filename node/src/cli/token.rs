@@ -2,8 +2,9 @@
 
 use crate::error::CliError;
 use clap::{Args, Subcommand};
-use quorate_config::api_tokens;
+use quorate_config::api_tokens::{self, TokenEntry};
 use quorate_platform::output::Output;
+use quorate_rpc::{Collections, PrivateAccess, PrivateRight};
 use serde_json::json;
 use std::path::PathBuf;
 
@@ -11,9 +12,12 @@ use std::path::PathBuf;
 pub(crate) enum TokenCommand {
     /// Create an API token and print its secret once.
     ///
-    /// From then on, the node rejects clients without a token. A running node applies the change within a
-    /// second. Under a supervisor, also run `quorate supervise --accept tokens`.
-    #[command(visible_alias = "create")]
+    /// Once a token has --read or --submit, the node rejects clients without a token. A token that has only
+    /// --private rights leaves an open API open. Private calls always need a token.
+    ///
+    /// A running node applies the change within a second. Under a supervisor, also run `quorate supervise
+    /// --accept tokens`.
+    #[command(visible_aliases = ["create", "new"])]
     Add {
         /// A name for the token, such as the name of the application that uses it.
         name: String,
@@ -23,6 +27,13 @@ pub(crate) enum TokenCommand {
         /// Allow the token to submit transactions.
         #[arg(long)]
         submit: bool,
+        /// Give the token these rights to private data: `read` (also search, disclose, export and status), `write`
+        /// (also import) and `erase`.
+        #[arg(long, value_name = "RIGHT", value_delimiter = ',', requires = "collection")]
+        private: Vec<PrivateRight>,
+        /// The ids of the collections to which the private rights apply, or `all` for every present and future one.
+        #[arg(long, value_name = "ID", value_delimiter = ',', requires = "private")]
+        collection: Vec<String>,
         #[command(flatten)]
         home: Home,
     },
@@ -51,20 +62,47 @@ pub(crate) struct Home {
     home: PathBuf,
 }
 
+/// Returns a note on what a new token with private rights means for public calls.
+const fn public_effect(was_open: bool, has_public_permission: bool) -> Option<&'static str> {
+    match (was_open, has_public_permission) {
+        (true, true) => Some(
+            "the node now requires a token for all calls, including the explorer and /metrics, because this token has \
+             --read or --submit",
+        ),
+        (true, false) => {
+            Some("the node's public calls stay open to everyone. Only private calls need this token")
+        }
+        (false, false) => Some(
+            "this token allows only private calls. To also read the chain and commit records with it, create it with \
+             --read --submit",
+        ),
+        (false, true) => None,
+    }
+}
+
 pub(crate) fn run(command: &TokenCommand, output: Output) -> Result<(), CliError> {
     match command {
-        TokenCommand::Add { name, read, submit, home } => {
-            if !read && !submit {
+        TokenCommand::Add { name, read, submit, private, collection, home } => {
+            if !read && !submit && private.is_empty() {
                 return Err(CliError::Usage(
-                    "the token needs a permission. Pass --read, --submit or both".to_owned(),
+                    "the token needs a permission. Pass --read, --submit or both, or --private with --collection".to_owned(),
                 ));
             }
-            let secret = api_tokens::add(&home.home, name, *read, *submit)?;
+            let secret = if private.is_empty() {
+                api_tokens::add(&home.home, name, *read, *submit)?
+            } else {
+                let collections = Collections::try_from(collection.clone()).map_err(CliError::Usage)?;
+                let access = PrivateAccess::new(collections, private.iter().copied());
+                let was_open = api_tokens::is_open(&home.home)?;
+                let secret = api_tokens::add_private(&home.home, name, *read, *submit, access)?;
+                public_effect(was_open, *read || *submit).into_iter().for_each(|note| output.progress(note));
+                secret
+            };
             Ok(output.answer(&secret, &json!({ "name": name, "token": secret }))?)
         }
         TokenCommand::Remove { name, home } => {
             api_tokens::remove(&home.home, name)?;
-            if api_tokens::list(&home.home)?.is_empty() {
+            if api_tokens::list(&home.home)?.is_empty() && !api_tokens::is_open(&home.home)? {
                 output.progress(
                     "that was the last token, so the node now rejects every client. To serve all clients, remove tokens.toml \
                      and restart the node",
@@ -73,10 +111,11 @@ pub(crate) fn run(command: &TokenCommand, output: Output) -> Result<(), CliError
             Ok(output.answer("removed", &json!({ "removed": name }))?)
         }
         TokenCommand::List { home } => {
-            let all = api_tokens::list(&home.home)?;
-            let line = |token: &quorate_rpc::Token| {
+            let all = api_tokens::entries(&home.home)?;
+            let line = |TokenEntry { token, private, .. }: &TokenEntry| {
                 let may = [(token.read, "read"), (token.submit, "submit")];
-                let may: Vec<_> = may.into_iter().filter(|(may, _)| *may).map(|(_, what)| what).collect();
+                let may = may.into_iter().filter(|(may, _)| *may).map(|(_, what)| what.to_owned());
+                let may: Vec<_> = may.chain(private.as_ref().map(ToString::to_string)).collect();
                 format!("{}  {}", token.name, may.join(", "))
             };
             let text = all.iter().map(line).collect::<Vec<_>>().join("\n");

@@ -1,7 +1,7 @@
 //! Removes anything from the node's directory that could block a clean start or let an intruder back in.
 
 use crate::error::SupervisorError;
-use quorate_config::{newcomers_folder, webhooks};
+use quorate_config::{ConfigFile, newcomers_folder, webhooks};
 use quorate_genesis::{HotKeys, KeyFile, KeyKind, SecretFile, member};
 use quorate_ledger::LedgerError;
 use quorate_platform::ErrorContext;
@@ -17,7 +17,10 @@ const LEVELS: usize = 6;
 /// Cleans up the node's directory, and returns the findings. `clean` is the directory of the clean copies.
 pub(crate) fn tidy(home: &Path, clean: &Path) -> Result<Vec<String>, SupervisorError> {
     let mut trapped = false;
-    for path in ["keys", "data", "peers", "card.json", "admin.token"].map(|name| home.join(name)) {
+    // The vault's records and key stay, because nothing could replace them. The vault checks its records itself.
+    let vault = ConfigFile::load(clean)?.vault.map(|vault| vault.directory_path(home));
+    let own = ["keys", "data", "peers", "card.json", "admin.token"].map(|name| home.join(name));
+    for path in own.into_iter().chain(vault) {
         trapped |= clear_traps(&path, LEVELS).map_err(SupervisorError::file("clean up", &path))?;
     }
     let mut cards = listed(&newcomers_folder(home));
@@ -195,6 +198,21 @@ mod tests {
         std::os::unix::fs::symlink(home.path().join("keys"), &index).unwrap();
         tidy(home.path(), home.path()).unwrap();
         assert!(!index.is_symlink() && !listed(&home.path().join("keys")).is_empty());
+    }
+
+    #[test]
+    fn the_vault_keeps_its_key_and_records_and_loses_planted_pipes() {
+        let home = tempfile::tempdir().unwrap();
+        let path = |name: &str| home.path().join(name);
+        HotKeys::make(home.path()).unwrap();
+        fs::write(path("config.toml"), format!("[vault]\norganisation = '{:064}'", 1)).unwrap();
+        fs::create_dir(path("vault")).unwrap();
+        let kept = ["vault.key", "vault/records.sqlite"].map(path);
+        kept.iter().for_each(|file| fs::write(file, "kept").unwrap());
+        mkfifoat(CWD, path("vault/record-keys"), Mode::RUSR).unwrap();
+        assert!(tidy(home.path(), home.path()).unwrap().concat().contains("special files"));
+        assert!(!path("vault/record-keys").exists());
+        assert!(kept.iter().all(|file| fs::read(file).unwrap() == b"kept"));
     }
 
     #[test]

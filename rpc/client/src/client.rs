@@ -151,8 +151,13 @@ impl Client {
     pub fn call<T: DeserializeOwned>(&self, method: &str, params: &Value) -> Result<T, ClientError> {
         let request = json!({ "jsonrpc": "2.0", "id": 1, "method": method, "params": params });
         let (status, body) = self.read(self.authorised(self.agent.post(&self.url)).send_json(&request))?;
-        let answer: Answer<T> =
-            serde_json::from_slice(&body).map_err(|error| self.not_a_node(status, error.to_string()))?;
+        let answer: Answer<T> = serde_json::from_slice(&body).map_err(|error| {
+            // Serde's messages repeat the input, which may be the contents of a private record.
+            let is_private = method.starts_with("private_") && error.is_data();
+            let what =
+                if is_private { "the response has an unexpected form".to_owned() } else { error.to_string() };
+            self.not_a_node(status, what)
+        })?;
         match (answer.result, answer.error) {
             (_, Some(error)) => Err(error.into()),
             (Some(result), None) => Ok(result),

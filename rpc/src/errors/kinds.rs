@@ -58,6 +58,36 @@ pub enum ErrorKind {
     WrongEvmChain,
     #[cfg(feature = "v0_5")]
     BadGasLimit,
+    #[cfg(feature = "v0_5")]
+    TlsRequired,
+    #[cfg(feature = "v0_5")]
+    NoVault,
+    #[cfg(feature = "v0_5")]
+    VaultCatchingUp,
+    #[cfg(feature = "v0_5")]
+    VaultFailed,
+    #[cfg(feature = "v0_5")]
+    VaultFull,
+    #[cfg(feature = "v0_5")]
+    KeyNotPublished,
+    #[cfg(feature = "v0_5")]
+    UnknownCollection,
+    #[cfg(feature = "v0_5")]
+    NotMember,
+    #[cfg(feature = "v0_5")]
+    NotWriter,
+    #[cfg(feature = "v0_5")]
+    OrganisationFrozen,
+    #[cfg(feature = "v0_5")]
+    TermsNotSigned,
+    #[cfg(feature = "v0_5")]
+    RecordTooLarge,
+    #[cfg(feature = "v0_5")]
+    RecordUnavailable,
+    #[cfg(feature = "v0_5")]
+    RecordReplaced,
+    #[cfg(feature = "v0_5")]
+    TooFewCopies,
 }
 
 /// What the table says of a kind.
@@ -81,7 +111,7 @@ const fn row(
 
 impl ErrorKind {
     /// All of them, in the order of the table.
-    pub const ALL: [Self; if cfg!(feature = "v0_5") { 48 } else { 45 }] = [
+    pub const ALL: [Self; if cfg!(feature = "v0_5") { 63 } else { 45 }] = [
         Self::ParseError,
         Self::InvalidRequest,
         Self::UnknownMethod,
@@ -133,9 +163,40 @@ impl ErrorKind {
         Self::WrongEvmChain,
         #[cfg(feature = "v0_5")]
         Self::BadGasLimit,
+        #[cfg(feature = "v0_5")]
+        Self::TlsRequired,
+        #[cfg(feature = "v0_5")]
+        Self::NoVault,
+        #[cfg(feature = "v0_5")]
+        Self::VaultCatchingUp,
+        #[cfg(feature = "v0_5")]
+        Self::VaultFailed,
+        #[cfg(feature = "v0_5")]
+        Self::VaultFull,
+        #[cfg(feature = "v0_5")]
+        Self::KeyNotPublished,
+        #[cfg(feature = "v0_5")]
+        Self::UnknownCollection,
+        #[cfg(feature = "v0_5")]
+        Self::NotMember,
+        #[cfg(feature = "v0_5")]
+        Self::NotWriter,
+        #[cfg(feature = "v0_5")]
+        Self::OrganisationFrozen,
+        #[cfg(feature = "v0_5")]
+        Self::TermsNotSigned,
+        #[cfg(feature = "v0_5")]
+        Self::RecordTooLarge,
+        #[cfg(feature = "v0_5")]
+        Self::RecordUnavailable,
+        #[cfg(feature = "v0_5")]
+        Self::RecordReplaced,
+        #[cfg(feature = "v0_5")]
+        Self::TooFewCopies,
     ];
 
     #[rustfmt::skip]
+    #[allow(clippy::too_many_lines, reason = "it is a table with one line for each kind")]
     const fn row(self) -> Row {
         use StatusCode as S;
         match self {
@@ -160,7 +221,7 @@ impl ErrorKind {
             Self::NotProvable => row(1014, S::CONFLICT, "not_provable", "", "No proof exists before the first block, so submit a transaction first or omit `prove`."),
             Self::NotAValidator => row(1015, S::CONFLICT, "not_a_validator", "", "The node is not a voting validator, so request the attestation from another node."),
             Self::Unauthenticated => row(1016, S::UNAUTHORIZED, "unauthenticated", "", "The request lacks a valid API token in the header `Authorization: Bearer TOKEN`."),
-            Self::Forbidden => row(1017, S::FORBIDDEN, "forbidden", "", "The API token lacks the read or submit permission that the request needs."),
+            Self::Forbidden => row(1017, S::FORBIDDEN, "forbidden", "", "The API token lacks the permission, private right or collection that the request needs."),
             Self::HostRefused => row(1018, S::FORBIDDEN, "host_refused", "", "The name in the `Host` header is not listed in the node's `rpc_hosts`."),
             Self::OriginRefused => row(1019, S::FORBIDDEN, "origin_refused", "", "The requesting web page's origin is not listed in `rpc_origins`, or it used Basic authentication across origins."),
             Self::RateLimited => row(1020, S::TOO_MANY_REQUESTS, "rate_limited", "retry_after", "The client's IP address exceeded the rate limit, so retry after `retry_after` seconds."),
@@ -190,6 +251,36 @@ impl ErrorKind {
             Self::WrongEvmChain => row(2021, S::UNPROCESSABLE_ENTITY, "wrong_evm_chain", "expected, found", "The Ethereum transaction was signed for the EVM chain id `found`, but the chain has `expected`."),
             #[cfg(feature = "v0_5")]
             Self::BadGasLimit => row(2022, S::UNPROCESSABLE_ENTITY, "bad_gas_limit", "min_gas, work, max_work", "The gas limit is below `min_gas`, or it reserves `work` units and a block holds only `max_work`."),
+            #[cfg(feature = "v0_5")]
+            Self::TlsRequired => row(3001, S::FORBIDDEN, "tls_required", "", "A private call came without TLS from another machine, or through a proxy that does not report `https`."),
+            #[cfg(feature = "v0_5")]
+            Self::NoVault => row(3002, S::NOT_IMPLEMENTED, "no_vault", "", "The node has no vault, so send private calls to your organisation's node that has one."),
+            #[cfg(feature = "v0_5")]
+            Self::VaultCatchingUp => row(3003, S::SERVICE_UNAVAILABLE, "vault_catching_up", "retry_after", "The vault serves nothing until its node has caught up with the chain, so retry after `retry_after` seconds."),
+            #[cfg(feature = "v0_5")]
+            Self::VaultFailed => row(3004, S::INTERNAL_SERVER_ERROR, "vault_failed", "", "The vault has not started, has stopped or cannot use its storage, and the message gives the cause."),
+            #[cfg(feature = "v0_5")]
+            Self::VaultFull => row(3005, S::INSUFFICIENT_STORAGE, "vault_full", "limit, organisation", "The vault's disk, or the share of the writing `organisation`, has reached the setting that `limit` names."),
+            #[cfg(feature = "v0_5")]
+            Self::KeyNotPublished => row(3006, S::CONFLICT, "key_not_published", "key", "The vault's `key` is not in its organisation's vault descriptor."),
+            #[cfg(feature = "v0_5")]
+            Self::UnknownCollection => row(3007, S::NOT_FOUND, "unknown_collection", "collection", "The collection does not exist."),
+            #[cfg(feature = "v0_5")]
+            Self::NotMember => row(3008, S::FORBIDDEN, "not_member", "collection", "The vault's organisation is not a member of the collection."),
+            #[cfg(feature = "v0_5")]
+            Self::NotWriter => row(3009, S::FORBIDDEN, "not_writer", "collection", "The vault's organisation may read the collection, but not write to it."),
+            #[cfg(feature = "v0_5")]
+            Self::OrganisationFrozen => row(3010, S::FORBIDDEN, "organisation_frozen", "", "The vault's organisation is frozen or closed, so it cannot write records."),
+            #[cfg(feature = "v0_5")]
+            Self::TermsNotSigned => row(3011, S::CONFLICT, "terms_not_signed", "collection", "The collection's terms are not signed for this chain, as after disaster recovery."),
+            #[cfg(feature = "v0_5")]
+            Self::RecordTooLarge => row(3012, S::PAYLOAD_TOO_LARGE, "record_too_large", "bytes, max_bytes", "The encoded fields of the private record exceed `max_bytes`."),
+            #[cfg(feature = "v0_5")]
+            Self::RecordUnavailable => row(3013, S::CONFLICT, "record_unavailable", "commitment, state", "The private record's `state`, such as `erased` or `pending`, does not allow the request."),
+            #[cfg(feature = "v0_5")]
+            Self::RecordReplaced => row(3014, S::CONFLICT, "record_replaced", "commitment", "The private record to be replaced already has a successor."),
+            #[cfg(feature = "v0_5")]
+            Self::TooFewCopies => row(3015, S::SERVICE_UNAVAILABLE, "too_few_copies", "stored, needed, silent", "Only `stored` of the `needed` members stored the private record, and `silent` lists the others with the reason."),
         }
     }
 

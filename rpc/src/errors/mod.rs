@@ -179,6 +179,18 @@ pub enum ApiError {
         /// What is known of it.
         known: Fate,
     },
+    /// A private call failed. [`ApiError::private`] creates this variant.
+    #[cfg(feature = "v0_5")]
+    #[error("{message}")]
+    #[non_exhaustive]
+    Private {
+        /// The kind of the failure.
+        kind: ErrorKind,
+        /// The description for people.
+        message: String,
+        /// The fields that the response's `data` has in addition to `reason`.
+        data: Box<Value>,
+    },
 }
 
 /// What is known of a transaction that was not committed in time.
@@ -211,6 +223,13 @@ impl Fate {
 }
 
 impl ApiError {
+    /// Creates the error of a private call. Neither `message` nor the object `data` may contain a record's fields.
+    #[cfg(feature = "v0_5")]
+    #[must_use]
+    pub fn private(kind: ErrorKind, message: impl Into<String>, data: Value) -> Self {
+        Self::Private { kind, message: message.into(), data: Box::new(data) }
+    }
+
     /// Its kind.
     #[must_use]
     pub const fn kind(&self) -> ErrorKind {
@@ -243,6 +262,8 @@ impl ApiError {
             Self::OriginRefused(_) => ErrorKind::OriginRefused,
             Self::RateLimited => ErrorKind::RateLimited,
             Self::TooManySubscriptions(_) => ErrorKind::TooManySubscriptions,
+            #[cfg(feature = "v0_5")]
+            Self::Private { kind, .. } => *kind,
         }
     }
 
@@ -273,6 +294,8 @@ impl ApiError {
                 json!({ "id": id, "height": height, "index": index })
             }
             Self::CommitTimeout { id, known } => known.data(*id),
+            #[cfg(feature = "v0_5")]
+            Self::Private { data, .. } => Value::clone(data),
             _ => Value::Null,
         };
         let mut data = Map::from_iter([("reason".to_owned(), json!(self.kind().reason()))]);
@@ -395,6 +418,9 @@ impl ApiError {
             {
                 response.headers_mut().append(header::WWW_AUTHENTICATE, HeaderValue::from_static(way));
             }
+        } else if self.kind() == ErrorKind::Unauthenticated {
+            // Private calls accept no passwords.
+            response.headers_mut().insert(header::WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
         }
         response
     }

@@ -39,7 +39,12 @@ const fn max_behind() -> u64 {
 
 impl Api {
     pub(crate) fn health(&self) -> Health {
-        self.view.health_with(&self.diagnosis())
+        let health = self.view.health_with(&self.diagnosis());
+        #[cfg(feature = "v0_5")]
+        if let Some(vault) = self.vault.get() {
+            return Health { notes: [health.notes, vault.notes()].concat(), ..health };
+        }
+        health
     }
 
     pub(crate) fn diagnosis(&self) -> crate::Diagnosis {

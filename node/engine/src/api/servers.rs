@@ -10,6 +10,7 @@ use quorate_history::{Follower, Options};
 use quorate_ledger::Reader;
 use quorate_platform::ErrorContext;
 use quorate_rpc::{Diagnosis, MoreMetrics, NodeView, Recoveries, Server as RpcServer};
+use quorate_vault::RunningVault;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use tokio::runtime::Handle;
@@ -23,14 +24,18 @@ pub(crate) struct Servers {
     /// The servers stop when this is dropped.
     stop: watch::Sender<()>,
     index: Follower,
+    vault: Option<RunningVault>,
 }
 
 impl Servers {
-    /// Stops the servers and waits for their open requests. Returns the task that saves the index.
+    /// Stops the servers, waits for their open requests, and then stops the vault. Returns the task that saves the index.
     pub(crate) async fn stop(self) -> tokio::task::JoinHandle<()> {
         drop(self.stop);
         for task in self.tasks {
             let _ = task.await;
+        }
+        if let Some(vault) = self.vault {
+            vault.stop().await;
         }
         tokio::task::spawn_blocking(move || drop(self.index))
     }
@@ -70,6 +75,7 @@ pub(crate) async fn start(
     let (stop, stopped) = watch::channel(());
     let ended = |error: tokio::task::JoinError| EngineError::Stopped(error.to_string());
     let metrics = add_ethereum_metrics(&mut view);
+    let (vault, vault_access) = crate::vault::start(config, &mut view, clients).await?;
     let before = config.genesis.predecessor().map(|old| {
         let history = config.home.join("genesis.history");
         quorate_rpc::Before::new(old.name.to_string(), last_block(old), old.is_complete(), history)
@@ -80,10 +86,18 @@ pub(crate) async fn start(
     let genesis_time = config.genesis.timestamp_ms();
     let tracer = Tracer::start(view.reader.clone(), Some(index.history()), genesis_time, &metrics);
     let tracer = tracer.map_err(EngineError::system("cannot start the threads for traces"))?;
-    let server = server.with_history(index.history()).with_traces(tracer.clone());
+    let mut server = server.with_history(index.history()).with_traces(tracer.clone());
+    if let Some(vault) = vault_access {
+        server = server.with_vault(vault);
+    }
     let rpc_address = server.local_addr();
     tracing::info!(rpc = %rpc_address, "listening for clients");
-    clients.spawn(super::token_reload::start(config.token_watcher.clone(), server.tokens(), stopped.clone()));
+    clients.spawn(super::token_reload::start(
+        config.token_watcher.clone(),
+        config.vault_watcher.clone(),
+        server.tokens(),
+        stopped.clone(),
+    ));
     let tokens = server.tokens();
     let mut servers = vec![server];
     if let Some(settings) = config.ethereum.clone() {
@@ -110,5 +124,5 @@ pub(crate) async fn start(
         let stop = async move { while stopped.changed().await.is_ok() {} };
         clients.spawn(fatal.task("rpc", server.run(stop)))
     };
-    Ok(Servers { rpc_address, tasks: servers.into_iter().map(run).collect(), stop, index })
+    Ok(Servers { rpc_address, tasks: servers.into_iter().map(run).collect(), stop, index, vault })
 }

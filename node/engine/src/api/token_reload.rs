@@ -1,6 +1,6 @@
-//! Applies changes of `tokens.toml` to the running API server.
+//! Applies changes of `tokens.toml` to the running API server, and reports changes of `[vault]`, which need a restart.
 
-use quorate_config::TokenWatcher;
+use quorate_config::{TokenWatcher, VaultWatcher};
 use quorate_rpc::LiveTokens;
 use std::time::Duration;
 use tokio::sync::watch;
@@ -13,10 +13,12 @@ const LOOK_EVERY: Duration = Duration::from_millis(250);
 /// the sender of `stopped` is dropped.
 pub(super) fn start(
     mut watcher: TokenWatcher,
+    mut vault: VaultWatcher,
     tokens: LiveTokens,
     mut stopped: watch::Receiver<()>,
 ) -> impl Future<Output = ()> {
     let mut look = move || {
+        vault.poll();
         if let Some(new) = watcher.poll() {
             tokens.replace(new);
         }

@@ -41,10 +41,13 @@ pub(crate) fn start(
 
 /// Returns the statuses that were received recently enough to count.
 pub(crate) fn recent(neighbours: &Neighbours) -> impl Iterator<Item = (NetworkKey, &PeerSaid)> {
-    let now = crate::runtime::clock::now();
+    neighbours.iter().filter(|(_, said)| is_recent(said)).map(|(peer, said)| (*peer, said))
+}
+
+/// Returns whether a status was received recently enough to count.
+pub(crate) fn is_recent(said: &PeerSaid) -> bool {
     // After the clock was set back, old statuses seem to come from the future.
-    let recent = neighbours.iter().filter(move |(_, said)| now.0.abs_diff(said.at_ms.0) <= SILENT_AFTER_MS);
-    recent.map(|(peer, said)| (*peer, said))
+    crate::runtime::clock::now().0.abs_diff(said.at_ms.0) <= SILENT_AFTER_MS
 }
 
 /// The height that an honest validator has come to: the (f+1)-th highest word of those that are there now. `None` when fewer

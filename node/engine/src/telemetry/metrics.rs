@@ -466,7 +466,7 @@ mod tests {
         metrics.incoming(Outcome::Taken, 3);
         metrics.proposal(Arrived::Filled);
         metrics.consumer_lag.get_or_create(&OfConsumer { consumer: "indexer".to_owned() }).set(0);
-        let text = metrics.text(None);
+        let text = metrics.text(None) + &crate::vault::metrics::text(&quorate_vault::Figures::default(), 0);
         assert!(text.contains("quorate_incoming_transactions_total{outcome=\"Taken\"} 3"), "{text}");
         let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reference/metrics.md");
         let document = std::fs::read_to_string(path).unwrap();

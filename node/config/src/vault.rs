@@ -1,0 +1,212 @@
+//! The `[vault]` table of `config.toml`, which makes a node store an organisation's private data.
+
+use crate::error::ConfigError;
+use quorate_genesis::{KeyFile, KeyKind};
+use quorate_types::OrganisationId;
+use quorate_types::crypto::SecretKey;
+use serde::Deserialize;
+use std::net::{Ipv4Addr, SocketAddr};
+use std::path::{Component, Path, PathBuf};
+use std::time::Duration;
+
+/// The kind of a vault's key file. Like a node's network key, the key authenticates connections.
+pub const KEY_KIND: KeyKind = KeyKind::Network;
+/// The default name of the vault's key file in the node directory.
+pub const KEY_FILE: &str = "vault.key";
+/// The default name of the vault's directory in the node directory.
+pub const DIRECTORY: &str = "vault";
+/// The default port on which a vault accepts other vaults.
+pub const PORT: u16 = 26700;
+
+/// The entries of the node directory that backups copy, or that repairs and the supervisor delete from.
+const NODE_DIRECTORIES: [&str; 3] = ["data", "keys", "peers"];
+
+/// The settings of the `[vault]` table. Relative paths start at the node directory.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct VaultTable {
+    /// The organisation whose records the vault stores.
+    pub organisation: OrganisationId,
+    /// The address on which the vault accepts other vaults.
+    pub listen: Option<SocketAddr>,
+    /// The file with the vault key.
+    pub key_file: Option<PathBuf>,
+    /// The directory of the vault's records.
+    pub directory: Option<PathBuf>,
+    /// How far ahead the deadline of a pending record may be, in milliseconds.
+    pub deadline_max_ms: Option<u64>,
+    /// Maximum bytes stored for each writing organisation.
+    pub writer_bytes_max: Option<u64>,
+    /// Maximum bytes of pending records for each writing organisation.
+    pub pending_bytes_max: Option<u64>,
+    /// The pause between two integrity checks of all records, in milliseconds.
+    pub scrub_pause_ms: Option<u64>,
+}
+
+/// The validated settings of a vault, with the defaults filled in.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct VaultConfig {
+    /// The organisation whose records the vault stores.
+    pub organisation: OrganisationId,
+    /// The address on which the vault accepts other vaults.
+    pub listen: SocketAddr,
+    /// The file with the vault key.
+    pub key_file: PathBuf,
+    /// The directory of the vault's records.
+    pub directory: PathBuf,
+    /// How far ahead the deadline of a pending record may be.
+    pub deadline_max: Duration,
+    /// Maximum bytes stored for each writing organisation.
+    pub writer_bytes_max: u64,
+    /// Maximum bytes of pending records for each writing organisation.
+    pub pending_bytes_max: u64,
+    /// The pause between two integrity checks of all records.
+    pub scrub_pause: Duration,
+    home: PathBuf,
+}
+
+impl VaultTable {
+    /// Returns the address on which the vault listens, or its default.
+    pub fn listen(&self) -> SocketAddr {
+        self.listen.unwrap_or((Ipv4Addr::UNSPECIFIED, PORT).into())
+    }
+
+    /// Returns the path of the key file for the node directory `home`.
+    pub fn key_path(&self, home: &Path) -> PathBuf {
+        home.join(self.key_file.as_deref().unwrap_or(KEY_FILE.as_ref()))
+    }
+
+    /// Returns the path of the vault's directory for the node directory `home`.
+    pub fn directory_path(&self, home: &Path) -> PathBuf {
+        home.join(self.directory.as_deref().unwrap_or(DIRECTORY.as_ref()))
+    }
+
+    /// Validates the settings without reading any file. `others` has the node's other listening addresses, each with the name of its setting.
+    pub(crate) fn resolve(
+        &self,
+        home: &Path,
+        others: &[(&str, Option<SocketAddr>)],
+    ) -> Result<VaultConfig, ConfigError> {
+        let listen = self.listen();
+        if let Some((name, _)) =
+            others.iter().find(|(_, other)| other.is_some_and(|other| clash(listen, other)))
+        {
+            return Err(invalid(format_args!(
+                "`listen` has the port {}, which `{name}` also uses. A vault needs its own port",
+                listen.port()
+            )));
+        }
+        let positive = |name: &str, value: Option<u64>, default: u64| match value {
+            Some(0) => Err(invalid(format_args!("`{name}` must be at least 1. Its default is {default}"))),
+            value => Ok(value.unwrap_or(default)),
+        };
+        Ok(VaultConfig {
+            organisation: self.organisation,
+            listen,
+            key_file: self.key_path(home),
+            directory: self.directory_path(home),
+            home: home.to_owned(),
+            deadline_max: Duration::from_millis(positive(
+                "deadline_max_ms",
+                self.deadline_max_ms,
+                604_800_000,
+            )?),
+            writer_bytes_max: positive("writer_bytes_max", self.writer_bytes_max, 16 << 30)?,
+            pending_bytes_max: positive("pending_bytes_max", self.pending_bytes_max, 1 << 30)?,
+            scrub_pause: Duration::from_millis(positive("scrub_pause_ms", self.scrub_pause_ms, 21_600_000)?),
+        })
+    }
+}
+
+impl VaultConfig {
+    /// Checks where the vault's files are, and reads the vault key.
+    ///
+    /// # Errors
+    /// Fails if a path overlaps with the node's own files, or if the key file is missing, readable by other users or
+    /// of another kind.
+    pub fn load_key(&self) -> Result<SecretKey, ConfigError> {
+        check_place("key_file", &self.key_file, &self.home)?;
+        check_place("directory", &self.directory, &self.home)?;
+        // Opening a named pipe would block.
+        if self.key_file.try_exists().is_ok() && !self.key_file.is_file() {
+            return Err(invalid(format_args!(
+                "there is no key file at {}. Create it with `quorate private key new`, or correct `key_file`",
+                self.key_file.display()
+            )));
+        }
+        Ok(KeyFile::load(&self.key_file, KEY_KIND)?.into_secret())
+    }
+}
+
+fn invalid(problem: std::fmt::Arguments<'_>) -> ConfigError {
+    ConfigError::Invalid(format!("[vault] in config.toml: {problem}"))
+}
+
+/// Returns whether two listeners would need the same port.
+fn clash(one: SocketAddr, other: SocketAddr) -> bool {
+    let overlap = one.ip() == other.ip() || one.ip().is_unspecified() || other.ip().is_unspecified();
+    overlap && one.port() == other.port() && one.port() != 0
+}
+
+/// Rejects a path that overlaps with the node's own files (P21).
+fn check_place(setting: &str, path: &Path, home: &Path) -> Result<(), ConfigError> {
+    let path = resolved(path);
+    for name in NODE_DIRECTORIES {
+        let taken = resolved(&home.join(name));
+        if path.starts_with(&taken) || taken.starts_with(&path) {
+            return Err(invalid(format_args!(
+                "`{setting}` is {}, which overlaps with the node's {name}/ directory. Backups copy the node's files and \
+                 repairs delete them, so the vault needs a separate place. The defaults are {DIRECTORY}/ and {KEY_FILE} \
+                 in the node directory",
+                path.display()
+            )));
+        }
+    }
+    Ok(())
+}
+
+/// Returns an absolute path without `..` and symbolic links. Its last components need not exist.
+fn resolved(path: &Path) -> PathBuf {
+    let mut resolved = PathBuf::new();
+    for component in std::path::absolute(path).as_deref().unwrap_or(path).components() {
+        if component == Component::ParentDir {
+            resolved.pop();
+        } else {
+            resolved.push(component);
+            resolved = resolved.canonicalize().unwrap_or(resolved);
+        }
+    }
+    resolved
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn p21_a_vault_needs_its_own_place_and_port() {
+        let home = tempfile::tempdir().unwrap();
+        std::fs::create_dir(home.path().join("data")).unwrap();
+        std::os::unix::fs::symlink("data", home.path().join("link")).unwrap();
+        let resolve = |more: &str| {
+            let table: VaultTable = toml::from_str(&format!("organisation = '{:064}'\n{more}", 1)).unwrap();
+            let others = [("rpc_listen", "127.0.0.1:26600".parse().ok()), ("admin_listen", None)];
+            table.resolve(home.path(), &others).map_err(|error| error.to_string())
+        };
+        let load = |more: &str| resolve(more)?.load_key().map(drop).map_err(|error| error.to_string());
+        assert!(load("").unwrap_err().contains("quorate private key new"));
+        KeyFile::generate(KEY_KIND).write_new(&home.path().join(KEY_FILE)).unwrap();
+        assert_eq!(resolve("").unwrap().directory, home.path().join("vault"));
+        for good in ["directory = 'data/../data-private'", "listen = '127.0.0.2:26600'"] {
+            assert_eq!(load(good), Ok(()), "{good}");
+        }
+        for inside in ["data", "data/vault", "new/../data/vault", "link/vault", ".", ".."] {
+            assert!(load(&format!("directory = '{inside}'")).unwrap_err().contains("data/"), "{inside}");
+        }
+        assert!(load("key_file = 'keys/vault.json'").unwrap_err().contains("keys/"));
+        assert!(load("listen = '0.0.0.0:26600'").unwrap_err().contains("rpc_listen"));
+        assert!(load("writer_bytes_max = 0").unwrap_err().contains("writer_bytes_max"));
+    }
+}

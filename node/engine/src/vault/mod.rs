@@ -1,0 +1,87 @@
+//! Runs the node's vault for private data, and connects it to the ledger, the API and the metrics.
+//!
+//! The vault's tasks are not among the node's fatal tasks, so a failure of a running vault never stops the node.
+
+mod access;
+mod catch_up;
+pub(crate) mod metrics;
+mod notes;
+
+use crate::error::EngineError;
+pub(crate) use access::NodeVault;
+use catch_up::CatchUp;
+use quorate_config::NodeConfig;
+use quorate_config::vault::VaultConfig;
+use quorate_rpc::{MoreMetrics, NodeView};
+use quorate_types::state::StateReader;
+use quorate_vault::{LedgerHost, RunningVault, Settings, VaultError};
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Instant;
+use tokio::runtime::Handle;
+
+/// Starts the vault on the runtime `clients` if the node has one, and makes `/metrics` include it. Returns the vault's owner
+/// and the handle for the API.
+///
+/// A supervised node continues if its vault cannot start. An intruder could otherwise defeat every recovery by damaging one
+/// of the vault's files.
+pub(crate) async fn start(
+    config: &Arc<NodeConfig>,
+    view: &mut NodeView,
+    clients: &Handle,
+) -> Result<(Option<RunningVault>, Option<NodeVault>), EngineError> {
+    let Some(vault) = &config.vault else { return Ok((None, None)) };
+    let running = match open(config, vault, view, clients).await {
+        Err(error) if config.clean.is_some() => {
+            tracing::error!(%error, "the node runs without its vault. Remove the cause, and restart the node");
+            Err(error)
+        }
+        opened => Ok(opened?),
+    };
+    let handle = running.as_ref().map(RunningVault::vault).map_err(Clone::clone);
+    let handle = NodeVault { organisation: vault.organisation, vault: handle };
+    let (shown, others, limit) = (handle.clone(), view.metrics.clone(), vault.writer_bytes_max);
+    view.metrics = MoreMetrics(Arc::new(move || (others.0)() + &metrics::text(&shown.figures(), limit)));
+    Ok((running.ok(), Some(handle)))
+}
+
+async fn open(
+    config: &Arc<NodeConfig>,
+    vault: &VaultConfig,
+    view: &NodeView,
+    clients: &Handle,
+) -> Result<RunningVault, VaultError> {
+    let key = vault.load_key().map_err(|error| VaultError::Start(error.to_string()))?;
+    let mut settings = Settings::new(&vault.directory, vault.organisation, key);
+    settings.deadline_max = vault.deadline_max;
+    settings.writer_bytes_max = vault.writer_bytes_max;
+    settings.pending_bytes_max = vault.pending_bytes_max;
+    settings.scrub_pause = vault.scrub_pause;
+    // The vault stops storing records before the disk is so full that the node pauses.
+    settings.reserve_bytes = config.disk_reserve_bytes.saturating_mul(2);
+    let starting = clients.spawn(RunningVault::start(settings, Arc::new(host(config, view)), vault.listen));
+    let running = starting.await.map_err(|error| VaultError::Start(error.to_string()))??;
+    tracing::info!(
+        vault = %running.local_address().unwrap_or(vault.listen), key = %running.vault().key(),
+        organisation = %vault.organisation, "listening for other vaults"
+    );
+    if view.reader.parameters().is_ok_and(|parameters| parameters.max_idle_ms == 0) {
+        tracing::warn!(
+            "the chain parameter max_idle_ms is 0, so private records do not expire and pending ones are not deleted \
+             while the chain is idle. Set it with a governance proposal"
+        );
+    }
+    Ok(running)
+}
+
+fn host(config: &Arc<NodeConfig>, view: &NodeView) -> LedgerHost {
+    let config = Arc::clone(config);
+    let genesis = move || config.genesis_state().map_err(|error| error.to_string());
+    let (reader, status, catch_up) =
+        (view.reader.clone(), view.status.clone(), Mutex::new(CatchUp::default()));
+    let is_current = move || {
+        let seen = catch_up::Seen::of(&status.borrow());
+        let mut catch_up = catch_up.lock().unwrap_or_else(PoisonError::into_inner);
+        catch_up.is_current(seen, reader.tip().height, Instant::now())
+    };
+    LedgerHost::new(view.reader.clone(), genesis, is_current)
+}

@@ -1,0 +1,218 @@
+//! The rights of a token to private data, and the checks of a private call (P24).
+
+use crate::errors::{ApiError, ErrorKind};
+use axum::http::{HeaderMap, HeaderValue};
+use quorate_types::CollectionId;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use std::collections::BTreeSet;
+use std::fmt;
+use std::net::IpAddr;
+use std::str::FromStr;
+use std::sync::Arc;
+
+/// The headers by which a reverse proxy shows that it has forwarded a request.
+const FORWARDING_HEADERS: [&str; 5] =
+    ["forwarded", "via", "x-forwarded-for", "x-forwarded-host", "x-real-ip"];
+
+/// An operation on private records that a token can allow. No right implies another.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum PrivateRight {
+    /// Reading, searching, disclosing and exporting records, and reading the status of vaults.
+    Read,
+    /// Writing and importing records.
+    Write,
+    /// Giving the organisation's consent to an erasure.
+    Erase,
+}
+
+impl PrivateRight {
+    /// All rights.
+    pub const ALL: [Self; 3] = [Self::Read, Self::Write, Self::Erase];
+
+    /// Returns the right's name in `tokens.toml` and on the command line.
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Read => "read",
+            Self::Write => "write",
+            Self::Erase => "erase",
+        }
+    }
+}
+
+impl FromStr for PrivateRight {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        Self::ALL.into_iter().find(|right| right.name() == text).ok_or("the rights are read, write and erase")
+    }
+}
+
+/// The collections that a token names. In `tokens.toml`, they are a list of ids or `["all"]`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(try_from = "Vec<String>", into = "Vec<String>")]
+#[non_exhaustive]
+pub enum Collections {
+    /// Every collection, including those that are created later.
+    All,
+    /// The collections with these ids.
+    Only(BTreeSet<CollectionId>),
+}
+
+impl Collections {
+    /// Returns whether a collection is included.
+    #[must_use]
+    pub fn contains(&self, collection: CollectionId) -> bool {
+        match self {
+            Self::All => true,
+            Self::Only(ids) => ids.contains(&collection),
+        }
+    }
+}
+
+impl TryFrom<Vec<String>> for Collections {
+    type Error = String;
+
+    fn try_from(names: Vec<String>) -> Result<Self, String> {
+        if names == ["all"] {
+            return Ok(Self::All);
+        }
+        let id = |name: &String| {
+            name.parse().map_err(|_| {
+                format!("{name:?} is not a collection id. Give ids of 64 hexadecimal digits, or `all` alone")
+            })
+        };
+        names.iter().map(id).collect::<Result<_, _>>().map(Self::Only)
+    }
+}
+
+impl From<Collections> for Vec<String> {
+    fn from(collections: Collections) -> Self {
+        match collections {
+            Collections::All => vec!["all".to_owned()],
+            Collections::Only(ids) => ids.iter().map(ToString::to_string).collect(),
+        }
+    }
+}
+
+/// A token's rights to private data.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct PrivateAccess {
+    /// The collections to which the rights apply.
+    pub collections: Collections,
+    /// The allowed operations.
+    pub rights: BTreeSet<PrivateRight>,
+}
+
+impl PrivateAccess {
+    /// Creates the access to some collections.
+    #[must_use]
+    pub fn new(collections: Collections, rights: impl IntoIterator<Item = PrivateRight>) -> Self {
+        Self { collections, rights: rights.into_iter().collect() }
+    }
+}
+
+impl fmt::Display for PrivateAccess {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let rights: Vec<_> = self.rights.iter().map(|right| right.name()).collect();
+        write!(f, "private {} in ", rights.join("+"))?;
+        match &self.collections {
+            Collections::All => f.write_str("all collections"),
+            only => f.write_str(&Vec::from(only.clone()).join(" ")),
+        }
+    }
+}
+
+/// The access of one request to private data. The default has none.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct PrivateGrant {
+    /// The rights of the request's bearer token.
+    pub(crate) access: Option<Arc<PrivateAccess>>,
+    /// Whether the request came over TLS or from this machine.
+    pub(crate) is_confidential: bool,
+}
+
+impl PrivateGrant {
+    /// Returns the token's rights, if it has any and may use them on this connection.
+    pub(crate) fn authenticated(&self) -> Result<&PrivateAccess, ApiError> {
+        if !self.is_confidential {
+            let message = "private calls need TLS, except from the node's own machine. Use an https:// address. A \
+                           reverse proxy on the node's machine must send the header X-Forwarded-Proto: https. If \
+                           this request had a token, revoke it, because it was sent unencrypted";
+            return Err(ApiError::private(ErrorKind::TlsRequired, message, json!({})));
+        }
+        self.access.as_deref().ok_or_else(|| {
+            let message = "private calls need an API token with rights to private data, and the request has none. \
+                           Send one in the header Authorization: Bearer TOKEN. The node's operator creates it with \
+                           `quorate token add NAME --collection ID --private read`";
+            ApiError::private(ErrorKind::Unauthenticated, message, json!({}))
+        })
+    }
+
+    /// Checks a right, for one collection if it is given. Returns all collections that the token names.
+    ///
+    /// The result depends only on the token, so it reveals nothing about the collection or its records.
+    pub(crate) fn check(
+        &self,
+        right: PrivateRight,
+        collection: Option<CollectionId>,
+    ) -> Result<&Collections, ApiError> {
+        let access = self.authenticated()?;
+        let lack = match collection {
+            Some(id) if !access.collections.contains(id) => format!("does not name the collection {id}"),
+            _ if !access.rights.contains(&right) => format!("lacks the private right `{}`", right.name()),
+            _ => return Ok(&access.collections),
+        };
+        let message = format!("the API token {lack}. Ask the node's operator for another token");
+        Err(ApiError::private(ErrorKind::Forbidden, message, json!({})))
+    }
+}
+
+/// Returns whether a request was hidden from the network on its whole way, as far as this server can tell.
+///
+/// Headers can only make the result stricter, so no proxy needs to be trusted. A proxy on this machine connects over
+/// loopback, so it must state that its own client used TLS.
+pub(crate) fn is_confidential(has_tls: bool, peer: Option<IpAddr>, headers: &HeaderMap) -> bool {
+    let items = |name| {
+        let lowercase = |value: &HeaderValue| String::from_utf8_lossy(value.as_bytes()).to_ascii_lowercase();
+        headers.get_all(name).iter().map(lowercase).collect::<Vec<_>>().join(",")
+    };
+    let (standard, customary) = (items("forwarded"), items("x-forwarded-proto"));
+    let standard = standard.split([',', ';']).filter_map(|pair| pair.trim().strip_prefix("proto="));
+    let customary = customary.split(',').map(str::trim).filter(|scheme| !scheme.is_empty());
+    let schemes: Vec<_> = standard.chain(customary).map(|scheme| scheme.trim_matches('"')).collect();
+    if schemes.iter().any(|scheme| !matches!(*scheme, "https" | "wss")) {
+        return false;
+    }
+    let is_forwarded = FORWARDING_HEADERS.iter().any(|name| headers.contains_key(*name));
+    let is_local = peer.is_some_and(|peer| peer.to_canonical().is_loopback());
+    has_tls || (is_local && (!is_forwarded || !schemes.is_empty()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn p24_headers_never_replace_tls_for_a_remote_peer() {
+        let check = |has_tls, peer: &str, headers: &[(&'static str, &'static str)]| {
+            let headers = headers.iter().map(|(name, value)| (name.parse().unwrap(), value.parse().unwrap()));
+            is_confidential(has_tls, peer.parse().ok(), &headers.collect())
+        };
+        for local in ["127.0.0.1", "::1", "::ffff:127.0.0.1"] {
+            assert!(check(false, local, &[]), "{local}");
+        }
+        let https = [("x-forwarded-for", "192.0.2.1"), ("x-forwarded-proto", "HTTPS")];
+        assert!(check(true, "192.0.2.1", &[]) && check(false, "127.0.0.1", &https));
+        assert!(check(false, "127.0.0.1", &[("forwarded", "for=192.0.2.1; proto=\"https\"")]));
+        assert!(!check(false, "192.0.2.1", &[]) && !check(false, "192.0.2.1", &https));
+        assert!(!check(false, "127.0.0.1", &https[..1]));
+        assert!(!check(true, "127.0.0.1", &[("x-forwarded-proto", "http, https")]));
+        assert!(!check(false, "127.0.0.1", &[https[1], ("forwarded", "proto=http")]));
+    }
+}

@@ -1,0 +1,66 @@
+//! Parses the parameters of private calls. An error never repeats any part of the request, as serde's messages do.
+
+use crate::errors::ApiError;
+use serde::de::DeserializeOwned;
+use serde_json::value::RawValue;
+use std::collections::BTreeMap;
+
+/// The beginnings of the messages that contain only fixed text.
+const FIXED_MESSAGES: [&str; 7] = [
+    "`fields` must be an array of ",
+    "missing field `",
+    "duplicate field `",
+    "a field's value must be ",
+    "the fields must be ",
+    "two fields have the same name",
+    "a record can have at most ",
+];
+
+/// Parses JSON parameters. `is_parameter` recognises the names that the method defines.
+pub(crate) fn parse<C: DeserializeOwned>(
+    text: &str,
+    is_parameter: impl Fn(&str) -> bool,
+) -> Result<C, ApiError> {
+    if !quorate_rpc_types::fits(text.as_bytes()) {
+        return Err(ApiError::BadParameters("the parameters have too many JSON values".to_owned()));
+    }
+    serde_json::from_str(text).map_err(|error| {
+        let place = parameter_at(text, &error).filter(|name| is_parameter(name));
+        let place = place.map_or_else(|| "parameters".to_owned(), |name| format!("parameter `{name}`"));
+        ApiError::BadParameters(format!("invalid {place}: {}", cause(&error)))
+    })
+}
+
+/// Returns the part of an error's message that does not depend on the input.
+fn cause(error: &serde_json::Error) -> String {
+    let message = error.to_string();
+    let message = message.rsplit_once(" at line ").map_or(&*message, |(message, _)| message);
+    if FIXED_MESSAGES.iter().any(|fixed| message.starts_with(fixed)) {
+        return message.to_owned();
+    }
+    // Serde appends its expectation after the input.
+    match message.rsplit_once(", expected ") {
+        Some((_, names)) if message.starts_with("unknown field `") => {
+            format!("a name is unknown, expected {names}")
+        }
+        Some((_, kind))
+            if message.starts_with("invalid type: ") || message.starts_with("invalid value: ") =>
+        {
+            format!("expected {kind}")
+        }
+        _ => "the value is malformed. It is not repeated here, because it may be private".to_owned(),
+    }
+}
+
+/// Returns the name of the parameter in whose value the parser stopped.
+fn parameter_at(text: &str, error: &serde_json::Error) -> Option<String> {
+    let earlier_lines: usize =
+        text.split_inclusive('\n').take(error.line().checked_sub(1)?).map(str::len).sum();
+    let stop = text.as_ptr().addr() + earlier_lines + error.column();
+    let parameters: BTreeMap<String, &RawValue> = serde_json::from_str(text).ok()?;
+    let has_stop = |value: &RawValue| {
+        let start = value.get().as_ptr().addr();
+        (start..=start + value.get().len()).contains(&stop)
+    };
+    parameters.into_iter().find_map(|(name, value)| has_stop(value).then_some(name))
+}
